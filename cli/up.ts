@@ -6,15 +6,25 @@ import { loadManifests, ManifestError } from '../cluster/manifests/manifests.ts'
 import type { InitialCluster } from '../deploy/hosts/cluster-document.ts';
 import { parseRoles, type RoleRequest } from '../deploy/hosts/role-claims.ts';
 import { natsOptionsOf } from '../deploy/join/machine-keys.ts';
+import { temporaryFolder } from '../deploy/live/run-file.ts';
 import type { NatsOptions } from '../engine/nats/credentials.ts';
 import type { StoryCluster } from '../lab/story/format/story.ts';
 import { dnsManifestsOf, nodeGroupsOf, withLargePodNetwork } from '../lab/story/story-cluster.ts';
 import { checkDrillOptions, defaultTraceOf, drillArgs } from './drill/drill-options.ts';
 import { servingHostName } from './hosts/earlier-name.ts';
-import { accessArgs, addonArg, nodeArgs, noWaitArg, quietArg, storageArgs } from './hosts/host-options.ts';
-import type { HostOptions } from './hosts/host-session.ts';
+import {
+  accessArgs,
+  addonArg,
+  hostsArg,
+  nodeArgs,
+  noWaitArg,
+  parseHostCount,
+  quietArg,
+  storageArgs,
+} from './hosts/host-options.ts';
+import type { HostOptions } from './hosts/host-settings.ts';
 import { partArg, partOfNodes } from './hosts/node-part.ts';
-import { parseServeNats, serveNatsArg } from './hosts/serve-nats-option.ts';
+import { parseServeNats, privateNats, serveNatsArg } from './hosts/serve-nats-option.ts';
 import { type ClusterOptions, parseClusterOptions, parseConfigAndName } from './live/cluster-options.ts';
 import { explainError, explainErrors } from './live/expected-errors.ts';
 import { inspectArgs, parseInspectOptions } from './live/inspect-options.ts';
@@ -28,7 +38,7 @@ import { defaultHostName } from './nats/host-name.ts';
 import { isOnNats, type NatsArgs, natsArgs, parseNatsOptions, secretsOf } from './nats/options.ts';
 import { badValue, isTurnedOff, UsageError } from './shared/arguments.ts';
 import { defineCommand, flag, input, option, under } from './shared/cli-command.ts';
-import { logArgs, runWithLog } from './shared/command-log.ts';
+import { type LogArgs, logArgs, runWithLog } from './shared/command-log.ts';
 import { parsePort } from './shared/ports.ts';
 import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
 import { repeatedValues } from './shared/repeated-options.ts';
@@ -47,6 +57,7 @@ export const command = defineCommand({
 
   troupe up                               three nodes, until Ctrl-C
   troupe up --nodes 1000 --zones 3        a thousand nodes in three zones
+  troupe up --nodes 9000 --hosts 4        on four cores; needs nats-server
   troupe up --data-dir ~/my-cluster       keeps the cluster across restarts
   troupe up --control-plane 3 --speed 10  highly available, at ten times real time
   troupe up --apply manifests/ --port 0   with your manifests, on any free port
@@ -69,6 +80,7 @@ export const command = defineCommand({
         'N',
         'The number of control-plane machines (default: one, plus one with standby controllers)',
       ),
+      'api-servers': option('N', 'The number of API servers (default: one per control-plane machine)'),
       etcd: option('N', 'The number of etcd members (default: one per control-plane machine)'),
       dns: option('KIND', 'built-in (default), or pods for CoreDNS in kube-system'),
       addon: addonArg,
@@ -103,6 +115,8 @@ export const command = defineCommand({
       'serve-nats': serveNatsArg,
       ...natsArgs,
       name: option('NAME', 'The name of this host (default: that of its NATS key, or of the machine)'),
+      hosts: hostsArg,
+      'release-on-exit': flag('Releases the nodes of the further hosts of --hosts when they stop'),
       part: partArg,
       role: option(
         'ROLES',
@@ -125,7 +139,8 @@ export const command = defineCommand({
   async run({ args, rawArgs }) {
     checkDrillOptions(args);
     const { story } = args;
-    const isHost = (isOnNats(args) || args['serve-nats'] !== undefined) && story === undefined;
+    const hasChildren = (parseHostCount(args.hosts) ?? 1) > 1;
+    const isHost = (hasChildren || isOnNats(args) || args['serve-nats'] !== undefined) && story === undefined;
     // A drill is always recorded, by default with just enough for a rerun.
     const isRecordedByDefault = story !== undefined && args.record === undefined;
     const recorded = isRecordedByDefault ? { record: defaultTraceOf(story), level: args.level ?? 'inputs' } : args;
@@ -135,6 +150,7 @@ export const command = defineCommand({
       zones: args.zones,
       controlPlane: args['control-plane'],
       etcd: args.etcd,
+      apiServers: args['api-servers'],
       dns: args.dns,
       cpu: args.cpu,
       memory: args.memory,
@@ -249,7 +265,10 @@ async function runFirstHost(
 /** Returns the options of the first host of a cluster on NATS. @throws UsageError for what hosts cannot do */
 async function firstHostOptions(
   options: UpOptions,
-  args: NatsArgs & { readonly [Name in 'name' | 'part' | 'serve-nats']?: string | undefined },
+  args: NatsArgs &
+    LogArgs & { readonly [Name in 'name' | 'part' | 'serve-nats' | 'hosts']?: string | undefined } & {
+      readonly 'release-on-exit'?: boolean | undefined;
+    },
   roles: readonly string[],
 ): Promise<HostOptions> {
   const { speed } = options;
@@ -266,9 +285,12 @@ async function firstHostOptions(
     const fix = 'record the hosts with troupe trace record --level full, then use troupe trace export --format xstate';
     throw new UsageError('--inspect cannot be used with NATS: it would show only the actors of this host', fix);
   }
-  const toServe = parseServeNats(args);
+  const toServe = parseServeNats(args) ?? (isOnNats(args) ? undefined : await privateNats());
+  // As in one process, only --data-dir keeps a cluster that no other machine can join.
+  const isDataTemporary = toServe?.isPrivate === true && options.dataDir === undefined;
+  const dataDir = isDataTemporary ? temporaryFolder() : options.dataDir;
   const { requested, ...first } = decideFirstHost(options, roles);
-  const unnamed = { cluster: first.cluster, host: hostname(), dataDir: options.dataDir };
+  const unnamed = { cluster: first.cluster, host: hostname(), dataDir };
   const host = args.name ?? (toServe === undefined ? await defaultHostName(args) : servingHostName(unnamed));
   const nats = toServe ?? parseNatsOptions(args, `troupe up ${host}`);
   const manifests = [...dnsManifestsOf(requested), ...options.manifests];
@@ -286,7 +308,11 @@ async function firstHostOptions(
     host,
     isNameDefault: args.name === undefined,
     takeOver: [],
-    releasesAtEnd: false,
+    releasesAtEnd: args['release-on-exit'] === true,
+    hostCount: parseHostCount(args.hosts),
+    logging: { log: args.log, 'log-level': args['log-level'], secrets: secretsOf(args) },
+    dataDir,
+    isDataTemporary,
   };
 }
 

@@ -3,7 +3,7 @@
 import { pingTimeoutMs, readIdleTimeoutMs } from '../actors/client-go/connection.ts';
 import { tcpTimeoutMs } from '../engine/bus/tcp.ts';
 import type { ConnectionRules, ServerGroup } from '../engine/core/kept-connection.ts';
-import { controlPlaneAddress, controlPlaneGroup } from '../protocol/subjects.ts';
+import { controlPlaneAddress, controlPlaneGroup, nodeOf } from '../protocol/subjects.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 
 /** The settings of a component that concern its connection. */
@@ -18,12 +18,14 @@ export class ApiServers implements ServerGroup {
   readonly hasSeveralServers: boolean;
   /** The API server on the machine of a scheduler or controller manager, by the address of that. */
   readonly #localServers = new Map<string, string>();
+  readonly #serverOfHost: string | undefined;
 
   /** `replicas`: the indices of the API servers on this host. */
   constructor({ name, controlPlane }: ClusterSpec, replicas: readonly number[]) {
     this.subject = controlPlaneGroup(name, 'apiserver');
     this.hasSeveralServers = controlPlane.apiserver > 1;
     for (const i of replicas) {
+      this.#serverOfHost ??= controlPlaneAddress(name, 'apiserver', i);
       for (const component of ['scheduler', 'controller-manager'])
         this.#localServers.set(controlPlaneAddress(name, component, i), controlPlaneAddress(name, 'apiserver', i));
     }
@@ -36,6 +38,7 @@ export class ApiServers implements ServerGroup {
     const hasHealthCheck = !(kind === 'kubelet' && settings?.['old-behaviours']?.includes('kubernetes#48638'));
     return {
       server: settings?.['api-server'] === 'local' ? this.#localServers.get(address) : undefined,
+      nearServer: nodeOf(address) === undefined ? undefined : this.#serverOfHost,
       pingAfterMs: readIdleTimeoutMs,
       closeAfterMs: hasHealthCheck ? readIdleTimeoutMs + pingTimeoutMs : tcpTimeoutMs,
     };

@@ -191,3 +191,20 @@ test('one host that has all parts runs the whole cluster', () => {
     addresses.filter((address) => !/\.(?:registry|cloud|hypervisor)(?:\.|$)/.test(address));
   expect(strip(host.engine.actors())).toEqual(strip(engine.actors()));
 });
+
+test('nodes use the API server that starts on their host, and those of other hosts spread over all', () => {
+  const joined = new JoinedHosts({ ...spec, controlPlane: { ...singleControlPlane, apiserver: 2 } });
+  joined.start(control(0));
+  joined.runFor(3000);
+  const serversOf = (part: ClusterPart) => {
+    const servers = new Set<string>();
+    joined.start(part).engine.record({
+      delivered: ({ type, from }, to) =>
+        void (type === 'request.succeeded' && to.includes('.node.') && servers.add(from)),
+    });
+    joined.runFor(5000);
+    return [...servers].sort();
+  };
+  expect(serversOf({ ...workers('a', 0), masters: { apiserver: [1] } })).toEqual(['c.master.apiserver.1']);
+  expect(serversOf(workers('b', 3))).toEqual(['c.master.apiserver.0', 'c.master.apiserver.1']);
+});

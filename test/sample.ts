@@ -88,6 +88,7 @@ export const longFiles = {
     'test/flight-recorder.live.test.ts',
     'test/join/failed-write.live.test.ts',
     'test/join/join-line.live.test.ts',
+    'test/join/several-hosts.live.test.ts',
     'test/lab-workers.live.test.ts',
     'test/live-stories/drill.live.test.ts',
     'test/live-stories/live-stories.live.test.ts',

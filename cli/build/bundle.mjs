@@ -18,6 +18,7 @@ const innerEntries = [
   'actors/addons/e2e-images/addon',
   'bench/nats/peer',
   'bench/soak/clock',
+  'cli/hosts/child-main',
   'cli/troupe',
   'engine/process/code-version',
   'cluster/extensions/go/program',

@@ -7,8 +7,18 @@ import { type JoinedMachine, natsOptionsOf } from '../../deploy/join/machine-key
 import { inboxOf } from '../../deploy/nats/permissions.ts';
 import { nodeGroupsOf } from '../../lab/story/story-cluster.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
-import { accessArgs, addonArg, nodeArgs, noWaitArg, quietArg, storageArgs } from '../hosts/host-options.ts';
-import { type HostOptions, HostSession } from '../hosts/host-session.ts';
+import {
+  accessArgs,
+  addonArg,
+  hostsArg,
+  nodeArgs,
+  noWaitArg,
+  parseHostCount,
+  quietArg,
+  storageArgs,
+} from '../hosts/host-options.ts';
+import { HostSession } from '../hosts/host-session.ts';
+import type { HostOptions } from '../hosts/host-settings.ts';
 import { parseNodeGroup } from '../hosts/node-group.ts';
 import { partArg, partOfNodes } from '../hosts/node-part.ts';
 import { parseClusterOptions } from '../live/cluster-options.ts';
@@ -18,7 +28,7 @@ import { metricsArgs, parseMetricsAddress } from '../live/metrics-address.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { findCluster } from '../nats/find-cluster.ts';
 import { defaultHostName } from '../nats/host-name.ts';
-import { joinArgs, noRoleError, parseJoinLine, provideMachine } from '../nats/join-line.ts';
+import { joinArgs, noRoleError, parseJoinLine, provideChild, provideMachine } from '../nats/join-line.ts';
 import { type NatsArgs, natsArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
 import { isTurnedOff, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, input, option, under } from '../shared/cli-command.ts';
@@ -42,6 +52,7 @@ export const command = defineCommand({
 
   export NATS_URL=nats://10.0.0.1:4222
   troupe cluster join --nodes 500 --zones a,b  500 more nodes in two zones
+  troupe cluster join --nodes 8000 --hosts 4   on four cores of this machine
   troupe cluster join --role control-plane     one unclaimed replica of each component
   troupe cluster join --role etcd=2,apiserver  etcd member 2 and any API server
   troupe cluster join --name b                 restarts host b with its nodes and roles
@@ -52,6 +63,7 @@ export const command = defineCommand({
     ...under('host', {
       cluster: option('NAME', 'The name of the cluster, if NATS has several'),
       name: option('NAME', 'The name of this host (default: that of its NATS key, or of the machine)'),
+      hosts: hostsArg,
       role: option(
         'ROLES',
         'The control-plane components to run here: etcd, apiserver, scheduler, controller-manager, dns, metrics-server, the name of an add-on, or control-plane for one of each; =N selects a replica; may be repeated',
@@ -63,7 +75,7 @@ export const command = defineCommand({
     ...under('node', {
       config: input(option('FILE', 'Takes the nodes from the "cluster:" section of a story, in place of --nodes')),
       part: partArg,
-      nodes: option('N', 'The number of nodes on this host (default: none; 3 with a token and no --role)'),
+      nodes: option('N', 'The number of nodes on this machine (default: none; 3 per host with a token and no --role)'),
       prefix: option('NAME', 'The prefix of node names (default: node-; NAME- with a token)'),
       zones: option('NAMES', 'The names of the zones to spread the nodes over, comma-separated'),
       labels: option('LABELS', 'Node labels, such as disk=ssd,tier=front'),
@@ -91,12 +103,16 @@ export const command = defineCommand({
     const nodes = partOfNodes(ofFile || (args.nodes === undefined ? [] : [parseNodeGroup(args)]), args.part);
     const takeOver = repeatedValues(rawArgs, 'take-over');
     const asksNothing = (args.nodes ?? args.config) === undefined && roles.length + takeOver.length === 0;
-    const firstNodes = line !== undefined && asksNothing ? [parseNodeGroup({ ...args, nodes: '3' })] : undefined;
+    const hostCount = parseHostCount(args.hosts);
+    const usualNodes = String(3 * (hostCount ?? 1));
+    const firstNodes = line !== undefined && asksNothing ? [parseNodeGroup({ ...args, nodes: usualNodes })] : undefined;
     if (line?.token?.role === 'nodes' && roles.length > 0) throw noRoleError('this token');
     const options = {
       roles,
       modules,
       takeOver,
+      hostCount,
+      logging: { log: args.log, 'log-level': args['log-level'], secrets: secretsOf(args) },
       releasesAtEnd: args['release-on-exit'] === true,
       port: parsePort(args.port ?? '0'),
       listen: parseListenHost(args.listen, 'listen', 'port'),
@@ -146,6 +162,7 @@ export const command = defineCommand({
             cluster,
             admittedAs: role === 'control' ? role : 'nodes',
             joinedServer: machine.server,
+            admitChild: (name) => provideChild(source, machine, name, output, signal),
             nodes: named(nodes),
             firstNodes: firstNodes && named(firstNodes),
           });

@@ -16,7 +16,7 @@ export const drillArgs = under('drill', {
 /** The options that describe a cluster, which the story does. */
 const clusterOptions = [
   ...['config', 'cluster', 'nodes', 'zones', 'cpu', 'memory', 'pods', 'gpus', 'node-group', 'control-plane', 'etcd'],
-  ...['dns', 'addon', 'images', 'missing-image'],
+  ...['api-servers', 'dns', 'addon', 'images', 'missing-image'],
 ];
 
 /** Refuses options that need `--story`, or cannot be used with it. @throws UsageError */
@@ -33,7 +33,7 @@ export function checkDrillOptions(args: Readonly<Record<string, unknown>>): void
   const described = clusterOptions.find(isGiven);
   if (described !== undefined)
     refuse(`--${described}`, 'the story describes the cluster', 'omit it, or use --set, such as --set cluster.nodes=5');
-  for (const name of ['nats', 'serve-nats'].filter(isGiven))
+  for (const name of ['nats', 'serve-nats', 'hosts'].filter(isGiven))
     refuse(`--${name}`, 'a drill runs in one process', 'omit it, or use troupe run STORY --nats URL on running hosts');
   if (isGiven('data-dir'))
     refuse('--data-dir', 'a drill begins with a new cluster', 'omit it; the trace keeps what has happened');

@@ -5,7 +5,7 @@ import { publishCopies, publishKeys, readKeys } from '../../deploy/nats/cluster-
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { type KeyStore, makeCredentials, type ServerCredentials } from '../../gateway/live/credentials.ts';
 import { writeKubeconfig } from '../../gateway/live/kubeconfig.ts';
-import { LiveGateway, type LiveGatewayOptions } from '../../gateway/live/live-gateway.ts';
+import { LiveGateway, type LiveGatewayOptions, openServerEgress } from '../../gateway/live/live-gateway.ts';
 import { type ListenOptions, listenAddressOf } from '../live/listen-address.ts';
 import { openGateway } from '../live/start-up.ts';
 
@@ -37,6 +37,15 @@ export async function openHostGateway(
   const { authority, admin } = credentials;
   writeKubeconfig(kubeconfig, { name: cluster.spec.name, server, authority: authority.certificate, user: admin });
   return { gateway: front, server };
+}
+
+/** Opens only the egress of a gateway, for an API server that serves nobody outside the cluster. @throws HostsError */
+export async function openHostEgress(
+  client: NatsClient,
+  cluster: Cluster,
+  hosts: readonly string[],
+): Promise<undefined> {
+  openServerEgress(cluster, await sharedCredentials(client, cluster.spec.name, []), hosts);
 }
 
 /** Returns credentials made with the keys of the cluster. The first gateway creates these keys. */

@@ -1,5 +1,6 @@
 /** The options that `troupe up` and `troupe cluster join` share. */
 
+import { badValue, parseWholeNumber } from '../shared/arguments.ts';
 import { flag, input, option } from '../shared/cli-command.ts';
 
 /** The size of each node. */
@@ -22,6 +23,20 @@ export const accessArgs = {
   advertise: option('HOST', 'The host in the kubeconfig and in join lines (default: the listen address)'),
   kubeconfig: option('FILE', 'The kubeconfig to write (default: a separate file)'),
 };
+
+/** The option `--hosts`. */
+export const hostsArg = option(
+  'N',
+  'Runs N hosts on this machine, which share the nodes and use a core each (default: 1, or as at the last start)',
+);
+const hostsMax = 256;
+
+/** Parses `--hosts`. @throws UsageError */
+export function parseHostCount(text: string | undefined): number | undefined {
+  const count = parseWholeNumber('hosts', text, 1);
+  if (count === undefined || count <= hostsMax) return count;
+  throw badValue('hosts', `at most ${hostsMax}`, String(text), 'give the number of cores of this machine');
+}
 
 /** The option `--addon`. */
 export const addonArg = input(option('FILE', 'A module with your own actors and other add-ons; may be repeated'));

@@ -4,22 +4,16 @@ import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { externalMachine } from '../../cluster/cluster-part.ts';
-import { groupMachinesMax, type NodeGroup } from '../../cluster/cluster-spec.ts';
-import { type AddonModule, describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
-import type { Manifest } from '../../cluster/manifests/manifests.ts';
+import { groupMachinesMax } from '../../cluster/cluster-spec.ts';
+import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { clockOf } from '../../deploy/hosts/cluster-clock.ts';
-import {
-  addonHashesOf,
-  describeNodes,
-  describeRoles,
-  type InitialCluster,
-} from '../../deploy/hosts/cluster-document.ts';
+import { addonHashesOf, describeNodes, describeRoles, nodesOfHost } from '../../deploy/hosts/cluster-document.ts';
 import { defaultHostFolder, HostFolder } from '../../deploy/hosts/host-folder.ts';
 import { checkKeyRights } from '../../deploy/hosts/key-rights.ts';
 import { LiveHost } from '../../deploy/hosts/live-host.ts';
 import { Membership } from '../../deploy/hosts/membership.ts';
-import { checkNoNodes } from '../../deploy/hosts/node-claims.ts';
-import { findNoFreeReplica, type parseRoles } from '../../deploy/hosts/role-claims.ts';
+import { checkNoNodes, totalNodes } from '../../deploy/hosts/node-claims.ts';
+import { findNoFreeReplica } from '../../deploy/hosts/role-claims.ts';
 import { requestNodes, whenRevoked } from '../../deploy/join/join-server.ts';
 import { natsOptionsOf } from '../../deploy/join/machine-keys.ts';
 import { type RunFile, runFolder } from '../../deploy/live/run-file.ts';
@@ -36,67 +30,25 @@ import { version } from '../../engine/process/version.ts';
 import { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import { openEgress } from '../../gateway/egress/egress.ts';
 import type { LiveGatewayOptions } from '../../gateway/live/live-gateway.ts';
-import { findApiFailure } from '../../gateway/live/readiness.ts';
+import { findApiFailure, serversReady } from '../../gateway/live/readiness.ts';
 import { controlPlaneAddress, hostAddress } from '../../protocol/subjects.ts';
 import type { RequestTracer } from '../../replay/export/otlp/request-tracer.ts';
-import type { RecordingOptions } from '../../trace/run-recorder.ts';
 import { logAssumptions } from '../live/assumption-log.ts';
-import type { FlightLimits } from '../live/flight-folders.ts';
-import { type GatewayFiles, readGatewayOptions } from '../live/gateway-options.ts';
-import { describeApiReach, type ListenOptions } from '../live/listen-address.ts';
+import { readGatewayOptions } from '../live/gateway-options.ts';
+import { describeApiReach } from '../live/listen-address.ts';
 import { LiveSession } from '../live/live-session.ts';
-import type { MetricsAddress } from '../live/metrics-address.ts';
 import type { ProcessMonitor } from '../live/serve-metrics.ts';
 import { checkDisks, formatCount, measureSyncMs } from '../live/start-up.ts';
 import { prepareHeapFor, watchHeap } from '../shared/larger-heap.ts';
 import { answerForCluster } from './answer-for-cluster.ts';
+import { ChildHosts } from './child-hosts.ts';
 import { describeEarlierHosts } from './earlier-name.ts';
 import { handOver } from './hand-over.ts';
 import { describeBridgeRefusal, openHostBridge } from './host-bridge.ts';
 import type { OpenGateway } from './host-gateway.ts';
+import type { HostOptions } from './host-settings.ts';
 import { serveStories } from './host-stories.ts';
 import type { FirstHostServer } from './serve-nats.ts';
-import type { NatsToServe } from './serve-nats-option.ts';
-
-/** The parsed options of a host. */
-export interface HostOptions extends GatewayFiles, ListenOptions {
-  readonly metrics?: MetricsAddress | undefined;
-  readonly nats: NatsOptions | NatsToServe;
-  /** The role with which a token has admitted it to a served NATS. */
-  readonly admittedAs?: 'nodes' | 'control';
-  /** The `HOST:PORT` under which this machine keeps its keys for that server. */
-  readonly joinedServer?: string;
-  readonly cluster: string;
-  readonly host: string;
-  /** Neither the user nor a token has named the host. */
-  readonly isNameDefault?: boolean;
-  /** The cluster to create if it does not exist yet. */
-  readonly newCluster?: InitialCluster | undefined;
-  readonly roles: ReturnType<typeof parseRoles>;
-  /** The modules that the options name. */
-  readonly modules: readonly AddonModule[];
-  readonly nodes: readonly NodeGroup[];
-  /** The nodes of a host that is new to the cluster, in place of `nodes`. */
-  readonly firstNodes?: readonly NodeGroup[] | undefined;
-  /** The user gave no number of nodes. */
-  readonly isNodeCountDefault?: boolean;
-  /** The seed that the user gave. */
-  readonly seed?: string | undefined;
-  readonly reachableHosts?: readonly string[];
-  readonly takeOver: readonly string[];
-  /** Releases the roles and nodes of the host at the end, so that other hosts can have them. */
-  readonly releasesAtEnd: boolean;
-  readonly port: number;
-  readonly dataDir?: string | undefined;
-  /** Whether to start with what is left when data are missing. */
-  readonly acceptsLoss?: boolean;
-  readonly kubeconfig?: string | undefined;
-  readonly flight?: FlightLimits | undefined;
-  readonly record?: RecordingOptions | undefined;
-  readonly manifests: readonly Manifest[];
-  /** Whether to wait until the nodes of this host are Ready. */
-  readonly waitsForNodes: boolean;
-}
 
 /** Runs one host. */
 export class HostSession extends LiveSession<HostOptions> {
@@ -106,6 +58,8 @@ export class HostSession extends LiveSession<HostOptions> {
   server: FirstHostServer | undefined;
   /** Another process has taken over the part of this host, or its key is revoked, so it does not leave the cluster at the end. */
   #isLost = false;
+  /** Called with the line that says what this host has claimed. */
+  onJoined: ((line: string) => void) | undefined;
 
   protected override async runUntilSignal(): Promise<void> {
     const { print, warn, log } = this.output;
@@ -114,7 +68,10 @@ export class HostSession extends LiveSession<HostOptions> {
     const monitor = await this.openMonitor();
     if (this.options.isNameDefault) this.#reportEarlierName();
     const { nats, link, state, folder } = await this.#openNats();
-    const membership = await this.#join(link, folder);
+    const { options, server } = this;
+    const admit = server ? (name: string) => server.served.admitChild(name) : options.admitChild;
+    const children = new ChildHosts({ options, nats, connection: link.nats, folder: folder?.path, admit }, this.output);
+    const membership = await this.#join(link, folder, children);
     const joined = {
       foundedAt: membership.document.foundedAt,
       natsServer: this.options.joinedServer ?? this.server?.served.host.server ?? link.nats.getServer(),
@@ -149,16 +106,28 @@ export class HostSession extends LiveSession<HostOptions> {
     this.atEnd(serveStories(link, host, print, this.options.admittedAs === 'nodes'));
     const access = this.#accessTo(host, gateway);
     this.answer = (request) => answerForCluster({ nats: link.nats, membership, host, client: access.link }, request);
-    await this.#serveControl(state, membership, host);
+    await this.#serveControl(state, membership, host, children);
     this.#observe(monitor, membership, host, gateway, access.link);
-    await this.server?.printJoinLine();
+    if (!('isPrivate' in options.nats)) await server?.printJoinLine();
+    this.atEnd(() => children.stop());
+    const startRest = () => this.#startRest(membership, children, access.link);
     await this.serve(
       running,
-      { ...access, dataVersion: disks.size > 0 ? folder?.version : undefined },
+      { ...access, startRest, dataVersion: disks.size > 0 ? folder?.version : undefined },
       gateway,
       this.#ending(),
     );
     print('ending: flushing writes and notifying the other hosts');
+  }
+
+  /** Starts the children, and returns the names of their nodes. A child waits for its API server instead. */
+  async #startRest(membership: Membership, children: ChildHosts, client: ClusterClient): Promise<string[]> {
+    for (const index of this.options.parent === undefined ? [] : (membership.entry.roles.apiserver ?? []))
+      await serversReady(client, controlPlaneAddress(membership.cluster, 'apiserver', index), this.signal);
+    if (children.names.length === 0 || this.signal.aborted) return [];
+    await children.start();
+    await membership.refresh();
+    return nodesOfChildren(membership, children);
   }
 
   #reportEarlierName(): void {
@@ -171,8 +140,9 @@ export class HostSession extends LiveSession<HostOptions> {
 
   /** Returns how many nodes may run here: a host that founds the cluster may get the machines of its groups, too. */
   #nodesMax(): number {
-    const { nodes, newCluster } = this.options;
-    return nodes.reduce((sum, { count }) => sum + count, groupMachinesMax(newCluster?.frame ?? {}));
+    const { nodes, newCluster, hostCount = 1 } = this.options;
+    // The control plane keeps the pods of all nodes.
+    return totalNodes(nodes) / (newCluster ? 1 : hostCount) + groupMachinesMax(newCluster?.frame ?? {});
   }
 
   #observe(
@@ -227,21 +197,23 @@ export class HostSession extends LiveSession<HostOptions> {
 
   /** Locks the data folder for this process, and writes the file by which other commands find it. */
   #claimData(): { state: RunFile; folder: HostFolder | undefined } {
-    const { cluster, host, roles, dataDir, nats } = this.options;
+    const { cluster, host, roles, dataDir, nats, parent, isDataTemporary } = this.options;
     const path = resolve(dataDir ?? defaultHostFolder(cluster, host));
     // A host that comes back gets the roles it had, whatever it asks for. So an existing folder is always used.
     // What a host of the control plane keeps there outlives a loss of the data of NATS.
     const keeps = ['etcd', 'apiserver'];
     const hasData = roles.some((role) => role === 'control-plane' || keeps.includes(role.component));
     const isKept = existsSync(path) || hasData || 'listen' in nats;
-    return this.claim({ cluster, ...(isKept && { dataDir: path }) }, (state) =>
+    const shown = { cluster, ...(isKept && !isDataTemporary && { dataDir: path }), ...(parent && { parent }) };
+    return this.claim(shown, (state) =>
       dataDir !== undefined || isKept ? new HostFolder(path, { cluster, host }, version(), state) : undefined,
     );
   }
 
-  async #join(client: NatsClient, folder: HostFolder | undefined): Promise<Membership> {
+  async #join(client: NatsClient, folder: HostFolder | undefined, children: ChildHosts): Promise<Membership> {
     const { cluster, host, newCluster, roles, nodes, isNodeCountDefault, seed, takeOver, releasesAtEnd } = this.options;
-    const { firstNodes, admittedAs } = this.options;
+    const { firstNodes, admittedAs, hostCount, parent } = this.options;
+    const data = folder?.memberData() ?? {};
     const saved = folder?.readDocument();
     const wantsNoNodes = nodes.length === 0 && isNodeCountDefault === false;
     const membership = await Membership.join(natsStore(client.nats, client.clock), {
@@ -249,11 +221,12 @@ export class HostSession extends LiveSession<HostOptions> {
       host,
       code: currentCode(version()),
       addons: this.options.modules,
-      request: { roles, nodes, firstNodes, isNodeCountDefault, takeOver, data: folder?.memberData() ?? {} },
+      request: { roles, nodes, firstNodes, isNodeCountDefault, takeOver, hostCount, parent, data },
       ...(newCluster !== undefined && { initialCluster: newCluster }),
       ...(folder !== undefined && { copy: folder }),
-      checkClaim: async (entry) => {
+      checkClaim: async (entry, shares) => {
         if (wantsNoNodes) checkNoNodes(host, entry.nodes);
+        await children.prepare(shares);
         if (admittedAs || this.server !== undefined) await requestNodes(client.nats, host, entry.nodes);
         await checkKeyRights(client.nats, cluster, host, entry);
       },
@@ -264,7 +237,12 @@ export class HostSession extends LiveSession<HostOptions> {
     });
     this.atEnd(async () => {
       if (this.#isLost) return membership.lease.stop();
-      await membership.leave({ release: releasesAtEnd }).catch((error) => this.output.warn((error as Error).message));
+      // The first host keeps the control plane, and releases only its children.
+      const release = releasesAtEnd && newCluster === undefined;
+      await membership
+        .leave({ release })
+        .then(() => (release && admittedAs ? requestNodes(client.nats, host, []) : undefined))
+        .catch((error) => this.output.warn((error as Error).message));
     });
     const { entry, document } = membership;
     if (seed !== undefined && seed !== String(document.seed))
@@ -281,13 +259,15 @@ export class HostSession extends LiveSession<HostOptions> {
       `host ${host}`,
       describeRoles(entry.roles, document.frame) || 'no replica of the control plane',
       entry.nodes.length === 0 ? 'no nodes' : describeNodes(entry.nodes),
-      ...(folder === undefined ? [] : [`data in ${folder.path}`]),
+      ...(folder === undefined || parent || this.options.isDataTemporary ? [] : [`data in ${folder.path}`]),
       ...(entry.starts > 1 ? [`start ${entry.starts}`] : []),
     ];
-    this.output.print(`joined  ${parts.join('  ')}`);
+    const line = `joined  ${parts.join('  ')}`;
+    this.output.print(line);
+    this.onJoined?.(line);
     for (const module of this.options.modules) this.output.print(`add-on ${describeModule(module)}`);
     const otherHosts = Object.keys(document.hosts)
-      .filter((name) => name !== host)
+      .filter((name) => name !== host && !children.names.includes(name))
       .sort();
     if (otherHosts.length > 0)
       this.output.print(`with ${formatCount(otherHosts.length, 'other host')}: ${otherHosts.join(', ')}`);
@@ -308,7 +288,7 @@ export class HostSession extends LiveSession<HostOptions> {
     return disks;
   }
 
-  /** Opens the API gateway if this host has an API server. */
+  /** Opens the egress, and the API gateway if this host has an API server and is not a child. */
   async #openGateway(
     client: NatsClient,
     { liveCluster, part, clientFaults }: LiveHost,
@@ -320,8 +300,12 @@ export class HostSession extends LiveSession<HostOptions> {
     if ((part.masters.apiserver ?? []).length === 0) {
       for (const name of ['kubeconfig', 'listen', ...(this.server ? [] : (['advertise'] as const))] as const)
         if (this.options[name] !== undefined) this.output.warn(`--${name} has no effect: this host has no API server`);
+      openEgress(liveCluster.cluster, { allowedHosts: reachableHosts });
       return undefined;
     }
+    // Hosts that only have nodes start sooner without it.
+    const { openHostEgress, openHostGateway } = await import('./host-gateway.ts');
+    if (this.options.parent !== undefined) return openHostEgress(client, liveCluster.cluster, reachableHosts);
     const address = { listen, advertise, servesNats: this.server !== undefined };
     const reach = await describeApiReach(address);
     if (reach !== undefined) this.output.warn(reach);
@@ -330,8 +314,6 @@ export class HostSession extends LiveSession<HostOptions> {
     const traceRequest: LiveGatewayOptions['traceRequest'] =
       tracer && ((request, handle) => tracer.traceRequest(request, handle));
     const kubeconfig = this.#kubeconfigPath(folder);
-    // Hosts that only have nodes start sooner without it.
-    const { openHostGateway } = await import('./host-gateway.ts');
     const gateway = await openHostGateway(client, liveCluster.cluster, {
       ...{
         port,
@@ -352,11 +334,11 @@ export class HostSession extends LiveSession<HostOptions> {
     return join(folder?.path ?? runFolder(), 'kubeconfig');
   }
 
-  async #serveControl({ state }: RunFile, membership: Membership, host: LiveHost): Promise<void> {
+  async #serveControl({ state }: RunFile, membership: Membership, host: LiveHost, children: ChildHosts): Promise<void> {
     const { document, nodes } = membership;
     const { engine } = host.liveCluster;
     const status = () => ({
-      nodes: nodes.length,
+      nodes: nodes.length + nodesOfChildren(membership, children).length,
       ...engine.time.pace,
       virtualNow: engine.now(),
       seed: document.seed,
@@ -371,16 +353,19 @@ export class HostSession extends LiveSession<HostOptions> {
   }
 
   #accessTo({ liveCluster: { cluster, engine }, part }: LiveHost, gateway: OpenGateway | undefined) {
-    // The gateway has an egress of its own.
-    if (gateway === undefined) openEgress(cluster, { allowedHosts: this.options.reachableHosts ?? [] });
     const link =
       gateway?.gateway.client ?? new ClusterClient(engine, cluster.hostActorAddress('gateway'), externalMachine);
     return { link, apiserver: cluster.apiserver, names: part.nodes.map(({ name }) => name) };
   }
 
   #ending(): string {
+    if (this.options.isDataTemporary) return 'Ctrl-C ends it; --data-dir would keep its data.';
     return this.options.releasesAtEnd
       ? 'Ctrl-C ends it and releases its nodes and roles.'
       : 'Ctrl-C ends it; restart it with the same name to get its nodes and roles back.';
   }
+}
+
+function nodesOfChildren({ document: { hosts } }: Membership, { names }: ChildHosts): string[] {
+  return names.flatMap((host) => (hosts[host] ? nodesOfHost(hosts[host]) : [])).map(({ name }) => name);
 }

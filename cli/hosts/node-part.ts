@@ -1,6 +1,7 @@
 /** `--part K/N`: the share of a file's nodes that one of several hosts runs. */
 
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
+import { sliceNodes, totalNodes } from '../../deploy/hosts/node-claims.ts';
 import { badValue } from '../shared/arguments.ts';
 import { option } from '../shared/cli-command.ts';
 
@@ -12,15 +13,7 @@ export function partOfNodes(groups: readonly NodeGroup[], text = '1/1'): NodeGro
   const [part = 0, parts = 0] = /^\d+\/\d+$/.test(text) ? text.split('/').map(Number) : [];
   if (part < 1 || part > parts)
     throw badValue('part', 'K/N with K from 1 to N', text, 'write, for example, --part 2/3');
-  const total = groups.reduce((sum, { count }) => sum + count, 0);
+  const total = totalNodes(groups);
   const [from = 0, to = 0] = [part - 1, part].map((k) => Math.floor((total * k) / parts));
-  let end = 0;
-  return groups.flatMap((group) => {
-    const begin = end;
-    end += group.count;
-    const skipped = Math.max(0, from - begin);
-    const count = Math.min(end, to) - begin - skipped;
-    const zones = group.zones?.map((_, i, all) => all[(i + skipped) % all.length] as string);
-    return count <= 0 ? [] : { ...group, count, ...(zones && { zones }) };
-  });
+  return sliceNodes(groups, from, to);
 }

@@ -32,6 +32,7 @@ export interface ClusterOptions {
   readonly nodes?: string | undefined;
   readonly zones?: string | undefined;
   readonly controlPlane?: string | undefined;
+  readonly apiServers?: string | undefined;
   readonly etcd?: string | undefined;
   readonly dns?: string | undefined;
   readonly cpu?: string | undefined;
@@ -115,7 +116,7 @@ function withOptionNames<Result>(options: ClusterOptions, parse: () => Result): 
 }
 
 /** Returns a mistake in an assignment as one of the option that the assignment was made from. */
-function asWritten(mistake: Mistake, { set, nodeGroups = [], etcd }: ClusterOptions): Mistake {
+function asWritten(mistake: Mistake, { set, nodeGroups = [], etcd, apiServers }: ClusterOptions): Mistake {
   const { file, field = '', ...rest } = mistake;
   if (file.startsWith(settingOption)) return { file: `--set ${file.slice(settingOption.length)}`, ...rest };
   if (!file.startsWith('--set ') || set.includes(file.slice('--set '.length))) return mistake;
@@ -125,6 +126,7 @@ function asWritten(mistake: Mistake, { set, nodeGroups = [], etcd }: ClusterOpti
     return { file: `--node-group ${nodeGroups[Number(index)]}`, ...(name && { field: name }), ...rest };
   if (part === 'addons') return { file: '--addon', ...rest };
   if (part === 'name') return { file: '--cluster', ...rest };
+  if (index === 'kube-apiserver' && apiServers !== undefined) return { file: '--api-servers', ...rest };
   if (part === 'controlPlane')
     return { file: index === 'etcd' && etcd !== undefined ? '--etcd' : '--control-plane', ...rest };
   return { file: `--${part === 'nodes' && name && name !== 'count' ? name : part}`, ...rest };
@@ -192,6 +194,8 @@ function fieldAssignments(options: ClusterOptions, base: string): string[] {
     // One etcd member on each control plane machine, as with kubeadm. The number must be odd: one more would not help.
     if (etcd === undefined) set.push(`cluster.controlPlane.etcd=${Math.min(masters - 1 + (masters % 2), 7)}`);
   }
+  const servers = parseWholeNumber('api-servers', options.apiServers, 1);
+  if (servers !== undefined) set.push(`cluster.controlPlane.kube-apiserver=${servers}`);
   const members = parseWholeNumber('etcd', etcd, 1);
   if (members !== undefined) set.push(`cluster.controlPlane.etcd=${members}`);
   if (options.dns !== undefined) set.push(`cluster.dns=${parseDns(options.dns)}`);

@@ -11,6 +11,8 @@ import { currentContext, currentContextOf } from './kubeconfig-contexts.ts';
 export interface ClusterRun extends RunState {
   /** The name of the cluster. */
   readonly cluster?: string;
+  /** Of a further host of `--hosts`: the one that stands for it in all commands. */
+  readonly parent?: string;
 }
 
 /** The options that choose a running cluster. They are the same for all commands that talk to one. */
@@ -30,6 +32,7 @@ export function findRuns({ kubeconfig, port, cluster, 'data-dir': dataDir }: Run
   const wantedPort = port === undefined ? undefined : String(parsePort(port));
   return (dataDir === undefined ? runningIn(runFolder()) : runOfFolder(dataDir)).filter(
     (run: ClusterRun) =>
+      run.parent === undefined &&
       (server === undefined || run.server === server) &&
       (wantedPort === undefined || portOf(run) === wantedPort) &&
       (cluster === undefined || run.cluster === cluster),

@@ -39,6 +39,8 @@ interface ClusterAccess {
   readonly link: ClusterClient;
   readonly apiserver: string;
   readonly names: readonly string[];
+  /** Starts what else belongs to this session, and returns the names of further nodes to wait for. */
+  readonly startRest?: () => Promise<readonly string[]>;
   /** The objects that a new cluster begins with. */
   readonly firstManifests?: readonly Manifest[];
   /** The version of Troupe that created the data folder with its objects, if it has one. */
@@ -115,7 +117,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
    * Writes the file by which other commands find this process. `lockData` locks the data folder first, if there is one.
    */
   protected claim<Folder extends { readonly lock: { release(): void } }>(
-    more: { readonly dataDir?: string; readonly cluster?: string },
+    more: { readonly dataDir?: string; readonly cluster?: string; readonly parent?: string },
     lockData: (state: InitialRunState) => Folder | undefined,
   ): { state: RunFile; folder: Folder | undefined } {
     const runs = runFolder();
@@ -182,8 +184,10 @@ export abstract class LiveSession<Options extends SessionOptions> {
     const onReady = (ready: number) => {
       this.#readyNodes = ready;
     };
-    const waits = waitsForNodes && cluster.names.length > 0;
-    if (waits) await waitForNodes(cluster, this.output, this.signal, onReady);
+    const more = cluster.startRest && (await Promise.race([whenAborted(this.signal), cluster.startRest()]));
+    const names = [...cluster.names, ...(more ?? [])];
+    const waits = waitsForNodes && names.length > 0;
+    if (waits) await waitForNodes({ ...cluster, names }, this.output, this.signal, onReady);
     const checked = this.#checkStoredObjects(cluster);
     // Otherwise the API servers may not answer yet: they may need hosts that start later.
     if (waits) await Promise.race([checked, whenAborted(this.signal)]);

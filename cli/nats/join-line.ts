@@ -19,6 +19,7 @@ import {
   joinedFolder,
   joinedMachines,
   natsOptionsOf,
+  readMachine,
   storeMachine,
 } from '../../deploy/join/machine-keys.ts';
 import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
@@ -160,6 +161,32 @@ export async function provideMachine(
   });
   output.print(`admitted as ${machine.name}  keys in ${folder}`);
   return machine;
+}
+
+/**
+ * Does the same for a further host of `--hosts`.
+ *
+ * @throws InputError, HostsError, NatsConnectionError, DataError
+ */
+export async function provideChild(
+  { address, token }: JoinLine,
+  parent: JoinedMachine,
+  name: string,
+  output: CommandOutput,
+  signal: AbortSignal,
+): Promise<JoinedMachine> {
+  const folder = join(parent.folder, name);
+  const stored = readMachine(folder);
+  const known = stored && { ...stored, server: parent.server };
+  if (token === undefined) {
+    if (known !== undefined) return known;
+    const fix = `add --token; on the first host, troupe cluster token ${parent.role} makes one`;
+    throw new InputError([{ file: '--hosts', what: `the new host ${name} needs a token to join`, fix }]);
+  }
+  if (known !== undefined && !(await isAdmitted(known, output, signal))) rmSync(folder, { recursive: true });
+  else if (known !== undefined && (known.role !== 'nodes' || token.role !== 'control')) return known;
+  const { joinServer } = await import('../../deploy/join/join-server.ts');
+  return joinServer(address, token, folder, { name, isNameChosen: true, parent: parent.name });
 }
 
 /** A host keeps its name and its folder when it gets a token for the control plane. */

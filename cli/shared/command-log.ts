@@ -22,7 +22,7 @@ export const logArgs = under('output', {
 });
 
 /** The values of the options. */
-interface LogArgs {
+export interface LogArgs {
   readonly log?: string | undefined;
   readonly 'log-level'?: string | undefined;
 }

@@ -18,7 +18,18 @@ export class LargerHeapNeeded extends Error {
 /** Prepares the heap of this process for a cluster. @throws LargerHeapNeeded where it may not use enough memory */
 export function prepareHeapFor(nodes: number): void {
   if (needsLargerHeap(nodes)) throw new LargerHeapNeeded(heapOptions());
+  if (process.env[startedAgainBy] === String(process.ppid)) dieWithParent();
   tuneV8();
+}
+
+/** The variable with the ID of the process that has started its command again. */
+const startedAgainBy = 'TROUPE_STARTED_AGAIN_BY';
+
+/** Lets `kill -9` of the parent end this process too. There must be an IPC channel between them. */
+export function dieWithParent(): void {
+  const die = () => process.kill(process.pid, 'SIGKILL');
+  if (!process.connected) die();
+  process.once('disconnect', die).channel?.unref();
 }
 
 function needsLargerHeap(nodes: number): boolean {
@@ -50,7 +61,10 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** Starts the command line of this process again, passes signals on to it, and returns its exit code. */
 export async function startAgain({ nodeOptions }: LargerHeapNeeded): Promise<number> {
   const [, program = '', ...args] = process.argv;
-  const child = spawn(process.execPath, [...process.execArgv, ...nodeOptions, program, ...args], { stdio: 'inherit' });
+  const child = spawn(process.execPath, [...process.execArgv, ...nodeOptions, program, ...args], {
+    stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
+    env: { ...process.env, [startedAgainBy]: String(process.pid) },
+  });
   const passOn = (signal: NodeJS.Signals) => child.kill(signal);
   for (const signal of signals) process.on(signal, passOn);
   try {

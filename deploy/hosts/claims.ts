@@ -15,6 +15,7 @@ import {
   type HostProcess,
   type HostRoles,
 } from './cluster-document.ts';
+import { type HostShare, hostCountOf, hostNamesOf, shareMachine } from './machine-shares.ts';
 import { claimNodes, withCountOf } from './node-claims.ts';
 import { claimRoles, findNoFreeReplica, type MemberData, type parseRoles } from './role-claims.ts';
 import { unreadableVersion } from './version-skew.ts';
@@ -27,6 +28,10 @@ export interface JoinRequest {
   readonly isNodeCountDefault?: boolean | undefined;
   /** The nodes of a host that is new to the cluster, in place of `nodes`. */
   readonly firstNodes?: readonly NodeGroup[] | undefined;
+  /** How many hosts share these nodes, this one included; by default as many as the last time. */
+  readonly hostCount?: number | undefined;
+  /** Of each of the further hosts: the one that starts it. */
+  readonly parent?: string | undefined;
   /** Hosts that are gone, whose roles and nodes this host takes over. */
   readonly takeOver: readonly string[];
   /** The IDs of the etcd data in its data folder. */
@@ -51,6 +56,8 @@ export function addHost(
   const claimable = request.takeOver.reduce((to, other) => takeOver(to, host, other, living), document);
   const { id, machine, pid, pidSpace, startedTicks, code } = process;
   const addons = addonHashesOf(document.frame);
+  const roles = claimRoles(claimable, host, request.roles, request.data);
+  const [share] = sharesOf(claimable, host, roles, request, before);
   const entry: HostEntry = {
     id,
     machine,
@@ -62,8 +69,9 @@ export function addHost(
     joinedAt: atMs,
     starts: (before?.starts ?? 0) + 1,
     returns: 0,
-    roles: claimRoles(claimable, host, request.roles, request.data),
-    nodes: claimNodes(claimable, host, requestedNodes(request, before)),
+    roles,
+    nodes: claimNodes(claimable, host, share?.nodes ?? []),
+    ...(request.parent !== undefined && { parent: request.parent }),
   };
   const getsNothing = Object.values(entry.roles).flat().length + entry.nodes.length === 0;
   const refusal = before === undefined && request.roles.length > 0 && getsNothing && findNoFreeReplica(claimable);
@@ -71,9 +79,24 @@ export function addHost(
   return withHost(claimable, host, entry);
 }
 
-function requestedNodes(request: JoinRequest, before: HostEntry | undefined): readonly NodeGroup[] {
-  if (before === undefined) return request.firstNodes ?? request.nodes;
-  return request.isNodeCountDefault ? withCountOf(before.nodes, request.nodes) : request.nodes;
+/** Returns what the further hosts of a request claim, given the document to which `addHost` has added its own. */
+export function sharesOfChildren(document: ClusterDocument, host: string, request: JoinRequest): HostShare[] {
+  const entry = document.hosts[host] as HostEntry;
+  return sharesOf(document, host, entry.roles, request, entry.starts > 1 ? entry : undefined).slice(1);
+}
+
+function sharesOf(
+  document: ClusterDocument,
+  host: string,
+  roles: HostRoles,
+  request: JoinRequest,
+  before: HostEntry | undefined,
+): HostShare[] {
+  const children = hostNamesOf(host, hostCountOf(document, host)).slice(1);
+  const held = [before, ...children.map((name) => document.hosts[name])].flatMap((entry) => entry?.nodes ?? []);
+  const again = request.isNodeCountDefault ? withCountOf(held, request.nodes) : request.nodes;
+  const nodes = before === undefined ? (request.firstNodes ?? request.nodes) : again;
+  return shareMachine(document, { host, roles, nodes, hostCount: request.hostCount });
 }
 
 /** Returns the error for a second process under the name of a live host. */

@@ -74,6 +74,8 @@ export interface HostEntry extends HostProcess {
   readonly returns: number;
   readonly roles: HostRoles;
   readonly nodes: readonly NodeRange[];
+  /** The host whose command starts this one too, with `--hosts`. */
+  readonly parent?: string;
   /** The hashes of the modules that the process runs, if it has any. */
   readonly addons?: string;
   /** The machines of node groups that run on this process now. */

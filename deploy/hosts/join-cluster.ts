@@ -13,6 +13,7 @@ import {
   hostInUseError,
   type JoinRequest,
   resumeHost,
+  sharesOfChildren,
 } from './claims.ts';
 import {
   type ClusterDocument,
@@ -25,6 +26,7 @@ import {
 import { DocumentStore, type DocumentVersion } from './document-store.ts';
 import { HostLease } from './host-lease.ts';
 import { LeaseStore } from './lease-store.ts';
+import type { HostShare } from './machine-shares.ts';
 import { addSavedDocument, restoreDocument, restoresCluster } from './saved-document.ts';
 import { hasEnded, thisProcess } from './this-process.ts';
 import { checkVersionSkew, commandsVersion, exchangeFormats, hostsThatCannotMix } from './version-skew.ts';
@@ -55,8 +57,8 @@ export interface JoinOptions {
   readonly copy?: DocumentCopy;
   /** Called when NATS had lost the cluster: before this host joins and writes it again, or after a host has. */
   readonly onLoss?: () => Promise<void>;
-  /** Called with the host's entry before it is written. If it throws, nothing is claimed. */
-  readonly checkClaim?: (entry: HostEntry) => Promise<void>;
+  /** Called with the host's entry before it is written, and what is left for its children. If it throws, nothing is claimed. */
+  readonly checkClaim?: (entry: HostEntry, children: readonly HostShare[]) => Promise<void>;
   /** How long a lease lasts, in ms; by default as the cluster has it, or 20 s. */
   readonly leaseMaxAgeMs?: number;
 }
@@ -151,7 +153,7 @@ async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext):
   const request: JoinRequest = { roles: [], nodes: [], takeOver: [], data: {}, ...context.request };
   const { addons = initialCluster?.frame.addons ?? [] } = context;
   const checked = async (document: ClusterDocument) => {
-    await context.checkClaim?.(document.hosts[host] as HostEntry);
+    await context.checkClaim?.(document.hosts[host] as HostEntry, sharesOfChildren(document, host, request));
     return document;
   };
   const saved = copy?.readDocument();

@@ -28,15 +28,15 @@ export function claimNodes(
   for (const [kind, ranges] of byKind(ownRanges)) {
     if (!requestedByKind.has(kind))
       throw differsError(host, ownRanges, 'with other options (capacity, labels, zones or names)');
-    if (total(ranges) > total(requestedByKind.get(kind) ?? [])) {
-      throw differsError(host, ownRanges, `and only ${total(requestedByKind.get(kind) ?? [])} were requested`);
+    if (totalNodes(ranges) > totalNodes(requestedByKind.get(kind) ?? [])) {
+      throw differsError(host, ownRanges, `and only ${totalNodes(requestedByKind.get(kind) ?? [])} were requested`);
     }
   }
   const taken = Object.values(document.hosts).flatMap(({ nodes }) => nodes);
   const claimed = [...ownRanges];
   for (const [kind, group] of requestedByKind) {
     const [sample] = group as [NodeGroup];
-    const missing = total(group) - total(byKind(ownRanges).get(kind) ?? []);
+    const missing = totalNodes(group) - totalNodes(byKind(ownRanges).get(kind) ?? []);
     if (missing === 0) continue;
     const range = freeRange(taken, sample, missing);
     taken.push(range);
@@ -55,7 +55,7 @@ export function checkNoNodes(host: string, own: readonly NodeRange[]): void {
 /** Returns the request of a returning host for as many nodes as it has; for none if the request does not describe them. */
 export function withCountOf(own: readonly NodeRange[], requested: readonly NodeGroup[]): NodeGroup[] {
   const isDescribed = (group: NodeGroup) => Object.keys(group).some((field) => field !== 'count');
-  return requested.filter(isDescribed).map((group) => ({ ...group, count: total(own) }));
+  return requested.filter(isDescribed).map((group) => ({ ...group, count: totalNodes(own) }));
 }
 
 function freeRange(taken: readonly NodeRange[], group: NodeGroup, count: number): NodeRange {
@@ -82,7 +82,7 @@ function freeRange(taken: readonly NodeRange[], group: NodeGroup, count: number)
     0,
   );
   if (from + count > nodesMax) {
-    const room = nodesMax - total(taken);
+    const room = nodesMax - totalNodes(taken);
     throw new HostsError(
       'had',
       `${count} more nodes`,
@@ -113,26 +113,37 @@ function lowestGap(taken: readonly { at: number; count: number }[], count: numbe
 function byKind<Group extends NodeGroup>(groups: readonly Group[]): Map<string, Group[]> {
   const byKindKey = new Map<string, Group[]>();
   for (const group of groups) {
-    const { prefix = defaultPrefix, capacity = {}, labels = {}, taints = [], zones = [], staticPods = {} } = group;
-    const kind = JSON.stringify([
-      prefix,
-      sorted(capacity),
-      sorted(labels),
-      taints,
-      zones,
-      sorted(staticPods),
-      group.gpus,
-    ]);
+    const kind = kindOfNodes(group);
     byKindKey.set(kind, [...(byKindKey.get(kind) ?? []), group]);
   }
   return byKindKey;
+}
+
+/** Returns a text that is the same for groups of equal nodes. */
+export function kindOfNodes(group: NodeGroup): string {
+  const { prefix = defaultPrefix, capacity = {}, labels = {}, taints = [], zones = [], staticPods = {} } = group;
+  return JSON.stringify([prefix, sorted(capacity), sorted(labels), taints, zones, sorted(staticPods), group.gpus]);
+}
+
+/** Returns the nodes of some groups from one position up to another. Each node keeps its zone. */
+export function sliceNodes(groups: readonly NodeGroup[], from: number, to: number): NodeGroup[] {
+  let end = 0;
+  return groups.flatMap((group) => {
+    const begin = end;
+    end += group.count;
+    const skipped = Math.max(0, from - begin);
+    const count = Math.min(end, to) - begin - skipped;
+    const zones = group.zones?.map((_, i, all) => all[(i + skipped) % all.length] as string);
+    return count <= 0 ? [] : { ...group, count, ...(zones && { zones }) };
+  });
 }
 
 function sorted(record: Readonly<Record<string, unknown>>): [string, unknown][] {
   return Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-function total(groups: readonly { readonly count: number }[]): number {
+/** Counts the nodes of some groups. */
+export function totalNodes(groups: readonly { readonly count: number }[]): number {
   return groups.reduce((sum, { count }) => sum + count, 0);
 }
 

@@ -122,7 +122,8 @@ export function findNoFreeReplica(document: ClusterDocument): HostsError | undef
   return new HostsError('had', `cluster ${frame.name}`, 'has no free replica of the control plane', fix);
 }
 
-function freeOf(document: ClusterDocument, component: ControlPlaneComponent, count: number): number[] {
+/** Returns the replicas of a component that no host has. */
+export function freeOf(document: ClusterDocument, component: ControlPlaneComponent, count: number): number[] {
   const all = Array.from({ length: count }, (_, i) => i);
   return all.filter((index) => hostOfReplica(document, component, index) === undefined);
 }

@@ -36,6 +36,8 @@ export interface AdmittedMachine {
   readonly keys: PublicKeys;
   /** The ID of the token that it came with; absent for the first host and its operator. */
   readonly token?: string;
+  /** The machine that starts this one with `--hosts`, and with which it is revoked. */
+  readonly parent?: string;
   readonly joinedAt: number;
   readonly nodes: readonly NodeNames[];
 }
@@ -51,6 +53,7 @@ export interface AdmissionRequest {
   readonly name: string;
   /** Whether the user chose the name. Otherwise a name that is taken gets a number. */
   readonly isNameChosen: boolean;
+  readonly parent?: string | undefined;
   readonly keys: PublicKeys;
 }
 
@@ -103,8 +106,20 @@ export function admitMachine(
   if (others.length >= machinesMax)
     throw new HostsError('had', 'the cluster', `has ${machinesMax} machines`, 'revoke those that are gone');
   const name = known?.name ?? freeName(others, request);
-  const machine = { name, role, keys, token: tokenId, joinedAt: nowMs, nodes: known?.nodes ?? [] };
+  const parent = others.find((one) => one.name === request.parent)?.name;
+  const nodes = known?.nodes ?? [];
+  const machine = { name, role, keys, token: tokenId, joinedAt: nowMs, nodes, ...(parent && { parent }) };
   return { admissions: { ...admissions, machines: [...others, machine] }, machine };
+}
+
+/** Admits a child of the first host, which needs no token. @throws HostsError if another machine has its name */
+export function admitChild(admissions: Admissions, child: AdmittedMachine): Admissions {
+  const { machines } = admissions;
+  const known = machines.find(({ name }) => name === child.name);
+  if (known === undefined) return { ...admissions, machines: [...machines, child] };
+  if (known.token !== undefined)
+    throw new HostsError('in-use', `the name ${child.name}`, 'belongs to another machine', 'lower --hosts');
+  return { ...admissions, machines: machines.map((one) => (one === known ? { ...one, keys: child.keys } : one)) };
 }
 
 function freeName(machines: readonly AdmittedMachine[], { name, isNameChosen }: AdmissionRequest): string {
@@ -152,7 +167,8 @@ export interface Revocation {
 }
 
 /**
- * Revokes a token by its ID, or a machine by its name. A machine could join again with its token, so that goes with it.
+ * Revokes a token by its ID, or a machine by its name, with its children. They could join again with their tokens, so
+ * those go too.
  *
  * @throws HostsError
  */
@@ -164,10 +180,12 @@ export function revoke(admissions: Admissions, name: string, nowMs: number): Rev
     throw new HostsError('bad-ask', name, 'is neither a machine nor a token', 'troupe cluster token --list shows both');
   if (machine !== undefined && machine.token === undefined)
     throw new HostsError('bad-ask', name, 'belongs to the first host', 'revoke only machines that have joined');
+  const leaving = admissions.machines.filter((one) => machine && (one === machine || one.parent === name));
   const ending = admissions.tokens.filter(
-    (one) => (one === named || one.id === machine?.token) && !one.isRevoked && one.expiresAt > nowMs,
+    (one) =>
+      (one === named || leaving.some(({ token }) => token === one.id)) && !one.isRevoked && one.expiresAt > nowMs,
   );
   const tokens = admissions.tokens.map((one) => (ending.includes(one) ? { ...one, isRevoked: true as const } : one));
-  const machines = admissions.machines.filter((one) => one !== machine);
+  const machines = admissions.machines.filter((one) => !leaving.includes(one));
   return { admissions: { tokens, machines }, machine, token: named ?? ending[0] };
 }

@@ -4,6 +4,7 @@
  *   machine.json   its name and role, the cluster and the server; written once it is admitted
  *   ca.pem         the server's certificate authority
  *   <account>.nk   its keys, which never leave the folder
+ *   <name>-h2/     the same for each further host of `--hosts`
  */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';

@@ -25,6 +25,7 @@ import {
   type Admissions,
   type AdmittedMachine,
   addToken,
+  admitChild,
   admitMachine,
   assignNodes,
   type NodeNames,
@@ -125,7 +126,7 @@ export class ServedNats {
       const before = stored?.machines.find((one) => one.name === name);
       return { name, role, joinedAt, nodes: [], ...before, keys: provideKeys(machine.folder, role) };
     });
-    const joined = stored?.machines.filter(({ token }) => token !== undefined) ?? [];
+    const joined = stored?.machines.filter(({ token, parent }) => (token ?? parent) !== undefined) ?? [];
     this.#store({ tokens: stored?.tokens ?? [], machines: [...own, ...joined] });
     await this.#process.start();
     const leases = await this.#connect('leases');
@@ -156,6 +157,16 @@ export class ServedNats {
     return { id, role, expiresAt, authority, seed: Buffer.from(key.getSeed()).toString() };
   }
 
+  /** Returns the keys of a further host on this machine, and admits it if it is new. @throws HostsError, DataError */
+  async admitChild(name: string): Promise<JoinedMachine> {
+    const { role, joinedAt } = this.host;
+    const folder = join(this.host.folder, name);
+    storePrivately(folder, 'ca.pem', this.#authority);
+    const child = { name, role, joinedAt, parent: this.host.name, nodes: [], keys: provideKeys(folder, role) };
+    await this.#change((admissions) => ({ admissions: admitChild(admissions, child) }));
+    return { ...this.host, name, folder };
+  }
+
   /** Revokes a machine or a token. The server has disconnected the machine when this returns. @throws HostsError, DataError */
   async revoke(name: string): Promise<Revocation> {
     const { machine, token } = await this.#change((admissions) => revoke(admissions, name, Date.now()));
@@ -176,12 +187,17 @@ export class ServedNats {
   }
 
   async #admit(tokenId: string, request: unknown): Promise<Admission | object> {
-    const { name, isNameChosen, keys, isCheck } = Object(request) as Record<string, unknown>;
+    const { name, isNameChosen, keys, parent, isCheck } = Object(request) as Record<string, unknown>;
     validToken(this.#admissions, tokenId, Date.now());
     if (isCheck === true) return {};
     const serviceKeys = Object.values(this.#serviceKeys).map((key) => key.getPublicKey());
     const usable = Object.entries(Object(keys)).filter(([, key]) => isUserKey(key) && !serviceKeys.includes(key));
-    const checked = { name: String(name), isNameChosen: isNameChosen === true, keys: Object.fromEntries(usable) };
+    const checked = {
+      name: String(name),
+      isNameChosen: isNameChosen === true,
+      keys: Object.fromEntries(usable),
+      ...(typeof parent === 'string' && { parent }),
+    };
     const { machine } = await this.#change((admissions) => admitMachine(admissions, tokenId, checked, Date.now()));
     this.#options.print(`admitted ${machine.name}  role ${machine.role}  token ${tokenId}`);
     return { cluster: this.#options.cluster, name: machine.name, role: machine.role };

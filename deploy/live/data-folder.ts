@@ -34,6 +34,8 @@ export { DataError };
 const format = 2;
 /** The file that every data folder has. */
 export const descriptionFile = 'cluster.json';
+/** The folder in that of a host which has those of its further hosts. */
+export const childrenFolderName = 'hosts';
 const syncSamples = 9;
 const lossFix = 'restore the folder from a backup, or continue with what is left: --accept-data-loss';
 

@@ -2,7 +2,8 @@
  * The run file of a cluster: it locks the cluster's data for one process, and tells `status` and `down` where that is.
  */
 
-import { linkSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, linkSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { writeBelow } from './data-error.ts';
 
@@ -164,4 +165,15 @@ export function ticksOf(pid: number): string | undefined {
 export function runFolder(env: NodeJS.ProcessEnv = process.env): string {
   const state = env.XDG_STATE_HOME || join(env.HOME ?? '/tmp', '.local', 'state');
   return join(state, 'troupe');
+}
+
+/** Returns the path for a folder that is removed when this process ends, or by the next call if it was killed. */
+export function temporaryFolder(): string {
+  // Machines may share a home folder.
+  const root = join(runFolder(), 'temporary', hostname());
+  const remove = (pid: number) => rmSync(join(root, String(pid)), { recursive: true, force: true });
+  for (const pid of existsSync(root) ? readdirSync(root).map(Number) : [])
+    if (pid === process.pid || !isRunning({ pid })) remove(pid);
+  process.once('exit', () => remove(process.pid));
+  return join(root, String(process.pid));
 }

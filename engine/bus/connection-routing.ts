@@ -3,8 +3,11 @@
 import type { ActorSlot, AddressLink } from '../core/actor-slot.ts';
 import { closeConnections } from '../core/connections.ts';
 import type { EngineCore } from '../core/engine-core.ts';
-import { KeptConnection, type ServerGroup } from '../core/kept-connection.ts';
+import { type ConnectionRules, KeptConnection, type ServerGroup } from '../core/kept-connection.ts';
 import { chooseSubscriber } from './queue-groups.ts';
+
+/** µs from the start of a host for which its processes wait for its own server. */
+const startUpUs = 10_000_000;
 
 /** Returns the server that a message to the group goes to; undefined if any member may get it. */
 export function serverFor(
@@ -24,11 +27,18 @@ export function serverFor(
   if (!group.hasSeveralServers) return undefined;
   if (connection.server !== '' && isClosedByServer(core, connection)) forgetServer(core, connection);
   if (connection.server !== '') return connection.server;
-  const server = connection.rules.server ?? chooseSubscriber(core, slot, link)?.instance.address;
+  const { rules } = connection;
+  const server = rules.server ?? chooseSubscriber(core, slot, link)?.instance.address ?? startingServer(core, rules);
   if (server === undefined) return undefined;
   connection.server = server;
   connection.openedUs = core.nowUs;
   return server;
+}
+
+/** Returns the server that is starting with this host. Clients that went to another host now would stay there for good. */
+function startingServer(core: EngineCore, { nearServer }: ConnectionRules): string | undefined {
+  if (nearServer === undefined || core.settings.transport === undefined || core.nowUs >= startUpUs) return undefined;
+  return core.slotOf(nearServer).instance?.startedUs === 0 ? nearServer : undefined;
 }
 
 /**

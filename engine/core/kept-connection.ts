@@ -6,6 +6,8 @@ import type { ActorInstance, ActorSlot } from './actor-slot.ts';
 export interface ConnectionRules {
   /** The only server that it connects to; by default a load balancer chooses one for each connection. */
   readonly server?: string | undefined;
+  /** A server that starts on this host together with the process, which waits for it and not for one elsewhere. */
+  readonly nearServer?: string | undefined;
   /** ms without anything from the server after which it sends a ping, and after which it closes the connection. */
   readonly pingAfterMs: number;
   readonly closeAfterMs: number;

@@ -62,6 +62,22 @@ export interface LiveGatewayOptions {
 /** As kubeadm sets `--service-account-issuer`. */
 const issuer = 'https://kubernetes.default.svc.cluster.local';
 
+/** Opens the egress of a host with an API server. Returns the key with which it signs tokens. */
+export function openServerEgress(
+  cluster: Cluster,
+  { authority, serviceAccountKey }: ServerCredentials,
+  allowedHosts: readonly string[] = [],
+): TokenKey {
+  const tokenKey = new TokenKey(serviceAccountKey);
+  let certificate: Promise<KeyedCertificate> | undefined;
+  const proxyCertificate = () => {
+    certificate ??= issueProxyCertificate(authority);
+    return certificate;
+  };
+  openEgress(cluster, { tokenKey, allowedHosts, proxyCertificate });
+  return tokenKey;
+}
+
 /** Serves the API of a live cluster from `open` to `close`. */
 export class LiveGateway {
   readonly client: ClusterClient;
@@ -96,17 +112,8 @@ export class LiveGateway {
     const { tokens = [], audit, clientFaults } = options;
     const { engine, spec, apiserver } = cluster;
     const link = new ClusterClient(engine, cluster.hostActorAddress('gateway'), externalMachine);
-    const { server, authority, serviceAccountKey } = credentials;
-    let proxyCertificate: Promise<KeyedCertificate> | undefined;
-    const key = new TokenKey(serviceAccountKey);
-    openEgress(cluster, {
-      tokenKey: key,
-      ...(options.reachableHosts && { allowedHosts: options.reachableHosts }),
-      proxyCertificate: () => {
-        proxyCertificate ??= issueProxyCertificate(authority);
-        return proxyCertificate;
-      },
-    });
+    const { server, authority } = credentials;
+    const key = openServerEgress(cluster, credentials, options.reachableHosts);
     const { clientAuthority = authority.certificate, hasControllers = true } = options;
     this.#authority = clientAuthority;
     this.#hasControllers = hasControllers;

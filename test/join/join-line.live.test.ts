@@ -4,50 +4,17 @@
  * Method: the built program on loopback. Each machine is a home folder of its own.
  */
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { isRunning, ticksOf } from '../../deploy/live/run-file.ts';
 import { describeOnEachServer } from '../../engine/nats/testing/each-server.ts';
 import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
-import { builtProgram } from '../built.ts';
-import { eventually, hangLimitMs } from '../hosts/eventually.ts';
+import { eventually } from '../hosts/eventually.ts';
+import { loopbackMachines } from './loopback-machines.ts';
 
 describeOnEachServer('a join line', () => {
-  const root = mkdtempSync(join(tmpdir(), 'troupe-line-'));
-  const children: ChildProcess[] = [];
-  beforeAll(() => void builtProgram(), hangLimitMs);
-  afterAll(() => {
-    for (const child of children) child.kill('SIGKILL');
-    rmSync(root, { recursive: true, maxRetries: 5 });
-  });
-
-  /** Starts a command line on a machine. */
-  function start(machine: string, line: string, variables = {}) {
-    const env = { PATH: process.env.PATH, HOME: join(root, machine), ...variables };
-    const words = line.replace(/^troupe /, '').split(' ');
-    const child = spawn(process.execPath, [join(builtProgram(), 'cli', 'main.js'), ...words], { env, cwd: root });
-    children.push(child);
-    let text = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (more) => (text += more));
-    const ended = once(child, 'close').then(([code]) => ({ code, text }));
-    const until = async (pattern: RegExp) => {
-      await eventually(`${pattern}`, () => pattern.test(text) || child.exitCode !== null || undefined);
-      expect(text).toMatch(pattern);
-      return text;
-    };
-    return { child, ended, until };
-  }
-
-  async function run(machine: string, line: string): Promise<string> {
-    const { code, text } = await start(machine, line).ended;
-    expect(code, text).toBe(0);
-    return text.trim();
-  }
-
+  const { root, start, run } = loopbackMachines();
   const serverPid = () => JSON.parse(readFileSync(join(root, 'data', 'nats', 'process.json'), 'utf8')).pid;
   let [address, up, line] = ['', '', ''];
   let first: ReturnType<typeof start>;

@@ -3,6 +3,7 @@
 import { isAbsolute } from 'node:path';
 import { parseRoles } from '../../../deploy/hosts/role-claims.ts';
 import { isBuiltIn, parseOverride } from '../../../lab/story/override.ts';
+import { parseHostCount } from '../../hosts/host-options.ts';
 import { parseNodeGroup } from '../../hosts/node-group.ts';
 import { parseClusterOptions, parseConfigAndName } from '../../live/cluster-options.ts';
 import { explainErrors } from '../../live/expected-errors.ts';
@@ -18,6 +19,7 @@ export function checkValues(
 ): void {
   const { nodes, zones, 'control-plane': controlPlane, etcd, cpu, memory, pods, port, role } = args;
   if (port !== undefined) parsePort(port);
+  parseHostCount(args.hosts);
   const addons = repeatedValues([...rawArgs], 'addon');
   const relative = addons.find((path) => !isAbsolute(path));
   if (relative !== undefined)
@@ -32,7 +34,7 @@ export function checkValues(
     const set = repeatedValues([...rawArgs], 'set').filter((one) => !mayHaveAddons || isBuiltIn(parseOverride(one)));
     const { clusterName } = parseConfigAndName(args);
     parseClusterOptions(
-      { clusterName, nodes, zones, controlPlane, etcd, cpu, memory, pods, set, images: [], missingImages: [] },
+      { clusterName, nodes, zones, controlPlane, apiServers: args['api-servers'], etcd, cpu, memory, pods, set },
       undefined,
     );
     return;

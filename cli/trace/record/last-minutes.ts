@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import { readCluster } from '../../../deploy/hosts/cluster-admin.ts';
+import { childrenFolderName } from '../../../deploy/live/data-folder.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { trimTrace } from '../../../replay/actor/trim-trace.ts';
 import { keepEarlierTrace } from '../../../trace/earlier-trace.ts';
@@ -37,7 +38,8 @@ const absences: Readonly<Record<HostAbsence, string>> = {
 };
 
 /** Returns the flight recorders in some folders: data folders, or those that hosts print. @throws InputError */
-export async function findInFolders(folders: readonly string[]): Promise<FlightSource[]> {
+export async function findInFolders(given: readonly string[]): Promise<FlightSource[]> {
+  const folders = [...given, ...given.flatMap(foldersOfChildren)];
   const paths = folders.map((path) => [join(path, flightFolderName)].find((one) => existsSync(one)) ?? path);
   // A running process has its last records in memory.
   if (paths.some(isRecordingTo)) await setTimeout(1.2 * flushAfterMs);
@@ -55,6 +57,14 @@ export async function findInFolders(folders: readonly string[]): Promise<FlightS
       { file, what: existsSync(path) ? 'has no records of a flight recorder' : 'does not exist', fix },
     ]);
   });
+}
+
+/** Returns the flight recorders of the further hosts in a data folder. */
+function foldersOfChildren(dataDir: string): string[] {
+  const root = join(dataDir, childrenFolderName);
+  return (existsSync(root) ? readdirSync(root) : [])
+    .map((host) => join(root, host, flightFolderName))
+    .filter(existsSync);
 }
 
 /** Returns the folders of a cluster on this machine: of the running one, or of the last one of its name. @throws InputError */

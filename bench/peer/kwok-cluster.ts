@@ -41,7 +41,10 @@ function checkEtcd(path: string): void {
     );
 }
 
-/** Starts the programs, with Kubernetes's default rate limits and leases, as Troupe has them. @throws Error */
+/** For the scheduler and the controllers of both sides. With the defaults, most of a run would be spent waiting. */
+export const rateLimits = { 'kube-api-qps': 5000, 'kube-api-burst': 10_000 };
+
+/** Starts the programs, with Kubernetes's default leases. etcd syncs each write to a temporary folder. @throws Error */
 export async function startKwokCluster(programs: Programs): Promise<MeasuredCluster> {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-peer-'));
   const running: { pid: number; kill(): void; ended: Promise<unknown> }[] = [];
@@ -92,7 +95,7 @@ export async function startKwokCluster(programs: Programs): Promise<MeasuredClus
     });
     await untilServed(access, '/readyz', failure.signal);
     // On a busy machine, a leader that cannot renew its lease would exit.
-    const component = { kubeconfig: files.kubeconfig, 'secure-port': 0, 'leader-elect': false };
+    const component = { kubeconfig: files.kubeconfig, 'secure-port': 0, 'leader-elect': false, ...rateLimits };
     start('kube-controller-manager', { ...component, 'root-ca-file': files.ca });
     start('kube-scheduler', component);
     start('kwok', { kubeconfig: files.kubeconfig, 'manage-all-nodes': true, 'node-lease-duration-seconds': 40 });

@@ -1,7 +1,10 @@
 /** `npm run bench peer FOLDER...`: the same client on `troupe up`, and on a real control plane with KWOK. */
 
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { startServer } from '../https/live-server.ts';
-import { findPrograms, startKwokCluster } from './kwok-cluster.ts';
+import { findPrograms, rateLimits, startKwokCluster } from './kwok-cluster.ts';
 import { type MeasuredCluster, type PhaseCost, runWorkload } from './workload.ts';
 
 /**
@@ -12,7 +15,7 @@ export async function printPeer(folders: readonly string[]): Promise<number> {
   try {
     const programs = folders.length === 0 ? undefined : findPrograms(folders);
     const theirs = programs && (await measureOn('KWOK', () => startKwokCluster(programs)));
-    const ours = await measureTroupe();
+    const ours = await measureLikeKwok();
     const titles = ['phase', 'CPU time: KWOK ÷ Troupe', 'Troupe: CPU, wall time, memory', 'KWOK: the same'];
     const rows = ours.map((one, i) => {
       const other = theirs?.[i];
@@ -27,10 +30,19 @@ export async function printPeer(folders: readonly string[]): Promise<number> {
   }
 }
 
+/** Measures `troupe up` as the other side runs: it syncs each write to the same disk, and has the same rate limits. */
+function measureLikeKwok(): Promise<PhaseCost[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'troupe-peer-'));
+  const limits = ['kube-controller-manager', 'kube-scheduler'].flatMap((component) =>
+    Object.entries(rateLimits).flatMap(([flag, value]) => ['--set', `${component}.${flag}=${value}`]),
+  );
+  return measureTroupe(undefined, ['--data-dir', folder, ...limits]).finally(() => rmSync(folder, { recursive: true }));
+}
+
 /** Measures `troupe up`: of this version, or of the one whose `cli/main.js` is given. */
-export function measureTroupe(program?: string): Promise<PhaseCost[]> {
+export function measureTroupe(program?: string, options: readonly string[] = []): Promise<PhaseCost[]> {
   return measureOn('Troupe', async () => {
-    const server = await startServer(0, [], program);
+    const server = await startServer(0, options, program);
     return { ...server, pids: [server.pid] };
   });
 }

@@ -126,6 +126,7 @@ const quotes: Readonly<Record<string, (results: Results) => string>> = {
 };
 
 export const quotingPages = Object.keys(quotes);
+export const figuresBlock = /<!-- figures -->[\s\S]*?<!-- end of figures -->/;
 
 /** Returns the block of figures of a page, with its marks. */
 export function quoteOf(page: string, results = readResults()): string {
@@ -134,8 +135,7 @@ export function quoteOf(page: string, results = readResults()): string {
 
 /** Returns a page with the figures of these results. */
 export function renewQuote(page: string, results = readResults()): string {
-  const block = /<!-- figures -->[\s\S]*?<!-- end of figures -->/;
   const text = readFileSync(join(root, page), 'utf8');
-  if (!block.test(text)) throw new Error(`${page} has lost the marks around its figures`);
-  return text.replace(block, () => quoteOf(page, results));
+  if (!figuresBlock.test(text)) throw new Error(`${page} has lost the marks around its figures`);
+  return text.replace(figuresBlock, () => quoteOf(page, results));
 }

@@ -9,6 +9,8 @@ export const lastRelease = 'a849c7108dccbba48e9eefcd9a083e1484139fa4';
 export interface Part {
   /** A line for `sh`, which runs in the root. The part has passed if it exits with 0. */
   readonly command: string;
+  /** The files that it runs or reads, besides the product. A change of these, or of what they import, outdates its result. */
+  readonly own?: RegExp;
   /** Roughly, on two cores. */
   readonly minutes: number;
   /** Reads the figures from its output. Returns undefined if the output lacks them. */
@@ -36,26 +38,55 @@ const upgrade = `${withRelease} &&
 /** The minutes of the rows that take more than one. */
 const longRows: Readonly<Record<string, number>> = { large: 5, check: 4, traces: 2, page: 3, variants: 3 };
 
+const ofBench = /^bench\/(?!.*\.test\.ts$)/;
+
 const jsonLine = (output: string) => JSON.parse(/^\{.*\}$/m.exec(output)?.[0] ?? 'null') ?? undefined;
 
 function benchRow(row: string): Part {
-  return { command: `npm run --silent bench alone ${row}`, minutes: longRows[row] ?? 1, figuresIn: jsonLine };
+  return {
+    command: `npm run --silent bench alone ${row}`,
+    own: ofBench,
+    minutes: longRows[row] ?? 1,
+    figuresIn: jsonLine,
+  };
 }
 
 /** The parts by name, in the order in which they run. */
 export const parts: Readonly<Record<string, Part>> = {
-  test: { command: 'npm test', minutes: 6, figuresIn: testCounts },
-  stories: { command: 'npm run test:stories', minutes: 20, figuresIn: testCounts },
-  live: { command: 'npm run test:live', minutes: 24, figuresIn: testCounts },
-  soak: { command: 'npm run test:soak', minutes: 6, figuresIn: testCounts },
-  'newest-node': { command: 'node test/run.mjs newest-node', minutes: 4, figuresIn: testCounts },
+  test: { command: 'npm test', own: /./, minutes: 6, figuresIn: testCounts },
+  stories: {
+    command: 'npm run test:stories',
+    own: /^(?!.*\.test\.tsx?$)|\.story\.test\.ts$/,
+    minutes: 20,
+    figuresIn: testCounts,
+  },
+  live: {
+    command: 'npm run test:live',
+    own: /^(?!.*\.test\.tsx?$)|\.live\.test\.ts$/,
+    minutes: 24,
+    figuresIn: testCounts,
+  },
+  soak: {
+    command: 'npm run test:soak',
+    own: /^bench\/soak\/|^test\/(run\.mjs|sample\.ts)$/,
+    minutes: 6,
+    figuresIn: testCounts,
+  },
+  'newest-node': {
+    command: 'node test/run.mjs newest-node',
+    own: /^(?!.*\.(story|live)\.test\.ts$)/,
+    minutes: 4,
+    figuresIn: testCounts,
+  },
   upgrade: {
     command: upgrade,
+    own: /^test\/rolling-upgrade\./,
     minutes: 2,
     figuresIn: groupsOf(/^ +Tests +(?:(?<passed>\d+) passed|(?<failed>\d+) failed)/m),
   },
   'pull-requests': {
     command: 'npm run bench pull-requests',
+    own: ofBench,
     minutes: 15,
     figuresIn: groupsOf(
       /^(?<caught>\d+) of (?<weakening>\d+) failed, as[\s\S]*?^(?<passed>\d+) of (?<harmless>\d+) passed, as/m,
@@ -70,18 +101,30 @@ export const parts: Readonly<Record<string, Part>> = {
   },
   hosts: {
     command: 'npm run check:hosts',
+    own: /^test\/live-stories\//,
     minutes: 40,
     figuresIn: groupsOf(
       /^(?<same>\d+) same verdict, (?<differ>\d+) differs, (?<unfit>\d+) does not fit, (?<notRun>\d+) not run; (?<sameAtFirst>\d+) same in the first run, (?<repeated>\d+) repeated$/m,
     ),
   },
-  conformance: { command: 'npm run check:conformance', minutes: 20, figuresIn: specCounts },
-  'other-specs': { command: 'npm run check:conformance -- --others', minutes: 45, figuresIn: specCounts },
-  kubernetes: { command: 'npm run check:kubernetes', minutes: 10 },
-  'fast-forward': { command: 'npm run check:fast-forward', minutes: 60 },
-  etcd: { command: 'npm run check:etcd && npm run check:etcd -- --members 3', minutes: 5 },
+  conformance: {
+    command: 'npm run check:conformance',
+    own: /^test\/conformance\//,
+    minutes: 20,
+    figuresIn: specCounts,
+  },
+  'other-specs': {
+    command: 'npm run check:conformance -- --others',
+    own: /^test\/conformance\//,
+    minutes: 45,
+    figuresIn: specCounts,
+  },
+  kubernetes: { command: 'npm run check:kubernetes', own: /^test\/upstream\//, minutes: 10 },
+  'fast-forward': { command: 'npm run check:fast-forward', own: /^test\/fast-forward\//, minutes: 60 },
+  etcd: { command: 'npm run check:etcd && npm run check:etcd -- --members 3', own: /^test\/etcd\//, minutes: 5 },
   linux: {
     command: 'npm run check:linux',
+    own: /^test\/reality\//,
     minutes: 65,
     figuresIn: groupsOf(
       /^(?<measured>\d+) measured, (?<notMeasured>\d+) not measured; (?<differAtFirst>\d+) differ in the first run, (?<differ>\d+) in the end, (?<unknown>\d+) not known$/m,
@@ -90,6 +133,7 @@ export const parts: Readonly<Record<string, Part>> = {
   ...Object.fromEntries(tableLines.map(([, row]) => [`bench:${row}`, benchRow(row)])),
   'bench:release': {
     command: `${withRelease} && npm run --silent bench against "$release/dist"`,
+    own: ofBench,
     minutes: 30,
     figuresIn: jsonLine,
   },

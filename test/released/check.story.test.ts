@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { builtProgram } from '../built.ts';
 import { shapesOf } from './json-shapes.ts';
-import { storedFiles } from './stored-files.ts';
+import { checkedVersions, storedFiles } from './stored-files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-released-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test.each(['0.3.0', '0.4.0'])('a check keeps the corrections in the file of %s, and prints its fields', (version) => {
+test.each(checkedVersions)('a check keeps the corrections in the file of %s, and prints its fields', (version) => {
   const stored = storedFiles.find(({ kind, name }) => kind === 'checked folder' && name.includes(version));
   const cwd = stored?.copyTo(join(folder, version)) ?? '';
   const file = join(cwd, 'troupe-app.yaml');

@@ -49,7 +49,7 @@ test.skipIf(!hasNatsServer).each(served)('the cluster of $name keeps its objects
   const address = `127.0.0.1:${await reservePort()}`;
   const keys = join(cwd, 'joined/.local/state/troupe/joined');
   for (const file of readdirSync(keys).map((name) => join(keys, name, 'machine.json')))
-    writeFileSync(file, readFileSync(file, 'utf8').replace('127.0.0.1:4222', address));
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/127\.0\.0\.1:\d+/, address));
   const authority = readFileSync(join(cwd, 'first/pki/ca.crt'), 'utf8');
 
   const up = `up --serve-nats ${address} --name a --nodes 0 --data-dir first --port 0 --kubeconfig kubeconfig`;

@@ -5,7 +5,7 @@
  * Each is parsed beside its present spelling, and some are run both ways.
  */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -20,9 +20,9 @@ const stored = (name: string) => join(import.meta.dirname, name);
 const folder = mkdtempSync(join(tmpdir(), 'troupe-spellings-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const released = ['0.2.0', '0.3.0', '0.4.0']
-  .flatMap((version) =>
-    readFileSync(stored(`spellings/${version}.txt`), 'utf8')
+const released = readdirSync(stored('spellings'))
+  .flatMap((name) =>
+    readFileSync(stored(`spellings/${name}`), 'utf8')
       .trimEnd()
       .split('\n'),
   )

@@ -28,6 +28,9 @@ export interface StoredFile {
 const here = import.meta.dirname;
 const namesIn = (folder: string) => readdirSync(join(here, folder)).map((name) => `${folder}/${name}`);
 
+/** The releases of which `written/` and `output/` have a check. */
+export const checkedVersions = namesIn('output').flatMap((name) => /^output\/(.*)-check\.json$/.exec(name)?.[1] ?? []);
+
 /** What each archive of `written/` has. */
 const writtenFiles = {
   'init/story.yaml': 'story',
@@ -46,10 +49,12 @@ export const storedFiles: readonly StoredFile[] = [
     Object.entries(writtenFiles).map(([path, kind]) => archivedFile(name, path, kind)),
   ),
   ...namesIn('flight-recorders').map((name) => archivedFile(name, 'flight-recorder', 'flight recorder')),
-  ...['written/0.3.0.tar.gz', 'written/0.4.0.tar.gz'].flatMap((name) => [
-    archivedFile(name, 'checked', 'checked folder'),
-    archivedFile(name, 'checked/.troupe/rollout-ui.yaml', 'story'),
-  ]),
+  ...checkedVersions
+    .map((version) => `written/${version}.tar.gz`)
+    .flatMap((name) => [
+      archivedFile(name, 'checked', 'checked folder'),
+      archivedFile(name, 'checked/.troupe/rollout-ui.yaml', 'story'),
+    ]),
   ...namesIn('served').map((name) => archivedFile(name, 'first', 'folder of a first host')),
 ];
 

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { externalMachine } from '../../cluster/cluster-part.ts';
 import { groupMachinesMax } from '../../cluster/cluster-spec.ts';
 import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
-import { clockOf } from '../../deploy/hosts/cluster-clock.ts';
+import { clockOf, speedOf } from '../../deploy/hosts/cluster-clock.ts';
 import { addonHashesOf, describeNodes, describeRoles, nodesOfHost } from '../../deploy/hosts/cluster-document.ts';
 import { defaultHostFolder, HostFolder } from '../../deploy/hosts/host-folder.ts';
 import { checkKeyRights } from '../../deploy/hosts/key-rights.ts';
@@ -247,8 +247,8 @@ export class HostSession extends LiveSession<HostOptions> {
     const { entry, document } = membership;
     if (seed !== undefined && seed !== String(document.seed))
       this.output.warn(`--seed ${seed} has no effect: cluster ${cluster} already has the seed ${document.seed}`);
-    const { speed = 1 } = newCluster ?? {};
-    if (speed !== 1 && speed !== clockOf(document).speed)
+    const speed = speedOf(newCluster ?? {});
+    if (speed !== 1 && speed !== speedOf(clockOf(document)))
       this.output.warn(`--speed has no effect: cluster ${cluster} already exists; use troupe cluster speed ${speed}`);
     if (saved !== undefined && addonHashesOf(saved.frame) !== addonHashesOf(document.frame))
       this.output.warn('the add-ons have changed since the last start of this host; all hosts need the same versions');

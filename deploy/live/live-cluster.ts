@@ -29,6 +29,8 @@ import { storedVolumes, unstoredVolumes } from './volume-disks.ts';
 export interface HostPart {
   readonly part: ClusterPart;
   readonly transport: Transport;
+  /** Says how fast the cluster runs while it lags, and which host limits it. */
+  readonly explainLag?: () => string | undefined;
 }
 
 /** The options of a live cluster. */
@@ -110,7 +112,7 @@ export class LiveCluster {
       fingerprint: options.record !== undefined,
       wall: {
         speed,
-        onLag: (behindMs) => warn(describeLag(behindMs, this.engine)),
+        onLag: (behindMs) => warn(describeLag(behindMs, this.engine, hostPart?.explainLag?.())),
         ...(time !== undefined && { time }),
       },
       ...((disks ?? volumes) !== undefined && { disks: diskAt }),
@@ -268,7 +270,7 @@ function describeFailure(path: string, error: Error): string {
   return `${path} cannot be written: ${isFullDiskError(error) ? 'its disk is full; free up some space' : error.message}`;
 }
 
-function describeLag(behindMs: number, { isLimitedByDisk }: Engine): string {
+function describeLag(behindMs: number, { isLimitedByDisk }: Engine, ofHosts: string | undefined): string {
   const cause = isLimitedByDisk ? ', because it waits for the disk; put --data-dir on a faster one' : '';
-  return `the run cannot keep up: it is ${(behindMs / 1000).toFixed(1)} s behind the clock${cause}`;
+  return `the run cannot keep up: it is ${(behindMs / 1000).toFixed(1)} s behind the clock${cause}${ofHosts ? `; ${ofHosts}` : ''}`;
 }

@@ -2,7 +2,7 @@
 
 import type { RunStatistics } from '../../engine/core/engine-core.ts';
 import type { Engine } from '../../engine/engine.ts';
-import type { NatsTransportStatistics } from '../../engine/nats/nats-transport.ts';
+import type { NatsTransportStatistics } from '../../engine/nats/transport-options.ts';
 import type { Histogram } from './metric-family.ts';
 
 /** A running cluster, or the part of it on one host. */
@@ -26,6 +26,7 @@ export interface HostNetwork {
   /** The hosts that have joined and not left, this one included. */
   readonly hosts: () => number;
   readonly lease: { isCertainlyValid(): boolean; readonly ageMs: number };
+  readonly pace: { readonly realSpeed: number; readonly slowdown: { readonly limitedBy: string } | undefined };
   readonly nats: { readonly isConnected: boolean };
   readonly transport: { readonly statistics: NatsTransportStatistics };
   /** The round trips to the NATS server, in seconds. */

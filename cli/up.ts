@@ -352,7 +352,7 @@ function decideFirstHost(options: ClusterOptions & { seed?: string | undefined }
     modules: spec.addons ?? [],
     roles:
       roles.length === 0
-        ? initialRoles(spec.controlPlane)
+        ? initialRoles({ ...spec.controlPlane, ...(options.apiServers !== undefined && { apiserver: 1 }) })
         : explainErrors(() => parseRoles(roles.join(','), spec.addons)),
     nodes: nodeGroupsOf(requested).filter(({ count }) => count > 0),
   };

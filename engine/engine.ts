@@ -330,7 +330,7 @@ export class Engine extends FaultInjector {
 
   /** Whether the whole run has spent most of the last seconds waiting for real disks. */
   get isLimitedByDisk(): boolean {
-    return this.wallClock !== undefined && this.core.diskWait.at(this.wallClock.time.now()) > 0.5;
+    return this.wallClock !== undefined && this.core.diskWait.at(this.wallClock.time.now()) > 0.75;
   }
 
   /** Waits until real disks have finished their work, and closes them. The run cannot continue after that. */

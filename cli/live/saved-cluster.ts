@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { groupMachinesMax } from '../../cluster/cluster-spec.ts';
-import type { DataFolder } from '../../deploy/live/data-folder.ts';
+import { DataError, type DataFolder } from '../../deploy/live/data-folder.ts';
 import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { prepareHeapFor } from '../shared/larger-heap.ts';
@@ -29,6 +29,10 @@ export function decideClusterToStart(
   version: string,
 ): ClusterToStart {
   const saved = folder?.readDescription();
+  if (folder !== undefined && saved !== undefined && 'host' in saved.cluster) {
+    const fix = 'add the --hosts, --serve-nats or --nats that it was started with, or use another folder';
+    throw new DataError(folder.path, 'has the data of a cluster of several hosts', fix);
+  }
   const base = saved && withPresentAddons(saved.cluster, options);
   const requested = parseClusterOptions(options, base?.cluster);
   const wantedSeed = parseSeed(options.seed);

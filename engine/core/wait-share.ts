@@ -1,7 +1,7 @@
 /** The share of the last few seconds that a live run has spent waiting for something. */
 
 /** ms after which a moment counts half as much. */
-const halfLifeMs = 1000;
+const halfLifeMs = 1500;
 
 /** A moving average of a wait that comes and goes. Its times are real ms. */
 export class WaitShare {

@@ -22,9 +22,9 @@ async function runHost(options: HostOptions, { log }: CommandOutput): Promise<nu
     log,
     advise: () => {},
     print: (line: string) => log.write('info', line),
-    warn: (text: string, { isLogged } = { isLogged: false }) => {
+    warn: (text: string, { isLogged = false, isShared = false } = {}) => {
       if (!isLogged) log.write('warn', text);
-      void send({ is: 'warning', text });
+      if (!isShared) void send({ is: 'warning', text });
     },
     ready: () => void send({ is: 'ready' }),
   };

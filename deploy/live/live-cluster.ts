@@ -57,8 +57,8 @@ export interface LiveClusterOptions {
   readonly time?: TimeSource;
   /** In a cluster of several hosts: the part that runs here, and the transport to the others. */
   readonly hostPart?: HostPart;
-  /** Called with problems, in words for people. With `isLogged` the log has it already. */
-  readonly warn: (message: string, options?: { readonly isLogged: boolean }) => void;
+  /** Called with problems, in words for people. With `isLogged` the log has it already; with `isShared` all hosts say it. */
+  readonly warn: (message: string, options?: { readonly isLogged: boolean; readonly isShared?: boolean }) => void;
   /** Gets what the actors log. */
   readonly log?: Log;
   /** Observes the run from its first actor on. */
@@ -112,7 +112,11 @@ export class LiveCluster {
       fingerprint: options.record !== undefined,
       wall: {
         speed,
-        onLag: (behindMs) => warn(describeLag(behindMs, this.engine, hostPart?.explainLag?.())),
+        onLag: (behindMs) =>
+          warn(describeLag(behindMs, this.engine, hostPart?.explainLag?.()), {
+            isLogged: false,
+            isShared: !this.engine.isLimitedByDisk,
+          }),
         ...(time !== undefined && { time }),
       },
       ...((disks ?? volumes) !== undefined && { disks: diskAt }),

@@ -194,7 +194,7 @@ class Workshop {
   }
 
   #command(line: string, home: string, folder: string) {
-    console.log(`troupe ${line.slice(0, 100)}`);
+    console.log(`troupe ${line.replace(/--token \S+/, '--token …')}`);
     const options = { cwd: this.path(folder), env: { PATH: process.env.PATH, HOME: this.path(home) } };
     return [process.execPath, [this.#program, ...line.split(' ')], options] as const;
   }

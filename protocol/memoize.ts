@@ -58,3 +58,8 @@ export function getOrCreate<Key, Value>(
   map.set(key, value);
   return value;
 }
+
+/** Returns whether two lists have the very same items, in the same order. */
+export function hasSameItems(a: readonly unknown[], b: readonly unknown[]): boolean {
+  return a.length === b.length && a.every((item, i) => item === b[i]);
+}

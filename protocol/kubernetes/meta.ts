@@ -11,12 +11,18 @@ export function objectKey(object: { metadata: { namespace?: string; name: string
 /** Returns the key for a namespace and name. */
 export function keyOf(namespace: string | undefined, name: string): string {
   if (namespace === undefined || namespace === '') return name;
-  if (name !== last.name || namespace !== last.namespace) last = { namespace, name, key: `${namespace}/${name}` };
-  return last.key;
+  // An object that was not validated may have no name.
+  const text = `${name}`;
+  const place = (text.charCodeAt(text.length - 1) * 37 + text.charCodeAt(text.length - 2)) & (recentKeys.length - 1);
+  const recent = recentKeys[place];
+  if (recent !== undefined && recent.name === name && recent.namespace === namespace) return recent.key;
+  const key = `${namespace}/${name}`;
+  recentKeys[place] = { namespace, name, key };
+  return key;
 }
 
-/** The last key. It is cached because several actors in a row look up the same changed object. */
-let last = { namespace: '', name: '', key: '/' };
+/** Recent keys by the end of their names. Many actors look up the same few changed objects, and a new text is hashed anew. */
+const recentKeys = new Array<{ namespace: string; name: string; key: string } | undefined>(256).fill(undefined);
 
 /** Splits a key. The namespace is empty for a cluster-scoped object. */
 export function splitKey(key: string): { namespace: string; name: string } {

@@ -158,10 +158,10 @@ function handleNodeChange(state: KubeProxyState, { type, object }: ObjectDelta):
 
 function handleSliceChange(state: KubeProxyState, change: ObjectDelta): void {
   applyChange(state.slices, change, sliceIndexers);
-  for (const slice of [change.object, change.old]) {
-    const service = slice && serviceKeyOf(slice as EndpointSlice);
-    if (service !== undefined) state.changed.add(service);
-  }
+  const service = serviceKeyOf(change.object as EndpointSlice);
+  const before = change.old && serviceKeyOf(change.old as EndpointSlice);
+  if (service !== undefined) state.changed.add(service);
+  if (before !== undefined && before !== service) state.changed.add(before);
 }
 
 /**

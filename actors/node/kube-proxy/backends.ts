@@ -4,7 +4,7 @@ import {
   isEndpointReady,
   isServingWhileTerminating,
 } from '../../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
+import { getOrCreate, hasSameItems } from '../../../protocol/memoize.ts';
 import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import type { Endpoint, EndpointSlice, ServicePort } from '../../../protocol/objects.ts';
 
@@ -57,16 +57,12 @@ export function backendsOf(slices: readonly EndpointSlice[], port: ServicePort):
   const [first] = slices;
   if (first === undefined) return noBackends;
   let known = merged.get(first);
-  if (known === undefined || !isSameList(known.slices, slices)) {
+  if (known === undefined || !hasSameItems(known.slices, slices)) {
     known = { slices, byPort: new Map() };
     merged.set(first, known);
   }
   const key = `${port.name ?? ''}/${port.protocol ?? 'TCP'}`;
   return getOrCreate(known.byPort, key, () => mergeBackends(slices, key));
-}
-
-function isSameList(a: readonly unknown[], b: readonly unknown[]): boolean {
-  return a.length === b.length && a.every((item, i) => item === b[i]);
 }
 
 function mergeBackends(slices: readonly EndpointSlice[], portKey: string): PortBackends {

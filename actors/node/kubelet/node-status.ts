@@ -11,6 +11,7 @@ import {
   type Quantity,
   subtractQuantities,
 } from '../../../protocol/kubernetes/quantity.ts';
+import { memoizeByPair } from '../../../protocol/memoize.ts';
 import type { EvictionSignal, RuntimeCondition } from '../../../protocol/messages/cri.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';
 import { gpuLabels } from '../../../protocol/node-gpus.ts';
@@ -59,13 +60,15 @@ function capacityOf({ capacity }: NodeConfig): Record<string, string> {
 }
 
 /** Returns what the scheduler can give to pods: their limit without the hard eviction thresholds and the huge pages. */
-export function allocatableOf(node: NodeConfig, config: KubeletConfig): Record<string, string> {
-  const hugePages = Object.entries(node.capacity).flatMap(([name, memory]) =>
-    name.startsWith('hugepages-') ? { memory } : [],
-  );
-  const computed = subtract(node, [...reservationsOf(node, config), evictionReserve(node, config), ...hugePages]);
-  return node.allocatable === undefined ? computed : { ...computed, ...node.allocatable };
-}
+export const allocatableOf = memoizeByPair(
+  (node: NodeConfig, config: KubeletConfig): Readonly<Record<string, string>> => {
+    const hugePages = Object.entries(node.capacity).flatMap(([name, memory]) =>
+      name.startsWith('hugepages-') ? { memory } : [],
+    );
+    const computed = subtract(node, [...reservationsOf(node, config), evictionReserve(node, config), ...hugePages]);
+    return node.allocatable === undefined ? computed : { ...computed, ...node.allocatable };
+  },
+);
 
 /** Returns the bytes of memory that all pods together can use: the limit of their control group. */
 export function podsMemoryBytes(node: NodeConfig, config: KubeletConfig): number {

@@ -1,11 +1,20 @@
 /** The environment variables with the addresses of a namespace's Services. */
 
+import { hasSameItems } from '../../../protocol/memoize.ts';
 import type { Service, ServicePort } from '../../../protocol/objects.ts';
 
+/** The last result for the Services of each namespace, by the last of them. Kubelets that see the same ones share it. */
+const shared = new WeakMap<Service, { services: readonly Service[]; variables: Record<string, string> }>();
+
 /** Returns `{SVC}_SERVICE_HOST`, `{SVC}_SERVICE_PORT` and the docker-link variables of Services (kubelet's envvars). */
-export function serviceVariables(services: Iterable<Service>): Record<string, string> {
+export function serviceVariables(services: readonly Service[]): Readonly<Record<string, string>> {
+  const last = services.at(-1);
+  if (last === undefined) return {};
+  const known = shared.get(last);
+  if (known !== undefined && hasSameItems(known.services, services)) return known.variables;
   const variables: Record<string, string> = {};
   for (const service of services) addVariables(variables, service);
+  shared.set(last, { services, variables });
   return variables;
 }
 

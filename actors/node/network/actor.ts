@@ -27,7 +27,7 @@ import { machine } from './machine.ts';
 import { handlePolicyChanges, watchPolicies } from './policy/watch-policies.ts';
 import { nextHop } from './probe-hops.ts';
 import { handleReflectors, reflectorInformer, watchReflectors } from './route-reflectors.ts';
-import { makeRoutes } from './routes.ts';
+import { routesOf } from './routes.ts';
 import { applyRules } from './services.ts';
 import { initialState, type NetworkSelf } from './state.ts';
 import { deleteStaleFlows } from './udp-flows.ts';
@@ -171,7 +171,7 @@ function handleNode(self: NetworkSelf, { body }: InformerChanged): void {
 function storeRoutes(self: NetworkSelf, event: RequestSucceeded): void {
   const { state } = self;
   const { items } = event.body.object as unknown as KubernetesList;
-  state.routes = makeRoutes(items as readonly Node[], (node) => neighbour(self, node, 'network'));
+  state.routes = routesOf(clusterOf(self.address), items as readonly Node[]);
   state.neighbours.clear();
   state.routesLearnedAt = self.monotonic();
 }

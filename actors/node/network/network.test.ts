@@ -28,7 +28,7 @@ import {
 } from './conntrack.ts';
 import { flags } from './flags.ts';
 import { addressNumber, addressText, parseSubnet, subnetContains } from './ipv4.ts';
-import { makeRoutes, routeTo } from './routes.ts';
+import { routesOf, routeTo } from './routes.ts';
 import { applyRules, emptyTable, pickEndpoint, type ServicePort, type ServiceTable } from './services.ts';
 
 const subnet = (cidr: string) => parseSubnet(cidr) as NonNullable<ReturnType<typeof parseSubnet>>;
@@ -85,14 +85,11 @@ describe('routes', () => {
       spec: { podCIDR },
       status: { addresses: [{ type: 'InternalIP', address }] },
     }) as unknown as Node;
-  const routes = makeRoutes(
-    [
-      node('a', '10.244.1.0/24', '192.168.0.1'),
-      node('b', '10.244.0.0/16', '192.168.0.2'),
-      node('c', '', '192.168.0.3'),
-    ],
-    (name) => `c.node.${name}.network`,
-  );
+  const routes = routesOf('c', [
+    node('a', '10.244.1.0/24', '192.168.0.1'),
+    node('b', '10.244.0.0/16', '192.168.0.2'),
+    node('c', '', '192.168.0.3'),
+  ]);
 
   test.each([
     ['10.244.1.7', 'c.node.a.network'],
@@ -101,6 +98,15 @@ describe('routes', () => {
     ['10.96.0.1', undefined],
   ])('to %s lead by %s, since the longest prefix wins', (ip, destination) => {
     expect(routeTo(routes, ip)).toBe(destination);
+  });
+
+  test('are shared by nodes that list the same, while one with an older list keeps its own', () => {
+    const listed = (podCIDR: string, cluster = 'c') => routesOf(cluster, [node('a', podCIDR, '192.168.0.1')]);
+    const old = listed('10.244.1.0/24');
+    expect(listed('10.244.1.0/24').subnets).toBe(old.subnets);
+    expect(routeTo(listed('10.244.2.0/24'), '10.244.1.7')).toBeUndefined();
+    expect(routeTo(listed('10.244.2.0/24', 'd'), '10.244.2.7')).toBe('d.node.a.network');
+    expect(routeTo(old, '10.244.1.7')).toBe('c.node.a.network');
   });
 });
 

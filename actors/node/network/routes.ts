@@ -1,6 +1,8 @@
 /** The routes to other nodes, from the pod subnets and node addresses in the API. */
 
+import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { Node } from '../../../protocol/objects.ts';
+import { nodeAddress } from '../../../protocol/subjects.ts';
 import { addressNumber, baseOf, parseSubnet } from './ipv4.ts';
 
 /** The routes to all nodes, as plain data. */
@@ -18,11 +20,32 @@ export function emptyRoutes(): NodeRoutes {
   return { subnets: [], nodes: new Map() };
 }
 
-/** Returns the routes to nodes. `networkOf` returns the address of a node's network actor. */
-export function makeRoutes(nodes: readonly Node[], networkOf: (node: string) => string): NodeRoutes {
+/** The last routes. All nodes that list the same subnets and addresses share their tables, which have a row for each node. */
+let last = { cluster: '', nodes: [] as readonly Node[], routes: emptyRoutes() };
+
+/** Returns the routes to the listed nodes of a cluster. */
+export function routesOf(cluster: string, nodes: readonly Node[]): NodeRoutes {
+  const isSame =
+    cluster === last.cluster &&
+    nodes.length === last.nodes.length &&
+    nodes.every((node, i) => hasSameRoutes(node, last.nodes[i] as Node));
+  last = { cluster, nodes, routes: isSame ? last.routes : makeRoutes(cluster, nodes) };
+  return { subnets: last.routes.subnets, nodes: last.routes.nodes };
+}
+
+function hasSameRoutes(a: Node, b: Node): boolean {
+  if (a === b) return true;
+  return (
+    a.metadata.name === b.metadata.name &&
+    a.spec?.podCIDR === b.spec?.podCIDR &&
+    deepEqual(a.status?.addresses, b.status?.addresses)
+  );
+}
+
+function makeRoutes(cluster: string, nodes: readonly Node[]): NodeRoutes {
   const routes = emptyRoutes();
   for (const node of nodes) {
-    const network = networkOf(node.metadata.name);
+    const network = nodeAddress(cluster, node.metadata.name, 'network');
     for (const { type, address } of node.status?.addresses ?? []) {
       if (type === 'InternalIP') routes.nodes.set(address, network);
     }

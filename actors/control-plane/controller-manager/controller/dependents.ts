@@ -24,7 +24,8 @@ export const dependentIndexers: Indexers<KubernetesObject> = {
 export function candidatesOf<T extends KubernetesObject>(dependents: Store<T>, { metadata }: KubernetesObject): T[] {
   const owned = byIndex(dependents, 'owner', metadata.uid ?? '');
   const orphans = byIndex(dependents, 'orphans', metadata.namespace ?? '');
-  return [...owned.values(), ...orphans.values()];
+  // V8 copies a single map much faster.
+  return orphans.size === 0 ? [...owned.values()] : [...owned.values(), ...orphans.values()];
 }
 
 /**

@@ -223,12 +223,15 @@ function changePods(
 
 function rollOut(self: DaemonSetSelf, sync: DaemonSetSync, key: string) {
   const { set, lineage } = sync;
+  const hash = hashOf(sync);
+  if (lineage.pods.owned.every((pod) => isUpdated(set, pod, hash)))
+    return changePods(self, { ...sync, isRolling: true }, key, [], []);
   const podsByNode = byNode(lineage.pods.owned, nodeOf);
   const fitOf = nodeFitFor(set);
   const nodes = new Map([...self.state.known.nodes.objects].map(([name, node]) => [name, fitOf(node).isDue]));
   const dueNodes = [...nodes].filter(([, isDue]) => isDue);
   for (const [name] of dueNodes) if (!podsByNode.has(name)) podsByNode.set(name, []);
-  const next = nextRolloutStep(set, podsByNode, (node) => nodes.get(node), dueNodes.length, hashOf(sync), self.now());
+  const next = nextRolloutStep(set, podsByNode, (node) => nodes.get(node), dueNodes.length, hash, self.now());
   return next.failure === undefined
     ? changePods(self, { ...sync, isRolling: true }, key, next.nodes, next.old)
     : writeStatus(self, { ...sync, failure: next.failure });
@@ -266,7 +269,7 @@ function makeStatus(
 ): DaemonStatus {
   let [desired, current, misscheduled, ready, updated, available] = [0, 0, 0, 0, 0, 0];
   for (const node of nodes) {
-    const [pod] = (podsByNode.get(node.metadata.name) ?? []).toSorted(byAge);
+    const pod = podsByNode.get(node.metadata.name)?.reduce((oldest, one) => (byAge(one, oldest) < 0 ? one : oldest));
     if (!fitOf(node).isDue) {
       if (pod !== undefined) misscheduled++;
       continue;

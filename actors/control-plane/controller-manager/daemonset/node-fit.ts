@@ -13,6 +13,7 @@ export interface NodeFit {
 }
 
 const none: NodeFit = { isDue: false, mayStay: false };
+const fits: NodeFit = { isDue: true, mayStay: true };
 
 /** Returns a function that decides this for a node. It ignores free resources, which only the scheduler checks. */
 export function nodeFitFor(set: DaemonSet): (node: Node) => NodeFit {
@@ -24,6 +25,7 @@ export function nodeFitFor(set: DaemonSet): (node: Node) => NodeFit {
     if (nodeName && nodeName !== node.metadata.name) return none;
     if (!matchesRequired(nodeAffinity, node)) return none;
     const taints = node.spec?.taints ?? [];
+    if (taints.length === 0) return fits;
     const noExecuteTaints = taints.filter(({ effect }) => effect === 'NoExecute');
     const noScheduleTaints = taints.filter(({ effect }) => effect === 'NoSchedule');
     const mayStay = findUntoleratedTaint(noExecuteTaints, tolerations) === undefined;

@@ -4,7 +4,7 @@ import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
 import { isDeleting } from '../../../../protocol/kubernetes/meta.ts';
 import type { DaemonSet, Pod } from '../../../../protocol/objects.ts';
 import { revisionLabel } from '../history/revisions.ts';
-import { isAvailable, isEnded } from '../pods/pod-state.ts';
+import { isActive, isAvailable, isEnded } from '../pods/pod-state.ts';
 import type { NodeFit } from './node-fit.ts';
 
 /** The changes to the pods of a node. */
@@ -25,6 +25,7 @@ export function podsShouldBeOnNode(
   nowMs: number,
 ): NodePodChanges {
   if (pods.length === 0) return { isMissing: fit.isDue, surplus: [], ended: [] };
+  if (pods.length === 1 && fit.mayStay && pods.every(isActive)) return { isMissing: false, surplus: [], ended: [] };
   const staying = pods.filter((pod) => !isDeleting(pod));
   if (!fit.mayStay) return { isMissing: false, surplus: staying, ended: [] };
   const ended = staying.filter(isEnded);

@@ -56,11 +56,12 @@ function handleOwnerChange({ state }: ControllerSelf<OwnerCache>, change: Object
   const { known, queue } = state;
   const owner = change.object as PodOwner;
   const key = objectKey(owner);
+  const before = known.owners.objects.get(key);
   applyChange(known.owners, change, ownerIndexers);
   // An owner that is created again under the same name starts without expectations.
   if (change.type === 'DELETED') known.expectations.delete(key);
   if (change.type === 'DELETED') known.selectors.delete(key);
-  else known.selectors.set(key, selectorOf(owner));
+  else if (before?.spec !== owner.spec) known.selectors.set(key, selectorOf(owner));
   add(queue, key);
 }
 

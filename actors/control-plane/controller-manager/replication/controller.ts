@@ -8,6 +8,7 @@ import {
   matchNothing,
   type Selector,
 } from '../../../../protocol/kubernetes/selectors/label-selectors.ts';
+import { memoizeItems } from '../../../../protocol/memoize.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
 import {
   adoptCalls,
@@ -175,14 +176,24 @@ function beginSync(self: ReplicationSelf, key: string) {
   }
   const selector = known.selectors.get(key) ?? matchNothing;
   const candidates = candidatesOf(known.pods, rc);
-  const decision = decideOwnership(rc, selector, candidates.filter(isActive));
+  const { uid } = rc.metadata;
+  const isSteady = uid !== undefined && keepersOf(selector, candidates).every((keeper) => keeper === uid);
+  const decision = isSteady
+    ? { owned: candidates, adopt: [], release: [] }
+    : decideOwnership(rc, selector, candidates.filter(isActive));
   return enter('claiming', {
     rc,
     isDue: areExpectationsMet(known.expectations, key, self.monotonic()),
     pods: makeClaim(rc, { owner: known.kind.resource, object: 'pods' }, decision),
-    terminating: known.kind.kind === 'ReplicaSet' ? countTerminating(rc, selector, candidates) : undefined,
+    terminating:
+      known.kind.kind === 'ReplicaSet' ? countTerminating(rc, selector, isSteady ? [] : candidates) : undefined,
   });
 }
+
+/** Returns the uid of the controller of each pod that is active and selected. Mostly all are, and nothing is to decide. */
+const keepersOf = memoizeItems((selector: Selector, pod: Pod) =>
+  isActive(pod) && matchesLabels(selector, pod.metadata.labels) ? controllerOf(pod)?.uid : undefined,
+);
 
 function countTerminating({ metadata }: ReplicaOwner, selector: Selector, pods: readonly Pod[]): number {
   const isOwn = (pod: Pod) => controllerOf(pod)?.uid === metadata.uid && matchesLabels(selector, pod.metadata.labels);

@@ -2,6 +2,7 @@
 
 import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
 import { matchesLabels, selectorFromLabels } from '../../../../protocol/kubernetes/selectors/label-selectors.ts';
+import { hasSameItems, memoizeByObject, memoizeItems } from '../../../../protocol/memoize.ts';
 import type { Pod, ReplicationController } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
 import type { ReplicaOwner } from '../pods/owner-kinds.ts';
@@ -24,14 +25,13 @@ export function makeStatus(
   failure: string | undefined,
   nowMs: number,
 ): ReplicaStatus {
-  const template = selectorFromLabels(rc.spec.template?.metadata?.labels);
   const minReadySeconds = rc.spec.minReadySeconds ?? 0;
   let [labelled, ready, available] = [0, 0, 0];
-  for (const pod of pods) {
-    if (matchesLabels(template, pod.metadata.labels)) labelled++;
-    if (!isReady(pod)) continue;
+  for (const replica of replicasOf(rc.spec, pods)) {
+    if (replica.isLabelled) labelled++;
+    if (!replica.isReady) continue;
     ready++;
-    if (isAvailable(pod, minReadySeconds, nowMs)) available++;
+    if (minReadySeconds === 0 || isAvailable(replica.pod, minReadySeconds, nowMs)) available++;
   }
   const conditions = conditionsOf(rc, pods.length, failure, nowMs);
   const { generation } = rc.metadata;
@@ -46,6 +46,16 @@ export function makeStatus(
     ...(conditions.length > 0 && { conditions }),
   };
 }
+
+const replicasOf = memoizeItems(({ template }: ReplicaOwner['spec'], pod: Pod) => ({
+  pod,
+  isLabelled: matchesLabels(templateSelector(template ?? {}), pod.metadata.labels),
+  isReady: isReady(pod),
+}));
+
+const templateSelector = memoizeByObject(({ metadata }: NonNullable<ReplicaOwner['spec']['template']>) =>
+  selectorFromLabels(metadata?.labels),
+);
 
 function conditionsOf(
   { spec, status }: ReplicaOwner,
@@ -75,11 +85,7 @@ export function isStatusCurrent(rc: ReplicaOwner, next: ReplicaStatus): boolean 
     (status.availableReplicas ?? 0) === (next.availableReplicas ?? 0) &&
     status.terminatingReplicas === next.terminatingReplicas &&
     (status.observedGeneration ?? 0) === (metadata.generation ?? 0) &&
-    isSameConditions(status.conditions ?? [], next.conditions ?? [])
+    // Only the failure condition is ever added or removed, and the others are kept.
+    hasSameItems(status.conditions ?? [], next.conditions ?? [])
   );
-}
-
-/** Compares conditions by identity. Only the failure condition is ever added or removed, and the others are kept. */
-function isSameConditions(a: readonly Condition[], b: readonly Condition[]): boolean {
-  return a.length === b.length && a.every((condition, i) => condition === b[i]);
 }

@@ -3,7 +3,7 @@
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { memoizeByObject } from '../../../../protocol/memoize.ts';
-import type { VolumeWrite } from '../../../../protocol/messages/container.ts';
+import type { ContainerInput, VolumeWrite } from '../../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { folderPath } from '../../../../protocol/messages/volume-files.ts';
 import { checkDataDirectory } from '../../../programs/files/data-directories.ts';
@@ -37,6 +37,20 @@ export function fileSystemOf(kernel: Kernel, isBatched = false): FileSystem {
     hasBelow: (path) => hasBelow(state, path) || kernelPathsAt(kernel, path).some((one) => one.startsWith(`${path}/`)),
     versionOf: (path) => versionOf(state, path),
   });
+}
+
+/** The last file of its image that each container has read. A web server reads the same page for every probe. */
+const lastImageFiles = new WeakMap<ContainerInput, { readonly path: string; readonly text: string }>();
+
+/** Returns the content of a file, or undefined if there is none that the container's user may read. */
+export function readText(kernel: Kernel, path: string): string | undefined {
+  const { input, written, fileChanges } = kernel.self.state;
+  if ((written ?? input.config.volumes ?? fileChanges) !== undefined) return fileSystemOf(kernel).read(path);
+  const last = lastImageFiles.get(input);
+  if (last?.path === path) return last.text;
+  const text = fileSystemOf(kernel).read(path);
+  if (text !== undefined && text === imageFilesOf(input, path)?.[path]) lastImageFiles.set(input, { path, text });
+  return text;
 }
 
 /** Returns why a described program cannot write where it has to. */

@@ -35,7 +35,7 @@ import { portKey } from '../../network/host-ports.ts';
 import { beginWork, setIdleLoad } from './cpu.ts';
 import * as executables from './executables.ts';
 import { sendChanges } from './file-batches.ts';
-import { fileSystemOf } from './file-store.ts';
+import { fileSystemOf, readText } from './file-store.ts';
 import * as writes from './file-writes.ts';
 import type { Kernel, ProgramTable } from './kernel.ts';
 import { fetchCounters } from './kernel-counters.ts';
@@ -295,7 +295,7 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     return containerUser(this.input.config, this.input.workload);
   }
   readFile(path: string) {
-    const text = this.fileSystem().read(path);
+    const text = readText(this, path);
     if (text === undefined && /^\/(proc|sys)\//.test(path)) this.notSimulated(`the file ${path}`);
     return text;
   }

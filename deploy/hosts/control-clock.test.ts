@@ -5,7 +5,7 @@ import { Engine } from '../../engine/engine.ts';
 import { doer } from '../../engine/testing/actors.ts';
 import type { TimeRequest } from '../live/time-control.ts';
 import { clusterTimeOf } from './cluster-clock.ts';
-import { documentFormatWithClock } from './cluster-document.ts';
+import { documentFormatAtMax, documentFormatWithClock } from './cluster-document.ts';
 import { type ClockLink, controlHostsTime } from './control-clock.ts';
 import { DocumentStore } from './document-store.ts';
 import { HostClock } from './host-clock.ts';
@@ -75,6 +75,29 @@ test('the speed changes on all hosts, and one that joins later adopts it', async
   // Wall clocks count whole ms.
   expect(Math.max(...times()) - Math.min(...times())).toBeLessThanOrEqual(10);
   expect(hosts.get('c')?.printed).toEqual(['the cluster runs at speed 10']);
+});
+
+test('at speed max the clock stays ahead of the hosts, and earlier releases can join again afterwards', async () => {
+  const { now, speed } = await control({ do: 'speed', speed: 'max' });
+  await nats.time.pass(3_000);
+  expect([speed, nats.document?.format]).toEqual(['max', documentFormatAtMax]);
+  expect(Math.max(...times()) - now).toBeGreaterThan(3_600_000);
+  expect(Math.max(...times())).toBeLessThanOrEqual(clusterTimeOf(nats.document ?? {}, nats.time.wall()) + 1);
+  expect(await control({ do: 'pause' })).toMatchObject({ speed: 'max', isPaused: true });
+  await control({ do: 'speed', speed: 1 });
+  const resumed = await control({ do: 'resume' });
+  await nats.time.pass(1_000);
+  for (const time of times()) expect(time - resumed.now).toBeCloseTo(1_000, -2);
+  expect(nats.document?.format).toBe(documentFormatWithClock);
+});
+
+test('a machine that has slept makes up the time', async () => {
+  const clock = hosts.get('b')?.host.clock as VirtualHost['clock'];
+  clock.suspend();
+  await nats.time.pass(5_000);
+  clock.resume();
+  await nats.time.pass(1_000);
+  expect(Math.max(...times()) - Math.min(...times())).toBeLessThanOrEqual(1);
 });
 
 test('a host that joins a paused cluster stands at its time', async () => {

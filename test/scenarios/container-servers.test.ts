@@ -174,3 +174,12 @@ test('a pod that is deleted during its launch never starts', () => {
   cluster.advance(5000);
   expect(cluster.find('pods', name)).toBeUndefined();
 });
+
+test('a stock server no longer serves a page of its image after it was removed', () => {
+  const name = createPod({ image: 'nginx', readinessProbe: { httpGet: { path: '/', port: 80 } } });
+  const isReady = () => cluster.get<Pod>('pods', name).status?.containerStatuses?.[0]?.ready;
+  expect(isReady()).toBe(true);
+  cluster.exec(name, ['rm', '/usr/share/nginx/html/index.html']);
+  cluster.advance(40_000);
+  expect(isReady()).toBe(false);
+});

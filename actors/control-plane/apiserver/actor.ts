@@ -119,6 +119,9 @@ export const apiserver = defineActor({
   initialState: initialState,
   activities: ({ pending }) => [...pending.values()].map(activityOf),
   stages: requestStages,
+  readings: {
+    isBatching: ({ state }) => [...state.caches.values()].some(({ watchers }) => watchers.batch?.events.length),
+  },
   // A server with limits can be too busy for the renewal of a Lease.
   fastForward: { isIdle: ({ state }) => state.load === undefined, missedOn: missedOnWatch, isTold: true },
   implementations: {

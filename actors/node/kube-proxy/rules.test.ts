@@ -152,3 +152,14 @@ describe('hints', () => {
     expect(targetsOf([near(1, 'a'), near(2, 'b'), endpoint(3, unready)]).all).toEqual([1]);
   });
 });
+
+test('nodes that see the same objects share a rule, unless it depends on their zone, their name or their mode', () => {
+  const hinted = [slice(['a', 'b'].map((name, i) => endpoint(i + 1, ready, { hints: { forZones: [{ name }] } })))];
+  const isShared = (web: Service, seen: EndpointSlice[], other: object) =>
+    rulesOf(web, seen, view)[0] === rulesOf(web, seen, { ...view, node: 'n2', ...other })[0];
+  expect(isShared(service({}), slices, { zone: 'b' })).toBe(true);
+  expect(isShared(service({}), hinted, {})).toBe(true);
+  expect(isShared(service({}), hinted, { zone: 'b' })).toBe(false);
+  expect(isShared(service({}), slices, { balancing: 'rr' })).toBe(false);
+  expect(isShared(service({ internalTrafficPolicy: 'Local' }), slices, {})).toBe(false);
+});

@@ -1,5 +1,6 @@
 /** Compares what the API says with what really runs. It reads the states of actors, and changes nothing in the run. */
 
+import { unbatchedMax } from '../../../actors/control-plane/apiserver/watch/batches.ts';
 import type { KnownEndpoints } from '../../../actors/network/known-endpoints.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
@@ -183,10 +184,20 @@ function hasStaleEndpoint({ view }: LagContext): boolean {
   });
 }
 
+/** Returns whether an API server has changes that the proxies get with its next batch. */
+function hasWaitingBatch({ engine, cluster: { spec }, view }: LagContext): boolean {
+  if (view.nodes.length <= unbatchedMax) return false;
+  const servers = Array.from({ length: spec.controlPlane.apiserver }, (_, i) =>
+    controlPlaneAddress(spec.name, 'apiserver', i),
+  );
+  return servers.some((server) => runs(engine, server) && engine.read(server, 'isBatching') === true);
+}
+
 function isProxyBehind(context: LagContext): boolean {
   const { engine, cluster } = context;
   // Only Troupe's own kube-proxy tells whether it has caught up.
   if (cluster.replacementOf('kube-proxy') !== undefined) return false;
+  if (hasWaitingBatch(context)) return true;
   return readyNodes(context).some((node) => {
     const proxy = engine.summarizeActor(nodeAddress(cluster.spec.name, node, 'kube-proxy'));
     const { proxying } = (proxy?.stateValue ?? {}) as { proxying?: string };

@@ -35,12 +35,14 @@ function messagesOf(watch: TestWatch): string[] {
 }
 
 test('with many watches the first change comes at once, and the next ones together, for those that accept it', () => {
-  const { update, watch } = start(200);
+  const { engine, update, watch } = start(200);
   const [all, some, plain] = [watch(), watch({ labelSelector: 'app=b' }), watch({ acceptsBatches: false })];
   update('a', 'b', 'a', 'b');
+  expect(engine.read(`${apiservers}.0`, 'isBatching')).toBe(true);
   expect(messagesOf(all)).toEqual(['MODIFIED a1', 'MODIFIED b2 a3 b4']);
   expect(messagesOf(some)).toEqual(['MODIFIED b2 b4']);
   expect(messagesOf(plain)).toEqual(['MODIFIED a1', 'MODIFIED b2', 'MODIFIED a3', 'MODIFIED b4']);
+  expect(engine.read(`${apiservers}.0`, 'isBatching')).toBe(false);
 });
 
 test('with few watches no change waits', () => {

@@ -15,7 +15,7 @@ import type { Watcher } from './watcher-index.ts';
 type EventBody = ObjectChanged['body'];
 
 /** Up to so many watches get each change at once. */
-const unbatchedMax = 30;
+export const unbatchedMax = 30;
 /** The time between two batches. It stays far below the second for which kube-proxy gathers changes anyway. */
 const msPerWatch = 0.5;
 const intervalMsMax = 100;

@@ -11,8 +11,10 @@ export interface ActorFault {
   readonly kind: string;
   readonly begin: MessageContent<Message>;
   readonly end: MessageContent<Message>;
-  /** Several such faults add up, and one end message ends all. Of other faults only the latest is in force. */
+  /** Several such faults add up, and one end message ends all. */
   readonly isCumulative?: true;
+  /** Makes one body of the `begin` of two such faults. With neither this nor `isCumulative`, the latest is in force. */
+  combine?(one: unknown, other: unknown): unknown;
 }
 
 /** Returns the type and the body of a message, which the compiler checks. */
@@ -47,19 +49,25 @@ export class ActorFaults {
     const others = () =>
       (this.records.get(key) ?? []).filter((other) => other !== record && other.incarnation === incarnation);
     this.records.set(key, [...others(), record]);
-    this.#send(address, ailment.begin);
+    this.#send(address, beginningOf([...others(), record]));
     return () => {
       if (this.engine.summarizeActor(address)?.incarnation !== incarnation) return;
       const remaining = others();
       if (remaining.length === 0) this.records.delete(key);
       else this.records.set(key, remaining);
       if (remaining.length === 0 || ailment.isCumulative) this.#send(address, ailment.end);
-      for (const other of ailment.isCumulative ? remaining : remaining.slice(-1))
-        this.#send(address, other.ailment.begin);
+      if (ailment.isCumulative) for (const other of remaining) this.#send(address, other.ailment.begin);
+      else if (remaining.length > 0) this.#send(address, beginningOf(remaining));
     };
   }
 
   #send(address: string, [type, body]: MessageContent<Message>): void {
     this.engine.inject(address, type, body);
   }
+}
+
+/** Returns the message that begins the last of some faults of one kind, while the others are in force. */
+function beginningOf(records: readonly FaultRecord[]): MessageContent<Message> {
+  const { begin, combine } = (records.at(-1) as FaultRecord).ailment;
+  return combine ? [begin[0], records.map(({ ailment }) => ailment.begin[1]).reduce(combine)] : begin;
 }

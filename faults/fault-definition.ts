@@ -133,6 +133,8 @@ export interface MessageChoice {
   readonly share?: string;
   /** Lets this many messages pass first. With several hosts, the command needs a `counter`. */
   readonly skip?: number;
+  /** The same for all links of one step of a story, whose delays do not add up. */
+  readonly group?: number;
   /** Affects no more than this many messages in the whole cluster. */
   readonly count?: number;
   readonly link?: FaultLink | undefined;

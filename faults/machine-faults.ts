@@ -14,12 +14,14 @@ export interface MachineFault {
 
 const correctClock = { offsetMs: 0, driftPpm: 0 };
 
-/** The faults of one host's machines, by the ID of the fault. A later fault overrides an earlier one. */
+/** The faults of one host's machines, by the ID of the fault. The slowest sync applies, and of other settings the latest. */
 export class MachineFaults {
   private readonly engine: Engine;
   private readonly overlays = new Map<string, Map<string, MachineFault>>();
   /** The disk settings from before the first fault. */
   private readonly disks = new Map<string, DiskSettings>();
+  /** The clocks that drift, and what each had gained when it was last set. */
+  private readonly drifts = new Map<string, { gainedMs: number; atMs: number; driftPpm: number }>();
 
   constructor(engine: Engine) {
     this.engine = engine;
@@ -57,6 +59,15 @@ export class MachineFaults {
     this.engine.powerOn(machine);
   }
 
+  /** Sets a clock. While it drifts, it keeps what it has gained. */
+  #setClock(machine: string, { offsetMs, driftPpm }: typeof correctClock): void {
+    const [last, atMs] = [this.drifts.get(machine), this.engine.now()];
+    const gainedMs = last && driftPpm !== 0 ? last.gainedMs + ((atMs - last.atMs) * last.driftPpm) / 1e6 : 0;
+    if (driftPpm === 0) this.drifts.delete(machine);
+    else this.drifts.set(machine, { gainedMs, atMs, driftPpm });
+    this.engine.setClock(machine, { offsetMs: offsetMs + gainedMs, driftPpm });
+  }
+
   /** Updates the machine's settings that an added or removed fault concerns. */
   #apply(machine: string, { disk, clock, isOff }: MachineFault): void {
     const all = [...(this.overlays.get(machine)?.values() ?? [])];
@@ -65,11 +76,11 @@ export class MachineFaults {
         { failure: undefined, tearsWrites: false, ...this.disks.get(machine) },
         ...all.map((one) => one.disk),
       );
-      this.engine.setDisk(machine, merged);
+      const syncsMs = all.flatMap((one) => one.disk?.fsyncMs ?? []);
+      this.engine.setDisk(machine, syncsMs.length > 1 ? { ...merged, fsyncMs: Math.max(...syncsMs) } : merged);
     }
-    if (clock !== undefined) {
-      this.engine.setClock(machine, Object.assign({ ...correctClock }, ...all.map((one) => one.clock)));
-    }
+    if (clock !== undefined)
+      this.#setClock(machine, Object.assign({ ...correctClock }, ...all.map((one) => one.clock)));
     if (isOff === undefined) return;
     const isStillOff = all.some((one) => one.isOff);
     if (isStillOff && this.engine.isUp(machine)) this.engine.powerOff(machine);

@@ -19,7 +19,7 @@ export function affectMessages(
   verdict: MessageVerdict,
   more: MessageMatch = {},
 ): ActiveFault {
-  const { link, from, to, message, resource, share, skip, count } = messages;
+  const { link, from, to, message, resource, share, skip, count, group } = messages;
   const kind = resource === undefined ? undefined : findByAnyName(resource);
   const path = link && findPath(context, link);
   const counter = (skip ?? count) === undefined ? undefined : context.counter;
@@ -31,6 +31,7 @@ export function affectMessages(
     ...(share !== undefined && { probability: Number.parseFloat(share) / 100 }),
     ...(skip !== undefined && { skip }),
     ...(count !== undefined && { count }),
+    ...(group !== undefined && { group }),
     ...(counter && { isCountShared: true }),
     ...(path && { between: path.between }),
     ...more,

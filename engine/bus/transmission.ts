@@ -9,7 +9,7 @@ import { dropReasons } from '../../protocol/trace/drop-reasons.ts';
 import type { ActorSlot, AddressLink } from '../core/actor-slot.ts';
 import type { EngineCore } from '../core/engine-core.ts';
 import { type Envelope, SEND } from '../core/envelope.ts';
-import type { FakeAnswer, FaultDecision, Judgement, MessageVerdict } from '../core/faults.ts';
+import type { FakeAnswer, Judgement, MessageDelay } from '../core/faults.ts';
 import type { ScheduledTask } from '../core/queued-event.ts';
 import { judgePart } from './judged-parts.ts';
 import { drawLatency, isGone, linkTo, queueInOrder, queueOutOfOrder, wayOf } from './links.ts';
@@ -34,8 +34,8 @@ interface Arrival {
   atUs: number;
   /** Later messages of its link do not wait for it. */
   isOvertaken: boolean;
-  /** ms after which it arrives a second time; -1 if it does not. */
-  duplicateAfterMs: number;
+  /** ms after which it arrives again. */
+  duplicatesAfterMs: readonly number[];
 }
 
 /** Gives the sender of a request the answer of a fault. */
@@ -71,7 +71,7 @@ export class Transmission implements ScheduledTask {
    * `answer` is called if a fault answers in place of the receiver.
    */
   goOn(latencyUs: number, answer?: AnswerSender): void {
-    this.#travel(this.place, { atUs: this.core.nowUs + latencyUs, isOvertaken: false, duplicateAfterMs: -1 }, answer);
+    this.#travel(this.place, { atUs: this.core.nowUs + latencyUs, isOvertaken: false, duplicatesAfterMs: [] }, answer);
   }
 
   #travel(start: number, arrival: Arrival, answer: AnswerSender | undefined): void {
@@ -90,18 +90,16 @@ export class Transmission implements ScheduledTask {
   /** Does what the faults have decided on one part of the way. Returns whether the message goes on now. */
   #passes(judgement: Judgement, place: number, arrival: Arrival, answer: AnswerSender | undefined): boolean {
     if (judgement === undefined) return true;
-    if ('whenDecided' in judgement) {
+    if (typeof judgement === 'string') this.lose(judgement === 'drop' ? dropReasons.fault : dropReasons.corrupt);
+    else if ('answer' in judgement) answer?.(this.core, this.envelope, this.link.to, judgement);
+    else if ('whenDecided' in judgement)
       judgement.whenDecided((decided) => {
-        arrival.atUs = Math.max(arrival.atUs, this.core.nowUs);
-        if (this.#passes(decided, place, arrival, answer)) this.#travel(place + 1, arrival, answer);
+        // A copy, since a saved run may get here several times.
+        const later = { ...arrival, atUs: Math.max(arrival.atUs, this.core.nowUs) };
+        if (this.#passes(decided, place, later, answer)) this.#travel(place + 1, later, answer);
       });
-      return false;
-    }
-    const { verdict } = judgement;
-    if (typeof verdict === 'string') this.#stop(judgement, place);
-    else if ('answer' in verdict) answer?.(this.core, this.envelope, this.link.to, verdict);
     else {
-      this.#delay(arrival, verdict);
+      this.#delay(arrival, judgement);
       return true;
     }
     return false;
@@ -140,27 +138,15 @@ export class Transmission implements ScheduledTask {
     return true;
   }
 
-  #stop({ verdict, held }: FaultDecision, place: number): void {
-    if (verdict === 'drop') this.lose(dropReasons.fault);
-    else if (verdict === 'corrupt') this.lose(dropReasons.corrupt);
-    else {
-      const rest = new Transmission(this.core, this.slot, this.link, this.envelope, place + 1, this.isAgain);
-      held.push(() => rest.goOn(0));
-    }
-  }
-
-  #delay(arrival: Arrival, verdict: Exclude<MessageVerdict, string | FakeAnswer>): void {
+  #delay(arrival: Arrival, { delayMs, queuedMs, isOvertaken, duplicatesAfterMs }: MessageDelay): void {
     const isByTcp = this.envelope.options?.resends !== undefined;
-    if ('bytesPerSecond' in verdict) throw new Error('a bandwidth is of all that matches: use match');
     // TCP throws duplicates away, and a late message holds up only its own connection.
-    if ('duplicateAfterMs' in verdict) arrival.duplicateAfterMs = isByTcp ? -1 : verdict.duplicateAfterMs;
-    else {
-      arrival.atUs += Math.round(verdict.delayMs * 1000);
-      arrival.isOvertaken ||= isByTcp || verdict.isOvertaken === true;
-    }
+    if (!isByTcp && duplicatesAfterMs.length > 0) arrival.duplicatesAfterMs = duplicatesAfterMs;
+    if (isOvertaken !== undefined) arrival.isOvertaken ||= isByTcp || isOvertaken;
+    arrival.atUs += Math.round((delayMs + queuedMs) * 1000);
   }
 
-  #arrive({ atUs, isOvertaken, duplicateAfterMs }: Arrival): void {
+  #arrive({ atUs, isOvertaken, duplicatesAfterMs }: Arrival): void {
     const core = this.core;
     const { slot, link, envelope } = this;
     if (!isInTurn(core, this, atUs)) return;
@@ -171,7 +157,7 @@ export class Transmission implements ScheduledTask {
     if (isOvertaken) queueOutOfOrder(core, slot, link, envelope, atUs);
     else queueInOrder(core, slot, link, envelope, atUs);
     endStall(core, this, atUs);
-    if (duplicateAfterMs < 0) return;
-    queueOutOfOrder(core, slot, link, envelope, link.lastArrivalUs + duplicateAfterMs * 1000);
+    const firstUs = isOvertaken ? atUs : link.lastArrivalUs;
+    for (const afterMs of duplicatesAfterMs) queueOutOfOrder(core, slot, link, envelope, firstUs + afterMs * 1000);
   }
 }

@@ -1,8 +1,9 @@
 /** Tests of faults of links and messages, and of the latency without them. */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { Engine } from '../engine.ts';
 import type { ExternalActor } from '../external-actor.ts';
+import type { MessageVerdict } from './faults.ts';
 
 /** Creates three external actors on three machines, in two zones. */
 function setUp(options: { seed?: number } = {}) {
@@ -144,7 +145,7 @@ test('held messages wait until they are released, then arrive in order', () => {
   expect(bodies(b)).toEqual([1, 2, 3]);
 });
 
-test('the first decision other than pass counts', () => {
+test('a message that one function drops does not reach the next', () => {
   const { engine, a, b } = setUp();
   const decisions: string[] = [];
   engine.intercept((message) => (message.body === 1 ? 'drop' : 'pass'));
@@ -157,6 +158,69 @@ test('the first decision other than pass counts', () => {
   engine.runFor(10);
   expect(bodies(b)).toEqual([2, 2]);
   expect(decisions).toEqual(['2 m1 m2 c.p2']);
+});
+
+describe('faults on the same messages', () => {
+  const [slow, twice] = [{ delayMs: 100 }, { duplicateAfterMs: 10 }];
+  const refuse = { answer: { type: 'no', body: 'refused' } };
+
+  /** Returns the ms after which a request arrives, each time. */
+  function arrivalsMs(verdicts: readonly MessageVerdict[], isCountShared = false): number[] {
+    const { engine, a } = setUp();
+    const [begun, times] = [engine.now(), [] as number[]];
+    engine.addExternalActor('c.p4', () => void times.push(Math.floor(engine.now() - begun)), { machine: 'm1' });
+    for (const verdict of verdicts) engine.addMessageFault({ to: 'c.p4', isCountShared }, verdict);
+    a.request('c.p4', 'n', 1);
+    for (const number of isCountShared ? [0, 1, 0] : []) engine.grantTurns(number, 0, 1);
+    engine.runFor(5000);
+    return times;
+  }
+
+  test.each<[MessageVerdict, MessageVerdict, number[]]>([
+    [slow, 'drop', []],
+    [twice, 'corrupt', []],
+    [{ bytesPerSecond: 1000 }, 'hold', []],
+    [slow, refuse, []],
+    [slow, { delayMs: 30 }, [130]],
+    [slow, twice, [100, 110]],
+    [{ ...slow, isOvertaken: true }, twice, [100, 110]],
+    [twice, { duplicateAfterMs: 20 }, [0, 10, 20]],
+  ])('%j and %j, in both orders and with shared counts', (one, other, expected) => {
+    for (const isShared of [false, true])
+      expect([arrivalsMs([one, other], isShared), arrivalsMs([other, one], isShared)]).toEqual([expected, expected]);
+  });
+
+  test('the narrowest bandwidth counts, and a delay comes on top', () => {
+    const [aloneMs = 0] = arrivalsMs([{ bytesPerSecond: 100 }]);
+    expect(arrivalsMs([{ bytesPerSecond: 200 }, slow, { bytesPerSecond: 100 }])).toEqual([aloneMs + 100]);
+  });
+
+  test.each<[MessageVerdict, unknown[]]>([
+    ['drop', []],
+    ['hold', []],
+    [twice, [1, 1]],
+    [refuse, ['refused']],
+  ])('a held message meets %j, which began while it waited', (verdict, expected) => {
+    const { engine, a, b } = setUp();
+    const held = engine.hold({ to: 'c.p2' });
+    a.request('c.p2', 'n', 1);
+    engine.addMessageFault({ to: 'c.p2' }, verdict);
+    held.heal();
+    engine.runFor(50);
+    expect([...bodies(a), ...bodies(b)]).toEqual(expected);
+  });
+
+  test('a held message counts once, and is delivered when all faults end together', () => {
+    const { engine, a, b } = setUp();
+    engine.addMessageFault({ skip: 1 }, 'drop');
+    const [first] = [engine.hold({}), engine.hold({})];
+    a.send('c.p2', 'n', 1);
+    first.heal();
+    engine.addMessageFault({}, slow);
+    engine.healAll();
+    engine.runFor(10);
+    expect(bodies(b)).toEqual([1]);
+  });
 });
 
 test('a clock that is off shows in the time that its actors read, and nowhere else', () => {

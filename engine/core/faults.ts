@@ -37,7 +37,7 @@ export interface FakeMessage {
   readonly body: unknown;
 }
 
-/** Decides on each message between two processes. The first decision other than `pass` counts. */
+/** Decides on each message between two processes. */
 export type MessageFault = (message: Message, path: MessagePath) => MessageVerdict;
 
 /** An active fault. */
@@ -67,21 +67,37 @@ interface FaultyRun extends MatchedRun {
   reportFault(description: string): void;
 }
 
+/**
+ * The order in which a message meets faults, whenever they were added. One that is lost does not use up the count or
+ * the bandwidth of a later stage. A function comes first, since it may decide anything.
+ */
+const stages = ['function', 'drop', 'corrupt', 'hold', 'answer', 'throttle', 'delay'] as const;
+
+type FaultStage = (typeof stages)[number];
+
+function stageOf(verdict: MessageVerdict): FaultStage {
+  if (typeof verdict === 'string') return verdict === 'pass' ? 'function' : verdict;
+  return 'answer' in verdict ? 'answer' : 'bytesPerSecond' in verdict ? 'throttle' : 'delay';
+}
+
 class InstalledFault implements FaultHandle {
   touched = 0;
   readonly fault: MessageFault;
+  readonly stage: FaultStage;
   /** The deliveries of the messages that it holds, in order. */
   readonly held: (() => void)[] = [];
   shared: SharedCount | undefined;
   /** With a shared count: returns how to affect a message that matches, once it has its turn. */
   select: ((message: Message, path: MessagePath) => (() => MessageVerdict) | undefined) | undefined;
   isOnArrival = false;
+  group: number | undefined;
   /** What its function counts in. It is here so that it is saved with the run. */
   state: unknown;
   private readonly table: FaultTable;
 
-  constructor(table: FaultTable, fault: MessageFault) {
+  constructor(table: FaultTable, fault: MessageFault, stage: FaultStage) {
     this.table = table;
+    this.stage = stage;
     this.fault = fault;
   }
 
@@ -91,20 +107,36 @@ class InstalledFault implements FaultHandle {
   }
 }
 
-/** What a fault has decided on one message. */
-export interface FaultDecision {
-  readonly verdict: Exclude<MessageVerdict, 'pass'>;
-  /** The deliveries that wait until the fault is healed, in order. */
-  readonly held: (() => void)[];
+/** What the faults together do to a message that arrives. */
+export interface MessageDelay {
+  /** The sum of their delays. */
+  readonly delayMs: number;
+  /** How long it waits for the narrowest bandwidth. */
+  readonly queuedMs: number;
+  /** Whether later messages may overtake it; undefined if no fault delays it. */
+  readonly isOvertaken?: boolean;
+  readonly duplicatesAfterMs: readonly number[];
+  /** The groups of these faults. */
+  readonly groups: readonly number[];
 }
 
-/** A decision that has to wait for a shared count. */
+const noDelay: MessageDelay = { delayMs: 0, queuedMs: 0, duplicatesAfterMs: [], groups: [] };
+
+/** A decision that has to wait for a shared count, or for the end of a hold. */
 export interface PendingDecision {
   readonly whenDecided: (resume: (judgement: Judgement) => void) => void;
 }
 
 /** What the faults have decided on a message; undefined when all let it pass. */
-export type Judgement = FaultDecision | PendingDecision | undefined;
+export type Judgement = 'drop' | 'corrupt' | FakeAnswer | MessageDelay | PendingDecision | undefined;
+
+/** A message that waits at a fault, with the faults that it has met, including that one. */
+interface WaitingDecision {
+  readonly message: Message;
+  readonly path: MessagePath;
+  readonly met: readonly InstalledFault[];
+  readonly delay: MessageDelay | undefined;
+}
 
 interface Cut {
   readonly a: string;
@@ -112,7 +144,7 @@ interface Cut {
   readonly installed: InstalledFault;
 }
 
-/** All active faults, in the order in which they were added. */
+/** All active faults, in the order in which a message meets them. */
 export class FaultTable {
   isActive = false;
   /** Whether there ever was a fault that hits only the connections that were open when it began. */
@@ -128,7 +160,7 @@ export class FaultTable {
 
   /** Adds a fault. */
   install(fault: MessageFault): FaultHandle {
-    return this.#add(fault);
+    return this.#add(fault, 'function');
   }
 
   /** Adds a fault that decides the same for all messages that match. */
@@ -148,8 +180,9 @@ export class FaultTable {
         (() => (limiter ? { delayMs: limiter.delayMessage(message, direction, this.run.nowMs) } : decision))
       );
     };
-    const installed = this.#add((message, path) => select(message, path)?.() ?? 'pass');
+    const installed = this.#add((message, path) => select(message, path)?.() ?? 'pass', stageOf(decision));
     installed.state = [matcher, limiter];
+    installed.group = match.group;
     installed.isOnArrival = match.isOnArrival === true;
     if (match.isCountShared) [installed.shared, installed.select] = [new SharedCount(match), select];
     return installed;
@@ -158,7 +191,7 @@ export class FaultTable {
   /** Cuts the link between two machines, or between one and all others (`*`); with `isOneWay` only from a to b. */
   cut(a: string, b: string, isOneWay: boolean): FaultHandle {
     const direction = makePathMatcher(this.run, { a: [a], b: [b], isOneWay });
-    const installed = this.#add(({ from }, path) => (direction(from, path) === undefined ? 'pass' : 'drop'));
+    const installed = this.#add(({ from }, path) => (direction(from, path) === undefined ? 'pass' : 'drop'), 'drop');
     this.cuts.push({ a, b, installed });
     return installed;
   }
@@ -175,40 +208,45 @@ export class FaultTable {
 
   /** Heals every fault. */
   clear(): void {
-    for (const fault of [...this.installed]) fault.heal();
+    // What one of them holds must not meet the others.
+    for (const fault of this.installed.splice(0)) fault.heal();
   }
 
-  /** Returns what the first fault that affects a message decides on it; undefined when all let it pass. */
-  decide(message: Message, path: MessagePath, faults = this.installed): Judgement {
+  /** Returns what the faults decide on a message. One that has waited meets those that it has not met before. */
+  decide(message: Message, path: MessagePath, before?: WaitingDecision): Judgement {
+    const faults = before ? this.installed.filter((one) => !before.met.includes(one)) : this.installed;
+    let delay = before?.delay;
     for (const installed of faults) {
-      const { shared } = installed;
-      const judgement = shared
-        ? this.#awaitTurn(installed, shared, message, path)
-        : decisionOf(installed, installed.fault(message, path));
-      if (judgement !== undefined) return judgement;
+      if (installed.group !== undefined && delay?.groups.includes(installed.group)) continue;
+      const verdict = installed.shared ? awaitTurn(installed, message, path) : installed.fault(message, path);
+      if (verdict === 'pass') continue;
+      if (verdict === 'hold' || typeof verdict === 'function') {
+        const met = [...(before?.met ?? []), ...faults.slice(0, faults.indexOf(installed) + 1)];
+        const goOn = (decided: MessageVerdict) => this.#continue(installed, decided, { message, path, met, delay });
+        return verdict === 'hold' ? goOn(verdict) : { whenDecided: (resume) => verdict((one) => resume(goOn(one))) };
+      }
+      installed.touched++;
+      if (typeof verdict === 'string' || 'answer' in verdict) return verdict;
+      delay = addDelay(installed, verdict, delay);
     }
-    return undefined;
+    return delay;
   }
 
   /** Returns whether a message from another host is dropped here. */
   dropsArrival(message: Message, path: MessagePath): boolean {
-    return this.installed.some((one) => one.isOnArrival && decisionOf(one, one.fault(message, path)) !== undefined);
+    const dropping = this.installed.find((one) => one.isOnArrival && one.fault(message, path) !== 'pass');
+    if (dropping !== undefined) dropping.touched++;
+    return dropping !== undefined;
   }
 
-  #awaitTurn(installed: InstalledFault, shared: SharedCount, message: Message, path: MessagePath): Judgement {
-    const affect = installed.select?.(message, path);
-    const [link, isMatch] = [`${message.from} ${path.receiver}`, affect !== undefined];
-    if (!shared.mustWait(link, isMatch)) return undefined;
-    const earlier = this.installed.slice(0, this.installed.indexOf(installed) + 1);
-    const decideNow = (isAffected: boolean) =>
-      isAffected && affect
-        ? decisionOf(installed, affect())
-        : this.decide(
-            message,
-            path,
-            this.installed.filter((one) => !earlier.includes(one)),
-          );
-    return { whenDecided: (resume) => shared.wait({ link, isMatch, resume: (is) => resume(decideNow(is)) }) };
+  /** Applies the verdict of the fault at which a message waits, and then the other faults. */
+  #continue(installed: InstalledFault, verdict: MessageVerdict, waiting: WaitingDecision): Judgement {
+    const decideRest = (delay = waiting.delay) => this.decide(waiting.message, waiting.path, { ...waiting, delay });
+    if (verdict === 'pass') return decideRest();
+    installed.touched++;
+    if (verdict === 'hold') return { whenDecided: (resume) => installed.held.push(() => resume(decideRest())) };
+    if (typeof verdict === 'string' || 'answer' in verdict) return verdict;
+    return decideRest(addDelay(installed, verdict, waiting.delay));
   }
 
   remove(fault: InstalledFault): void {
@@ -220,18 +258,37 @@ export class FaultTable {
     this.run.reportFault(`healed after ${fault.touched} messages`);
   }
 
-  #add(fault: MessageFault): InstalledFault {
-    const installed = new InstalledFault(this, fault);
-    this.installed.push(installed);
+  #add(fault: MessageFault, stage: FaultStage): InstalledFault {
+    const installed = new InstalledFault(this, fault, stage);
+    this.installed = [...this.installed, installed].sort((a, b) => stages.indexOf(a.stage) - stages.indexOf(b.stage));
     this.isActive = true;
     return installed;
   }
 }
 
-function decisionOf(installed: InstalledFault, verdict: MessageVerdict): FaultDecision | undefined {
-  if (verdict === 'pass') return undefined;
-  installed.touched++;
-  return { verdict, held: installed.held };
+/** Returns a function that waits for the verdict of a fault with a shared count, unless the message passes at once. */
+function awaitTurn({ select, shared }: InstalledFault, message: Message, path: MessagePath) {
+  const affect = select?.(message, path);
+  const [link, isMatch] = [`${message.from} ${path.receiver}`, affect !== undefined];
+  if (!shared?.mustWait(link, isMatch)) return 'pass';
+  return (decided: (verdict: MessageVerdict) => void) =>
+    shared.wait({ link, isMatch, resume: (isAffected) => decided(isAffected && affect ? affect() : 'pass') });
+}
+
+function addDelay(
+  { stage, group }: InstalledFault,
+  verdict: Exclude<MessageVerdict, string | FakeAnswer>,
+  sum = noDelay,
+): MessageDelay {
+  if ('bytesPerSecond' in verdict) throw new Error('a bandwidth is of all that matches: use match');
+  const { delayMs, queuedMs, duplicatesAfterMs } = sum;
+  const groups = group === undefined ? sum.groups : [...sum.groups, group];
+  if ('duplicateAfterMs' in verdict)
+    return { ...sum, groups, duplicatesAfterMs: [...duplicatesAfterMs, verdict.duplicateAfterMs] };
+  const isOvertaken = sum.isOvertaken === true || verdict.isOvertaken === true;
+  return stage === 'throttle'
+    ? { delayMs, queuedMs: Math.max(queuedMs, verdict.delayMs), isOvertaken, duplicatesAfterMs, groups }
+    : { delayMs: delayMs + verdict.delayMs, queuedMs, isOvertaken, duplicatesAfterMs, groups };
 }
 
 function isRequest({ role }: Envelope): boolean {

@@ -40,6 +40,8 @@ export interface MessageMatch {
   count?: number;
   /** `skip` and `count` hold for several hosts together; see `SharedCount`. */
   isCountShared?: boolean;
+  /** Faults with the same number are one, on several links: only one of them delays or duplicates a message. */
+  group?: number;
   /** For a fault that drops, and that other hosts do not have: it also drops what arrives from them. */
   isOnArrival?: boolean;
   /** Only messages on connections that were open at this time, in ms since the Unix epoch. */

@@ -230,6 +230,16 @@ describe('on several hosts', () => {
     hosts.heal();
   });
 
+  test.each(['--resource secrets --count 2', '--to master.apiserver.0 --from node.*.client'])(
+    'lose %s also hits slow messages',
+    async (options) => {
+      await hosts.inject('slow --resource secrets --by 5ms');
+      await hosts.inject(`lose ${options}`);
+      expect(await hosts.listSecrets(2)).toHaveLength(4);
+      hosts.heal();
+    },
+  );
+
   test('when the host that counts is lost, the others let all messages pass, and say so', async () => {
     await hosts.inject('refuse --from node.*.client --error 503 --count 1');
     hosts.silentHost = 'a';

@@ -120,6 +120,13 @@ describe('a fault lasts as long as its command says', () => {
     expect(command({ kind: 'cut', a: 'n1', b: 'n2' })).toMatchObject({ did: 'begun' });
   });
 
+  test('with a lease, not for its whole duration once its commander has died', () => {
+    command({ kind: 'cut', a: 'n1', b: 'n2' }, { forMs: 600_000, isLeased: true });
+    expect(isReachable('n1', 'n2')).toBe(false);
+    time.advance(10_001);
+    expect(isReachable('n1', 'n2')).toBe(true);
+  });
+
   test('for ever, until it is healed', () => {
     command({ kind: 'cut', a: 'n1', b: '*' }, { isForever: true });
     time.advance(1_000_000);
@@ -281,6 +288,25 @@ describe('the effects of faults', () => {
     expect(faults.endedFaultIds).toContain('f3');
   });
 
+  test('a milder fault of a disk does not hide a worse one, and an offset keeps what a drift has gained', () => {
+    command({ kind: 'disk', whom: 'n1', fsync: '200ms' }, { id: 'd1' });
+    command({ kind: 'disk', whom: 'n1', fsync: '5ms' }, { id: 'd2' });
+    expect(engine.machines().find(({ name }) => name === 'n1')?.disk.fsyncMs).toBe(200);
+    command({ kind: 'skew', whom: 'n1', drift: '100000ppm' }, { id: 'c1' });
+    time.advance(1000);
+    command({ kind: 'skew', whom: 'n1', ahead: '1m' }, { id: 'c2' });
+    expect((externalActors.n1.self.now() - engine.now()) / 1000).toBeCloseTo(61);
+  });
+
+  test('a held message does not meet a cut that is healed with the hold', () => {
+    command({ kind: 'hold', between: ['n1', 'n2'] });
+    expect(isReachable('n1', 'n2')).toBe(false);
+    command({ kind: 'cut', a: 'n1', b: 'n2' }, { id: 'f2' });
+    faults.answer({ do: 'heal', all: true });
+    time.advance(2);
+    expect(externalActors.n2.takeReceived()).toHaveLength(1);
+  });
+
   test('disks and clocks get their old settings back when the last fault has ended', () => {
     engine.setDisk('n1', { fsyncMs: 7 });
     const disk = () => engine.machines().find(({ name }) => name === 'n1')?.disk;
@@ -337,6 +363,16 @@ describe('faults of single actors', () => {
     expect(received('c.node.n1.a.log')).not.toContain('container.hang');
     expect(received('c.node.n1.b.web')).toEqual(['memory.leak {"bytesPerSecond":2048}']);
     expect(command({ kind: 'hang', whom: 'pod/a' }, { id: 'h2' })).toMatchObject({ met: [] });
+  });
+
+  test('two leaks add up', () => {
+    container('web', 'a');
+    for (const rate of ['2Ki/s', '1Ki/s']) command({ kind: 'leak', whom: 'n1', rate }, { id: rate[0] });
+    faults.answer({ do: 'heal', ids: ['1'] });
+    time.advance(1);
+    expect(received('c.node.n1.a.web')).toEqual(
+      [2048, 3072, 2048].map((rate) => `memory.leak {"bytesPerSecond":${rate}}`),
+    );
   });
 
   test('a restarted actor has its fault no more, and gets no message about its end', () => {

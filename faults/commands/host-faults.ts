@@ -277,7 +277,9 @@ export class HostFaults {
     if (all !== true && !isList) throw new FaultError('ids', 'is missing', 'give a list of ids, or "all": true');
     const healIds = all === true ? [...this.#activeFaults.keys()] : [...new Set(ids as string[])];
     const healed: FaultReport[] = [];
-    for (const id of healIds) {
+    // The messages that a hold releases must not meet the faults that end with it.
+    const isHold = (id: string) => this.#activeFaults.get(id)?.command.fault.kind === 'hold';
+    for (const id of healIds.sort((a, b) => Number(isHold(a)) - Number(isHold(b)))) {
       const fault = this.#activeFaults.get(id);
       if (fault === undefined) continue;
       this.#end(id, 'healed', 'it was healed');

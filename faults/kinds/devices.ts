@@ -27,6 +27,7 @@ export const deviceFaults = {
             effect: evicts ? 'NoExecute' : 'NoSchedule',
           }),
           end: messageContent<DeviceRepair>('device.repair', { device: name }),
+          combine: (a: DeviceBreak['body'], b: DeviceBreak['body']) => (a.effect === 'NoExecute' ? a : b),
         }),
       );
       const end = () => {

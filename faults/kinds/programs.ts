@@ -50,6 +50,9 @@ export const programFaults = {
         kind: 'container',
         begin: messageContent<MemoryLeak>('memory.leak', { bytesPerSecond: bytesPerSecondOf(rate) }),
         end: messageContent<MemoryLeak>('memory.leak', { bytesPerSecond: 0 }),
+        combine: (a: MemoryLeak['body'], b: MemoryLeak['body']) => ({
+          bytesPerSecond: a.bytesPerSecond + b.bytesPerSecond,
+        }),
       }),
     describe: ({ rate }, target) => `leak ${rate} in ${target}`,
     endedBy: 'heal',

@@ -15,6 +15,8 @@ export interface FaultEffect {
   readonly endedBy: 'heal' | 'restart' | 'registry' | undefined;
   /** Ends the effect. */
   readonly end?: () => void;
+  /** It is healed after the others, so that the messages that it releases do not meet them. */
+  readonly isHold?: true;
   /** ms since the start when it ended. */
   untilMs?: number;
   /** Its impact when it ended. */

@@ -12,7 +12,7 @@ import { harmless, harmlessRollouts, object } from './steps.ts';
 export function drawStory(harm: HarmfulSteps, draw: (count: number) => number) {
   const names = ['web', 'api', 'db'];
   const name = names[draw(3)] as string;
-  const { steps, says, container, program, pod, isRecreated, replicas = 1 + draw(2) } = harm(name);
+  const { steps, says, container, program, pod, isRecreated, lastsS = 35, replicas = 1 + draw(2) } = harm(name);
   const isRolledOut =
     draw(2) === 0 &&
     !isRecreated &&
@@ -22,12 +22,8 @@ export function drawStory(harm: HarmfulSteps, draw: (count: number) => number) {
   const idle = isRolledOut ? harmlessRollouts : harmless;
   const startS = (isRolledOut ? 45 : 28) + draw(4);
   const harmfulS = steps.map((_, i) => startS + 6 * i);
-  // Any other comes just before the last harmful step, where it is easiest to blame. But of two faults on a message,
-  // only the first has an effect.
-  const isOnMessages = steps.some((step) =>
-    ['cut', 'flushRoutes', 'hold', 'lose', 'slow', 'throttle'].some((kind) => kind in step),
-  );
-  const harmlessS = isRolledOut ? 20 : (harmfulS.at(-1) as number) + (isOnMessages ? 1 : -1 - draw(3));
+  // Any other comes just before the last harmful step, where it is easiest to blame.
+  const harmlessS = isRolledOut ? 20 : (harmfulS.at(-1) as number) - 1 - draw(3);
   const timed = [
     ...steps.map((step, i) => ({ at: harmfulS[i] as number, ...step })),
     { at: harmlessS, ...idle[draw(idle.length)]?.(name) },
@@ -80,7 +76,7 @@ export function drawStory(harm: HarmfulSteps, draw: (count: number) => number) {
       .filter((step) => !('flow' in step))
       .sort((a, b) => a.at - b.at)
       .map((step) => ({ ...step, at: `${step.at}s` })),
-    end: `${startS + 35}s`,
+    end: `${startS + lastsS}s`,
   });
   return { story, says, harmfulS, harmlessS };
 }

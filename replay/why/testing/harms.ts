@@ -12,6 +12,8 @@ export type HarmfulSteps = (name: string) => {
   readonly pod?: object;
   readonly isRecreated?: true;
   readonly replicas?: number;
+  /** For how many seconds the story goes on, where the harm comes late. */
+  readonly lastsS?: number;
 };
 
 export const harms: Readonly<Record<string, HarmfulSteps>> = {

@@ -115,11 +115,10 @@ export function endFaults(context: ActionContext, target: 'all' | Target): strin
     );
   if (effects.length === 0) throw new StoryError('there is nothing to heal there');
   const healed = [...new Set(effects.map(({ target }) => target))];
-  for (const title of healed) {
-    for (const effect of effects.filter(({ target }) => target === title)) {
-      endEffect(context, effect);
-      effect.isHealed = true;
-    }
+  const byTarget = healed.flatMap((title) => effects.filter(({ target }) => target === title));
+  for (const effect of byTarget.sort((a, b) => Number(a.isHold ?? false) - Number(b.isHold ?? false))) {
+    endEffect(context, effect);
+    effect.isHealed = true;
   }
   return healed;
 }

@@ -71,9 +71,14 @@ const resolvers: {
     resolveLinks(context, selector).flatMap(({ link, ...names }) =>
       link === undefined ? [] : [{ aimedAt: link, ...names }],
     ),
-  messages: (context, selector: MessageSelector) =>
-    resolveLinks(context, selector).map(({ link, ...names }) => ({
-      aimedAt: { ...selectFields(selector, messageFields), ...customResourceOf(context, selector), link },
+  messages: (context, selector: MessageSelector, kind) =>
+    resolveLinks(context, selector).map(({ link, ...names }, _, { length }) => ({
+      aimedAt: {
+        ...selectFields(selector, messageFields),
+        ...customResourceOf(context, selector),
+        ...(length > 1 && ['slow', 'reorder', 'duplicate'].includes(kind) && { group: context.faults.length }),
+        link,
+      },
       ...names,
     })),
   target: (context, target: Target, kind) =>
@@ -157,6 +162,7 @@ function effectOf(
     impact: { unit: faultCatalog[kind].impact, ...impact },
     endedBy: isEnded ? undefined : endedBy,
     end: () => active.end(),
+    ...(kind === 'hold' && { isHold: true }),
     ...(context.site !== undefined && { spec: writeFault(context.cluster.spec.name, fault) }),
   };
   return active.endsWithProcess && endedBy === 'heal' ? endWithProcess(context, effect, active) : effect;

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { parseStory } from '../../parse-story.ts';
+import { playSmall, workload } from '../../testing/small-stories.ts';
 import { playStory } from '../play-story.ts';
 
 const silentReporter = { begin: () => {}, line: () => {}, table: () => {}, end: () => {} };
@@ -103,4 +104,20 @@ story:
     ]
   `);
   expect(outcome.stop).toBeUndefined();
+});
+
+test('the delays of two steps add up, but not those of the targets of one step', () => {
+  const { verdicts } = playSmall({
+    cluster: { nodes: 2 },
+    manifests: workload('web', { pod: { nodeName: 'node-2' } }),
+    traffic: [{ name: 'users', to: 'http://web/', rate: '2/s', node: 'node-1', from: '12s' }],
+    story: [
+      { at: '10s', duplicate: { between: ['node-1', 'node-2'] } },
+      { slow: { node: { pick: 'all' }, by: '100ms' } },
+      { slow: { between: ['node-1', 'node-2'], by: '25ms' } },
+    ],
+    end: '20s',
+    expect: [{ traffic: { p50: '>= 450ms' } }, { traffic: { p50: '< 550ms' } }],
+  });
+  expect(verdicts.flatMap(({ holds, seen }) => (holds ? [] : seen))).toEqual([]);
 });

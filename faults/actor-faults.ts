@@ -13,8 +13,8 @@ export interface ActorFault {
   readonly end: MessageContent<Message>;
   /** Several such faults add up, and one end message ends all. */
   readonly isCumulative?: true;
-  /** Makes one body of the `begin` of two such faults. With neither this nor `isCumulative`, the latest is in force. */
-  combine?(one: unknown, other: unknown): unknown;
+  /** Of other faults only one is in force: the most severe, and of equal ones the latest. */
+  readonly severity?: number;
 }
 
 /** Returns the type and the body of a message, which the compiler checks. */
@@ -49,15 +49,15 @@ export class ActorFaults {
     const others = () =>
       (this.records.get(key) ?? []).filter((other) => other !== record && other.incarnation === incarnation);
     this.records.set(key, [...others(), record]);
-    this.#send(address, beginningOf([...others(), record]));
+    if (worstOf([...others(), record]).includes(record)) this.#send(address, ailment.begin);
     return () => {
       if (this.engine.summarizeActor(address)?.incarnation !== incarnation) return;
       const remaining = others();
       if (remaining.length === 0) this.records.delete(key);
       else this.records.set(key, remaining);
       if (remaining.length === 0 || ailment.isCumulative) this.#send(address, ailment.end);
-      if (ailment.isCumulative) for (const other of remaining) this.#send(address, other.ailment.begin);
-      else if (remaining.length > 0) this.#send(address, beginningOf(remaining));
+      for (const other of ailment.isCumulative ? remaining : worstOf(remaining))
+        this.#send(address, other.ailment.begin);
     };
   }
 
@@ -66,8 +66,7 @@ export class ActorFaults {
   }
 }
 
-/** Returns the message that begins the last of some faults of one kind, while the others are in force. */
-function beginningOf(records: readonly FaultRecord[]): MessageContent<Message> {
-  const { begin, combine } = (records.at(-1) as FaultRecord).ailment;
-  return combine ? [begin[0], records.map(({ ailment }) => ailment.begin[1]).reduce(combine)] : begin;
+/** Returns the one of some faults that is in force; none of none. */
+function worstOf(records: readonly FaultRecord[]): FaultRecord[] {
+  return records.toSorted((a, b) => (a.ailment.severity ?? 0) - (b.ailment.severity ?? 0)).slice(-1);
 }

@@ -365,16 +365,6 @@ describe('faults of single actors', () => {
     expect(command({ kind: 'hang', whom: 'pod/a' }, { id: 'h2' })).toMatchObject({ met: [] });
   });
 
-  test('two leaks add up', () => {
-    container('web', 'a');
-    for (const rate of ['2Ki/s', '1Ki/s']) command({ kind: 'leak', whom: 'n1', rate }, { id: rate[0] });
-    faults.answer({ do: 'heal', ids: ['1'] });
-    time.advance(1);
-    expect(received('c.node.n1.a.web')).toEqual(
-      [2048, 3072, 2048].map((rate) => `memory.leak {"bytesPerSecond":${rate}}`),
-    );
-  });
-
   test('a restarted actor has its fault no more, and gets no message about its end', () => {
     container('web', 'a');
     command({ kind: 'hang', whom: 'shop/pod/a' });

@@ -27,7 +27,7 @@ export const deviceFaults = {
             effect: evicts ? 'NoExecute' : 'NoSchedule',
           }),
           end: messageContent<DeviceRepair>('device.repair', { device: name }),
-          combine: (a: DeviceBreak['body'], b: DeviceBreak['body']) => (a.effect === 'NoExecute' ? a : b),
+          severity: evicts ? 1 : 0,
         }),
       );
       const end = () => {

@@ -50,9 +50,7 @@ export const programFaults = {
         kind: 'container',
         begin: messageContent<MemoryLeak>('memory.leak', { bytesPerSecond: bytesPerSecondOf(rate) }),
         end: messageContent<MemoryLeak>('memory.leak', { bytesPerSecond: 0 }),
-        combine: (a: MemoryLeak['body'], b: MemoryLeak['body']) => ({
-          bytesPerSecond: a.bytesPerSecond + b.bytesPerSecond,
-        }),
+        isCumulative: true,
       }),
     describe: ({ rate }, target) => `leak ${rate} in ${target}`,
     endedBy: 'heal',

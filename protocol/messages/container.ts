@@ -237,7 +237,7 @@ export type ContainerHang = Message<'container.hang', undefined>;
 export type ContainerResume = Message<'container.resume', undefined>;
 /** A fault: the program exits. With the `reason` `OOMKilled` it looks as if the kernel had killed it. */
 export type ProcessExit = Message<'process.exit', { exitCode: number; reason?: 'Error' | 'OOMKilled' }>;
-/** A fault: memory grows at this rate from now on; 0 ends the fault. */
+/** A fault: memory grows faster by this rate; 0 ends all such faults. */
 export type MemoryLeak = Message<'memory.leak', { bytesPerSecond: number }>;
 /** A fault: the programs' wall clock is this far ahead of the node's from now on; 0 ends the fault. */
 export type ClockSkew = Message<'clock.skew', { offsetMs: number }>;

@@ -208,7 +208,10 @@ function handleDnsReply(kernel: Kernel, event: network.NameResolved | network.Na
 
 function leak(kernel: Kernel, { body }: container.MemoryLeak): void {
   const { self } = kernel;
-  setMemoryGrowth(kernel, changeGrowthRate(self.state.growth, self.monotonic(), body.bytesPerSecond));
+  const { growth, leakedPerSecond = 0 } = self.state;
+  const added = body.bytesPerSecond || -leakedPerSecond;
+  self.state.leakedPerSecond = leakedPerSecond + added;
+  setMemoryGrowth(kernel, changeGrowthRate(growth, self.monotonic(), growth.bytesPerSecond + added));
   self.raise({ type: 'memory.reckoned' });
 }
 

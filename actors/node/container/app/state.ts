@@ -247,6 +247,8 @@ export interface AppContainerState {
   /** What its requests have waited for when it was last asked, with the measured pressure; see `explain-wait.ts`. */
   delay: { atMs: number; waitedMs: number; throttledMs: number; waitsFor: string } | undefined;
   counters?: KernelCounters;
+  /** The part of the growth of its memory that faults add, in bytes. */
+  leakedPerSecond?: number;
   countersAskedMs?: number;
   /** The files of the node's cgroups, if it mounts them, by their paths in the container. */
   nodeCgroups?: Readonly<Record<string, string>>;

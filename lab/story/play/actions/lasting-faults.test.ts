@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { parseStory } from '../../parse-story.ts';
+import { images, playSmall, workload } from '../../testing/small-stories.ts';
 import { playStory } from '../play-story.ts';
 
 /** Runs a story. Returns its results, the reason of an early stop, and its timeline. */
@@ -225,4 +226,27 @@ expect:
   expect(judged).toEqual([[true, '1 object is ready']]);
   expect(lines).toContain('story disk tears writes: etcd');
   expect(lines).toContain('story disk is full: etcd');
+});
+
+describe('a later, milder fault hides nothing', () => {
+  const leak = (rate: string) => ({ leak: { pod: 'web', rate } });
+  const killed = { pods: { restarts: '>= 1' } };
+  test.each([
+    ['of two leaks', {}, [leak('4Mi/s'), leak('3Mi/s')], killed],
+    ['of a leak of the program itself', { memoryGrowthBytesPerSecond: 7e6 }, [{ ...leak('1Ki/s'), for: '1s' }], killed],
+    [
+      'of a full disk',
+      {},
+      [{ fill: 'node-1' }, { fill: { node: 'node-1', left: '60%' } }],
+      { event: { reason: 'Evicted' } },
+    ],
+  ])('%s', (_, program, steps, expected) => {
+    const { verdicts } = playSmall({
+      cluster: { nodes: 1, images: images({ web: { memoryBytes: 1e6, ...program } }) },
+      manifests: workload('web', { kind: 'Pod', container: { resources: { limits: { memory: '150Mi' } } } }),
+      story: [{ when: { ready: 'all' } }, ...steps, { after: '30s' }],
+      expect: [expected],
+    });
+    expect(verdicts).toMatchObject([{ holds: true }]);
+  });
 });

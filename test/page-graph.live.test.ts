@@ -49,7 +49,9 @@ describe.skipIf(!hasChromium)('the page of a shop whose Redis is gone', () => {
 
   test('it opens with the graph, which names the cause, follows the time and keeps its places', async () => {
     await open(`${served}&at=35000`);
-    expect(await browser.textOf('.run-graph > p')).toContain('Cause: redis. It has no pods.');
+    expect(await browser.textOf('.run-graph > p')).toContain(
+      'Cause: redis. It has no ready endpoint (there is no pod with',
+    );
     expect(await browser.evaluate(`${card('cart')}.ariaLabel`)).toMatch(
       /^cart; failing; 1 of 1 pods ready; all fail; calls redis \([\d.]+ requests\/s, 0\.0% answered\)$/,
     );

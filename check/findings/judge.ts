@@ -14,7 +14,8 @@ import { keyOf, type Losses, type PlayedScenario, playedScenarios, scenarios } f
 import { contestedDisksOf } from '../setup/disks.ts';
 import { chainOf, type Flow, findUnsureCall, isAssumed } from '../setup/flows.ts';
 import type { TestBed } from '../setup/test-bed.ts';
-import { describeFix, describeWeakness, type Weakness } from './sentences.ts';
+import type { Weakness } from './causes.ts';
+import { describeFix, describeWeakness } from './sentences.ts';
 import {
   describeAbruptStop,
   findLostData,

@@ -9,7 +9,10 @@ import { claimTemplatesOf } from '../setup/played-objects.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 
 /** A finding without its place. */
-export type StaticFinding = Pick<CheckFinding, 'scenario' | 'headline' | 'explanation' | 'advice' | 'question'>;
+export type StaticFinding = Pick<
+  CheckFinding,
+  'scenario' | 'headline' | 'explanation' | 'advice' | 'question' | 'asks'
+>;
 
 /** Stores that never keep data, and those that are often only caches or pass messages on. */
 const [cacheImage, maybeCacheImage] = [
@@ -30,7 +33,7 @@ export function describeAbruptStop({ name, onSigterm }: DeployedWorkload): Stati
     scenario: 'rollout',
     headline: `Each time you deploy ${name}, its requests in flight fail.`,
     explanation: `It ${onSigterm === 'exit' ? 'exits at once at SIGTERM' : 'ignores SIGTERM until it is killed'}, and clients keep their connections to the old pod until then.`,
-    advice: `The fix is in the code of ${name}: at SIGTERM, stop listening, finish the open requests, and then exit.`,
+    advice: `The fix is in its code: at SIGTERM, stop listening, finish the open requests, and then exit.`,
   };
 }
 
@@ -50,7 +53,7 @@ export function findLostData(workload: DeployedWorkload): StaticFinding | undefi
     headline: `${name} loses its data with its pod.`,
     explanation: `It ${role === 'store' ? '' : `keeps a database in a file (${localDatabase}), and `}has no persistent volume.`,
     advice: `Give it a PersistentVolumeClaim${hasStrategy ? ' and the strategy Recreate' : ''}. If it can be refilled, accept the finding.`,
-    ...(!isSure && { question: `Is all data in ${name} safe to lose?` }),
+    ...(!isSure && { asks: 'data', question: `Is all data in ${name} safe to lose?` }),
   };
 }
 
@@ -68,6 +71,7 @@ export function findTightStart(workload: DeployedWorkload, bed: TestBed): Static
     headline: `A slow start can keep ${name} from ever getting ready.`,
     explanation: `Its ${probe} probe can kill it after ${allowedMs / 1000} seconds.`,
     advice: probe === 'liveness' ? 'Give it a startup probe.' : 'Raise the failureThreshold of its startup probe.',
+    asks: 'start-limit',
     question: `Can ${name} take more than ${allowedMs / 1000} seconds to start?`,
   };
 }
@@ -84,6 +88,7 @@ export function findUnknownProbePort(workload: DeployedWorkload, bed: TestBed): 
     headline: `If ${name} does not listen on port ${port}, it never gets ready.`,
     explanation: 'A probe or a hook uses that port, but neither the container nor a Service has it.',
     advice: 'Correct the port, or declare it in the container.',
+    asks: 'probe-port',
     question: `Does ${name} listen on port ${port}?`,
   };
 }

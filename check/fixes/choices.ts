@@ -8,6 +8,7 @@ import { disksOf } from '../setup/disks.ts';
 
 /** A question to the team, and what to do after each answer. */
 export interface ChoiceQuestion {
+  readonly asks: string;
   readonly question: string;
   readonly advice: string;
   /** Whether the answer only decides about the remedy. */
@@ -73,16 +74,19 @@ export function askAboutOnePod(workload: DeployedWorkload): ChoiceQuestion | und
   if (reason !== undefined)
     return {
       isLossCertain: !isScaledElsewhere(workload),
+      asks: 'two-pods',
       question: `Can two pods of ${name} run at once?`,
       advice: `They may not, since ${reason}. If they can, run two and roll them out, ${restOfFix}. If not, accept the finding.`,
     };
   if (scaledObject !== undefined)
     return {
+      asks: 'least-pods',
       question: `Is ${name} meant to scale down to one pod?`,
       advice: `KEDA owns its replicas. If not, set minReplicaCount: 2 in the ScaledObject ${scaledObject.name}.`,
     };
   if (!isScaledElsewhere(workload)) return undefined;
   return {
+    asks: 'scaler',
     question: `Does something else scale ${name}?`,
     advice: `Its manifest has no replicas. If something scales it, leave the field out, since each deploy would reset it, and let that keep two pods. If not, set replicas: 2, ${restOfFix}.`,
   };
@@ -98,6 +102,7 @@ export function askAboutRecreate(
   if (hasOwnDisk(workload, manifests))
     return {
       isLossCertain: true,
+      asks: 'gap',
       question: `Is that gap acceptable for ${name}?`,
       advice:
         'Keep Recreate: a rolling update would hang on its disk. To close the gap, move its data to shared storage.',
@@ -105,6 +110,7 @@ export function askAboutRecreate(
   const reason = workload.localDatabase && whyOnlyOne(workload);
   return {
     isLossCertain: true,
+    asks: 'two-versions',
     question: `Can an old and a new pod of ${name} run at once?`,
     advice: `${reason ? `They may not, since ${reason}. ` : ''}If they can, use the strategy RollingUpdate. If not, accept the finding.`,
   };

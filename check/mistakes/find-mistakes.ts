@@ -28,7 +28,7 @@ const findUnprotected: MistakeFinder = (workload, { workloads, manifests }) => {
       ...(changes.length > 0
         ? { fix: { changes, result } }
         : { advice: `Let it select ${own || 'these pods'}, and make sure that it then allows an eviction.` }),
-      ...(!isSure && { question: `Is the budget ${metadata.name} meant for ${workload.name}?` }),
+      ...(!isSure && { asks: 'budget', question: `Is the budget ${metadata.name} meant for ${workload.name}?` }),
       restsOn: { absence: true },
       position: budget.locate('spec.selector'),
     },

@@ -14,11 +14,9 @@ export interface FindingGroup {
 export function groupFindings(findings: readonly ComparedFinding[]): FindingGroup[] {
   const groups = new Map<string, { first: ComparedFinding; others: ComparedFinding[] }>();
   for (const finding of findings) {
-    const { scenario, isLasting, fix, advice, question, workload, accepted, sinceBase } = finding;
-    const withoutNames = (text = '') => text.replaceAll(workload, '').replace(/[\d.]+/g, '');
-    const remedy = fix === undefined ? withoutNames(advice) : listChanges(fix.changes);
-    const asked = withoutNames(question?.split('?', 1)[0]);
-    const key = JSON.stringify([scenario, isLasting, remedy, asked, accepted, sinceBase]);
+    const { scenario, isLasting, fix, advice, question, asks = question, accepted, sinceBase } = finding;
+    const remedy = fix === undefined ? advice : listChanges(fix.changes);
+    const key = JSON.stringify([scenario, isLasting, remedy, asks, accepted, sinceBase]);
     const group = groups.get(key);
     if (group === undefined) groups.set(key, { first: finding, others: [] });
     else group.others.push(finding);

@@ -3,7 +3,7 @@
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import type { Application, Guesses, ManifestName } from '../../lab/story/application/application.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import type { CauseChain } from '../../protocol/reasons/cause.ts';
+import type { Cause, CauseChain } from '../../protocol/reasons/cause.ts';
 import type { ComparedLine } from '../../protocol/text/line-diff.ts';
 
 /** What can happen to a workload, the most frequent first. `start`, `data` and `budget` are seen without a fault. */
@@ -157,6 +157,8 @@ export interface CheckFinding extends ScenarioResult {
   readonly headline: string;
   /** Why that happens, in a sentence or two. */
   readonly explanation: string;
+  /** The same with codes, for a loss that a scenario has measured. */
+  readonly mechanism?: readonly Cause[];
   /** With `--all`, for the worst findings: what `troupe run` says about their stories. */
   readonly cause?: CauseChain;
   /** The Services from the entry to the workload's. */
@@ -172,6 +174,8 @@ export interface CheckFinding extends ScenarioResult {
   readonly advice?: string;
   /** For a question: `How long does checkout take to start? If 10 seconds, …` */
   readonly question?: string;
+  /** The same for questions that differ only in their workload and its figures: `start-time`. */
+  readonly asks?: string;
   /** In the check of a running cluster: its cause and its tried remedy in a few words, and its nodes or zones. */
   readonly problem?: {
     readonly code: ClusterProblemCode;

@@ -118,8 +118,7 @@ function describeOutcome({ id, fault, forMs, isForever }: FaultCommand, applied:
 function* hostLines({ fault }: FaultCommand, { answers, unansweredHosts }: HostAnswers): Generator<string> {
   const isOne = answers.length + unansweredHosts.length === 1;
   for (const answer of answers) {
-    if (answer.did === 'refused' && answer.what.startsWith('there is no machine'))
-      yield `${answer.host}: no target here`;
+    if (answer.did === 'refused' && !isAboutParameter(answer)) yield `${answer.host}: no target here`;
     else if (answer.did === 'refused') yield `${answer.host}: refused: ${answer.what}; ${answer.fix}`;
     else if ('id' in answer && !isOne) yield `${answer.host}: ${describeHostOutcome(fault, answer)}`;
   }

@@ -1,8 +1,8 @@
 /** Prints the results of a lab: the faults, the measurements and the failures. */
 
+import { formatAmount } from '../../lab/runs/compare/format-amount.ts';
 import type { Distribution, FailureGroup, Summary } from '../../lab/runs/trial/summary.ts';
 import { type PreparedStory, replayCommand } from '../../lab/story/prepared-story.ts';
-import { shortNumber } from '../../lab/story/report/measure-rows.ts';
 import { formatTable } from '../../lab/story/tables/table.ts';
 import { optionOf } from '../../lab/story/variant-choice.ts';
 import { showControls } from '../../protocol/text/control-characters.ts';
@@ -62,8 +62,8 @@ export function printSummary(output: TextOutput, story: PreparedStory, summary: 
   output.print('');
   const counts = `${played === 1 ? '1 seed' : `${counted(played)} seeds`}, ${counted(messages)} messages in ${formatElapsed(virtualMs)} of virtual time`;
   output.print(output.colours.dim(counts));
-  const seen = `${formatters.share(exercised)} of the components' behaviour was exercised`;
-  output.print(`resilience score ${formatters.share(score.share)}   ${output.colours.dim(seen)}`);
+  const seen = `${formatAmount('share', exercised)} of the components' behaviour was exercised`;
+  output.print(`resilience score ${formatAmount('share', score.share)}   ${output.colours.dim(seen)}`);
 }
 
 function printTable({ print, colours }: TextOutput, rows: readonly (readonly string[])[]): void {
@@ -75,17 +75,9 @@ function printTable({ print, colours }: TextOutput, rows: readonly (readonly str
 }
 
 function distributionRow({ name, unit, trials, median, p90, p99, worst, worstSeed }: Distribution): string[] {
-  const cells = [median, p90, p99, worst].map(formatters[unit]);
+  const cells = [median, p90, p99, worst].map((value) => formatAmount(unit, value));
   return [name, String(trials), ...cells.slice(0, -1), `${cells.at(-1)} (seed ${worstSeed})`];
 }
-
-const formatters: Readonly<Record<Distribution['unit'], (value: number) => string>> = {
-  duration: (ms) => (Number.isFinite(ms) ? formatLength(ms) : 'never'),
-  number: shortNumber,
-  ms: (ms) => `${ms.toFixed(1)}ms`,
-  // Rounded down, so that a single failure never shows as 100 %.
-  share: (share) => `${Math.floor(share * 10_000) / 100}%`,
-};
 
 function printFailure(
   { print, width, colours }: TextOutput,

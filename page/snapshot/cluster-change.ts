@@ -1,6 +1,6 @@
 /** What the page shows of a cluster, as plain data: the changes of a moment. The server and the browser share it. */
 
-import type { CauseCode } from '../../protocol/reasons/cause.ts';
+import type { Cause, CauseCode } from '../../protocol/reasons/cause.ts';
 
 /** What the API says of a pod. The page shows it as a shape: square, circle, diamond. */
 export const podHealths = ['ready', 'starting', 'not ready', 'ending', 'completed'] as const;
@@ -122,6 +122,8 @@ export interface RequestCount {
   readonly failed: number;
   /** How many of the failed ones got no address for its name. */
   readonly unresolved?: number;
+  /** What one of its pods has told about its failures. */
+  readonly cause?: Cause;
   /** The median and the 99th percentile of the latency, in ms; 0 without an answer. */
   readonly p50Ms: number;
   readonly p99Ms: number;

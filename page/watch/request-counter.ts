@@ -20,6 +20,7 @@ import type { RequestCount, ShownPod } from '../snapshot/cluster-change.ts';
 import { isPodOf, visitors } from '../snapshot/service-calls.ts';
 import { PendingRequests, type RequestId } from './pending-requests.ts';
 import { RequestTargets } from './request-targets.ts';
+import { ServerCauses } from './server-causes.ts';
 
 /** Returns how many requests of a traffic generator have failed until now; undefined for any other address. */
 export type FailureReader = (generator: string) => number | undefined;
@@ -81,6 +82,7 @@ const storyProbe = '.client.probe';
 /** Counts the requests to Services. */
 export class RequestCounter {
   readonly targets = new RequestTargets();
+  readonly causes = new ServerCauses((container) => this.#pods.podOf(container));
   /** Where the run itself is at hand: it knows of failures that no message shows, such as those of a client's back-off. */
   readFailures: FailureReader | undefined;
   readonly #pods: KnownPods;
@@ -102,7 +104,11 @@ export class RequestCounter {
   /** Handles a message that a client sends beside its packets. */
   handleSent(message: Message, atMs: number): void {
     const { type, from } = message;
-    if (type === 'connection.release') this.#abandon(this.#pending.lastOn((message as ConnectionRelease).body.flow));
+    if (type === 'packet.forward') {
+      const { payload } = message.body as Packet;
+      if (payload.kind === 'response' && payload.status >= 500) this.causes.handleError(from, payload.status, atMs);
+    } else if (type === 'connection.release')
+      this.#abandon(this.#pending.lastOn((message as ConnectionRelease).body.flow));
     else if (type === 'request.abandon') this.#abandon((message as RequestAbandon).body);
     else if (type === 'targets.find') this.targets.handleBalancer(message as TargetsFind);
     else if (type === 'name.resolve') {
@@ -190,6 +196,7 @@ export class RequestCounter {
       const tallies = { nodes: Object.fromEntries(second.nodes), callers: Object.fromEntries(second.callers) };
       const quantile = (share: number) => (answered === 0 ? 0 : Math.round(quantileMs(latency, share) * 10) / 10);
       const latencies = { p50Ms: quantile(0.5), p99Ms: quantile(0.99) };
+      const cause = failed > 0 && this.causes.find(service, fromMs);
       return {
         service,
         atMs: fromMs,
@@ -198,6 +205,7 @@ export class RequestCounter {
         ...tallies,
         ...latencies,
         ...(unresolved > 0 && { unresolved }),
+        ...(cause && { cause }),
       };
     });
     this.#second = new Map();

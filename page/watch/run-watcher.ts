@@ -196,6 +196,7 @@ export class RunWatcher implements Recorder {
   readonly ended: NonNullable<Recorder['ended']> = ({ address }, atMs) => {
     this.setProcess(address, false, atMs);
     this.#messages.forget(address);
+    this.#requests.causes.forget(address);
     if (this.#faults.handleEnded(address, atMs)) this.#faultNewsMs = this.#moveTo(atMs);
   };
 
@@ -203,6 +204,9 @@ export class RunWatcher implements Recorder {
     this.#moveTo(atMs);
     this.#replicas.step(address, state);
   };
+
+  readonly logged: NonNullable<Recorder['logged']> = (address, _level, text, fields, atMs) =>
+    this.#requests.causes.handleLine(address, text, fields, atMs - this.#epochMs);
 
   readonly sent = (message: Message, atMs: number): void => {
     if (message.type === 'port.listen') this.#setListening(message.from, atMs);
@@ -224,6 +228,7 @@ export class RunWatcher implements Recorder {
       this.#requests.handleDelivered((message as PacketForward).body, receiver, sentMs, elapsedMs);
       return;
     }
+    this.#requests.causes.handleMessage(receiver, message.type);
     if (lookupEnds.has(message.type)) this.#requests.handleLookupEnd(message, receiver, elapsedMs);
     if (message.type === 'request.refused') this.#reasons.handleRefusal(message, elapsedMs);
     if (message.type === 'send.failed') this.#handleFailure(message as SendFailed, elapsedMs);

@@ -29,6 +29,8 @@ export type CauseCode =
 /** One link in a chain of causes. */
 export interface Cause {
   readonly code: CauseCode;
+  /** Causes with the same code and topic say the same, perhaps of other pods or times. */
+  readonly topic?: string;
   readonly text: string;
 }
 

@@ -48,6 +48,7 @@ export function explainCreationFailure(message: string): Reason {
   return {
     code: 'admission',
     inputs: [{ kind: 'LimitRange' }, { kind: 'ValidatingAdmissionPolicyBinding' }, { field: 'spec' }],
+    ...(!message.includes('is forbidden') && !message.includes('is invalid') && { awaits: 'apiserver' }),
     text: `Its pods cannot be created: ${message}`,
   };
 }

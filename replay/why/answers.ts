@@ -59,7 +59,7 @@ export function answerOf(headline: string, explanations: readonly Explanation[])
   if (mechanism.length === 0) add(mechanism, ({ role }) => role === 'detail');
   add(lasted, ({ role }) => role === 'lasted');
   trigger.sort((a, b) => (a.event?.atMs ?? 0) - (b.event?.atMs ?? 0));
-  const named = ({ code, text, event }: CauseLink) => ({ code, text, ...(event && { event: nameEvents([event]) }) });
+  const named = ({ role, event, ...cause }: CauseLink) => ({ ...cause, ...(event && { event: nameEvents([event]) }) });
   return { headline, trigger: trigger.map(named), mechanism: mechanism.map(named), lasted: lasted.map(named) };
 }
 

@@ -74,7 +74,7 @@ test('a rollout without a readiness probe is the cause, by way of the pod that i
   const { groups, prove } = play(web, [{ at: '20s', patch }], '35s', { cluster });
   const group = groups.find(({ fromMs }) => fromMs > 20_000) as FailureGroup;
   expect(group.sentences.join(' ')).toMatch(
-    /did not accept the connection\. web-\S+ opened its port only at 0:2\d\.\d, and has no readiness probe/,
+    /refused the connection\. New pods got requests before they listened: web-\S+ opened its port only at 0:2\d\.\d, and has no readiness probe/,
   );
   expect([group.cause?.what, ...prove(group)]).toEqual(['patch deployments/web', 'patch deployments/web']);
   // The same failures during the set-up have no cause, and get none.

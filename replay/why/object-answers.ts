@@ -6,6 +6,7 @@ import { isDeleting } from '../../protocol/kubernetes/meta.ts';
 import { findKind, groupResource } from '../../protocol/kubernetes/resources.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { KubernetesObject, Node, PodDisruptionBudget, Service } from '../../protocol/objects.ts';
+import { detailed, presentCauses } from '../../protocol/reasons/cause-words.ts';
 import { specInputs } from '../../protocol/reasons/reason.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
@@ -13,10 +14,11 @@ import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { answerOf, describePeriod, explainRecovery, type WhyAnswer } from './answers.ts';
 import { explainExit, explainRemoval } from './explain/containers.ts';
 import { editsOf, editsOfObjects, explainEdits, lastEdits, settingOf } from './explain/edits.ts';
-import { at, chain, type Explanation, gistOf, inRole, noExplanation, say } from './explain/explanation.ts';
+import { at, chain, type Explanation, gistOf, inRole, noExplanation, say, sayCause } from './explain/explanation.ts';
 import { explainDeadNode, explainOutage, explainSilentNode, explainStall } from './explain/faults.ts';
 import {
   endedRuns,
+  endOfState,
   explainNodePressure,
   explainUnserving,
   explainWait,
@@ -101,11 +103,12 @@ function answerPods(facts: RunFacts, { versions }: VersionList, atMs: number, is
 function answerPod(facts: RunFacts, course: PodCourse, atMs: number, isPastWanted: boolean): WhyAnswer[] {
   const [pod, { goneMs = Infinity, deleted }] = [podAt(course, atMs), course];
   const title = titleOf(pod);
+  const is = endOfState(course, atMs) === undefined ? 'is' : 'was';
   const removal = explainRemoval(facts, course, atMs);
   if (removal !== undefined) {
     const isEnding = isDeleting(pod) && goneMs > atMs;
     const state = isEnding
-      ? `is terminating ${at(atMs)}`
+      ? `${is} terminating ${at(atMs)}`
       : goneMs <= atMs
         ? `has been gone since ${formatElapsed(goneMs)}`
         : 'has failed';
@@ -144,7 +147,9 @@ function answerPod(facts: RunFacts, course: PodCourse, atMs: number, isPastWante
   }
   const state = pod.status?.phase === 'Running' ? 'not ready' : pod.status?.phase;
   const wait = ends.length > 0 ? inRole('lasted', follow(facts, explainWait(facts, course, atMs))) : noExplanation;
-  return [answer(facts, `${title} is ${state} ${at(atMs)}${restarted}.`, explainUnserving(facts, course, atMs), wait)];
+  return [
+    answer(facts, `${title} ${is} ${state} ${at(atMs)}${restarted}.`, explainUnserving(facts, course, atMs), wait),
+  ];
 }
 
 function readinessOf(object: KubernetesObject): { holds: boolean; seen: string } | undefined {
@@ -310,8 +315,11 @@ function explainDrain(facts: RunFacts, node: string, atMs: number): Explanation[
     const { currentHealthy, expectedPods } = budget.status ?? {};
     const rule = settingOf(facts, budget, 'minAvailable') || settingOf(facts, budget, 'maxUnavailable');
     const why = other
-      ? `the disruption budgets ${joinNames(names)} overlap`
-      : `the disruption budget ${names[0]} allows no disruption${rule}, with ${currentHealthy} of ${expectedPods} pods healthy`;
+      ? presentCauses.overlappingBudgets(joinNames(names))
+      : detailed(
+          presentCauses.strictBudget(budget.metadata.name),
+          `${rule}, with ${currentHealthy} of ${expectedPods} pods healthy`,
+        );
     const edits = editsOfObjects(
       facts,
       namespace,
@@ -319,7 +327,7 @@ function explainDrain(facts: RunFacts, node: string, atMs: number): Explanation[
       triedMs,
     );
     return chain(
-      say('budget', `${name} cannot be evicted: ${why}.`),
+      sayCause(why, course, `, so ${name} cannot leave`),
       explainEdits(facts, edits),
       inRole('lasted', follow(facts, explainWorkloadWait(facts, course.workload, triedMs))),
     );

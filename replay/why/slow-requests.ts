@@ -87,7 +87,10 @@ function compare(
       const spans = slow.flatMap(([, { places }]) => places.get(key)?.longest ?? []).sort((a, b) => b.ms - a.ms);
       const span = spans[Math.floor(spans.length / 10)] as TimeSpan;
       const spent = `They spent ${change(timeIn(slow, key), timeIn(before, key))} ${describePlace(facts, span)}.`;
-      return chain(say(span.place === 'network' ? 'network' : 'call', spent), follow(facts, explainSpan(facts, span)));
+      return chain(
+        say([span.place === 'network' ? 'network' : 'call', key], spent),
+        follow(facts, explainSpan(facts, span)),
+      );
     });
   const period = describePeriod(facts, (slow[0]?.[0] ?? 0) * 1000, ((slow.at(-1)?.[0] ?? 0) + 1) * 1000);
   return answerOf(`Requests from ${client} took ${change(meanOf(slow), usualMs)} on average ${period}.`, [

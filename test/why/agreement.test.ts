@@ -36,7 +36,9 @@ function observe(steps: readonly object[]) {
   const { outcome } = runOnce(story, silentReporter, { isWatched: false, hasPods: true, observers: [{ begin }] });
   const [ofRun = expect.unreachable()] = explainStory(story);
   expect(recordFailures(story).failed.incidents()).toMatchObject([ofRun]);
-  expect(graphAt(linksOf(track.calls), snapshot, 31_000).starts).toMatchObject([{ name: 'api', isCause: true }]);
+  const { starts } = graphAt(linksOf(track.calls), snapshot, 31_000);
+  expect(ofRun.mechanism.map(({ code }) => code)).toContain(starts[0]?.code);
+  expect(starts).toMatchObject([{ name: 'api', isCause: true }]);
   return { outcome, ofRun, snapshot };
 }
 
@@ -45,6 +47,7 @@ test('on what requests have waited for', () => {
   expect(outcome?.verdicts[0]?.lost?.cause).toBe('waited for the CPU limit of api/app');
   expect(ofRun.mechanism).toContainEqual({
     code: 'cpu-limit',
+    topic: 'wait deployment/api',
     text: 'Requests waited for the CPU limit of api/app (resources.limits.cpu: 50m).',
   });
 });
@@ -56,6 +59,12 @@ test('on why a pod does not come back', () => {
   ]);
   const { code, text = '' } = [...snapshot.reasons.values()].find(({ of }) => of.startsWith('pod/')) ?? {};
   expect(code).toBe('unschedulable');
-  expect(ofRun.lasted).toContainEqual({ code, text: expect.stringContaining(text) });
+  expect(ofRun.lasted).toContainEqual({ code, topic: 'wait deployment/api', text: expect.stringContaining(text) });
   expect(outcome?.pods?.find(({ isReady }) => !isReady)?.message).toBe(text);
+});
+
+test('on a program that hangs', () => {
+  const { outcome, ofRun } = observe([{ at: '12s', hang: all('api') }]);
+  expect(outcome?.verdicts[0]?.lost?.cause).toBe('waited for api (its program hung)');
+  expect(ofRun.mechanism.at(-1)?.text).toMatch(/^The program of api-\S+ hung\.$/);
 });

@@ -51,6 +51,8 @@ export class FileSystem {
   readonly store: FileStore;
   /** What the calls have assumed since somebody emptied this list. */
   readonly assumed: string[] = [];
+  /** Whether a file has had no room, so that only its size is kept. */
+  hasLostContent = false;
   /** Whether a result has depended on a volume, which other containers may change. */
   hasReadVolumes = false;
   /** Counts the files that calls have gone through to list directories. */
@@ -310,8 +312,9 @@ export class FileSystem {
   }
 
   #store(path: string, inode: Inode, content?: FileContent): undefined {
-    if (!this.store.write(path, content, formatAttributes(inode)))
-      this.assumed.push(`the content of the large file ${path}`);
+    if (this.store.write(path, content, formatAttributes(inode))) return;
+    this.hasLostContent = true;
+    this.assumed.push(`the content of the large file ${path}`);
   }
 
   /** Returns the size to which a file may grow. Only file systems in memory are known to have a limit. */

@@ -1,5 +1,6 @@
 /** Formats the values of measures and their differences for people. */
 
+import { formatPercent } from '../../../protocol/text/counts.ts';
 import { formatLength } from '../../../protocol/text/text-output.ts';
 import { shortNumber } from '../../story/report/measure-rows.ts';
 import type { ComparedMeasure } from './comparison.ts';
@@ -9,7 +10,7 @@ type Unit = ComparedMeasure['unit'];
 const amounts: Readonly<Record<Unit, (value: number) => string>> = {
   duration: formatLength,
   ms: (ms) => `${ms.toFixed(1)}ms`,
-  share: (share) => `${Number((100 * share).toFixed(2))}%`,
+  share: formatPercent,
   seeds: (share) => `${Number((100 * share).toFixed(1))}%`,
   number: shortNumber,
 };

@@ -69,7 +69,7 @@ function evaluateTarget(
   const answer = context.probes.resultOf(target, answersMs);
   if (answer === undefined) return { holds: false, name, seen: `${name} has not answered yet` };
   // A server that has no page at `/` still answers: an ingress controller without routes does so with 404.
-  if (isOfAll && /^status 4/.test(answer.why)) return { holds: true, name };
+  if (isOfAll && Math.floor((answer.status ?? 0) / 100) === 4) return { holds: true, name };
   const policies = answer.ok ? [] : policiesAround(context, target).map((policy) => `NetworkPolicy ${policy}`);
   if (policies.length > 0 && isOfAll)
     return { holds: true, closed: `${name} is closed to clients by ${policies.join(' and ')}` };

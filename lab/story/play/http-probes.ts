@@ -13,6 +13,7 @@ export interface ProbeAnswer {
   ok: boolean;
   /** The reason of a failure, in a word. */
   why: string;
+  status?: number;
 }
 
 interface Probe {
@@ -79,7 +80,7 @@ export class HttpProbes {
     if (message.type !== 'traffic.answered') probe.last = { askedAt, ok: false, why: 'timeout' };
     else {
       const { ok, failure, status } = message.body as TrafficAnswered['body'];
-      probe.last = { askedAt, ok, why: status >= 400 ? `status ${status}` : (failure ?? '') };
+      probe.last = { askedAt, ok, status, why: status >= 400 ? `status ${status}` : (failure ?? '') };
     }
   }
 

@@ -1,5 +1,7 @@
 /** Whether failures begin at a Service, and why. A Service is called the cause only where the run shows that it is. */
 
+import type { Cause } from '../../../protocol/reasons/cause.ts';
+import { detailed, presentCauses } from '../../../protocol/reasons/cause-words.ts';
 import type { RequestCount, ShownPod } from '../../snapshot/cluster-change.ts';
 import { failsOn, sumRecent } from '../headline/failing-requests.ts';
 import { type DescribedCluster, shortReason } from '../headline/unready-pods.ts';
@@ -14,12 +16,10 @@ export interface CallFacts extends Link {
 }
 
 /** A Service whose failures no call of its own explains. */
-export interface FailureStart {
+export interface FailureStart extends Cause {
   readonly id: string;
   /** Unset where the cause may still lie behind it. */
   readonly isCause: boolean;
-  /** The rest of a sentence after `NAME: `. */
-  readonly why: string;
 }
 
 interface ServiceFacts {
@@ -48,23 +48,24 @@ export function isDown(id: string, pods: readonly ShownPod[], { reasons }: Descr
 export function explainFailure(id: string, facts: ServiceFacts): FailureStart | undefined {
   const { calls, cluster, atMs, nameOf } = facts;
   const fault = faultOf(id, facts);
-  if (fault !== undefined) return { id, isCause: true, why: fault };
+  if (fault !== undefined) return { id, isCause: true, ...fault };
   const outgoing = calls.filter(({ from }) => from === id);
   if (outgoing.some(({ state }) => state === 'failing')) return undefined;
   const incoming = calls.flatMap((call) => (call.to === id ? call.counts : []));
   const unresolved = incoming.map((count) => ({ ...count, failed: count.unresolved ?? 0 }));
-  if (sumRecent(unresolved, atMs).failed > 0) return { id, isCause: false, why: 'DNS returns no address for its name' };
+  if (sumRecent(unresolved, atMs).failed > 0) return { id, isCause: false, ...presentCauses.unresolved(nameOf(id)) };
   const dead = [...cluster.nodes.values()].find(
     ({ name, power }) => power === 'no power' && failsOn(name, new Map([[id, incoming]]), atMs),
   );
-  if (dead !== undefined) return { id, isCause: true, why: `requests were sent to ${dead.name}, which is dead` };
+  if (dead !== undefined)
+    return { id, isCause: true, ...detailed(presentCauses.nodeDown(dead.name), ', and still gets requests') };
   const msOf = ({ counts }: CallFacts) =>
     Math.max(0, ...counts.flatMap((count) => (count.atMs >= atMs - 2 * delayMs ? count.p99Ms : [])));
   const [slowest] = outgoing.toSorted((a, b) => msOf(b) - msOf(a));
-  const why = facts.pods.length === 0 ? 'requests to it fail' : 'requests fail although it has ready pods';
+  const why = facts.pods.length === 0 ? 'Requests to it fail' : 'Requests fail although it has ready pods';
   if (slowest !== undefined && msOf(slowest) >= slowMs) {
     const slow = `its calls to ${nameOf(slowest.to)} take up to ${formatDuration(msOf(slowest))}`;
-    return { id, isCause: false, why: `${why}; ${slow}` };
+    return { id, isCause: false, code: 'call', text: `${why}; ${slow}` };
   }
   const failedMs = incoming.flatMap((count) => (count.failed > 0 ? count.atMs : []));
   const answeredMs = incoming.flatMap((count) => (count.failed === 0 ? count.atMs : []));
@@ -72,28 +73,32 @@ export function explainFailure(id: string, facts: ServiceFacts): FailureStart | 
   const isLeaf = outgoing.length === 0 && incoming.some((count) => count.atMs < atMs - delayMs);
   const hasFailedCall = outgoing.some(({ counts }) => sumRecent(counts, atMs - delayMs).failed > 0);
   if (Math.max(...answeredMs) > Math.max(...failedMs) + 1000 || hasFailedCall)
-    return { id, isCause: isLeaf, why: 'some requests failed in the last 10 seconds' };
+    return { id, isCause: isLeaf, code: 'call', text: 'Some requests failed in the last 10 seconds' };
   if (Math.max(...failedMs) < atMs - silenceMs)
-    return { id, isCause: isLeaf, why: 'its last requests failed, and its callers have sent none since' };
-  return { id, isCause: isLeaf || Math.min(...failedMs) < atMs - delayMs, why };
+    return {
+      id,
+      isCause: isLeaf,
+      code: 'client',
+      text: 'Its last requests failed, and its callers have sent none since',
+    };
+  const told = incoming.findLast((count) => count.cause && count.atMs >= atMs - delayMs)?.cause;
+  return { id, isCause: isLeaf || Math.min(...failedMs) < atMs - delayMs, ...(told ?? { code: 'call', text: why }) };
 }
 
 /** Says what is wrong with the pods of a Service; undefined where nothing is. */
-function faultOf(id: string, { pods, cluster }: ServiceFacts): string | undefined {
-  const { nodes, reasons } = cluster;
-  const isDead = (node: string) => nodes.get(node)?.power === 'no power';
-  const whose = (pod: ShownPod) => (pods.length === 1 ? 'its only pod' : `its pod ${pod.name}`);
+function faultOf(id: string, { pods, cluster }: ServiceFacts): Cause | undefined {
+  const deathOf = ({ node }: ShownPod) =>
+    cluster.nodes.get(node)?.power === 'no power' ? presentCauses.nodeDown(node) : undefined;
   const stopped = pods.find(({ health, runs }) => health === 'ready' && !runs);
   if (stopped !== undefined) {
-    const state = isDead(stopped.node) ? `is on ${stopped.node}, which is dead,` : 'is not running,';
-    return `${whose(stopped)} ${state} but still counts as ready`;
+    const [death, stale] = [deathOf(stopped), presentCauses.staleEndpoint(stopped.name)];
+    return death ? detailed(death, `, but ${stale.text}`) : detailed(stale, ', although it is not running');
   }
-  if (isDown(id, pods, cluster)) {
-    const pod = pods.find(({ health }) => health !== 'ending') ?? pods[0];
-    if (pod === undefined) return 'it has no pods';
-    if (isDead(pod.node)) return `${whose(pod)} is on ${pod.node}, which is dead`;
-    const none = pods.length === 1 ? 'its only pod is not ready' : `none of its ${pods.length} pods is ready`;
-    return `${none} (${shortReason(reasons.get(`pod/${pod.id}`)?.text ?? (pod.status === 'Running' ? pod.health : pod.status))})`;
-  }
-  return undefined;
+  if (!isDown(id, pods, cluster)) return undefined;
+  const pod = pods.find(({ health }) => health !== 'ending') ?? pods[0];
+  const reason = pod ? (deathOf(pod) ?? cluster.reasons.get(`pod/${pod.id}`)) : cluster.reasons.get(`Service ${id}`);
+  return detailed(
+    presentCauses.noEndpoints('It'),
+    reason ? ` (${pod ? `${pod.name}: ` : ''}${shortReason(reason.text)})` : '',
+  );
 }

@@ -63,7 +63,9 @@ test('a failure goes from its cause to the clients, and ends when the cause does
     ['db', 'cause', 0, 'down'],
     ['web', 'failing', 1, 'all fail'],
   ]);
-  expect(during.starts).toMatchObject([{ name: 'db', why: 'it has no pods' }]);
+  expect(during.starts).toMatchObject([
+    { name: 'db', text: 'It has no ready endpoint (there is no pod with the labels app=db)' },
+  ]);
   expect(during.headline).toBe('Every request fails, and db has no ready pod');
   expect(seconds[59]!.summary).toBe('All calls are answered.');
   expect(causes).toEqual(['db']);
@@ -87,13 +89,13 @@ describe('no Service on the way is ever called the cause', () => {
     const traffic = [{ name: 'visitors', to: 'http://web/', rate: '3/s', from: '12s', timeout: '300ms' }];
     const { seconds, causes } = watch(shop([], { db: { latencyMs: 400 }, toDb: { timeoutMs: 30_000 }, traffic }));
     expect(causes).toEqual([]);
-    expect(seconds[40]!.starts[0]!.why).toMatch(/its calls to (cart|db) take up to \d/);
+    expect(seconds[40]!.starts[0]!.text).toMatch(/its calls to (cart|db) take up to \d/);
   });
 
   test('when DNS is down', () => {
     const { seconds, causes } = watch(shop([{ at: '20s', crash: { component: 'dns', replica: 'all' } }]));
     expect(causes).toEqual([]);
-    expect(seconds[40]!.starts).toMatchObject([{ name: 'cart', why: 'DNS returns no address for its name' }]);
+    expect(seconds[40]!.starts).toMatchObject([{ name: 'cart', text: 'The name cart is not resolved' }]);
   });
 });
 

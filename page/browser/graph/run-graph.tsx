@@ -1,6 +1,7 @@
 /** The graph of Services of the shown run, at the shown moment. */
 
 import { computed } from '@preact/signals';
+import { clauseOf } from '../../../protocol/reasons/cause-words.ts';
 import { visitors } from '../../snapshot/service-calls.ts';
 import type { PagePart } from '../page-part.ts';
 import { nowMs, playhead, select, selection, shownMs, shownSpeed, snapshotVersion } from '../viewer.ts';
@@ -33,10 +34,10 @@ export function RunGraph() {
   return (
     <section class="run-graph" aria-label="Graph of Services">
       <p>
-        {starts.slice(0, startsMax).map(({ id, name, isCause, why }) => (
+        {starts.slice(0, startsMax).map(({ id, name, isCause, text }) => (
           <span key={id} class="start">
             <b class={isCause ? 'cause' : 'wrong'}>{isCause ? `Cause: ${name}.` : `${name}:`}</b>{' '}
-            {isCause ? why.charAt(0).toUpperCase() + why.slice(1) : why}.{' '}
+            {isCause ? text : clauseOf({ text })}.{' '}
           </span>
         ))}
         {starts.length > startsMax && `Failures also begin at ${starts.length - startsMax} more. `}

@@ -1,11 +1,9 @@
 /** The pods that are not ready or missing, in one sentence. */
 
+import { clauseOf } from '../../../protocol/reasons/cause-words.ts';
 import type { ShownReason } from '../../snapshot/cluster-change.ts';
 import type { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';
 import { formatCount } from '../words.ts';
-
-/** Matches the first word of a reason, where it is no name. */
-const ordinaryStart = /^(?:A|An|The|Its|It|No|None|There|Evicted)\b/;
 
 /** A new pod may wait this long for a node or a volume before that is trouble, in ms. */
 const newPodMs = 3_000;
@@ -19,7 +17,7 @@ export type DescribedCluster = Pick<
 /** Returns a reason for the inside of a sentence, without its details. */
 export function shortReason(text: string): string {
   const [short = ''] = text.split(': ');
-  return ordinaryStart.test(short) ? `${short.charAt(0).toLowerCase()}${short.slice(1)}` : short;
+  return clauseOf({ text: short });
 }
 
 /** Returns how many pods have found no node since a time, in ms since the start of the run. */

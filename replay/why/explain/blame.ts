@@ -28,6 +28,7 @@ export function behaviourInputs(pod: Pod, name: string): ReasonInput[] {
     ...specInputs(
       'securityContext',
       'volumes',
+      ...['dnsPolicy', 'dnsConfig', 'hostAliases', 'hostNetwork', 'serviceAccountName'],
       ...['env', 'envFrom', 'securityContext', 'volumeMounts', 'ports'].map((field) => `containers[${name}].${field}`),
     ),
     ...env.flatMap(({ valueFrom }) => [
@@ -64,9 +65,13 @@ export function blame(
   const edits = [...editsOfPod(facts, course, inputs, atMs), ...others.filter(isSource)].sort(
     (a, b) => a.atMs - b.atMs,
   );
+  const [container] = inputs.flatMap(({ field = '' }) => /^spec\.containers\[([^\]]+)/.exec(field)?.[1] ?? []);
+  const isHelper = ({ name }: ContainerRun) => container !== undefined && name !== course.pod.spec.containers[0]?.name;
   const tried = edits.flatMap((edit) => {
     const starts = facts.objects.podsOf(course.workload).flatMap((pod) => {
-      const runs = facts.processes.runs.get(pod.pod.metadata.uid ?? '') ?? [];
+      const runs = (facts.processes.runs.get(pod.pod.metadata.uid ?? '') ?? []).filter(
+        ({ name }) => name === (container ?? name),
+      );
       const startMs =
         pod.created.atMs >= edit.atMs
           ? pod.created.atMs
@@ -75,7 +80,13 @@ export function blame(
             : undefined;
       return startMs === undefined || startMs > atMs
         ? []
-        : [{ pod, startMs, run: runs.find((one) => one.atMs >= startMs && one.listenedMs !== undefined) }];
+        : [
+            {
+              pod,
+              startMs,
+              run: runs.find((one) => one.atMs >= startMs && (one.listenedMs !== undefined || isHelper(one))),
+            },
+          ];
     });
     const [first] = starts.sort((a, b) => a.startMs - b.startMs);
     const hasWorked = first?.run !== undefined && !isBad(first.run) && hasServed(facts, first.pod, first.run);
@@ -88,6 +99,7 @@ export function blame(
 
 /** Returns whether a container became ready, and stayed so until somebody else ended it. */
 function hasServed(facts: RunFacts, { versions, deleted }: PodCourse, run: ContainerRun): boolean {
+  if (run.input.config.isInit && run.ended?.status?.exitCode === 0) return true;
   const endMs = run.ended?.atMs ?? Infinity;
   const isEndedByOthers =
     run.ended?.status === undefined ||

@@ -36,7 +36,14 @@ import {
   noExplanation,
   say,
 } from './explanation.ts';
-import { explainDeadNode, explainMessageFaults, explainSilentNode, explainStall, faultsIn } from './faults.ts';
+import {
+  explainDeadNode,
+  explainDeletedNode,
+  explainMessageFaults,
+  explainSilentNode,
+  explainStall,
+  faultsIn,
+} from './faults.ts';
 import { explainCreation, explainSlowServer, loadFactors, loweredBy, runsAt, sumOf } from './servers.ts';
 
 type ProbeName = 'startup' | 'liveness' | 'readiness';
@@ -59,7 +66,7 @@ export function explainFailedProbe(
   const fieldsOf = (...names: string[]) => specInputs(...names.map((name) => `containers[${run.name}].${name}`));
   const failed = (field: string, how = describeProbeFailure(message).trim() || 'its command failed') =>
     say(
-      'probe',
+      ['probe', kind, field, course],
       `The ${kind} probe of ${nameOf(course)} failed: ${how}${settingOf(facts, pod, `${kind}Probe.${field}`, ['containers', run.name])}.`,
     );
   const handler = probe.httpGet
@@ -80,7 +87,7 @@ export function explainFailedProbe(
     atMs + (isProbeTimeout(message) ? atMs - fromMs : 0),
   );
   if (call !== undefined && call.atMs >= fromMs)
-    return chain(said, say('call', `The probe depends on a call to ${call.call.note.host}, which failed.`), {
+    return chain(said, say(['call', course], `The probe depends on a call to ${call.call.note.host}, which failed.`), {
       links: [],
       next: call,
     });
@@ -138,21 +145,22 @@ function explainKill(facts: RunFacts, course: PodCourse, run: ContainerRun, atMs
   const probe = /failed (liveness|startup) probe/.exec(message)?.[1] as ProbeName | undefined;
   if (probe !== undefined)
     return chain(
-      say('exit', `${killed}.`),
+      say(['exit', 'probe', course], `${killed}.`),
       explainFailedProbe(facts, course, run, [probe], atMs),
       run.ended?.status?.exitCode === 137 && inRole('lasted', explainShutdown(facts, course, run)),
     );
   if (message === 'FailedPostStartHook')
     return chain(
-      say('hook', `${killed}: its postStart hook failed.`),
+      say(['hook', course], `${killed}: its postStart hook failed.`),
       blame(facts, course, specInputs(`containers[${run.name}].lifecycle.postStart`), atMs),
     );
   const pause = facts.faultsOn(run.input.pause, atMs, atMs, run.atMs).at(-1);
-  if (pause !== undefined) return chain(say('sandbox', `${killed}: its sandbox had died.`), explainEvent(facts, pause));
+  if (pause !== undefined)
+    return chain(say(['sandbox', course], `${killed}: its sandbox had died.`), explainEvent(facts, pause));
   const edits = editsOfPod(facts, course, specInputs(`containers[${run.name}]`), atMs).filter(
     (edit) => edit.atMs > run.atMs,
   );
-  return chain(say('exit', `${killed}: ${message}.`), explainEdits(facts, edits));
+  return chain(say(['exit', 'kubelet', course], `${killed}: ${message}.`), explainEdits(facts, edits));
 }
 
 /** Says how the container of a pod that goes has stopped. */
@@ -161,13 +169,13 @@ function explainShutdown(facts: RunFacts, course: PodCourse, { name, signalledMs
   const grace = settingOf(facts, course.pod, 'terminationGracePeriodSeconds');
   if (ended?.status?.exitCode === 137)
     return say(
-      'terminating',
+      ['terminating', 'SIGKILL', course],
       `${nameOf(course)} did not exit on SIGTERM, and got SIGKILL ${at(ended.atMs)}, after its grace period${grace}.`,
     );
   const hook = specOfContainer(course.pod, name)?.lifecycle?.preStop
     ? 'after its preStop hook'
     : 'with no preStop hook to delay it';
-  return say('terminating', `${nameOf(course)} got SIGTERM ${at(signalledMs)}, ${hook}.`);
+  return say(['terminating', 'SIGTERM', course], `${nameOf(course)} got SIGTERM ${at(signalledMs)}, ${hook}.`);
 }
 
 function explainOwnEnd(facts: RunFacts, course: PodCourse, run: ContainerRun, atMs: number): Explanation {
@@ -176,7 +184,10 @@ function explainOwnEnd(facts: RunFacts, course: PodCourse, run: ContainerRun, at
   const own = `The container ${run.name} of ${nameOf(course)}`;
   const faults = facts.faultsOn(run.address, atMs, atMs, run.atMs);
   if (status === undefined)
-    return chain(say('exit', `${own} was killed ${at(atMs)}.`), explainEvent(facts, origin?.command && origin));
+    return chain(
+      say(['exit', 'killed', course], `${own} was killed ${at(atMs)}.`),
+      explainEvent(facts, origin?.command && origin),
+    );
   const { code, text } = describeEnd(
     own,
     pod,
@@ -187,7 +198,7 @@ function explainOwnEnd(facts: RunFacts, course: PodCourse, run: ContainerRun, at
   );
   if (run.isNodeOutOfMemory)
     return chain(
-      say('oom', `${own} was OOMKilled ${at(atMs)}: ${pod.spec.nodeName} ran out of memory.`),
+      say(['oom', 'node', course], `${own} was OOMKilled ${at(atMs)}: ${pod.spec.nodeName} ran out of memory.`),
       explainPressure(facts, pod.spec.nodeName, 'memory', atMs),
     );
   const inputs = behaviourInputs(pod, run.name);
@@ -211,10 +222,10 @@ function explainOwnEnd(facts: RunFacts, course: PodCourse, run: ContainerRun, at
       edits,
       explainSlowServer(facts, course, run, atMs, atMs),
     ];
-    return chain(say(code, `${own} was OOMKilled ${at(atMs)}${limit}.`), causes.find(leadsOn));
+    return chain(say([code, 'limit', course], `${own} was OOMKilled ${at(atMs)}${limit}.`), causes.find(leadsOn));
   }
   const line = (status.message || status.log?.lines.at(-1)?.text)?.trim().slice(0, 160);
-  const exited = say(code, `${text}${line ? `, after printing ${JSON.stringify(line)}` : ''}.`);
+  const exited = say([code, run.name, course], `${text}${line ? `, after printing ${JSON.stringify(line)}` : ''}.`);
   const edited = injected ? explainEvent(facts, injected) : edits;
   return chain(
     exited,
@@ -234,7 +245,9 @@ function leakedBytes({ command, atMs, untilMs }: OutsideEvent, byMs: number): nu
 export function explainOwnCall(facts: RunFacts, run: ContainerRun, atMs: number): Explanation | undefined {
   const next = entryAt(facts.tries.ownCalls.get(run.address) ?? [], atMs);
   const isRecent = next !== undefined && next.atMs >= Math.max(run.atMs, atMs - 10_000);
-  return isRecent ? { ...say('call', `Its call to ${next.call.note.host} had failed.`), next } : undefined;
+  return isRecent
+    ? { ...say(['call', next.call.note.host], `Its call to ${next.call.note.host} had failed.`), next }
+    : undefined;
 }
 
 /** Explains a container whose writes fail at a time. */
@@ -275,7 +288,10 @@ export function explainPressure(
     .map((course) => ({ course, bytes: sumOf(runsAt(facts, course, atMs), bytesOf) }))
     .sort((a, b) => b.bytes - a.bytes);
   return largest?.bytes
-    ? chain(say('oom', `${nameOf(largest.course)} used the most memory there.`), explainCreation(facts, largest.course))
+    ? chain(
+        say(['oom', 'neighbour', largest.course], `${nameOf(largest.course)} used the most memory there.`),
+        explainCreation(facts, largest.course),
+      )
     : noExplanation;
 }
 
@@ -291,6 +307,7 @@ export function explainRemoval(facts: RunFacts, course: PodCourse, atMs: number)
     return facts.remember(`deletion ${pod.metadata.uid}`, () => explainDeletion(facts, course, deleted));
   if (failure === undefined || failedMs > atMs) return undefined;
   const causes = [
+    explainDeletedNode(facts, pod.spec.nodeName ?? '', failedMs) ?? noExplanation,
     blame(
       facts,
       course,
@@ -304,7 +321,10 @@ export function explainRemoval(facts: RunFacts, course: PodCourse, atMs: number)
           faultsIn(facts, nodeAddress(facts.cluster, pod.spec.nodeName ?? '', 'kubelet'), failedMs).at(-1),
         ),
   ];
-  return chain(say('evicted', `${nameOf(course)} ended ${at(failedMs)}. ${failure.text}.`), causes.findLast(leadsOn));
+  return chain(
+    say(['evicted', reason, course], `${nameOf(course)} ended ${at(failedMs)}. ${failure.text}.`),
+    causes.findLast(leadsOn),
+  );
 }
 
 function explainDeletion(facts: RunFacts, course: PodCourse, deleted: Revision): Explanation {
@@ -313,8 +333,15 @@ function explainDeletion(facts: RunFacts, course: PodCourse, deleted: Revision):
   if (facts.isClient(by)) return explainEdits(facts, [{ ...deleted, object: pod, verb: 'deleted', fields: [] }]);
   const [node = '', disruption] = [pod.spec.nodeName, describeDisruption(pod)];
   const text = `${nameOf(course)} was deleted${by && ` by ${facts.writerOf(by)}`} ${at(deleted.atMs)}${disruption ? `, ${disruption}` : ''}.`;
-  const said = say('deleted', text, markWrite(facts, `deletes ${nameOf(course)}`, deleted));
-  const lost = explainSilentNode(facts, node, deleted.atMs) ?? explainDeadNode(facts, node, deleted.atMs);
+  const said = say(
+    ['deleted', by.split('.').at(-1), course],
+    text,
+    markWrite(facts, `deletes ${nameOf(course)}`, deleted),
+  );
+  const lost =
+    explainSilentNode(facts, node, deleted.atMs) ??
+    explainDeadNode(facts, node, deleted.atMs) ??
+    explainDeletedNode(facts, node, deleted.atMs);
   if (lost !== undefined) return chain(said, lost);
   // These controllers delete a running pod only to follow the spec of its workload.
   const isByOwner = /\.(replicaset|statefulset|replicationcontroller|daemonset)-controller$/.test(by);

@@ -3,13 +3,13 @@
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
-import type { KubernetesObject, Pod } from '../../../protocol/objects.ts';
+import type { Deployment, KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import type { ReasonInput } from '../../../protocol/reasons/reason.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { differingFields, exactComparison } from '../../diff/fields.ts';
 import type { FieldDifference } from '../../rerun/field-difference.ts';
 import type { PodCourse } from '../facts/object-courses.ts';
-import { type Revision, titleOf, type VersionList } from '../facts/object-versions.ts';
+import { objectAt, type Revision, titleOf, type VersionList } from '../facts/object-versions.ts';
 import type { OutsideEvent } from '../facts/outside-events.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { at, chain, type DiagramEvent, type Explanation, noExplanation, say } from './explanation.ts';
@@ -139,7 +139,22 @@ export function editsOfPod(
   const own = inputs.filter(({ kind }) => kind === undefined);
   const itself = facts.objects.versions.find('Pod', pod.metadata.namespace, pod.metadata.name);
   const inPod = lastEdits(facts, itself, own, atMs).filter((edit) => eventOf(facts, edit));
-  return itself === workload ? inPod : [...lastEdits(facts, workload, own, created.atMs), ...inPod];
+  if (itself === workload) return inPod;
+  // A LimitRange fills in the resources that the template lacks.
+  const template = objectAt<Deployment>(workload, created.atMs)?.spec?.template;
+  const defaults = pod.metadata.annotations?.['kubernetes.io/limit-ranger']
+    ? differingFields(template?.spec, pod.spec, comparison, 'spec').flatMap(leavesOf)
+    : [];
+  const isDefaulted = defaults.some(
+    (field) => field.path.includes('.resources.') && own.some((one) => isMeant(one, field)),
+  );
+  const ranges = editsOfObjects(
+    facts,
+    pod.metadata.namespace,
+    isDefaulted ? [{ kind: 'LimitRange' }] : [],
+    created.atMs,
+  );
+  return [...lastEdits(facts, workload, own, created.atMs), ...ranges, ...inPod];
 }
 
 /** Returns the change from outside that has made an edit. What a controller writes by itself has none. */
@@ -170,8 +185,14 @@ function explainEdit(facts: RunFacts, edit: ObjectEdit): Explanation {
   const writer = isDirect || by === '' ? '' : ` by ${facts.writerOf(by)}`;
   const text = `${titleOf(object)} was ${how}${writer} ${at(atMs)}${named && `: ${named}`}.`;
   const mark = markWrite(facts, `${verb.slice(0, -1)}s ${titleOf(object)}`, edit);
-  if (isDirect) return { links: [{ code: 'change', text, event }], marks: [mark], cause: event };
-  return chain(say(verb === 'deleted' ? 'deleted' : 'change', text, mark), explainEvent(facts, event));
+  const owner = object.kind === 'Pod' ? facts.objects.versions.workloadOf(object).last : object;
+  const topic = [
+    verb,
+    object.kind === 'Node' ? 'node' : titleOf(owner),
+    ...fields.slice(0, 1).map(({ path }) => path),
+  ].join(' ');
+  if (isDirect) return { links: [{ code: 'change', topic, text, event }], marks: [mark], cause: event };
+  return chain(say([verb === 'deleted' ? 'deleted' : 'change', topic], text, mark), explainEvent(facts, event));
 }
 
 function describeFields({ kind }: KubernetesObject, fields: readonly ChangedField[]): string {
@@ -197,7 +218,7 @@ function describeFields({ kind }: KubernetesObject, fields: readonly ChangedFiel
 /** Names a fault or change as a cause, unless it belongs to the set-up. */
 export function explainEvent(facts: RunFacts, event: OutsideEvent | undefined): Explanation {
   if (event === undefined || event.what === '' || facts.isSetUp(event)) return noExplanation;
-  const { kind, what, atMs, untilMs, write } = event;
+  const { kind, what, atMs, untilMs, write, command } = event;
   const list = write && facts.objects.versions.find(write.kind, write.namespace, write.name);
   const isOwn = (edit: ObjectEdit) =>
     eventOf(facts, edit) === event && facts.isClient(facts.origins.writeOf(edit.revision)?.by ?? '');
@@ -211,7 +232,8 @@ export function explainEvent(facts: RunFacts, event: OutsideEvent | undefined): 
     change: `A change ${when}: ${what}.`,
     traffic: `More load ${when}: ${what}.`,
   }[code];
-  return { links: [{ code, text, event }], cause: event };
+  const topic = command?.do === 'inject' ? command.args[1] : (command?.do ?? write?.kind ?? kind);
+  return { links: [{ code, topic, text, event }], cause: event };
 }
 
 /** Returns the arrow of a write. */

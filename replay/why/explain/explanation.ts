@@ -2,8 +2,8 @@
 
 import type { Cause, CauseCode } from '../../../protocol/reasons/cause.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
-import { normalizeText } from '../../diff/fields.ts';
 import type { PodCourse, ServiceCourse } from '../facts/object-courses.ts';
+import { titleOf } from '../facts/object-versions.ts';
 import { later } from '../facts/origins.ts';
 import type { OutsideEvent } from '../facts/outside-events.ts';
 import type { Try } from '../facts/try-log.ts';
@@ -39,9 +39,30 @@ export interface Explanation {
 
 export const noExplanation: Explanation = { links: [] };
 
+/** What a sentence is about: a word for its kind, a name, or a pod, which stands for its workload. */
+type TopicPart = string | PodCourse | undefined;
+
 /** Returns an explanation of one sentence. */
-export function say(code: CauseCode, text: string, ...marks: readonly DiagramEvent[]): Explanation {
-  return { links: [{ code, text }], marks };
+export function say(
+  about: CauseCode | readonly [CauseCode, ...TopicPart[]],
+  text: string,
+  ...marks: readonly DiagramEvent[]
+): Explanation {
+  const [code, ...parts] = typeof about === 'string' ? [about] : about;
+  const topic = parts
+    .flatMap((part) => (typeof part === 'object' ? titleOf(part.workload.last) : (part ?? [])))
+    .join(' ');
+  return { links: [{ code, ...(topic !== '' && { topic }), text }], marks };
+}
+
+/** Does the same for a cause that has its words already. */
+export function sayCause(
+  { code, topic, text }: Cause,
+  subject?: TopicPart,
+  detail = '',
+  ...marks: readonly DiagramEvent[]
+): Explanation {
+  return say([code, topic, subject], `${text}${detail}.`, ...marks);
 }
 
 /** Joins explanations in their order. The first cause counts. */
@@ -90,7 +111,7 @@ export function nameOf({ pod }: PodCourse): string {
 
 /** Returns what two links have in common if they say the same of different pods or times. */
 export function gistOf(link: Cause | undefined): string {
-  return link === undefined ? '' : `${link.code} ${normalizeText(link.text).replace(/\d/g, '')}`;
+  return link === undefined ? '' : `${link.code} ${link.topic}`;
 }
 
 /** Returns what tells one incident from another: its trigger, or without one the end of its mechanism. */

@@ -4,14 +4,16 @@ import type { MessageMatch } from '../../../engine/core/message-matcher.ts';
 import { type MessagePath, makePathMatcher } from '../../../engine/core/message-path.ts';
 import { isUnder } from '../../../engine/core/subscription-table.ts';
 import { formatDuration } from '../../../protocol/flags.ts';
+import { groupBy } from '../../../protocol/multimap.ts';
+import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import type { AwaitedComponent } from '../../../protocol/reasons/reason.ts';
 import { nodeAddress, nodeOf } from '../../../protocol/subjects.ts';
 import { wildcardTest } from '../../../protocol/wildcards.ts';
 import { entryAt } from '../facts/object-versions.ts';
 import type { OutsideEvent } from '../facts/outside-events.ts';
-import type { ContainerRun } from '../facts/process-courses.ts';
+import { type ContainerRun, uidOf } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
-import { apiLane, explainEvent } from './edits.ts';
+import { apiLane, editsOfObjects, explainEdits, explainEvent } from './edits.ts';
 import {
   asSuspect,
   at,
@@ -21,6 +23,7 @@ import {
   inRole,
   noExplanation,
   say,
+  sayCause,
 } from './explanation.ts';
 
 /** What has happened to a message. */
@@ -35,6 +38,9 @@ interface MessageHarm {
   readonly isControl?: true;
 }
 
+/** The size by which a bandwidth is compared with a delay. */
+const usualBytes = 10_000;
+
 const packetTypes = ['packet.forward', 'name.resolve', 'name.resolved'];
 
 /** Names the faults on messages that can have done a harm. */
@@ -43,25 +49,31 @@ export function explainMessageFaults(facts: RunFacts, harm: MessageHarm): Explan
     const { command } = event;
     const [match, verdict] = command?.do === 'fault' ? command.args : [{}, 'drop'];
     const isLoss = verdict === 'drop' || verdict === 'corrupt';
-    const { delayMs = Number.MAX_VALUE, duplicateAfterMs } = Object(verdict);
+    const { delayMs = Number.MAX_VALUE, duplicateAfterMs, bytesPerSecond } = Object(verdict);
     const canDo = isLoss || (duplicateAfterMs === undefined && delayMs >= harm.delayMs);
     // TCP sends a lost packet again within about a second.
-    const weight = Math.min(delayMs, 1000) * (match.probability ?? 1);
+    const weight =
+      Math.min(bytesPerSecond ? (1000 * usualBytes) / bytesPerSecond : delayMs, 1000) * (match.probability ?? 1);
     return canDo && isOnWay(facts, event, harm) ? [{ event, weight }] : [];
   });
   const most = Math.max(...found.map(({ weight }) => weight));
-  return explainEvent(facts, found.find(({ weight }) => weight === most)?.event);
+  // Faults add up. One step can have a fault for each end of the way.
+  const heavy = found.filter(({ weight }) => weight >= most / 3).sort((a, b) => b.weight - a.weight);
+  const steps = groupBy(heavy, ({ event: { momentMs, command } }) => JSON.stringify([momentMs, command?.args[1]]));
+  return chain(...[...steps.values()].map(([first]) => explainEvent(facts, first?.event)));
 }
 
 function isOnWay(facts: RunFacts, { command }: OutsideEvent, { way, isControl }: MessageHarm): boolean {
   if (command?.do !== 'fault' && command?.do !== 'cut') return way.includes(String(command?.args[0]));
-  const { type, from, to, between } =
+  const { type, from, to, between, body } =
     command.do === 'fault'
       ? command.args[0]
       : ({ between: { a: [command.args[0]], b: [command.args[1]] } } as MessageMatch);
   const isOfPackets =
     between?.isOfPackets || (type !== undefined && packetTypes.some((one) => wildcardTest(type).test(one)));
   if (isControl ? isOfPackets : type !== undefined && !isOfPackets) return false;
+  // Nothing waits for an Event.
+  if (body !== undefined && (!isControl || String(body.resource).startsWith('events'))) return false;
   const machineOf = (address: string) => {
     const name = facts.processes.machines.get(address) ?? nodeOf(address);
     return facts.remember(`machine ${name}`, () => ({ name })) as MessagePath['from'];
@@ -91,8 +103,13 @@ export function explainStall(
   const fault = facts
     .faultsOn(run.address, fromMs, toMs, run.atMs)
     .findLast(({ command }) => command?.do === 'pause' || command?.args[1] === 'container.hang');
-  const text = `The program of ${run.input.pod} ${fault?.command?.do === 'pause' ? 'was paused' : 'hung'}.`;
-  return fault && chain(say('hung', text), explainEvent(facts, fault));
+  const { pod } = run.input;
+  const course = facts.objects.pods.get(uidOf(run.address));
+  const said =
+    fault?.command?.do === 'pause'
+      ? say(['hung', 'paused', course], `The program of ${pod} was paused.`)
+      : sayCause(pastCauses.hung(pod), course);
+  return fault && chain(said, explainEvent(facts, fault));
 }
 
 /** The name of each component, and the one without which it cannot work. */
@@ -153,30 +170,50 @@ export function explainOutage(
     const why = [own, ...cuts].find(({ cause }) => cause !== undefined);
     return why === undefined
       ? []
-      : [{ why, state: why !== own ? 'could not be reached' : life?.isUp ? 'was failing' : 'was down' }];
+      : [{ why, state: why === own && !life?.isUp ? 'was down' : describeTrouble(why.cause?.command) }];
   });
   // The others elect a leader, whose loss alone holds them up.
   const least = component === 'apiserver' ? replicas.length : component === 'etcd' ? replicas.length / 2 : 1;
   const [first] = troubles;
   if (first === undefined || troubles.length < least) return needs && explainOutage(facts, needs, atMs, node, replicas);
   return chain(
-    say('component', `${name}${lives.has(onNode) ? ` of ${node}` : ''} ${first.state}.`),
+    say(['component', component], `${name}${lives.has(onNode) ? ` of ${node}` : ''} ${first.state}.`),
     ...troubles.map(({ why }) => why),
   );
+}
+
+/** Says what a fault has done to a component that runs. */
+function describeTrouble(command: OutsideEvent['command']): string {
+  if (command?.do === 'pause') return 'was paused';
+  if (command?.do === 'setDisk') return 'had a slow or failing disk';
+  if (command?.do === 'inject') return command.args[1] === 'cache.lag' ? 'served from a stale cache' : 'was failing';
+  if (command?.do !== 'fault' && command?.do !== 'cut') return 'was failing';
+  const { answer, delayMs } = Object(command.args[1]);
+  const resource = command.do === 'fault' && command.args[0].body?.resource;
+  return `${answer ? 'refused requests' : delayMs ? 'answered late' : 'could not be reached'}${resource ? ` for ${resource}` : ''}`;
+}
+
+/** Explains a node whose object a client has deleted by a time. Its machine may still run. */
+export function explainDeletedNode(facts: RunFacts, node: string, atMs: number): Explanation | undefined {
+  const edits = editsOfObjects(facts, '', [{ kind: 'Node', name: node }], atMs).filter(
+    ({ verb }) => verb === 'deleted',
+  );
+  return edits[0] && chain(say(['deleted', 'node'], `The Node ${node} no longer existed.`), explainEdits(facts, edits));
 }
 
 /** Explains a node that has no power at a time, has been shut down, or whose host has ended. */
 export function explainDeadNode(facts: RunFacts, node: string, atMs: number): Explanation | undefined {
   const cause = facts.faultsOn(node, atMs, atMs).findLast(({ command }) => command?.do === 'powerOff');
   const end = cause ? undefined : facts.hostEndOf(node, atMs);
-  if (cause !== undefined) return chain(say('node-down', `${node} was down.`), explainEvent(facts, cause));
-  if (end !== undefined) return chain(say('node-down', `The host of ${node} was gone.`), explainEvent(facts, end));
+  if (cause !== undefined) return chain(sayCause(pastCauses.nodeDown(node)), explainEvent(facts, cause));
+  if (end !== undefined)
+    return chain(say(['node-down', 'host'], `The host of ${node} was gone.`), explainEvent(facts, end));
   const stop = entryAt(facts.processes.lives.get(nodeAddress(facts.cluster, node, 'network')) ?? [], atMs);
   if (stop === undefined || stop.isUp) return undefined;
   if (stop.origin?.command?.do === 'crash') return explainOutage(facts, 'network', atMs, node);
   const mark = { atMs: stop.atMs, lane: node, text: 'is shut down' };
   const why = asSuspect(explainSilence(facts, node, stop.atMs) ?? noExplanation, stop.origin);
-  return chain(say('node-down', `${node} was shut down ${at(stop.atMs)}.`, mark), why);
+  return chain(say(['node-down', 'shutdown'], `${node} was shut down ${at(stop.atMs)}.`, mark), why);
 }
 
 /** Explains a node that counts as NotReady at a time, because its kubelet is silent. */
@@ -191,12 +228,14 @@ function explainSilence(facts: RunFacts, node: string, atMs: number, dead?: Expl
   if (silence?.value === undefined || wait === undefined) return undefined;
   const unready = say('node-unready', `${node} became NotReady ${at(silence.atMs)}: ${wait.text}.`, ...wait.marks);
   if (dead !== undefined) return chain(inRole('detail', unready), dead);
-  const expired = facts
-    .faultsOn(node, silence.atMs, silence.atMs)
-    .findLast(({ command }) => command?.do === 'setCertificate');
+  const faultOf = (verb: string) =>
+    facts.faultsOn(node, silence.value ?? atMs, silence.atMs).findLast(({ command }) => command?.do === verb);
+  const [expired, skewed] = [faultOf('setCertificate'), faultOf('setClock')];
+  const own = expired ? 'The certificate of its kubelet had expired.' : 'Its clock was wrong.';
   return chain(
     unready,
-    explainOutage(facts, 'kubelet', (silence.value + silence.atMs) / 2, node) ?? explainEvent(facts, expired),
+    explainOutage(facts, 'kubelet', (silence.value + silence.atMs) / 2, node) ??
+      ((expired ?? skewed) && chain(say(['component', 'kubelet'], own), explainEvent(facts, expired ?? skewed))),
   );
 }
 

@@ -4,8 +4,9 @@ import { hasCondition, isReady } from '../../../protocol/kubernetes/conditions.t
 import { podRequests } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
 import { findResource } from '../../../protocol/kubernetes/resources.ts';
-import type { Deployment } from '../../../protocol/objects.ts';
+import type { Deployment, Pod } from '../../../protocol/objects.ts';
 import type { Cause } from '../../../protocol/reasons/cause.ts';
+import { pastCauses, presentCauses } from '../../../protocol/reasons/cause-words.ts';
 import { explainPod } from '../../../protocol/reasons/pod-reason.ts';
 import { type ClusterFacts, formatAmount, type Reason, specInputs } from '../../../protocol/reasons/reason.ts';
 import { findLargestRoom } from '../../../protocol/reasons/scheduling-reason.ts';
@@ -30,6 +31,7 @@ import {
   nameOf,
   noExplanation,
   say,
+  sayCause,
 } from './explanation.ts';
 import { describeSilence, explainDeadNode, explainOutage, explainSilentNode } from './faults.ts';
 import { explainCreation, runsAt } from './servers.ts';
@@ -115,10 +117,26 @@ function findUnserving(facts: RunFacts, course: PodCourse, atMs: number): Explan
   if (Number.isFinite(listenedMs)) marks.push({ atMs: listenedMs, lane: name, text: 'opens its port' });
   const removed = editsOfPod(facts, course, hasProbe ? [] : specInputs('containers[].readinessProbe'), atMs);
   return chain(
-    say('starting', `${name} ${opens}${hasProbe ? '' : ', and has no readiness probe'}.`, ...marks),
+    sayCause(
+      pastCauses.earlyRequests,
+      course,
+      `: ${name} ${opens}${hasProbe ? '' : ', and has no readiness probe'}`,
+      ...marks,
+    ),
     explainCreation(facts, course),
     explainEdits(facts, removed),
   );
+}
+
+function stateOf(pod: Pod): string {
+  if (isDeleting(pod)) return 'terminating';
+  return pod.status?.phase === 'Pending' ? 'Pending' : isReady(pod) ? 'ready' : 'not ready';
+}
+
+/** Returns when a pod left the state that it has at a time; undefined if it has kept it to the end. */
+export function endOfState(course: PodCourse, atMs: number): number | undefined {
+  const state = stateOf(podAt(course, atMs));
+  return course.versions.find((one) => one.atMs > atMs && stateOf(one.value) !== state)?.atMs ?? course.goneMs;
 }
 
 /** Explains what a pod that is not ready, or not yet gone, waits for at a time. */
@@ -126,8 +144,13 @@ export function explainWait(facts: RunFacts, course: PodCourse, atMs: number): E
   const pod = podAt(course, atMs);
   const node = pod.spec.nodeName ?? '';
   const shown = explainPod(pod, clusterAt(facts, atMs));
-  const state = isDeleting(pod) ? 'terminating' : pod.status?.phase === 'Pending' ? 'Pending' : 'not ready';
-  const tell = ({ code, text }: Cause) => say(code, `${nameOf(course)} is ${state}. ${text}.`);
+  const [state, untilMs] = [stateOf(pod), endOfState(course, atMs)];
+  // A reason speaks of its own moment, so one that is over is quoted.
+  const tell = ({ code, text }: Cause) =>
+    say(
+      [code, 'wait', course],
+      `${nameOf(course)} ${untilMs === undefined ? `is ${state}. ${text}.` : `was ${state} until ${formatElapsed(untilMs)}: "${text}."`}`,
+    );
   const lost = explainSilentNode(facts, node, atMs) ?? explainDeadNode(facts, node, atMs);
   if (lost !== undefined) return chain(isDeleting(pod) && tell(shown), lost);
   const wait = facts.waits.waitAt(pod.metadata.uid ?? '', atMs);
@@ -152,7 +175,10 @@ export function explainWait(facts: RunFacts, course: PodCourse, atMs: number): E
     const { listenedMs = -Infinity } = run;
     // Until the next probe after its port has opened, the failures are those of its start.
     if (listenedMs > atMs || (!wasReady(run) && (readyMs ?? Infinity) - listenedMs < 6 * promptMs))
-      return say('starting', `${nameOf(course)} took ${formatRough((readyMs ?? listenedMs) - run.atMs)} to start.`);
+      return say(
+        ['starting', 'slow', course],
+        `${nameOf(course)} took ${formatRough((readyMs ?? listenedMs) - run.atMs)} to start.`,
+      );
     const probe =
       (shown.code === 'probe' || wasReady(run)) &&
       explainFailedProbe(facts, course, run, ['startup', 'readiness'], atMs);
@@ -161,8 +187,8 @@ export function explainWait(facts: RunFacts, course: PodCourse, atMs: number): E
     if (atMs - run.atMs < 1000 * (specOfContainer(pod, run.name)?.readinessProbe?.initialDelaySeconds ?? 0))
       return chain(
         say(
-          'probe',
-          `${nameOf(course)} is waiting for its first probe${settingOf(facts, pod, field, ['containers', run.name])}.`,
+          ['probe', 'delay', course],
+          `${nameOf(course)} waited for its first probe${settingOf(facts, pod, field, ['containers', run.name])}.`,
         ),
         explainEdits(facts, editsOfPod(facts, course, specInputs(`containers[${run.name}].${field}`), atMs)),
       );
@@ -197,7 +223,10 @@ export function explainNodePressure(facts: RunFacts, node: string, atMs: number)
     const first = versions[versions.findLastIndex(({ value }) => !(value && hasCondition(value, condition))) + 1];
     if (first)
       return chain(
-        say('node-unready', `${node} has had ${condition} since ${formatElapsed(Math.max(0, first.atMs))}.`),
+        say(
+          ['node-unready', condition],
+          `${node} has had ${condition} since ${formatElapsed(Math.max(0, first.atMs))}.`,
+        ),
         explainPressure(facts, node, resource, first.atMs),
       );
   }
@@ -235,7 +264,13 @@ function explainLackOfNodes(
     cloud,
     why?.cause &&
       largest &&
-      chain(say('unschedulable', `${nameOf(largest)} has reserved ${formatAmount(resource, amountOf(largest))}.`), why),
+      chain(
+        say(
+          ['unschedulable', 'reserved', largest],
+          `${nameOf(largest)} had reserved ${formatAmount(resource, amountOf(largest))}.`,
+        ),
+        why,
+      ),
   );
 }
 
@@ -244,7 +279,7 @@ export function explainWorkloadWait(facts: RunFacts, workload: VersionList, atMs
   const object = objectAt<Deployment>(workload, atMs);
   const title = titleOf(workload.last);
   if (object === undefined)
-    return workload.last.kind === 'Pod' ? say('replicas', `No controller replaces ${title}.`) : noExplanation;
+    return workload.last.kind === 'Pod' ? sayCause(pastCauses.barePod(title), title) : noExplanation;
   const pods = facts.objects
     .podsOf(workload)
     .filter(({ created, goneMs = Infinity }) => created.atMs <= atMs && goneMs > atMs);
@@ -261,7 +296,12 @@ export function explainWorkloadWait(facts: RunFacts, workload: VersionList, atMs
       inputs.filter(({ kind }) => !kind),
       atMs,
     ).filter((edit) => edit.atMs > lastMs);
-    return chain(say('admission', `${title} cannot create a pod. ${text}.`), explainEdits(facts, [...others, ...own]));
+    const isOver = facts.objects.podsOf(workload).some(({ created }) => created.atMs > atMs);
+    const said = isOver
+      ? sayCause(pastCauses.notAdmitted(title), title, `: "${text}"`)
+      : sayCause(presentCauses.notAdmitted(title), title, `. ${text}`);
+    const outage = refusal.awaits && explainOutage(facts, 'controller-manager', atMs);
+    return chain(said, outage ?? explainEdits(facts, [...others, ...own]));
   }
   const unready = active.findLast((pod) => !isReady(podAt(pod, atMs)));
   if (unready !== undefined) return chain(explainWait(facts, unready, atMs), explainToleration(facts, unready, atMs));
@@ -269,25 +309,22 @@ export function explainWorkloadWait(facts: RunFacts, workload: VersionList, atMs
   const isOneAtATime = object.spec?.strategy?.type === 'Recreate' || ['StatefulSet', 'DaemonSet'].includes(object.kind);
   if (ending !== undefined && isOneAtATime && object.spec?.replicas !== 0)
     return chain(
-      say(
-        'rollout',
-        `${title} starts no new pod until the old one is gone${settingOf(facts, object, 'strategy.type')}.`,
-      ),
+      sayCause(presentCauses.oneAtATime(title), title, settingOf(facts, object, 'strategy.type')),
       explainWait(facts, ending, atMs),
     );
   if (object.spec?.paused)
     return chain(
-      say('rollout', `${title} is paused.`),
+      say(['rollout', 'paused', title], `${title} was paused.`),
       explainEdits(facts, lastEdits(facts, workload, specInputs('paused'), atMs)),
     );
   const failed =
     refusal && pods.flatMap((pod) => endedRuns(facts, pod, atMs).map((run) => explainExit(facts, pod, run))).at(-1);
-  if (refusal !== undefined) return chain(say(refusal.code, `${title}: ${refusal.text}.`), failed);
+  if (refusal !== undefined) return chain(say([refusal.code, title], `${title}: ${refusal.text}.`), failed);
   const isBehind =
     active.length !== (object.spec?.replicas ?? active.length) ||
     object.status?.observedGeneration !== object.metadata.generation;
   const outage = isBehind ? explainOutage(facts, 'controller-manager', atMs) : undefined;
-  return chain(outage && say('replicas', `${title} is waiting for its controller.`), outage);
+  return chain(outage && say(['replicas', 'controller', title], `${title} waited for its controller.`), outage);
 }
 
 /** Says for how long a pod stays on a node that is NotReady. */
@@ -296,5 +333,5 @@ function explainToleration(facts: RunFacts, course: PodCourse, atMs: number): Ex
   const index = tolerations.findIndex(({ key }) => key === 'node.kubernetes.io/unreachable');
   if (describeSilence(facts, nodeName, atMs) === undefined) return undefined;
   const setting = settingOf(facts, course.pod, 'tolerationSeconds', ['tolerations', index]);
-  return say('replicas', `${nameOf(course)} is not replaced while it tolerates its unreachable node${setting}.`);
+  return sayCause(pastCauses.tolerated(nameOf(course)), course, setting);
 }

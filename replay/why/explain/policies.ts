@@ -60,7 +60,7 @@ export function explainPolicies(
       names.length > 1 ? `The NetworkPolicies ${joinNames(names)} allow` : `The NetworkPolicy ${names[0]} allows`;
     const target = to === 'dns' ? 'DNS' : `port ${port} of ${server?.metadata.name ?? ip}`;
     return chain(
-      say('policy', `${subject} no ${direction} from ${facts.nameOf(from)} to ${target}.`),
+      say(['policy', direction, ...names], `${subject} no ${direction} from ${facts.nameOf(from)} to ${target}.`),
       leadsOn(edited) ? edited : explainEdits(facts, relabelled),
     );
   };

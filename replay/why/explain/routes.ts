@@ -2,6 +2,7 @@
 
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
+import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import { nodeOf } from '../../../protocol/subjects.ts';
 import { plural } from '../../../protocol/text/counts.ts';
 import { listNames } from '../../../protocol/text/lists.ts';
@@ -12,7 +13,7 @@ import type { RunFacts } from '../facts/run-facts.ts';
 import type { Hop, Try } from '../facts/try-log.ts';
 import { explainExit } from './containers.ts';
 import { editsOfObjects, explainEdits, explainEvent, markWrite, settingOf } from './edits.ts';
-import { asSuspect, at, chain, type Explanation, inRole, nameOf, noExplanation, say } from './explanation.ts';
+import { asSuspect, at, chain, type Explanation, inRole, nameOf, noExplanation, say, sayCause } from './explanation.ts';
 import { describeSilence, explainOutage } from './faults.ts';
 import { explainUnserving, promptMs } from './pods.ts';
 import { runsAt } from './servers.ts';
@@ -38,15 +39,15 @@ function explainRoute(facts: RunFacts, tried: Try, pod: PodCourse, harm: Explana
   const removal = `removes ${name} from the endpoints`;
   if (!entryAt(endpoints, atMs)?.value.includes(uid)) {
     if (kind === 'request' || kind === 'data')
-      return inRole('lasted', say('client', `The client had kept its connection to ${name}.`));
+      return inRole('lasted', sayCause(pastCauses.keptConnection('The client', name), pod));
     const before = left.findLast((one) => one.atMs <= atMs);
     if (before === undefined) return noExplanation;
     const router = nodeOf(tried.hops.find(({ entry }) => entry !== undefined)?.to ?? '');
-    const said = say(
-      'route',
-      `${name} had left the endpoints ${at(before.atMs)}, but ${describeRouter(facts, tried)}.`,
-      markWrite(facts, removal, before),
-    );
+    const late = `${name} had left the endpoints ${at(before.atMs)}, but ${describeRouter(facts, tried)}`;
+    const mark = markWrite(facts, removal, before);
+    const said = harm.links.some(({ code }) => code === 'terminating')
+      ? sayCause(pastCauses.lateRequests, pod, `: ${late}`, mark)
+      : say(['route', 'late', pod], `${late}.`, mark);
     return inRole(
       'lasted',
       chain(
@@ -56,13 +57,13 @@ function explainRoute(facts: RunFacts, tried: Try, pod: PodCourse, harm: Explana
     );
   }
   const next = left.find((one) => one.atMs > atMs);
-  const until = `${name} stayed in the endpoints${next ? ` until ${formatElapsed(next.atMs)}` : ''}`;
+  const [stale, until] = [pastCauses.staleEndpoint(name), next ? ` until ${formatElapsed(next.atMs)}` : ''];
   const isHung = harm.links.some(({ code }) => code === 'hung');
   const killed = runsAt(facts, pod, atMs).find(
     ({ stoppedMs, ended }) => isHung && stoppedMs && (ended?.atMs ?? facts.endMs) <= (next?.atMs ?? Infinity),
   );
   if (killed !== undefined)
-    return inRole('lasted', chain(say('endpoints', `${until}.`), explainExit(facts, pod, killed)));
+    return inRole('lasted', chain(sayCause(stale, pod, until), explainExit(facts, pod, killed)));
   const { text, marks = [] } = (next && describeSilence(facts, node, next.atMs)) ?? {};
   const isDown = harm.links.some(({ code }) => code === 'node-down');
   const why =
@@ -72,9 +73,10 @@ function explainRoute(facts: RunFacts, tried: Try, pod: PodCourse, harm: Explana
       : isHung
         ? describeReadiness(facts, pod, next?.atMs)
         : '');
-  const said = say(
-    'endpoints',
-    `${until}${why && `: ${why}`}.`,
+  const said = sayCause(
+    stale,
+    pod,
+    `${until}${why && `: ${why}`}`,
     ...marks,
     ...(next ? [markWrite(facts, removal, next)] : []),
   );
@@ -125,7 +127,11 @@ export function explainBalancer(facts: RunFacts, course: ServiceCourse, atMs: nu
     const now = changes.at(-1)?.hosts ?? [];
     const isKnown = nodes.length === 0 || nodes.some((node) => now.includes(node));
     const unknown =
-      !isKnown && say('route', `Its pods ran on ${listNames(nodes)}, which the load balancer had not been given.`);
+      !isKnown &&
+      say(
+        ['route', 'balancer', name],
+        `Its pods ran on ${listNames(nodes)}, which the load balancer had not been given.`,
+      );
     const policy = editsOfObjects(
       facts,
       namespace,
@@ -142,7 +148,7 @@ export function explainBalancer(facts: RunFacts, course: ServiceCourse, atMs: nu
   const lane = 'service-lb-controller';
   const text = `Its pods ran on ${listNames(nodes)}, which the ${lane} took out of the load balancer ${at(removal.atMs)}.`;
   const mark = { atMs: removal.atMs, lane, to: 'cloud', text: `sets the nodes: ${listNames([...removal.hosts])}` };
-  return chain(say('route', text, mark), explainEvent(facts, removal.origin));
+  return chain(say(['route', 'balancer', name], text, mark), explainEvent(facts, removal.origin));
 }
 
 /** Returns the Service by which a try has found a pod, or else one that has had the pod as an endpoint. */

@@ -6,7 +6,8 @@ import { containerTitleOf } from '../../../lab/story/play/causes/wait-chain.ts';
 import { programAnnotation } from '../../../protocol/container-program.ts';
 import { cpuMilli } from '../../../protocol/kubernetes/quantity.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
-import { type Bottleneck, bottleneckOf } from '../../../protocol/reasons/cause.ts';
+import type { Bottleneck } from '../../../protocol/reasons/cause.ts';
+import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import { type ReasonInput, specInputs } from '../../../protocol/reasons/reason.ts';
 import { controlPlaneAddress, nodeOf } from '../../../protocol/subjects.ts';
 import { type PodCourse, podAt } from '../facts/object-courses.ts';
@@ -15,7 +16,7 @@ import { type ContainerRun, uidOf } from '../facts/process-courses.ts';
 import type { ServerSecond, TimeSpan } from '../facts/request-times.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { editsOfPod, explainEdits, explainEvent, settingOf } from './edits.ts';
-import { chain, type Explanation, formatRough, leadsOn, nameOf, noExplanation, say } from './explanation.ts';
+import { chain, type Explanation, formatRough, leadsOn, nameOf, noExplanation, say, sayCause } from './explanation.ts';
 import { explainMessageFaults, explainOutage, explainStall } from './faults.ts';
 
 /** Something that has added to the load of a server, and by which factor. */
@@ -74,7 +75,11 @@ export function explainSpan(facts: RunFacts, { place, way, atMs, ms, tried }: Ti
   const harm = { way: place === 'unsent' ? dns : way, fromMs: atMs, toMs: atMs + ms, delayMs: ms / 24 };
   const stalled =
     place === 'unsent' ? explainOutage(facts, 'dns', atMs) : run && explainStall(facts, run, atMs, atMs + ms);
-  return stalled ?? explainMessageFaults(facts, harm);
+  const why = stalled ?? explainMessageFaults(facts, harm);
+  // TCP repeats the opening of a connection until its Service has an endpoint again.
+  const service = facts.objects.servicesOfPods.get(uidOf(server));
+  const wasEmpty = service && [atMs, atMs - 1000].some((one) => entryAt(service.endpoints, one)?.value.length === 0);
+  return !leadsOn(why) && wasEmpty ? { links: [], next: { service, atMs } } : why;
 }
 
 /** Explains why a container was slow to answer in a period. */
@@ -120,12 +125,12 @@ function explainBottleneck(
   }[code];
   const name = code === 'node-cpu' ? (nodeOf(run.address) ?? '') : containerTitleOf(run.input);
   const doubt = code === 'program' && !facts.hasCpuNotes ? ', or for the CPU: traces before 0.5 do not tell' : '';
-  const waited = say(code, `Requests waited for ${bottleneckOf(code, name).text}${setting}${doubt}.`);
+  const waited = sayCause(pastCauses.bottleneck(code, name), course, setting + doubt);
   const [call] = seconds.flatMap(({ slowestCall }) => slowestCall ?? []).sort((a, b) => b.ms - a.ms);
   if (cpu === undefined && call !== undefined && call.ms > 50 + latencyMs + cpuMs && depth < depthMax) {
     const why = explainSpan(facts, call, depth + 1);
     const calls = say(
-      'call',
+      ['call', course],
       `The calls of ${run.input.pod} spent up to ${formatRough(call.ms)} ${describePlace(facts, call)}.`,
     );
     if (code === 'program' || leadsOn(why)) return chain(code !== 'program' && waited, calls, why);
@@ -156,7 +161,8 @@ export function loweredBy(facts: RunFacts, course: PodCourse, field: string, atM
     value === undefined ? (field.includes('.limits.') ? Infinity : 1) : cpuMilli(String(value));
   return editsOfPod(facts, course, specInputs(field), atMs)
     .map((edit) => ({
-      factor: amountOf(edit.fields[0]?.one) / amountOf(edit.fields[0]?.other),
+      factor:
+        edit.object.kind === 'LimitRange' ? Infinity : amountOf(edit.fields[0]?.one) / amountOf(edit.fields[0]?.other),
       why: explainEdits(facts, [edit]),
     }))
     .filter(({ factor }) => factor > 1);
@@ -231,7 +237,7 @@ function neighbourFactors(facts: RunFacts, course: PodCourse, busiest: string | 
     {
       factor: 4,
       why: chain(
-        say('node-cpu', `${nameOf(other)} used the most CPU there.`),
+        say(['node-cpu', 'neighbour', other], `${nameOf(other)} used the most CPU there.`),
         flow?.why ?? explainCreation(facts, other),
       ),
     },

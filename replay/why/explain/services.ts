@@ -3,17 +3,18 @@
 import { matchesLabels, selectorFromLabels } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { Deployment, Pod, Service } from '../../../protocol/objects.ts';
+import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import { specInputs } from '../../../protocol/reasons/reason.ts';
 import { plural } from '../../../protocol/text/counts.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { isActiveAt, lastUnreadyMs, type PodCourse, podAt, type ServiceCourse } from '../facts/object-courses.ts';
-import { entryAt, objectAt, type VersionList } from '../facts/object-versions.ts';
+import { entryAt, objectAt, titleOf, type VersionList } from '../facts/object-versions.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { behaviourInputs, blame } from './blame.ts';
 import { explainRemoval } from './containers.ts';
 import { editsOf, editsOfPod, explainEdits, explainEvent, lastEdits, markWrite, settingOf } from './edits.ts';
-import { at, chain, type Explanation, inRole, nameOf, onlyEvents, rootOf, say } from './explanation.ts';
+import { at, chain, type Explanation, inRole, nameOf, onlyEvents, rootOf, say, sayCause } from './explanation.ts';
 import { explainOutage } from './faults.ts';
 import { explainUnserving, explainWorkloadWait, promptMs } from './pods.ts';
 import { siblingsOf } from './servers.ts';
@@ -30,13 +31,22 @@ function blameService(facts: RunFacts, course: ServiceCourse, field: string, atM
   return explainEdits(facts, edits.length > 0 ? edits : (created?.slice(-1) ?? []));
 }
 
-/** Explains a Service that was deleted by a time. */
+/** Explains a Service that was deleted by a time, or has become another name for something else. */
 export function explainDeletedService(facts: RunFacts, course: ServiceCourse, atMs: number): Explanation | undefined {
+  const service = objectAt<Service>(versionsOf(facts, course), atMs);
+  if (service?.spec.type === 'ExternalName')
+    return chain(
+      say(
+        ['dns', titleOf(service)],
+        `The Service ${service.metadata.name} is only an alias${settingOf(facts, service, 'externalName')}.`,
+      ),
+      blameService(facts, course, 'externalName', atMs),
+    );
   const deletion = entryAt(course.deletions, atMs);
   if (!deletion?.value) return undefined;
   const edit = { ...deletion, object: course.service, verb: 'deleted', fields: [] } as const;
   return chain(
-    say('deleted', `The Service ${course.service.metadata.name} no longer existed.`),
+    say(['deleted', titleOf(course.service)], `The Service ${course.service.metadata.name} no longer existed.`),
     explainEdits(facts, [edit]),
   );
 }
@@ -50,19 +60,16 @@ export function explainLostEndpoint(facts: RunFacts, course: ServiceCourse, atMs
   const [entry, pod] = [endpoints[index], facts.objects.pods.get(lostAt(index)[0] ?? '')];
   if (entry === undefined || pod === undefined) return undefined;
   return facts.remember(`lost ${service.metadata.uid} ${index}`, () => {
-    const left =
-      entry.value.length === 0
-        ? 'no ready endpoint'
-        : `only ${plural(entry.value.length, 'ready endpoint', 'ready endpoints')}`;
+    const [{ name }, left] = [service.metadata, plural(entry.value.length, 'ready endpoint', 'ready endpoints')];
     const owner = objectAt<Deployment>(pod.workload, entry.atMs);
     const deselected = explainSelector(facts, course, pod, entry.atMs);
     const setting = owner && !deselected ? settingOf(facts, owner, capacityFieldOf(facts, owner, pod)) : '';
     const mark = markWrite(facts, `removes ${nameOf(pod)} from the endpoints`, entry);
-    const said = say(
-      'no-endpoints',
-      `${service.metadata.name} had ${left} from ${formatElapsed(entry.atMs)}${setting}.`,
-      mark,
-    );
+    const lack =
+      entry.value.length === 0
+        ? pastCauses.noEndpoints(name)
+        : ({ code: 'no-endpoints', topic: 'few', text: `${name} had only ${left}` } as const);
+    const said = sayCause(lack, name, ` from ${formatElapsed(entry.atMs)}${setting}`, mark);
     if (deselected !== undefined) return chain(said, deselected);
     const why = explainDeparture(facts, pod, entry.atMs);
     // Its other pods may have gone earlier, for other reasons.
@@ -133,7 +140,7 @@ function explainSelector(
   if (service === undefined || pod === undefined || selects(service, podAt(pod, atMs))) return undefined;
   const labels = Object.keys(service.spec?.selector ?? {}).map((key) => ({ field: `metadata.labels.${key}` }));
   const said = say(
-    'endpoints',
+    ['endpoints', 'selector', pod],
     `Its selector ${describeSelector(service)} does not match the labels of ${nameOf(pod)}.`,
   );
   return chain(
@@ -155,7 +162,7 @@ export function explainNoEndpoints(facts: RunFacts, course: ServiceCourse, atMs:
   const lost = explainLostEndpoint(facts, course, lateMs ?? atMs);
   if (lateMs !== undefined) {
     const late = say(
-      'endpoints',
+      ['endpoints', 'late', name],
       `The API had an endpoint of ${name} ${at(lateMs)}, but ${node ? `kube-proxy on ${node}` : 'its clients'} had none yet.`,
     );
     const outage = node && atMs - lateMs > promptMs ? explainOutage(facts, 'kube-proxy', atMs, node) : undefined;
@@ -169,14 +176,14 @@ export function explainNoEndpoints(facts: RunFacts, course: ServiceCourse, atMs:
       const newest = [...facts.objects.pods.values()].findLast(
         (one) => isActiveAt(one, atMs) && selects(service, podAt(one, atMs)),
       );
-      const never = say('no-endpoints', `${name} had not had a ready endpoint yet.`);
+      const never = say(['no-endpoints', 'never', name], `${name} had not had a ready endpoint yet.`);
       if (newest !== undefined) return chain(never, explainUnserving(facts, newest, atMs));
       const owner = workloadsOf(facts).find(({ last }) =>
         selects(service, {
           metadata: { ...last.metadata, labels: (last as Deployment).spec?.template?.metadata?.labels },
         } as Pod),
       );
-      const none = say('endpoints', `No pod matches its selector ${describeSelector(service)}.`);
+      const none = say(['endpoints', 'selector', name], `No pod matches its selector ${describeSelector(service)}.`);
       return chain(
         never,
         none,
@@ -215,7 +222,19 @@ export function explainPorts(
   const [{ name }, ports = []] = [service.metadata, service.spec.ports];
   if (called !== undefined && !ports.some(({ port, nodePort }) => port === called || nodePort === called))
     return chain(
-      say('port', `The Service ${name} has no port ${called}${settingOf(facts, service, 'port', ['ports', 0])}.`),
+      say(
+        ['port', 'missing', name],
+        `The Service ${name} has no port ${called}${settingOf(facts, service, 'port', ['ports', 0])}.`,
+      ),
+      blameService(facts, course, 'ports', atMs),
+    );
+  const same = ports.filter(({ port }) => port === called && called !== 53);
+  if (same[0] !== undefined && same.every(({ protocol }) => protocol !== 'TCP'))
+    return chain(
+      say(
+        ['port', 'protocol', name],
+        `Port ${called} of the Service ${name} is not for TCP${settingOf(facts, service, 'protocol', ['ports', ports.indexOf(same[0])])}.`,
+      ),
       blameService(facts, course, 'ports', atMs),
     );
   const pod = facts.objects.pods.get(entryAt(course.endpoints, atMs)?.value[0] ?? '');
@@ -227,7 +246,7 @@ export function explainPorts(
   );
   if (pod === undefined || index < 0) return undefined;
   const said = say(
-    'port',
+    ['port', 'named', name],
     `The Service ${name} names a port that ${nameOf(pod)} does not have${settingOf(facts, service, 'targetPort', ['ports', index])}.`,
   );
   return chain(
@@ -263,7 +282,7 @@ export function explainWrongPort(
     atMs,
     ({ ports }) => !ports.includes(port),
   );
-  if (!service) return chain(say('port', `The request was for port ${port}, but ${listens}.`), moved);
+  if (!service) return chain(say(['port', pod], `The request was for port ${port}, but ${listens}.`), moved);
   const setting = settingOf(facts, service, 'targetPort', [
     'ports',
     service.spec.ports?.findIndex(({ targetPort }) => targetPort === port) ?? 0,
@@ -271,7 +290,7 @@ export function explainWrongPort(
   const edited = blameService(facts, course, 'ports', sentMs);
   const hasMoved = runs.some(({ name }) => siblingsOf(facts, pod, name).some(({ ports }) => ports.includes(port)));
   return chain(
-    say('port', `The Service ${service.metadata.name} sends to port ${port}${setting}, but ${listens}.`),
+    say(['port', pod], `The Service ${service.metadata.name} sends to port ${port}${setting}, but ${listens}.`),
     edited,
     hasMoved && moved,
   );

@@ -1,6 +1,7 @@
 /** Explains where a try of a request ended, and why it went there. */
 
 import { workloadOfPod } from '../../../lab/story/play/causes/wait-chain.ts';
+import { describeFailureKind, pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import { controlPlaneAddress, nodeAddress, nodeOf } from '../../../protocol/subjects.ts';
 import { decodeDrop } from '../../../protocol/trace/drop-reasons.ts';
 import type { PodCourse } from '../facts/object-courses.ts';
@@ -21,8 +22,17 @@ import {
   nameOf,
   noExplanation,
   say,
+  sayCause,
 } from './explanation.ts';
-import { explainDeadNode, explainMessageFaults, explainOutage, explainStall, faultsIn } from './faults.ts';
+import {
+  explainDeadNode,
+  explainDeletedNode,
+  explainMessageFaults,
+  explainOutage,
+  explainStall,
+  faultsIn,
+} from './faults.ts';
+import { blameOnset } from './onsets.ts';
 import { explainUnserving, promptMs, suspectAt } from './pods.ts';
 import { explainPolicies } from './policies.ts';
 import { explainBalancer, routed, serviceOf } from './routes.ts';
@@ -32,16 +42,9 @@ import { blameCaller, blameRoutes, explainDnsError, explainErrors, suspectDns } 
 
 /** Says how a try ended, in words that complete "the request". */
 export function describeFailure({ failure, status }: Try['note'], isPlural = false): string {
-  const was = isPlural ? 'were' : 'was';
   if (status) return `got HTTP ${status}`;
   if (failure === undefined) return 'had no answer yet';
-  const words = {
-    timeout: 'timed out',
-    refused: `${was} refused or reset`,
-    dns: 'failed in DNS',
-    'no-port': 'found no free local port',
-  };
-  return words[failure as keyof typeof words] ?? 'could not reach it';
+  return describeFailureKind(failure, isPlural);
 }
 
 /** Names what a try has called. A proxy calls the address of a pod, and visitors that of a load balancer. */
@@ -77,6 +80,11 @@ function detail(text: string): Explanation {
 }
 
 function explainWay(facts: RunFacts, tried: Try, subject: string): Explanation {
+  const shown = explainHops(facts, tried, subject);
+  return leadsOn(shown) || tried.inner !== undefined ? shown : chain(shown, blameOnset(facts, tried));
+}
+
+function explainHops(facts: RunFacts, tried: Try, subject: string): Explanation {
   const { hops, endedMs, note } = tried;
   const last = hops.at(-1);
   const furthest = hops.findLast(({ isToServer }) => isToServer);
@@ -96,7 +104,7 @@ function explainWay(facts: RunFacts, tried: Try, subject: string): Explanation {
   const went = `${what} went to ${nameOf(pod)} on ${nodeOf(furthest.to)}`;
   if (!furthest.to.endsWith('.pause') || last.kind === 'accepted')
     return explainInServer(facts, tried, pod, furthest, went);
-  const refused = detail(`${went}, which did not accept the connection.`);
+  const refused = detail(`${pastCauses.refused(`${went}, which`).text}.`);
   const port = explainWrongPort(facts, serviceOf(facts, tried, pod), pod, furthest.port, furthest.atMs);
   return port
     ? chain(refused, port)
@@ -107,26 +115,26 @@ function explainWay(facts: RunFacts, tried: Try, subject: string): Explanation {
 function explainUnsent(facts: RunFacts, tried: Try, subject: string): Explanation {
   const { note, earlier, endedMs } = tried;
   const target = targetOf(facts, tried);
-  if (note.failure === 'no-port') return say('client', 'The client had used all its local ports.');
+  if (note.failure === 'no-port') return say(['client', 'ports'], 'The client had used all its local ports.');
   if (note.isQueued || (note.failure === 'refused' && earlier !== undefined)) {
     const before = earlier === undefined ? noExplanation : explainWay(facts, earlier, 'An earlier request');
     if (!note.isQueued)
       return chain(
         inRole(
           'lasted',
-          say('client', 'The client backs off after a failed connection, and fails its calls meanwhile.'),
+          say(['client', 'back-off'], 'The client backs off after a failed connection, and fails its calls meanwhile.'),
         ),
         before,
       );
     const isRecent = earlier !== undefined && endedMs - earlier.endedMs <= 2 * (note.tookMs ?? promptMs);
     return chain(
-      say('client', `${subject} waited for a free connection to ${target}.`),
+      say(['client', 'queue', target], `${subject} waited for a free connection to ${target}.`),
       isRecent ? before : asSuspect(before),
     );
   }
   const isBalanced = note.failure === 'unreachable' || Boolean(note.status);
   const said = say(
-    'route',
+    ['route', 'unsent', target],
     isBalanced ? `No node or target took requests to ${target}.` : `${subject} left no packets in the trace.`,
   );
   const service = facts.objects.servicesOfAddresses.get(note.host);
@@ -149,7 +157,8 @@ function explainLoss(facts: RunFacts, tried: Try, hop: Hop, furthest: Hop, subje
   // A packet needs a moment to arrive.
   const deadMs = drop.code === 'fault' ? atMs : Math.min(atMs + 1000, tried.endedMs);
   const dead = explainDeadNode(facts, node, deadMs) ?? explainDeadNode(facts, node, atMs);
-  if (dead !== undefined && !isAtPod) return chain(say('route', `${subject} entered the cluster by ${node}.`), dead);
+  if (dead !== undefined && !isAtPod)
+    return chain(say(['route', 'entry'], `${subject} entered the cluster by ${node}.`), dead);
   if (dead !== undefined && pod !== undefined) return routed(facts, tried, pod, say('route', `${went}.`), dead);
   if (drop.code === 'gone' && isAtPod)
     return routed(facts, tried, pod, detail(`${went}, which was gone.`), explainUnserving(facts, pod, atMs));
@@ -179,7 +188,7 @@ function explainLoss(facts: RunFacts, tried: Try, hop: Hop, furthest: Hop, subje
   const fate = lost === undefined ? `held up for longer than the timeout allows${lag}` : 'lost';
   const said =
     stall?.cause !== why?.cause || !stall
-      ? say(isDns ? 'dns' : 'network', `Packets ${between} were ${fate}.`)
+      ? say([isDns ? 'dns' : 'network', lost === undefined ? 'late' : 'lost', pod], `Packets ${between} were ${fate}.`)
       : undefined;
   const explained = chain(
     detail(`${went}.`),
@@ -200,7 +209,8 @@ function explainInNetwork(facts: RunFacts, tried: Try, hop: Hop, subject: string
       : facts.objects.services.get(entry.rule.key.split(':')[0] ?? '');
   const name = service?.service.metadata.name;
   const refusal =
-    entry?.refusal !== undefined && say('route', `kube-proxy on ${node} could not change the table: ${entry.refusal}.`);
+    entry?.refusal !== undefined &&
+    say(['route', 'table'], `kube-proxy on ${node} could not change the table: ${entry.refusal}.`);
   if (service !== undefined && !entry?.rule.endpoints.length) {
     const ports = explainPorts(facts, service, atMs, port);
     const why = ports
@@ -210,7 +220,7 @@ function explainInNetwork(facts: RunFacts, tried: Try, hop: Hop, subject: string
   }
   if (service !== undefined && entry?.rule.localEndpoints?.length === 0) {
     const said = say(
-      'route',
+      ['route', 'local', name],
       `${subject} entered by ${node}, which has no pod of ${name}, and its traffic policy is Local.`,
     );
     return chain(said, explainBalancer(facts, service, atMs));
@@ -244,10 +254,12 @@ function explainInNetwork(facts: RunFacts, tried: Try, hop: Hop, subject: string
   if (denied) return denied;
   const target = name ?? (pods[0] === undefined ? ip || 'DNS' : nameOf(pods[0]));
   const said = chain(
-    say(isLookup ? 'dns' : 'network', `The network of ${node} ${how} packets for ${target}.`),
+    say([isLookup ? 'dns' : 'network', how, pods[0] ?? target], `The network of ${node} ${how} packets for ${target}.`),
     refusal,
   );
   if (fault !== undefined) return chain(said, explainEvent(facts, fault));
+  const deleted = pods.map(({ pod }) => explainDeletedNode(facts, pod.spec.nodeName ?? '', atMs)).find(Boolean);
+  if (deleted !== undefined) return chain(said, deleted);
   const way = [to, controlPlaneAddress(facts.cluster, 'dns', 0)];
   const dns =
     isLookup &&
@@ -277,17 +289,22 @@ function explainInServer(facts: RunFacts, tried: Try, pod: PodCourse, hop: Hop, 
       facts,
       tried,
       pod,
-      detail(`${went}, which reset the connection.`),
+      detail(`${pastCauses.closed(`${went}, which`).text}.`),
       explainUnserving(facts, pod, last.atMs),
     );
-  const outcome = isAnswered ? `answered ${last.detail || tried.note.status}` : 'did not answer';
-  const server = `${workloadOfPod(nameOf(pod))} ${outcome}`;
+  const [workload, status] = [workloadOfPod(nameOf(pod)), last.detail || (tried.note.status ?? 0)];
+  const outcome = isAnswered ? `answered ${status}` : 'did not answer';
+  const server = `${workload} ${outcome}`;
   const called = (call: Try) => `call to ${targetOf(facts, call)} ${describeFailure(call.note)}`;
   const reached = detail(`${went}.`);
   // A call that has only just begun is not where the time went.
   const innerMs = inner && (inner.note.tookMs ?? endedMs - (inner.hops[0]?.atMs ?? hop.atMs));
   if (inner !== undefined && (isAnswered || (innerMs ?? 0) > 0.3 * (endedMs - hop.atMs)))
-    return chain(reached, say('call', `${server}: its ${called(inner)}.`), explainWay(facts, inner, 'That call'));
+    return chain(
+      reached,
+      say(['call', pod], `${server}: its ${called(inner)}.`),
+      explainWay(facts, inner, 'That call'),
+    );
   const suspect = suspectAt(facts, pod, hop.to, endedMs);
   if (refusal !== undefined) {
     const service = facts.objects.services.get(refusal.service ?? '');
@@ -295,7 +312,7 @@ function explainInServer(facts: RunFacts, tried: Try, pod: PodCourse, hop: Hop, 
     const routes = isEmpty ? noExplanation : blameRoutes(facts, run, last.atMs);
     return chain(
       reached,
-      say('proxy', `${server}: it ${refusal.why}.`),
+      sayCause(pastCauses.notPassedOn(workload, refusal.why), refusal.service, `, and ${outcome}`),
       leadsOn(routes) ? routes : service ? explainNoEndpoints(facts, service, last.atMs) : suspect,
     );
   }
@@ -304,7 +321,7 @@ function explainInServer(facts: RunFacts, tried: Try, pod: PodCourse, hop: Hop, 
   if (own !== undefined && own.endedMs >= hop.atMs && own.endedMs < endedMs)
     return chain(
       reached,
-      say('call', `${server}. Meanwhile its ${called(own)}.`),
+      say(['call', pod], `${server}. Meanwhile its ${called(own)}.`),
       asSuspect(explainWay(facts, own, 'That call')),
     );
   if (!isAnswered) {
@@ -313,7 +330,7 @@ function explainInServer(facts: RunFacts, tried: Try, pod: PodCourse, hop: Hop, 
   }
   return chain(
     reached,
-    say('http-error', `The program of ${server} by itself.`),
+    sayCause(pastCauses.httpError(workload, status), pod, ' by itself'),
     run && explainErrors(facts, pod, run, last.atMs),
     suspect,
   );

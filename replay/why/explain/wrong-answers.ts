@@ -1,5 +1,7 @@
 /** Explains the errors that DNS, a program or a proxy has answered with. */
 
+import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
+import { specInputs } from '../../../protocol/reasons/reason.ts';
 import type { PodCourse } from '../facts/object-courses.ts';
 import { entryAt } from '../facts/object-versions.ts';
 import { type ContainerRun, uidOf } from '../facts/process-courses.ts';
@@ -7,8 +9,8 @@ import type { RunFacts } from '../facts/run-facts.ts';
 import type { Hop, Try } from '../facts/try-log.ts';
 import { behaviourInputs, blame } from './blame.ts';
 import { explainFullDisk } from './containers.ts';
-import { editsOf, explainEdits, explainEvent } from './edits.ts';
-import { asSuspect, chain, type Explanation, noExplanation, say } from './explanation.ts';
+import { editsOf, editsOfPod, explainEdits, explainEvent, settingOf } from './edits.ts';
+import { asSuspect, chain, type Explanation, nameOf, noExplanation, say, sayCause } from './explanation.ts';
 import { explainOutage } from './faults.ts';
 import { promptMs } from './pods.ts';
 import { runsAt, siblingsOf, sumOf } from './servers.ts';
@@ -29,7 +31,7 @@ export function explainDnsError(
       : (explainOutage(facts, 'dns', atMs) ?? suspectDns(facts, atMs));
     return chain(say('dns', `${subject} needed DNS, and the query was refused.`), why);
   }
-  const said = say('dns', `DNS answered ${detail || 'too late'} for ${host}.`);
+  const said = sayCause(pastCauses.unresolved(host), host, `: DNS answered ${detail || 'too late'}`);
   const caller = facts.objects.pods.get(uidOf(tried.client));
   // The name of a pod comes before that of its Service.
   const labels = host.split('.');
@@ -47,9 +49,23 @@ export function explainDnsError(
           ? explainLostEndpoint(facts, service, atMs)
           : explainNoEndpoints(facts, service, atMs)));
   if (why !== undefined) return chain(said, why);
+  const { dnsPolicy, hostNetwork } = caller?.pod.spec ?? {};
+  if (
+    caller &&
+    service &&
+    (dnsPolicy === 'Default' || dnsPolicy === 'None' || (hostNetwork && dnsPolicy === 'ClusterFirst'))
+  ) {
+    const setting = settingOf(facts, caller.pod, dnsPolicy === 'ClusterFirst' ? 'hostNetwork' : 'dnsPolicy');
+    const edits = editsOfPod(facts, caller, specInputs('dnsPolicy', 'dnsConfig', 'hostNetwork'), atMs);
+    return chain(
+      said,
+      say(['config', 'dns', caller], `${nameOf(caller)} does not get the cluster's DNS settings${setting}.`),
+      explainEdits(facts, edits),
+    );
+  }
   if (detail !== 'NXDOMAIN' || (service !== undefined && entryAt(service.deletions, atMs) !== undefined))
     return chain(said, asSuspect(noExplanation, facts.lastToReach(from, atMs)));
-  return chain(said, say('config', 'No Service has that name.'), blameCaller(facts, tried));
+  return chain(said, say(['config', host], 'No Service has that name.'), blameCaller(facts, tried));
 }
 
 /** Names the edit since which a program has called a host or a port that does not exist. */

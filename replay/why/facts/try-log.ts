@@ -52,6 +52,9 @@ interface ServerWork {
 /** Calls can form a ring, and a connection of bytes has any number of packets. */
 const [depthMax, hopsMax] = [20, 24];
 
+/** Failures with this many ms between them have begun anew. */
+const quietMs = 10_000;
+
 /** The tries of a trace. It handles the records in their order. */
 export class TryLog {
   /** The failed requests that are made for no other, in the order of their ends: all tries of each. */
@@ -60,6 +63,8 @@ export class TryLog {
   readonly ownCalls = new Map<string, { readonly atMs: number; readonly call: Try }[]>();
   /** The same for the calls that it has made for probes. */
   readonly probeCalls = new Map<string, { readonly atMs: number; readonly call: Try }[]>();
+  /** For each host that is called: the first failed try after each time without failures, and when the last followed. */
+  readonly onsets = new Map<string, { readonly atMs: number; readonly call: Try; lastMs: number }[]>();
   /** The try that has failed last. */
   last: Try | undefined;
   /** When the first response or the first bytes reached a client. */
@@ -139,6 +144,10 @@ export class TryLog {
   #handleFailure(client: string, note: RequestNotes['request failed'], atMs: number): void {
     const failed = this.#tryOf(client, note, atMs, 0);
     this.last = failed;
+    const onsets = getOrCreate(this.onsets, note.host, () => []);
+    const onset = onsets.at(-1);
+    if (onset !== undefined && atMs - onset.lastMs < quietMs) onset.lastMs = atMs;
+    else onsets.push({ atMs, call: failed, lastMs: atMs });
     if (note.serves?.includes('.worker.')) getOrCreate(this.probeCalls, client, () => []).push({ atMs, call: failed });
     if (failed.hops.length > 0) this.#lastWithHops.set(`${client} ${note.host}`, failed);
     if (note.serves !== undefined) {

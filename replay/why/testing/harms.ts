@@ -88,7 +88,7 @@ export const harms: Readonly<Record<string, HarmfulSteps>> = {
   }),
   'failing version': (name) => ({
     steps: [inApp(name, { image: 'example.com/failing' })],
-    says: /answered 500 by itself/,
+    says: /answered with HTTP 500 by itself/,
   }),
   'slow version': (name) => ({ steps: [inApp(name, { image: 'example.com/slow' })], says: /program of.*latencyMs/ }),
   'leaking version': (name) => ({
@@ -215,7 +215,7 @@ export const harms: Readonly<Record<string, HarmfulSteps>> = {
     replicas: 1,
     pod: pinned,
     container: { resources: { requests: { cpu: '1' } } },
-    says: /batch has reserved/,
+    says: /batch had reserved/,
   }),
   'Service port': (name) => ({
     steps: [
@@ -328,7 +328,7 @@ export const harms: Readonly<Record<string, HarmfulSteps>> = {
         },
       }),
     ],
-    says: /NXDOMAIN for apj/,
+    says: /apj was not resolved.*NXDOMAIN/,
   }),
   'two services': () => ({
     steps: [{ hang: all('db'), for: '4s' }, { scale: { 'deployment/api': 0 } }],

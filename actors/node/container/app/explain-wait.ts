@@ -59,21 +59,21 @@ export function measureDelay(
     atMs: self.state.startedMs,
     waitedMs: 0,
     throttledMs: 0,
-    waitsFor: causeOf(self, name, 0, 0),
+    ...causeOf(self, name, 0, 0),
   };
   const passedMs = now - last.atMs;
   if (passedMs < comparedMs) return last;
   const waited = waitedMs - last.waitedMs;
-  const waitsFor = causeOf(self, name, waited / passedMs, (throttledMs - last.throttledMs) / waited);
-  return { atMs: now, waitedMs, throttledMs, waitsFor };
+  const cause = causeOf(self, name, waited / passedMs, (throttledMs - last.throttledMs) / waited);
+  return { atMs: now, waitedMs, throttledMs, ...cause };
 }
 
 /** The time for which the pressure on the processor is measured. */
 const comparedMs = 1000;
 
-function causeOf({ address }: AppContainerSelf, name: string, pressure: number, throttledPart: number): string {
+function causeOf({ address }: AppContainerSelf, name: string, pressure: number, throttledPart: number) {
   const code = cpuBottleneck(pressure, throttledPart);
-  return bottleneckOf(code, code === 'node-cpu' ? String(nodeOf(address)) : name).text;
+  return { code, waitsFor: bottleneckOf(code, code === 'node-cpu' ? String(nodeOf(address)) : name).text };
 }
 
 function explain(self: AppContainerSelf, event: RequestAbandon, waitsFor: string): void {

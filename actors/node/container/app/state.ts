@@ -19,6 +19,7 @@ import type { NameResolve, Packet, Payload } from '../../../../protocol/messages
 import type { LogLine } from '../../../../protocol/messages/streaming.ts';
 import type { TokenProjected } from '../../../../protocol/messages/tokens.ts';
 import type { RequestAbandon } from '../../../../protocol/messages/traffic.ts';
+import type { Bottleneck } from '../../../../protocol/reasons/cause.ts';
 import type { HttpClient } from '../../../network/http/http-client.ts';
 import type { ConnectionPool, PooledRequest } from '../../../network/http/pool-state.ts';
 import type { Resolver } from '../../../network/resolver/resolv-conf.ts';
@@ -245,7 +246,7 @@ export interface AppContainerState {
   /** The last measurement of the CPU usage: `usedMs` at `atMs`. */
   usage: { atMs: number; usedMs: number } | undefined;
   /** What its requests have waited for when it was last asked, with the measured pressure; see `explain-wait.ts`. */
-  delay: { atMs: number; waitedMs: number; throttledMs: number; waitsFor: string } | undefined;
+  delay: { atMs: number; waitedMs: number; throttledMs: number; waitsFor: string; code?: Bottleneck } | undefined;
   counters?: KernelCounters;
   /** The part of the growth of its memory that faults add, in bytes. */
   leakedPerSecond?: number;

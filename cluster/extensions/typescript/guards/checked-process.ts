@@ -215,7 +215,7 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
       const file = checkedPath(path);
       return change((files) => {
         const error = files.put(file, text);
-        if (text !== undefined && files.assumed.some((what) => what.includes('large file')))
+        if (text !== undefined && files.hasLostContent)
           throw new AddonError(`there is no room to simulate ${file}`, 'write less text');
         return error;
       });

@@ -1,11 +1,12 @@
 /** The causes of failed requests: their words, and how they are counted. */
 
 import type { FailureKind } from '../../../../protocol/messages/traffic.ts';
+import type { Cause, CauseCode } from '../../../../protocol/reasons/cause.ts';
+import { clauseOf, describeFailureKind } from '../../../../protocol/reasons/cause-words.ts';
 
-/** Why a request has failed. */
-export interface FailureCause {
+/** Why a request has failed, and under what that is counted. */
+export interface FailureCause extends Cause {
   readonly kind: keyof CauseCounts;
-  readonly text: string;
 }
 
 /** How many failed requests have each cause. */
@@ -17,13 +18,26 @@ export interface CauseCounts {
 }
 
 /** Returns a cause whose text completes "waited for". */
-export function waitsFor(text: string): FailureCause {
-  return { kind: 'waits', text };
+export function waitsFor(code: CauseCode, text: string): FailureCause {
+  return { kind: 'waits', code, text };
+}
+
+/** Returns a wait for something that a cause holds up. */
+export function heldUp(awaited: string, cause: Cause): FailureCause {
+  return waitsFor(cause.code, `${awaited} (${clauseOf(cause)})`);
 }
 
 /** Returns a cause whose text completes "failed because". */
-export function because(text: string): FailureCause {
-  return { kind: 'errors', text };
+export function because(cause: Cause): FailureCause {
+  return { kind: 'errors', code: cause.code, text: clauseOf(cause) };
+}
+
+/** Returns each cause with its count, in words that complete "requests". */
+function wordsOf({ waits = {}, errors = {} }: CauseCounts): (readonly [text: string, count: number])[] {
+  return [
+    ...Object.entries(waits).map(([text, count]) => [`waited for ${text}`, count] as const),
+    ...Object.entries(errors).map(([text, count]) => [`failed because ${text}`, count] as const),
+  ];
 }
 
 /** Adds counts of causes to a sum. */
@@ -48,26 +62,14 @@ export function sumCauses(all: readonly Readonly<CauseCounts>[]): CauseCounts {
 const leastNamedShare = 0.05;
 
 /** Says in a sentence why the requests of a flow have failed; returns none where no cause stands out. */
-export function describeCauses(name: string, failed: number, { waits = {}, errors = {} }: CauseCounts): string[] {
-  const parts = [
-    ...Object.entries(waits).map(([text, count]) => [`waited for ${text}`, count / failed] as const),
-    ...Object.entries(errors).map(([text, count]) => [`failed because ${text}`, count / failed] as const),
-  ]
+export function describeCauses(name: string, failed: number, counts: CauseCounts): string[] {
+  const parts = wordsOf(counts)
+    .map(([text, count]) => [text, count / failed] as const)
     .filter(([, share]) => share >= leastNamedShare)
     .sort(([, a], [, b]) => b - a)
     .map(([text, share]) => `${Math.round(share * 100)}% ${text}`);
   return parts.length === 0 ? [] : [`${name}: of the failed requests, ${parts.join(', ')}`];
 }
-
-const kindWords: Readonly<Record<FailureKind, string>> = {
-  timeout: 'timed out',
-  refused: 'were refused',
-  unreachable: 'found their server unreachable',
-  dns: 'failed in DNS',
-  'no-port': 'found no free local port',
-  'http-error': 'got a server error',
-  'client-error': 'got a client error',
-};
 
 /** Returns the most common cause of failed requests, or else their most common kind, in words that complete "requests". */
 export function mainCauseOf({
@@ -83,10 +85,9 @@ export function mainCauseOf({
     'http-error': explained(errors) + explained(waits) - timeout,
   };
   const all = [
-    ...Object.entries(waits).map(([text, count]) => [`waited for ${text}`, count] as const),
-    ...Object.entries(errors).map(([text, count]) => [`failed because ${text}`, count] as const),
+    ...wordsOf({ waits, errors }),
     ...Object.entries(failures).map(
-      ([kind, count]) => [kindWords[kind as FailureKind], count - (named[kind] ?? 0)] as const,
+      ([kind, count]) => [describeFailureKind(kind as FailureKind, true), count - (named[kind] ?? 0)] as const,
     ),
   ];
   return all.sort(([, a], [, b]) => b - a)[0]?.[0] ?? '';

@@ -32,7 +32,7 @@ test('says whether failed requests waited for a limit, a thread or the program, 
 });
 
 test.each([
-  [{}, 'front had no healthy upstream for db'],
+  [{}, 'front had no endpoints for db'],
   [{ readinessProbe: undefined }, 'db refused the connection'],
 ])('names the servers behind sidecars: %j, %s', (container, cause) => {
   const programs = { front: { dependencies: [{ target: 'db' }] }, db: { ports: [1] } };
@@ -75,7 +75,7 @@ describe('in a chain of four servers, the last one is named', () => {
     ...rest,
   });
   const crash = { crash: { node: 'node-2' } };
-  const dead = 'waited for db (the connection from stock leads to node-2, which is down)';
+  const dead = 'waited for a call from stock to db (node-2 was down)';
   const nothing = { say: 'Nothing happens.' };
 
   test.each([
@@ -87,7 +87,7 @@ describe('in a chain of four servers, the last one is named', () => {
       chain(crash, { timeoutMs: 100, client: { like: 'go', retries: 9 } }),
       dead,
     ],
-    ['when it hangs', chain({ hang: { pod: { matching: 'app=db' } } }), 'waited for db (its program hangs)'],
+    ['when it hangs', chain({ hang: { pod: { matching: 'app=db' } } }), 'waited for db (its program hung)'],
     ['when it answers with errors', chain(nothing, {}, { errorRate: 0.5 }), 'failed because db answered with HTTP 500'],
     ['when it has no pods', chain({ scale: { 'deployment/db': 0 } }), 'failed because db refused the connection'],
     ['when its name is unknown', chain(nothing, { target: 'bd' }), 'failed because the name bd was not resolved'],
@@ -119,9 +119,7 @@ test('a slow server is not blamed for the requests that went to a dead one', () 
       end: '50s',
     }).traffic,
   );
-  expect(causes).toMatch(
-    /[5-7]\d% waited for web \(the connection leads to node-2, which is down\), [2-4]\d% waited for the program/,
-  );
+  expect(causes).toMatch(/[5-7]\d% waited for web \(node-2 was down\), [2-4]\d% waited for the program/);
 });
 
 test('an ingress controller is not blamed for a Service without pods', () => {

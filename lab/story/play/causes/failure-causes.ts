@@ -14,11 +14,7 @@ import {
 import { answerOfProxy, isRepeatedByProxy } from '../../../../actors/outside/traffic/load-balancers.ts';
 import type { TrafficRequest, TrafficSelf } from '../../../../actors/outside/traffic/state.ts';
 import { isAddress } from '../../../../actors/outside/traffic/target.ts';
-import { endpointsOf } from '../../../../actors/programs/ingress/backends.ts';
-import { type IngressState, isSynced } from '../../../../actors/programs/ingress/ingress-state.ts';
 import { proxy } from '../../../../actors/programs/ingress/proxy.ts';
-import { routesOfHost } from '../../../../actors/programs/ingress/route-index.ts';
-import { findRoute, type RoutedRequest } from '../../../../actors/programs/ingress/routes.ts';
 import type { DependencyCall } from '../../../../actors/programs/workload/described-workload.ts';
 import type { Recorder } from '../../../../engine/core/recorder.ts';
 import type { Engine } from '../../../../engine/engine.ts';
@@ -26,8 +22,10 @@ import type { Message } from '../../../../protocol/message.ts';
 import type { ContainerInput } from '../../../../protocol/messages/container.ts';
 import type { ConnectionsEnded, NameResolved, Packet, PacketForward } from '../../../../protocol/messages/network.ts';
 import type { FailureKind } from '../../../../protocol/messages/traffic.ts';
+import { pastCauses } from '../../../../protocol/reasons/cause-words.ts';
+import { type RequestNotes, requestKey } from '../../../../protocol/trace/request-notes.ts';
 import { addCauses, because, type CauseCounts, type FailureCause, waitsFor } from './cause-counts.ts';
-import { servicesOf, targetOf, WaitChains, workloadOf } from './wait-chain.ts';
+import { targetOf, WaitChains, workloadOf } from './wait-chain.ts';
 
 /** How a try fails. `explain` gets the name of what was called. */
 type FailedTry = [kind: FailureKind, status: number, explain: (target: string) => FailureCause];
@@ -39,12 +37,17 @@ interface Caller {
   fail(request: PooledRequest, ...failure: FailedTry): void;
 }
 
+/** Some answers never arrive, or are no failures. */
+const refusalsMax = 2000;
+
 /** Counts the causes of failed requests, for each flow and second. It must observe a run from its start. */
 export class FailureCauses implements Recorder {
   readonly #engine: Engine;
   private readonly chains: WaitChains;
   private readonly kinds = new Map<string, 'traffic' | 'container'>();
   private readonly counts = new Map<string, Map<number, CauseCounts>>();
+  /** Why proxies have answered requests themselves, until their clients get the answers. */
+  private readonly refusals = new Map<string, FailureCause>();
 
   constructor(engine: Engine) {
     this.#engine = engine;
@@ -90,13 +93,31 @@ export class FailureCauses implements Recorder {
     if (connection !== undefined) this.chains.noteLostOpening(connection, receiver);
   };
 
+  readonly logged: NonNullable<Recorder['logged']> = (address, _level, text, fields) => {
+    if (text !== 'request not passed on' || this.kinds.get(address) !== 'container') return;
+    const { serves, why } = fields as RequestNotes[typeof text];
+    const name = workloadOf(this.#engine.inputOf(address) as ContainerInput);
+    this.refusals.set(serves, because(pastCauses.notPassedOn(name, why)));
+    if (this.refusals.size > refusalsMax) this.refusals.delete(this.refusals.keys().next().value as string);
+  };
+
+  #takeRefusal(response: Packet): FailureCause | undefined {
+    const key = requestKey(response);
+    const cause = this.refusals.get(key);
+    this.refusals.delete(key);
+    return cause;
+  }
+
   #timeOutRequests(self: TrafficSelf): void {
     for (const request of self.state.pending.values()) {
       if (request.deadlineMs > self.monotonic()) break;
       const { number, connection } = request;
       this.#failRequest(self, request, 'timeout', 0, (target) =>
         connection === undefined
-          ? waitsFor(`${request.isQueued ? 'a free connection to' : 'the address of'} ${target}`)
+          ? waitsFor(
+              request.isQueued ? 'client' : 'dns',
+              `${request.isQueued ? 'a free connection to' : 'the address of'} ${target}`,
+            )
           : this.chains.follow({ caller: undefined, target, number, connection }),
       );
     }
@@ -118,16 +139,23 @@ export class FailureCauses implements Recorder {
     if (caller === undefined) return;
     const request = requestOf(caller.requests, packet);
     if (payload.kind === 'response' && request !== undefined)
-      caller.fail(request, 'http-error', payload.status, (target) =>
-        this.#explainError(from, request, payload.status, target),
+      caller.fail(
+        request,
+        'http-error',
+        payload.status,
+        (target) => this.#takeRefusal(packet) ?? this.#explainError(from, request, payload.status, target),
       );
     if (payload.kind !== 'reset') return;
-    if (request !== undefined)
-      caller.fail(request, 'refused', 0, (target) => because(`${target} closed the connection`));
-    const what = payload.reason === 'refused' ? 'refused the connection' : 'was unreachable';
+    if (request !== undefined) caller.fail(request, 'refused', 0, (target) => because(pastCauses.closed(target)));
+    const explain = (target: string) =>
+      because(
+        payload.reason === 'refused'
+          ? pastCauses.refused(target)
+          : { code: 'network', text: `${target} was unreachable` },
+      );
     for (const number of caller.pool?.opening.get(packet.flow)?.waiting ?? []) {
       const waiting = caller.requests?.get(number);
-      if (waiting !== undefined) caller.fail(waiting, payload.reason, 0, (target) => because(`${target} ${what}`));
+      if (waiting !== undefined) caller.fail(waiting, payload.reason, 0, explain);
     }
   }
 
@@ -136,7 +164,7 @@ export class FailureCauses implements Recorder {
     for (const request of caller?.requests?.values() ?? []) {
       const accepted = request.connection?.accepted?.payload;
       if (accepted?.kind === 'accepted' && accepted.connection.process === process)
-        caller?.fail(request, 'refused', 0, (target) => because(`${target} closed the connection`));
+        caller?.fail(request, 'refused', 0, (target) => because(pastCauses.closed(target)));
     }
   }
 
@@ -144,25 +172,27 @@ export class FailureCauses implements Recorder {
     if (this.kinds.get(receiver) !== 'container') return;
     const self = this.#engine.selfOf(receiver) as AppContainerSelf;
     const call = self.state.outgoing?.get((note as LookupNote | undefined)?.call ?? 0);
-    if (call !== undefined) this.#failCall(self, call, (target) => because(`the name ${target} was not resolved`));
+    if (call !== undefined) this.#failCall(self, call, (target) => because(pastCauses.unresolved(target)));
   }
 
   /** Returns why a server has answered a request with an error: for a call that has failed, or by itself. */
   #explainError(server: string, { payload }: PooledRequest, status: number, target: string): FailureCause {
-    const own = because(`${target} answered with HTTP ${status}`);
+    const own = because(pastCauses.httpError(target, status));
     if (this.kinds.get(server) !== 'container') return own;
-    const { programs, plan, connections, input, ringHost } = (this.#engine.selfOf(server) as AppContainerSelf).state;
-    const ingress = programs?.[proxy.name] as IngressState | undefined;
+    const { programs, plan, connections, ringHost } = (this.#engine.selfOf(server) as AppContainerSelf).state;
     const passedUp = this.chains.failedCalls.get(payload);
     this.chains.failedCalls.delete(payload);
-    if (ingress !== undefined)
-      return passedUp ?? because(`${workloadOf(input)} ${describeLack(ingress, payload, status)}`);
+    if (programs?.[proxy.name] !== undefined) return passedUp ?? own;
     // A program answers 502 when a call that it needs has failed.
     if (status !== 502 || (plan?.workload.dependencies ?? []).length === 0) return own;
-    if (passedUp === undefined && ringHost !== undefined) return because(`the calls to ${ringHost} form a ring`);
+    if (passedUp === undefined && ringHost !== undefined)
+      return because({ code: 'call', text: `The calls to ${ringHost} form a ring` });
     // A client that was refused fails its calls for a while without trying.
     const paused = plan?.targets.find(({ host, port }) => connections?.pauses?.has(`${host}:${port}`));
-    return passedUp ?? because(paused ? `${paused.host} refused the connection` : `a call from ${target} failed`);
+    return (
+      passedUp ??
+      because(paused ? pastCauses.refused(paused.host) : { code: 'call', text: `A call from ${target} failed` })
+    );
   }
 
   #callerAt(address: string): Caller | undefined {
@@ -221,16 +251,4 @@ export class FailureCauses implements Recorder {
     const input = this.#engine.inputOf(accepted.connection.server) as Partial<ContainerInput> | undefined;
     return input?.pod === undefined ? unknown : workloadOf(input as ContainerInput);
   }
-}
-
-/** Says why a proxy has answered a request itself. */
-function describeLack(ingress: IngressState, request: RoutedRequest, status: number): string {
-  if (ingress.isStuck || !isSynced(ingress)) return 'had not loaded its routes';
-  const table = { get: (host: string) => routesOfHost(ingress, host) };
-  const route = ingress.index && findRoute(table, request, ingress.known.mergesHosts);
-  if (route === undefined && ingress.known.istio !== undefined) return `had no healthy upstream for ${request.host}`;
-  const isLimited = route?.policy?.rateLimits?.some((limit) => limit.status === status);
-  if (isLimited && route?.backends.some((backend) => endpointsOf(ingress, backend).length > 0))
-    return 'enforced its rate limit';
-  return `had no ${route === undefined || route.backends.length === 0 ? 'backend' : `endpoints for ${servicesOf(route)}`}`;
 }

@@ -5,14 +5,14 @@ import { findWait, measureDelay } from '../../../../actors/node/container/app/ex
 import type { AppContainerSelf, AppContainerState, OutgoingCall } from '../../../../actors/node/container/app/state.ts';
 import { proxy } from '../../../../actors/programs/ingress/proxy.ts';
 import type { PassedRequest } from '../../../../actors/programs/ingress/proxy-process.ts';
-import type { ProxyRoute } from '../../../../actors/programs/ingress/routes.ts';
 import { SavableWeakMap } from '../../../../cluster/savable-weak-map.ts';
 import type { Engine } from '../../../../engine/engine.ts';
 import type { ContainerInput } from '../../../../protocol/messages/container.ts';
 import type { Packet } from '../../../../protocol/messages/network.ts';
-import { bottleneckOf } from '../../../../protocol/reasons/cause.ts';
+import { type Bottleneck, bottleneckOf } from '../../../../protocol/reasons/cause.ts';
+import { pastCauses } from '../../../../protocol/reasons/cause-words.ts';
 import { nodeOf } from '../../../../protocol/subjects.ts';
-import { type FailureCause, waitsFor } from './cause-counts.ts';
+import { type FailureCause, heldUp, waitsFor } from './cause-counts.ts';
 
 /** A request on its way to a server. */
 export interface Hop {
@@ -58,39 +58,42 @@ export class WaitChains {
   followCall(caller: AppContainerState, call: OutgoingCall, depth = 0): FailureCause {
     const { purpose, timer, lookup, number, connection } = call;
     const target = targetOf(call);
-    if (lookup !== 0) return waitsFor(`the address of ${target}`);
-    if (call.isQueued) return waitsFor(`a free connection from ${workloadOf(caller.input)} to ${target}`);
+    if (lookup !== 0) return waitsFor('dns', `the address of ${target}`);
+    if (call.isQueued) return waitsFor('client', `a free connection from ${workloadOf(caller.input)} to ${target}`);
     if (timer.kind === 'retry' && purpose.asked !== undefined)
-      return this.failedCalls.get(purpose.asked.packet.payload) ?? waitsFor(`another try to reach ${target}`);
+      return this.failedCalls.get(purpose.asked.packet.payload) ?? waitsFor('client', `another try to reach ${target}`);
     return this.follow({ caller: workloadOf(caller.input), target, number, connection }, depth);
   }
 
   /** Returns what a request waits for. */
   follow({ caller, target, number, connection }: Hop, depth = 0): FailureCause {
     const from = caller === undefined ? '' : ` from ${caller}`;
-    const leadsTo = (end: string) => waitsFor(`${target} (the connection${from} leads to ${end})`);
+    const awaited = caller === undefined ? target : `a call${from} to ${target}`;
     const accepted = connection?.accepted?.payload;
     const open = accepted?.kind === 'accepted' ? accepted.connection : undefined;
     const deadEnd = open ? this.#findDeadNode(open.server) : connection && this.deadEnds.get(connection);
     // Requests from outside enter the cluster by any node, which need not be that of their server.
     const deadEntry = connection && this.#findDeadNode(connection.network);
     if (deadEntry !== undefined && (open === undefined || deadEnd === undefined))
-      return waitsFor(`the node by which they enter the cluster (${deadEntry}, which is down)`);
-    if (deadEnd !== undefined) return leadsTo(`${deadEnd}, which is down`);
-    if (connection === undefined || open === undefined) return waitsFor(`a connection${from} to ${target}`);
+      return heldUp('the node by which they entered the cluster', pastCauses.nodeDown(deadEntry));
+    if (deadEnd !== undefined) return heldUp(awaited, pastCauses.nodeDown(deadEnd));
+    if (connection === undefined || open === undefined) return waitsFor('network', `a connection${from} to ${target}`);
     const { server, process } = open;
     const summary = this.#engine.summarizeActor(server);
-    if (summary !== undefined && summary.kind !== 'container') return waitsFor(target);
+    if (summary !== undefined && summary.kind !== 'container') return waitsFor('component', target);
     const self = summary && (this.#engine.selfOf(server) as AppContainerSelf);
     if (self === undefined || self.state.input.containerId !== process)
-      return leadsTo(`a container on ${nodeOf(server)} that is gone`);
-    if (JSON.stringify(summary?.stateValue).includes('"hung"')) return waitsFor(`${target} (its program hangs)`);
+      return heldUp(
+        target,
+        pastCauses.keptConnection(caller ?? 'The client', `a container on ${nodeOf(server)} that was gone`),
+      );
+    if (JSON.stringify(summary?.stateValue).includes('"hung"')) return heldUp(target, pastCauses.hung());
     const atMs = this.#engine.now();
     const recent = this.recent.get(self.state);
     const validMs = Math.max(reuseMs, reuseMsPerRequest * self.state.active);
     if (recent !== undefined && atMs - recent.atMs < validMs) return recent.cause;
     const cause = this.#findInServer(self, { flow: connection.flow, exchange: number }, depth);
-    if (cause === undefined) return waitsFor(`the network between ${caller ?? 'the client'} and ${target}`);
+    if (cause === undefined) return waitsFor('network', `the network between ${caller ?? 'the client'} and ${target}`);
     this.recent.set(self.state, { atMs, cause });
     return cause;
   }
@@ -99,20 +102,23 @@ export class WaitChains {
   #findInServer(self: AppContainerSelf, request: Pick<Packet, 'flow' | 'exchange'>, depth: number) {
     const { state, address } = self;
     const name = containerTitleOf(state.input);
-    if (state.accepted?.waiting.has(request.flow)) return waitsFor(bottleneckOf('connections', name).text);
+    const waitsAt = (code: Bottleneck) => waitsFor(code, bottleneckOf(code, name).text);
+    if (state.accepted?.waiting.has(request.flow)) return waitsAt('connections');
     const wait = findWait(self, request);
     if (typeof wait === 'object')
-      return depth < depthMax ? this.followCall(state, wait, depth + 1) : waitsFor(`calls in a circle through ${name}`);
+      return depth < depthMax
+        ? this.followCall(state, wait, depth + 1)
+        : waitsFor('call', `calls in a circle through ${name}`);
     if (wait === 'processor') {
       const reading = this.#engine.readProcessor(nodeOf(address) ?? '');
       const usage = reading?.delays.get(state.input.containerId) ?? { waitedMs: 0, throttledMs: 0 };
       const delay = measureDelay(self, name, this.delays.get(state), usage);
       this.delays.set(state, delay);
-      return waitsFor(delay.waitsFor);
+      return waitsFor(delay.code ?? 'program', delay.waitsFor);
     }
     // It is in the queue, or a full queue has dropped it.
-    if (state.queue.length > 0) return waitsFor(bottleneckOf('threads', name).text);
-    return state.plan?.workload.forward === undefined ? undefined : waitsFor(bottleneckOf('program', name).text);
+    if (state.queue.length > 0) return waitsAt('threads');
+    return state.plan?.workload.forward === undefined ? undefined : waitsAt('program');
   }
 
   #findDeadNode(address: string): string | undefined {
@@ -124,11 +130,6 @@ export class WaitChains {
 /** Returns the name of what a program calls. A proxy calls the address of a pod, which says nothing to people. */
 export function targetOf({ purpose, target }: OutgoingCall): string {
   return purpose.program === proxy.name ? (purpose.note as PassedRequest).backend.service : target.host;
-}
-
-/** Returns the names of the Services behind a route. */
-export function servicesOf({ backends }: ProxyRoute): string {
-  return [...new Set(backends.map(({ service }) => service))].join(' or ');
 }
 
 /** Returns the name of a container's pod without what its controllers have generated. */

@@ -3,12 +3,14 @@
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import { specInputs } from '../../../protocol/reasons/reason.ts';
+import type { PodCourse } from '../facts/object-courses.ts';
 import { entryAt } from '../facts/object-versions.ts';
 import { uidOf } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Try } from '../facts/try-log.ts';
 import { explainEdits, lastEdits } from './edits.ts';
 import { chain, type Explanation, formatRough, leadsOn, nameOf, sayCause } from './explanation.ts';
+import { explainStranger } from './services.ts';
 
 /** The time that routes need to follow an edit, in ms. */
 const effectMs = 3000;
@@ -30,7 +32,7 @@ export function blameOnset(facts: RunFacts, { client, hops, note, endedMs }: Try
     const edits = pod ? lastEdits(facts, pod.workload, specInputs('template'), pod.created.atMs).slice(-1) : [];
     const first =
       pod && facts.objects.podsOf(pod.workload).find(({ created }) => created.atMs >= (edits[0]?.atMs ?? Infinity));
-    return explainEdits(facts, isAtOnset(first?.versions.find(({ value }) => isReady(value))?.atMs) ? edits : []);
+    return explainEdits(facts, isAtOnset(first && readyMsOf(first)) ? edits : []);
   });
   const found = [
     explainEdits(
@@ -43,7 +45,8 @@ export function blameOnset(facts: RunFacts, { client, hops, note, endedMs }: Try
   const isContested = facts.events.all.some(
     ({ what, atMs }) => what !== '' && isAtOnset(atMs) && atMs > (found?.cause?.atMs ?? 0) + 1000,
   );
-  if (found === undefined || isContested) return undefined;
+  if (found === undefined) return server && isAtOnset(readyMsOf(server)) ? explainStranger(facts, server) : undefined;
+  if (isContested) return undefined;
   const isImpatient =
     found === ofCaller && note.failure === 'timeout' && hops.at(-1)?.lost === undefined && server !== undefined;
   return chain(
@@ -52,4 +55,8 @@ export function blameOnset(facts: RunFacts, { client, hops, note, endedMs }: Try
       sayCause(pastCauses.shortTimeout(nameOf(caller)), caller, `: it gave up after ${formatRough(note.tookMs ?? 0)}`),
     found,
   );
+}
+
+function readyMsOf({ versions }: PodCourse): number | undefined {
+  return versions.find(({ value }) => isReady(value))?.atMs;
 }

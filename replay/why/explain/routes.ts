@@ -17,7 +17,7 @@ import { asSuspect, at, chain, type Explanation, inRole, nameOf, noExplanation, 
 import { describeSilence, explainOutage } from './faults.ts';
 import { explainUnserving, promptMs } from './pods.ts';
 import { runsAt } from './servers.ts';
-import { explainLostEndpoint } from './services.ts';
+import { explainLostEndpoint, explainUnreadyEndpoint } from './services.ts';
 
 /** Adds why a request went to a pod. */
 export function routed(
@@ -27,6 +27,9 @@ export function routed(
   ...parts: readonly (Explanation | undefined)[]
 ): Explanation {
   const harm = chain(...parts);
+  const service = serviceOf(facts, tried, pod);
+  const unready = service && explainUnreadyEndpoint(facts, service, pod, (tried.hops[0] as Hop).atMs);
+  if (unready !== undefined) return chain(harm, unready);
   const isStarting = harm.links.some(({ code }) => code === 'starting');
   return isStarting ? harm : chain(harm, explainRoute(facts, tried, pod, harm));
 }

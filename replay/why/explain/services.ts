@@ -1,5 +1,6 @@
 /** Explains why a Service had no endpoints, or led to the wrong port. */
 
+import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { matchesLabels, selectorFromLabels } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { Deployment, Pod, Service } from '../../../protocol/objects.ts';
@@ -150,6 +151,44 @@ function explainSelector(
   );
 }
 
+/** Explains a pod whose workload has joined a Service that had the pods of another. */
+export function explainStranger(facts: RunFacts, pod: PodCourse): Explanation | undefined {
+  const course = facts.objects.servicesOfPods.get(pod.pod.metadata.uid ?? '');
+  const filled = course?.endpoints.filter(({ value }) => value.length > 0) ?? [];
+  const joined = filled.find(({ value }) =>
+    value.some((uid) => facts.objects.pods.get(uid)?.workload === pod.workload),
+  );
+  const service = course && joined && joined !== filled[0] && objectAt<Service>(versionsOf(facts, course), joined.atMs);
+  if (!service) return undefined;
+  const labels = Object.keys(service.spec.selector ?? {}).map((key) => ({ field: `metadata.labels.${key}` }));
+  return chain(
+    say(
+      ['endpoints', 'stranger', pod],
+      `The selector ${describeSelector(service)} of the Service ${service.metadata.name} matches ${nameOf(pod)}.`,
+    ),
+    explainEdits(facts, [...editsOf(facts, pod.workload).slice(0, 1), ...editsOfPod(facts, pod, labels, joined.atMs)]),
+    blameService(facts, course, 'selector', joined.atMs),
+  );
+}
+
+/** Explains why a Service had a pod among its endpoints that was not ready. */
+export function explainUnreadyEndpoint(
+  facts: RunFacts,
+  course: ServiceCourse,
+  pod: PodCourse,
+  atMs: number,
+): Explanation | undefined {
+  const [service, field] = [objectAt<Service>(versionsOf(facts, course), atMs), 'publishNotReadyAddresses' as const];
+  if (!service?.spec[field] || isReady(podAt(pod, atMs))) return undefined;
+  return chain(
+    say(
+      ['endpoints', 'unready', pod],
+      `The Service ${service.metadata.name} also lists pods that are not ready${settingOf(facts, service, field)}.`,
+    ),
+    blameService(facts, course, field, atMs),
+  );
+}
+
 /** Explains why a Service had no endpoints at a time. `node` is that of the kube-proxy that knew none. */
 export function explainNoEndpoints(facts: RunFacts, course: ServiceCourse, atMs: number, node?: string): Explanation {
   const { endpoints } = course;
@@ -292,6 +331,6 @@ export function explainWrongPort(
   return chain(
     say(['port', pod], `The Service ${service.metadata.name} sends to port ${port}${setting}, but ${listens}.`),
     edited,
-    hasMoved && moved,
+    hasMoved ? moved : explainStranger(facts, pod),
   );
 }

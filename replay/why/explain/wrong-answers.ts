@@ -14,7 +14,7 @@ import { asSuspect, chain, type Explanation, nameOf, noExplanation, say, sayCaus
 import { explainOutage } from './faults.ts';
 import { promptMs } from './pods.ts';
 import { runsAt, siblingsOf, sumOf } from './servers.ts';
-import { explainDeletedService, explainLostEndpoint, explainNoEndpoints } from './services.ts';
+import { explainDeletedService, explainLostEndpoint, explainNoEndpoints, explainStranger } from './services.ts';
 
 export function explainDnsError(
   facts: RunFacts,
@@ -99,7 +99,8 @@ export function explainErrors(facts: RunFacts, pod: PodCourse, run: ContainerRun
       const isBad = (one: ContainerRun) => !(shareOf(one) < shareOf(run) / 3);
       // A program that has always failed as often was broken by no edit.
       const wasGood = siblingsOf(facts, pod, run.name).some((one) => one.atMs < run.atMs && !isBad(one));
-      return wasGood ? blame(facts, pod, behaviourInputs(pod.pod, run.name), run.atMs, isBad) : noExplanation;
+      if (wasGood) return blame(facts, pod, behaviourInputs(pod.pod, run.name), run.atMs, isBad);
+      return explainStranger(facts, pod) ?? noExplanation;
     })
   );
 }

@@ -1,7 +1,7 @@
 /** The less common ways in which drawn stories harm a workload. */
 
 import type { HarmfulSteps } from './harms.ts';
-import { all, inPod, object, patch, pinned } from './steps.ts';
+import { all, inApp, inPod, object, patch, pinned } from './steps.ts';
 
 export const rareHarms: Readonly<Record<string, HarmfulSteps>> = {
   'two delays': (name) => ({
@@ -101,5 +101,30 @@ export const rareHarms: Readonly<Record<string, HarmfulSteps>> = {
       { delete: all(name) },
     ],
     says: /webhook/,
+  }),
+  'host alias': () => ({
+    steps: [inPod('web', { hostAliases: [{ ip: '10.96.9.9', hostnames: ['api'] }] })],
+    says: /10\.96\.9\.9/,
+  }),
+  'early addresses': (name) => ({
+    steps: [
+      patch(`service/${name}`, { spec: { publishNotReadyAddresses: true } }),
+      inApp(name, { env: [{ name: 'A', value: 'b' }] }),
+    ],
+    program: { startupMs: 9000 },
+    says: /publishNotReadyAddresses/,
+  }),
+  stranger: (name) => ({
+    steps: [
+      {
+        apply: [
+          object('v1', 'Pod', 'debug', {
+            metadata: { name: 'debug', labels: { app: name } },
+            spec: { containers: [{ name: 'app', image: 'example.com/failing', ports: [{ containerPort: 80 }] }] },
+          }),
+        ],
+      },
+    ],
+    says: /debug answered/,
   }),
 };

@@ -7,11 +7,14 @@ export class AddonError extends Error {
   readonly place: string;
   readonly what: string;
   readonly fix: string;
+  /** The fix for the author of a program, where it is another one; empty if none is needed. */
+  readonly programFix: string | undefined;
 
-  constructor(what: string, fix: string, place = '') {
+  constructor(what: string, fix: string, place = '', programFix?: string) {
     super(`${place === '' ? '' : `${place}: `}${what}\n    fix: ${fix}`);
     this.place = place;
     this.what = what;
     this.fix = fix;
+    this.programFix = programFix;
   }
 }

@@ -13,8 +13,8 @@ import { findWinner, type Winner } from '../../lab/runs/compare/winner.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import { commonAssumptions, linesOf } from '../../lab/story/assumptions/assumption.ts';
 import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
+import { printRows } from '../../lab/story/report/console-reporter.ts';
 import { commonWarnings, printWarnings } from '../../lab/story/report/warning-lines.ts';
-import { formatTable, type Rows } from '../../lab/story/tables/table.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
 
 /** Prints all measures, and which lab is the best by one of them. */
@@ -39,14 +39,6 @@ export function printComparison(
 /** That all seeds passed or recovered says nothing. */
 function saysSomething({ unit, results }: ComparedMeasure): boolean {
   return unit !== 'seeds' || results.some(({ values }) => values.includes(0));
-}
-
-/** Prints a table under its header. */
-export function printRows({ print, colours }: TextOutput, rows: Rows): void {
-  const [header = '', ...lines] = formatTable(rows);
-  print('');
-  print(colours.bold(header));
-  for (const line of lines) print(line);
 }
 
 function printMeasure(output: TextOutput, measure: ComparedMeasure): void {

@@ -3,7 +3,7 @@
 import { formatAmount } from '../../lab/runs/compare/format-amount.ts';
 import type { Distribution, FailureGroup, Summary } from '../../lab/runs/trial/summary.ts';
 import { type PreparedStory, replayCommand } from '../../lab/story/prepared-story.ts';
-import { formatTable } from '../../lab/story/tables/table.ts';
+import { printRows } from '../../lab/story/report/console-reporter.ts';
 import { optionOf } from '../../lab/story/variant-choice.ts';
 import { showControls } from '../../protocol/text/control-characters.ts';
 import { plural } from '../../protocol/text/counts.ts';
@@ -66,12 +66,8 @@ export function printSummary(output: TextOutput, story: PreparedStory, summary: 
   output.print(`resilience score ${formatAmount('share', score.share)}   ${output.colours.dim(seen)}`);
 }
 
-function printTable({ print, colours }: TextOutput, rows: readonly (readonly string[])[]): void {
-  if (rows.length === 1) return;
-  const [header = '', ...lines] = formatTable(rows);
-  print('');
-  print(colours.bold(header));
-  for (const line of lines) print(line);
+function printTable(output: TextOutput, rows: readonly (readonly string[])[]): void {
+  if (rows.length > 1) printRows(output, rows);
 }
 
 function distributionRow({ name, unit, trials, median, p90, p99, worst, worstSeed }: Distribution): string[] {

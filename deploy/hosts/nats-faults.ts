@@ -16,6 +16,7 @@ import type { NatsConnection } from 'nats';
 import { askAllHosts, type FaultClient } from '../../faults/commands/fault-client.ts';
 import type { FaultAnswer, FaultRequest } from '../../faults/commands/fault-requests.ts';
 import type { HostFaults } from '../../faults/commands/host-faults.ts';
+import { tryParseJson } from '../../protocol/json-object.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
 import { serveJson } from '../nats/json-service.ts';
 
@@ -88,7 +89,7 @@ export function serveFaults(
 ): ServedFaults {
   const hosts = natsFaultClient(nats, cluster, names);
   const subscription = serveJson(nats, faultsSubject(cluster, faults.host), async (text) => {
-    const request = readRequest(text);
+    const request = tryParseJson(text);
     if (hasNodeGroups && Object(request).do === 'fault')
       await Promise.race([refresh().catch(() => {}), pause(refreshMaxMs)]);
     const answer = faults.answer(request);
@@ -120,15 +121,6 @@ export function serveFaults(
       subscription.unsubscribe();
     },
   };
-}
-
-/** Parses a request. What is not JSON becomes undefined, and is refused as an invalid request. */
-function readRequest(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 async function adoptFrom(hosts: FaultClient, faults: HostFaults): Promise<void> {

@@ -3,9 +3,10 @@
 import { conditionOf } from '../kubernetes/conditions.ts';
 import { textOf } from '../kubernetes/tables/fields.ts';
 import type { Pod } from '../objects.ts';
+import { listWords } from '../text/lists.ts';
 import { fromRfc3339 } from '../time.ts';
 import { explainContainers } from './container-reason.ts';
-import { type ClusterFacts, formatBytes, isPassingEvent, joinNames, type Reason, specInputs } from './reason.ts';
+import { type ClusterFacts, formatBytes, isPassingEvent, type Reason, specInputs } from './reason.ts';
 import { explainScheduling } from './scheduling-reason.ts';
 
 /** How much longer than it may a pod can take to end before that is worth a word, in ms. */
@@ -48,7 +49,7 @@ function explainDeletion({ metadata, spec, status }: Pod, facts: ClusterFacts): 
   if (deletionTimestamp === undefined) return undefined;
   const hasEnded = deletionGracePeriodSeconds === 0 || /^(Succeeded|Failed)$/.test(status?.phase ?? '');
   if (hasEnded && finalizers.length > 0) {
-    const names = `finalizer${finalizers.length === 1 ? '' : 's'} ${joinNames(finalizers)}`;
+    const names = `finalizer${finalizers.length === 1 ? '' : 's'} ${listWords(finalizers, 3)}`;
     return {
       code: 'terminating',
       text: `It is terminating until its ${names} ${finalizers.length === 1 ? 'is' : 'are'} removed`,
@@ -128,7 +129,10 @@ function explainPlace(pod: Pod, facts: ClusterFacts): Reason | undefined {
   const { schedulingGates = [], nodeName = '', schedulerName = 'default-scheduler' } = pod.spec;
   if (nodeName !== '') return undefined;
   if (schedulingGates.length > 0) {
-    const names = joinNames(schedulingGates.map(({ name }) => name));
+    const names = listWords(
+      schedulingGates.map(({ name }) => name),
+      3,
+    );
     return {
       code: 'gate',
       inputs: specInputs('schedulingGates'),
@@ -188,7 +192,7 @@ function explainRest({ metadata, spec, status }: Pod, facts: ClusterFacts): Reas
   const isTrue = (type: string) => conditionOf(status?.conditions, type)?.status === 'True';
   const gates = (spec.readinessGates ?? []).map(({ conditionType }) => conditionType).filter((type) => !isTrue(type));
   if (gates.length > 0) {
-    const text = `It is waiting for its readiness gate${gates.length === 1 ? '' : 's'} ${joinNames(gates)}`;
+    const text = `It is waiting for its readiness gate${gates.length === 1 ? '' : 's'} ${listWords(gates, 3)}`;
     const since = textOf(conditionOf(status?.conditions, 'ContainersReady')?.lastTransitionTime);
     return {
       code: 'gate',

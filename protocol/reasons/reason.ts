@@ -82,12 +82,6 @@ export function isPassingEvent({ reason = '' }: KubernetesEvent): boolean {
   return ['Scheduled', 'FailedScheduling', 'Unhealthy'].includes(reason);
 }
 
-/** Returns names as in a sentence: `a, b and c`. Of many, only the first ones. */
-export function joinNames(names: readonly string[], most = 3): string {
-  const shown = names.length > most + 1 ? [...names.slice(0, most), `${names.length - most} more`] : names;
-  return shown.length < 2 ? (shown[0] ?? '') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
-}
-
 const unitNames = ['Ki', 'Mi', 'Gi', 'Ti', 'Pi'] as const;
 
 /** Writes an amount of a resource: `0.5 CPUs`, `2Gi of memory`; with `free` it is `0.5 free CPUs`. */

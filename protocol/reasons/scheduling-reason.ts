@@ -4,16 +4,9 @@ import { textBefore } from '../cut-text.ts';
 import { podRequests } from '../kubernetes/kinds/core/pod/pod-resources.ts';
 import { cpuMilli, parseQuantity, wholeValue } from '../kubernetes/quantity.ts';
 import type { Node, Pod } from '../objects.ts';
+import { listWords } from '../text/lists.ts';
 import { claimsOf, explainClaims } from './claim-reason.ts';
-import {
-  type ClusterFacts,
-  type FreeRoom,
-  formatAmount,
-  joinNames,
-  type Reason,
-  type ReasonInput,
-  specInputs,
-} from './reason.ts';
+import { type ClusterFacts, type FreeRoom, formatAmount, type Reason, type ReasonInput, specInputs } from './reason.ts';
 
 /** Matches `0/5 nodes are available: REASONS.`, and what preemption adds. */
 const refusalPattern = /^0\/(\d+) nodes are available: (.*?)\.?(?: (?:no new claims to deallocate|preemption: ).*)?$/s;
@@ -171,7 +164,7 @@ function singular(text: string): string {
 /** Names the labels that a pod asks for, where they stand in its node selector. */
 function withLabels(text: string, { spec: { nodeSelector = {} } }: Pod): string {
   const labels = Object.entries(nodeSelector).map(([key, value]) => `${key}=${value}`);
-  return text.replace('$labels', labels.length === 0 ? '' : `: ${joinNames(labels)}`);
+  return text.replace('$labels', labels.length === 0 ? '' : `: ${listWords(labels, 3)}`);
 }
 
 /** Returns the node with the most free room for a resource. */

@@ -3,7 +3,8 @@
 import { isReady } from '../kubernetes/conditions.ts';
 import { matchesLabels, selectorFromLabels } from '../kubernetes/selectors/label-selectors.ts';
 import type { Pod, Service } from '../objects.ts';
-import { joinNames, type Reason } from './reason.ts';
+import { listWords } from '../text/lists.ts';
+import type { Reason } from './reason.ts';
 
 /** Explains a Service without a ready pod; undefined for all others. `pods` are those of its namespace. */
 export function explainService({ spec }: Service, pods: readonly Pod[]): Reason | undefined {
@@ -14,7 +15,8 @@ export function explainService({ spec }: Service, pods: readonly Pod[]): Reason 
   const matches = selectorFromLabels(selector);
   const own = pods.filter(({ metadata }) => matchesLabels(matches, metadata.labels));
   if (own.some((pod) => isReady(pod))) return undefined;
-  if (own.length === 0) return { code: 'no-endpoints', text: `There is no pod with the labels ${joinNames(labels)}` };
+  if (own.length === 0)
+    return { code: 'no-endpoints', text: `There is no pod with the labels ${listWords(labels, 3)}` };
   return {
     code: 'no-endpoints',
     text: own.length === 1 ? 'Its only pod is not ready' : `None of its ${own.length} pods is ready`,

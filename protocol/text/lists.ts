@@ -40,9 +40,7 @@ export function byName(a: string, b: string): number {
 
 /** Formats names for a sentence, each in full: `a, b and c`. */
 export function joinNames(names: readonly string[]): string {
-  const listed =
-    names.length > listedMax + 1 ? [...names.slice(0, listedMax), `${names.length - listedMax} more`] : names;
-  return listed.length < 2 ? listed.join('') : `${listed.slice(0, -1).join(', ')} and ${listed.at(-1)}`;
+  return listWords(names, listedMax);
 }
 
 /** Joins words with commas and `and`. Beyond `max`, the rest is only counted. */

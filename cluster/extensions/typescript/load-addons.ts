@@ -12,7 +12,6 @@ import { checkAddons } from './check-addons.ts';
 import { checkPrograms, isProgram } from './check-programs.ts';
 import { checkTogether, type TakenNames } from './check-together.ts';
 import { goAddonOf, isGoProgram, readGoModule, withOwnPath } from './go-modules.ts';
-import { forPrograms } from './guards/guard-program.ts';
 import { loadGuarded } from './guards/load-guarded.ts';
 import { shownPath } from './guards/user-code.ts';
 import { providedPackages } from './module-loader.ts';
@@ -51,7 +50,7 @@ function readModule(path: string, isForImage: boolean): AddonModule {
   const file = realpathSync(path);
   const known = latest.get(file);
   if (known !== undefined && hashOf(known) === known.hash) return known;
-  const ran = loadGuarded(file, providedPackages, isForImage ? forPrograms : undefined);
+  const ran = loadGuarded(file, providedPackages, isForImage);
   const { exports, files } = ran;
   const ofPrograms = checkPrograms(ran, path);
   if (ofPrograms === undefined && isForImage)

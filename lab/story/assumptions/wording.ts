@@ -3,6 +3,7 @@
 import type { AssumptionName, Omission } from '../../../protocol/assumptions.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import { plural } from '../../../protocol/text/counts.ts';
+import { listWords } from '../../../protocol/text/lists.ts';
 
 /** The line above the assumptions of a run. */
 export const assumptionsHeading = 'Not simulated, so the result may differ on a real cluster:';
@@ -147,8 +148,7 @@ export function briefOf(name: AssumptionName, omissions: readonly Omission[]): s
 
 /** Lists words: `a, b and c`, or `a, b and 5 more`. */
 export function list(words: readonly string[], most = 3): string {
-  const shown = words.length > most ? [...words.slice(0, most - 1), `${words.length - most + 1} more`] : words;
-  return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
+  return listWords(words, most - 1);
 }
 
 /** Lists the keys of annotations or labels. A domain is written only where it changes. */

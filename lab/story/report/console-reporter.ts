@@ -50,10 +50,10 @@ export function consoleReporter(output: TextOutput, { quiet = false }: ConsoleRe
     },
     end: (outcome) => {
       lines.flush();
-      if (outcome.faults.length > 0) printSummary(told, faultCells(outcome.faults));
-      if (outcome.traffic.length > 0) printSummary(told, trafficCells(outcome.traffic));
+      if (outcome.faults.length > 0) printRows(told, faultCells(outcome.faults));
+      if (outcome.traffic.length > 0) printRows(told, trafficCells(outcome.traffic));
       for (const line of explainFailures(outcome.traffic)) for (const part of wrap(line, told.width)) told.print(part);
-      if (outcome.measures.length > 0) printSummary(told, measureCells(outcome.measures));
+      if (outcome.measures.length > 0) printRows(told, measureCells(outcome.measures));
       told.print('');
       if (outcome.drill !== undefined) printChanges(paper, outcome.drill);
       printVerdict(paper, outcome, isStrict);
@@ -89,7 +89,8 @@ function printTable({ print, width, colours }: TextOutput, { title, rows }: Prin
   for (const line of lines) print(line.slice(0, width));
 }
 
-function printSummary({ print, colours }: TextOutput, rows: Rows): void {
+/** Prints a table under its header. */
+export function printRows({ print, colours }: TextOutput, rows: Rows): void {
   const [header = '', ...lines] = formatTable(rows);
   print('');
   print(colours.bold(header));

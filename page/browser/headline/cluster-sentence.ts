@@ -1,5 +1,6 @@
 /** What matters most in a cluster at one moment, in one sentence. It follows from the moment alone, and counts with it. */
 
+import { listWords } from '../../../protocol/text/lists.ts';
 import type { ShownNode, ShownReplica } from '../../snapshot/cluster-change.ts';
 import { addonAt } from '../shown-addons.ts';
 import { byName, formatCount, leads, programs, shortenList } from '../words.ts';
@@ -120,7 +121,7 @@ const namedNodesMax = 3;
 function nameNodes(nodes: readonly ShownNode[]): string {
   const names = nodes.map(({ name }) => name).sort(byName);
   if (names.length > namedNodesMax) return `${formatCount(names.length)} nodes`;
-  return names.length === 1 ? names[0]! : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+  return listWords(names);
 }
 
 function describePower(nodes: readonly ShownNode[]): string {

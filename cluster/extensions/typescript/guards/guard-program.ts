@@ -5,6 +5,7 @@ import type { BuiltInProcess, BuiltInProgram } from '../../../../actors/programs
 import type { Handlers, Process, Program, Socket } from '../../../../actors/programs/program.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { checkedProcess, logLines, type ProcessAccount, type WrappedNote } from './checked-process.ts';
+import { programFixOf } from './impure-names.ts';
 import { assertPlain, ownCopy } from './plain-values.ts';
 import { findCertificateError } from './server-certificate.ts';
 import { type AddonFiles, blame, runUserCode } from './user-code.ts';
@@ -149,12 +150,13 @@ class ProgramGuard {
 
   /** The log is a part of the run, so it has no path that differs from machine to machine. */
   #crash(process: GuardedProcess, thrown: unknown): void {
-    const { what, fix, stack = '' } = blame(this.#files, thrown);
+    const blamed = blame(this.#files, thrown);
+    const [{ what, stack = '' }, fix] = [blamed, programFixOf(blamed)];
     const folder = `${dirname(this.#files[0] ?? '')}${sep}`;
     const frames = stack.split('\n').filter((line) => /^\s+at /.test(line) && line.includes(folder));
     // The loader keeps the lines of a file, but not its columns.
     const trace = frames.map((frame) => frame.replace(folder, '').replace(/:\d+(\)?)$/, '$1'));
-    const advice = fix.includes('an actor that throws') ? [] : [`fix: ${forPrograms(fix)}`];
+    const advice = fix === '' ? [] : [`fix: ${fix}`];
     logLines(process, [what, ...trace, ...advice].join('\n'), 'stderr');
     const place = trace[0]?.split(/[ (]/).at(-1)?.replace(/\)$/, '') ?? this.#name;
     const error = `${what.split('\n')[0]}${advice.map((line) => `; ${line}`).join('')}`;
@@ -166,14 +168,4 @@ class ProgramGuard {
     // What it has left may not be plain data.
     process.state.own = undefined;
   }
-}
-
-/** Returns advice for the author of an actor in the words of programs. */
-export function forPrograms(fix: string): string {
-  return fix
-    .replace(/^wait with "after".*/, 'use process.setTimer()')
-    .replace(/^send a request;.*/, 'start the work with a note, and continue in the handler that gets its result')
-    .replace(/^use messages for the network.*/, 'use the process that each handler gets, and import data as JSON')
-    .replace('a step, so wait for them in a state', 'a handler')
-    .replaceAll('self.', 'process.');
 }

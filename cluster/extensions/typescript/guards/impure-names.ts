@@ -4,6 +4,12 @@
 export interface Impurity {
   readonly why: string;
   readonly fix: string;
+  readonly programFix?: string | undefined;
+}
+
+/** Returns the fix for the author of a program, who has `process` where an actor has `self`. */
+export function programFixOf({ fix, programFix }: Omit<Impurity, 'why'>): string {
+  return programFix ?? fix.replaceAll('self.', 'process.');
 }
 
 export const realClock: Impurity = {
@@ -16,11 +22,13 @@ export const realChance: Impurity = { why: 'gives other values in each run', fix
 const realTimer: Impurity = {
   why: 'waits in real time, outside the simulation',
   fix: 'wait with "after" in the statechart, or with a timer of the program',
+  programFix: 'use process.setTimer()',
 };
 
 const outside: Impurity = {
   why: 'reaches outside the simulation',
   fix: 'use messages for the network, self.disk for files, flags for settings, and import data as JSON',
+  programFix: 'use the process that each handler gets, and import data as JSON',
 };
 
 /** By global name, or by `name.member`. */
@@ -36,7 +44,11 @@ export const impureGlobals: Readonly<Record<string, Impurity>> = {
   setInterval: realTimer,
   setImmediate: realTimer,
   queueMicrotask: realTimer,
-  Promise: { why: 'settles after the step has ended', fix: 'send a request; its reply arrives as an event' },
+  Promise: {
+    why: 'settles after the step has ended',
+    fix: 'send a request; its reply arrives as an event',
+    programFix: 'start the work with a note, and continue in the handler that gets its result',
+  },
   process: outside,
   fetch: outside,
   WebSocket: outside,

@@ -15,20 +15,19 @@ export interface LoadedModule {
 }
 
 /**
- * Runs a module and all its own files anew. `provided` are the packages that it gets from Troupe, and `reword` adapts the
- * advice for actors to what the module is.
+ * Runs a module and all its own files anew. `provided` are the packages that it gets from Troupe.
  *
  * @throws InputError if it cannot be read, throws, or uses what would make its runs differ
  */
 export function loadGuarded(
   file: string,
   provided: Readonly<Record<string, unknown>>,
-  reword = (fix: string) => fix,
+  isProgram = false,
 ): LoadedModule {
   const isOwn = (one: string) => packageOf(one) === packageOf(file);
   const mistakes: Mistake[] = [];
   const report = (found: Mistake[]) => {
-    mistakes.push(...found.map((one) => (one.fix === undefined ? one : { ...one, fix: reword(one.fix) })));
+    mistakes.push(...found);
     if (found.length > 0) throw new InputError(mistakes);
   };
   // Loaded only now: it would slow down the start of every command.
@@ -40,7 +39,7 @@ export function loadGuarded(
     virtualModules: { ...provided, [runningChecksModule]: runningChecks },
     transform(source) {
       const { filename = file } = source;
-      const plugins = isOwn(filename) ? [sourceChecks(shownPath(filename), report)] : [];
+      const plugins = isOwn(filename) ? [sourceChecks(shownPath(filename), report, isProgram)] : [];
       return { code: compiler.transform({ ...source, babel: { plugins } }) };
     },
   });

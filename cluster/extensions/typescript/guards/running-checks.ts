@@ -18,6 +18,8 @@ export class Loop {
     throw new AddonError(
       `this loop has not ended after ${this.#rounds.toLocaleString('en')} rounds`,
       'give it an end. No message arrives and no time passes within a step, so wait for them in a state',
+      '',
+      'give it an end. No message arrives and no time passes within a handler',
     );
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Mistake } from '../../../../protocol/text/input-error.ts';
-import { type Impurity, impureGlobals, impurityOfImport, realClock } from './impure-names.ts';
+import { type Impurity, impureGlobals, impurityOfImport, programFixOf, realClock } from './impure-names.ts';
 
 /** The name under which the added calls import their functions. */
 export const runningChecksModule = 'troupe/running-checks';
@@ -49,7 +49,7 @@ interface Babel {
 const changingMethods = /^(push|pop|shift|unshift|splice|sort|reverse|fill|set|add|delete|clear)$/;
 
 /** Makes the plugin for a file. */
-export function sourceChecks(file: string, report: (mistakes: Mistake[]) => void) {
+export function sourceChecks(file: string, report: (mistakes: Mistake[]) => void, isProgram: boolean) {
   return (babel: Babel) => ({
     visitor: {
       Program(program: SyntaxPath) {
@@ -65,7 +65,13 @@ function findImpurities(program: SyntaxPath, file: string): Mistake[] {
   const refuse = ({ loc }: SyntaxNode, name: string, impurity: Impurity | undefined) => {
     if (impurity === undefined || loc === undefined) return;
     const { line, column } = loc.start;
-    mistakes.push({ file, line, column: column + 1, what: `${name} ${impurity.why}`, fix: impurity.fix });
+    mistakes.push({
+      file,
+      line,
+      column: column + 1,
+      what: `${name} ${impurity.why}`,
+      fix: isProgram ? programFixOf(impurity) : impurity.fix,
+    });
   };
   program.traverse({
     'ImportSpecifier|ImportDefaultSpecifier|ImportNamespaceSpecifier'({ node, parent }) {

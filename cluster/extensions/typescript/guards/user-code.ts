@@ -73,16 +73,16 @@ export function blame(files: AddonFiles, error: unknown): AddonError {
   const file = files.find((one) => own[0]?.includes(`${one}:`)) ?? files[0];
   // The loader keeps the lines of a file, but not its columns.
   const [, line = ''] = /(:\d+):\d+\)?$/.exec(own[0] ?? '') ?? [];
-  const { what, fix } = error instanceof AddonError ? error : explain(error);
-  const blamed = new AddonError(what, fix, file === undefined ? '' : `${shownPath(file)}${line}`);
+  const { what, fix, programFix } = error instanceof AddonError ? error : explain(error);
+  const blamed = new AddonError(what, fix, file === undefined ? '' : `${shownPath(file)}${line}`, programFix);
   blamed.stack = [`${blamed.name}: ${blamed.message}`, ...own].join('\n');
   return blamed;
 }
 
-function explain(error: unknown): { what: string; fix: string } {
+function explain(error: unknown): { what: string; fix: string; programFix?: string } {
   const what = error instanceof Error && error.name === 'Error' ? error.message : String(error);
   if (error instanceof TypeError && /read only|not extensible|Cannot delete/.test(what))
     return { what, fix: 'what arrives in a message is shared with other actors; change a structuredClone() of it' };
   if (error instanceof RangeError && what.includes('call stack')) return { what, fix: 'give the recursion an end' };
-  return { what, fix: 'handle this case, or catch the error: an actor that throws cannot go on' };
+  return { what, fix: 'handle this case, or catch the error: an actor that throws cannot go on', programFix: '' };
 }

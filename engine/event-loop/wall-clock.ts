@@ -6,7 +6,9 @@
 import type { EngineCore } from '../core/engine-core.ts';
 import { type Clock, systemClock } from './clock.ts';
 import type { EventLoop } from './event-loop.ts';
+import { LagReports } from './lag-reports.ts';
 import { callInNextTurn } from './next-turn.ts';
+import { type HostsLimit, TimeLimit } from './time-limit.ts';
 
 /** The source of real time; tests use their own. */
 export interface TimeSource extends Pick<Clock, 'now' | 'wait'>, Partial<Pick<Clock, 'wall'>> {
@@ -34,6 +36,8 @@ export interface SharedClock {
   /** The time that it shows now. */
   readonly nowMs: number;
   readonly speed: number;
+  /** Whether it is kept ahead of the run, which therefore goes as fast as it can. */
+  readonly isMax?: boolean | undefined;
   /** The time at which it stops, if it does. The run pauses when it has got there. */
   readonly untilMs?: number;
   /** Called when the run has paused at `untilMs`, or later if it was past that time already. */
@@ -73,9 +77,6 @@ const restsAfterMs = 500;
 const stalledMs = 100;
 /** ms by which the time of day must have moved ahead of the monotonic clock before the run follows it. */
 const sleptMinMs = 250;
-/** ms of real time that the run must be behind before this is reported, and the time between two such reports. */
-const lagMinMs = 1000;
-const lagReportIntervalMs = 10_000;
 
 /**
  * Paces an engine along the wall clock. An event has the time at which it was due, even if it is processed late or
@@ -83,13 +84,19 @@ const lagReportIntervalMs = 10_000;
  * time.
  */
 export class WallClock {
+  /** Called whenever the run yields to the rest of the process. */
+  afterTurn: (() => void) | undefined;
+  /** Whether the run rests between its inputs too. Those of thousands of nodes on other hosts never end. */
+  alwaysRests = false;
   private readonly core: EngineCore;
   private readonly loop: EventLoop;
   /** Virtual ms per real ms. */
   private speed: number;
   private isPaused = false;
-  private readonly time: TimeSource;
-  private readonly onLag: ((behindMs: number) => void) | undefined;
+  private followsAtMax = false;
+  private limit: TimeLimit | undefined;
+  readonly time: TimeSource;
+  private readonly lagReports: LagReports | undefined;
   /** The real clock and the virtual one (µs) when the run was started. */
   private startedAt = 0;
   private startedUs = 0;
@@ -103,9 +110,6 @@ export class WallClock {
   private isHurried = false;
   /** Whether the last turn ended before all due events were processed. */
   private isBehind = false;
-  /** Until a run that started behind the clock has caught up: how far behind it was when that was last checked. */
-  private catchingUp: { readonly at: number; readonly behindMs: number } | undefined;
-  private lagReportedAt = Number.NEGATIVE_INFINITY;
   /** When the last input from outside came. */
   private lastInputAt = Number.NEGATIVE_INFINITY;
   private ended: { resolve: () => void; reject: (error: unknown) => void } | undefined;
@@ -115,13 +119,17 @@ export class WallClock {
     this.loop = loop;
     this.speed = factorOf(options.speed ?? 1);
     this.time = options.time ?? processTime;
-    this.onLag = options.onLag;
+    this.lagReports = options.onLag && new LagReports(options.onLag);
     core.pacer = this;
   }
 
   /** The present speed, and whether the run is paused. */
   get pace(): RunPace {
-    return { speed: this.speed === Number.POSITIVE_INFINITY ? 'max' : this.speed, isPaused: this.isPaused };
+    return { speed: this.#isMax ? 'max' : this.speed, isPaused: this.isPaused };
+  }
+
+  get #isMax(): boolean {
+    return this.followsAtMax || this.speed === Number.POSITIVE_INFINITY;
   }
 
   /** Changes the speed from now on. A run that is behind does not catch up any more. */
@@ -139,17 +147,27 @@ export class WallClock {
   }
 
   /** Follows a shared clock from now on. A run that is behind it catches up, and one that is ahead of it waits. */
-  follow({ nowMs, speed, untilMs = Number.POSITIVE_INFINITY, onPause }: SharedClock): void {
+  follow({ nowMs, speed, isMax = false, untilMs = Number.POSITIVE_INFINITY, onPause }: SharedClock): void {
     const { epochMs } = this.core.settings;
     this.speed = factorOf(speed);
     this.startedAt = this.time.now();
     this.startedUs = Math.round((nowMs - epochMs) * 1000);
     this.wallOffsetMs = undefined;
+    this.followsAtMax = isMax;
     this.untilUs = Math.round((untilMs - epochMs) * 1000);
     this.onPause = onPause;
     if (this.isPaused && this.core.nowUs >= this.untilUs) onPause?.();
     else this.isPaused = false;
     this.hurry();
+  }
+
+  /** Sets how far other hosts let the run go. What it loses by that is lag, which it makes up later. */
+  setLimit(limit: HostsLimit): void {
+    const [core, now] = [this.core, this.time.now()];
+    const fromUs =
+      this.isRunning && !this.isBehind ? Math.max(this.#dueUs(now), core.nowUs - leadMs * 1000) : core.nowUs;
+    this.limit = new TimeLimit(limit, core.settings.epochMs, fromUs, now);
+    this.#takeTurnSoon();
   }
 
   #stop(): void {
@@ -196,7 +214,7 @@ export class WallClock {
     this.startedAt = this.time.now();
     this.startedUs = this.core.nowUs;
     this.wallOffsetMs = this.#readWallOffset();
-    this.catchingUp = undefined;
+    this.lagReports?.expect(this.startedAt, 0);
     this.hurry();
   }
 
@@ -210,7 +228,7 @@ export class WallClock {
     this.startedAt = this.time.now();
     this.startedUs = this.core.nowUs + Math.round(behindMs * 1000);
     this.wallOffsetMs = this.#readWallOffset();
-    this.catchingUp = behindMs > 0 ? { at: this.startedAt, behindMs: behindMs / this.speed } : undefined;
+    this.lagReports?.expect(this.startedAt, behindMs / this.speed);
     return new Promise((resolve, reject) => {
       this.ended = { resolve, reject };
       this.hurry();
@@ -250,10 +268,23 @@ export class WallClock {
     this.cancelTurn = this.time.yield(() => this.#turn());
   }
 
-  /** Returns how many ms of real time the next event is overdue. */
+  /** Returns how many ms of real time the next event is overdue; 0 at speed `max`. */
   lagMs(): number {
+    return this.#isMax ? 0 : this.behindMs();
+  }
+
+  /** Returns by how many ms of real time the run has missed the clock, by its own work or by waiting for other hosts. */
+  behindMs(): number {
+    if (this.ended === undefined || this.isPaused) return 0;
+    const now = this.time.now();
+    const reachedUs = Math.min(this.core.queue.nextTime(), this.#dueUs(now));
+    return Math.max(0, this.#clockUs(now) - reachedUs) / 1000 / this.speed;
+  }
+
+  /** Returns how many ms of its own time the run could advance without waiting for the clock or for other hosts. */
+  backlogMs(): number {
     if (this.ended === undefined || this.isPaused || this.speed === Number.POSITIVE_INFINITY) return 0;
-    return Math.max(0, this.#dueUs(this.time.now()) - this.core.queue.nextTime()) / 1000 / this.speed;
+    return Math.max(0, this.#dueUs(this.time.now()) - this.core.queue.nextTime()) / 1000;
   }
 
   /** Processes what is due at a real time, as far as one time slice allows. */
@@ -262,7 +293,7 @@ export class WallClock {
     const loop = this.loop;
     const { queue } = core;
     const dueUs = this.#dueUs(startedAt);
-    const untilUs = Math.min(dueUs + leadMs * 1000 * this.speed, this.untilUs);
+    const untilUs = this.#dueUs(startedAt + leadMs);
     this.isBehind = true;
     for (let next = queue.nextTime(); next <= untilUs && next < core.blockedUntilUs; next = queue.nextTime()) {
       if (!loop.next()) break;
@@ -270,9 +301,10 @@ export class WallClock {
       if (this.time.now() - startedAt >= sliceLimitMs) return;
     }
     this.isBehind = false;
+    if (core.blockedUntilUs <= dueUs) core.reachHold();
     const reachedUs = Math.min(dueUs, core.blockedUntilUs - 1);
     if (reachedUs !== Number.POSITIVE_INFINITY) loop.runTo(reachedUs);
-    if (core.nowUs >= dueUs) this.catchingUp = undefined;
+    if (core.nowUs >= this.#clockUs(startedAt)) this.lagReports?.expect(startedAt, 0);
     if (core.nowUs < this.untilUs || queue.nextTime() <= this.untilUs) return;
     this.#stop();
     this.onPause?.();
@@ -289,8 +321,10 @@ export class WallClock {
       this.#fail(error);
       return;
     }
+    this.afterTurn?.();
     if (this.ended === undefined || this.isPaused) return;
-    this.#reportLag(startedAt);
+    if (!this.#isMax)
+      this.lagReports?.check(startedAt, (this.#clockUs(startedAt) - this.core.nowUs) / 1000 / this.speed);
     if (this.isBehind) this.#takeTurnSoon();
     else if (!this.isHurried) this.#waitForNext();
   }
@@ -312,10 +346,13 @@ export class WallClock {
   #waitForNext(): void {
     const { blockedUntilUs, queue } = this.core;
     const nextUs = Math.min(queue.nextTime(), this.untilUs);
-    const waitMs =
-      nextUs >= blockedUntilUs ? waitMsMax : (nextUs - this.#dueUs(this.time.now())) / 1000 / this.speed - leadMs;
     const now = this.time.now();
-    const leastMs = now - this.lastInputAt > restsAfterMs ? restingTurnMs : 1;
+    const dueInMs = Math.max(
+      (nextUs - this.#clockUs(now)) / 1000 / this.speed,
+      this.limit?.waitMsFor(nextUs, now) ?? 0,
+    );
+    const waitMs = nextUs >= blockedUntilUs ? waitMsMax : dueInMs - leadMs;
+    const leastMs = this.alwaysRests || now - this.lastInputAt > restsAfterMs ? restingTurnMs : 1;
     const inMs = Math.min(Math.max(Math.ceil(waitMs), leastMs), waitMsMax);
     this.cancelTurn = this.time.wait(inMs, () => this.#wake(now + inMs));
   }
@@ -333,24 +370,13 @@ export class WallClock {
     this.#takeTurnSoon();
   }
 
-  #reportLag(now: number): void {
-    if (this.onLag === undefined || now - this.lagReportedAt < lagReportIntervalMs) return;
-    if (this.speed === Number.POSITIVE_INFINITY) return;
-    const behindMs = (this.#dueUs(now) - this.core.nowUs) / 1000 / this.speed;
-    if (behindMs < lagMinMs) return;
-    const before = this.catchingUp;
-    if (before !== undefined) {
-      if (now - before.at < lagReportIntervalMs) return;
-      this.catchingUp = { at: now, behindMs };
-      // Being behind is expected only while the run gains on the clock.
-      if (before.behindMs - behindMs >= lagMinMs) return;
-    }
-    this.lagReportedAt = now;
-    this.onLag(behindMs);
-  }
-
   /** Returns the time in µs that the run should have reached at a real time. */
   #dueUs(now: number): number {
+    return Math.min(this.#clockUs(now), this.limit?.usAt(now) ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Returns the time in µs that the clock shows at a real time. */
+  #clockUs(now: number): number {
     if (this.speed === Number.POSITIVE_INFINITY) return Number.POSITIVE_INFINITY;
     return Math.min(this.startedUs + Math.floor((now - this.startedAt) * 1000 * this.speed), this.untilUs);
   }

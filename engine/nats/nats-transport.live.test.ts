@@ -5,9 +5,9 @@ import type { WireMessage } from '../../protocol/message.ts';
 import type { ExternalActor } from '../external-actor.ts';
 import { headerBytes, LOCATE, writeFrameHeader } from './frame.ts';
 import { connectNats } from './nats-client.ts';
-import type { NatsTransportOptions } from './nats-transport.ts';
 import { TestHost, until } from './testing/hosts.ts';
 import { hasNatsServer, NatsServer } from './testing/server.ts';
+import type { NatsTransportOptions } from './transport-options.ts';
 
 describe.skipIf(!hasNatsServer)('the NATS transport', () => {
   let server: NatsServer;
@@ -59,6 +59,41 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
     await until(() => heard.length > 0, 'the message');
     expect(heard).toEqual(['c.node.b.reader']);
     await ear.close();
+  });
+
+  /** Lets 50 actors of host b open streams to one of host a. Returns a function that sends a body to all of them. */
+  const fanOut = async () => {
+    const { a, b, writer } = await pair();
+    const readers = Array.from({ length: 50 }, (_, i) => b.addExternalActor(`reader-${i}`));
+    for (const reader of readers) reader.openStream('c.node.a.writer', 'words.wanted', undefined);
+    await until(() => writer.receivedCount === 50, 'the streams');
+    const tell = async (body: object) => {
+      const count = (readers[49] as ExternalActor).receivedCount;
+      for (const opening of writer.received.slice(0, 50)) writer.sendToStream(opening, 'word.said', body);
+      await until(() => (readers[49] as ExternalActor).receivedCount > count, 'the event');
+      // Both have then read all that the other has sent.
+      for (const host of [a, b, b, a]) await host.settle();
+    };
+    await tell({ text: 'the hosts learn their routes' });
+    return { a, readers, tell };
+  };
+
+  it('sends an event once to a host, while each of its links can be cut alone', async () => {
+    const { a, readers, tell } = await fanOut();
+    a.engine.intercept(({ to }) => (to === 'c.node.b.reader-7' ? 'drop' : 'pass'));
+    const [before, body] = [a.wire.statistics.sent.bytes, { text: 'x'.repeat(100_000) }];
+    await tell(body);
+    // A busy machine may take more than one turn for 50 messages.
+    expect(a.wire.statistics.sent.bytes - before).toBeLessThan(500_000);
+    expect(readers.map((reader) => words(reader)[1])).toEqual(readers.map((_, i) => (i === 7 ? undefined : body)));
+  });
+
+  it('goes back to the subjects of the actors when their host is replaced', async () => {
+    const { a, tell } = await fanOut();
+    const heard = a.wire.statistics.sent.frames;
+    a.wire.forgetHost('c.host.b.wire');
+    await tell({});
+    expect(a.wire.statistics.sent.frames - heard).toBeGreaterThanOrEqual(50);
   });
 
   it('answers only to the inbox of a transport, so that nobody can write elsewhere with its permissions', async () => {

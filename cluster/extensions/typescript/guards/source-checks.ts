@@ -53,14 +53,14 @@ export function sourceChecks(file: string, report: (mistakes: Mistake[]) => void
   return (babel: Babel) => ({
     visitor: {
       Program(program: SyntaxPath) {
-        report(findImpurities(program, file));
+        report(findImpurities(program, file, isProgram));
         addChecks(program, babel);
       },
     },
   });
 }
 
-function findImpurities(program: SyntaxPath, file: string): Mistake[] {
+function findImpurities(program: SyntaxPath, file: string, isProgram: boolean): Mistake[] {
   const mistakes: Mistake[] = [];
   const refuse = ({ loc }: SyntaxNode, name: string, impurity: Impurity | undefined) => {
     if (impurity === undefined || loc === undefined) return;

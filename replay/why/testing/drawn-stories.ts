@@ -22,8 +22,9 @@ export function drawStory(harm: HarmfulSteps, draw: (count: number) => number) {
   const idle = isRolledOut ? harmlessRollouts : harmless;
   const startS = (isRolledOut ? 45 : 28) + draw(4);
   const harmfulS = steps.map((_, i) => startS + 6 * i);
-  // Any other comes just before the last harmful step, where it is easiest to blame.
-  const harmlessS = isRolledOut ? 20 : (harmfulS.at(-1) as number) - 1 - draw(3);
+  // Any other comes just before the last harmful step, where it is easiest to blame. But a write needs the API.
+  const stopsApi = /etcd|kube-apiserver/.test(JSON.stringify(steps[0]));
+  const harmlessS = isRolledOut ? 20 : (harmfulS.at(stopsApi ? 0 : -1) as number) - 1 - draw(3);
   const timed = [
     ...steps.map((step, i) => ({ at: harmfulS[i] as number, ...step })),
     { at: harmlessS, ...idle[draw(idle.length)]?.(name) },

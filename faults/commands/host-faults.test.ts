@@ -120,6 +120,13 @@ describe('a fault lasts as long as its command says', () => {
     expect(command({ kind: 'cut', a: 'n1', b: 'n2' })).toMatchObject({ did: 'begun' });
   });
 
+  test('with a lease, not for its whole duration once its commander has died', () => {
+    command({ kind: 'cut', a: 'n1', b: 'n2' }, { forMs: 600_000, isLeased: true });
+    expect(isReachable('n1', 'n2')).toBe(false);
+    time.advance(10_001);
+    expect(isReachable('n1', 'n2')).toBe(true);
+  });
+
   test('for ever, until it is healed', () => {
     command({ kind: 'cut', a: 'n1', b: '*' }, { isForever: true });
     time.advance(1_000_000);
@@ -279,6 +286,25 @@ describe('the effects of faults', () => {
     expect(engine.isUp('n1')).toBe(true);
     expect(faults.inForce()).toEqual([]);
     expect(faults.endedFaultIds).toContain('f3');
+  });
+
+  test('a milder fault of a disk does not hide a worse one, and an offset keeps what a drift has gained', () => {
+    command({ kind: 'disk', whom: 'n1', fsync: '200ms' }, { id: 'd1' });
+    command({ kind: 'disk', whom: 'n1', fsync: '5ms' }, { id: 'd2' });
+    expect(engine.machines().find(({ name }) => name === 'n1')?.disk.fsyncMs).toBe(200);
+    command({ kind: 'skew', whom: 'n1', drift: '100000ppm' }, { id: 'c1' });
+    time.advance(1000);
+    command({ kind: 'skew', whom: 'n1', ahead: '1m' }, { id: 'c2' });
+    expect((externalActors.n1.self.now() - engine.now()) / 1000).toBeCloseTo(61);
+  });
+
+  test('a held message does not meet a cut that is healed with the hold', () => {
+    command({ kind: 'hold', between: ['n1', 'n2'] });
+    expect(isReachable('n1', 'n2')).toBe(false);
+    command({ kind: 'cut', a: 'n1', b: 'n2' }, { id: 'f2' });
+    faults.answer({ do: 'heal', all: true });
+    time.advance(2);
+    expect(externalActors.n2.takeReceived()).toHaveLength(1);
   });
 
   test('disks and clocks get their old settings back when the last fault has ended', () => {

@@ -65,11 +65,11 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
   const fanOut = async () => {
     const { a, b, writer } = await pair();
     const readers = Array.from({ length: 50 }, (_, i) => b.addExternalActor(`reader-${i}`));
-    for (const reader of readers) reader.openStream('c.node.a.writer', 'words.wanted', undefined);
+    for (const reader of readers) reader.open('c.node.a.writer', 'words.wanted', undefined);
     await until(() => writer.receivedCount === 50, 'the streams');
     const tell = async (body: object) => {
       const count = (readers[49] as ExternalActor).receivedCount;
-      for (const opening of writer.received.slice(0, 50)) writer.sendToStream(opening, 'word.said', body);
+      for (const opening of writer.received.slice(0, 50)) writer.push(opening, 'word.said', body);
       await until(() => (readers[49] as ExternalActor).receivedCount > count, 'the event');
       // Both have then read all that the other has sent.
       for (const host of [a, b, b, a]) await host.settle();

@@ -41,11 +41,11 @@ test.each([
     'hosts',
     formatTally([
       ['same verdict', ''],
-      ['same verdict', '', true],
-      ['differs', '', true],
+      ['same verdict', ''],
+      ['differs', ''],
       ['not run', ''],
     ]),
-    { same: 2, differ: 1, unfit: 0, notRun: 1, sameAtFirst: 1, repeated: 2 },
+    { same: 2, differ: 1, unfit: 0, notRun: 1 },
   ],
   [
     'pull-requests',
@@ -67,9 +67,9 @@ test('a page quotes two digits of a benchmark, and nothing of a part that has no
 });
 
 test('a part that has crashed is not shown as passed, and its daily job uploads only what it has written', () => {
-  const hosts = afterCrash({ isPassed: true, commit: 'old', figures: { same: 62, sameAtFirst: 60 } }, 'new');
+  const hosts = afterCrash({ isPassed: true, commit: 'old', figures: { same: 62 } }, 'new');
   expect([hosts.isPassed, describeLastRun('hosts', { hosts })]).toEqual([false, 'crashed new']);
-  expect(quoteOf('docs/reference/live-stories.md', { hosts })).toMatch(/62 stories .*60 in their first run.*\(old\)/);
+  expect(quoteOf('docs/reference/live-stories.md', { hosts })).toMatch(/62 stories .*\(old\)/);
   const [run, upload] = parse(read('.github/workflows/daily.yaml')).jobs.check.steps.slice(-2);
   expect(upload.with.path).toBe(run.env.TROUPE_RESULTS);
 });

@@ -110,11 +110,10 @@ const quotes: Readonly<Record<string, (results: Results) => string>> = {
     ),
   'docs/reference/performance.md': performanceTable,
   'docs/reference/kubernetes-api.md': specTable,
-  'docs/reference/live-stories.md': (results) => {
-    const first = results.hosts?.figures.sameAtFirst === undefined ? '' : ' ({sameAtFirst} in their first run)';
-    const text = `{same} stories have the same verdict${first} and {differ} differ; {unfit} do not fit on three hosts, and {notRun} are not run`;
-    return sentence('hosts', text)(results);
-  },
+  'docs/reference/live-stories.md': sentence(
+    'hosts',
+    '{same} stories have the same verdict and {differ} differ; {unfit} do not fit on three hosts, and {notRun} are not run',
+  ),
   'docs/reference/check.md': sentence(
     'pull-requests',
     'The check fails {caught} of the {weakening} that weaken it, and passes {passed} of the {harmless} harmless ones',

@@ -104,7 +104,7 @@ export const parts: Readonly<Record<string, Part>> = {
     own: /^test\/live-stories\//,
     minutes: 40,
     figuresIn: groupsOf(
-      /^(?<same>\d+) same verdict, (?<differ>\d+) differs, (?<unfit>\d+) does not fit, (?<notRun>\d+) not run; (?<sameAtFirst>\d+) same in the first run, (?<repeated>\d+) repeated$/m,
+      /^(?<same>\d+) same verdict, (?<differ>\d+) differs, (?<unfit>\d+) does not fit, (?<notRun>\d+) not run$/m,
     ),
   },
   conformance: {

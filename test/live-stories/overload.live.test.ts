@@ -20,7 +20,7 @@ test.skipIf(!hasNatsServer)('a starved host sets the speed of all, and no electi
     await server.dispose();
   });
   const file = join(cluster.folder, 'cluster.yaml');
-  writeFileSync(file, 'cluster: { nodes: 6, controlPlane: 3 }');
+  writeFileSync(file, 'cluster: { nodes: 6, controlPlane: { etcd: 3, kube-apiserver: 3 } }');
   await cluster.startHosts(file, 'c', [server.url], 3);
   const timeOf = async () =>
     (await nats.request('c.host.a.clock', '{"do":"read"}', { timeout: 60_000 })).json<HostTime>();

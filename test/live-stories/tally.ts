@@ -2,13 +2,10 @@
 
 const lists = ['same verdict', 'differs', 'does not fit', 'not run'] as const;
 
-/** How a story has compared in the end, and whether it differed at first and ran again more slowly. */
-export type StoryComparison = readonly [list: (typeof lists)[number], detail: string, wasRepeated?: boolean];
+/** How a story has compared. */
+export type StoryComparison = readonly [list: (typeof lists)[number], detail: string];
 
-/** Counts the stories of each list, and those that agreed at once. */
+/** Counts the stories of each list. */
 export function formatTally(all: readonly StoryComparison[]): string {
-  const counts = lists.map((wanted) => `${all.filter(([list]) => list === wanted).length} ${wanted}`);
-  const once = all.filter(([, , wasRepeated]) => !wasRepeated);
-  const sameAtFirst = once.filter(([list]) => list === 'same verdict').length;
-  return `${counts.join(', ')}; ${sameAtFirst} same in the first run, ${all.length - once.length} repeated`;
+  return lists.map((wanted) => `${all.filter(([list]) => list === wanted).length} ${wanted}`).join(', ');
 }

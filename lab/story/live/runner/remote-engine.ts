@@ -23,6 +23,10 @@ import { RemoteActor } from './remote-actor.ts';
 const [pollMs, hurriedPollMs] = [25, 1];
 /** How far the hosts may run between those polls, in ms of the cluster's time. */
 const [aheadMs, hurriedAheadMs] = [300, 20];
+/** For how many polls after a request the runner hurries. */
+const hurriedPolls = 20;
+/** The members of an engine that need no actors. */
+const inherited = ['seed', 'epochMs', 'isFastForwarding'];
 
 /** An engine whose actors are on live hosts. What it cannot do there stops the story, and never gives a wrong answer. */
 export class RemoteEngine extends Engine {

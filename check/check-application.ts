@@ -16,8 +16,10 @@ import { TestBed } from './setup/test-bed.ts';
 import type { CheckInput } from './start/check-input.ts';
 import { repairApplication } from './start/repaired-application.ts';
 import { findWorkingPart, isObstacle, mistakesOf } from './start/working-part.ts';
+import { AutoscalerCheck } from './update/autoscalers.ts';
 import { checkInstall } from './update/check-install.ts';
 import { withDeployment } from './update/harm.ts';
+import { readRelease } from './update/release.ts';
 
 export type { CheckInput };
 
@@ -78,6 +80,7 @@ async function checkRunning(input: CheckInput): Promise<CheckReport> {
     const beds = { kind: new TestBed(playable.bed.checked, 'kind'), harsh: playable.bed };
     const [harsh, kind] = await Promise.all([player.measure(beds.harsh, seed), player.measure(beds.kind, seed)]);
     const losses = { kind, harsh };
+    mistakes.push(...(await new AutoscalerCheck(beds.kind, readRelease(input).deployer, player, seed).findMistakes()));
     const notTried: string[] = [];
     const pods = await player.podsOf(beds.harsh, seed);
     const reportWith = (fixes: ReadonlyMap<string, VerifiedFix>, abrupt: ReadonlySet<string>): CheckReport => {

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { Files } from '../../cluster/files/files.ts';
-import { pathOf } from '../../cluster/manifests/field-path.ts';
+import { pathOf, stepsOf, valueAt } from '../../cluster/manifests/field-path.ts';
 import { type FieldPath, fieldAt } from '../../cluster/manifests/field-values.ts';
 import { flattenList } from '../../cluster/manifests/object.ts';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
@@ -11,8 +11,10 @@ import type { KustomizeOverrides } from '../../cluster/manifests/render/render-o
 import { readTextFile } from '../../cluster/manifests/text-file.ts';
 import { type LocatedValue, readYaml } from '../../cluster/manifests/yaml-text.ts';
 import type { ManifestName } from '../../lab/story/application/application.ts';
+import { deepEqual } from '../../protocol/deep-equal.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { fieldsOf, listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { CheckFinding, CheckReport } from '../report/check-report.ts';
 import { findObject } from '../report/object-changes.ts';
@@ -58,6 +60,28 @@ export class RenderedSources {
       ),
     };
   }
+
+  /** Returns where a rendered field is written. For a value that an overlay has changed, that is the kustomization. */
+  readonly sourceOf = (position: FilePosition, field: string): FilePosition => {
+    const { file, line = 1 } = position;
+    const folder = renderedFolderOf(position);
+    if (folder === undefined) return position;
+    if (this.#fetched?.position && this.isFetched(file)) return this.#fetched.position;
+    const read = () => readYaml(this.#files.rendered?.get(folder) ?? '', { file }).values;
+    const { value } = getOrCreate(this.#values, file, read).findLast((one) => (one.position.line ?? 1) <= line) ?? {};
+    const at = (path: string) => textOf(valueAt(value, path));
+    const object = { kind: at('kind'), namespace: at('metadata.namespace') || 'default', name: at('metadata.name') };
+    const isAsWritten =
+      this.isChart(folder) ||
+      deepEqual(valueAt(this.writtenObject(folder, object)?.value, field), valueAt(value, field));
+    return isAsWritten
+      ? this.positionOf(
+          position,
+          object,
+          stepsOf(field).map((step) => (/^\d+$/.test(step) ? Number(step) : step)),
+        )
+      : this.positionOf(position);
+  };
 
   /** Returns whether a file is part of a chart from a server, which the team cannot edit. */
   isFetched(file: string): boolean {

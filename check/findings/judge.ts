@@ -57,6 +57,7 @@ const timesAYear: Record<ScenarioName, number> = {
   budget: 12,
   install: 1,
   update: 1,
+  scaling: 12,
 };
 /** The seconds that a lasting outage counts for, and what has no measured loss, such as a blocked drain or lost data. */
 const rankedSeconds = { lasting: 900, unmeasured: 5, inFlight: 0.3 };

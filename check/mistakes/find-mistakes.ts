@@ -9,7 +9,7 @@ import type { MistakeFinder, WiringMistake, WrittenApplication } from './mistake
 import { findContestedDisk, findMissingKeys, findUnnamedProbePort } from './pods.ts';
 import { findClosedEntry, findStraySelector, findWrongTargetPort } from './requests.ts';
 import { findWrongRoute } from './routes.ts';
-import { findWideService } from './wide-selectors.ts';
+import { findOverlappingBudgets, findWideService } from './wide-selectors.ts';
 
 const findUnprotected: MistakeFinder = (workload, { workloads, manifests }) => {
   const { budget, isSure } = findStrayBudget(workload, workloads, manifests) ?? {};
@@ -45,6 +45,7 @@ const finders: readonly MistakeFinder[] = [
   findClosedEntry,
   findContestedDisk,
   findUnprotected,
+  findOverlappingBudgets,
 ];
 
 /** Returns the mistakes of an application. A workload without pods has none. */

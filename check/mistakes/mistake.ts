@@ -11,7 +11,7 @@ import type { Flow } from '../setup/flows.ts';
 /** A mistake, as a finding of a workload. */
 export interface WiringMistake
   extends Pick<RankedFinding, 'headline' | 'explanation' | 'advice' | 'question' | 'fix' | 'story' | 'restsOn'> {
-  readonly scenario: 'start' | 'budget';
+  readonly scenario: 'start' | 'budget' | 'scaling';
   readonly workload: DeployedWorkload;
   readonly position: FilePosition;
   /** With these changes, the rest of the application can be played. They are guesses, and never offered as a fix. */

@@ -139,7 +139,8 @@ export const findClosedEntry: MistakeFinder = (workload, { manifests, applicatio
       workloads.some((one) => selects(podSelector, one));
     const question = application.hasOtherPolicies
       ? `Does a policy of another kind admit clients to ${name}?`
-      : !peers.every(isOwnPod) && `Is your ingress controller among the pods that may reach ${name}?`;
+      : !peers.every(isOwnPod) &&
+        'Is your ingress controller admitted, by these rules or by a policy that is deployed separately?';
     const names = listWords(policies.map((one) => one.object.metadata.name));
     return {
       headline: `${policies.length === 1 ? `The NetworkPolicy ${names} shuts` : `The NetworkPolicies ${names} shut`} clients out of ${name}.`,

@@ -48,3 +48,12 @@ test.each<[string, Record<string, unknown>, string[]]>([
   const { seen } = repairApplication(inputOfObjects(withEdits(wellBuilt('web', 2), edits), kubectlDeployer));
   expect(seen.map(({ question }) => (question ? 'question' : 'finding'))).toEqual(expected);
 });
+
+test('a budget that also selects the pods of another is a finding, and the runs give each pod its own', () => {
+  const spec = { maxUnavailable: 1, selector: { matchLabels: labels } };
+  const budget = { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: { name: 'mailer' }, spec };
+  const objects = withEdits(wellBuilt('web', 2), { ...worker, budget, 'service/web': null });
+  const { seen, deployed } = repairApplication(inputOfObjects(objects, kubectlDeployer));
+  expect(seen).toMatchObject([{ scenario: 'budget', workload: { name: 'mailer' } }]);
+  for (const { name, budgets } of deployed) expect(budgets.map(({ object }) => object.metadata.name)).toEqual([name]);
+});

@@ -1,11 +1,13 @@
-/** Finds the Services that also select pods which are not meant to get their requests. */
+/** Finds the Services and disruption budgets that also select pods which they are not meant for. */
 
 import { listeningPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
+import { valueAt } from '../../cluster/manifests/field-path.ts';
+import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { templateOf } from '../../lab/inputs/import/templates.ts';
 import type { Application } from '../../lab/story/application/application.ts';
 import { type DeployedWorkload, numbersInSettings, targetPortOf } from '../../lab/story/application/play/workloads.ts';
 import { withoutVersion } from '../../protocol/image-reference.ts';
-import type { Pod, Service } from '../../protocol/objects.ts';
+import type { Pod, PodDisruptionBudget, Service } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { setField, setInWorkload } from '../fixes/changes.ts';
 import { formatLabels, type MistakeFinder, type WiringMistake, type WrittenApplication } from './mistake.ts';
@@ -15,6 +17,9 @@ const variantName = /(^|-)(canary|stable|primary|preview|blue|green|spot|next|ol
 
 const programOf = ({ main: { image = '', command, args } }: DeployedWorkload) =>
   JSON.stringify([withoutVersion(image), command, args]);
+
+const labelled = (workload: DeployedWorkload, label: string) =>
+  setInWorkload(workload, 'a label', [...workload.podPath.slice(0, -1), 'metadata', 'labels', label], 'true');
 
 function listens(pod: Pod, port: number | undefined): boolean {
   return pod.spec.containers.some((one) =>
@@ -57,8 +62,6 @@ export const findWideService: MistakeFinder = (workload, written) =>
       tasks.length > 0 ||
       deaf.some(({ main }) => (main.ports ?? main.command ?? main.args) && !numbersInSettings(main).includes(target));
     const label = `serves/${name}`;
-    const mark = (one: DeployedWorkload) =>
-      setInWorkload(one, 'a label', [...one.podPath.slice(0, -1), 'metadata', 'labels', label], 'true');
     return {
       headline: `The Service ${flow.service} also selects the pods of ${names}, so some of its requests ${failing.length === 0 ? 'reach the wrong server' : deaf.length > 0 ? 'fail' : 'fail while those run'}.`,
       explanation: `They have ${formatLabels(service.spec.selector)} too, ${failing.length > 0 ? `but do not declare port ${target}` : 'although they have a Service of their own'}.`,
@@ -70,11 +73,44 @@ export const findWideService: MistakeFinder = (workload, written) =>
       ...(deaf.length > 0 && {
         repairs: [
           setField(manifest, 'a selector', ['spec', 'selector', label], 'true'),
-          ...behind.filter((one) => !deaf.includes(one)).map(mark),
+          ...behind.filter((one) => !deaf.includes(one)).map((one) => labelled(one, label)),
         ],
       }),
     };
   });
+
+/** Finds pods with several budgets. The runs keep the one that covers the fewest workloads. */
+export const findOverlappingBudgets: MistakeFinder = (workload, { workloads }) => {
+  const { name, budgets, object } = workload;
+  const widthOf = (budget: Manifest) => workloads.filter((one) => one.budgets.includes(budget)).length;
+  const surplus = budgets.toSorted((a, b) => widthOf(a) - widthOf(b)).slice(1);
+  const widest = surplus.at(-1);
+  // A drain does not evict the pods of a DaemonSet.
+  if (widest === undefined || object.kind === 'DaemonSet') return [];
+  const namesOf = (some: readonly Manifest[]) => listWords(some.map((one) => one.object.metadata.name));
+  return [
+    {
+      scenario: 'budget',
+      headline: `No node of ${name} can be drained: the disruption budgets ${namesOf(budgets)} overlap on its pods.`,
+      explanation: 'The API server refuses to evict a pod that more than one budget selects.',
+      advice:
+        widthOf(widest) > 1
+          ? `Narrow the selector of ${namesOf(surplus)}, so that it leaves these pods out.`
+          : 'Keep only one of these budgets.',
+      restsOn: { names: budgets.map((one) => JSON.stringify(valueAt(one.object, 'spec.selector'))) },
+      position: widest.locate('spec.selector'),
+      repairs: surplus.flatMap((budget) => {
+        const { metadata, spec } = budget.object as PodDisruptionBudget;
+        const key = `${metadata.name}/excluded`;
+        const expressions = [...(spec?.selector?.matchExpressions ?? []), { key, operator: 'DoesNotExist' }];
+        return [
+          setField(budget, 'a selector', ['spec', 'selector', 'matchExpressions'], expressions),
+          labelled(workload, key),
+        ];
+      }),
+    },
+  ];
+};
 
 /** The pod of a Job is ready while it runs, unless a probe says otherwise. */
 function tasksSelectedBy({ metadata, spec }: Service, { manifests, release }: WrittenApplication) {

@@ -41,6 +41,12 @@ function printed(one: ComparedReport, showsAll = false): string {
 }
 
 describe('the terminal', () => {
+  test('explains a loss that is no finding, and does not call a suspicion broken', () => {
+    const asked = findingOf('start/ui', 0, 0, { isLasting: true, question: 'Is it?' });
+    const text = printed(reportOf([rollout, asked], { results: [rollout, findingOf('pod/ui', 2, 9)] }));
+    expect(text).toMatch(/2-9s +at risk\?\nUnlisted losses/);
+  });
+
   test('has the weakest point in full, and the rest in short', () => {
     expect(printed(report)).toMatchInlineSnapshot(`
       "Judged 3 workloads and no calls between them. Clients enter at ui.

@@ -46,6 +46,8 @@ export function matrixOf({ results, findings, questions }: ComparedReport): Resu
       return costOf(result) === '' ? { text: 'no loss', short: '0s', look: 'well' } : { ...texts(''), look: 'idle' };
     const isQuestion = finding.question !== undefined;
     const look = finding.accepted !== undefined ? 'idle' : isQuestion ? 'waiting' : 'wrong';
+    // What is only suspected to be wrong is not called broken.
+    if (isQuestion && result.scenario === 'start') return { text: 'at risk?', short: 'at risk?', look, key };
     return { ...texts('at risk', isQuestion ? '?' : ''), look, key };
   };
   const workloads = new Set([...all.values()].map(({ key, scenario }) => key.slice(scenario.length + 1)));

@@ -33,16 +33,20 @@ export const scenarioRules: Readonly<Record<ScenarioName, { readonly title: stri
     description: 'A database or queue needs a persistent volume for its data.',
   },
   budget: {
-    title: 'A disruption budget protects no pod',
+    title: 'A disruption budget selects no pods, or those of another',
     description: 'The selector of each budget is compared with the labels of the pods.',
   },
   install: {
-    title: 'A first installation hangs',
+    title: 'A first installation fails or hangs',
     description: 'Hooks and sync waves are applied in their order to an empty cluster.',
   },
   update: {
     title: 'Deploying this change fails, or does harm',
     description: 'The change is applied to the running base, as its deployer does, and then rolled back.',
+  },
+  scaling: {
+    title: 'An autoscaler is overruled or stops',
+    description: 'The workload is deployed while it is scaled up, and run beside autoscalers that count its pods.',
   },
 };
 

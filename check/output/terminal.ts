@@ -162,6 +162,8 @@ class ReportPrinter {
       this.#output.print((line.slice(0, starts[0]) + cells.join('')).trimEnd());
     }
     if (left.length > 0) this.#paragraph(`And ${plural(left.length, 'more workload', 'more workloads')}.`);
+    if (rows.some(({ cells }) => cells.some((cell) => cell?.look === 'idle' && cell.key === undefined)))
+      this.#paragraph('Unlisted losses are negligible, or share a listed cause.', 0, dim);
   }
 
   section(heading: string, findings: readonly ComparedFinding[]): void {

@@ -20,6 +20,7 @@ export const scenarioNames = [
   'budget',
   'install',
   'update',
+  'scaling',
 ] as const;
 export type ScenarioName = (typeof scenarioNames)[number];
 

@@ -79,6 +79,7 @@ function skippedDrains({ application, results, verdict }: ComparedReport): Unrea
 function decides({ workload, field }: OpenValue, { object, scenario, fix, restsOn }: RankedFinding): boolean {
   if (scenario === 'install' || scenario === 'update') return false;
   if (workload !== undefined && workload.name !== object.name) return false;
+  if (scenario === 'scaling') return /[rR]eplica/.test(field);
   const isPort = /[pP]ort(\.number)?$/.test(field);
   if (restsOn !== undefined) return isPort && restsOn.ports === true;
   if (isPort) return scenario === 'start';

@@ -9,6 +9,8 @@ import { withChartValues } from '../edit/chart-values.ts';
 import { RenderedSources } from '../edit/rendered-sources.ts';
 import { changeOf, findingOf, reportOf } from '../output/testing/made-up-reports.ts';
 import type { Change } from '../report/check-report.ts';
+import { deployerOf } from '../setup/deployer.ts';
+import { checkInstall } from '../update/check-install.ts';
 import { TargetChoice } from './target-choice.ts';
 
 function readBest(contents: TreeContents) {
@@ -125,4 +127,43 @@ spec: { maxUnavailable: {{ .Values.pdb.maxUnavailable }}, selector: { matchLabel
     undefined,
     forBudget,
   ]);
+});
+
+const budget = (app: string) =>
+  `apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: { name: a }\nspec: { selector: { matchLabels: { app: ${app} } } }`;
+
+test.each([
+  ['HelmRelease', 'ui', ['helm install fails.']],
+  ['HelmRelease', 'other', ['helm install fails.']],
+  ['Application', 'other', ['Argo CD applies only the last.']],
+  ['Application', 'ui', []],
+])('a %s whose chart names two budgets alike, for %s and ui', async (kind, app, outcomes) => {
+  const templates = { 'chart/templates/a.yaml': budget(app), 'chart/templates/b.yaml': budget('ui') };
+  const read = readBest(chart('web: { count: 2 }\ntag: a', templates));
+  const play = () => Promise.reject(new Error('this needs no run'));
+  const { found = [] } = await checkInstall({ ...read, deployer: deployerOf(kind, {}), triesFixes: false, play });
+  expect(found.map(({ headline }) => headline.split('twice, so ')[1])).toEqual(outcomes);
+  const kept = read.manifests.find(({ object }) => object.kind === 'PodDisruptionBudget');
+  expect(valueAt(kept?.object, 'spec.selector.matchLabels.app')).toBe('ui');
+});
+
+const overlay = (replicas: string, more = '') => ({
+  'kustomization.yaml': `resources: [a.yaml]\n${more}`,
+  'a.yaml': `${budget('ui')}\n---\napiVersion: apps/v1\nkind: Deployment\nmetadata: { name: ui }\nspec:\n  replicas: ${replicas}`,
+});
+
+test.each([
+  ['a wrong value', overlay('two'), 'a.yaml', 10],
+  ['bad YAML', overlay('a: b'), 'a.yaml', 10],
+  ['a repeated key', overlay('1\n  replicas: 2'), 'a.yaml', 11],
+  [
+    'a patch',
+    overlay('1', 'patches: [{ target: { name: ui }, patch: "- { op: add, path: /spec/replicas, value: two }" }]'),
+    'kustomization.yaml',
+    1,
+  ],
+  ['a template', chart('web: { count: two }\ntag: a'), 'chart/templates/ui.yaml', 6],
+])('the error for %s names the file that people edit', (_, contents, file, line) => {
+  const { mistakes, at } = readBest(contents);
+  expect(mistakes[0]).toMatchObject({ file: at(file), line });
 });

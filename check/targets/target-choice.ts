@@ -18,6 +18,7 @@ import { closestWord } from '../../protocol/spelling.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { RenderedSources } from '../edit/rendered-sources.ts';
 import type { ListedTarget } from '../report/check-report.ts';
 import { joinApplications } from '../report/joined-reports.ts';
 import { findTargets } from './find-targets.ts';
@@ -227,7 +228,8 @@ export class TargetChoice {
   read(target: Target | undefined): TargetRead {
     const { applicationFile, entry, values, isOffline } = this.#options;
     const files = { ...this.#options.files, rendered: new Map(this.#options.files.rendered) };
-    const how = { files, applicationFile, entry, values, isOffline };
+    const { sourceOf } = new RenderedSources(files, target?.source.overrides, target?.fetched);
+    const how = { files, applicationFile, entry, values, isOffline, sourceOf };
     const { index } = this;
     if (target === undefined || index === undefined || this.targets.length === 0) {
       const read = readApplication(this.#paths, how);

@@ -7,6 +7,7 @@ import { parseStory } from '../../lab/story/parse-story.ts';
 import { playStory } from '../../lab/story/play/play-story.ts';
 import { silentReporter } from '../../lab/story/play/run-reporter.ts';
 import { checkSmallUpdate, inputOfObjects, withEdits } from '../../test/check/small-updates.ts';
+import { checkApplication } from '../check-application.ts';
 import { type Deployer, deployerOf, helmDeployer, kubectlDeployer } from '../setup/deployer.ts';
 import { checkInstall } from './check-install.ts';
 
@@ -187,4 +188,32 @@ test.each<[Deployer, Edits, string[]]>([
     inputOfObjects(withEdits(web, { ...config('a'), ...edits }), deployer),
   );
   expect([unread, found.map(({ key }) => key)]).toEqual([undefined, keys]);
+});
+
+const unset = { 'web.spec.replicas': null };
+const twin = withEdits(withEdits(web, { ...scaled, ...unset }), {
+  ...selector,
+  ...renamed,
+  'scaler.metadata.name': 'web-2',
+  'scaler.spec.scaleTargetRef.name': 'web-2',
+});
+
+test.each<[string, Deployer, Edits, RegExp]>([
+  ['replicas in a chart', helmDeployer, {}, /^Each deployment scales web down to 1[^?]*$/],
+  ['replicas in plain files', kubectlDeployer, {}, /down to 1.*applying these files\?$/],
+  ['no replicas', helmDeployer, unset, /^$/],
+  ['replicas at its maximum', helmDeployer, { 'web.spec.replicas': 3 }, /^$/],
+  ['ignored replicas', argo('RespectIgnoreDifferences=true'), {}, /^$/],
+  [
+    'another one for its pods',
+    helmDeployer,
+    { ...unset, twin: twin['deployment/web'], rival: twin.scaler },
+    /^The autoscalers of web and web-2 never scale\. $/,
+  ],
+])('an autoscaler beside %s', async (_, deployer, edits, said) => {
+  const objects = withEdits(web, { ...scaled, ...edits, 'service/web': null });
+  const { findings, questions, obstacles } = await checkApplication(inputOfObjects(objects, deployer));
+  const found = [...findings, ...questions].filter(({ scenario }) => scenario === 'scaling');
+  expect(obstacles).toEqual([]);
+  expect(found.map(({ headline, question = '' }) => `${headline} ${question}`).join()).toMatch(said);
 });

@@ -7,13 +7,13 @@ import { ScenarioPlayer } from '../scenarios/scenario-player.ts';
 import type { CheckInput } from '../start/check-input.ts';
 import { repairApplication } from '../start/repaired-application.ts';
 import { findWorkingPart } from '../start/working-part.ts';
+import { AutoscalerCheck } from './autoscalers.ts';
 import { describeHang, findMissing } from './deployment-steps.ts';
 import { type DeploymentProblem, type DeploymentReport, findingsOfHarms, notSimulated } from './harm.ts';
 import { findLostRequests } from './lost-requests.ts';
 import { findPruned } from './pruned-objects.ts';
 import { findRefusals, type Refusals } from './refusals.ts';
 import { idOf, mention, type Release, type ReleaseInput, readRelease } from './release.ts';
-import { findResetReplicas } from './reset-replicas.ts';
 import { transitionOf } from './transition.ts';
 import { lostSecondsOf, UpdatePlayer, type UpdateRun } from './update-player.ts';
 
@@ -109,7 +109,8 @@ class UpdateCheck {
       );
       this.#add({ harms });
     }
-    if (!this.isRefused) this.#add(await findResetReplicas(player));
+    const autoscalers = new AutoscalerCheck(player.from.bed, player.to.release.deployer, runner, seed);
+    if (!this.isRefused) this.#add(await autoscalers.findHarmsOf(player.to.bed));
     const back = this.#refusalsOfRollback();
     if (run === undefined) return {};
     const outcomeOf = (own: UpdateRun, { harms }: Refusals, sinceMs = 0): DeployOutcome => ({

@@ -15,7 +15,7 @@ export interface DeploymentProblem
   extends Pick<RankedFinding, 'headline' | 'explanation' | 'advice' | 'question' | 'story'>,
     Partial<Pick<RankedFinding, 'loss' | 'isLasting' | 'chain'>> {
   /** The object of the head that it is about. */
-  readonly subject: Manifest;
+  readonly subject: Pick<Manifest, 'object' | 'position' | 'locate'>;
   readonly field?: string;
   /** Whether any deployment of the base does the same. */
   readonly isOld?: boolean;

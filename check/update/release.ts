@@ -10,6 +10,7 @@ import { withoutSecretValues } from '../../lab/inputs/sources/placeholder-manife
 import type { ReleaseParts } from '../../lab/inputs/sources/read-application.ts';
 import type { ReadObject } from '../../lab/inputs/sources/rollouts.ts';
 import type { SourceManifest } from '../../lab/story/application/learn/sources.ts';
+import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { type Deployer, helmDeployer, kubectlDeployer } from '../setup/deployer.ts';
 import type { CheckInput } from '../start/check-input.ts';
@@ -63,11 +64,13 @@ function manifestsOf(objects: readonly ReadObject[]): Manifest[] {
     .map(withoutSecretValues);
 }
 
-/** Returns the objects besides the manifests on which the result of a deployment depends. */
-export function orderedPartsOf(release: ReleaseParts | undefined): KubernetesObject[] {
-  return manifestsOf(release ? [...release.hooks, ...release.unplayed.filter(isProvider)] : []).map(
-    ({ object }) => object,
-  );
+/** Returns all besides the manifests on which the result of a deployment depends. */
+export function orderedPartsOf(release: ReleaseParts | undefined): unknown[] {
+  const { hooks = [], unplayed = [], overwritten = [] } = release ?? {};
+  return [
+    ...manifestsOf([...hooks, ...unplayed.filter(isProvider)]).map(({ object }) => object),
+    ...overwritten.map(({ earlier, last }) => [idOf(last), deepEqual(earlier.object, last.object)]),
+  ];
 }
 
 /** Returns the release of a commit. */

@@ -114,14 +114,8 @@ export class UpdatePlayer {
     );
   }
 
-  /** Runs some steps on the base, without traffic. @throws BrokenRun */
-  async try(name: string, steps: readonly Step[]): Promise<Pick<UpdateRun, 'plot' | 'trial'>> {
-    const plot = { name, traffic: [], story: [this.#start(), ...steps] };
-    return { plot, trial: await this.#play(plot) };
-  }
-
   /** Returns the text of a run's story. */
-  storyOf({ plot }: Pick<UpdateRun, 'plot'>, about: string): string {
+  storyOf({ plot }: UpdateRun, about: string): string {
     const expect = plot.traffic.length > 0 && { expect: [{ traffic: { success: '100%' }, say: 'no request fails' }] };
     return this.#bed.write({ ...plot, about, ...expect }, this.#seed);
   }

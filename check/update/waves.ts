@@ -79,7 +79,7 @@ function syncWaves({ deployer, objects, hooks }: Release, pruned: readonly Manif
 /** Returns what is still done if some objects are refused. Flux tries all in a dry run first; the others apply the rest. */
 export function untilRefusal(
   waves: readonly Wave[],
-  refused: readonly Manifest[],
+  refused: readonly Pick<Manifest, 'object'>[],
   { deployer }: Release,
 ): readonly Wave[] {
   const index = waves.findIndex(({ applied }) => applied?.some((one) => refused.includes(one)));

@@ -64,8 +64,12 @@ test('where the tool is missing, the message has the command', () => {
   );
 });
 
-test('where the tool refuses the folder, its reason is shown', () => {
-  install('refusing', { kubectl: 'echo "error: no such file: base" >&2; exit 1' });
-  const path = folderWith('broken', kustomization);
+test.each([
+  ['plain', 'error: no such file: base'],
+  ['logged', 'E1230 05:39:23.149070 19 run.go:72] "command failed" err="no such file: base"'],
+  ['long', 'E1230 05:39:23.149070 19 run.go:72] "command failed" err=<\n\tno such file:\n\t  base\n >'],
+])('where the tool refuses the folder, its %s reason is shown', (name, error) => {
+  install(`refusing-${name}`, { kubectl: `echo '${error}' >&2; exit 1` });
+  const path = folderWith(`broken-${name}`, kustomization);
   expect(problemsOf(path)).toContain('cannot be rendered: error: no such file: base');
 });

@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { TarFile } from '../../../actors/programs/shell/tar-format.ts';
+import { tryParseJson } from '../../../protocol/json-object.ts';
 import type { RenderOptions, ToolResult } from './render-options.ts';
 
 /** Large charts print many megabytes. */
@@ -29,13 +30,20 @@ export function run(
   if (code === 'ENOENT') return undefined;
   if (code === 'ETIMEDOUT') return { error: `${program} has not finished in ${timeoutMs / 1000} s` };
   if (error === undefined && status === 0) return { text: stdout };
-  const lines = (error?.message ?? stderr).trim().split('\n');
+  const lines = (error?.message ?? withoutLogFormat(stderr)).trim().split('\n');
   // Warnings come first.
   const first = Math.max(
     0,
     lines.findIndex((line) => /^error:/i.test(line)),
   );
   return { error: lines.slice(first, first + 3).join(' '), details: lines.slice(first).join('\n') };
+}
+
+/** Some builds of kubectl log their error: `E1230 05:39:23.1 19 run.go:72] "command failed" err="…"`, or `err=<…>`. */
+function withoutLogFormat(stderr: string): string {
+  const [, quoted, block] = /^E\d{4} .*"command failed" err=(?:(".*")$|<\n([\s\S]*)\n >$)/m.exec(stderr) ?? [];
+  const error = quoted ? (tryParseJson(quoted) ?? quoted) : block?.replace(/^\s+/gm, '');
+  return error === undefined ? stderr : `error: ${error}`;
 }
 
 /** Offline, a fetch that was not foreseen fails as well: git may use no protocol, and nothing listens on port 0. */

@@ -3,7 +3,7 @@
  * Helm a copy of the chart under a name of ours.
  */
 
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import type { TarFile } from '../../../actors/programs/shell/tar-format.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';
 import { releaseOf } from '../../../protocol/versions.ts';
@@ -11,6 +11,7 @@ import type { Files } from '../../files/files.ts';
 import { isInside } from '../../files/repository-disk.ts';
 import { readChart, releaseName } from '../project.ts';
 import { readTextFile } from '../text-file.ts';
+import { readYaml } from '../yaml-text.ts';
 import { apiVersionsFor, withClusterCapabilities } from './capabilities.ts';
 import { copyChart, mapChartFiles } from './chart-copy.ts';
 import { renderWithGaps } from './chart-gaps.ts';
@@ -52,7 +53,19 @@ export function runKustomize(folder: string, files: Files, options: RenderOption
       : buildCopy({ ...options, gaps: undefined });
   if (result === undefined || 'text' in result || options.gaps === undefined) return result;
   const second = buildCopy(options);
-  return second !== undefined && 'text' in second ? second : result;
+  if (second !== undefined && 'text' in second) return second;
+  if (/\byaml: /.test(result.error)) throwSyntaxError(paths, files, result.error);
+  return result;
+}
+
+/** Kustomize counts lines from the start of a document, and does not always name the file. @throws FileError */
+function throwSyntaxError(paths: readonly string[], files: Files, error: string): void {
+  const [, named = ''] = / in File: (\S+)/.exec(error) ?? [];
+  for (const file of paths.filter((path) => /\.ya?ml$/.test(path) && path.endsWith(basename(named)))) {
+    const [problem] =
+      files.kindOf(file) === 'file' ? readYaml(readTextFile(file, files), { file }, { uniqueKeys: true }).problems : [];
+    if (problem !== undefined) throw new FileError(file, `cannot be read: ${problem.what}`, problem.fix, problem.line);
+  }
 }
 
 function buildKustomization(path: string, env: NodeJS.ProcessEnv, flags: readonly string[] = []): ToolResult {

@@ -62,18 +62,20 @@ export function isHook(object: unknown): boolean {
 }
 
 /** Returns an object with stand-ins, and in a version that is served; undefined where there is none. */
-function asDeployed(written: JsonObject, { file, line }: FilePosition, gaps: PipelineGaps): JsonObject | undefined {
+function asDeployed(written: JsonObject, position: FilePosition, gaps: PipelineGaps): JsonObject | undefined {
   if (String(written.kind).startsWith('ENC[')) {
-    gaps.warnings.push(`${file} is encrypted as a whole, and was left out.`);
+    gaps.warnings.push(`${position.file} is encrypted as a whole, and was left out.`);
     return undefined;
   }
   if (written.sops !== undefined && written.kind !== 'Secret')
-    gaps.warnings.push(`${file}:${line}: SOPS has encrypted values of this ${written.kind}, which are not known.`);
+    gaps.warn(position, 'kind', `SOPS has encrypted values of this ${written.kind}, which are not known.`);
   if (!isRemovedVersion(written)) return filledObject(written, gaps);
   const served = inServedVersion(written);
   const outcome = served === undefined ? 'It was left out' : `It was read as ${served.apiVersion}`;
-  gaps.warnings.push(
-    `${file}:${line}: Kubernetes no longer serves ${written.kind} in ${written.apiVersion}. ${outcome}.`,
+  gaps.warn(
+    position,
+    'apiVersion',
+    `Kubernetes no longer serves ${written.kind} in ${written.apiVersion}. ${outcome}.`,
   );
   gaps.tolerated.set(
     `${written.apiVersion}/${written.kind}`,

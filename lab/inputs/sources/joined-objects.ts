@@ -8,6 +8,7 @@ import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
 import { templateOf } from '../import/templates.ts';
+import { isHook } from './deployed-objects.ts';
 import { type Dump, identityOf } from './dump.ts';
 import type { ReadObject } from './rollouts.ts';
 import { decisiveKinds } from './tolerated-problems.ts';
@@ -57,10 +58,30 @@ export function joinDump(written: readonly ReadObject[], { objects }: Dump, note
   return [...written, ...objects.filter((one) => !isKnown(one) && isUseful(one))];
 }
 
+/** An object of a chart, and a later one with the same name that takes its place. */
+export interface OverwrittenObject {
+  readonly earlier: ReadObject;
+  readonly last: ReadObject;
+}
+
+const groupIdentityOf = ({ object }: ReadObject) => `${object.apiVersion.split('/').at(-2)} ${identityOf(object)}`;
+
+/** Finds the objects that one of the `charts` renders again. Hooks and the definitions in `crds/` may be repeated. */
+export function findOverwritten(objects: readonly ReadObject[], charts: readonly string[]): OverwrittenObject[] {
+  const rendered = objects.filter(
+    ({ object, position }) =>
+      charts.includes(position.file) && !isHook(object) && object.kind !== 'CustomResourceDefinition',
+  );
+  const groups = groupBy(rendered, (one) => `${one.position.file} ${groupIdentityOf(one)}`);
+  return [...groups.values()].flatMap((all) =>
+    all.slice(0, -1).map((earlier) => ({ earlier, last: all.at(-1) as ReadObject })),
+  );
+}
+
 /** Keeps one of equal objects. Different ones with the same name are a problem, which is reported once for two files. */
 export function withoutRepeats(objects: readonly ReadObject[], problems: ManifestProblem[]): ReadObject[] {
   const reported = new Set<string>();
-  const groups = groupBy(objects, ({ object }) => `${object.apiVersion.split('/').at(-2)} ${identityOf(object)}`);
+  const groups = groupBy(objects, groupIdentityOf);
   return [...groups.values()].map((all) => {
     // A hook of Helm can stand in for an object until the release has it.
     const lasting = all.filter(({ object }) => hookEventsOf(object).length === 0);

@@ -1,5 +1,6 @@
 /** What a team's files leave to its pipeline, and what else a reader of them has to tell: the record of one reading. */
 
+import { type FilePosition, formatPosition } from '../../../cluster/manifests/problem.ts';
 import type { Gaps, UnreadPart } from '../../../cluster/manifests/render/render-options.ts';
 import { readYaml } from '../../../cluster/manifests/yaml-text.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';
@@ -42,6 +43,17 @@ export class PipelineGaps implements Gaps {
   readonly templates = new Set<string>();
   /** The placeholders, by the words that stand in for them. */
   readonly placeholders = new Map<string, string>();
+  /** Returns where a field is written, given its position in what Helm or Kustomize has printed. */
+  readonly sourceOf: (position: FilePosition, field: string) => FilePosition;
+
+  constructor(sourceOf: PipelineGaps['sourceOf'] = (position) => position) {
+    this.sourceOf = sourceOf;
+  }
+
+  warn(position: FilePosition, field: string, sentence: string): void {
+    const { file, line } = this.sourceOf(position, field);
+    this.warnings.push(`${formatPosition({ file, ...(line && { line }) })}: ${sentence}`);
+  }
 
   standIn(placeholder: string): string {
     const name = /[A-Za-z][\w.-]*/.exec(placeholder.replace(/\.Values\.|\b(env|vars|secrets)\./, ''))?.[0] ?? '';

@@ -16,7 +16,7 @@ import { withDeducedValues } from './deduced-values.ts';
 import { deployedObjects } from './deployed-objects.ts';
 import { isPointer } from './deployers.ts';
 import { type Dump, identityOf, reduceDump } from './dump.ts';
-import { joinDump, withNamespaces, withoutRepeats } from './joined-objects.ts';
+import { findOverwritten, joinDump, type OverwrittenObject, withNamespaces, withoutRepeats } from './joined-objects.ts';
 import type { PipelineGaps } from './pipeline-gaps.ts';
 import { type PlayableManifest, withStandIns } from './placeholder-manifests.ts';
 import { type ReadObject, withoutRollouts } from './rollouts.ts';
@@ -27,12 +27,18 @@ export interface Playable {
   readonly manifests: readonly PlayableManifest[];
   readonly unplayed: readonly ReadObject[];
   readonly hooks: readonly ReadObject[];
+  readonly overwritten: readonly OverwrittenObject[];
   readonly nodes: readonly NodeGroup[] | undefined;
   readonly problems: readonly ManifestProblem[];
 }
 
 /** Reads documents, and adds to `notes`. */
-export function makePlayable(documents: readonly LocatedValue[], notes: string[], gaps: PipelineGaps): Playable {
+export function makePlayable(
+  documents: readonly LocatedValue[],
+  notes: string[],
+  gaps: PipelineGaps,
+  charts: readonly string[],
+): Playable {
   const kinds = new KindLookup();
   for (const { value } of documents.flatMap((one) => flattenList(one, kinds))) kinds.learn(value);
   const problems: ManifestProblem[] = [];
@@ -52,8 +58,11 @@ export function makePlayable(documents: readonly LocatedValue[], notes: string[]
   );
   const byOrigin = groupBy(items, ({ position, object }) => dumps.has(position.file) && hasRightTypes(object));
   const dump = reduceDump(withoutRollouts(byOrigin.get(true) ?? [], notes));
+  const all = withNamespaces(withDeducedValues(byOrigin.get(false) ?? [], gaps, gaps.details), dump, kinds);
+  // Names with placeholders may differ once they are filled in.
+  const overwritten = findOverwritten(all, charts).filter(({ last }) => !gaps.placeholderIn(identityOf(last.object)));
   const written = withoutRollouts(
-    withNamespaces(withDeducedValues(byOrigin.get(false) ?? [], gaps, gaps.details), dump, kinds),
+    all.filter((one) => !overwritten.some(({ earlier }) => earlier === one)),
     notes,
   );
   const [manifests, unplayed]: [PlayableManifest[], ReadObject[]] = [[], []];
@@ -72,6 +81,7 @@ export function makePlayable(documents: readonly LocatedValue[], notes: string[]
   return {
     manifests: complete.toSorted((a, b) => rankOf(a) - rankOf(b)),
     unplayed,
+    overwritten,
     hooks: withNamespaces([...written, ...hooks], dump, kinds).slice(written.length),
     nodes: dump.nodes,
     problems,

@@ -17,6 +17,7 @@ import {
 import { readApplicationFile } from '../../story/application-file.ts';
 import { mistakeOfProblem } from '../../story/story-manifests.ts';
 import { templateOf } from '../import/templates.ts';
+import type { OverwrittenObject } from './joined-objects.ts';
 import { PipelineGaps } from './pipeline-gaps.ts';
 import { withoutSecretValues } from './placeholder-manifests.ts';
 import { makePlayable } from './playable.ts';
@@ -28,6 +29,7 @@ import { withoutToleratedProblems } from './tolerated-problems.ts';
 export interface ApplicationOptions extends Omit<SourceOptions, 'gaps'> {
   /** The disk by default. */
   readonly files?: Files | undefined;
+  readonly sourceOf?: PipelineGaps['sourceOf'];
   /** The path of `troupe-app.yaml`, which need not exist. */
   readonly applicationFile?: string | undefined;
   /** Whether the application file and the entries are about other targets too. */
@@ -42,6 +44,7 @@ export interface ReleaseParts {
   readonly hooks: readonly ReadObject[];
   /** The objects of kinds that are not simulated. */
   readonly unplayed: readonly ReadObject[];
+  readonly overwritten: readonly OverwrittenObject[];
   /** The files, as positions name them, that Helm has rendered. */
   readonly charts: readonly string[];
 }
@@ -84,15 +87,18 @@ const nothing = {
 /** Reads manifests, dumps, Compose files and telemetry. It writes nothing. */
 export function readApplication(paths: readonly string[], options: ApplicationOptions = {}): ApplicationRead {
   const { files = disk, applicationFile, entry = [] } = options;
-  const gaps = new PipelineGaps();
+  const gaps = new PipelineGaps(options.sourceOf);
   const { documents, compose, telemetry, notes, ...read } = readSourceFiles(paths, files, { ...options, gaps });
-  const { unplayed, nodes, ...playable } = makePlayable(documents, notes, gaps);
+  const { unplayed, overwritten, nodes, ...playable } = makePlayable(documents, notes, gaps, read.charts);
   const unreadable = [...read.problems, ...playable.problems];
   const { manifests, problems } =
     unreadable.length > 0
       ? { manifests: [], problems: unreadable }
       : withoutToleratedProblems(playable.manifests, gaps);
-  const mistakes = problems.map(mistakeOfProblem);
+  const mistakes = problems.map((problem) => {
+    const { line, column, ...rest } = problem;
+    return mistakeOfProblem({ ...rest, ...gaps.sourceOf(problem, problem.field) });
+  });
   const hasFile = applicationFile !== undefined && files.kindOf(applicationFile) !== undefined;
   const { text, known } = (hasFile && readApplicationFile(applicationFile, files, mistakes)) || {};
   if (mistakes.length > 0) return { ...nothing, notes, mistakes, gaps };
@@ -117,7 +123,7 @@ export function readApplication(paths: readonly string[], options: ApplicationOp
   return {
     manifests: manifests.map(withoutSecretValues),
     application,
-    release: { hooks: playable.hooks, unplayed, charts: read.charts },
+    release: { hooks: playable.hooks, unplayed, overwritten, charts: read.charts },
     notes: [...describeEntries(application), ...learnt.notes.filter((note) => !ofOthers.includes(note)), ...notes],
     details: [...describeStandIns(manifests, gaps), ...gaps.details, ...learnt.details],
     unmatched: learnt.unmatched,

@@ -3,7 +3,7 @@
 import { dryRunEach } from '../../../cluster/manifests/dry-run.ts';
 import { valueAt, withoutField } from '../../../cluster/manifests/field-path.ts';
 import type { Manifest } from '../../../cluster/manifests/object.ts';
-import { describeProblem, formatPosition, type ManifestProblem } from '../../../cluster/manifests/problem.ts';
+import { describeProblem, type ManifestProblem } from '../../../cluster/manifests/problem.ts';
 import { isJsonObject } from '../../../protocol/json-object.ts';
 import type { PipelineGaps } from './pipeline-gaps.ts';
 
@@ -31,8 +31,7 @@ export function withoutToleratedProblems<Read extends Manifest>(
     manifests = manifests.flatMap((manifest, i) => {
       const own = found[i] ?? [];
       const warn = (problem: ManifestProblem, outcome: string) => {
-        const { file, line } = problem;
-        gaps.warnings.push(`${formatPosition({ file, ...(line && { line }) })}: ${outcome}`);
+        gaps.warn(problem, problem.field, outcome);
         gaps.tolerated.set(
           `${manifest.object.metadata.name}.${problem.field.replace(/\[\d+\]/g, '')}`,
           describeProblem(problem),

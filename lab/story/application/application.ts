@@ -91,7 +91,11 @@ export interface AppWorkload {
   /** `store` is a database, cache or queue, to which no replica is ever added. */
   readonly role: 'server' | 'store' | 'worker' | 'telemetry' | 'load-generator';
   /** The ScaledObject of KEDA that owns its replicas. */
-  readonly scaledObject?: { readonly name: string; readonly minReplicaCount: number };
+  readonly scaledObject?: {
+    readonly name: string;
+    readonly minReplicaCount: number;
+    readonly maxReplicaCount?: number;
+  };
   /** The variable or argument that names a database in a file of its own. */
   readonly localDatabase?: string;
   /** Whether it runs on a JVM, which starts slowly. */

@@ -166,7 +166,11 @@ function entryOf(clue: EntryClue, routes: readonly RouteBackend[], { visits }: M
 }
 
 interface ScaledObject extends KubernetesObject {
-  readonly spec?: { readonly scaleTargetRef?: { readonly name?: string }; readonly minReplicaCount?: number };
+  readonly spec?: {
+    readonly scaleTargetRef?: { readonly name?: string };
+    readonly minReplicaCount?: number;
+    readonly maxReplicaCount?: number;
+  };
 }
 
 function findScaledObject(
@@ -181,7 +185,11 @@ function findScaledObject(
         kind === 'ScaledObject' && metadata.namespace === namespace && spec?.scaleTargetRef?.name === name,
     );
   if (found === undefined) return {};
-  return { scaledObject: { name: found.metadata.name, minReplicaCount: Number(found.spec?.minReplicaCount) || 0 } };
+  const minReplicaCount = Number(found.spec?.minReplicaCount) || 0;
+  const maxReplicaCount = Number(found.spec?.maxReplicaCount);
+  return {
+    scaledObject: { name: found.metadata.name, minReplicaCount, ...(maxReplicaCount > 0 && { maxReplicaCount }) },
+  };
 }
 
 function objectNameOf({ kind, metadata: { namespace = '', name } }: KubernetesObject): ManifestName {

@@ -36,8 +36,8 @@ export interface AutoscalerSpec {
 }
 
 /** Returns the name of a manifest's object. */
-export function objectNameOf({ kind, object }: Pick<Manifest, 'kind' | 'object'>): ManifestName {
-  return { kind: kind.kind, namespace: object.metadata.namespace ?? 'default', name: object.metadata.name };
+export function objectNameOf({ object }: Pick<Manifest, 'object'>): ManifestName {
+  return { kind: object.kind, namespace: object.metadata.namespace ?? 'default', name: object.metadata.name };
 }
 
 /** Returns a text that is the same for the names of one object. A Rollout is the Deployment that plays it. */

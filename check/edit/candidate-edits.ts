@@ -5,13 +5,13 @@ import { type FieldPath, fieldAt, joinValues } from '../../cluster/manifests/fie
 import { fieldsOf, objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import type { Change } from '../report/check-report.ts';
+import type { RenderedSources } from '../targets/rendered-sources.ts';
 import { renderedFolderOf } from '../targets/target.ts';
 import type { TargetRead } from '../targets/target-choice.ts';
 import { editDocument } from './document-edit.ts';
 import { whereWritten } from './fix-plan.ts';
 import { editManifestText } from './manifest-text.ts';
 import { overlayTexts } from './patches.ts';
-import type { RenderedSources } from './rendered-sources.ts';
 import { formatBlock } from './yaml-style.ts';
 
 /** The new texts of files, by their paths. */

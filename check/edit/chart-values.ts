@@ -19,9 +19,9 @@ import { getOrCreate } from '../../protocol/memoize.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { Change, CheckFinding, CheckReport, FieldChange } from '../report/check-report.ts';
 import { changeKey, findObject } from '../report/object-changes.ts';
+import type { RenderedSources } from '../targets/rendered-sources.ts';
 import { renderedFolderOf } from '../targets/target.ts';
 import { hasBudget, isMade } from './made-changes.ts';
-import type { RenderedSources } from './rendered-sources.ts';
 
 /** The renderings for one change, and for a whole report. Each takes up to a second. */
 const rendersMax = { change: 6, report: 80 } as const;

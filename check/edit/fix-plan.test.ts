@@ -5,9 +5,9 @@ import { filesInMemory } from '../../cluster/files/files.ts';
 import { readManifestText } from '../../cluster/manifests/manifests.ts';
 import { changeOf, findingOf, reportOf } from '../output/testing/made-up-reports.ts';
 import type { Change } from '../report/check-report.ts';
+import { RenderedSources } from '../targets/rendered-sources.ts';
 import { planFixes } from './fix-plan.ts';
 import { overlayTexts } from './patches.ts';
-import { RenderedSources } from './rendered-sources.ts';
 
 const deployment = (name: string) => `apiVersion: apps/v1
 kind: Deployment

@@ -9,9 +9,9 @@ import { isJsonObject } from '../../protocol/json-object.ts';
 import { listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import type { Change, FieldChange } from '../report/check-report.ts';
 import { findObject, newObjectBeside } from '../report/object-changes.ts';
+import type { RenderedSources } from '../targets/rendered-sources.ts';
 import { renderedFolderOf } from '../targets/target.ts';
 import { editDocument } from './document-edit.ts';
-import type { RenderedSources } from './rendered-sources.ts';
 import { formatBlock } from './yaml-style.ts';
 
 /** YAML to be copied, and a sentence on what to do with it. */

@@ -12,8 +12,8 @@ import {
   server,
 } from '../../test/check/small-repositories.ts';
 import { changeOf, findingOf, reportOf } from '../output/testing/made-up-reports.ts';
+import { RenderedSources } from '../targets/rendered-sources.ts';
 import { withChartValues } from './chart-values.ts';
-import { RenderedSources } from './rendered-sources.ts';
 import { TriedEdits } from './tried-edits.ts';
 
 const overlays = (text: string) => ({

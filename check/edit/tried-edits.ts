@@ -6,12 +6,12 @@ import type { Change, CheckFinding, CheckReport } from '../report/check-report.t
 import { changeKey } from '../report/object-changes.ts';
 import { withChanges } from '../setup/test-bed.ts';
 import { isUnchanged } from '../targets/changed-targets.ts';
+import type { RenderedSources } from '../targets/rendered-sources.ts';
 import { renderedFolderOf } from '../targets/target.ts';
 import type { TargetChoice, TargetRead } from '../targets/target-choice.ts';
 import { isEdited } from '../targets/target-documents.ts';
 import { candidateEdits, type NewTexts } from './candidate-edits.ts';
 import { sideEffectsOf } from './made-changes.ts';
-import type { RenderedSources } from './rendered-sources.ts';
 
 /** An edit that gives the objects with which a fix was simulated. */
 export interface TriedEdit {

@@ -38,6 +38,11 @@ test.each<[string, Record<string, unknown>, string[]]>([
   ['a worker', worker, ['finding']],
   ['a Job', { job }, ['finding']],
   ['a server with its own Service', { ...other('admin', { ports }), service }, ['question']],
+  [
+    'such a server, under a longer name',
+    { ...other('admin', { ports }), service, 'service/web.metadata.name': 'web-internal' },
+    ['question'],
+  ],
   ['a canary', other('web-canary', { ports }), []],
   [
     'a worker without the named port',

@@ -41,14 +41,17 @@ export const findWideService: MistakeFinder = (workload, written) =>
     const portOf = (pod: Pod) => targetPortOf(service, port, pod);
     const behind = written.workloads.filter((one) => flow.workloads.includes(one.name) && one.replicas !== 0);
     const servers = behind.filter(({ pod }) => listens(pod, portOf(pod)));
-    if ((servers.find(({ object }) => object.name === name) ?? servers[0]) !== workload) return [];
+    // The Services web and web-internal are both named after the workload web.
+    const [namesake] = servers
+      .filter(({ object }) => `${name}-`.startsWith(`${object.name}-`))
+      .sort((a, b) => b.object.name.length - a.object.name.length);
+    if ((namesake ?? servers[0]) !== workload) return [];
     const others = behind.filter((one) => one !== workload && !variantName.test(one.object.name));
     const deaf = others.filter(
       (one) => !servers.includes(one) && (one.main.ports !== undefined || programOf(one) !== programOf(workload)),
     );
     const foreign = others.filter(
-      (one) =>
-        workload.object.name === name && one.services.some(({ object }) => object.metadata.name === one.object.name),
+      (one) => namesake !== undefined && one.services.some(({ object }) => object.metadata.name === one.object.name),
     );
     const tasks = tasksSelectedBy(service, written).filter(({ pod }) => portOf(pod) && !listens(pod, portOf(pod)));
     const failing = [...deaf, ...tasks];

@@ -6,11 +6,11 @@ import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { type TreeContents, temporaryTree } from '../../cluster/testing/temporary-tree.ts';
 import { textOf, workload } from '../../lab/inputs/sources/testing/small-files.ts';
 import { withChartValues } from '../edit/chart-values.ts';
-import { RenderedSources } from '../edit/rendered-sources.ts';
 import { changeOf, findingOf, reportOf } from '../output/testing/made-up-reports.ts';
 import type { Change } from '../report/check-report.ts';
 import { deployerOf } from '../setup/deployer.ts';
 import { checkInstall } from '../update/check-install.ts';
+import { RenderedSources } from './rendered-sources.ts';
 import { TargetChoice } from './target-choice.ts';
 
 function readBest(contents: TreeContents) {

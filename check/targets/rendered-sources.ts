@@ -18,7 +18,7 @@ import { getOrCreate } from '../../protocol/memoize.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { CheckFinding, CheckReport } from '../report/check-report.ts';
 import { findObject } from '../report/object-changes.ts';
-import { type FetchedFolder, renderedFolderOf } from '../targets/target.ts';
+import { type FetchedFolder, renderedFolderOf } from './target.ts';
 
 /** Looks up the sources of rendered objects. It reads each file once. */
 export class RenderedSources {

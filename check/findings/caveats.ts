@@ -4,6 +4,7 @@ import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { Application } from '../../lab/story/application/application.ts';
 import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
 import type { AssumptionName } from '../../protocol/assumptions.ts';
+import type { Service } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import type { ScenarioResult } from '../report/check-report.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
@@ -25,7 +26,12 @@ export function findNotTried(bed: TestBed, results: readonly ScenarioResult[]): 
   const { nodes, zones } = bed.checked.cluster;
   const lacks = (name: ScenarioResult['scenario']) => !results.some(({ scenario }) => scenario === name);
   const bare = bed.workloads.filter(({ manifest }) => manifest.kind.kind === 'Pod').map(({ name }) => name);
+  const withoutTcp = bed.objects.flatMap(({ object }) => {
+    const { ports = [] } = object.kind === 'Service' ? (object as Service).spec : {};
+    return ports.length > 0 && ports.every(({ protocol = 'TCP' }) => protocol !== 'TCP') ? object.metadata.name : [];
+  });
   const decisive = present([
+    withoutTcp.length > 0 && `Requests to ${listSome(withoutTcp)}: a check sends only TCP.`,
     bed.checked.flows.length === 0 &&
       'Requests: none can be sent, so only drains and the rollouts of pods with a disk were simulated.',
     nodes === 1 && 'A dead node: the cluster has only one.',

@@ -1,5 +1,6 @@
 /** Joins the objects of several files and of a dump, so that each has a namespace and appears once. */
 
+import { valueAt } from '../../../cluster/manifests/field-path.ts';
 import { hookEventsOf } from '../../../cluster/manifests/helm-release.ts';
 import { formatPosition, type ManifestProblem } from '../../../cluster/manifests/manifests.ts';
 import type { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
@@ -10,6 +11,7 @@ import { joinNames } from '../../../protocol/text/lists.ts';
 import { templateOf } from '../import/templates.ts';
 import { isHook } from './deployed-objects.ts';
 import { type Dump, identityOf } from './dump.ts';
+import { backendsOf } from './neighbours.ts';
 import type { ReadObject } from './rollouts.ts';
 import { decisiveKinds } from './tolerated-problems.ts';
 
@@ -25,7 +27,13 @@ export function withNamespaces(objects: readonly ReadObject[], dump: Dump, kinds
   );
   // An object for a tool in another namespace, such as a dashboard, does not count.
   const ofApplication = [...workloads, ...objects.filter(({ object }) => object.kind === 'Service')];
-  const [found] = [ofApplication, inDump].map(namespacesOf).filter(({ size }) => size > 0);
+  // An Ingress can only lead to a Service in its own namespace.
+  const ingresses = objects.filter(
+    ({ object }) =>
+      object.kind === 'Ingress' &&
+      ofApplication.some((one) => backendsOf(valueAt(object, 'spec')).includes(one.object.metadata.name)),
+  );
+  const [found] = [ofApplication, inDump, ingresses].map(namespacesOf).filter(({ size }) => size > 0);
   const declared = objects.flatMap(({ object }) => (object.kind === 'Namespace' ? object.metadata.name : []));
   const others = found ?? new Set([...namespacesOf(objects)].filter((name) => declared.includes(name)));
   const [namespace = 'default'] = others.size === 1 ? others : [];

@@ -56,7 +56,7 @@ function isSelected(selector: unknown, labels: unknown): boolean {
 }
 
 /** Returns the names of the Services in a route. */
-function backendsOf(value: unknown): unknown[] {
+export function backendsOf(value: unknown): unknown[] {
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) =>
     /^(services?|backendRefs)$/.test(key) ? objectsOf([inner].flat()).map(({ name }) => name) : backendsOf(inner),

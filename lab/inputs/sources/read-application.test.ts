@@ -303,3 +303,19 @@ describe('telemetry', () => {
     ]);
   });
 });
+
+test('clients do not enter at a Service that has only UDP', () => {
+  const spec = { type: 'NodePort', selector: { app: 'shop' }, ports: [{ port: 67, protocol: 'UDP' }] };
+  const text = textOf(workload('shop'), { apiVersion: 'v1', kind: 'Service', metadata: { name: 'dhcp' }, spec });
+  expect(read({ 'a.yaml': text }).application.entries).toMatchObject([{ service: 'shop' }]);
+});
+
+test.each([
+  ['shop', 'prod'],
+  ['grafana', 'default'],
+])('beside an Ingress for %s in prod, a shop without a namespace is in %s', (name, namespace) => {
+  const spec = { defaultBackend: { service: { name, port: { number: 80 } } } };
+  const ingress = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata: { name, namespace: 'prod' }, spec };
+  const { workloads } = read({ 'a.yaml': textOf(workload('shop'), ingress) }).application;
+  expect(workloads).toMatchObject([{ object: { namespace } }]);
+});

@@ -2,7 +2,7 @@
 
 import { type Clue, type FactOrigin, seenIn } from './clue.ts';
 import type { Measurements } from './other-clues.ts';
-import { type ApplicationIndex, type IndexedService, type IndexedWorkload, isOnlyMonitored } from './parts.ts';
+import { type ApplicationIndex, hasTcp, type IndexedService, type IndexedWorkload, isOnlyMonitored } from './parts.ts';
 import type { Roles } from './roles.ts';
 import type { RouteBackend } from './routes.ts';
 import { isFrontEnd, isGateway, isStandby, isWorker } from './vocabulary.ts';
@@ -22,7 +22,7 @@ export function entryCandidates(
   { visits }: Pick<Measurements, 'visits'>,
 ): EntryClue[][] {
   const roleOf = (part: IndexedWorkload | undefined) => part && roles.get(part)?.role;
-  const isServer = (to: IndexedService) => roleOf(to.parts[0]) === 'server' && !isOnlyMonitored(to);
+  const isServer = (to: IndexedService) => roleOf(to.parts[0]) === 'server' && hasTcp(to) && !isOnlyMonitored(to);
   const routed = routes.map(({ to, port, manifest, title }) => ({ to, port, ...seenIn(manifest, title) }));
   const ofType = (type: string) =>
     parts.services

@@ -262,9 +262,18 @@ export function isOnlyMonitored({ words, ports, parts }: IndexedService): boolea
   return isForMonitoring(own) || ports.every(isForMetrics);
 }
 
+/** Returns whether a check can send requests to a Service. */
+export function hasTcp({ ports }: IndexedService): boolean {
+  return ports.some(({ protocol = 'TCP' }) => protocol === 'TCP');
+}
+
 function rankOf(target: IndexedService, words: readonly string[]): number {
   const isNamesake = target.words.join() === words.join();
-  return (isOnlyMonitored(target) ? 4 : 0) + (target.service.spec.clusterIP === 'None' ? 2 : 0) + (isNamesake ? 0 : 1);
+  return (
+    (isOnlyMonitored(target) || !hasTcp(target) ? 4 : 0) +
+    (target.service.spec.clusterIP === 'None' ? 2 : 0) +
+    (isNamesake ? 0 : 1)
+  );
 }
 
 function mainContainer(all: readonly InventoryContainer[], ports: readonly ServicePort[], name: string) {

@@ -2,7 +2,7 @@
 
 import type { RunStatistics } from '../../engine/core/engine-core.ts';
 import type { Engine } from '../../engine/engine.ts';
-import type { NatsTransportStatistics } from '../../engine/nats/nats-transport.ts';
+import type { NatsTransportStatistics } from '../../engine/nats/transport-options.ts';
 import type { Histogram } from './metric-family.ts';
 
 /** A running cluster, or the part of it on one host. */

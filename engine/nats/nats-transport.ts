@@ -8,7 +8,7 @@
 import type { Msg } from 'nats';
 import { Codec } from '../../protocol/codec.ts';
 import type { WireMessage } from '../../protocol/message.ts';
-import { isAddress } from '../../protocol/subjects.ts';
+import { isAddress, nodeOf } from '../../protocol/subjects.ts';
 import { PUBLISHED } from '../core/envelope.ts';
 import type { Transport } from '../core/transport.ts';
 import { every } from '../event-loop/clock.ts';
@@ -17,77 +17,17 @@ import { FragmentReassembly } from './fragment-reassembly.ts';
 import { BROADCAST, BROADCAST_FRAGMENT, FRAGMENT, FrameError, LOCATE, readFragment, readFrameHeader } from './frame.ts';
 import { bundleToken, HostRoutes } from './host-routes.ts';
 import { isTransportInbox } from './inboxes.ts';
-import { LossCounter, type LossReason, type LossReport } from './loss-counter.ts';
+import { LossCounter, type LossReason } from './loss-counter.ts';
 import type { NatsClient, NatsEvent } from './nats-client.ts';
 import { ReceiveQueue } from './receive-queue.ts';
 import { SendQueue } from './send-queue.ts';
-import { defaultLimits, SendWindow, type SendWindowLimits } from './send-window.ts';
+import { defaultLimits, SendWindow } from './send-window.ts';
 import { NatsSubscriptions } from './subscriptions.ts';
-
-/** The options of a NATS transport. */
-export interface NatsTransportOptions {
-  /** The client, created with `noEcho`, so that a host does not receive its own messages. */
-  client: NatsClient;
-  /** The prefix of subjects that only this host's transport uses. Its own messages go one token below it. */
-  inbox: string;
-  /** The subjects of this host's own addresses, such as `c.node.n1.>`; `addLocalPattern` adds more. */
-  ownSubjects: Iterable<string>;
-  isLocal: Transport['isLocal'];
-  machineOf: Transport['machineOf'];
-  /** Makes a machine one of this host, or of none any more. Returns the pattern of its addresses. */
-  addMachine?: (machine: string) => string;
-  removeMachine?: (machine: string) => string;
-  /**
-   * Returns whether several hosts may subscribe to a subject, as to that of a group; by default every subject that is
-   * no address.
-   */
-  isShared?: (subject: string) => boolean;
-  /** Nothing is sent or received unless it is open, which means that this host surely owns its actors. */
-  fence: { isOpen(): boolean };
-  /** Receives messages from other hosts; `Engine.arrive`. */
-  arrive: (envelopes: readonly WireMessage[]) => void;
-  /** Handles a request to a group without members on any host; `Engine.refuse`. */
-  refuse: (envelope: WireMessage) => void;
-  /**
-   * Called when more is being sent than the server accepts, so that the engine should wait, and again when it may go
-   * on.
-   */
-  onPressure?: (isHigh: boolean) => void;
-  /**
-   * Called with losses: at once for the first, later in sums. Those of a closed fence come when it opens. What the
-   * connection loses or the server refuses is in the client's events.
-   */
-  onLoss?: (loss: LossReport) => void;
-  /** Returns whether the engine cannot keep up. Received messages then wait, up to a limit. */
-  isBehind?: () => boolean;
-  limits?: Partial<NatsTransportLimits>;
-}
-
-/** The memory limits of a transport. */
-export interface NatsTransportLimits extends SendWindowLimits {
-  /** Bytes of received messages that wait for the engine. */
-  receiveQueueBytes: number;
-  /** Bytes of large frames that are incomplete. */
-  reassemblyBytes: number;
-}
-
-/** The counters of a transport since it was created. */
-export interface NatsTransportStatistics {
-  sent: { frames: number; envelopes: number; bytes: number };
-  received: { frames: number; envelopes: number; bytes: number };
-  /** Dropped envelopes by reason. */
-  dropped: Partial<Record<LossReason, number>>;
-  reconnects: number;
-  /** The round trip time of the last ping to the server, in ms. */
-  roundTripMs: number;
-  /** Bytes that the server has not confirmed yet. */
-  openBytes: number;
-  /** Bytes that were received and wait for the engine. */
-  waitingBytes: number;
-}
+import type { NatsTransportOptions, NatsTransportStatistics } from './transport-options.ts';
 
 /** How many envelopes are collected before they are sent without waiting for the end of the turn. */
 const batchEnvelopesMax = 16_384;
+const lingerMs = 40;
 /** From so many frames in one turn on, it pays to learn which hosts they go to. */
 const framesWorthBundling = 8;
 /** For how many ms after a packet a host counts as one with packets. */
@@ -107,6 +47,8 @@ export class NatsTransport implements Transport {
   readonly machineOf: Transport['machineOf'];
   /** Gets what `sendNote` of another host has sent. */
   onNote: (text: string) => void = () => {};
+  /** Whether what nodes send to the control plane may wait for more, up to `lingerMs`. */
+  lingers = false;
   readonly #options: NatsTransportOptions;
   readonly #client: NatsClient;
   readonly #codec = new Codec();
@@ -126,6 +68,7 @@ export class NatsTransport implements Transport {
   readonly #removeListener: () => void;
   readonly #received = { frames: 0, envelopes: 0, bytes: 0 };
   #packetAt = Number.NEGATIVE_INFINITY;
+  #cancelLinger: (() => void) | undefined;
   #isFlushing = false;
   #isClosed = false;
   #hasLeftGroups = false;
@@ -243,10 +186,14 @@ export class NatsTransport implements Transport {
 
   send(envelope: WireMessage): void {
     if (this.#sendQueue.isBlocked(envelope)) return;
-    if (envelope.type === 'packet.forward') this.#packetAt = this.#client.clock.now();
+    const isPacket = envelope.type === 'packet.forward';
+    if (isPacket) this.#packetAt = this.#client.clock.now();
     this.#batch.add(envelope, envelope.role === PUBLISHED ? undefined : this.#routes.find(envelope.to));
     if (this.#batch.count >= batchEnvelopesMax) this.flush();
-    else if (!this.#isFlushing) {
+    else if (this.#isFlushing) return;
+    else if (this.lingers && !isPacket && nodeOf(envelope.from) !== undefined)
+      this.#cancelLinger ??= this.#client.clock.wait(lingerMs, () => this.flush());
+    else {
       this.#isFlushing = true;
       queueMicrotask(() => this.flush());
     }
@@ -255,6 +202,8 @@ export class NatsTransport implements Transport {
   /** Sends the collected envelopes at once instead of at the end of the turn. */
   flush(): void {
     this.#isFlushing = false;
+    this.#cancelLinger?.();
+    this.#cancelLinger = undefined;
     const frames = this.#batch.take();
     if (frames.length === 0) return;
     const reason = this.#lossReason();

@@ -4,7 +4,8 @@ import { Engine, type EngineOptions } from '../../engine.ts';
 import type { ExternalActor, ExternalActorHandler } from '../../external-actor.ts';
 import type { LossReport } from '../loss-counter.ts';
 import { connectNats, type NatsClient, type NatsEvent } from '../nats-client.ts';
-import { NatsTransport, type NatsTransportOptions } from '../nats-transport.ts';
+import { NatsTransport } from '../nats-transport.ts';
+import type { NatsTransportOptions } from '../transport-options.ts';
 
 /** One host: it has the addresses `c.node.<name>.*` and `c.host.<name>.*`. */
 export class TestHost {

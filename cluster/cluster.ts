@@ -128,7 +128,7 @@ export class Cluster {
   }
 
   /** Starts all components. The cluster comes up by their messages while the engine runs. */
-  start(): void {
+  start(nodes = this.#part?.nodes ?? this.spec.nodes): void {
     const guard = new CertificateGuard(this.engine, this.spec.certificates);
     this.engine.setGuard(guard, guard.firstEndMs());
     this.engine.keepConnections(new ApiServers(this.spec, this.#replicas('apiserver')));
@@ -147,7 +147,7 @@ export class Cluster {
     // The registry keeps no state, so every host has one, as a mirror near its nodes.
     this.engine.spawn(this.hostActorAddress('registry'), 'registry', registry, { machine: externalMachine });
     if (this.#part === undefined || runsOutsideAddons(this.#part)) this.#startOutside();
-    for (const node of this.#part?.nodes ?? this.spec.nodes) this.addNode(node);
+    for (const node of nodes) this.addNode(node);
   }
 
   /**

@@ -14,12 +14,14 @@ export interface ClusterSetUp {
   readonly part?: ClusterPart | undefined;
   /** Whether crashed processes are restarted, as by systemd and the kubelet; otherwise they stay down until a fault ends. */
   readonly isSupervised: boolean;
+  /** The caller adds the nodes itself, before the first event. */
+  readonly leavesNodes?: boolean;
 }
 
 /** Creates a cluster on an engine, as a part of the run's set-up. A rerun calls this first, too. */
 export function setUpCluster(
   engine: Engine,
-  { cluster, part, isSupervised }: ClusterSetUp,
+  { cluster, part, isSupervised, leavesNodes }: ClusterSetUp,
   onCrash?: OnCrash,
 ): Cluster {
   const supervisor = hostAddress(cluster.name, part?.host ?? 'local', 'supervisor');
@@ -27,6 +29,6 @@ export function setUpCluster(
   else if (cluster.settings['kube-apiserver']?.['memory-limit'] !== undefined)
     superviseProcesses(engine, supervisor, { needsRestart: isOutOfMemory });
   const newCluster = new Cluster(engine, cluster, part);
-  engine.setUp(() => newCluster.start());
+  engine.setUp(() => newCluster.start(leavesNodes ? [] : undefined));
   return newCluster;
 }

@@ -57,6 +57,7 @@ export interface LiveHostOptions
 
 /** How far an engine may be behind the other hosts before messages from other hosts have to wait, in ms. */
 const lagMaxMs = 2_000;
+const nodesPerTurn = 25;
 
 /** A host from joining to leaving. */
 export class LiveHost {
@@ -76,7 +77,7 @@ export class LiveHost {
   readonly #pacer: HostPacer;
   readonly #recorder: HostRecorder;
   readonly #flight: FlightRecorder | undefined;
-  readonly #servedFaults: ServedFaults;
+  #servedFaults: ServedFaults | undefined;
   /** Aborted with a HostsError when another process has this host's part. */
   readonly #lost: AbortSignal;
   readonly #others: HostWatch;
@@ -100,7 +101,7 @@ export class LiveHost {
       uncertain: (why) => warn(`cut off from the other hosts: ${why}`),
       confirmed: (gapMs) => {
         warn(`reconnected to the other hosts after ${(gapMs / 1000).toFixed(1)} s`);
-        if (host !== undefined) void host.#servedFaults.catchUp();
+        if (host !== undefined) void host.#servedFaults?.catchUp();
       },
       lost: (error) => lost.abort(error),
       changed: (document) => {
@@ -108,7 +109,25 @@ export class LiveHost {
       },
     });
     host = new LiveHost(options, lost.signal, await holdForStart(options.natsClient.nats, membership));
+    await host.#addNodes();
+    host.#servedFaults = serveFaults(
+      options.natsClient.nats,
+      membership.cluster,
+      host.faults,
+      async () => hostsIn(membership.document),
+      () => membership.refresh(),
+      (membership.document.frame.nodeGroups ?? []).length > 0,
+    );
     return host;
+  }
+
+  /** Thousands of nodes take seconds, in which the host has to keep its lease and report to the others. */
+  async #addNodes(): Promise<void> {
+    const { engine, cluster } = this.liveCluster;
+    for (const [i, node] of this.part.nodes.entries()) {
+      if ((i + 1) % nodesPerTurn === 0) await nextTurn();
+      engine.setUp(() => cluster.addNode(node));
+    }
   }
 
   private constructor(
@@ -199,15 +218,6 @@ export class LiveHost {
       clientFaults: this.clientFaults,
       log: (line) => print(`fault ${line}`),
     });
-    const hasNodeGroups = (frame.nodeGroups ?? []).length > 0;
-    this.#servedFaults = serveFaults(
-      connection,
-      cluster,
-      this.faults,
-      hostNames,
-      () => membership.refresh(),
-      hasNodeGroups,
-    );
     const code = (entry.code ?? document.code).fingerprint;
     const recorded = { clock: membership.clock, host, version: options.version, code, seed, warn };
     const describe = () => describeCluster(membership.document);
@@ -258,7 +268,7 @@ export class LiveHost {
     this.agent.start();
     this.#others.start();
     // The faults that are in force on the other hosts must be in force here before the first message.
-    await this.#servedFaults.catchUp();
+    await this.#servedFaults?.catchUp();
     const running = this.liveCluster.start(this.clock.behindMs());
     this.clock.start();
     await Promise.race([running, lost]);
@@ -270,7 +280,7 @@ export class LiveHost {
     this.#others.stop();
     this.clock.stop();
     this.#pacer.stop();
-    this.#servedFaults.stop();
+    this.#servedFaults?.stop();
     this.faults.stop();
     this.traffic.stop();
     this.#stopAnnouncing();

@@ -25,7 +25,7 @@ import { logSlowRequests } from '../log/slow-requests.ts';
 import { storedAheadMs } from './clock-persistence.ts';
 import { storedVolumes, unstoredVolumes } from './volume-disks.ts';
 
-/** One host's part of a cluster. */
+/** One host's part of a cluster. The host adds its nodes itself. */
 export interface HostPart {
   readonly part: ClusterPart;
   readonly transport: Transport;
@@ -150,7 +150,7 @@ export class LiveCluster {
     };
     this.cluster = setUpCluster(
       this.engine,
-      { cluster: spec, part: hostPart?.part, isSupervised: true },
+      { cluster: spec, part: hostPart?.part, isSupervised: true, leavesNodes: hostPart !== undefined },
       (address, event, inMs) => {
         reportFailures();
         warn(`${address} ${event}; restarting it in ${inMs / 1000} s`);

@@ -1,4 +1,17 @@
-/** How far other hosts let a live run go, whatever its clock shows. */
+/** How far a live run on several hosts may go: by their shared clock, and by the time that the others have reached. */
+
+/** A clock that the runs of several hosts follow. Its times are in ms since the Unix epoch. */
+export interface SharedClock {
+  /** The time that it shows now. */
+  readonly nowMs: number;
+  readonly speed: number;
+  /** Whether it is kept ahead of the run, which therefore goes as fast as it can. */
+  readonly isMax?: boolean | undefined;
+  /** The time at which it stops, if it does. The run pauses when it has got there. */
+  readonly untilMs?: number;
+  /** Called when the run has paused at `untilMs`, or later if it was past that time already. */
+  readonly onPause?: () => void;
+}
 
 /** A limit, in ms since the Unix epoch. */
 export interface HostsLimit {

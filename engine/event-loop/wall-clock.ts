@@ -8,7 +8,7 @@ import { type Clock, systemClock } from './clock.ts';
 import type { EventLoop } from './event-loop.ts';
 import { LagReports } from './lag-reports.ts';
 import { callInNextTurn } from './next-turn.ts';
-import { type HostsLimit, TimeLimit } from './time-limit.ts';
+import { type HostsLimit, type SharedClock, TimeLimit } from './time-limit.ts';
 
 /** The source of real time; tests use their own. */
 export interface TimeSource extends Pick<Clock, 'now' | 'wait'>, Partial<Pick<Clock, 'wall'>> {
@@ -29,19 +29,6 @@ export interface WallClockOptions {
 export interface RunPace {
   readonly speed: number | 'max';
   readonly isPaused: boolean;
-}
-
-/** A clock that the runs of several hosts follow. Its times are in ms since the Unix epoch. */
-export interface SharedClock {
-  /** The time that it shows now. */
-  readonly nowMs: number;
-  readonly speed: number;
-  /** Whether it is kept ahead of the run, which therefore goes as fast as it can. */
-  readonly isMax?: boolean | undefined;
-  /** The time at which it stops, if it does. The run pauses when it has got there. */
-  readonly untilMs?: number;
-  /** Called when the run has paused at `untilMs`, or later if it was past that time already. */
-  readonly onPause?: () => void;
 }
 
 /** How far a step may go. */
@@ -110,6 +97,8 @@ export class WallClock {
   private isHurried = false;
   /** Whether the last turn ended before all due events were processed. */
   private isBehind = false;
+  /** ms of real time spent on catching up before inputs since the last turn. A flood of them must not block sockets. */
+  private caughtUpMs = 0;
   /** When the last input from outside came. */
   private lastInputAt = Number.NEGATIVE_INFINITY;
   private ended: { resolve: () => void; reject: (error: unknown) => void } | undefined;
@@ -247,8 +236,10 @@ export class WallClock {
   catchUp(): void {
     if (this.ended === undefined || this.loop.isBusy || this.isBehind || this.isPaused) return;
     if (this.speed === Number.POSITIVE_INFINITY) return;
+    const startedAt = this.time.now();
     try {
-      this.#processDue(this.time.now(), shortSliceMs);
+      this.#processDue(startedAt, shortSliceMs - this.caughtUpMs);
+      this.caughtUpMs += this.time.now() - startedAt;
     } catch (error) {
       this.#fail(error);
       throw error;
@@ -313,6 +304,7 @@ export class WallClock {
   #turn(): void {
     this.cancelTurn = undefined;
     this.isHurried = false;
+    this.caughtUpMs = 0;
     this.#countSleep();
     const startedAt = this.time.now();
     try {

@@ -4,6 +4,7 @@
  */
 
 import type { Msg, NatsConnection, Subscription } from 'nats';
+import { addToSet, removeFrom } from '../../protocol/multimap.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
 
 /**
@@ -40,6 +41,8 @@ export class NatsSubscriptions {
   readonly #isShared: (subject: string) => boolean;
   readonly #handleMessage: (message: Msg, isFirst: (isToAll: boolean) => boolean) => void;
   readonly #subscriptions = new Map<string, ActiveSubscription>();
+  /** By `ownerOf`, so that a new one is not compared with those of thousands of other nodes. */
+  readonly #byOwner = new Map<string, Set<ActiveSubscription>>();
   #order = 0;
   /** Whether it takes part in its groups. */
   #isGroupMember = true;
@@ -72,6 +75,7 @@ export class NatsSubscriptions {
     const subscription = this.#subscriptions.get(key);
     if (subscription === undefined) return;
     this.#subscriptions.delete(key);
+    removeFrom(this.#byOwner, ownerOf(subscription), subscription);
     subscription.subscription?.unsubscribe();
     for (const rival of subscription.overlapping)
       rival.overlapping = rival.overlapping.filter((one) => one !== subscription);
@@ -112,9 +116,12 @@ export class NatsSubscriptions {
   }
 
   #findRivals(subscription: ActiveSubscription): void {
-    const rivals = [...this.#subscriptions.values()].filter(
-      (other) => other !== subscription && canOverlap(other.tokens, subscription.tokens),
-    );
+    const owner = ownerOf(subscription);
+    addToSet(this.#byOwner, owner, subscription);
+    const groups = owner === '' ? [...this.#byOwner.keys()] : [owner, ''];
+    const rivals = groups
+      .flatMap((one) => [...(this.#byOwner.get(one) ?? [])])
+      .filter((other) => other !== subscription && canOverlap(other.tokens, subscription.tokens));
     subscription.overlapping = rivals;
     for (const rival of rivals) rival.overlapping = [...rival.overlapping, subscription];
   }
@@ -133,6 +140,12 @@ export class NatsSubscriptions {
   }
 }
 
+/** Returns the first three tokens of a pattern; empty if one of them is a wildcard. */
+function ownerOf({ tokens }: ActiveSubscription): string {
+  const owner = tokens.slice(0, 3);
+  return owner.some((token) => token === '*' || token === '>') ? '' : owner.join('.');
+}
+
 function keyOf(pattern: string, kind: SubscriptionKind): string {
   return kind === 'queue' ? `${pattern} queue` : kind === 'plain' ? `${pattern} plain` : pattern;
 }
@@ -142,7 +155,7 @@ function rankOf({ kind, order }: ActiveSubscription, isToAll: boolean): number {
   return first * 1e9 + order;
 }
 
-/** Returns whether a subject can match both patterns. A host with a thousand nodes calls this half a million times. */
+/** Returns whether a subject can match both patterns. */
 function canOverlap(these: readonly string[], those: readonly string[]): boolean {
   for (let i = 0; i < these.length || i < those.length; i++) {
     const a = these[i];

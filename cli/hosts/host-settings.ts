@@ -1,3 +1,5 @@
+/** What a host is told to run, and how. */
+
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';

@@ -11,8 +11,10 @@ export interface ActorFault {
   readonly kind: string;
   readonly begin: MessageContent<Message>;
   readonly end: MessageContent<Message>;
-  /** Several such faults add up, and one end message ends all. Of other faults only the latest is in force. */
+  /** Several such faults add up, and one end message ends all. */
   readonly isCumulative?: true;
+  /** Of other faults only one is in force: the most severe, and of equal ones the latest. */
+  readonly severity?: number;
 }
 
 /** Returns the type and the body of a message, which the compiler checks. */
@@ -47,14 +49,14 @@ export class ActorFaults {
     const others = () =>
       (this.records.get(key) ?? []).filter((other) => other !== record && other.incarnation === incarnation);
     this.records.set(key, [...others(), record]);
-    this.#send(address, ailment.begin);
+    if (worstOf([...others(), record]).includes(record)) this.#send(address, ailment.begin);
     return () => {
       if (this.engine.summarizeActor(address)?.incarnation !== incarnation) return;
       const remaining = others();
       if (remaining.length === 0) this.records.delete(key);
       else this.records.set(key, remaining);
       if (remaining.length === 0 || ailment.isCumulative) this.#send(address, ailment.end);
-      for (const other of ailment.isCumulative ? remaining : remaining.slice(-1))
+      for (const other of ailment.isCumulative ? remaining : worstOf(remaining))
         this.#send(address, other.ailment.begin);
     };
   }
@@ -62,4 +64,9 @@ export class ActorFaults {
   #send(address: string, [type, body]: MessageContent<Message>): void {
     this.engine.inject(address, type, body);
   }
+}
+
+/** Returns the one of some faults that is in force; none of none. */
+function worstOf(records: readonly FaultRecord[]): FaultRecord[] {
+  return records.toSorted((a, b) => (a.ailment.severity ?? 0) - (b.ailment.severity ?? 0)).slice(-1);
 }

@@ -27,6 +27,7 @@ export const deviceFaults = {
             effect: evicts ? 'NoExecute' : 'NoSchedule',
           }),
           end: messageContent<DeviceRepair>('device.repair', { device: name }),
+          severity: evicts ? 1 : 0,
         }),
       );
       const end = () => {

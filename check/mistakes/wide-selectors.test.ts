@@ -38,6 +38,11 @@ test.each<[string, Record<string, unknown>, string[]]>([
   ['a worker', worker, ['finding']],
   ['a Job', { job }, ['finding']],
   ['a server with its own Service', { ...other('admin', { ports }), service }, ['question']],
+  [
+    'such a server, under a longer name',
+    { ...other('admin', { ports }), service, 'service/web.metadata.name': 'web-internal' },
+    ['question'],
+  ],
   ['a canary', other('web-canary', { ports }), []],
   [
     'a worker without the named port',
@@ -47,4 +52,13 @@ test.each<[string, Record<string, unknown>, string[]]>([
 ])('a Service that also selects %s', (_, edits, expected) => {
   const { seen } = repairApplication(inputOfObjects(withEdits(wellBuilt('web', 2), edits), kubectlDeployer));
   expect(seen.map(({ question }) => (question ? 'question' : 'finding'))).toEqual(expected);
+});
+
+test('a budget that also selects the pods of another is a finding, and the runs give each pod its own', () => {
+  const spec = { maxUnavailable: 1, selector: { matchLabels: labels } };
+  const budget = { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: { name: 'mailer' }, spec };
+  const objects = withEdits(wellBuilt('web', 2), { ...worker, budget, 'service/web': null });
+  const { seen, deployed } = repairApplication(inputOfObjects(objects, kubectlDeployer));
+  expect(seen).toMatchObject([{ scenario: 'budget', workload: { name: 'mailer' } }]);
+  for (const { name, budgets } of deployed) expect(budgets.map(({ object }) => object.metadata.name)).toEqual([name]);
 });

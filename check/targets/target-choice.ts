@@ -24,6 +24,7 @@ import { findTargets } from './find-targets.ts';
 import { sampleFolder } from './folder-targets.ts';
 import type { Checkout } from './gitops/own-repository.ts';
 import { likelyProduction, productionTest, tierOf, unusedDefaults } from './production.ts';
+import { RenderedSources } from './rendered-sources.ts';
 import { RepositoryIndex } from './repository-index.ts';
 import { isRunning, type Target } from './target.ts';
 import { type RenderedTarget, TargetDocuments } from './target-documents.ts';
@@ -227,7 +228,8 @@ export class TargetChoice {
   read(target: Target | undefined): TargetRead {
     const { applicationFile, entry, values, isOffline } = this.#options;
     const files = { ...this.#options.files, rendered: new Map(this.#options.files.rendered) };
-    const how = { files, applicationFile, entry, values, isOffline };
+    const { sourceOf } = new RenderedSources(files, target?.source.overrides, target?.fetched);
+    const how = { files, applicationFile, entry, values, isOffline, sourceOf };
     const { index } = this;
     if (target === undefined || index === undefined || this.targets.length === 0) {
       const read = readApplication(this.#paths, how);

@@ -333,7 +333,7 @@ export class LiveHost {
     this.liveCluster.engine.placeMachine(machine, { zone });
   }
 
-  /** Blocks the engine while the NATS server accepts no more data. */
+  /** Blocks the engine while the transport cannot keep up. */
   #handlePressure(isHigh: boolean): void {
     this.#hold?.release();
     this.#hold = isHigh ? this.liveCluster.engine.blockAt(this.liveCluster.engine.now()) : undefined;

@@ -35,5 +35,6 @@ export class SpeedMeter {
 
 /** Describes a slowdown for people. */
 export function describeSlowdown({ realSpeed, limitedBy }: Slowdown): string {
+  if (realSpeed < 0.01) return `the cluster waits for host ${limitedBy}`;
   return `the cluster runs at ${realSpeed} times real time, limited by host ${limitedBy}`;
 }

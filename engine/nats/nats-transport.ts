@@ -76,6 +76,11 @@ export class NatsTransport implements Transport {
   constructor(options: NatsTransportOptions) {
     const { client, inbox, onPressure = () => {}, onLoss = () => {}, isBehind = () => false, limits } = options;
     const isShared = options.isShared ?? ((subject: string) => !isAddress(subject));
+    const pressure = { sending: false, receiving: false };
+    const press = (side: keyof typeof pressure) => (isHigh: boolean) => {
+      pressure[side] = isHigh;
+      onPressure(pressure.sending || pressure.receiving);
+    };
     this.#options = options;
     this.#client = client;
     this.isLocal = options.isLocal;
@@ -91,7 +96,7 @@ export class NatsTransport implements Transport {
       {
         clock: client.clock,
         ping: () => client.nats.flush(),
-        onPressure,
+        onPressure: press('sending'),
         onTaken: (mark) => this.#sendQueue.confirmSent(mark),
       },
       { ...defaultLimits, ...limits },
@@ -110,9 +115,14 @@ export class NatsTransport implements Transport {
     });
     this.#reassembly = new FragmentReassembly(limits?.reassemblyBytes ?? 1 << 30);
     this.#receiveQueue = new ReceiveQueue(
-      { decode: (content) => this.#decode(content), arrive: (envelopes) => this.#arrive(envelopes), isBehind },
+      {
+        decode: (content) => this.#decode(content),
+        arrive: (envelopes) => this.#arrive(envelopes),
+        isBehind,
+        onFlood: press('receiving'),
+      },
       this.#losses,
-      limits?.receiveQueueBytes ?? 128 << 20,
+      limits?.receiveQueueBytes ?? 512 << 20,
     );
     this.#subscriptions = new NatsSubscriptions(client.nats, isShared, (message, isFirst) =>
       this.#receive(message, isFirst),

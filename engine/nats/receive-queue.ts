@@ -9,7 +9,12 @@ export interface ReceiveQueueOptions {
   arrive(envelopes: readonly WireMessage[]): void;
   /** Returns whether the engine cannot keep up, so that more messages would only fill its memory. */
   isBehind(): boolean;
+  /** Called with true while frames wait only for their turn. The engine's time must not pass meanwhile. */
+  onFlood(isFlooded: boolean): void;
 }
+
+/** Bytes that are decoded in one turn of the process. The answers about its lease may be behind the rest in the socket. */
+const bytesPerTurn = 256 << 10;
 
 /** Passes frames to the engine, at once or when it has caught up. */
 export class ReceiveQueue {
@@ -18,6 +23,8 @@ export class ReceiveQueue {
   readonly #maxBytes: number;
   #waiting: Uint8Array[] = [];
   #bytes = 0;
+  #decodedBytes = 0;
+  #isFlooded = false;
   #next: NodeJS.Immediate | undefined;
 
   constructor(options: ReceiveQueueOptions, losses: LossCounter, maxBytes: number) {
@@ -32,7 +39,8 @@ export class ReceiveQueue {
   }
 
   add(content: Uint8Array): void {
-    if (this.#waiting.length === 0 && !this.#options.isBehind()) {
+    this.#next ??= setImmediate(() => this.#drain());
+    if (this.#waiting.length === 0 && this.#mayDeliver()) {
       this.#deliver(content);
       return;
     }
@@ -42,7 +50,7 @@ export class ReceiveQueue {
     }
     this.#waiting.push(content);
     this.#bytes += content.length;
-    this.#next ??= setImmediate(() => this.#drain());
+    this.#reportFlood();
   }
 
   close(): void {
@@ -54,17 +62,30 @@ export class ReceiveQueue {
 
   #drain(): void {
     this.#next = undefined;
+    this.#decodedBytes = 0;
     let delivered = 0;
-    while (delivered < this.#waiting.length && !this.#options.isBehind()) {
+    while (delivered < this.#waiting.length && this.#mayDeliver()) {
       const content = this.#waiting[delivered++] as Uint8Array;
       this.#bytes -= content.length;
       this.#deliver(content);
     }
     this.#waiting.splice(0, delivered);
     if (this.#waiting.length > 0) this.#next = setImmediate(() => this.#drain());
+    this.#reportFlood();
+  }
+
+  #mayDeliver(): boolean {
+    return this.#decodedBytes < bytesPerTurn && !this.#options.isBehind();
+  }
+
+  #reportFlood(): void {
+    const isFlooded = this.#waiting.length > 0 && !this.#options.isBehind();
+    if (isFlooded !== this.#isFlooded) this.#options.onFlood(isFlooded);
+    this.#isFlooded = isFlooded;
   }
 
   #deliver(content: Uint8Array): void {
+    this.#decodedBytes += content.length;
     const envelopes = this.#options.decode(content);
     if (envelopes !== undefined) this.#options.arrive(envelopes);
   }

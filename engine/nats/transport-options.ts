@@ -31,8 +31,8 @@ export interface NatsTransportOptions {
   /** Handles a request to a group without members on any host; `Engine.refuse`. */
   refuse: (envelope: WireMessage) => void;
   /**
-   * Called when more is being sent than the server accepts, so that the engine should wait, and again when it may go
-   * on.
+   * Called when more is being sent than the server accepts, or more arrives than can be decoded, so that the engine
+   * should wait; and again when it may go on.
    */
   onPressure?: (isHigh: boolean) => void;
   /**

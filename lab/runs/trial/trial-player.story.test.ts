@@ -172,7 +172,7 @@ test('random stories are the same from their middle, and are restored whole', ()
  */
 const hiddenFields = {
   ApiClient: 'apiserver timeoutMs rest',
-  ApiServers: 'localServers',
+  ApiServers: 'localServers serverOfHost',
   BuiltInNode: 'fields',
   CertificateGuard: 'engine startMs ends',
   Cluster: 'components part configs',

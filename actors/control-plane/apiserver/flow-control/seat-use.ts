@@ -9,6 +9,8 @@ export interface LevelUse {
 
 /** The seats of an API server. */
 export interface SeatUse {
+  /** The key of the last deadline at which waiting requests get the free seats. */
+  freeKey?: string;
   /** The number of seats that are taken. */
   inUse: number;
   /** The numbers of the requests that began while every level had a free seat. Their levels are found when needed. */

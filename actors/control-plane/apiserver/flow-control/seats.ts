@@ -11,7 +11,7 @@
 
 import { systemMasters } from '../../../../protocol/kubernetes/authorization/users.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
-import { removeDeadline } from '../../../client-go/deadline-heap.ts';
+import { deadlineOf, removeDeadline } from '../../../client-go/deadline-heap.ts';
 import { schedule } from '../deadlines.ts';
 import type { AuthorizedUser, InFlightRequest } from '../request/in-flight-request.ts';
 import { isMutating } from '../request/route.ts';
@@ -110,8 +110,11 @@ export function leaveSeat(self: ApiServerSelf, { id }: Pick<InFlightRequest, 'id
   }
   use.inUse -= width;
   seats.inUse -= width;
+  if (seats.queueOf.size === 0) return;
+  // A new key each time: a Map with thousands of watches gets slow if one key is deleted and set again and again.
+  if (seats.freeKey === undefined || deadlineOf(due, seats.freeKey) === undefined) seats.freeKey = `seats ${id}`;
   // The next request starts in a turn of its own: a long queue would otherwise be a deep recursion.
-  if (seats.queueOf.size > 0) schedule(self, 'seats free', self.monotonic());
+  schedule(self, seats.freeKey, self.monotonic());
 }
 
 /** Returns the next request that has a seat now, and takes the seat; undefined if there is none. */

@@ -11,6 +11,8 @@ export interface ClusterPart {
   /** The indices of the control-plane replicas that run here. */
   readonly masters: Readonly<Partial<Record<string, readonly number[]>>>;
   readonly nodes: readonly NodeConfig[];
+  /** Whether the host joins for the first time, so that its nodes have yet to register. */
+  readonly isNew?: boolean;
 }
 
 /**

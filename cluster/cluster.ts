@@ -37,6 +37,8 @@ const controlPlaneCores = 4;
 /** Up to so many nodes, each kube-proxy gets each change of an EndpointSlice in a message of its own. */
 const smallNodesMax = 100;
 
+const [nodesAtOnce, bootEveryMs] = [200, 8];
+
 /** A cluster on an engine, as a whole or as one host's part of it. Nodes can join later. */
 export class Cluster {
   readonly engine: Engine;
@@ -147,7 +149,17 @@ export class Cluster {
     // The registry keeps no state, so every host has one, as a mirror near its nodes.
     this.engine.spawn(this.hostActorAddress('registry'), 'registry', registry, { machine: externalMachine });
     if (this.#part === undefined || runsOutsideAddons(this.#part)) this.#startOutside();
-    for (const node of nodes) this.addNode(node);
+    for (const [i, node] of nodes.entries()) this.bootNode(node, i);
+  }
+
+  /**
+   * Starts the n-th node of the set-up. Those of a large new host boot one after the other: thousands that register in
+   * the same instant are refused by the API server, and all try again in the same instant.
+   */
+  bootNode(node: NodeConfig, index: number): void {
+    const inMs = this.#part?.isNew ? (index - nodesAtOnce) * bootEveryMs : 0;
+    if (inMs > 0) this.engine.after(inMs, this.hostActorAddress('registry'), () => this.addNode(node));
+    else this.addNode(node);
   }
 
   /**

@@ -126,7 +126,7 @@ export class LiveHost {
     const { engine, cluster } = this.liveCluster;
     for (const [i, node] of this.part.nodes.entries()) {
       if ((i + 1) % nodesPerTurn === 0) await nextTurn();
-      engine.setUp(() => cluster.addNode(node));
+      engine.setUp(() => cluster.bootNode(node, i));
     }
   }
 
@@ -146,7 +146,7 @@ export class LiveHost {
     });
     const frame = { ...document.frame, ...(addons && { addons }) };
     this.#others = new HostWatch(natsClient, host, document, options.log);
-    this.part = { host, masters: entry.roles, nodes };
+    this.part = { host, masters: entry.roles, nodes, isNew: entry.starts === 1 };
     const placement = new AddressPlacement(cluster, this.part);
     const isHere = (address: string) => placement.isLocal(address);
     const machineOf = (address: string) => placement.machineOf(address);

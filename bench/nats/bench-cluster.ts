@@ -15,6 +15,8 @@ export interface ClusterLayout {
   readonly hasNats: boolean;
   /** More options for each host. */
   readonly options?: readonly string[];
+  /** The flags of components, as for `--set`. */
+  readonly settings?: readonly string[];
   /** The `main.js` of another version. */
   readonly program?: string | undefined;
 }
@@ -32,11 +34,8 @@ interface DeploymentProgress {
   readonly status: Readonly<Record<string, number>>;
 }
 
-/** With the defaults, controllers create 20 pods a second, and evict the pods of one failed node in ten seconds. */
-const rateLimits = ['kube-api-qps=200', 'kube-api-burst=200', 'node-eviction-rate=100'].flatMap((flag) => [
-  '--set',
-  `kube-controller-manager.${flag}`,
-]);
+/** By default, a controller creates 20 pods a second. */
+const usualSettings = rateLimits('kube-controller-manager', 200);
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
 const waitMsMax = 3_600_000;
 
@@ -48,9 +47,10 @@ export class BenchCluster {
   readonly folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'troupe-bench-'));
 
   /** Starts the hosts h0, h1 and so on, and returns when all nodes are Ready. */
-  async startHosts({ nodes, hasNats, options = [], program }: ClusterLayout): Promise<void> {
+  async startHosts({ nodes, hasNats, options = [], settings = usualSettings, program }: ClusterLayout): Promise<void> {
     if (hasNats) this.nats = await startNats(join(this.folder, 'jetstream'));
-    const first = ['up', '--port', '0', '--seed', '1', '--kubeconfig', join(this.folder, 'kubeconfig'), ...rateLimits];
+    const first = ['up', '--port', '0', '--seed', '1', '--kubeconfig', join(this.folder, 'kubeconfig')];
+    first.push(...settings.flatMap((one) => ['--set', one]));
     for (const [i, count] of nodes.entries()) {
       const own = ['--nodes', String(count), ...(hasNats ? ['--name', `h${i}`] : []), ...this.natsOption, ...options];
       this.hosts.push(new HostProcess(this.folder, [...(i === 0 ? first : ['cluster', 'join']), ...own], program));
@@ -117,6 +117,11 @@ export class BenchCluster {
       call.on('error', reject).end(body && JSON.stringify(body));
     });
   }
+}
+
+/** Returns the settings that let a component send so many requests a second. */
+export function rateLimits(component: string, perSecond: number): string[] {
+  return ['qps', 'burst'].map((flag) => `${component}.kube-api-${flag}=${perSecond}`);
 }
 
 /** Asks once a second until the answer is yes. On a loaded machine a read can fail, which counts as no. */

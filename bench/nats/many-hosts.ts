@@ -6,10 +6,17 @@
 import { connect, type NatsConnection } from 'nats';
 import type { HostHealth } from '../../deploy/hosts/health.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
-import { BenchCluster, until } from './bench-cluster.ts';
+import { BenchCluster, rateLimits, until } from './bench-cluster.ts';
 import { delay, residentMiB, usedSeconds } from './host-process.ts';
 
 const [hostCount, podsPerDeployment] = [8, 100];
+/** With the defaults of Kubernetes, moving the pods of 2,500 nodes would take seven hours. */
+const settings = [
+  ...rateLimits('kube-controller-manager', 2000),
+  ...rateLimits('kube-scheduler', 2000),
+  'kube-controller-manager.node-eviction-rate=500',
+  'kube-apiserver.default-unreachable-toleration-seconds=20',
+];
 
 /** Prints a line for each phase. Returns the exit code. */
 export async function printManyHosts(nodesEach = 2500): Promise<number> {
@@ -26,7 +33,7 @@ export async function printManyHosts(nodesEach = 2500): Promise<number> {
   };
   let nats: NatsConnection | undefined;
   try {
-    await cluster.startHosts({ nodes: [0, ...Array(hostCount).fill(nodesEach)], hasNats: true });
+    await cluster.startHosts({ nodes: [0, ...Array(hostCount).fill(nodesEach)], hasNats: true, settings });
     nats = await connect({ servers: cluster.nats?.url ?? '' });
     await report(`${hostCount * nodesEach} nodes Ready`, cluster, nats);
     await Promise.all(names.map((name) => cluster.deploy({ name, pods: podsPerDeployment })));

@@ -333,8 +333,12 @@ export class Engine extends FaultInjector {
     return this.wallClock !== undefined && this.core.diskWait.at(this.wallClock.time.now()) > 0.75;
   }
 
-  /** Waits until real disks have finished their work, and closes them. The run cannot continue after that. */
+  /** Finishes all syncs that were asked of real disks, and closes them. The run cannot continue after that. */
   async closeDisks(): Promise<void> {
+    for (const { folderSyncer, disk } of this.core.slots.values()) {
+      const files = disk?.waiting() ?? [];
+      if (files.length > 0 && folderSyncer?.isNeededFor?.(files) !== false) folderSyncer?.begin(files, () => {});
+    }
     for (const { folderSyncer } of this.core.slots.values()) await folderSyncer?.close();
   }
 

@@ -7,7 +7,7 @@ import { afterAll, expect, test } from 'vitest';
 import { externalMachine } from '../../cluster/cluster-part.ts';
 import { type ClusterSpec, nodesOf, singleControlPlane } from '../../cluster/cluster-spec.ts';
 import type { Message } from '../../protocol/message.ts';
-import { clientAddress, cloudSubject, hostAddress, nodeAddress } from '../../protocol/subjects.ts';
+import { clientAddress, hostAddress, nodeAddress } from '../../protocol/subjects.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
 import { DataFolder } from './data-folder.ts';
@@ -57,9 +57,6 @@ async function run(name: string, doing: (user: VolumeUser) => Promise<void>): Pr
       ask(runtime(node), 'volume.write', { volume, path, ...(content !== undefined && { content }) }),
     read: (node, ...folders) => ask(runtime(node), 'folders.read', { folders }),
   });
-  // A write is synced a moment after its reply.
-  const endMs = live.engine.now() + 10;
-  while (live.engine.now() < endMs) await ask(cloudSubject('c'), 'folders.read', { folders: [] });
   await live.stop();
   await running;
   expect(new Rerun(readRecordedRun(record.path)).play().fingerprint).toBe(live.engine.fingerprint());

@@ -189,6 +189,12 @@ export class SimulatedDisk implements Disk<unknown> {
     }
   }
 
+  /** Returns what the next sync will make durable, if it was requested already. */
+  waiting(): DesiredFile[] {
+    const files = (this.waitingRequests && this.dirty) ?? [];
+    return files.map(({ name, records, exists }) => ({ name, records, length: records.length, exists }));
+  }
+
   /**
    * Returns what the running sync makes durable: for each changed file its number of records, or that it is removed.
    */

@@ -208,3 +208,18 @@ test('nodes use the API server that starts on their host, and those of other hos
   expect(serversOf({ ...workers('a', 0), masters: { apiserver: [1] } })).toEqual(['c.master.apiserver.1']);
   expect(serversOf(workers('b', 3))).toEqual(['c.master.apiserver.0', 'c.master.apiserver.1']);
 });
+
+test('nodes that are cut off from the API server of their host fail over to that of another host', () => {
+  const joined = new JoinedHosts({ ...spec, controlPlane: { ...singleControlPlane, apiserver: 2 } });
+  joined.start(control(0));
+  const { engine } = joined.start({ ...workers('a', 0), masters: { apiserver: [1] } });
+  joined.runFor(15_000);
+  const served = new Set<string>();
+  engine.record({
+    delivered: ({ type, from }, to) =>
+      void (type === 'request.succeeded' && from === 'c.master.apiserver.0' && served.add(to.split('.')[2] ?? '')),
+  });
+  engine.cut('master-1', '*');
+  joined.runFor(50_000);
+  expect([...served].sort()).toEqual(['node-1', 'node-2', 'node-3']);
+});

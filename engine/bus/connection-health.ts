@@ -33,6 +33,9 @@ export function recordRead(
   const { role, type, from } = read;
   if (role !== REPLY && role !== STREAM_MESSAGE && role !== CONTROL) return;
   if (role === CONTROL && (type === bouncedType || type === streamEnd)) {
+    // No other host has a server, so those of this host get another try.
+    if (from === connection.group.subject && core.slotOf(from).isRemote)
+      connection.root.slot.ejectedMembers = undefined;
     if (from === connection.server && isSignOfEnd(core, connection, read)) forgetServer(core, connection);
     return;
   }

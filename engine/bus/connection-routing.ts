@@ -30,6 +30,9 @@ export function serverFor(
   const { rules } = connection;
   const server = rules.server ?? chooseSubscriber(core, slot, link)?.instance.address ?? startingServer(core, rules);
   if (server === undefined) return undefined;
+  // No server of this host has answered, so the message goes to the group's members on other hosts.
+  const isAvoided = (root.slot.ejectedMembers?.get(server) ?? 0) > core.nowUs;
+  if (isAvoided && link.to.isRemote && rules.server === undefined) return group.subject;
   connection.server = server;
   connection.openedUs = core.nowUs;
   return server;

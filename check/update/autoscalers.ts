@@ -118,7 +118,7 @@ export class AutoscalerCheck {
     };
   }
 
-  /** An autoscaler counts pods by the selector of its workload, whoever owns them. */
+  /** An autoscaler counts all pods that its workload's selector matches, including those of other workloads. */
   async #findRival(workload: DeployedWorkload): Promise<WiringMistake[]> {
     const { name, object, autoscaler, manifest } = workload;
     const selector = selectorFromLabelSelector(ownSelectorOf(workload));

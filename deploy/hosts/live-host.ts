@@ -37,6 +37,7 @@ import { HostWatch } from './host-watch.ts';
 import type { Membership } from './membership.ts';
 import { natsFaultClient, type ServedFaults, serveFaults } from './nats-faults.ts';
 import { holdForStart, pacedPeersOf, paceOverNats, type ReachedTime } from './nats-pacing.ts';
+import { totalNodes } from './node-claims.ts';
 import { describeSlowdown } from './speed-meter.ts';
 
 /** The options of a live host. */
@@ -55,7 +56,7 @@ export interface LiveHostOptions
   readonly tracePropagation?: TracePropagation | undefined;
 }
 
-/** How far an engine may be behind the other hosts before messages from other hosts have to wait, in ms. */
+/** How far an engine may be behind the other hosts before their messages have to wait, in ms. */
 const lagMaxMs = 2_000;
 const nodesPerTurn = 25;
 
@@ -297,9 +298,7 @@ export class LiveHost {
     this.#others.handleDocument(document);
     this.clock.update();
     this.traffic.update();
-    const nodeCount = Object.values(hosts)
-      .flatMap(({ nodes }) => nodes)
-      .reduce((sum, { count }) => sum + count, 0);
+    const nodeCount = totalNodes(Object.values(hosts).flatMap(({ nodes }) => nodes));
     this.#pacer.setPeers(pacedPeersOf(document, this.part.host), nodeCount);
     for (const [name, process] of this.#processes)
       if (hosts[name]?.id !== process) this.transport.forgetHost(hostAddress(frame.name, name, 'wire'));

@@ -110,7 +110,7 @@ export class LiveHost {
       },
     });
     host = new LiveHost(options, lost.signal, await holdForStart(options.natsClient.nats, membership));
-    await host.#addNodes();
+    if (options.record === undefined) await host.#addNodes();
     host.#servedFaults = serveFaults(
       options.natsClient.nats,
       membership.cluster,
@@ -189,6 +189,8 @@ export class LiveHost {
       numbersFrom,
       hostPart: {
         part: this.part,
+        // A rerun creates all nodes before the first input, so a recorded host must too.
+        addsNodes: options.record === undefined,
         explainLag: () => this.#pacer.slowdown && describeSlowdown(this.#pacer.slowdown),
         transport: tracePropagation === undefined ? this.transport : traceTransport(this.transport, tracePropagation),
       },

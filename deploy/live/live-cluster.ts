@@ -25,10 +25,12 @@ import { logSlowRequests } from '../log/slow-requests.ts';
 import { storedAheadMs } from './clock-persistence.ts';
 import { storedVolumes, unstoredVolumes } from './volume-disks.ts';
 
-/** One host's part of a cluster. The host adds its nodes itself. */
+/** One host's part of a cluster. */
 export interface HostPart {
   readonly part: ClusterPart;
   readonly transport: Transport;
+  /** Whether the host adds its nodes itself, before it starts. */
+  readonly addsNodes?: boolean;
   /** Says how fast the cluster runs while it lags, and which host limits it. */
   readonly explainLag?: () => string | undefined;
 }
@@ -150,7 +152,7 @@ export class LiveCluster {
     };
     this.cluster = setUpCluster(
       this.engine,
-      { cluster: spec, part: hostPart?.part, isSupervised: true, leavesNodes: hostPart !== undefined },
+      { cluster: spec, part: hostPart?.part, isSupervised: true, leavesNodes: hostPart?.addsNodes === true },
       (address, event, inMs) => {
         reportFailures();
         warn(`${address} ${event}; restarting it in ${inMs / 1000} s`);

@@ -180,3 +180,8 @@ test('two templates of Jobs may have the same name', () => {
   };
   expect(read({ 'a.yaml': deployment({}), 'b.tmpl': job('b'), 'c.tmpl': job('c') }).mistakes).toEqual([]);
 });
+
+test('an unknown field does not hide that a required one is missing', () => {
+  const { mistakes } = read({ 'a.yaml': deployment({}).replace('containers:', 'contaners:') });
+  expect(mistakes).toMatchObject([{ what: expect.stringContaining('containers: Required value') }]);
+});

@@ -53,7 +53,7 @@ export function withoutToleratedProblems<Read extends Manifest>(
         else if (isUnknownField(problem))
           warn(problem, `${problem.object} has no field ${field}, so it has no effect there; ${problem.fix}.`);
         else warn(problem, `An API server refuses ${field} of ${problem.object} as it is written, so it was left out.`);
-        needsAnother ||= field !== undefined && !isUnknownField(problem);
+        needsAnother ||= field !== undefined;
         if (field !== undefined) object = withoutField(object, field, undefined);
       }
       return own.length === 0 ? manifest : { ...manifest, object: withoutHoles(object) };

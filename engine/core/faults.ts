@@ -59,6 +59,8 @@ export interface FaultBoundary {
   readonly is: 'begin' | 'end' | 'once';
   /** The fault as it was commanded in a live cluster: a `FaultSpec`. */
   readonly fault?: unknown;
+  /** Set at the beginning of a fault that aims at an API server or etcd. */
+  readonly isOnApiPath?: true;
 }
 
 /** What the faults need of the run that they are in. */

@@ -18,6 +18,7 @@ import { checkFields, fieldFormats, makeRequired } from '../field-formats.ts';
 import { faultCatalog } from '../kinds/fault-catalog.ts';
 import { checkPower, matchProcesses, suggestName } from '../match-targets.ts';
 import { type RealTime, scheduleAt, systemTime } from '../schedule-at.ts';
+import { isOnApiPath } from './api-path.ts';
 import { type AimedFault, applyFault, isInstant, readFault } from './apply-fault.ts';
 import { describeFault } from './describe-fault.ts';
 import { commandLeaseMs, type FaultCommand, type FaultSpec, type FoundPods } from './fault-command.ts';
@@ -222,7 +223,12 @@ export class HostFaults {
       this.#log(`${describeFault(fault)}: ${activeFault.affectedCount()} here (${id}, by ${command.by})`);
       return activeFault;
     }
-    this.#engine.reportFault(describeFault(fault), { id, is: 'begin', fault });
+    this.#engine.reportFault(describeFault(fault), {
+      id,
+      is: 'begin',
+      fault,
+      ...(isOnApiPath(aimedFault) && { isOnApiPath: true }),
+    });
     const endsAtMs = forMs === undefined ? undefined : this.#engine.now() + forMs;
     const inForce: FaultInForce = {
       command,

@@ -85,6 +85,7 @@ test('a rerun repeats the beginning and the end of every fault at exactly the sa
   const ends = bands.filter(({ do: verb }) => verb === 'tellFault').map(({ args }) => args[1]);
   for (const [i, [fault, forMs]] of faults.entries()) {
     const reported = forMs === undefined && fault.kind !== 'hold' ? ['once'] : ['begin', 'end'];
-    for (const is of reported) expect(ends).toContainEqual({ id: `${fault.kind}-${i}`, is, fault });
+    for (const is of reported)
+      expect(ends).toContainEqual(expect.objectContaining({ id: `${fault.kind}-${i}`, is, fault }));
   }
 });

@@ -6,6 +6,10 @@ import { failWithMessage, readAll, writeOutput } from './standard-streams.ts';
 /** Matches a step of a path: `.name`, `."a name"`, `["name"]`, `[0]` or `[]`. */
 const stepPattern = /\.?\[\s*(?:(?:(-?\d+)|"([^"]*)")\s*)?\]|\.(?:"([^"]*)"|([A-Za-z_]\w*))/gy;
 
+class UnknownFilter extends Error {
+  override readonly name = 'UnknownFilter';
+}
+
 /** Prints parts of its JSON input. */
 export const jq: ShellProgram = (run, args) => {
   const flags = args.filter((arg) => /^-[a-zA-Z]+$/.test(arg)).join('');
@@ -25,7 +29,7 @@ export const jq: ShellProgram = (run, args) => {
   try {
     for (const part of filter.split('|')) values = values.flatMap((value) => applyFilter(value, part.trim()));
   } catch (error) {
-    if ((error as Error).message.startsWith('Troupe')) noteNotRun(run, `jq '${filter}'`, 'fails');
+    if (error instanceof UnknownFilter) noteNotRun(run, `jq '${filter}'`, 'fails');
     failWithMessage(run, `jq: error: ${(error as Error).message}`, 5);
     return;
   }
@@ -53,7 +57,9 @@ function applyFilter(value: unknown, filter: string): unknown[] {
     });
   }
   if (end === 0 || end !== filter.length)
-    throw new Error(`Troupe knows only paths, length and keys, not ${filter}; say what it answers with "commands"`);
+    throw new UnknownFilter(
+      `Troupe knows only paths, length and keys, not ${filter}; say what it answers with "commands"`,
+    );
   return found;
 }
 

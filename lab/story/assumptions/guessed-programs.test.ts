@@ -168,6 +168,9 @@ describe('connections to the API servers', () => {
     [1, { forget: { from: { component: 'kubelet', node: 'node-1' }, to: apiServer } }, false],
     [1, { cut: apiServer }, false],
     [3, { cut: { node: 'node-1' } }, false],
+    [3, { cut: { from: { node: 'node-1' } } }, false],
+    [3, { pause: apiServer }, true],
+    [3, { slow: { from: '*', by: '1ms' } }, true],
   ])('with %i of them, %j is named: %s', (count, action, isNamed) => {
     const outcome = play([], {
       cluster: { controlPlane: { 'kube-apiserver': count } },

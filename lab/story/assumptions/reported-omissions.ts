@@ -71,10 +71,9 @@ export class ReportedOmissions implements Recorder {
     }
   }
 
-  faultReported(what: string, _atMs: number, boundary?: FaultBoundary): void {
-    if (boundary?.is !== 'begin' || /disk|clock|forget/.test(what)) return;
-    const isOfApi = /apiserver|etcd|master|zone|everybody/.test(what);
-    if (isOfApi && this.#apiServers > 1) this.#add({ name: 'api-connections', subject: 'kube-apiserver' });
+  faultReported(_what: string, _atMs: number, boundary?: FaultBoundary): void {
+    if (boundary?.isOnApiPath && this.#apiServers > 1)
+      this.#add({ name: 'api-connections', subject: 'kube-apiserver' });
   }
 
   #add(omission: Omission, podUid?: string): void {

@@ -17,6 +17,8 @@ export interface FaultEffect {
   readonly end?: () => void;
   /** It is healed after the others, so that the messages that it releases do not meet them. */
   readonly isHold?: true;
+  /** It aims at an API server or etcd. */
+  readonly isOnApiPath?: true;
   /** ms since the start when it ended. */
   untilMs?: number;
   /** Its impact when it ended. */

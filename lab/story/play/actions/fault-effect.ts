@@ -23,7 +23,7 @@ export function recordFault(context: ActionContext, verb: string, effects: reado
 /** Writes the name of a fault to the trace: of one that lasts until it is healed, and on a live cluster of any. */
 export function nameInTrace(context: ActionContext, verb: string, effect: FaultEffect): void {
   const { engine, site, faults } = context;
-  const { spec, endedBy, untilMs, target } = effect;
+  const { spec, endedBy, untilMs, target, isOnApiPath } = effect;
   const isLasting = endedBy !== undefined && untilMs === undefined;
   // The hosts record crashes by themselves.
   if (site === undefined ? !isLasting || endedBy !== 'heal' : spec?.kind === 'crash') return;
@@ -31,7 +31,12 @@ export function nameInTrace(context: ActionContext, verb: string, effect: FaultE
   // Faults with the same name may overlap, and an import needs each.
   const id = site === undefined ? name : `${name}, fault ${faults.length} at ${formatMs(elapsed(context))}`;
   if (isLasting) effect.traced = { name, id };
-  engine.reportFault(name, { id, is: isLasting ? 'begin' : 'once', ...(spec !== undefined && { fault: spec }) });
+  engine.reportFault(name, {
+    id,
+    is: isLasting ? 'begin' : 'once',
+    ...(spec !== undefined && { fault: spec }),
+    ...(isLasting && isOnApiPath && { isOnApiPath }),
+  });
 }
 
 /** Describes a fault: `cut off node node-1, node node-2`. */

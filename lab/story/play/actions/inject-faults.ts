@@ -1,6 +1,7 @@
 /** Injects the faults of a step into the run, with the same code as `troupe fault`. */
 
 import { readCloudPart } from '../../../../faults/cluster-inventory.ts';
+import { isOnApiPath } from '../../../../faults/commands/api-path.ts';
 import { type AimedFault, applyFault, selectFields } from '../../../../faults/commands/apply-fault.ts';
 import { describeCloudPart, describeFaultOf } from '../../../../faults/commands/describe-fault.ts';
 import { writeFault } from '../../../../faults/commands/write-fault.ts';
@@ -162,6 +163,7 @@ function effectOf(
     impact: { unit: faultCatalog[kind].impact, ...impact },
     endedBy: isEnded ? undefined : endedBy,
     end: () => active.end(),
+    ...(isOnApiPath(fault) && { isOnApiPath: true }),
     ...(kind === 'hold' && { isHold: true }),
     ...(context.site !== undefined && { spec: writeFault(context.cluster.spec.name, fault) }),
   };

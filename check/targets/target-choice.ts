@@ -37,6 +37,8 @@ export interface TargetOptions extends Pick<ApplicationOptions, 'applicationFile
   /** The user's name for the folder, if that is a copy. */
   readonly namedAs?: string | undefined;
   readonly checkout?: Checkout | undefined;
+  /** Called before `readAll` reads each of several targets. */
+  readonly onReading?: (done: number, total: number) => void;
 }
 
 /** An application, and where it is from. */
@@ -173,7 +175,12 @@ export class TargetChoice {
     const { wanted, ofProduction } = this;
     if (this.#isStoredAside) for (const target of ofProduction) this.read(target);
     if (wanted !== undefined || ofProduction.length <= 1) return [this.read(wanted ?? ofProduction[0])];
-    const all = ofProduction.filter(({ obstacle }) => obstacle === undefined).map((target) => this.read(target));
+    const all = ofProduction
+      .filter(({ obstacle }) => obstacle === undefined)
+      .map((target, i, { length }) => {
+        this.#options.onReading?.(i, length);
+        return this.read(target);
+      });
     const reads = all.filter(({ mistakes }) => mistakes.length === 0);
     if (reads.length === 0) return this.unreadable.length > 0 ? [] : all.slice(0, 1);
     const application = joinApplications(reads.map((one) => one.application));

@@ -18,6 +18,7 @@ import { interruptedExitCode } from '../live/until-signal.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
 import { printNote, printWarning } from '../shared/terminal.ts';
 import { checkSnapshot, readCluster } from './cluster-session.ts';
+import { interruptible } from './interruptible.ts';
 import { type CheckCommandOptions, filesOfCheck, standardInput } from './options.ts';
 import type { ServedReport } from './page.ts';
 import { CheckProgressBar } from './progress.ts';
@@ -57,12 +58,13 @@ export async function runCheck(options: CheckCommandOptions, runner: Runner, pag
   }
 }
 
-async function checkAndReport(options: CheckCommandOptions, runner: Runner, page?: ServedReport): Promise<number> {
-  const { paths, applicationFile, base, seed, cluster } = options;
+/** Renders and reads all that a check is about. With large charts that takes minutes. */
+function readTargets(options: CheckCommandOptions, runner: Runner, progress: CheckProgressBar): TargetsCheck {
+  const { paths, base, seed, cluster } = options;
   const checkout = checkoutOf(paths[0] ?? '.', base);
-  const choice = new TargetChoice(paths, { ...options, checkout, files: filesOfCheck(options) });
-  const progress = new CheckProgressBar(stderrStatus);
-  const check = new TargetsCheck(choice, {
+  const onReading = (done: number, total: number) => progress.update({ stage: 'reading targets', done, total });
+  const choice = new TargetChoice(paths, { ...options, checkout, files: filesOfCheck(options), onReading });
+  return new TargetsCheck(choice, {
     ...runner,
     seed,
     cluster: Object.keys(cluster).length > 0 ? cluster : undefined,
@@ -73,6 +75,17 @@ async function checkAndReport(options: CheckCommandOptions, runner: Runner, page
     onProgress: (one) => progress.update(one),
     onFindings: (early) => progress.preview(leadingFindings(early)),
   });
+}
+
+async function checkAndReport(options: CheckCommandOptions, runner: Runner, page?: ServedReport): Promise<number> {
+  const { applicationFile, base } = options;
+  const progress = new CheckProgressBar(stderrStatus);
+  let check: TargetsCheck;
+  try {
+    check = interruptible(() => readTargets(options, runner, progress));
+  } finally {
+    progress.end();
+  }
   const report = await check.run().finally(() => progress.end());
   const { checked } = check;
   const isInterrupted = runner.signal?.aborted === true;

@@ -5,6 +5,7 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import type { Lease } from '../../protocol/objects.ts';
 import { delay, HostProcess } from './host-process.ts';
 import { type BenchServer, startNats } from './server.ts';
 
@@ -87,6 +88,16 @@ export class BenchCluster {
       const { metadata, spec, status } = await this.call<DeploymentProgress>(`${deployments}/${name}`);
       const counts = [status.replicas, status.updatedReplicas, status.readyReplicas];
       return status.observedGeneration === metadata.generation && counts.every((count) => count === spec.replicas);
+    });
+  }
+
+  /** Waits until the cluster has made up its lag. Before that, a minute holds more than a minute of its work. */
+  awaitClock(): Promise<void> {
+    return until('the cluster to catch up', async () => {
+      const { spec } = await this.call<Lease>(
+        '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler',
+      );
+      return Date.now() - Date.parse(spec.renewTime ?? '') < 2_500;
     });
   }
 

@@ -59,6 +59,7 @@ async function startPods(cluster: BenchCluster, isBusy = true): Promise<CpuTimes
 
 async function rollOut(cluster: BenchCluster): Promise<number> {
   const sentBytes = async () => (await cluster.nats?.received())?.bytes ?? 0;
+  await cluster.awaitClock();
   await delay(10);
   const before = await sentBytes();
   await cluster.restart('app-0');
@@ -69,6 +70,7 @@ async function rollOut(cluster: BenchCluster): Promise<number> {
 
 async function rest(cluster: BenchCluster): Promise<CpuTimes> {
   await startPods(cluster, false);
+  await cluster.awaitClock();
   await delay(settleSeconds);
   const before = cpuOf(cluster);
   await delay(restSeconds);

@@ -182,3 +182,20 @@ it('the size of a message is known without encoding it', () => {
     hasSameSize({ ...pod('a'), body });
   }
 });
+
+it('encodes an event once for all hosts that have several readers of it', () => {
+  let reads = 0;
+  const body = {
+    get text() {
+      reads++;
+      return 'changed';
+    },
+  };
+  const codec = new Codec();
+  for (const host of ['a', 'b', 'c']) {
+    const events = [1, 2].map((i) => ({ ...pod('web'), body, to: `c.node.${host}${i}.kube-proxy`, place: 1 }));
+    const decoded = new Codec().decodeFrame(codec.encodeFrame(events, 0, true));
+    expect(decoded).toEqual(events.map((one) => ({ ...one, body: { text: 'changed' } })));
+  }
+  expect(reads).toBe(1);
+});

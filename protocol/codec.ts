@@ -1,7 +1,15 @@
 /** The wire format of envelopes: msgpack with the fields in a fixed order, so that their names are not written. */
 
 import { DecodedBodyCache, EncodedBodyCache } from './body-cache.ts';
-import { encodedBodyFlag, fieldCount, flatten, optionsFlag, repeatedBodyFlag, unchanged } from './flat-messages.ts';
+import {
+  type EncodedBodies,
+  encodedBodyFlag,
+  fieldCount,
+  flatten,
+  optionsFlag,
+  repeatedBodyFlag,
+  unchanged,
+} from './flat-messages.ts';
 import type { SendOptions, WireMessage } from './message.ts';
 import { MessagePack } from './msgpack.ts';
 
@@ -20,6 +28,7 @@ export class CodecError extends Error {
 export class Codec {
   readonly #packr = new MessagePack();
   readonly #written = new EncodedBodyCache((body) => this.#packr.pack(body));
+  readonly #repeated = new WeakMap<object, Uint8Array>();
   readonly #read = new DecodedBodyCache((bytes) => this.#packr.unpack(bytes));
 
   /**
@@ -28,7 +37,19 @@ export class Codec {
    * With `sharesBodies`, a body that several streams carry is written once; Troupe 0.4 cannot read that.
    */
   encodeFrame(messages: readonly WireMessage[], room = 0, sharesBodies = false): Uint8Array {
-    return this.#packr.pack(flatten(messages, this.#written, sharesBodies), room);
+    const written = sharesBodies ? this.#encodeRepeated(messages) : this.#written;
+    return this.#packr.pack(flatten(messages, written, sharesBodies), room);
+  }
+
+  /** Encodes each body that several streams of a frame carry. The frames to other hosts are likely to have it too. */
+  #encodeRepeated(messages: readonly WireMessage[]): EncodedBodies {
+    const seen = new Set<object>();
+    for (const { body, place } of messages) {
+      if (place <= 0 || typeof body !== 'object' || body === null || this.#repeated.has(body)) continue;
+      if (seen.has(body)) this.#repeated.set(body, this.#packr.pack(body));
+      else seen.add(body);
+    }
+    return { find: (body) => this.#repeated.get(body) };
   }
 
   /** Decodes a frame. @throws CodecError if it is damaged */

@@ -15,7 +15,7 @@ export const optionsFlag = 32;
 export const repeatedBodyFlag = 64;
 
 /** Bodies that were encoded before; undefined for another one. */
-interface EncodedBodies {
+export interface EncodedBodies {
   find(body: object): unknown;
 }
 
@@ -32,7 +32,7 @@ export function flatten(messages: readonly WireMessage[], written: EncodedBodies
     const isShared = one.place > 0 && !hasOptions && typeof body === 'object' && body !== null;
     const earlier = isShared ? firstWith?.get(body) : undefined;
     if (isShared && earlier === undefined) firstWith?.set(body, at / fieldCount);
-    const encodedBody = earlier ?? (isShared && !sharesBodies ? written.find(body) : undefined);
+    const encodedBody = earlier ?? (isShared ? written.find(body) : undefined);
     const bodyFlag = earlier === undefined ? encodedBodyFlag : repeatedBodyFlag;
     values[at++] = one.type === before?.type ? unchanged : one.type;
     values[at++] = hasOptions ? [body, options === before?.options ? unchanged : options] : (encodedBody ?? body);

@@ -49,6 +49,23 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
     expect(a.wire.statistics.roundTripMs).toBeGreaterThan(0);
   });
 
+  it('lets a heartbeat of a large cluster wait, until a packet takes it along in order', async () => {
+    const { a, reader } = await pair();
+    const [from, to] = ['c.node.a.writer', 'c.node.b.reader'];
+    const ids = { causeFrom: '', causeSeq: 0, sentAt: 0, request: 0, stream: 0, place: 0, role: 0, note: undefined };
+    const framesAfter = async (seq: number, type: string, body: object) => {
+      a.wire.send({ ...ids, from, to, seq, type, body, options: undefined });
+      await Promise.resolve();
+      return a.wire.statistics.sent.frames;
+    };
+    a.wire.lingers = true;
+    expect(await framesAfter(1, 'object.changed', { type: 'BOOKMARK' })).toBe(0);
+    expect(await framesAfter(2, 'packet.forward', {})).toBe(1);
+    expect(await framesAfter(3, 'object.replace', { namespace: 'kube-node-lease' })).toBe(1);
+    await until(() => reader.receivedCount === 3, 'the last heartbeat, by its timer');
+    expect(reader.received.map(({ seq }) => seq)).toEqual([1, 2, 3]);
+  });
+
   it('uses subjects that any NATS client can subscribe to', async () => {
     const { writer } = await pair();
     const ear = await connectNats({ servers: [server.url], name: 'ear' });

@@ -8,7 +8,7 @@
 import type { Msg } from 'nats';
 import { Codec } from '../../protocol/codec.ts';
 import type { WireMessage } from '../../protocol/message.ts';
-import { isAddress, nodeOf } from '../../protocol/subjects.ts';
+import { isAddress } from '../../protocol/subjects.ts';
 import { PUBLISHED } from '../core/envelope.ts';
 import type { Transport } from '../core/transport.ts';
 import { every } from '../event-loop/clock.ts';
@@ -17,6 +17,7 @@ import { FragmentReassembly } from './fragment-reassembly.ts';
 import { BROADCAST, BROADCAST_FRAGMENT, FRAGMENT, FrameError, LOCATE, readFragment, readFrameHeader } from './frame.ts';
 import { bundleToken, HostRoutes } from './host-routes.ts';
 import { isTransportInbox } from './inboxes.ts';
+import { lingerMsOf } from './lingering.ts';
 import { LossCounter, type LossReason } from './loss-counter.ts';
 import type { NatsClient, NatsEvent } from './nats-client.ts';
 import { ReceiveQueue } from './receive-queue.ts';
@@ -27,7 +28,6 @@ import type { NatsTransportOptions, NatsTransportStatistics } from './transport-
 
 /** How many envelopes are collected before they are sent without waiting for the end of the turn. */
 const batchEnvelopesMax = 16_384;
-const lingerMs = 40;
 /** From so many frames in one turn on, it pays to learn which hosts they go to. */
 const framesWorthBundling = 8;
 /** For how many ms after a packet a host counts as one with packets. */
@@ -47,7 +47,7 @@ export class NatsTransport implements Transport {
   readonly machineOf: Transport['machineOf'];
   /** Gets what `sendNote` of another host has sent. */
   onNote: (text: string) => void = () => {};
-  /** Whether what nodes send to the control plane may wait for more, up to `lingerMs`. */
+  /** Whether envelopes may wait for more, as long as `lingerMsOf` says. */
   lingers = false;
   readonly #options: NatsTransportOptions;
   readonly #client: NatsClient;
@@ -68,7 +68,8 @@ export class NatsTransport implements Transport {
   readonly #removeListener: () => void;
   readonly #received = { frames: 0, envelopes: 0, bytes: 0 };
   #packetAt = Number.NEGATIVE_INFINITY;
-  #cancelLinger: (() => void) | undefined;
+  /** The timers of the waiting envelopes, by how long they may wait. */
+  readonly #lingerTimers = new Map<number, () => void>();
   #isFlushing = false;
   #isClosed = false;
   #hasLeftGroups = false;
@@ -196,24 +197,24 @@ export class NatsTransport implements Transport {
 
   send(envelope: WireMessage): void {
     if (this.#sendQueue.isBlocked(envelope)) return;
-    const isPacket = envelope.type === 'packet.forward';
-    if (isPacket) this.#packetAt = this.#client.clock.now();
+    if (envelope.type === 'packet.forward') this.#packetAt = this.#client.clock.now();
     this.#batch.add(envelope, envelope.role === PUBLISHED ? undefined : this.#routes.find(envelope.to));
     if (this.#batch.count >= batchEnvelopesMax) this.flush();
-    else if (this.#isFlushing) return;
-    else if (this.lingers && !isPacket && nodeOf(envelope.from) !== undefined)
-      this.#cancelLinger ??= this.#client.clock.wait(lingerMs, () => this.flush());
-    else {
-      this.#isFlushing = true;
-      queueMicrotask(() => this.flush());
-    }
+    else if (!this.#isFlushing) this.#flushWithin(this.lingers ? lingerMsOf(envelope) : 0);
+  }
+
+  #flushWithin(ms: number): void {
+    const flush = () => this.flush();
+    this.#isFlushing = ms === 0;
+    if (this.#isFlushing) queueMicrotask(flush);
+    else if (!this.#lingerTimers.has(ms)) this.#lingerTimers.set(ms, this.#client.clock.wait(ms, flush));
   }
 
   /** Sends the collected envelopes at once instead of at the end of the turn. */
   flush(): void {
     this.#isFlushing = false;
-    this.#cancelLinger?.();
-    this.#cancelLinger = undefined;
+    for (const cancel of this.#lingerTimers.values()) cancel();
+    this.#lingerTimers.clear();
     const frames = this.#batch.take();
     if (frames.length === 0) return;
     const reason = this.#lossReason();

@@ -97,7 +97,7 @@ export class BenchCluster {
       const { spec } = await this.call<Lease>(
         '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler',
       );
-      return Date.now() - Date.parse(spec.renewTime ?? '') < 2_500;
+      return Date.now() - Date.parse(spec?.renewTime ?? '') < 2_500;
     });
   }
 

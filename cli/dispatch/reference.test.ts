@@ -1,7 +1,6 @@
 /** Makes the reference of commands from their table. `npm run update` writes it. */
 
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { rootCommand } from '../commands.ts';
 import { allCommands, type FoundCommand, movedCommands } from './command-tree.ts';
@@ -9,11 +8,59 @@ import { type HelpRow, type HelpSection, helpOf, sectionsOf, usageOf } from './h
 
 const [root, ...all] = (await allCommands(rootCommand)) as [FoundCommand, ...FoundCommand[]];
 
-/** Returns the first command that has the same options under the same heading. They are listed only there. */
-function firstWith(section: HelpSection): FoundCommand | undefined {
-  const [heading, rows] = section;
-  if (!heading.endsWith(' options') || rows.length < 3) return undefined;
-  return all.find((found) => sectionsOf(found).some((other) => isDeepStrictEqual(other, section)));
+const commandAt = (path: string) => all.find((found) => found.path === path)!;
+const rowsByCommand = new Map(all.map((found) => [found, sectionsOf(found).flatMap(([, rows]) => rows)]));
+const rowsOf = (found: FoundCommand) => rowsByCommand.get(found)!;
+const nameOf = ([typed]: HelpRow) => typed.replace(/^-\w, /, '').split(' ')[0]!;
+const hasRow = (rows: readonly HelpRow[], row: HelpRow) =>
+  rows.some(([typed, does]) => typed === row[0] && does === row[1]);
+
+/** Options that several commands take: a heading, a command that has them, and their names. */
+const sharedOptions = (
+  [
+    ['stories', 'run', /^--(set|variant|no-invariants)$/],
+    ['comparisons', 'lab compare', /^--(measure|precision|csv|plots)$/],
+    ['cluster selection', 'down', /^--(cluster|kubeconfig|port|data-dir)$/],
+    ['NATS', 'run', /^--nats/],
+    ['the page', 'run', /^--page/],
+    ['recording', 'run', /^--(record|level)$/],
+    ['the flight recorder', 'up', /^--flight-recorder/],
+    ['inspection', 'run', /^--inspect/],
+    ['logging', 'run', /^--log/],
+    ['filtering a trace', 'trace cat', /^--(subject|type|object|namespace|start|until|cause|why)$/],
+    ['listing a trace', 'trace cat', /^--(all|tree|columns?|body|json|follow)$/],
+    ['message selection', 'fault lose', /^--(from|to|message|resource|share|skip|count)$/],
+  ] as const
+).map(
+  ([heading, path, names]): HelpSection => [heading, rowsOf(commandAt(path)).filter((row) => names.test(nameOf(row)))],
+);
+
+/** Arguments and options that are explained once, with their group of commands. */
+const groupRows = new Map(
+  Object.entries({
+    trace: /^(TRACE|--addon)$/,
+    fault: /^(A|B|WHOM|CLIENT|--one-way|--container|--for|--forever)$/,
+    'generate systemd': /^--(root|overwrite)$/,
+  }).map(([path, names]) => {
+    const rows = commandsIn(path)
+      .flatMap(rowsOf)
+      .filter((row) => names.test(nameOf(row)));
+    return [path, rows.filter((row) => row === rows.find(([typed]) => typed === row[0]))];
+  }),
+);
+
+/** The commands whose description says that they have the same options as another one. */
+const wrappedCommands: Record<string, string> = {
+  'generate systemd up': 'up',
+  'generate systemd host': 'cluster join',
+};
+
+function groupOf({ path }: FoundCommand): string {
+  return path.replace(/ ?\S+$/, '');
+}
+
+function commandsIn(path: string): FoundCommand[] {
+  return all.filter((found) => groupOf(found) === path);
 }
 
 /** Returns a text of the help as Markdown, with links to the pages that it names. */
@@ -31,56 +78,89 @@ function table(heading: string, rows: readonly HelpRow[], second = 'meaning'): s
 
 const textBlock = (text: string) => `\`\`\`text\n${text}\n\`\`\``;
 
-const linkTo = (path: string) => `[troupe ${path}](#troupe-${path.replaceAll(' ', '-')})`;
+const linkTo = (text: string, heading = text) => `[${text}](#${heading.toLowerCase().replaceAll(' ', '-')})`;
 const listOf = (items: readonly string[]) => new Intl.ListFormat('en').format(items);
+const examplesOf = ({ command }: FoundCommand) => command.examples.replace(/^([A-Z]+)\n\n/gm, '$1\n').trimEnd();
 
-/** Returns the sections that are listed with a command, and links to its other ones. */
-function optionsOf(found: FoundCommand): { own: HelpSection[]; links: string[] } {
-  const sections = sectionsOf(found).map((section) => ({ section, owner: firstWith(section) ?? found }));
-  return {
-    own: sections.filter(({ owner }) => owner === found).map(({ section }) => section),
-    links: sections
-      .filter(({ owner }) => owner !== found)
-      .map(({ section, owner }) => `the ${section[0]} of ${linkTo(owner.path)}`),
-  };
+/** Returns the sets of which a command has every option, most of them with the same meaning. */
+function sharedBy(found: FoundCommand): HelpSection[] {
+  const own = rowsOf(found);
+  return sharedOptions.filter(
+    ([, rows]) =>
+      rows.every(([typed]) => own.some(([other]) => other === typed)) &&
+      rows.filter((row) => hasRow(own, row)).length > rows.length / 2,
+  );
 }
 
-/** What the many verbs of `troupe fault` have in common is listed once, with that command. */
-const verbs = all.filter(({ path }) => path.startsWith('fault '));
-const verbOptions = verbs.map(optionsOf);
-const verbRows = verbOptions.flatMap(({ own }) => own.flatMap(([, rows]) => rows));
-const isShared = (row: HelpRow) => verbRows.filter((other) => isDeepStrictEqual(other, row)).length >= 5;
-const sharedRows = [...new Map(verbRows.filter(isShared).map((row) => [row.join(), row])).values()];
-const sharedLinks = verbOptions[0]!.links.filter((link) => verbOptions.every(({ links }) => links.includes(link)));
+/** Returns the sets that every command of a group takes. */
+function sharedByAllIn(path: string): HelpSection[] {
+  const commands = commandsIn(path);
+  return sharedOptions.filter((set) =>
+    commands.every((found) => !(found.path in wrappedCommands) && sharedBy(found).includes(set)),
+  );
+}
 
-function withoutShared({ own, links }: ReturnType<typeof optionsOf>): ReturnType<typeof optionsOf> {
-  const names = own.flatMap(([, rows]) => rows.filter(isShared)).map(([typed]) => `\`${typed.split(' ')[0]}\``);
-  return {
-    own: own
-      .map(([heading, rows]): HelpSection => [heading, rows.filter((row) => !isShared(row))])
-      .filter(([, rows]) => rows.length > 0),
-    links: [
-      ...(names.length > 0 ? [`the [shared](#shared-by-faults) ${listOf(names)}`] : []),
-      ...links.filter((link) => !sharedLinks.includes(link)),
-    ],
-  };
+const linkToSets = (sets: readonly HelpSection[]) =>
+  `the options for ${listOf(sets.map(([heading]) => linkTo(heading)))}`;
+
+/** Returns the tables of what only this command explains, and links to its other options. */
+function describeOptions(found: FoundCommand): string[] {
+  const group = groupOf(found);
+  const wrapped = wrappedCommands[found.path];
+  const sets = wrapped === undefined ? sharedBy(found) : [];
+  const inherited = rowsOf(found).filter((row) => hasRow(groupRows.get(group) ?? [], row));
+  const elsewhere = [
+    ...inherited,
+    ...(wrapped === undefined ? sets.flatMap(([, rows]) => rows) : rowsOf(commandAt(wrapped))),
+  ];
+  const tables = sectionsOf(found).flatMap(([heading, rows]) => {
+    const own = rows.filter((row) => !hasRow(elsewhere, row));
+    return own.length > 0 ? [table(heading, own)] : [];
+  });
+  const groupSets = sharedByAllIn(group);
+  const ownSets = sets.filter((set) => !groupSets.includes(set));
+  const links = [
+    ...inherited
+      .map(nameOf)
+      .filter((name) => name.startsWith('--'))
+      .map((name) => linkTo(`\`${name}\``, `troupe ${group}`)),
+    ...(ownSets.length > 0 ? [linkToSets(ownSets)] : []),
+  ];
+  return links.length > 0
+    ? [...tables, `It ${tables.length > 0 || wrapped !== undefined ? 'also ' : ''}takes ${listOf(links)}.`]
+    : tables;
+}
+
+/** Returns the commands of a group, and what they share. Summaries that only repeat the descriptions are left out. */
+function describeGroup(found: FoundCommand): string[] {
+  const { path } = found;
+  const commands = rowsOf(found);
+  const isRepeated = commands.every(([name, summary]) =>
+    commandAt(`${path} ${name}`).command.description.startsWith(summary),
+  );
+  const sets = sharedByAllIn(path);
+  const rows = groupRows.get(path);
+  return [
+    isRepeated
+      ? `Its commands are ${listOf(commands.map(([name]) => linkTo(`\`${name}\``, `troupe ${path} ${name}`)))}.`
+      : table('commands', commands),
+    ...(sets.length > 0 ? [`All of them take ${linkToSets(sets)}.`] : []),
+    ...(rows === undefined ? [] : [table('shared by its commands', rows)]),
+  ];
 }
 
 function describeCommand(found: FoundCommand): string[] {
   const { path, command } = found;
-  const { own, links } = verbs.includes(found) ? withoutShared(optionsOf(found)) : optionsOf(found);
-  const shared = [
-    '### Shared by faults',
-    `Every verb takes ${listOf(sharedLinks)}.`,
-    table('arguments and options', sharedRows),
-  ];
-  const examples = command.examples.replace(/^([A-Z]+)\n\n/gm, '$1\n').trimEnd();
+  const examples = examplesOf(found);
+  const hasOwnExamples = examples !== '' && all.find((other) => examplesOf(other) === examples) === found;
+  // The top of the page gives this exit code.
+  const description = markdown(command.description.replace(/, 2 bad usage(?=\.|, 130)/, ''));
+  const wrapped = `troupe ${wrappedCommands[path]}`;
   return [
     `${path.includes(' ') ? '###' : '##'} troupe ${path}`,
-    `\`${usageOf(found)}\`: ${markdown(command.description)}${links.length > 0 ? ` It also takes ${listOf(links)}.` : ''}`,
-    ...own.map((section) => table(...section)),
-    ...(examples === '' ? [] : [textBlock(examples)]),
-    ...(path === 'fault' ? shared : []),
+    `\`${usageOf(found)}\`: ${path in wrappedCommands ? description.replace(wrapped, linkTo(wrapped)) : description}`,
+    ...('table' in command ? describeGroup(found) : describeOptions(found)),
+    ...(hasOwnExamples ? [textBlock(examples)] : []),
   ];
 }
 
@@ -100,9 +180,14 @@ function formerNames(): HelpRow[] {
 test('the reference of commands is up to date', async () => {
   const page = [
     '# Commands',
-    'This page is generated from the commands by `npm run update`. `troupe help COMMAND` prints the same.',
+    'This page is generated from the commands by `npm run update`. `troupe help COMMAND` prints all options of one command in one place. Every command exits with 2 on bad usage. Arguments that the commands of a group share, such as `TRACE` and `WHOM`, are explained with the group.',
     textBlock(helpOf(root)),
     ...all.flatMap(describeCommand),
+    '## Shared options',
+    ...sharedOptions.flatMap(([heading, rows]) => [
+      `### ${heading[0]!.toUpperCase()}${heading.slice(1)}`,
+      table('options', rows),
+    ]),
     '## Former names',
     'These spellings of earlier releases still work, with the same output and exit code.',
     table('former', formerNames(), 'now'),

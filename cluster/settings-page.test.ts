@@ -35,16 +35,25 @@ function formatRow([name, flag]: [string, Flag<unknown>]): string {
   return `| \`${name}\` | ${formatDefault(flag)} | ${sentence}${values} |`;
 }
 
+function formatRows(flags: Flags): string[] {
+  return Object.entries(flags)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(formatRow);
+}
+
+const formatTable = (rows: readonly string[]) =>
+  ['| flag | default | description |', '| --- | --- | --- |', ...rows].join('\n');
+
+/** The flags of leader election that are the same in every component that has one. They are listed once. */
+const electionRows = components
+  .filter(([, flags]) => 'leader-elect' in flags)
+  .map(([, flags]) => formatRows(flags).filter((row) => row.startsWith('| `leader-elect')))
+  .reduce((shared, rows) => shared.filter((row) => rows.includes(row)));
+
 function formatSection([component, flags]: [string, Flags]): string {
-  const rows = Object.entries(flags).sort(([a], [b]) => (a < b ? -1 : 1));
-  return [
-    `## ${component}`,
-    '',
-    '| flag | default | description |',
-    '| --- | --- | --- |',
-    ...rows.map(formatRow),
-    '',
-  ].join('\n');
+  const own = formatRows(flags).filter((row) => !electionRows.includes(row));
+  const link = 'leader-elect' in flags ? '\nIt also has the flags for [leader election](#leader-election).\n' : '';
+  return `## ${component}\n\n${formatTable(own)}\n${link}`;
 }
 
 test('every flag has a description that stands on its own', () => {
@@ -58,6 +67,11 @@ test('every flag has a description that stands on its own', () => {
 
 test('the page lists every flag as it is defined', async () => {
   const contents = components.map(([name]) => `[${name}](#${name})`).join(' · ');
-  const page = [introduction, `${contents}\n`, ...components.map(formatSection)].join('\n');
+  const page = [
+    introduction,
+    `${contents}\n`,
+    ...components.map(formatSection),
+    `## Leader election\n\n${formatTable(electionRows)}\n`,
+  ].join('\n');
   await expect(page).toMatchFileSnapshot('../docs/reference/settings.md');
 });

@@ -83,7 +83,7 @@ function section(entry: GalleryEntry): string[] {
     `### ${titleOf(entry)}`,
     `[${by}, ${date}](${source}). \`troupe lab outages ${name}\` runs [the story](../../experiments/outages/${name}.yaml).`,
     story.about,
-    `<img src="outages/${name}.svg" width="480" alt="${impact}">`,
+    `<img src="outages/${name}.svg" width="480" alt="Plots without and with the fix">`,
     steps.map(({ atMs, text }, i) => `${i + 1}. ${formatElapsed(atMs).slice(0, -2)} ${text}`).join('\n'),
     facts.map((fact) => `- ${fact}`).join('\n'),
   ];

@@ -122,11 +122,17 @@ function summarizeBody(body: WrittenType): string {
   return code(names.length > 0 ? names.join(', ') : formatType(body).text);
 }
 
+/** Returns whether a message is a reply to this request, and to no other. */
+function isOnlyReplyTo({ type }: MessageType, request: MessageType | undefined): boolean {
+  const requests = messageTypes.filter(({ replies, stream }) => [...replies, ...stream].includes(type));
+  return requests.length === 1 && requests[0] === request;
+}
+
 function internalSection(title: string, messages: readonly MessageType[]): string {
   const files = [...new Set(messages.map(({ file }) => code(file)))];
-  const rows = messages.map((one) => [
+  const rows = messages.map((one, i) => [
     code(one.type),
-    describeMessage(one),
+    isOnlyReplyTo(one, messages[i - 1]) ? one.description : describeMessage(one),
     handlersOf(one.type).join(', '),
     answersOf(one),
     summarizeBody(one.body),
@@ -226,7 +232,7 @@ ${stableSection('system', [], known)}
 
 ## Internal messages
 
-The built-in actors send these to each other. They appear in traces, and faults can select them by type. "Handled by" lists the kinds of actors whose statecharts take the message. Where it is empty, the receiver is the gateway, a host or a story, or nothing acts on it. "Body" lists the names of the fields; their types are in the source.
+The built-in actors send these to each other. They appear in traces, and faults can select them by type. "Handled by" lists the kinds of actors whose statecharts take the message. Where it is empty, the receiver is the gateway, a host or a story, or nothing acts on it. "Body" lists the names of the fields; their types are in the source. A message without a description answers the one above it.
 
 ${internalSections()}
 

@@ -45,10 +45,9 @@ export const mountPointsOf = memoizeByObject((config: ContainerConfig): readonly
 /** Returns the path below a directory, which is empty for the directory itself; undefined if it is elsewhere. */
 export function pathBelow(directory: string, path: string): string | undefined {
   if (directory === '/' || directory === '') return path.replace(/^\//, '');
-  if (!path.startsWith(directory)) return undefined;
-  return path.length === directory.length || path[directory.length] === '/'
-    ? path.slice(directory.length + 1)
-    : undefined;
+  const { length } = directory;
+  if (path.length <= length) return path === directory ? '' : undefined;
+  return path[length] === '/' && path.startsWith(directory) ? path.slice(length + 1) : undefined;
 }
 
 /** Joins two parts of a path, of which either may be empty. */

@@ -3,6 +3,7 @@
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { attributesKey } from '../../../../protocol/files/changes.ts';
 import type { FileContent } from '../../../../protocol/files/file-content.ts';
+import { memoizeByObject } from '../../../../protocol/memoize.ts';
 import type { ContainerInput } from '../../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { writeHostsFile } from '../../../network/resolver/hosts-file.ts';
@@ -44,8 +45,13 @@ function isHidden(config: ContainerConfig, path: string): boolean {
   return (kind ?? volume) !== undefined;
 }
 
+const mountsVolumeTwice = memoizeByObject(
+  ({ volumes = {} }: ContainerConfig) => new Set(Object.values(volumes)).size < Object.keys(volumes).length,
+);
+
 /** Returns the path under which `written` has a file. A container may see a file of a volume at several. */
 export function firstPathOf(config: ContainerConfig, key: string): string {
+  if (!mountsVolumeTwice(config)) return key;
   const isAttributes = key.endsWith('/\0');
   const inVolume = volumePathOf(config, isAttributes ? key.slice(0, -2) : key);
   const path = inVolume && pathsInContainer(config, inVolume.volume, inVolume.path)[0];

@@ -77,6 +77,7 @@ test.each([
     'b/db, which a/app depends on, needs cgo',
   ],
   ['# b/top\ntop.go:3:1: undefined: open', 'b/top, which a/app depends on, does not support WebAssembly'],
+  ['# b/top\ntop.go:3:1: undefined: corev1.Removed', 'b/top uses a name that another package lacks'],
   ['# a/app\n./main.go:3:1: undefined: syscall.Mount', 'a/app does not support WebAssembly'],
   ['# a/app\n./main.go:3:1: undefined: typo', 'a/app does not compile:\n      ./main.go:3:1: undefined: typo'],
   ['go: updates to go.mod needed', 'go build failed:\n      go: updates to go.mod needed'],

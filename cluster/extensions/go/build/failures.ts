@@ -35,8 +35,13 @@ export function explainFailure(output: string, packages: readonly GoPackage[]): 
     failed.linuxFiles?.some((file) => !filesOf(failed).includes(file)) && !failed.hasFallenBack
       ? /undefined|undeclared/
       : /undefined: (syscall|unix)\.|type \*?syscall\./;
-  if (!failed.Module?.Main || errors.some((line) => lacksName.test(line)))
-    return notPortable(failed, packages, `:${quote(errors)}`);
+  const isOfPlatform = errors.some((line) => lacksName.test(line));
+  if (!failed.Module?.Main && !isOfPlatform && errors.some((line) => /undefined: \w+\.[A-Z]/.test(line)))
+    return new BuildFailure(
+      `${failed.ImportPath} uses a name that another package lacks:\n${quote(errors)}`,
+      `if "go build" fails too, choose versions that fit together; otherwise ${leaveOut}`,
+    );
+  if (!failed.Module?.Main || isOfPlatform) return notPortable(failed, packages, `:${quote(errors)}`);
   return new BuildFailure(`${failed.ImportPath} does not compile:${quote(errors)}`, 'correct these errors');
 }
 

@@ -11,6 +11,7 @@ import { AutoscalerCheck } from './autoscalers.ts';
 import { describeHang, findMissing } from './deployment-steps.ts';
 import { type DeploymentProblem, type DeploymentReport, findingsOfHarms, notSimulated } from './harm.ts';
 import { findLostRequests } from './lost-requests.ts';
+import { findNewNeeds } from './new-needs.ts';
 import { findPruned } from './pruned-objects.ts';
 import { findRefusals, type Refusals } from './refusals.ts';
 import { idOf, mention, type Release, type ReleaseInput, readRelease } from './release.ts';
@@ -65,6 +66,9 @@ class UpdateCheck {
     [this.#head, this.#base, this.#releases, this.#reports] = [head, base, releases, reports];
     this.#refusals = findRefusals(...releases, [...base.manifests, ...head.manifests]);
     this.#add(this.isRefused ? this.#refusals : findPruned(base, head, releases, this.#refusals.recreated));
+    const absent = new Set(findNewNeeds(...releases).flatMap((need) => (need.isMissing ? [] : mention(need))));
+    if (absent.size > 0)
+      this.warnings.push(`New pods start only if the cluster already has ${listWords([...absent], 3)}.`);
   }
 
   get isRefused(): boolean {
@@ -114,7 +118,7 @@ class UpdateCheck {
     const back = this.#refusalsOfRollback();
     if (run === undefined) return {};
     const outcomeOf = (own: UpdateRun, { harms }: Refusals, sinceMs = 0): DeployOutcome => ({
-      end: harms.length > 0 ? 'refused' : own.stuck ? 'hangs' : 'completes',
+      end: harms.length > 0 && !own.stuck?.holdsUpWaves ? 'refused' : own.stuck ? 'hangs' : 'completes',
       ...(transition.flows.length > 0 && {
         lostSeconds: Math.max(...transition.flows.map((flow) => lostSecondsOf(own, flow, sinceMs))),
       }),

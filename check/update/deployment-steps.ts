@@ -18,6 +18,8 @@ export type LiveObjects = ReadonlyMap<string, KubernetesObject>;
 /** A step that waits for an object, and what the cluster has by then. */
 export interface DeployerWait {
   readonly subject: Manifest;
+  /** Whether a later wave waits for it. A refusal, which is in the last wave, is then never reached. */
+  readonly holdsUpWaves: boolean;
   readonly live: LiveObjects;
 }
 
@@ -57,7 +59,7 @@ export function stepsOfWaves(
       .filter((one) => one.object.kind !== 'PersistentVolumeClaim' || !live.has(idOf(one)))
       .map(({ object }) => object),
   );
-  for (const { applied = [], deleted = [], awaited = [] } of waves) {
+  for (const [i, { applied = [], deleted = [], awaited = [] }] of waves.entries()) {
     const due = applied.filter((one) =>
       isTask(one) ? awaited.includes(one) : !(live.has(idOf(one)) && settingsFor(deployer, one.object).onlyCreates),
     );
@@ -74,7 +76,7 @@ export function stepsOfWaves(
       if (object === undefined || withinMs === undefined || !touched.has(idOf({ object }))) continue;
       const step = { after: '1s', when: { ready: idOf({ object }) }, within: formatMs(withinMs) };
       steps.push(step);
-      waits.set(step, { subject, live: new Map(live) });
+      waits.set(step, { subject, holdsUpWaves: i < waves.length - 1, live: new Map(live) });
     }
   }
   return { steps, waits, live };
@@ -100,6 +102,13 @@ export function describeHang(what: string, wait: DeployerWait, to: SimulatedRele
   const { deployer, objects, hooks } = to.release;
   const missing = findMissing(wait, to);
   const hang = { subject, isLasting: true };
+  if (missing !== undefined && to.missing.has(idOf(missing)))
+    return {
+      ...hang,
+      headline: `${what} hangs: ${mention(subject)} needs ${mention(missing)}, which neither commit has.`,
+      explanation: 'It replaces a ConfigMap of the files, and no new pod starts without it.',
+      advice: 'Correct its name, or add it. If something else creates it, accept the finding.',
+    };
   if (missing !== undefined) {
     const isLater = objects.has(idOf(missing)) || (isTask(subject) && hooks.some((one) => idOf(one) === idOf(missing)));
     return {

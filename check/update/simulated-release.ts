@@ -9,6 +9,7 @@ import type { KubernetesObject } from '../../protocol/objects.ts';
 import { replacementMs } from '../scenarios/scenario.ts';
 import { withoutValues } from '../setup/played-objects.ts';
 import type { TestBed } from '../setup/test-bed.ts';
+import { findNewNeeds } from './new-needs.ts';
 import { dataKeysOf, idOf, isTask, needsOf, type Release } from './release.ts';
 
 const isConfiguration = ({ object }: Pick<Manifest, 'object'>) => /^(ConfigMap|Secret)$/.test(object.kind);
@@ -33,6 +34,8 @@ export class SimulatedRelease {
   readonly #ofBed: ReadonlyMap<string, Manifest>;
   readonly #written: ReadonlyMap<string, Manifest>;
   readonly #needed: ReadonlySet<string>;
+  /** What the files should have, and do not. It gets no placeholder. */
+  readonly missing: ReadonlySet<string>;
 
   constructor(release: Release, bed: TestBed, before?: SimulatedRelease) {
     [this.release, this.bed, this.#before] = [release, bed, before];
@@ -40,6 +43,12 @@ export class SimulatedRelease {
     this.#ofBed = new Map(bed.objects.map((one) => [idOf(one), one]));
     this.#written = new Map(all.map((one) => [idOf(one), one]));
     this.#needed = new Set(all.flatMap(needsOf).map(idOf));
+    this.missing = new Set(
+      before &&
+        findNewNeeds(before.release, release)
+          .filter(({ isMissing }) => isMissing)
+          .map(idOf),
+    );
   }
 
   /** The objects that the files do not have: placeholders, and those of the test bed itself. And all Namespaces. */
@@ -92,7 +101,7 @@ export class SimulatedRelease {
   }
 
   #isWritten(id: string): boolean {
-    return this.#written.has(id) || this.#before?.release.objects.has(id) === true;
+    return this.#written.has(id) || this.missing.has(id) || this.#before?.release.objects.has(id) === true;
   }
 
   /** What the base needed and did not have in its files is in the cluster anyway. */

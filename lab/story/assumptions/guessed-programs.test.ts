@@ -160,6 +160,22 @@ describe('programs', () => {
   });
 });
 
+test.each([
+  ['5s', []],
+  ['25s', ['fields:type']],
+])('a load balancer is named only if the cloud has refused to create it (at %s)', (at, items) => {
+  const spec = { type: 'LoadBalancer', ports: [{ port: 80 }] };
+  const outcome = play([], {
+    cluster: { certificates: { 'cloud.conf': '20s' } },
+    story: [
+      { at, apply: { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec } },
+      { at: '30s', join: { count: 1 } },
+    ],
+    end: '45s',
+  });
+  expect(itemsOf(outcome).filter((item) => item.startsWith('fields'))).toEqual(items);
+});
+
 describe('connections to the API servers', () => {
   const apiServer = { component: 'kube-apiserver', replica: 0 };
 

@@ -5,6 +5,7 @@
  * Its queue has keys of Services, and one for the nodes behind all load balancers.
  */
 
+import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import {
   cleanupFinalizer,
@@ -43,6 +44,8 @@ import { hostAddressesOf, hostsOf, isIncluded } from './hosts.ts';
 
 /** A load balancer of the cloud. */
 interface Balancer {
+  /** Whether the last request to the cloud was the one that creates it. */
+  readonly isNew?: boolean;
   /** Its Service, as it was when the load balancer was made or changed. */
   readonly service: Service;
   readonly address: string;
@@ -244,7 +247,8 @@ const inOrder = { resends: 'data', connection: 'cloud' } as const;
 function setBalancer(self: BalancerSelf, key: string, balancer: Balancer): void {
   const { known } = self.state;
   const { address, hosts, behaviour } = balancer;
-  known.balancers.set(key, balancer);
+  const isNew = !known.balancers.has(key) && !balancer.service.status?.loadBalancer?.ingress?.length;
+  known.balancers.set(key, { ...balancer, isNew });
   const names = [...hosts.keys()];
   const addresses = behaviour.probe && !behaviour.usesPods && { hostAddresses: hostAddressesOf(known.nodes, names) };
   const body = { service: key, address, hosts: names, ...behaviour, ...addresses };
@@ -261,6 +265,11 @@ function handleRefusal(self: BalancerSelf, { body }: SendFailed): void {
   const key = (body.body as BalancerSet['body']).service;
   const service = known.services.objects.get(key);
   if (service !== undefined) fail(self, service, 'failed to ensure load balancer: the cloud refused the connection');
+  if (service !== undefined && known.balancers.get(key)?.isNew) {
+    const { name } = service.metadata;
+    const text = `the cloud refused to create the load balancer of ${name}, but the Service gets an address anyway; a real one stays pending`;
+    reportOmission(self, { name: 'fields', subject: 'type', owner: `Service/${name}`, text });
+  }
   const refusals = known.refusals.get(key) ?? 0;
   known.refusals.set(key, refusals + 1);
   addAfter(queue, key, Math.min(retryMsMin * 2 ** refusals, retryMsMax), self.monotonic());

@@ -126,7 +126,7 @@ class DrillSession {
     await this.#shown.openPage();
     this.#announce();
     if (this.#options.waitsForEnter) {
-      // They end counted from the start of the cluster.
+      // They must not expire before the drill.
       const pauses = this.#story.story.cluster?.certificates !== undefined;
       if (pauses) engine.time.pause();
       this.#output.advise(`Press Enter to begin${pauses ? '; until then the cluster is paused' : ''}.`);

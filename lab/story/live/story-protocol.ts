@@ -75,6 +75,8 @@ export interface StoryPlan {
   readonly images: readonly RegistryImage[];
   readonly checksInvariants: boolean;
   readonly isOnlyHost: boolean;
+  /** Whether the story gives lifetimes of certificates. They are those of the cluster. */
+  readonly hasCertificates?: boolean;
   /** The level at which the hosts record; undefined where they do not. */
   readonly level: TraceLevel | undefined;
 }

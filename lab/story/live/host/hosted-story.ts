@@ -7,6 +7,7 @@ import { type HostCall, type HostReport, realNow, type StoryHost, type StoryPlan
 import { HostCalls } from './host-calls.ts';
 import { HostObserver } from './host-observer.ts';
 import { HostRecording } from './host-recording.ts';
+import { reissueCertificates } from './story-certificates.ts';
 import { useImages } from './story-images.ts';
 import { TriggerStops } from './trigger-stops.ts';
 
@@ -29,6 +30,7 @@ export class HostedStory {
     this.#cluster = cluster;
     this.#recording = plan.level && new HostRecording(cluster.engine, faults.host, plan.level);
     this.#restoreImages = useImages(cluster, plan.images);
+    if (plan.hasCertificates) reissueCertificates(cluster.engine, cluster.spec.certificates ?? {});
     this.#observer = new HostObserver(cluster.engine, plan);
     this.#stops = new TriggerStops(cluster.engine, (event) => this.#observer.add(event));
     this.#calls = new HostCalls(host, plan.seed, {

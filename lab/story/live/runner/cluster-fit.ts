@@ -121,7 +121,7 @@ export function findDifferences(story: Story, { spec, hosts, etcd }: FoundCluste
   if (wanted.certificates !== undefined)
     caveats.push({
       name: 'certificates',
-      text: 'certificates end counted from the start of the cluster, not of the story',
+      text: 'certificates were reissued for the story; if one had expired before, its effects may have lasted',
     });
   return caveats;
 }

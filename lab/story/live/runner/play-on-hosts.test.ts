@@ -49,6 +49,18 @@ expect:
     expect(next.passed).toBe(true);
   });
 
+  test('counts the lifetime of a certificate from its own start, not from that of the cluster', () => {
+    const cluster = 'cluster: { certificates: { scheduler.conf: 30s } }\n';
+    const pod = (name: string) =>
+      `{ apiVersion: v1, kind: Pod, metadata: { name: ${name} }, spec: { containers: [{ name: a, image: a }] } }`;
+    const site = siteFor(cluster);
+    site.play(storyOf(`${cluster}end: 20s`));
+    const story = storyOf(`${cluster}story: [{ at: 20s, apply: ${pod('early')} }, { at: 35s, apply: ${pod('late')} }]
+end: 45s
+expect: [{ ready: pod/early }, { ready: pod/late }]`);
+    expect(site.play(story).verdicts.map(({ holds }) => holds)).toEqual([true, false]);
+  });
+
   test('starts its traffic when the routes exist on all hosts', () => {
     const traffic = 'traffic: [{ name: visitors, to: "http://web/", rate: 30/s }]';
     const story = storyOf(`${web}${traffic}\nend: 8s\nexpect: [{ traffic: { success: "100%" } }]`);

@@ -100,6 +100,7 @@ function planOf(
     images: [...(story.cluster?.images ?? []), ...spec.images],
     checksInvariants: options.isWatched,
     level: options.level,
+    hasCertificates: story.cluster?.certificates !== undefined,
     isOnlyHost: hosts.length === 1,
   };
 }

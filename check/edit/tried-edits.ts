@@ -47,9 +47,13 @@ export class TriedEdits {
       const diff = [...texts].flatMap(([file, text]) =>
         shortHunks(this.#sources.textOf(file) ?? '', text).map((hunk) => ({ file, ...hunk })),
       );
+      const isShown = !diff.some((hunk) => mayRevealSecret(this.#sources.textOf(hunk.file) ?? '', hunk));
       const made = new Set(changes.map(changeKey));
       const marked = fix.changes.map((one): Change => (made.has(changeKey(one)) ? one : { ...one, isAdvice: true }));
-      return { ...finding, fix: { ...fix, changes: marked, diff, ...(alsoChanges.length > 0 && { alsoChanges }) } };
+      return {
+        ...finding,
+        fix: { ...fix, changes: marked, ...(isShown && { diff }), ...(alsoChanges.length > 0 && { alsoChanges }) },
+      };
     };
     return { ...report, findings: report.findings.map(placed), questions: report.questions.map(placed) };
   }
@@ -109,4 +113,19 @@ export class TriedEdits {
     }
     return others;
   }
+}
+
+/** A longer line may hold whole objects, as in JSON without line breaks. */
+const quotedLineMax = 300;
+
+/** Returns whether a hunk quotes a long line, or one of a document with a Secret. Its fix is then shown as fields. */
+function mayRevealSecret(text: string, { line, lines }: ReturnType<typeof shortHunks>[number]): boolean {
+  const quoted = lines.filter(({ sign }) => sign !== '+');
+  if (quoted.some((one) => one.text.length > quotedLineMax)) return true;
+  let first = 1;
+  return text.split(/\n(?=---)/).some((document) => {
+    const from = first + Number(/^---\s*\n/.test(document));
+    first += document.split('\n').length;
+    return from < line + quoted.length && line < first && /\bkind["']?:\s*["']?Secret\b/.test(document);
+  });
 }

@@ -63,3 +63,29 @@ test.each<[string, RepositoryTexts, files: string[], alsoChanges?: string[]]>([
   expect(fix?.diff?.map(({ file }) => relative(choice.index?.root ?? '', file))).toEqual(files);
   expect([fix?.alsoChanges, fix?.changes[0]?.isAdvice === true]).toEqual([alsoChanges, files.length === 0]);
 });
+
+const secret = 'apiVersion: v1\nkind: Secret\nmetadata: { name: login }\nstringData: { password: CANARY }\n';
+const deployment = `apiVersion: apps/v1
+kind: Deployment
+metadata: { name: web }
+spec:
+  selector: { matchLabels: { app: web } }
+  template:
+    metadata: { labels: { app: web } }
+    spec: { containers: [{ name: web, image: web }] }
+  replicas: 1
+`;
+const itemOf = (text: string) => `- ${text.trimEnd().replaceAll('\n', '\n  ')}\n`;
+
+test.each([
+  ['another document', `${deployment}---\n${secret}`, true],
+  ['the same list', `apiVersion: v1\nkind: List\nitems:\n${itemOf(deployment)}${itemOf(secret)}`, false],
+])('a fix has a diff unless that may quote a Secret: one in %s', (_, text, hasDiff) => {
+  const choice = choiceIn({ 'app/a.yaml': text });
+  const head = choice.read(choice.ofProduction[0]);
+  const { position } = head.manifests.find(({ kind }) => kind.kind === 'Deployment')!;
+  const fix = { changes: [{ ...changeOf('web', '', 'spec.replicas', 2), position }], result: '' };
+  const edits = new TriedEdits(choice, head, new RenderedSources(head.files, undefined));
+  const [finding] = edits.place(reportOf([findingOf('node/web', 5, 9, { fix })])).findings;
+  expect(finding?.fix?.diff?.length).toBe(hasDiff ? 1 : undefined);
+});

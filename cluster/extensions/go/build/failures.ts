@@ -38,7 +38,7 @@ export function explainFailure(output: string, packages: readonly GoPackage[]): 
   const isOfPlatform = errors.some((line) => lacksName.test(line));
   if (!failed.Module?.Main && !isOfPlatform && errors.some((line) => /undefined: \w+\.[A-Z]/.test(line)))
     return new BuildFailure(
-      `${failed.ImportPath} uses a name that another package lacks:\n${quote(errors)}`,
+      `${failed.ImportPath} uses a name that another package lacks:${quote(errors)}`,
       `if "go build" fails too, choose versions that fit together; otherwise ${leaveOut}`,
     );
   if (!failed.Module?.Main || isOfPlatform) return notPortable(failed, packages, `:${quote(errors)}`);

@@ -171,7 +171,7 @@ test.each<[string, Deployer, Edits, Edits, string, RegExp]>([
     config('a'),
     { 'container.envFrom.0.configMapRef.name': 'b' },
     'hangs, completes',
-    /^new: .*the ConfigMap b, which neither commit has/,
+    /^new: .*the ConfigMap b, which neither commit has.*\nNew pods start only if/,
   ],
   [
     'a Secret from elsewhere',

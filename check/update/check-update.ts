@@ -66,7 +66,7 @@ class UpdateCheck {
     [this.#head, this.#base, this.#releases, this.#reports] = [head, base, releases, reports];
     this.#refusals = findRefusals(...releases, [...base.manifests, ...head.manifests]);
     this.#add(this.isRefused ? this.#refusals : findPruned(base, head, releases, this.#refusals.recreated));
-    const absent = new Set(findNewNeeds(...releases).flatMap((need) => (need.isMissing ? [] : mention(need))));
+    const absent = new Set(findNewNeeds(...releases).map((need) => mention(need)));
     if (absent.size > 0)
       this.warnings.push(`New pods start only if the cluster already has ${listWords([...absent], 3)}.`);
   }

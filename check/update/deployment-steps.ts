@@ -106,7 +106,7 @@ export function describeHang(what: string, wait: DeployerWait, to: SimulatedRele
     return {
       ...hang,
       headline: `${what} hangs: ${mention(subject)} needs ${mention(missing)}, which neither commit has.`,
-      explanation: 'It replaces a ConfigMap of the files, and no new pod starts without it.',
+      explanation: 'The old pods used a ConfigMap from these manifests. No new pod starts without this one.',
       advice: 'Correct its name, or add it. If something else creates it, accept the finding.',
     };
   if (missing !== undefined) {

@@ -131,6 +131,9 @@ export class ProcessCourses {
     atMs: number,
   ): void {
     if (isProcess(address)) this.machines.set(address, machine);
+    // A recording of a running cluster has only the actors that did something.
+    const node = nodeOf(address);
+    if (node !== undefined) this.hostsOfNodes.set(node, host);
     if (
       (isProcess(address) || kind === 'registry') &&
       podOf(address) === undefined &&
@@ -139,9 +142,7 @@ export class ProcessCourses {
       getOrCreate(this.lives, address, () => []).push({ atMs, origin: undefined, isUp: true });
     if (kind === 'kube-controller-manager')
       this.controllerFlags = (input as { config: Record<string, unknown> }).config;
-    else if (kind === 'network') {
-      this.hostsOfNodes.set(nodeOf(address) ?? '', host);
-    } else if (kind === 'pause' && atMs >= 0)
+    else if (kind === 'pause' && atMs >= 0)
       this.#objects.addAddress(uidOf(address), (input as { ip: string }).ip, atMs);
     else if (kind === 'container') {
       const own = input as ContainerInput;

@@ -1,5 +1,6 @@
 /** Sorts the links of explanations into the three parts of an answer. The result is plain data. */
 
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import type { Cause, CauseChain } from '../../protocol/reasons/cause.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
@@ -37,6 +38,8 @@ export function nameEvents(events: readonly OutsideEvent[]): NamedEvent {
 /** Makes one answer of several explanations. Each adds only the events and the kinds of links that are new. */
 export function answerOf(headline: string, explanations: readonly Explanation[]): WhyAnswer {
   const [trigger, mechanism, lasted]: [CauseLink[], CauseLink[], CauseLink[]] = [[], [], []];
+  /** The events that are left out, by the link that stands for them. */
+  const unnamed = new Map<CauseLink, Set<string>>();
   const add = (part: CauseLink[], isMeant: (link: CauseLink) => boolean) => {
     for (const { links } of explanations) {
       const codes = new Set(part.map(({ code }) => code));
@@ -50,7 +53,10 @@ export function answerOf(headline: string, explanations: readonly Explanation[])
         const isNew = event
           ? alike.length < alikeEventsMax
           : !codes.has(code) && (alike.length === 0 || code === 'call');
-        if (isNew && !told.some((one) => one.text === text || (event && one.event === event))) part.push(link);
+        if (told.some((one) => one.text === text || (event && one.event === event))) continue;
+        const last = alike.findLast((one) => one.event && part.includes(one));
+        if (isNew) part.push(link);
+        else if (event && last) getOrCreate(unnamed, last, () => new Set<string>()).add(text);
       }
     }
   };
@@ -59,7 +65,11 @@ export function answerOf(headline: string, explanations: readonly Explanation[])
   if (mechanism.length === 0) add(mechanism, ({ role }) => role === 'detail');
   add(lasted, ({ role }) => role === 'lasted');
   trigger.sort((a, b) => (a.event?.atMs ?? 0) - (b.event?.atMs ?? 0));
-  const named = ({ role, event, ...cause }: CauseLink) => ({ ...cause, ...(event && { event: nameEvents([event]) }) });
+  const named = (link: CauseLink) => {
+    const [{ role, event, ...cause }, more] = [link, unnamed.get(link)?.size];
+    const text = more ? `${cause.text} And ${more} more.` : cause.text;
+    return { ...cause, text, ...(event && { event: nameEvents([event]) }) };
+  };
   return { headline, trigger: trigger.map(named), mechanism: mechanism.map(named), lasted: lasted.map(named) };
 }
 

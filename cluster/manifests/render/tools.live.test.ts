@@ -1,5 +1,6 @@
 /** Charts and Kustomize folders with the real Helm and kubectl. */
 
+import { relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { writeTar } from '../../../actors/programs/shell/tar-format.ts';
@@ -8,7 +9,7 @@ import { repositoryDisk } from '../../files/repository-disk.ts';
 import { type TreeContents, temporaryTree } from '../../testing/temporary-tree.ts';
 import { readYaml } from '../yaml-text.ts';
 import { readManifestFile } from './read-manifest-file.ts';
-import type { RenderOptions } from './render-options.ts';
+import type { Gaps, RenderOptions } from './render-options.ts';
 
 const chartFile = (name: string, more = '') => `apiVersion: v2\nname: ${JSON.stringify(name)}\nversion: 1.0.0\n${more}`;
 const showing = (expression: string) => `apiVersion: v1\nkind: ConfigMap\ndata: { shown: {{ ${expression} | quote }} }`;
@@ -119,6 +120,15 @@ test('a schema is applied, unless it refers to files', () => {
     'cannot be rendered',
   );
   expect(withSchema({ $ref: 'file:///nowhere.json' })()).toBe('1');
+});
+
+test('bad YAML in a Kustomize folder is named by a relative path, if the folder was', () => {
+  const at = temporaryTree({ 'kustomization.yaml': 'resources: [a.yaml]', 'a.yaml': 'kind: a\n  b: c' });
+  const folder = relative('.', at());
+  const gaps = { fill: (text: string) => text } as Gaps;
+  expect(() => readManifestFile(folder, repositoryDisk([folder]), { gaps })).toThrow(
+    expect.objectContaining({ path: `${folder}/a.yaml`, line: 1 }),
+  );
 });
 
 test('Kustomize takes no folder for an option, and runs nothing through git', () => {

@@ -3,7 +3,7 @@
  * Helm a copy of the chart under a name of ours.
  */
 
-import { basename, join, resolve } from 'node:path';
+import { basename, isAbsolute, join, relative, resolve } from 'node:path';
 import type { TarFile } from '../../../actors/programs/shell/tar-format.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';
 import { releaseOf } from '../../../protocol/versions.ts';
@@ -54,7 +54,8 @@ export function runKustomize(folder: string, files: Files, options: RenderOption
   if (result === undefined || 'text' in result || options.gaps === undefined) return result;
   const second = buildCopy(options);
   if (second !== undefined && 'text' in second) return second;
-  if (/\byaml: /.test(result.error)) throwSyntaxError(paths, files, result.error);
+  const asGiven = (path: string) => (isAbsolute(folder) ? path : relative('.', path));
+  if (/\byaml: /.test(result.error)) throwSyntaxError(paths.map(asGiven), files, result.error);
   return result;
 }
 

@@ -69,8 +69,12 @@ function numberFor(steps: readonly string[]): number | undefined {
   return replicaCount.test(field) || (steps.length === 2 && /vailable$/.test(field)) ? 1 : undefined;
 }
 
+/** What `helm create` writes. It stays in many charts, whose pipelines set the real image with `--set`. */
+const scaffoldImage = 'nginx:1.16.0';
+
 /** Returns an image that can be pulled. Its name stays where it can, since it tells what the program is. */
 function usableImage(image: string, gaps: PipelineGaps): string {
+  if (image === scaffoldImage) return gaps.standIn(`default image ${image} of helm create`);
   const [named = '', digest] = image.split('@');
   const colon = named.lastIndexOf(':') > named.lastIndexOf('/') ? named.lastIndexOf(':') : named.length;
   const [name, tag] = [named.slice(0, colon), named.slice(colon + 1)];

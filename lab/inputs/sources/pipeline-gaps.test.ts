@@ -33,6 +33,8 @@ test.each([
   ['redis@${DIGEST}', 'redis:some-tag'],
   ['{{ registry }}/redis:{{ .Tag }}', 'some-registry/redis:some-tag'],
   ['redis:<%= sha %>', 'redis:some-sha'],
+  ['nginx:1.16.0', 'some-default'],
+  ['nginx:1.16.1', 'nginx:1.16.1'],
   ['IMAGE_PLACEHOLDER', 'some-image:some-tag'],
 ])('the image %s is played as %s', (image, played) => {
   const found = read({ 'a.yaml.tpl': deployment({ image }) });

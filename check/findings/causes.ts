@@ -9,6 +9,7 @@ import { detailed, presentCauses } from '../../protocol/reasons/cause-words.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import { keepsData } from '../fixes/choices.ts';
 import { neededWaitOf, remedies } from '../fixes/remedies.ts';
+import { isDeath } from '../report/dead-nodes.ts';
 import type { Loss } from '../scenarios/losses.ts';
 import type { PlayedScenario } from '../scenarios/scenario-player.ts';
 import { disksOf } from '../setup/disks.ts';
@@ -65,7 +66,7 @@ export function causeOf(weakness: Weakness): Diagnosis {
       advice: 'Raise its CPU limit, or make requests cheaper.',
     };
   if (harsh.isUnfinished) return causeOfLasting(weakness);
-  if ((scenario === 'node' || scenario === 'zone') && !harsh.wasEmpty)
+  if (isDeath(scenario) && !harsh.wasEmpty)
     return {
       mechanism: [presentCauses.staleEndpoint('The dead pod')],
       advice: 'Let its callers use a Service that lists only ready pods.',
@@ -187,10 +188,9 @@ function causeOfLasting({ scenario, workload, harsh, bed }: Weakness): Diagnosis
       ],
       advice: 'Remove that from its nodeName, nodeSelector or node affinity.',
     };
-  const isDeath = scenario === 'node' || scenario === 'zone';
   const [disk] = disksOf(workload, bed.checked.manifests);
   if (kind !== 'StatefulSet' && scenario !== 'drain' && disk !== undefined)
-    return isDeath
+    return isDeath(scenario)
       ? {
           mechanism: [
             {
@@ -238,7 +238,7 @@ function causeOfLasting({ scenario, workload, harsh, bed }: Weakness): Diagnosis
           : 'Let the budget allow one eviction.',
     };
   }
-  if (kind === 'StatefulSet' && isDeath)
+  if (kind === 'StatefulSet' && isDeath(scenario))
     return {
       mechanism: [detailed(presentCauses.oneAtATime('Its StatefulSet'), ', which a dead node never confirms')],
       advice: removeDeadNodes,

@@ -6,6 +6,7 @@ import type { VerifiedFix } from '../fixes/fix-search.ts';
 import { requestedPortOf } from '../fixes/remedies.ts';
 import type { RankedFinding } from '../report/certainty.ts';
 import type { Fix } from '../report/check-report.ts';
+import { isDeath } from '../report/dead-nodes.ts';
 import { slowerByMs } from '../scenarios/known-figures.ts';
 import { disksOf, isSurelyAttached } from '../setup/disks.ts';
 import { isOptional } from '../setup/flows.ts';
@@ -139,15 +140,14 @@ export function describeFix(weakness: Weakness, fix: VerifiedFix | undefined, is
   const changes = scenario === 'rollout' ? fix.forRollout : fix.changes;
   const count = new Set(changes.map(({ title }) => title)).size;
   const withIt = count === 1 ? 'With it' : count === 2 ? 'With both' : 'With all of these';
-  const isDeath = scenario === 'node' || scenario === 'zone';
   const noticed =
     harsh.flow?.call?.protocol === 'grpc'
       ? 'until Kubernetes notices, if its callers send gRPC keepalive pings'
       : 'until Kubernetes notices';
-  const [least = 0, most = 0] = (isDeath && fix.deadNodeLoss) || [];
+  const [least = 0, most = 0] = (isDeath(scenario) && fix.deadNodeLoss) || [];
   const left = most > 0 ? `${formatRange(least, most)} of requests` : 'some requests';
   const hasEviction = onEviction !== undefined && fix.cured.has('pod');
-  const needsShutdown = isAbrupt && (hasEviction || !(isDeath || scenario === 'load'));
+  const needsShutdown = isAbrupt && (hasEviction || !(isDeath(scenario) || scenario === 'load'));
   // A drain also moves the other workloads, whose losses are findings of their own.
   const whose = scenario === 'drain' && bed.workloads.length > 1 ? ` because of ${workload.name}` : '';
   const none = `${fix.hasStray ? 'at most one request of a run failed' : 'no request failed'}${whose}`;
@@ -159,7 +159,7 @@ export function describeFix(weakness: Weakness, fix: VerifiedFix | undefined, is
     requestedPortOf(workload, bed.checked);
   const isGuessed = Boolean(port) && !workload.main.ports?.some(({ containerPort }) => containerPort === port);
   const sentences = [
-    isDeath
+    isDeath(scenario)
       ? `${withIt}, a dead node still costs ${left}, ${noticed}.`
       : `${withIt}, ${isBlocked ? `the ${scenario} finished` : failed}.`,
     hasEviction && `In an eviction, ${failed}.`,

@@ -47,6 +47,12 @@ describe('the terminal', () => {
     expect(text).toMatch(/2-9s +at risk\?\nUnlisted losses/);
   });
 
+  test('does not say that a dead node cost nothing at the base', () => {
+    const base = reportOf([], { results: [findingOf('node/ui', 0, 0)] });
+    const text = printed(compareWithBase(reportOf([findingOf('node/ui', 300, 330)]), base, main));
+    expect(text).toContain('At the base, it recovered within 90 s.');
+  });
+
   test('has the weakest point in full, and the rest in short', () => {
     expect(printed(report)).toMatchInlineSnapshot(`
       "Judged 3 workloads and no calls between them. Clients enter at ui.
@@ -62,9 +68,10 @@ describe('the terminal', () => {
         With both, no request failed.
 
       FAILS FOR   rollout   pod     node       zone
-      ui          5-29s                        0s
+      ui          5-29s                        <90s
       cart        0-1s?     2-12s
       db                            300-330s
+      <90s: some requests can fail until Kubernetes notices a dead node.
 
       Also found:
         pod/cart  Requests to cart fail for 2 to 12 seconds.

@@ -3,6 +3,7 @@
 import type { ComparedReport } from '../report/base.ts';
 import { largestFirst } from '../report/certainty.ts';
 import { type ScenarioName, type ScenarioResult, scenarioNames } from '../report/check-report.ts';
+import { isDeath, noticedMs } from '../report/dead-nodes.ts';
 import { formatLoss, scenarioRules } from './sentences.ts';
 
 export interface ResultTable {
@@ -21,6 +22,13 @@ export interface MatrixCell {
   readonly key?: string;
 }
 
+/** Where a Service has other pods, what a dead node costs at first is not counted. That is not the same as no loss. */
+export const recovers: MatrixCell = {
+  text: `recovers within ${noticedMs / 1000} s`,
+  short: `<${noticedMs / 1000}s`,
+  look: 'well',
+};
+
 /** Returns a loss in a few words; empty where nothing is lost. */
 export function costOf({ scenario, loss, isLasting }: ScenarioResult, isShort = false): string {
   const hasLoss = loss.kind > 0 || loss.harsh > 0;
@@ -31,7 +39,7 @@ export function costOf({ scenario, loss, isLasting }: ScenarioResult, isShort = 
 }
 
 /** The rows of several targets are named as their keys are: `web in prod/eu`. */
-export function matrixOf({ results, findings, questions }: ComparedReport): ResultTable {
+export function matrixOf({ results, findings, questions, rehearsal }: ComparedReport): ResultTable {
   const reported = new Map(largestFirst([...findings, ...questions]).map((one) => [one.key, one]));
   const all = new Map<string, ScenarioResult>([...reported, ...results.map((one) => [one.key, one] as const)]);
   const names = scenarioNames.filter((name) => [...all.values()].some(({ scenario }) => scenario === name));
@@ -42,8 +50,11 @@ export function matrixOf({ results, findings, questions }: ComparedReport): Resu
       text: (costOf(result) || without) + mark,
       short: (costOf(result, true) || without) + mark,
     });
+    if (finding === undefined && costOf(result) !== '') return { ...texts(''), look: 'idle' };
+    // A rehearsal watches ready pods, and sends no requests.
+    if (finding === undefined && rehearsal) return { text: 'no finding', short: 'no finding', look: 'well' };
     if (finding === undefined)
-      return costOf(result) === '' ? { text: 'no loss', short: '0s', look: 'well' } : { ...texts(''), look: 'idle' };
+      return isDeath(result.scenario) ? recovers : { text: 'no loss', short: '0s', look: 'well' };
     const isQuestion = finding.question !== undefined;
     const look = finding.accepted !== undefined ? 'idle' : isQuestion ? 'waiting' : 'wrong';
     // What is only suspected to be wrong is not called broken.

@@ -7,6 +7,7 @@ import { describeFix, formatLine } from '../edit/fix-text.ts';
 import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings, isPartial } from '../report/base.ts';
 import { isCertain, type RankedFinding } from '../report/certainty.ts';
 import type { DeployOutcome, ListedTarget, Obstacle, ScenarioName, ScenarioResult } from '../report/check-report.ts';
+import { isDeath, noticedMs } from '../report/dead-nodes.ts';
 import { describeRehearsal, describeTwin } from './cluster-sentences.ts';
 
 /** Each scenario as a rule: what a finding of it means, and what is played. */
@@ -200,14 +201,19 @@ export function describeQuestion({ question, isChoice }: RankedFinding): string 
 }
 
 /** Returns the sentences that explain a finding. */
-export function detailsOf({ explanation, chain, isAssumed, sinceBase, baseLoss, loss }: ComparedFinding): string[] {
+export function detailsOf(finding: ComparedFinding): string[] {
+  const { explanation, chain, isAssumed } = finding;
   const assumed = isAssumed ? ' (one of these calls is only assumed)' : '';
-  const hasGrown = baseLoss !== undefined && sinceBase !== 'unchanged' && loss.harsh > 0;
-  return [
-    explanation,
-    chain.length > 1 ? `Calls: ${chain.join(' → ')}${assumed}` : '',
-    hasGrown ? `Failed requests: ${formatLoss([baseLoss])} of traffic at the base, ${formatLoss([loss])} now.` : '',
-  ].filter((one) => one !== '');
+  return [explanation, chain.length > 1 ? `Calls: ${chain.join(' → ')}${assumed}` : '', describeGrowth(finding)].filter(
+    (one) => one !== '',
+  );
+}
+
+function describeGrowth({ scenario, sinceBase, baseLoss, loss }: ComparedFinding): string {
+  if (baseLoss === undefined || sinceBase === 'unchanged' || loss.harsh === 0) return '';
+  if (isDeath(scenario) && baseLoss.kind + baseLoss.harsh === 0)
+    return `At the base, it recovered within ${noticedMs / 1000} s.`;
+  return `Failed requests: ${formatLoss([baseLoss])} of traffic at the base, ${formatLoss([loss])} now.`;
 }
 
 /** Returns the sentences that follow the fix of a finding. */

@@ -12,7 +12,7 @@ import { leadingFindings, type RankedFinding } from '../report/certainty.ts';
 import { printClusterAnswer } from './cluster-answer.ts';
 import { type FindingGroup, groupFindings } from './finding-groups.ts';
 import { printLabelled, printParagraph, printYaml } from './paragraphs.ts';
-import { matrixOf } from './result-table.ts';
+import { matrixOf, recovers } from './result-table.ts';
 import { describeChoice, describeConclusion, describeCoverage, detailsOf, headlineOf } from './sentences.ts';
 
 /** What the short report shows at most. */
@@ -162,6 +162,8 @@ class ReportPrinter {
       this.#output.print((line.slice(0, starts[0]) + cells.join('')).trimEnd());
     }
     if (left.length > 0) this.#paragraph(`And ${plural(left.length, 'more workload', 'more workloads')}.`);
+    if (rows.some(({ cells }) => cells.includes(recovers)))
+      this.#paragraph(`${recovers.short}: some requests can fail until Kubernetes notices a dead node.`, 0, dim);
     if (rows.some(({ cells }) => cells.some((cell) => cell?.look === 'idle' && cell.key === undefined)))
       this.#paragraph('Unlisted losses are negligible, or share a listed cause.', 0, dim);
   }

@@ -17,12 +17,7 @@ import {
   warmUpMs,
 } from './scenario.ts';
 
-/**
- * No manifest saves the requests that go to a dead pod until Kubernetes notices (50 s) and clients have given up its
- * connections. Where a Service has other pods, failures count only from this many ms after the death.
- */
-export const noticedMs = 90_000;
-/** How long such Services are watched, in ms after the death. */
+/** How long Services with other pods are watched, in ms after the death. */
 export const watchedMs = 120_000;
 /** The pods of a dead node are evicted this many ms after `watchedMs`, at the latest. */
 const evictedMs = 240_000;

@@ -4,8 +4,9 @@ import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
 import type { PodSummary } from '../../lab/story/outcome.ts';
 import type { ScenarioName } from '../report/check-report.ts';
+import { isDeath, noticedMs } from '../report/dead-nodes.ts';
 import { chainOf, type Flow } from '../setup/flows.ts';
-import { deathMs, noticedMs, watchedMs } from './dead-machines.ts';
+import { deathMs, watchedMs } from './dead-machines.ts';
 import { podsOf, readyEarlyMs, type ScenarioRun } from './scenario.ts';
 
 /** What a scenario has cost the requests that need a workload. */
@@ -80,16 +81,16 @@ function lossOfFlow(scenario: ScenarioName, run: ScenarioRun, trial: Trial, flow
   const gaps = (trial.endpointGaps ?? []).filter(
     ({ service, fromMs }) => service === `${namespace}/${name}` && fromMs >= readyMs,
   );
-  const isDeath = scenario === 'node' || scenario === 'zone';
   const faultSecond = (readyMs + deathMs) / 1000;
   // A dead pod is in the Service until Kubernetes notices.
   const isInGap = (second: number) =>
     gaps.some(
       ({ fromMs, untilMs = Number.POSITIVE_INFINITY }) =>
-        second >= (isDeath ? 0 : fromMs / 1000 - 1) && second <= (untilMs + earlyMs) / 1000 + 1,
+        second >= (isDeath(scenario) ? 0 : fromMs / 1000 - 1) && second <= (untilMs + earlyMs) / 1000 + 1,
     );
   const wasEmpty = gaps.length > 0;
-  const [firstSecond, lastSecond] = isDeath && !wasEmpty ? [noticedMs / 1000, watchedMs / 1000] : [-Infinity, Infinity];
+  const [firstSecond, lastSecond] =
+    isDeath(scenario) && !wasEmpty ? [noticedMs / 1000, watchedMs / 1000] : [-Infinity, Infinity];
   const own = lostIn(flow).filter(
     ([second]) =>
       second - faultSecond >= firstSecond &&
@@ -99,7 +100,7 @@ function lossOfFlow(scenario: ScenarioName, run: ScenarioRun, trial: Trial, flow
   const seconds = own.reduce((sum, [, count]) => sum + count, 0) / run.rate;
   // A drain has too few requests to tell a short gap from that of a caller.
   if (scenario === 'drain' && !wasEmpty && upstream.size > 0) return { seconds: 0, wasEmpty, isStuck: false };
-  if (!isDeath || wasEmpty) return { seconds, wasEmpty, isStuck: false };
+  if (!isDeath(scenario) || wasEmpty) return { seconds, wasEmpty, isStuck: false };
   // Clients that have recovered by the end were only late in giving up their connections.
   const isFailing = own.some(([second]) => second - faultSecond >= lastSecond - 15);
   const isMultiplexed = flow.call?.protocol === 'grpc' || flow.call?.client?.http2 === true;
@@ -117,7 +118,7 @@ function isUnfinished(
 ): boolean {
   const ready = pods.filter(({ isReady }) => isReady);
   // Of a StatefulSet with all pods on the dead nodes, or a Deployment with a disk, no pod comes back.
-  if (scenario === 'node' || scenario === 'zone') return ready.length === 0;
+  if (isDeath(scenario)) return ready.length === 0;
   const isOld = ({ createdMs }: PodSummary) => createdMs < run.bed.checked.readyMs;
   if (scenario !== 'pod' && pods.some(isOld)) return true;
   return ready.length < Math.max(pods.length, workload.replicas ?? 0);

@@ -166,7 +166,7 @@ function claimsOf(problems: readonly ClusterProblem[]) {
     const matching = formatSelector(selectorFromLabelSelector(selector as LabelSelector));
     return {
       say: `${titleOf(workload)} has ${plural(gap.need.least, 'ready pod', 'ready pods')}`,
-      pods: { matching, ready: true, count: `>= ${gap.need.least}` },
+      pods: { namespace: workload.namespace, matching, ready: true, count: `>= ${gap.need.least}` },
     };
   });
   const lacksRoom = problems.some(({ pending }) => pending && !pending.node);

@@ -92,7 +92,6 @@ export class AutoscalerCheck {
     if (busy <= left) return undefined;
     const bed = this.#bedOf([workload]);
     const { object } = bed.objects.find((one) => idOf(one) === id) ?? manifest;
-    const pods = { namespace: workload.object.namespace, workload: id.replace(/^[^/]*\//, ''), count: busy };
     const headline = `${what} scales ${name} down to ${left}, whatever its autoscaler has set.`;
     const story = await this.#failingStory(bed, headline, [
       { after: '30s', say: 'The autoscaler has added pods.', scale: { [id]: busy } },
@@ -101,7 +100,7 @@ export class AutoscalerCheck {
         say: `${tool} applies ${name}.`,
         apply: [withField(object, ['spec', 'replicas'], replicas ?? null)],
       },
-      { after: formatMs(replacementMs(bed, workload)), when: { pods }, within: '1s' },
+      { after: formatMs(replacementMs(bed, workload)), when: { pods: { count: busy } }, within: '1s' },
     ]);
     if (story === undefined) return undefined;
     const cause = replicas === undefined ? 'removes the field replicas, whose default is 1' : 'sets replicas each time';

@@ -240,4 +240,8 @@ test.each<[string, Deployer, Edits, RegExp]>([
   const found = [...findings, ...questions].filter(({ scenario }) => scenario === 'scaling');
   expect(obstacles).toEqual([]);
   expect(found.map(({ headline, question = '' }) => `${headline} ${question}`).join()).toMatch(said);
+  for (const { story = '' } of found) {
+    const parsed = parseStory(story, { file: 'a.yaml', folder: '', files: filesInMemory({}) });
+    expect(playStory(parsed, silentReporter).passed).toBe(false);
+  }
 });

@@ -89,6 +89,7 @@ function answerQuestion(failed: FailedRequests, question: RunQuestion, atMs: num
     if (kind === undefined) return explainCluster(facts, atMs);
     const { versions } = facts.objects;
     const isMeant = ({ last }: VersionList) =>
+      (!namespace || last.metadata.namespace === namespace) &&
       matchesLabels(parseSelector(matching), ((last as Deployment).spec?.template ?? last).metadata?.labels);
     const lists =
       name === undefined

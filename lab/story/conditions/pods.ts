@@ -16,6 +16,7 @@ const summaryOf = memoizeByObject(summarizePod);
 export const pods: ConditionDefinition<PodsCondition> = {
   schema: objectSchema('This many pods match.', {
     count: count('How many; at least one by default.'),
+    namespace: textSchema('Their namespace; any by default.', 'shop'),
     matching: selector('Their labels.'),
     status: textSchema('What kubectl shows under STATUS.', 'Running', 'CrashLoopBackOff', 'Pending'),
     node: textSchema('Their node.', 'node-1'),
@@ -28,10 +29,11 @@ export const pods: ConditionDefinition<PodsCondition> = {
     if (node !== undefined) validator.expectNode([...path, 'node'], node);
   },
 
-  describe: ({ count = '>= 1', matching, status, node, restarts, ready }) =>
+  describe: ({ count = '>= 1', namespace, matching, status, node, restarts, ready }) =>
     joinWords(
       describeComparison(count),
       isSingular(count) ? 'pod' : 'pods',
+      namespace && `in ${namespace}`,
       matching && `with ${matching}`,
       node && `on ${node}`,
       (status ?? ready) !== undefined && (isSingular(count) ? 'is' : 'are'),
@@ -40,10 +42,11 @@ export const pods: ConditionDefinition<PodsCondition> = {
       restarts !== undefined && `restarted ${describeComparison(restarts)} times`,
     ),
 
-  evaluate({ view, names, isServed }, { count = '>= 1', matching, status, node, restarts, ready }) {
+  evaluate({ view, names, isServed }, { count = '>= 1', namespace, matching, status, node, restarts, ready }) {
     if (!isServed()) return unservedResult;
     const nodeName = names.get(node ?? '') ?? node;
     const found = view.pods.filter((pod) => {
+      if (namespace !== undefined && pod.metadata.namespace !== namespace) return false;
       if (!matchesSelector(matching, pod.metadata.labels)) return false;
       if (nodeName !== undefined && pod.spec.nodeName !== nodeName) return false;
       if (ready !== undefined && isReady(pod) !== ready) return false;
@@ -56,7 +59,9 @@ export const pods: ConditionDefinition<PodsCondition> = {
     return countResult(found, count, 'pod');
   },
 
-  ask: (_, { matching = '' }) => [{ about: 'objects', kind: 'Pod', matching }],
+  ask: (_, { namespace, matching = '' }) => [
+    { about: 'objects', kind: 'Pod', matching, ...(namespace && { namespace }) },
+  ],
 
   dependencies: () => writesTo('pods'),
 

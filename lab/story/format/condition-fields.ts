@@ -85,6 +85,7 @@ export interface PlaybackCondition {
 }
 
 export interface PodsCondition {
+  namespace?: string;
   count?: CountComparison;
   matching?: string;
   status?: string;

@@ -26,7 +26,11 @@ export function emptyReport(seed: number, base?: BaseCommit): ComparedReport {
 export function joinReports(byTarget: ReadonlyMap<string, ComparedReport>): ComparedReport | undefined {
   const rankOf = (report: ComparedReport) => ['failed', 'not-judged', 'passed'].indexOf(conclusionOf(report));
   const weightOf = (report: ComparedReport) => leadingFindings(report)[0]?.weight ?? 0;
-  const ranked = [...byTarget].sort(([, a], [, b]) => rankOf(a) - rankOf(b) || weightOf(b) - weightOf(a));
+  // The base of the first stands for all, and one that was not judged would make the others' old findings count.
+  const lacksBase = ({ base }: ComparedReport) => Number(base?.verdict === 'not-judged');
+  const ranked = [...byTarget].sort(
+    ([, a], [, b]) => rankOf(a) - rankOf(b) || lacksBase(a) - lacksBase(b) || weightOf(b) - weightOf(a),
+  );
   const [, worst] = ranked[0] ?? [];
   if (worst === undefined || ranked.length === 1) return worst;
   const all = <Item>(itemsOf: (report: ComparedReport) => readonly Item[] | undefined, named: Naming<Item>) =>
@@ -62,7 +66,7 @@ export function joinReports(byTarget: ReadonlyMap<string, ComparedReport>): Comp
     ...worst,
     application,
     findings: largestFirst(all(({ findings }) => findings, withHeadline)),
-    questions: largestFirst(all(({ questions }) => questions, withHeadline)),
+    questions: largestFirst(all(questionsOf, withHeadline)),
     results: all(({ results }) => results, withKey),
     ...(worst.base && {
       updates: all(
@@ -79,6 +83,11 @@ export function joinReports(byTarget: ReadonlyMap<string, ComparedReport>): Comp
     routine: sentences('routine'),
     ...(worst.base && { base: { ...worst.base, gone: all(({ base }) => base?.gone, withHeadline) } }),
   };
+}
+
+/** The questions of a new target are no regressions. */
+function questionsOf({ questions, base }: ComparedReport): ComparedReport['questions'] {
+  return base?.verdict === 'missing' ? questions.map(({ sinceBase, ...one }) => one) : questions;
 }
 
 /** Returns all that some applications have. */

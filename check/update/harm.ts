@@ -64,7 +64,8 @@ export function findingsOfHarms(
 export function withDeployment(report: ComparedReport, deployment: DeploymentReport): ComparedReport {
   const { found = [], updates, warnings = [], notTried = [], assumptions = [], unread = [] } = deployment;
   const isRepeated = ({ scenario, workload }: RankedFinding) =>
-    scenario === 'install' && found.some((one) => one.workload === workload);
+    scenario === 'install' &&
+    found.some((one) => one.workload === workload && one.sinceBase === 'new' && one.accepted === undefined);
   const findings = [...found.filter(({ question }) => !question), ...report.findings.filter((one) => !isRepeated(one))];
   const joined: ComparedReport = {
     ...report,

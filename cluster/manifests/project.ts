@@ -60,7 +60,7 @@ export function readChart(folder: string, files: Files): Chart {
 /** Returns whether the version of a chart is a single one, and no range. */
 export const isPinned = (version: string) => /^(v?\d+\.\d+\.\d+([-+][\w.+-]+)?|sha256:\w+)$/.test(version);
 
-export const withoutPassword = (address: string) => address.replace(/^(\w+:\/\/)[^/]*@/, '$1');
+export const withoutPassword = (address: string) => address.replace(/^((?:git::)?\w+:\/\/)[^/]*@/i, '$1');
 
 /** Helm takes a DNS name of up to 53 characters for a release, and nearly any text for a chart. */
 export function releaseName(chart: string): string {

@@ -9,7 +9,7 @@ import { fieldsOf, listOf, objectsOf, textOf, textsOf } from '../../../protocol/
 import { groupBy } from '../../../protocol/multimap.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';
 import type { Files } from '../../files/files.ts';
-import { kustomizeFiles } from '../project.ts';
+import { kustomizeFiles, withoutPassword } from '../project.ts';
 import { isEncrypted, readTextFile } from '../text-file.ts';
 import { readYaml } from '../yaml-text.ts';
 import { type ChartRenderer, renderChartsOf } from './kustomize-charts.ts';
@@ -99,7 +99,7 @@ function buildableFields(file: string, files: Files, { gaps, onNote, deployer }:
       const isSecret = isLocked(name) || (!deployer && !isRemote && isAbsent(name) && secretName.test(name));
       if (isSecret) leaveOut(name, 'it is encrypted or not committed');
       else if (isRemote) {
-        const address = name.replace(/\/\/[^/@]*@/, '//');
+        const address = withoutPassword(name);
         const what = `${address} could not be fetched`;
         gaps?.onUnread({ name: basename(address.split('?', 1)[0] ?? ''), what, fix: renderIt, position: { file } });
       } else if (isAbsent(name)) throw new FileError(file, `refers to ${name}, which does not exist`, 'check the path');

@@ -131,6 +131,11 @@ test('bad YAML in a Kustomize folder is named by a relative path, if the folder 
   );
 });
 
+test.each(['https://token@', 'git::https://me:token@'])('the credentials in %s are not printed', (start) => {
+  const at = temporaryTree({ 'kustomization.yaml': `resources: ["${start}127.0.0.1:1/a/b"]` });
+  expect(() => readManifestFile(at(), repositoryDisk([at()]), { isOffline: true })).toThrow('https://127.0.0.1:1/a/b');
+});
+
 test('Kustomize takes no folder for an option, and runs nothing through git', () => {
   const at = temporaryTree({
     '--enable-helm/kustomization.yaml': 'configMapGenerator: [{ name: a }]',

@@ -9,7 +9,7 @@ import { FileError } from '../../../protocol/text/file-error.ts';
 import { releaseOf } from '../../../protocol/versions.ts';
 import type { Files } from '../../files/files.ts';
 import { isInside } from '../../files/repository-disk.ts';
-import { readChart, releaseName } from '../project.ts';
+import { readChart, releaseName, withoutPassword } from '../project.ts';
 import { readTextFile } from '../text-file.ts';
 import { readYaml } from '../yaml-text.ts';
 import { apiVersionsFor, withClusterCapabilities } from './capabilities.ts';
@@ -56,7 +56,8 @@ export function runKustomize(folder: string, files: Files, options: RenderOption
   if (second !== undefined && 'text' in second) return second;
   const asGiven = (path: string) => (isAbsolute(folder) ? path : relative('.', path));
   if (/\byaml: /.test(result.error)) throwSyntaxError(paths.map(asGiven), files, result.error);
-  return result;
+  // With `helmCharts`, the first build always fails.
+  return result.error.includes('--enable-helm') ? second : result;
 }
 
 /** Kustomize counts lines from the start of a document, and does not always name the file. @throws FileError */
@@ -155,7 +156,7 @@ export function runTemplates(templates: readonly string[], parameters: readonly 
 
 function reportAddresses(folder: string, tool: string, addresses: readonly string[], options: RenderOptions): void {
   if (addresses.length === 0) return;
-  const list = addresses.map((address) => address.replace(/^(\w+:\/\/)[^/@:]*:[^/@]*@/, '$1')).join(', ');
+  const list = addresses.map(withoutPassword).join(', ');
   if (options.isOffline)
     throw new FileError(
       folder,

@@ -89,6 +89,7 @@ export function readSourceFiles(paths: readonly string[], files: Files, options:
     documents = [...documents.filter((one) => !replaced.has(identityOfDocument(one))), ...more.documents];
     read.problems.push(...more.problems);
     read.notes.push(...more.notes);
+    read.charts.push(...more.charts);
   }
   return { ...read, documents: [...documents, ...(neighbours ? relatedNeighbours(neighbours, documents) : [])] };
 }

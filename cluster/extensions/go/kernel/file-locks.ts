@@ -45,6 +45,7 @@ export function handleLockReply(process: GoProcess, goroutine: number, isGranted
   const wanted = state.files.wanted.get(goroutine);
   if (wanted === undefined) return;
   state.files.wanted.delete(goroutine);
+  if (!isGranted && wanted.lock.kind === 'flock') unlock(process, wanted.lock);
   if (isGranted) {
     replaceLocks(process, wanted.lock, [wanted.lock]);
     state.results.set(goroutine, 0);

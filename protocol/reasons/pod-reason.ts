@@ -114,7 +114,7 @@ const shortResources: Readonly<Record<string, string>> = {
 function describeEviction(message: string, node: string): string {
   const resource = /^The node was low on resource: ([\w-]+)/.exec(message)?.[1];
   if (resource !== undefined) return `Evicted because ${node} was low on ${shortResources[resource] ?? resource}`;
-  const condition = /^The node had condition: \[(\w+)\]/.exec(message)?.[1];
+  const condition = /The node had condition: \[([\w ]+)\]/.exec(message)?.[1];
   if (condition !== undefined) return `${node} rejected it: it has ${condition}`;
   const limit = /exceed(?:s|ed)\b.*\blimit\D*"?(\d+(?:\.\d+)?\w*)/.exec(message)?.[1];
   if (limit !== undefined) {

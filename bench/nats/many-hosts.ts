@@ -40,14 +40,14 @@ export async function printManyHosts(nodesEach = 2500): Promise<number> {
     for (const name of names) await cluster.awaitRollout(name);
     await report(`${names.length * podsPerDeployment} pods Ready`, cluster, nats);
     await delay(60);
-    await report('a minute later', cluster, nats);
+    const lostBefore = await report('a minute later', cluster, nats);
     const failedBefore = await failedNodes();
     await cluster.hosts.pop()?.stop('SIGKILL');
     while ((await failedNodes()) === failedBefore) await delay(10);
     await report('the nodes of a killed host turn NotReady', cluster, nats);
     await until('pods to turn unready', async () => (await readyPods()) < names.length * podsPerDeployment);
     await until('the pods to move', async () => (await readyPods()) === names.length * podsPerDeployment);
-    const lost = await report('their pods are Ready on other nodes', cluster, nats);
+    const lost = Math.max(lostBefore, await report('their pods are Ready on other nodes', cluster, nats));
     console.log(`${lost} messages lost; ${failedBefore} nodes turned NotReady before the kill`);
     return Number(lost > 0 || failedBefore > 0);
   } finally {

@@ -27,7 +27,7 @@ test.each(checkedVersions)('a check keeps the corrections in the file of %s, and
 
   const report = JSON.parse(stdout);
   expect(report.findings).toContainEqual(expect.objectContaining({ key: 'pod/orders-db', accepted: 'it is managed' }));
-  expect(report.findings[0].position.file).toMatch(version === '0.3.0' ? /^shop\// : /^shop\/staging\//);
+  expect(report.findings[0].position.file).toMatch(version === '0.4.0' ? /^shop\/staging\// : /^shop\//);
   const released = JSON.parse(readFileSync(join(import.meta.dirname, `output/${version}-check.json`), 'utf8'));
   const today = new Set(shapesOf('', report));
   expect(shapesOf('', released).filter((shape) => !today.has(shape))).toEqual([]);

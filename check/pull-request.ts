@@ -101,8 +101,8 @@ export function playingOnce(play: CheckInput['play']): CheckInput['play'] {
   const texts = new WeakMap<object, string>();
   return (job, seed) => {
     const { manifests, story } = job.script;
-    const objects = texts.get(manifests) ?? JSON.stringify(manifests.first.map(({ object }) => object));
-    texts.set(manifests, objects);
+    const objects = texts.get(manifests.first) ?? JSON.stringify(manifests.first.map(({ object }) => object));
+    texts.set(manifests.first, objects);
     const own = trials.get(objects) ?? new Map<string, Promise<Trial>>();
     const key = JSON.stringify([seed, story]);
     const trial = own.get(key) ?? play(job, seed);

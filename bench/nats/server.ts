@@ -8,8 +8,8 @@ import { createConnection, createServer } from 'node:net';
 export interface BenchServer {
   readonly url: string;
   readonly pid: number;
-  /** Returns how many NATS messages and bytes it has received from clients. */
-  received(): Promise<{ frames: number; bytes: number }>;
+  /** Returns how many bytes it has received from clients. */
+  received(): Promise<{ bytes: number }>;
   stop(): Promise<void>;
 }
 
@@ -48,7 +48,7 @@ export async function startNats(store?: string): Promise<BenchServer> {
     pid: child.pid ?? 0,
     async received() {
       const counts = (await (await fetch(`http://127.0.0.1:${monitorPort}/varz`)).json()) as Record<string, number>;
-      return { frames: counts.in_msgs ?? 0, bytes: counts.in_bytes ?? 0 };
+      return { bytes: counts.in_bytes ?? 0 };
     },
     async stop() {
       child.kill('SIGTERM');

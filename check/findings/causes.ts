@@ -3,10 +3,10 @@
 import type { ServiceCall } from '../../lab/story/application/application.ts';
 import { lacksReadiness } from '../../lab/story/application/play/guesses.ts';
 import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
+import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { Deployment, PodDisruptionBudget } from '../../protocol/objects.ts';
 import type { Cause } from '../../protocol/reasons/cause.ts';
 import { detailed, presentCauses } from '../../protocol/reasons/cause-words.ts';
-import { joinNames } from '../../protocol/text/lists.ts';
 import { keepsData } from '../fixes/choices.ts';
 import { neededWaitOf, remedies } from '../fixes/remedies.ts';
 import { isDeath } from '../report/dead-nodes.ts';
@@ -14,7 +14,7 @@ import type { Loss } from '../scenarios/losses.ts';
 import type { PlayedScenario } from '../scenarios/scenario-player.ts';
 import { disksOf } from '../setup/disks.ts';
 import { isOptional } from '../setup/flows.ts';
-import { findPin, hostLabel } from '../setup/played-objects.ts';
+import { findPin } from '../setup/played-objects.ts';
 import { balancerLagMs } from '../setup/pod-balancers.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import { isCache } from './static-findings.ts';
@@ -181,10 +181,14 @@ function causeOfLasting({ scenario, workload, harsh, bed }: Weakness): Diagnosis
   const { kind } = workload.manifest.kind;
   const pin = findPin(workload);
   if (kind === 'Pod') return { mechanism: [presentCauses.barePod('It')], advice: 'Make it a Deployment.' };
-  if (pin === hostLabel || (pin !== undefined && scenario === 'zone'))
+  if (pin === hostnameLabel || (pin !== undefined && scenario === 'zone'))
     return {
       mechanism: [
-        { code: 'unschedulable', topic: 'pinned', text: `It is tied to one ${pin === hostLabel ? 'node' : 'zone'}` },
+        {
+          code: 'unschedulable',
+          topic: 'pinned',
+          text: `It is tied to one ${pin === hostnameLabel ? 'node' : 'zone'}`,
+        },
       ],
       advice: 'Remove that from its nodeName, nodeSelector or node affinity.',
     };
@@ -217,19 +221,9 @@ function causeOfLasting({ scenario, workload, harsh, bed }: Weakness): Diagnosis
       advice: `Relax the rule that keeps it from starting${scenario === 'rollout' ? ', or let the old pod go first with maxUnavailable: 1' : ''}.`,
     };
   if (scenario === 'drain') {
-    const [budget, ...others] = workload.budgets.map(({ object }) => (object as PodDisruptionBudget).metadata.name);
+    const [budget] = workload.budgets.map(({ object }) => (object as PodDisruptionBudget).metadata.name);
     if (budget === undefined)
       return { mechanism: [{ code: 'starting', topic: 'moved', text: 'Its pods do not get ready on the new nodes' }] };
-    if (others.length > 0)
-      return {
-        mechanism: [
-          detailed(
-            presentCauses.overlappingBudgets(joinNames([budget, ...others])),
-            ', so the API server refuses every eviction',
-          ),
-        ],
-        advice: 'Keep one of them.',
-      };
     return {
       mechanism: [detailed(presentCauses.strictBudget(budget), ', so a drain waits for ever')],
       advice:

@@ -11,11 +11,12 @@ import {
 } from '../../lab/story/application/play/workloads.ts';
 import { istioRoleOf } from '../../protocol/istio.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
+import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { Container, Deployment, Service } from '../../protocol/objects.ts';
 import type { Change } from '../report/check-report.ts';
 import { busyRateOf } from '../scenarios/known-figures.ts';
 import type { PlayedScenario } from '../scenarios/scenario-player.ts';
-import { findPin, hostLabel, zoneLabel } from '../setup/played-objects.ts';
+import { findPin, zoneLabel } from '../setup/played-objects.ts';
 import { balancerLagMs } from '../setup/pod-balancers.ts';
 import type { CheckedApplication } from '../setup/test-bed.ts';
 import { allowOneEviction } from './budget-remedy.ts';
@@ -210,7 +211,7 @@ function spreadPods({ workload, checked, troubles }: Patient): Change[] {
   if (replicas < 2 || isHeld || needsItsNode || pod.spec.topologySpreadConstraints !== undefined) return [];
   const constraint = {
     maxSkew: 1,
-    topologyKey: troubles.has('zone') ? zoneLabel : hostLabel,
+    topologyKey: troubles.has('zone') ? zoneLabel : hostnameLabel,
     whenUnsatisfiable: 'DoNotSchedule',
     nodeTaintsPolicy: 'Honor',
     labelSelector: ownSelectorOf(workload),

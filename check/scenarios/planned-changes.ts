@@ -3,11 +3,11 @@
 import { type DeployedWorkload, objectNameOf, ownSelectorOf } from '../../lab/story/application/play/workloads.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
+import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { Deployment, StatefulSet } from '../../protocol/objects.ts';
 import { listNames } from '../../protocol/text/lists.ts';
 import { disksOf } from '../setup/disks.ts';
 import { nodeNames } from '../setup/nodes.ts';
-import { hostLabel } from '../setup/played-objects.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import {
   flowsTo,
@@ -46,7 +46,7 @@ function rollsOut(workload: DeployedWorkload, bed: TestBed): boolean {
 function nextRelease(workload: DeployedWorkload, { checked }: TestBed): object {
   const metadata = { annotations: { 'troupe/release': 'next' } };
   if (disksOf(workload, checked.manifests).length === 0) return { spec: { template: { metadata } } };
-  const podAffinityTerm = { topologyKey: hostLabel, labelSelector: ownSelectorOf(workload) };
+  const podAffinityTerm = { topologyKey: hostnameLabel, labelSelector: ownSelectorOf(workload) };
   const podAntiAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] };
   return { spec: { template: { metadata, spec: { affinity: { podAntiAffinity } } } } };
 }

@@ -3,8 +3,9 @@
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
 import { podRequests } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
+import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { CheckCluster } from '../report/check-report.ts';
-import { firstNodeLabel, hostLabel } from './played-objects.ts';
+import { firstNodeLabel } from './played-objects.ts';
 
 /** Two nodes in each of three zones: the smallest usual cluster in which a zone is more than a node. */
 const usualCluster: CheckCluster = { nodes: 6, zones: 3 };
@@ -14,7 +15,7 @@ export function clusterFor(workloads: readonly DeployedWorkload[]): CheckCluster
   const apart = workloads.filter(({ pod: { spec } }) => {
     const terms = spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
     const hasHostPort = spec.containers.some(({ ports }) => ports?.some(({ hostPort }) => hostPort));
-    return hasHostPort || terms.some(({ topologyKey }) => topologyKey === hostLabel);
+    return hasHostPort || terms.some(({ topologyKey }) => topologyKey === hostnameLabel);
   });
   return { ...usualCluster, nodes: Math.max(usualCluster.nodes, ...apart.map(({ replicas = 0 }) => replicas + 1)) };
 }

@@ -11,6 +11,7 @@ import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts
 import { isTrivial } from '../../lab/story/application/play/guesses.ts';
 import { type DeployedWorkload, objectNameOf, targetPortsOf } from '../../lab/story/application/play/workloads.ts';
 import { istioRoleOf } from '../../protocol/istio.ts';
+import { hostnameLabel } from '../../protocol/node-config.ts';
 import type {
   Container,
   KubernetesObject,
@@ -22,7 +23,6 @@ import type {
 import { isShared, rivalsFor } from './disks.ts';
 
 export const zoneLabel = 'topology.kubernetes.io/zone';
-export const hostLabel = 'kubernetes.io/hostname';
 
 /** The kinds that are applied as they are, in this order. Autoscalers come only with more load. */
 const plainKinds = [
@@ -150,7 +150,7 @@ function playedPod(workload: DeployedWorkload, zone: string): PodSpec {
   return {
     ...spec,
     ...(spec.affinity && { affinity }),
-    ...(pin && { nodeSelector: pin === hostLabel ? { [firstNodeLabel]: 'true' } : { [zoneLabel]: zone } }),
+    ...(pin && { nodeSelector: pin === hostnameLabel ? { [firstNodeLabel]: 'true' } : { [zoneLabel]: zone } }),
     containers: spec.containers.map((container) => playedContainer(workload, container)),
     ...(initContainers && { initContainers: initContainers.map((container) => playedContainer(workload, container)) }),
     ...(volumes && {
@@ -165,7 +165,7 @@ function playedPod(workload: DeployedWorkload, zone: string): PodSpec {
 export const firstNodeLabel = 'troupe/first-node';
 
 /** Returns the label by which a workload's pods are tied to one node or one zone. */
-export function findPin({ pod }: DeployedWorkload): typeof hostLabel | typeof zoneLabel | undefined {
+export function findPin({ pod }: DeployedWorkload): typeof hostnameLabel | typeof zoneLabel | undefined {
   const { nodeName, nodeSelector = {}, affinity } = pod.spec;
   const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
   const isTied = (label: string) =>
@@ -174,7 +174,7 @@ export function findPin({ pod }: DeployedWorkload): typeof hostLabel | typeof zo
       terms[0]?.matchExpressions?.some(
         ({ key, operator, values }) => key === label && operator === 'In' && values?.length === 1,
       ));
-  return nodeName !== undefined || isTied(hostLabel) ? hostLabel : isTied(zoneLabel) ? zoneLabel : undefined;
+  return nodeName !== undefined || isTied(hostnameLabel) ? hostnameLabel : isTied(zoneLabel) ? zoneLabel : undefined;
 }
 
 const probeNames = ['startupProbe', 'readinessProbe', 'livenessProbe'] as const;

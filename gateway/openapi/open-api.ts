@@ -1,5 +1,6 @@
 /** Answers `/openapi/...`: the OpenAPI documents of the served kinds, in both versions, as JSON and protobuf. */
 
+import { hasSameItems } from '../../protocol/memoize.ts';
 import type { ServedGroup } from '../../protocol/rest/discovery/group-priority.ts';
 import type { OpenApiVersion } from '../../protocol/rest/discovery/json-schema.ts';
 import type { ServedResource } from '../../protocol/rest/discovery/served-resource.ts';
@@ -46,7 +47,7 @@ export class OpenApi {
     const documents = new Map<string, GroupDocument>();
     for (const [path, { resources, make }] of openApiV3(groups, this.#version, this.#docs)) {
       const before = this.#v3.get(path);
-      const isSame = before !== undefined && areSame(before.resources, resources);
+      const isSame = before !== undefined && hasSameItems(before.resources, resources);
       const formats = isSame ? before.formats : new DocumentFormats(make, encodeV3, protobufType('v3'));
       documents.set(path, { resources, formats });
     }
@@ -74,10 +75,6 @@ export class OpenApi {
     const format = formatOf(request.headers.accept, 'v2');
     return format === undefined ? notAcceptable : (await this.#v2[format]()).respond(request);
   }
-}
-
-function areSame(some: readonly ServedResource[], others: readonly ServedResource[]): boolean {
-  return some.length === others.length && some.every((resource, i) => resource === others[i]);
 }
 
 async function answerV3(

@@ -1,5 +1,6 @@
 /** Why a pod waits for its volumes. */
 
+import { claimNamesOf } from '../kubernetes/kinds/core/volume-binding.ts';
 import type { PersistentVolumeClaim, Pod, StorageClass } from '../objects.ts';
 import { type ClusterFacts, lastEvent, type ReasonDetails } from './reason.ts';
 
@@ -10,7 +11,7 @@ export function explainClaims(pod: Pod, message: string, facts: ClusterFacts): R
   const deleted = /persistentvolumeclaim "([^"]+)" is being deleted/.exec(message)?.[1];
   if (deleted !== undefined) return { text: `The PersistentVolumeClaim ${deleted} is being deleted`, message };
   if (!message.includes('unbound immediate PersistentVolumeClaims')) return undefined;
-  const claims = claimsOf(pod).flatMap((name) => {
+  const claims = claimNamesOf(pod).flatMap((name) => {
     const claim = facts.find('persistentvolumeclaims', pod.metadata.namespace ?? '', name);
     return claim === undefined ? [] : (claim as PersistentVolumeClaim);
   });
@@ -18,14 +19,6 @@ export function explainClaims(pod: Pod, message: string, facts: ClusterFacts): R
   return waiting === undefined
     ? { text: 'It is waiting for its volumes', message }
     : { message, ...explainClaim(waiting, facts) };
-}
-
-/** Returns the names of the claims that a pod uses. */
-export function claimsOf({ spec, metadata }: Pod): string[] {
-  return (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
-    if (persistentVolumeClaim !== undefined) return persistentVolumeClaim.claimName;
-    return ephemeral === undefined ? [] : `${metadata.name}-${name}`;
-  });
 }
 
 /** Explains why a claim has no volume. */

@@ -2,10 +2,11 @@
 
 import { textBefore } from '../cut-text.ts';
 import { podRequests } from '../kubernetes/kinds/core/pod/pod-resources.ts';
+import { claimNamesOf } from '../kubernetes/kinds/core/volume-binding.ts';
 import { cpuMilli, parseQuantity, wholeValue } from '../kubernetes/quantity.ts';
 import type { Node, Pod } from '../objects.ts';
 import { listWords } from '../text/lists.ts';
-import { claimsOf, explainClaims } from './claim-reason.ts';
+import { explainClaims } from './claim-reason.ts';
 import { type ClusterFacts, type FreeRoom, formatAmount, type Reason, type ReasonInput, specInputs } from './reason.ts';
 
 /** Matches `0/5 nodes are available: REASONS.`, and what preemption adds. */
@@ -87,7 +88,7 @@ export function explainScheduling(pod: Pod, message: string, facts: ClusterFacts
     const claims = explainClaims(pod, message, facts);
     const inputs = [
       ...specInputs('volumes'),
-      ...claimsOf(pod).map((name) => ({ kind: 'PersistentVolumeClaim', name })),
+      ...claimNamesOf(pod).map((name) => ({ kind: 'PersistentVolumeClaim', name })),
     ];
     return claims
       ? { code: 'volume', inputs, awaits: 'cloud', ...claims }

@@ -40,7 +40,7 @@ export function shippedStory(name: string): PreparedStory {
 /** Returns a story that the explorer draws. Its actions begin after a quiet time. */
 export function randomStory(seed: number): PreparedStory {
   const base = loadBaseStory([defaultBaseStory()]);
-  const { schedule } = new Explorer(base.preparedStory, { seed, isGuided: false }).next();
+  const { schedule } = new Explorer(base.preparedStory, { seed }).next();
   const delayed = schedule.map((action) => ({ ...action, atMs: action.atMs + quietMs + 30_000 }));
   return scriptOf(base, { schedule: delayed, seed });
 }

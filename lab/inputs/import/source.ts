@@ -28,10 +28,10 @@ export function filesAt(paths: readonly string[]): { files: string[]; unread: st
   const files = paths.flatMap((path) => {
     const all = path === '-' ? undefined : filesBelow(path);
     if (all === undefined) return [path];
-    const isRead = (file: string) => /\.(ya?ml|json)(\.gz)?$/.test(file);
-    if (!all.some(isRead)) throw importError(path, 'is a folder without YAML or JSON files', 'pass the files to read');
-    for (const file of all) if (!isRead(file) && basename(file) !== 'logs.txt') unread.push(file);
-    return all.filter(isRead);
+    if (!all.some(isYamlOrJson))
+      throw importError(path, 'is a folder without YAML or JSON files', 'pass the files to read');
+    for (const file of all) if (!isYamlOrJson(file) && basename(file) !== 'logs.txt') unread.push(file);
+    return all.filter(isYamlOrJson);
   });
   return { files, unread: unread.filter((file) => !paths.some((path) => join(path) === file)) };
 }
@@ -119,4 +119,9 @@ export async function* linesOf({ path, chunks }: RecordingFile): AsyncGenerator<
   } catch (error) {
     throw error instanceof FileError ? importError(path, error.what, error.fix) : error;
   }
+}
+
+/** Tells by its name whether a file in a folder or an archive is read. */
+export function isYamlOrJson(file: string): boolean {
+  return /\.(ya?ml|json)(\.gz)?$/.test(file);
 }

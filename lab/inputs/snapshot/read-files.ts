@@ -8,7 +8,7 @@ import { decodeBeginning } from '../../../cluster/manifests/text-file.ts';
 import { readObjectFile } from '../import/formats/kwok.ts';
 import { isPrintedUse } from '../import/pod-use.ts';
 import { ImportedRecording } from '../import/recording.ts';
-import { filesAt, importError, openSource, type RecordingFile, sourceOf } from '../import/source.ts';
+import { filesAt, importError, isYamlOrJson, openSource, type RecordingFile, sourceOf } from '../import/source.ts';
 import { ClusterSnapshot } from './cluster-snapshot.ts';
 
 /** Where Troubleshoot and Sonobuoy keep the objects. Their other folders have logs, and pods of their own. */
@@ -18,7 +18,6 @@ const needlessFiles = /cluster-resources\/(events|pods\/logs\/|image-pull-secret
 
 const isFolder = (path: string) => existsSync(path) && statSync(path).isDirectory();
 const isArchive = ({ head }: RecordingFile) => head.toString('latin1', 257, 262) === 'ustar';
-const isRead = (name: string) => /\.(ya?ml|json)(\.gz)?$/.test(name);
 
 /** Returns whether a path is an archive, or the folder of a bundle. */
 export async function isBundle(path: string): Promise<boolean> {
@@ -33,7 +32,7 @@ export async function isBundle(path: string): Promise<boolean> {
 export async function isSnapshotPath(path: string, open = openSource): Promise<boolean> {
   if (await isBundle(path)) return true;
   if (isFolder(path)) {
-    const files = readdirSync(path).filter((name) => isRead(name) && name !== 'troupe-app.yaml');
+    const files = readdirSync(path).filter((name) => isYamlOrJson(name) && name !== 'troupe-app.yaml');
     for (const name of files) if (!(await isSnapshotPath(join(path, name), open))) return false;
     // A repository may keep a snapshot beside its folders of manifests.
     const folders = readdirSync(path).filter((name) => !name.startsWith('.') && isFolder(join(path, name)));
@@ -83,7 +82,7 @@ async function readMembers(
   const inFolders = all.filter(({ name }) => objectFolders.some((folder) => `/${name}`.includes(`/${folder}/`)));
   let skipped = all.length;
   for (const { name, open } of inFolders.length > 0 ? inFolders : all) {
-    if (!isRead(name) || needlessFiles.test(name)) continue;
+    if (!isYamlOrJson(name) || needlessFiles.test(name)) continue;
     const source = await open();
     if (!hasObjects(decodeBeginning(source.head))) continue;
     await readObjectFile(recording, source);

@@ -13,6 +13,7 @@ import {
   type Quantity,
 } from '../../../../protocol/kubernetes/quantity.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
+import { hasSameItems } from '../../../../protocol/memoize.ts';
 import type { Container, KubernetesObject, Pod, PodSpec, Status } from '../../../../protocol/objects.ts';
 import type { ApiServerState } from '../state.ts';
 import { cacheOf } from '../watch/watch-cache.ts';
@@ -47,15 +48,11 @@ const limitedSpecs = new WeakMap<PodSpec, LimitedSpec>();
 export function applyLimitDefaults(pod: Pod, ranges: readonly LimitRange[]): Pod {
   if (ranges.length === 0) return pod;
   const cached = limitedSpecs.get(pod.spec);
-  const limited = cached !== undefined && areSame(cached.ranges, ranges) ? cached : applyRanges(pod.spec, ranges);
+  const limited = cached !== undefined && hasSameItems(cached.ranges, ranges) ? cached : applyRanges(pod.spec, ranges);
   limitedSpecs.set(pod.spec, limited);
   if (limited.set === '') return pod;
   const annotations = { ...pod.metadata.annotations, [annotation]: limited.set };
   return withMeta(copyWith(pod, { spec: limited.spec }), { annotations });
-}
-
-function areSame(a: readonly LimitRange[], b: readonly LimitRange[]): boolean {
-  return a.length === b.length && a.every((range, i) => range === b[i]);
 }
 
 function applyRanges(original: PodSpec, ranges: readonly LimitRange[]): LimitedSpec {

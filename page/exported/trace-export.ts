@@ -9,6 +9,7 @@ import { describeMissing, type ExportRequest } from '../../replay/export/export.
 import { selectByCause } from '../../replay/export/export-selection.ts';
 import { RunFacts } from '../../replay/why/facts/run-facts.ts';
 import { FailedRequests } from '../../replay/why/failed-requests.ts';
+import { lacksCpuNotes } from '../../trace/cpu-notes.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { nameWith, type TraceOrigin } from '../recorded/trace-page.ts';
 import type { RunDescription, ShownAddon } from '../snapshot/page-messages.ts';
@@ -75,6 +76,7 @@ function* writePage(
   // The header of the complete trace, which may have more than the given one.
   const activities = reader.header && new ReplayedActivities(reader.header, startMs);
   const facts = new RunFacts(reader.header && { ...header, ...reader.header }, startMs);
+  facts.hasCpuNotes = reader.header !== undefined && !lacksCpuNotes(reader.header);
   const watchers = [watched, { handle: facts.handleRecord.bind(facts) }, ...(activities ? [activities] : [])];
   const records = drawnRecords(watchedReader(reader, watchers), { ...selection, fromMs, toMs }, causalSelection);
   const lastMs = yield* packRecords(records, packed, detailsMax, activities);

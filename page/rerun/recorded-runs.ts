@@ -2,6 +2,7 @@
 
 import { ReplayDivergedError, type RunCheckpoint } from '../../engine/input-replay.ts';
 import { type FailedRequests, readFailedRequests } from '../../replay/why/failed-requests.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import type { RecordedSetUp, RunRecording } from '../../trace/run-recorder.ts';
 import type { TraceRecords } from '../../trace/trace-range.ts';
 import { RecordedActors } from '../recorded/recorded-actor.ts';
@@ -48,6 +49,8 @@ export interface Recordings {
   /** Returns the first run, to play it again. */
   openRun(): FullRecording;
   begin(): NewRecording;
+  /** Only files can be from an earlier release. */
+  lacksCpuNotes?(header: TraceHeader): boolean;
 }
 
 /** The runs, by number: 0 is the recorded one. */
@@ -75,6 +78,7 @@ export class RecordedRuns {
     // A run that goes on is longer than the last time.
     const key = `${run} ${trace.span?.toMs}`;
     if (this.#failed?.key !== key) this.#failed = { key, all: readFailedRequests(trace, trace.header?.epochMs ?? 0) };
+    this.#failed.all.facts.hasCpuNotes = !(trace.header && this.#recordings.lacksCpuNotes?.(trace.header));
     return answerFailures(this.#failed.all, request);
   }
 

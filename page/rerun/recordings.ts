@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { version } from '../../engine/process/version.ts';
 import { checkChangeable, playAgain, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
+import { lacksCpuNotes } from '../../trace/cpu-notes.ts';
 import { RunRecorder } from '../../trace/run-recorder.ts';
 import type { TraceRecords } from '../../trace/trace-range.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
@@ -12,6 +13,7 @@ import type { FullRecording, NewRecording, Recordings } from './recorded-runs.ts
 
 /** Keeps the recordings in files. */
 export class FileRecordings implements Recordings {
+  readonly lacksCpuNotes = lacksCpuNotes;
   readonly #task: RecordingTask;
   #first: FullRecording | undefined;
   #count = 0;

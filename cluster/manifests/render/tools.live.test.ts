@@ -125,7 +125,7 @@ test('a schema is applied, unless it refers to files', () => {
 test('bad YAML in a Kustomize folder is named by a relative path, if the folder was', () => {
   const at = temporaryTree({ 'kustomization.yaml': 'resources: [a.yaml]', 'a.yaml': 'kind: a\n  b: c' });
   const folder = relative('.', at());
-  const gaps = { fill: (text: string) => text } as Gaps;
+  const gaps: Gaps = { fill: String, standIn: String, onUnread: () => {}, tolerated: new Map() };
   expect(() => readManifestFile(folder, repositoryDisk([folder]), { gaps })).toThrow(
     expect.objectContaining({ path: `${folder}/a.yaml`, line: 1 }),
   );

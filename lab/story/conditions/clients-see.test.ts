@@ -32,11 +32,15 @@ test('conditions mean what etcd has committed, and clients of an API server that
   - clientsSee: { server: 1, ready: all, pods: { matching: app=shop, count: 2 } }
   - clientsSee: { ready: all }
   - ready: all
+  - pods: { namespace: default, matching: app=shop }
+  - pods: { namespace: other, matching: app=shop }
 `;
   expect(playStory(read(story + expectations), silentReporter).verdicts).toMatchObject([
     { holds: true },
     { holds: false, expected: 'all clients see that everything applied is ready' },
     { holds: false, seen: expect.stringContaining('of 4 replicas') },
+    { holds: true },
+    { holds: false },
   ]);
 });
 

@@ -74,6 +74,13 @@ describe.skipIf(!hasGo)('the files of a Go program', { timeout: 300_000 }, () =>
     expect(cluster.logs('lock')).toEqual(['ok', 'ok 0']);
   });
 
+  test('let two pods upgrade their shared locks, without a deadlock', () => {
+    const cluster = clusterWithClaim();
+    start(cluster, ['relock'], mounted, claimed);
+    cluster.advance(10_000);
+    expect(run(cluster, ['relock'], mounted, claimed)).toEqual(['ok', 'ok']);
+  });
+
   test('are mapped in a saved moment too, and the run names what is not simulated', () => {
     const cluster = clusterWithClaim();
     const named = notSimulatedIn(cluster);

@@ -241,6 +241,16 @@ describe('a pod says why it is not ready', () => {
       'Evicted because node-1 was low on memory',
     ],
     [
+      {
+        status: {
+          phase: 'Failed',
+          reason: 'Evicted',
+          message: 'Pod was rejected: The node had condition: [DiskPressure]. ',
+        },
+      },
+      'node-1 rejected it: it has DiskPressure',
+    ],
+    [
       { status: { phase: 'Failed', reason: 'OutOfcpu', message: 'x' } },
       'node-1 rejected it: it has too little cpu left',
     ],

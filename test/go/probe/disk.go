@@ -149,6 +149,14 @@ func lock([]string) {
 	file.WriteString("x")
 }
 
+// relock shares a lock for a while, and then waits to have it alone.
+func relock([]string) {
+	file, _ := os.OpenFile("lock", os.O_CREATE|os.O_RDWR, 0o600)
+	say(syscall.Flock(int(file.Fd()), syscall.LOCK_SH))
+	time.Sleep(20 * time.Second)
+	say(syscall.Flock(int(file.Fd()), syscall.LOCK_EX))
+}
+
 // outgrow maps much of a small file, which then grows.
 func outgrow([]string) {
 	say(os.Getenv("HOME"), syscall.Chroot("/"))

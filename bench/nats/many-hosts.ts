@@ -1,6 +1,6 @@
 /**
  * The command `npm run bench many-hosts [NODES]`: eight hosts with 2,500 nodes each join at once and get a pod for each
- * node. Then one is killed. However slow the machine is, no message may be lost, and no node may fail before that.
+ * node. Then one is killed. However slow the machine is, no message may be lost, and no other node may fail.
  */
 
 import { connect, type NatsConnection } from 'nats';
@@ -10,6 +10,8 @@ import { BenchCluster, rateLimits, until } from './bench-cluster.ts';
 import { delay, residentMiB, usedSeconds } from './host-process.ts';
 
 const [hostCount, podsPerDeployment] = [8, 100];
+/** In the cluster's time. After ten minutes etcd first compacts its history, and writes a snapshot of 360 MB. */
+const lastsMs = 11 * 60_000;
 /** With the defaults of Kubernetes, moving the pods of 2,500 nodes would take seven hours. */
 const settings = [
   ...rateLimits('kube-controller-manager', 2000),
@@ -47,20 +49,25 @@ export async function printManyHosts(nodesEach = 2500): Promise<number> {
     await report('the nodes of a killed host turn NotReady', cluster, nats);
     await until('pods to turn unready', async () => (await readyPods()) < names.length * podsPerDeployment);
     await until('the pods to move', async () => (await readyPods()) === names.length * podsPerDeployment);
-    const lost = Math.max(lostBefore, await report('their pods are Ready on other nodes', cluster, nats));
-    console.log(`${lost} messages lost; ${failedBefore} nodes turned NotReady before the kill`);
-    return Number(lost > 0 || failedBefore > 0);
+    await report('their pods are Ready on other nodes', cluster, nats);
+    while (performance.now() - (await healthOf(nats, 0)).lagMs < lastsMs) await delay(10);
+    const lost = Math.max(lostBefore, await report('etcd has compacted its history', cluster, nats));
+    const failed = Math.max(failedBefore, (await failedNodes()) - nodesEach);
+    console.log(`${lost} messages lost; ${failed} nodes of living hosts turned NotReady`);
+    return Number(lost > 0 || failed > 0);
   } finally {
     await nats?.close();
     await cluster.stop();
   }
 }
 
+async function healthOf(nats: NatsConnection, host: number): Promise<HostHealth> {
+  return (await nats.request(hostAddress('c', `h${host}`, 'health'), '', { timeout: 60_000 })).json<HostHealth>();
+}
+
 /** Prints what was used so far. Returns the number of lost messages. */
 async function report(what: string, cluster: BenchCluster, nats: NatsConnection): Promise<number> {
-  const ask = async (i: number) =>
-    (await nats.request(hostAddress('c', `h${i}`, 'health'), '', { timeout: 60_000 })).json<HostHealth>();
-  const all = await Promise.all(cluster.hosts.map((_, i) => ask(i)));
+  const all = await Promise.all(cluster.hosts.map((_, i) => healthOf(nats, i)));
   const usage = (pid = 0) => `${usedSeconds(pid).toFixed(1)} CPU s, ${Math.round(residentMiB(pid))} MiB`;
   const [realS, lagS] = [performance.now(), all[0]?.lagMs ?? 0].map((ms) => Math.round(ms / 1000));
   const [first, other, server] = [cluster.hosts[0], cluster.hosts[1], cluster.nats].map((one) => usage(one?.pid));

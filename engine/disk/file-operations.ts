@@ -1,12 +1,12 @@
 /** Operations on real files: run synchronously in virtual time, or in the background of a run along the wall clock. */
 
-import { closeSync, fdatasyncSync, fsyncSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, fdatasyncSync, fstatSync, fsyncSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 
 /** One operation. When it has ended, its effect is durable. */
 export type FileOperation =
-  /** Creates a file. Its name is durable only after a sync of its folder. */
-  | { readonly do: 'create'; readonly path: string; readonly bytes: Uint8Array }
+  /** Creates a file with `bytes`, and then the pieces of `rest`. Its name is durable only after a sync of its folder. */
+  | { readonly do: 'create'; readonly path: string; readonly bytes: Uint8Array; readonly rest?: Iterable<Uint8Array> }
   /** Writes into an existing file. */
   | { readonly do: 'write'; readonly path: string; readonly bytes: Uint8Array; readonly at: number }
   | { readonly do: 'sync-folder'; readonly path: string };
@@ -20,11 +20,37 @@ export function runOperationsNow(steps: readonly FileOperation[]): void {
     }
     const file = openSync(step.path, step.do === 'create' ? 'w' : 'r+', 0o600);
     try {
-      writeFullyNow(file, step.bytes, step.do === 'create' ? 0 : step.at);
+      if (step.do === 'write') writeFullyNow(file, step.bytes, step.at);
+      else for (const [bytes, at] of piecesOf(step)) writeFullyNow(file, bytes, at);
       fdatasyncSync(file);
     } finally {
       closeSync(file);
     }
+  }
+}
+
+/** Returns the pieces of a new file, with their offsets. */
+function* piecesOf({ bytes, rest = [] }: FileOperation & { do: 'create' }): Generator<[Uint8Array, number]> {
+  yield [bytes, 0];
+  let at = bytes.length;
+  for (const piece of rest) {
+    yield [piece, at];
+    at += piece.length;
+  }
+}
+
+/** Reads a whole file, also beyond the 2 GiB at which `readFileSync` gives up. */
+export function readLargeFile(path: string): Buffer {
+  const file = openSync(path, 'r');
+  try {
+    const bytes = Buffer.allocUnsafeSlow(fstatSync(file).size);
+    for (let at = 0; ; ) {
+      const count = readSync(file, bytes.subarray(at, at + 2 ** 30));
+      if (count === 0) return bytes.subarray(0, at);
+      at += count;
+    }
+  } finally {
+    closeSync(file);
   }
 }
 
@@ -52,7 +78,7 @@ export async function runOperations(steps: readonly FileOperation[], openFiles: 
     }
     const file = await open(step.path, step.do === 'create' ? 'w' : 'r', 0o600);
     try {
-      if (step.do === 'create') await writeFully(file, step.bytes, 0);
+      if (step.do === 'create') for (const [bytes, at] of piecesOf(step)) await writeFully(file, bytes, at);
       await file.sync();
     } finally {
       await file.close();

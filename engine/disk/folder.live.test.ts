@@ -213,6 +213,26 @@ test('after a failed sync the next one writes all contents again', () => {
   expect(filesOf(path)).toEqual({ wal: ['a', 'b'] });
 });
 
+test.each(['at once', 'in the background'])(
+  'a large file is written %s, and encoded only as it is written',
+  async (how) => {
+    const path = newPath();
+    const syncer = new DiskFolder(path).openSyncer();
+    const blob = join(path, 'blob-00000001');
+    const texts = [...'abcde'].map((letter) => letter.repeat(600_000));
+    const last = {
+      get written() {
+        return existsSync(blob) && statSync(blob).size > 2_000_000;
+      },
+    };
+    const files = [{ name: 'snapshot', records: [...texts, last], length: 6, exists: true }];
+    if (how === 'at once') syncer.syncNow(files);
+    else syncer.begin(files, () => {});
+    await syncer.close();
+    expect(filesOf(path)).toEqual({ snapshot: [...texts, { written: true }] });
+  },
+);
+
 /** Creates and closes a folder with a batch for each record. */
 function folderWith(records: readonly unknown[]): { path: string; journal: string } {
   const path = newPath();

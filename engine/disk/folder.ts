@@ -11,10 +11,17 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, truncateSync } from 'node:fs';
+import { mkdirSync, readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { damageOf, type FileName } from '../../protocol/actor.ts';
-import { type FileOperation, isFullDiskError, removeAllNow, runOperationsNow, syncFolder } from './file-operations.ts';
+import {
+  type FileOperation,
+  isFullDiskError,
+  readLargeFile,
+  removeAllNow,
+  runOperationsNow,
+  syncFolder,
+} from './file-operations.ts';
 import { FolderSyncer } from './folder-syncer.ts';
 import {
   decodeBlob,
@@ -236,7 +243,7 @@ export class DiskFolder {
   #findJournal(numbers: readonly number[]): { number: number; found: JournalContents } | undefined {
     for (const number of numbers.toSorted((a, b) => b - a)) {
       const path = join(this.path, journalName(number));
-      const found = readOrThrow(path, () => readJournal(readFileSync(path)));
+      const found = readOrThrow(path, () => readJournal(readLargeFile(path)));
       // A journal without its first batch was being written during the crash: the previous one is complete.
       if (found !== undefined && found.batches > 0) return { number, found };
     }
@@ -264,7 +271,7 @@ export class DiskFolder {
 
   #readBlob(number: number): unknown[] {
     const path = join(this.path, blobName(number));
-    return readOrThrow(path, () => decodeBlob(readFileSync(path)));
+    return readOrThrow(path, () => decodeBlob(readLargeFile(path)));
   }
 
   #create(): { kept: Map<FileName, StoredFile>; journal: Journal } {
@@ -287,10 +294,11 @@ export class DiskFolder {
         : { do: 'append', name, records: records.slice(stored.length, length) };
     }
     const all = records.slice(0, length);
-    const bytes = encodeBlob(all);
+    const rest = encodeBlob(all);
+    const bytes = rest.next().value as Buffer;
     if (bytes.length < blobBytesMin) return { do: 'replace', name, records: all };
     this.#blobs += 1;
-    blobs.push({ do: 'create', path: join(this.path, blobName(this.#blobs)), bytes });
+    blobs.push({ do: 'create', path: join(this.path, blobName(this.#blobs)), bytes, rest });
     return { do: 'blob', name, blob: this.#blobs };
   }
 

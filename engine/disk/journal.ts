@@ -79,12 +79,22 @@ function describeChange(change: JournalChange): BatchHeader['changes'][number] {
   return 'blob' in change ? { do: verb, name, blob: change.blob } : { do: verb, name };
 }
 
-/** Encodes a blob. */
-export function encodeBlob(records: readonly unknown[]): Buffer {
-  return Buffer.concat([
-    encodeFrame(HEADER, { count: records.length }),
-    ...records.map((record) => encodeFrame(RECORD, record)),
-  ]);
+/** The size from which a piece of a blob is complete. Encoding one takes some tens of ms. */
+const pieceBytes = 1 << 20;
+
+/** Encodes a blob, a piece at a time. All of a large snapshot takes so long that the other hosts would give this one up. */
+export function* encodeBlob(records: readonly unknown[]): Generator<Buffer, void> {
+  const frames = [encodeFrame(HEADER, { count: records.length })];
+  let bytes = 0;
+  for (const record of records) {
+    const frame = encodeFrame(RECORD, record);
+    frames.push(frame);
+    bytes += frame.length;
+    if (bytes < pieceBytes) continue;
+    yield Buffer.concat(frames.splice(0));
+    bytes = 0;
+  }
+  yield Buffer.concat(frames);
 }
 
 /**

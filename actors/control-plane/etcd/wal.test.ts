@@ -144,6 +144,8 @@ test('a snapshot shortens the log once it is durable, and recovery continues fro
   add('e');
   sync();
   expect(disk.files()).toEqual(['snapshot', 'wal-0000000000000001', 'wal-0000000000000002']);
+  expect(disk.read('wal-0000000000000001')).toMatchObject([{ index: 4 }]);
+  expect(keysOf(recoverStore(disk).log)).toEqual(['d', 'e']);
   snapshot();
   add('f');
   const asWritten = structuredClone(store);

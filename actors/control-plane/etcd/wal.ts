@@ -127,7 +127,7 @@ export function recordFailedSync(wal: Wal): void {
   wal.isStateUnsynced = true;
 }
 
-/** Records that a sync has ended, and removes the segments that the snapshot replaces. */
+/** Records that a sync has ended, and removes the entries that the snapshot replaces. */
 export function markDurable(wal: Wal, disk: Disk, point: SyncPoint): void {
   wal.isSyncing = false;
   wal.durable = Math.max(wal.durable, Math.min(point.last, wal.cut));
@@ -135,6 +135,12 @@ export function markDurable(wal: Wal, disk: Disk, point: SyncPoint): void {
   wal.snapshotDurable = point.snapshot;
   while (wal.segments.length > 1 && wal.segments[0]!.last <= wal.snapshotDurable)
     disk.remove(wal.segments.shift()!.file);
+  if (wal.segments.length < 2) return;
+  // In a busy member, the last entries of a segment were not applied yet. They must not keep all of it on the disk.
+  const { file } = wal.segments[0]!;
+  const records = disk.read(file) as readonly WalRecord[];
+  const replaced = records.findLastIndex(({ index }) => index <= wal.snapshotDurable) + 1;
+  if (replaced > 0) disk.replace(file, records.slice(replaced));
 }
 
 /** Writes a snapshot of the applied state and starts a new segment. The next sync makes it durable. */

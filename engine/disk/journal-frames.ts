@@ -60,7 +60,11 @@ export function frameAt(bytes: Buffer, at: number): JournalFrame | undefined {
 
 /** Returns the offset of the next frame with an intact header, from an offset on; -1 when there is none. */
 export function nextFrame(bytes: Buffer, from: number): number {
-  let at = bytes.indexOf(magic, from);
-  while (at >= 0 && frameAt(bytes, at) === undefined) at = bytes.indexOf(magic, at + 1);
-  return at;
+  for (let at = from; ; at++) {
+    // The offsets of `indexOf` overflow at 2 GiB.
+    const ahead = bytes.subarray(at).indexOf(magic);
+    if (ahead < 0) return -1;
+    at += ahead;
+    if (frameAt(bytes, at) !== undefined) return at;
+  }
 }

@@ -1,6 +1,6 @@
 /** Operations on real files: run synchronously in virtual time, or in the background of a run along the wall clock. */
 
-import { closeSync, fdatasyncSync, fstatSync, fsyncSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, fdatasyncSync, fsyncSync, openSync, rmSync, writeSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 
 /** One operation. When it has ended, its effect is durable. */
@@ -36,21 +36,6 @@ function* piecesOf({ bytes, rest = [] }: FileOperation & { do: 'create' }): Gene
   for (const piece of rest) {
     yield [piece, at];
     at += piece.length;
-  }
-}
-
-/** Reads a whole file, also beyond the 2 GiB at which `readFileSync` gives up. */
-export function readLargeFile(path: string): Buffer {
-  const file = openSync(path, 'r');
-  try {
-    const bytes = Buffer.allocUnsafeSlow(fstatSync(file).size);
-    for (let at = 0; ; ) {
-      const count = readSync(file, bytes.subarray(at, at + 2 ** 30));
-      if (count === 0) return bytes.subarray(0, at);
-      at += count;
-    }
-  } finally {
-    closeSync(file);
   }
 }
 

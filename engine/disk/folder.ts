@@ -14,14 +14,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { damageOf, type FileName } from '../../protocol/actor.ts';
-import {
-  type FileOperation,
-  isFullDiskError,
-  readLargeFile,
-  removeAllNow,
-  runOperationsNow,
-  syncFolder,
-} from './file-operations.ts';
+import { type FileOperation, isFullDiskError, removeAllNow, runOperationsNow, syncFolder } from './file-operations.ts';
 import { FolderSyncer } from './folder-syncer.ts';
 import {
   decodeBlob,
@@ -33,6 +26,7 @@ import {
   JournalDamagedError,
   readJournal,
 } from './journal.ts';
+import { readLargeFile } from './large-file.ts';
 import { describeLoss, markFile, readMark, writeMark } from './synced-mark.ts';
 
 /** From this size on, the contents of a replaced file get a blob of their own. */

@@ -82,7 +82,7 @@ function describeChange(change: JournalChange): BatchHeader['changes'][number] {
 /** The size from which a piece of a blob is complete. Encoding one takes some tens of ms. */
 const pieceBytes = 1 << 20;
 
-/** Encodes a blob, a piece at a time. All of a large snapshot takes so long that the other hosts would give this one up. */
+/** Encodes a blob, a piece at a time. Encoding a large snapshot at once would make this host look frozen. */
 export function* encodeBlob(records: readonly unknown[]): Generator<Buffer, void> {
   const frames = [encodeFrame(HEADER, { count: records.length })];
   let bytes = 0;

@@ -24,8 +24,13 @@ const settings = [
 export async function printManyHosts(nodesEach = 2500): Promise<number> {
   const cluster = new BenchCluster();
   const names = Array.from({ length: Math.ceil((hostCount * nodesEach) / podsPerDeployment) }, (_, i) => `app-${i}`);
-  const count = async (path: string) => (await cluster.call<{ items: unknown[] }>(`/api/v1/${path}`)).items.length;
-  const failedNodes = () => count('events?fieldSelector=reason=NodeNotReady,involvedObject.kind=Node');
+  /** Returns the numbers in the names of the nodes that have turned NotReady. */
+  const failedNodes = async () => {
+    const { items } = await cluster.call<{ items: { involvedObject: { name: string } }[] }>(
+      '/api/v1/events?fieldSelector=reason=NodeNotReady,involvedObject.kind=Node',
+    );
+    return items.map(({ involvedObject }) => Number(involvedObject.name.replace('node-', '')));
+  };
   const readyPods = async () => {
     await delay(5);
     const { items } = await cluster.call<{ items: { status: { readyReplicas?: number } }[] }>(
@@ -43,16 +48,18 @@ export async function printManyHosts(nodesEach = 2500): Promise<number> {
     await report(`${names.length * podsPerDeployment} pods Ready`, cluster, nats);
     await delay(60);
     const lostBefore = await report('a minute later', cluster, nats);
-    const failedBefore = await failedNodes();
+    const failedBefore = (await failedNodes()).length;
+    const first = Number(/node-(\d+)/.exec(cluster.hosts.at(-1)?.output ?? '')?.[1]);
+    const isKilled = (node: number) => node >= first && node < first + nodesEach;
     await cluster.hosts.pop()?.stop('SIGKILL');
-    while ((await failedNodes()) === failedBefore) await delay(10);
+    while ((await failedNodes()).length === failedBefore) await delay(10);
     await report('the nodes of a killed host turn NotReady', cluster, nats);
     await until('pods to turn unready', async () => (await readyPods()) < names.length * podsPerDeployment);
     await until('the pods to move', async () => (await readyPods()) === names.length * podsPerDeployment);
     await report('their pods are Ready on other nodes', cluster, nats);
     while (performance.now() - (await healthOf(nats, 0)).lagMs < lastsMs) await delay(10);
-    const lost = Math.max(lostBefore, await report('etcd has compacted its history', cluster, nats));
-    const failed = Math.max(failedBefore, (await failedNodes()) - nodesEach);
+    const lost = Math.max(lostBefore, await report('the end', cluster, nats));
+    const failed = Math.max(failedBefore, (await failedNodes()).filter((node) => !isKilled(node)).length);
     console.log(`${lost} messages lost; ${failed} nodes of living hosts turned NotReady`);
     return Number(lost > 0 || failed > 0);
   } finally {

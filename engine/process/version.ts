@@ -8,9 +8,16 @@ import { fileURLToPath } from 'node:url';
 declare const standAlone: { readonly version: string; readonly code: Record<string, string> } | undefined;
 export const ownBuild = typeof standAlone === 'undefined' ? undefined : standAlone;
 
-/** Returns the version in the nearest package.json above this file. Compiled code is one folder deeper. */
+let known = ownBuild?.version;
+
+/** Returns the version of the running code. It is read once, so an upgrade of the package does not change it. */
 export function version(): string {
-  if (ownBuild !== undefined) return ownBuild.version;
+  known ??= readVersion();
+  return known;
+}
+
+/** Reads the nearest package.json above this file. Compiled code is one folder deeper. */
+function readVersion(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   for (;;) {
     const version = versionIn(folder);

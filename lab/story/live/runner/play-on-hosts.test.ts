@@ -58,7 +58,9 @@ expect:
     const story = storyOf(`${cluster}story: [{ at: 20s, apply: ${pod('early')} }, { at: 35s, apply: ${pod('late')} }]
 end: 45s
 expect: [{ ready: pod/early }, { ready: pod/late }]`);
-    expect(site.play(story).verdicts.map(({ holds }) => holds)).toEqual([true, false]);
+    // The invariants would wait ten minutes for the scheduler to recover.
+    const { verdicts } = site.play(story, { isWatched: false });
+    expect(verdicts.map(({ holds }) => holds)).toEqual([true, false]);
   });
 
   test('starts its traffic when the routes exist on all hosts', () => {

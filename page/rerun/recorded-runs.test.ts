@@ -5,6 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
+import { playStory } from '../../lab/story/play/play-story.ts';
+import { silentReporter } from '../../lab/story/play/run-reporter.ts';
+import { StoryRecorder } from '../../lab/story/record.ts';
+import { images, smallStory, workload } from '../../lab/story/testing/small-stories.ts';
 import { recordShortStory } from '../../replay/diff/testing/short-story.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';
@@ -75,4 +79,24 @@ test('a change that cannot be made is refused with the reason', () => {
   expect(() => change({ atMs: 10_000, fault: 'vaporize: all' })).toThrow('the actions are apply');
   expect(() => change({ atMs: 10_000, without: true })).toThrow('has no fault that starts then');
   expect(() => change({ atMs: 1e9, fault: crash })).toThrow('has not reached that time');
+});
+
+test('for a trace without notes on the CPU, a slow server is not blamed on its program alone', () => {
+  const story = smallStory({
+    cluster: {
+      nodes: 1,
+      images: images({ web: { dependencies: [{ target: 'api:80', timeoutMs: 500 }] }, api: { latencyMs: 900 } }),
+    },
+    manifests: [...workload('web'), ...workload('api')],
+    traffic: [{ name: 'users', to: 'http://web/', rate: '2/s' }],
+    end: '20s',
+  });
+  const trace = join(folder, 'slow');
+  playStory(story, silentReporter, new StoryRecorder(story, { path: trace, level: 'full' }, 'test'));
+  const explain = (isOld: boolean) => {
+    const recordings = Object.assign(new FileRecordings({ trace, folder }), { lacksCpuNotes: () => isOld });
+    return JSON.stringify(new RecordedRuns(recordings).failures(0, { do: 'failures' }));
+  };
+  expect(explain(false)).toContain('(latencyMs: 900).');
+  expect(explain(true)).toContain('(latencyMs: 900), or for the CPU');
 });

@@ -126,3 +126,13 @@ test.each<[string, object, string, unknown[]]>([
     deployed,
   );
 });
+
+test.each([
+  ['chart', 'app'],
+  ['app', 'chart'],
+])('the chart among the sources %s and %s of an Application is known as one', (...paths) => {
+  const sources = paths.map((path) => ({ repoURL, path }));
+  const pointer = documentOf('argoproj.io/v1alpha1', 'Application', { sources });
+  const reads = choiceIn(ofChart(pointer, { 'app/a.yaml': server(2, 'other') })).readAll();
+  expect(reads.flatMap(({ release }) => release?.charts)).toEqual([saying('/chart ')]);
+});

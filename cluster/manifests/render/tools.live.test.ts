@@ -13,6 +13,7 @@ import type { Gaps, RenderOptions } from './render-options.ts';
 
 const chartFile = (name: string, more = '') => `apiVersion: v2\nname: ${JSON.stringify(name)}\nversion: 1.0.0\n${more}`;
 const showing = (expression: string) => `apiVersion: v1\nkind: ConfigMap\ndata: { shown: {{ ${expression} | quote }} }`;
+const gaps: Gaps = { fill: String, standIn: String, onUnread: () => {}, tolerated: new Map() };
 
 /** Renders the chart at the root of a repository that is not trusted. Returns what its templates show. */
 function shownBy(expression: string, contents: TreeContents = {}, options: RenderOptions = {}) {
@@ -125,10 +126,19 @@ test('a schema is applied, unless it refers to files', () => {
 test('bad YAML in a Kustomize folder is named by a relative path, if the folder was', () => {
   const at = temporaryTree({ 'kustomization.yaml': 'resources: [a.yaml]', 'a.yaml': 'kind: a\n  b: c' });
   const folder = relative('.', at());
-  const gaps: Gaps = { fill: String, standIn: String, onUnread: () => {}, tolerated: new Map() };
   expect(() => readManifestFile(folder, repositoryDisk([folder]), { gaps })).toThrow(
     expect.objectContaining({ path: `${folder}/a.yaml`, line: 1 }),
   );
+});
+
+test('a kustomization with helmCharts fails with its own error, not with the request to enable Helm', () => {
+  const at = temporaryTree({
+    'kustomization.yaml':
+      'helmCharts: [{ name: shop }]\npatches: [{ patch: "{ kind: Pod, metadata: { name: absent } }" }]',
+    'charts/shop/Chart.yaml': chartFile('shop'),
+    'charts/shop/values.yaml': '{}',
+  });
+  expect(() => readManifestFile(at(), repositoryDisk([at()]), { gaps })).toThrow(/no .*match.*absent/);
 });
 
 test.each(['https://token@', 'git::https://me:token@'])('the credentials in %s are not printed', (start) => {

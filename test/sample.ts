@@ -43,6 +43,7 @@ export const soakMinutes = { sample: 2, whole: 5 };
 /** The test files of which the gate plays only some. Those of one set cost about the same. All others are always played. */
 export const longFiles = {
   'long story files': [
+    'check/update/check-update.story.test.ts',
     'cli/import/secrets.story.test.ts',
     'cli/trace/import.story.test.ts',
     'cli/trace/played-damage.story.test.ts',
@@ -78,6 +79,7 @@ export const longFiles = {
     'test/go/process.live.test.ts',
   ],
   'long live files': [
+    'check/check-targets.live.test.ts',
     'deploy/hosts/three-servers.live.test.ts',
     'deploy/recording/recording-outage.live.test.ts',
     'page/kubectl/reference.live.test.ts',
@@ -88,12 +90,15 @@ export const longFiles = {
     'test/flight-recorder.live.test.ts',
     'test/join/failed-write.live.test.ts',
     'test/join/join-line.live.test.ts',
+    'test/join/served-nats.live.test.ts',
     'test/join/several-hosts.live.test.ts',
     'test/lab-workers.live.test.ts',
     'test/live-stories/drill.live.test.ts',
     'test/live-stories/live-stories.live.test.ts',
     'test/live.live.test.ts',
+    'test/nats-store-lost.live.test.ts',
     'test/rolling-upgrade.live.test.ts',
+    'test/up-json.live.test.ts',
   ],
   'longest live files': [
     'lab/runs/trial/worker-process.live.test.ts',
@@ -101,6 +106,7 @@ export const longFiles = {
     'test/go/controller.live.test.ts',
     'test/hosts/compose.live.test.ts',
     'test/hosts/five-hosts.live.test.ts',
+    'test/packed.live.test.ts',
   ],
 } as const satisfies Partial<Record<SampledSet, readonly string[]>>;
 

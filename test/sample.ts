@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto';
 /** How many the gate plays of each set. The comments have the seconds that one takes, roughly. */
 const sizes = {
   // The story tier, in CPU seconds.
-  'pages of experiments': 5, // 7
+  'pages of experiments': 3, // 7
   'other pages in virtual time': 1, // 35
   experiments: 4, // 3
   'stories of the reference': 2, // 3
@@ -22,15 +22,17 @@ const sizes = {
   'fields of a program': 3, // 1.5
   'largest values': 8, // 1
   'many objects': 1, // 5
+  'medium story files': 3, // 14
   'long story files': 2, // 25
   'longest story files': 1, // 70
   // The live tier, in seconds of one of its two workers.
-  'live pages': 2, // 35
+  'live pages': 1, // 40
   pairs: 15, // 2
-  'tests of controllers': 3, // 20
-  'files with browsers': 2, // 55
-  'files with Go': 1, // 45
-  'long live files': 3, // 35
+  'tests of controllers': 2, // 20
+  'files with browsers': 1, // 75
+  'files with Go': 1, // 70
+  'medium live files': 4, // 15
+  'long live files': 2, // 45
   'longest live files': 1, // 140
 } as const;
 
@@ -42,6 +44,20 @@ export const soakMinutes = { sample: 2, whole: 5 };
 
 /** The test files of which the gate plays only some. Those of one set cost about the same. All others are always played. */
 export const longFiles = {
+  'medium story files': [
+    'cli/trace/addons.story.test.ts',
+    'gateway/any-object.story.test.ts',
+    'lab/runs/explore/workloads.story.test.ts',
+    'lab/runs/shrink/planted.story.test.ts',
+    'lab/runs/shrink/shrink.story.test.ts',
+    'lab/story/invariants/cluster/cluster-invariants.story.test.ts',
+    'lab/story/load-story.manifests.story.test.ts',
+    'replay/incident/story-faults.story.test.ts',
+    'test/old-behaviours.story.test.ts',
+    'test/scenarios/any-moment.story.test.ts',
+    'test/studies.story.test.ts',
+    'test/subjects-page/subjects-page.story.test.ts',
+  ],
   'long story files': [
     'check/update/check-update.story.test.ts',
     'cli/import/secrets.story.test.ts',
@@ -49,18 +65,21 @@ export const longFiles = {
     'cli/trace/played-damage.story.test.ts',
     'cli/trace/replay-faults.story.test.ts',
     'lab/story/live/drill/drill.story.test.ts',
+    'test/etcd/run.story.test.ts',
     'test/fast-forward/both-ways.story.test.ts',
     'test/fast-forward/fast-forward.story.test.ts',
     'test/odd-keys/maps.story.test.ts',
     'test/released/traces.story.test.ts',
     'test/scenarios/cloud-failures.story.test.ts',
     'test/scenarios/convergence.story.test.ts',
+    'test/scenarios/dns-pods.story.test.ts',
     'test/scenarios/failing-probes.story.test.ts',
     'test/scenarios/service-traffic.story.test.ts',
   ],
   'longest story files': [
     'check/check-application.story.test.ts',
     'test/check/check-command.story.test.ts',
+    'test/flight-recorder.story.test.ts',
     'test/lab.story.test.ts',
     'test/outages/outages-command.story.test.ts',
   ],
@@ -77,6 +96,24 @@ export const longFiles = {
     'test/go/commands.live.test.ts',
     'test/go/files.live.test.ts',
     'test/go/process.live.test.ts',
+  ],
+  'medium live files': [
+    'engine/disk/folder.live.test.ts',
+    'engine/nats/nats-client.live.test.ts',
+    'lab/runs/workers/workers.live.test.ts',
+    'test/addon-page.live.test.ts',
+    'test/clients/kubectl-cluster.live.test.ts',
+    'test/clients/kubectl-faults.live.test.ts',
+    'test/clients/kubectl-objects.live.test.ts',
+    'test/clients/kubectl-pods.live.test.ts',
+    'test/clients/kubectl-refusals.live.test.ts',
+    'test/clients/kubectl-workloads.live.test.ts',
+    'test/envtest.live.test.ts',
+    'test/inspect.live.test.ts',
+    'test/live-stories/host-rerun.live.test.ts',
+    'test/live-stories/overload.live.test.ts',
+    'test/logs.live.test.ts',
+    'test/nats-clients.live.test.ts',
   ],
   'long live files': [
     'check/check-targets.live.test.ts',

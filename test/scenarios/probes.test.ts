@@ -14,7 +14,7 @@ import { containerAddress } from '../../protocol/subjects.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 
 /** Starts a cluster with a pod that has these probes; its program behaves as `workload` says and listens on port 80. */
-function startClusterWith(workload: ContainerProgram, probes: object, graceSeconds = 2): TestCluster {
+function startClusterWith(workload: ContainerProgram, probes: object, graceSeconds = 2, spec = {}): TestCluster {
   const cluster = startTestCluster({ nodes: 1, images: [{ image: 'example.com/app', workload }] });
   const ports = [{ containerPort: 80 }];
   const pod: Pod = {
@@ -22,6 +22,7 @@ function startClusterWith(workload: ContainerProgram, probes: object, graceSecon
     kind: 'Pod',
     metadata: { name: 'app', labels: { app: 'app' } },
     spec: {
+      ...spec,
       terminationGracePeriodSeconds: graceSeconds,
       containers: [{ name: 'main', image: 'example.com/app:1', ports, ...probes }],
     },
@@ -148,13 +149,22 @@ describe('a liveness probe', () => {
     expect(cluster.events('app')).toContain('Killing: Container main failed liveness probe, will be restarted');
   });
 
-  test('that never passes leads to CrashLoopBackOff, as any other exit does', () => {
+  test('that never passes leads to CrashLoopBackOff only once the back-off is longer than a run', () => {
     const cluster = startClusterWith({ failProbes: [{ match: '/alive' }] }, { livenessProbe });
     const { starts, ends } = recordStartsAndEnds(cluster);
     cluster.until('it waits', () => summarizePod(current(cluster)).status === 'CrashLoopBackOff');
-    cluster.until('it was restarted three times', () => starts.length === 4, { withinMs: 300_000 });
+    cluster.until('it was restarted four times', () => starts.length === 5, { withinMs: 300_000 });
 
-    expect([1, 2, 3].map((i) => Math.round((starts[i] ?? 0) - (ends[i - 1] ?? 0)))).toEqual([0, 10, 20]);
+    // A run takes 15 s. The back-off is 10 s after the second restart, and 20 s after the third.
+    expect([1, 2, 3, 4].map((i) => Math.round((starts[i] ?? 0) - (ends[i - 1] ?? 0)))).toEqual([0, 0, 0, 20]);
+  });
+
+  test('restarts a program that ends well on SIGTERM, also under OnFailure', () => {
+    const spec = { restartPolicy: 'OnFailure' } as const;
+    const cluster = startClusterWith({ failProbes: [{ match: '/alive' }] }, { livenessProbe }, 2, spec);
+    cluster.until('it was restarted', () => restarts(cluster) === 1);
+
+    expect(current(cluster).status?.containerStatuses?.[0]?.lastState?.terminated?.exitCode).toBe(0);
   });
 
   test('kills a program that hangs, which answers neither probes nor SIGTERM', () => {

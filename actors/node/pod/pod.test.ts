@@ -65,6 +65,41 @@ test('an ephemeral container is added to a running pod, runs once, and does not 
   expect(worker.condition('Ready')?.status).toBe('True');
 });
 
+describe('a new image', () => {
+  function changeSpec(worker: PodWorkerTest, change: Partial<PodSpec>): void {
+    const old = worker.api as Pod;
+    const metadata = { ...old.metadata, resourceVersion: `${++worker.version}` };
+    worker.api = { ...old, metadata, spec: { ...old.spec, ...change } };
+    worker.sendFromKubelet('pod.sync', { pod: worker.api });
+  }
+  const containers = [{ name: 'web', image: 'nginx:2' }];
+
+  test.each(['Always', 'Never'] as const)(
+    'replaces the container under %s, and the pod stays Ready',
+    (restartPolicy) => {
+      const worker = createWorker(makePod({ restartPolicy }));
+      const written = worker.statuses.length;
+      changeSpec(worker, { containers });
+      expect(worker.statuses.slice(written)).toMatchObject([
+        { phase: 'Running', containerStatuses: [{ image: 'nginx:2', restartCount: 1, ready: true }] },
+      ]);
+    },
+  );
+
+  test('that cannot be pulled ends the readiness', () => {
+    const worker = createWorker(makePod());
+    worker.refusals.set('image.obtain', { code: 'ErrImagePull', message: 'not found' });
+    changeSpec(worker, { containers });
+    expect(worker.container('web')).toMatchObject({ ready: false, state: { waiting: { reason: 'ErrImagePull' } } });
+  });
+
+  test('does not stop an init container', () => {
+    const worker = createWorker(makePod({ initContainers: [{ name: 'first', image: 'a:1' }] }));
+    changeSpec(worker, { initContainers: [{ name: 'first', image: 'a:2' }] });
+    expect(worker.stops).toEqual([]);
+  });
+});
+
 describe('init containers', () => {
   const spec: Partial<PodSpec> = {
     initContainers: [

@@ -186,14 +186,15 @@ function handlePodSync(self: ContainerWorkerSelf, event: PodSync): void {
   // A container that is being created has the old resources, and gets the new ones when it runs.
   if (isResized) state.isResizing = true;
   if (state.latest?.state !== 'running') return;
-  const { name } = state.input;
-  if (before.image !== now.image) {
-    run.requestKill(self, run.describeKill(self, `Container ${name} definition changed`));
+  const { name, role } = state.input;
+  // An init container that runs may finish with its old image.
+  if (before.image !== now.image && role !== 'init') {
+    run.requestKill(self, `Container ${name} definition changed, will be restarted`, { isRestart: true });
   } else if (isResized) {
     state.actuated ??= before.resources ?? {};
     repeatReport(self);
     if (resources.needsRestart(now, containerResources(now, state.pod.spec), containerResources(before, ofPod)))
-      run.requestKill(self, `Container ${name} resize requires restart`);
+      run.requestKill(self, `Container ${name} resize requires restart`, { isRestart: true });
     else self.raise({ type: 'resources.changed' });
   }
 }

@@ -1,7 +1,6 @@
 /** The probes and lifecycle hooks that a worker runs for its container. */
 
 import { tcpProbeTimeoutMessage } from '../../../../protocol/assumptions.ts';
-import { isRestartedAfter } from '../../../../protocol/kubernetes/kinds/core/pod/restart-policy.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { ContainerExec, ContainerExeced, CriRefused } from '../../../../protocol/messages/cri.ts';
 import type { PacketForward } from '../../../../protocol/messages/network.ts';
@@ -50,6 +49,7 @@ const withinNode = { skipsHops: true } as const;
 
 type HandlerRun = { flow: string; call?: ProbeCall; request?: number };
 type ProbeParams = { kind: ProbeKind };
+type KillOptions = { isRestart?: boolean; graceSeconds?: number | undefined };
 
 /** Starts to watch a running container. If it started under an earlier worker, it keeps its readiness. */
 export function startWatchingContainer(self: ContainerWorkerSelf): void {
@@ -227,21 +227,18 @@ function setReady(self: ContainerWorkerSelf, ready: boolean): void {
   repeatReport(self);
 }
 
-function killAfterProbe(self: ContainerWorkerSelf, kind: ProbeKind, probeGraceSeconds: number | undefined): void {
-  const { state } = self;
-  requestKill(self, describeKill(self, `Container ${state.input.name} failed ${kind} probe`), probeGraceSeconds);
+function killAfterProbe(self: ContainerWorkerSelf, kind: ProbeKind, graceSeconds: number | undefined): void {
+  const { input, pod } = self.state;
+  // No restart rule applies yet, since the container still runs.
+  const isRestart = (specOf(self.state).restartPolicy ?? pod.spec.restartPolicy) !== 'Never';
+  const message = `Container ${input.name} failed ${kind} probe${isRestart ? ', will be restarted' : ''}`;
+  requestKill(self, message, { isRestart, graceSeconds });
 }
 
-/** Returns the reason for killing a container, with a note if the container will be restarted. */
-export function describeKill({ state }: ContainerWorkerSelf, reason: string): string {
-  const isRestarted = state.input.role === 'sidecar' || isRestartedAfter(state.pod.spec, specOf(state), 137);
-  return isRestarted ? `${reason}, will be restarted` : reason;
-}
-
-/** Requests that the container is killed, and restarted if the policy allows. */
-export function requestKill(self: ContainerWorkerSelf, message: string, graceSeconds?: number): void {
-  const { state } = self;
-  state.kill = { isHalt: false, message, graceSeconds: Math.max(2, graceSeconds ?? podGraceSeconds(state.pod)) };
+/** Requests that the container is killed. Without `isRestart`, the policy decides about a restart after its end. */
+export function requestKill(self: ContainerWorkerSelf, message: string, options: KillOptions = {}): void {
+  const { isRestart, graceSeconds = podGraceSeconds(self.state.pod) } = options;
+  self.state.kill = { isHalt: false, isRestart, message, graceSeconds: Math.max(2, graceSeconds) };
   self.raise({ type: 'container.kill' });
 }
 

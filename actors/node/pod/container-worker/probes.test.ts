@@ -50,6 +50,11 @@ describe('probes', () => {
     expect(worker.events).toContain('Killing: Container web failed liveness probe, will be restarted');
     expect(worker.stops).toEqual([{ containerId: 'web-0', timeoutSeconds: 30 }]);
     expect(worker.container('web')?.restartCount).toBe(1);
+    // Without a readiness probe, nothing takes the pod out of its Services meanwhile.
+    expect(worker.statuses.slice(-2).map((one) => one?.containerStatuses?.[0])).toMatchObject([
+      { restartCount: 0, ready: true },
+      { restartCount: 1, ready: true },
+    ]);
   });
 
   test('fail if there is no reply in time', () => {

@@ -107,8 +107,9 @@ export function removeUnused(self: ContainerWorkerSelf, event: { body: { contain
 /** Reports the container's status and stage to the pod's worker, if they have changed. */
 export function reportToPod(self: ContainerWorkerSelf, _event: unknown, { stage }: { stage: ContainerStage }): void {
   const { state } = self;
-  const status = containerStatus(factsOf(state));
   const { told, isResizing = false } = state;
+  const isUnseen = stage === 'starting' && state.isReplacing && told !== undefined;
+  const status = isUnseen ? told.status : containerStatus(factsOf(state));
   if (told?.stage === stage && isResizing === (told.isResizing ?? false) && deepEqual(told.status, status)) return;
   state.told = isResizing ? { stage, status, isResizing } : { stage, status };
   const body: ContainerReported['body'] = { name: state.input.name, stage, status };

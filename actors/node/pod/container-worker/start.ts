@@ -46,14 +46,16 @@ import {
 export function decideNextAction(self: ContainerWorkerSelf): void {
   const { state } = self;
   const { waiting } = state;
+  // The sync that kills a container has read the status before, so doBackOff counts from the previous container's end.
+  state.isReplacing = state.kill?.isRestart && crashLeftMs(self) === 0;
   state.kill = undefined;
   state.waiting = undefined;
   recordEnd(self);
   const { isAnew } = state;
   state.isAnew = false;
   const [container, exitCode] = [specOf(state), state.latest?.exitCode ?? 0];
-  if (isAnew) {
-    resetContainer(self);
+  if (isAnew) resetContainer(self);
+  if (isAnew || state.isReplacing) {
     self.raise({ type: 'move.start' });
     return;
   }
@@ -104,6 +106,7 @@ export function beginAttempt(self: ContainerWorkerSelf): void {
   state.images = imagesOf(state);
   // A container that was removed for a restart of all containers has no back-off.
   if (state.latest?.state !== 'exited' || isReset(state.latest)) return;
+  if (state.isReplacing && state.previous === undefined) return;
   const now = self.monotonic();
   state.crash = nextBackOff(state.crash, state.ended?.atMs ?? now, now, state.input.place.maxRestartMs);
 }

@@ -40,6 +40,8 @@ export interface WantedImage {
 export interface PendingKill {
   /** The container stays down, as the pod's worker demanded. Otherwise it is restarted by policy. */
   isHalt: boolean;
+  /** The sync that kills it also starts its successor, whatever its exit code is. */
+  isRestart?: boolean | undefined;
   message: string;
   graceSeconds: number;
 }
@@ -95,6 +97,8 @@ export interface ContainerWorkerState {
   /** Whether it still has to get new resources, its own or its pod's. */
   isResizing?: boolean;
   kill: PendingKill | undefined;
+  /** The sync that has killed the last container starts the next one, and writes no status in between. */
+  isReplacing?: boolean | undefined;
   /** When SIGKILL is due, in ms on the monotonic clock. */
   killAt: number;
   /** For a sidecar that stops: all containers that need it have ended. */

@@ -83,12 +83,13 @@ test('combines similar events from the tenth message within ten minutes', () => 
   expect(created(correlate(recorder, occurrence('later'), start + 700_000, 0)).message).toBe('later');
 });
 
-test('lets a burst of 25 events per object pass the spam filter, and then one every five minutes', () => {
+test('lets a burst of 25 events per object and type pass the spam filter, and then one every five minutes', () => {
   const recorder = makeEventRecorder('kubelet', 'n1');
   const sent = (at: number, count: number) =>
     Array.from({ length: count }, () => correlate(recorder, occurrence('x'), at, 0)).filter((r) => r !== undefined)
       .length;
   expect(sent(start, 40)).toBe(25);
+  expect(correlate(recorder, { ...occurrence('x'), type: 'Normal' }, start, 0)).toBeDefined();
   expect(sent(start + 299_000, 1)).toBe(0);
   expect(sent(start + 300_000, 2)).toBe(1);
 });

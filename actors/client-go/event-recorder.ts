@@ -10,7 +10,7 @@ import { toRfc3339 } from '../../protocol/time.ts';
 import { makeTokenBucket, type TokenBucket, tryTakeToken } from './rate-limit.ts';
 import { sendApiRequest } from './rest.ts';
 
-/** client-go's correlator: a burst of 25 events per source and object, then one in 5 min. */
+/** client-go's correlator: a burst of 25 events per source, object and type, then one in 5 min. */
 const spamBurst = 25;
 const spamQps = 1 / 300;
 /** From the tenth event that differs only in its message within 10 min, they are combined into one. */
@@ -110,18 +110,18 @@ export function correlate(
   // Events about different parts of an object are similar, but each part is counted separately.
   const key = combined ? similar : keyOf(similar, occurrence.regarding.fieldPath ?? '', details.message);
   const request = makeEventRequest(recorder, key, details, { nowMs, monotonicMs, random });
-  return isWithinRate(recorder, source, monotonicMs) ? request : undefined;
+  return isWithinRate(recorder, keyOf(source, occurrence.type), monotonicMs) ? request : undefined;
 }
 
 function withCombinedMessage(occurrence: EventDetails): EventDetails {
   return { ...occurrence, message: `(combined from similar events): ${occurrence.message}` };
 }
 
-/** Takes a token from the bucket for the events of one object. */
-function isWithinRate({ spam }: EventRecorder, source: string, monotonicMs: number): boolean {
-  const existing = spam.get(source);
+/** Takes a token from the bucket for an object's events of one type, so that normal ones hide no warning. */
+function isWithinRate({ spam }: EventRecorder, key: string, monotonicMs: number): boolean {
+  const existing = spam.get(key);
   const bucket = existing ?? makeTokenBucket(spamQps, spamBurst);
-  storeNewest(spam, source, bucket, existing);
+  storeNewest(spam, key, bucket, existing);
   return tryTakeToken(bucket, monotonicMs);
 }
 

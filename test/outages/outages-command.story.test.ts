@@ -27,7 +27,7 @@ async function troupeHere(...args: string[]): Promise<{ status: number; printed:
   return { status: await runTroupe(args), printed: output.out + output.err };
 }
 
-const impact = /\d+% of the writes failed for \d+ seconds; with the fix none did/;
+const impact = /(all|\d+% of the) writes failed for \d+ seconds; with the fix none did/;
 
 test('the list has a line for each outage, below its theme', async () => {
   const { status, printed } = await troupeHere('outages');

@@ -23,7 +23,30 @@ export function asJson(value: unknown): unknown {
   return value === undefined ? null : JSON.parse(JSON.stringify(value));
 }
 
-export function compare(decision: Decision, inputs: readonly unknown[], answers: readonly unknown[]): Comparison {
+/** Returns what Kubernetes decides for each input. */
+export type Ask = (inputs: readonly unknown[]) => Promise<unknown[]>;
+
+export const mapOrder =
+  'Where a Kubernetes result depends on the order of a Go map, Troupe always returns the same one of the possible results.';
+
+/** How often Kubernetes is asked for its possible results. One that it gives once in eight times is all but sure to come. */
+const draws = 200;
+
+/** Compares the answers for all inputs. Where Kubernetes has several answers to one input, ours must be among them. */
+export async function compare(decision: Decision, inputs: readonly unknown[], ask: Ask): Promise<Comparison> {
+  const comparison = compareAnswers(decision, inputs, await ask(inputs));
+  const { differences, explained } = comparison;
+  // One real difference fails the decision, so the search ends there.
+  while (differences[0] !== undefined) {
+    const repeated = Array<unknown>(draws).fill(differences[0].input);
+    if (compareAnswers(decision, repeated, await ask(repeated)).differences.length === draws) break;
+    differences.shift();
+    explained.set(mapOrder, (explained.get(mapOrder) ?? 0) + 1);
+  }
+  return comparison;
+}
+
+function compareAnswers(decision: Decision, inputs: readonly unknown[], answers: readonly unknown[]): Comparison {
   const comparison: Comparison = { equal: [], explained: new Map(), differences: [] };
   for (const [i, input] of inputs.entries()) {
     const theirs = answers[i];

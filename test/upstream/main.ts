@@ -60,7 +60,7 @@ async function askKubernetes(decision: string, inputs: readonly unknown[]): Prom
 async function check(decision: Decision): Promise<Comparison> {
   const inputs = fc.sample(decision.input, { numRuns: Number(values.count), seed: Number(values.seed) });
   const plain = inputs.map((input) => JSON.parse(JSON.stringify(input)) as unknown);
-  const comparison = compare(decision, plain, await askKubernetes(decision.name, plain));
+  const comparison = await compare(decision, plain, (asked) => askKubernetes(decision.name, asked));
   print(decision, comparison);
   return comparison;
 }

@@ -107,11 +107,6 @@ const explained = {
     ours: WriteResult,
     theirs: WriteResult,
   ) => 'panic' in theirs && 'errors' in ours,
-  'Where a Kubernetes result depends on the order of a Go map, Troupe always returns the same one': (
-    { object }: WrittenObject,
-    ours: WriteResult,
-    theirs: WriteResult,
-  ) => object.kind === 'StatefulSet' && 'errors' in ours && isDeepStrictEqual(unnumbered(ours), unnumbered(theirs)),
   // Troupe says which objects have no effect yet.
   'Each write of one returns a warning.': (_input: WrittenObject, ours: WriteResult, theirs: WriteResult) =>
     'warnings' in ours &&
@@ -122,11 +117,6 @@ const explained = {
     theirs: WriteResult,
   ) => isDeepStrictEqual(asJson(withoutTypeCheck(ours)), asJson(withoutTypeCheck(theirs))),
 };
-
-/** Returns the errors without the indexes of volumes: those of a StatefulSet's claim templates come from a map. */
-function unnumbered(result: WriteResult): string[] {
-  return 'errors' in result ? result.errors.map((error) => error.replace(/\.volumes\[\d+\]/, '.volumes')).sort() : [];
-}
 
 /** Leaves out what a controller writes in Kubernetes. */
 function withoutTypeCheck(result: WriteResult): WriteResult {

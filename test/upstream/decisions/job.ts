@@ -183,10 +183,7 @@ export const decisions = [
     decide: (objects) => {
       const writes = writesOf(jobReconciler, objects as KubernetesObject[]);
       return JSON.parse(
-        JSON.stringify(writes).replace(
-          /(Created pod: [\w-]+)-\d+|pod-\d+ (?:failed with exit code \d+|has condition)/g,
-          '$1',
-        ),
+        JSON.stringify(writes).replace(/(Created pod: [\w-]+)-\d+|pod-\d+ failed with exit code \d+/g, '$1'),
       );
     },
   }),

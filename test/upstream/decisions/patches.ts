@@ -104,13 +104,6 @@ export const decisions = [
     upstream: 'strategicpatch.StrategicMergeMapPatch',
     input: fc.record({ object, patch }),
     decide: (input) => attempt(() => strategicMerge(input.object, input.patch, pod)),
-    explained: {
-      // Of several lists that are out of order, either can be named.
-      'Where a Kubernetes result depends on the order of a Go map, Troupe always returns the same one': (
-        _,
-        ...answers
-      ) => answers.every((answer) => (answer as { error?: string }).error?.startsWith('The order in patch list')),
-    },
   }),
   decision({
     name: 'patches: of kubectl apply',

@@ -15,7 +15,7 @@ import (
 func syncJob(c *job.Controller, ctx context.Context, key string) error
 
 // The cache gives pods in any order, and new ones get their numbers in any order.
-var anyPod = regexp.MustCompile(`(Created pod: [\w-]+)-\d+|pod-\d+ (?:failed with exit code \d+|has condition)`)
+var anyPod = regexp.MustCompile(`(Created pod: [\w-]+)-\d+|pod-\d+ failed with exit code \d+`)
 
 func init() {
 	register("a sync of a Job", func(objects []json.RawMessage) json.RawMessage {

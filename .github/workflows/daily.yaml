@@ -25,10 +25,11 @@ jobs:
           - fast-forward
           - etcd
           - linux
+          - real-cluster
           - bench
     timeout-minutes: 350
-    # The real cluster of "linux" needs cgroup v1, which GitHub's own runners lack. There that part fails as not measured.
-    runs-on: ${{ matrix.part == 'linux' && vars.CGROUP_V1_RUNNER || 'ubuntu-latest' }}
+    # The real cluster needs cgroup v1, which GitHub's own runners lack. There that part fails as not measured.
+    runs-on: ${{ matrix.part == 'real-cluster' && vars.CGROUP_V1_RUNNER || 'ubuntu-latest' }}
     # .ci/run installs packages of Debian, starts a Docker daemon and makes network namespaces.
     container:
       image: node:20-trixie

@@ -27,6 +27,9 @@ function groupsOf(pattern: RegExp): NonNullable<Part['figuresIn']> {
 
 const testCounts = groupsOf(/^(?<passed>\d+) passed, (?<failed>\d+) failed/m);
 const specCounts = groupsOf(/^(?:(?<skipped>\d+) skipped themselves\n)?(?<passed>\d+) passed, (?<failed>\d+) failed;/m);
+const scenarioCounts = groupsOf(
+  /^(?<measured>\d+) measured, (?<notMeasured>\d+) not measured; (?<differAtFirst>\d+) differ in the first run, (?<differ>\d+) in the end, (?<unknown>\d+) not known$/m,
+);
 
 /** Builds the last release in the folder `$release`. */
 const withRelease = `release="$(mktemp -d)" && trap 'rm -rf "$release"' EXIT &&
@@ -123,12 +126,16 @@ export const parts: Readonly<Record<string, Part>> = {
   'fast-forward': { command: 'npm run check:fast-forward', own: /^test\/fast-forward\//, minutes: 60 },
   etcd: { command: 'npm run check:etcd && npm run check:etcd -- --members 3', own: /^test\/etcd\//, minutes: 5 },
   linux: {
-    command: 'npm run check:linux',
+    command: 'npm run check:linux -- --except cluster',
     own: /^test\/reality\//,
-    minutes: 65,
-    figuresIn: groupsOf(
-      /^(?<measured>\d+) measured, (?<notMeasured>\d+) not measured; (?<differAtFirst>\d+) differ in the first run, (?<differ>\d+) in the end, (?<unknown>\d+) not known$/m,
-    ),
+    minutes: 20,
+    figuresIn: scenarioCounts,
+  },
+  'real-cluster': {
+    command: 'npm run check:linux -- cluster',
+    own: /^test\/reality\//,
+    minutes: 60,
+    figuresIn: scenarioCounts,
   },
   ...Object.fromEntries(tableLines.map(([, row]) => [`bench:${row}`, benchRow(row)])),
   'bench:release': {

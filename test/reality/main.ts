@@ -30,10 +30,10 @@ import { type Measured, measuredFile, readMeasured } from './measured.ts';
 import { type ProxyFigures, proxyScenarios } from './proxy-scenario.ts';
 import { simulateProxy } from './proxy-simulated.ts';
 import { asMeasured, type ResponseTimes, scenarios } from './scenario.ts';
-import { simulate } from './simulated.ts';
+import { sendTimesOf, simulate } from './simulated.ts';
 import { compareUpdates } from './updates/compare-updates.ts';
 
-const usage = `npm run check:linux -- [WORD…] [--seeds FIRST..LAST] [--keep]
+const usage = `npm run check:linux -- [WORD…] [--except WORD] [--seeds FIRST..LAST] [--keep]
 
 Sends requests to a real server under CPU limits, beside a greedy neighbour and over a network that loses packets, and
 runs the same in Troupe. It needs Linux, root, iptables and two free cores, and takes seven minutes. It makes control
@@ -54,13 +54,15 @@ generated applications with the fixes of troupe check, and fails if they lose wh
 
 It fails if a scenario cannot be measured, or has a difference that test/reality/differences.ts does not list.
 
-  WORD     Only scenarios whose names contain one of the words.
-  --seeds  The seeds of the generated applications, instead of those that are kept.
-  --keep   Keeps what was measured, which npm test holds Troupe against.`;
+  WORD      Only scenarios whose names contain one of the words.
+  --except  No scenario whose name contains this word.
+  --seeds   The seeds of the generated applications, instead of those that are kept.
+  --keep    Keeps what was measured, which npm test holds Troupe against.`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
+    except: { type: 'string' },
     seeds: { type: 'string' },
     keep: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
@@ -68,7 +70,10 @@ const { values, positionals } = parseArgs({
 });
 
 /** Measures a scenario on this machine, in a network namespace of its own. */
-function measure<Figures = ResponseTimes>(scenario: { name: string }, file = 'requests.ts'): Figures {
+function measure<Figures = ResponseTimes>(
+  scenario: { name: string; sendTimes?: number[] },
+  file = 'requests.ts',
+): Figures {
   const program = join(import.meta.dirname, 'linux', file);
   const words = ['--net', process.execPath, jiti, program, JSON.stringify(scenario)];
   const { stdout, status, error } = spawnSync('unshare', words, {
@@ -118,14 +123,15 @@ function compare<Real extends object, Ours>(
 if (values.help) console.log(usage);
 else {
   const isChosen = ({ name }: { name: string }) =>
-    positionals.length === 0 || positionals.some((word) => name.includes(word));
+    (positionals.length === 0 || positionals.some((word) => name.includes(word))) &&
+    (values.except === undefined || !name.includes(values.except));
   const chosen = scenarios.filter(isChosen);
   console.log(
     `  ${''.padEnd(8)}${['P50', 'P90', 'P99'].map((title) => title.padStart(12)).join('')}${'failed'.padStart(10)}`,
   );
   for (const scenario of chosen) {
     console.log(scenario.name);
-    const real = measure(scenario);
+    const real = measure({ ...scenario, sendTimes: sendTimesOf(scenario) });
     measured[scenario.name] = real;
     console.log(row('Linux', real));
     const ours = simulate(asMeasured(scenario, real));

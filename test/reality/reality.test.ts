@@ -8,7 +8,7 @@ import { simulateApi } from './api-simulated.ts';
 import { apiDifferences, timeDifferences } from './differences.ts';
 import { readMeasured } from './measured.ts';
 import { asMeasured, scenarios } from './scenario.ts';
-import { simulate } from './simulated.ts';
+import { sendTimesOf, simulate } from './simulated.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../../docs/concepts/fidelity.md'), 'utf8');
 const measured = readMeasured();
@@ -19,6 +19,14 @@ test.each(scenarios)('requests take as long as on Linux: $name', (scenario) => {
   if (real === undefined) throw new Error('it was not measured: npm run check:linux -- --keep');
   expect(timeDifferences(real, simulate(asMeasured(scenario, real)))).toEqual(Object.keys(differs));
   for (const sentence of Object.values(differs)) expect(page).toContain(sentence);
+});
+
+test('the real client gets the time of each request that Troupe sends, whatever a request costs', () => {
+  const scenario = { name: 'short', cpuMs: 0.1, threads: 2, ratePerSecond: 50, seconds: 4, keepsConnections: false };
+  const times = sendTimesOf(scenario);
+  expect(times).toHaveLength(simulate(scenario).requests);
+  expect(times.at(-1)).toBeGreaterThan(3800);
+  expect(sendTimesOf({ ...scenario, cpuMs: 14 })).toEqual(times);
 });
 
 test.each(apiScenarios)('a controller manager reacts within 25 % of the time of a real one: $name', (scenario) => {

@@ -1,6 +1,7 @@
 /** Plays a scenario in Troupe, as a story. */
 
 import { stringify } from 'yaml';
+import type { Recorder } from '../../engine/core/recorder.ts';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
 import { parseStory } from '../../lab/story/parse-story.ts';
 import { quantileMs } from '../../protocol/latency-buckets.ts';
@@ -8,12 +9,36 @@ import { type ResponseTimes, type Scenario, timeoutMs } from './scenario.ts';
 
 export const silentReporter = { begin: () => {}, line: () => {}, table: () => {}, end: () => {} };
 
-/** Returns the response times of a scenario in Troupe. */
-export function simulate(scenario: Scenario, seed = 1): ResponseTimes {
-  const story = parseStory(stringify(storyOf(scenario)), { file: `${scenario.name}.yaml`, folder: '' }, { seed });
-  const { outcome, error } = runOnce(story, silentReporter, { isWatched: false });
+function play(scenario: Scenario, recorder: Recorder = {}) {
+  const story = parseStory(stringify(storyOf(scenario)), { file: `${scenario.name}.yaml`, folder: '' }, { seed: 1 });
+  const observers = [{ begin: () => recorder }];
+  const { outcome, error } = runOnce(story, silentReporter, { isWatched: false, observers });
   if (outcome === undefined) throw error;
-  const { ok, failed, latency } = sumRows(outcome.traffic.map(({ measured }) => measured));
+  return outcome;
+}
+
+/**
+ * Returns when Troupe sends the requests of a scenario, in ms after the first. The real client sends at the same times:
+ * on a busy server, other random times alone move a quantile by more than 15 %.
+ */
+export function sendTimesOf(scenario: Scenario): number[] {
+  const times: number[] = [];
+  let generator: string | undefined;
+  play(scenario, {
+    spawned: ({ kind, address }) => {
+      if (kind === 'traffic') generator = address;
+    },
+    // With each request, the generator draws the time until the next.
+    randomDrawn: (address, _, atMs) => {
+      if (address === generator) times.push(atMs);
+    },
+  });
+  return times.map((atMs) => Number((atMs - (times[0] as number)).toFixed(1)));
+}
+
+/** Returns the response times of a scenario in Troupe. */
+export function simulate(scenario: Scenario): ResponseTimes {
+  const { ok, failed, latency } = sumRows(play(scenario).traffic.map(({ measured }) => measured));
   const quantile = (share: number) => Number(quantileMs(latency, share).toFixed(1));
   return { requests: ok + failed, failed, p50: quantile(0.5), p90: quantile(0.9), p99: quantile(0.99) };
 }

@@ -1,7 +1,7 @@
 /**
  * Measures one scenario on this machine, in a network namespace of its own: `main.ts` starts it with `unshare --net`.
  *
- * The argument is the scenario as JSON. It prints the response times as JSON.
+ * The argument is the scenario as JSON, with the times at which to send. It prints the response times as JSON.
  */
 
 import { type ChildProcess, execFileSync, fork, spawn } from 'node:child_process';
@@ -14,7 +14,7 @@ import { type ResponseTimes, type Scenario, timeoutMs } from '../scenario.ts';
 import { ControlGroup } from './control-group.ts';
 import { jiti } from './typescript.ts';
 
-const scenario = JSON.parse(process.argv[2] ?? '') as Scenario;
+const scenario = JSON.parse(process.argv[2] ?? '') as Scenario & { sendTimes: readonly number[] };
 const agent = scenario.keepsConnections ? new Agent({ keepAlive: true, maxFreeSockets: 500 }) : false;
 /** The group of the whole measurement. By its weight, other programs of this machine hardly disturb it. */
 const measurement = ControlGroup.root.make(`troupe-${process.pid}`);
@@ -75,18 +75,12 @@ function send(port: number): Promise<number | undefined> {
   });
 }
 
-/** Returns a random duration with this mean. */
-function exponential(mean: number): number {
-  return -Math.log(1 - Math.random()) * mean;
-}
-
-/** Sends requests at random times, on average as often as the scenario says. */
+/** Sends each request at its time, whether earlier ones have ended or not. */
 async function sendAll(port: number): Promise<(number | undefined)[]> {
-  const { ratePerSecond, seconds } = scenario;
   const sent: Promise<number | undefined>[] = [];
-  const end = performance.now() + seconds * 1000;
-  for (let next = performance.now(); next < end; next += exponential(1000 / ratePerSecond)) {
-    const waitMs = next - performance.now();
+  const startMs = performance.now();
+  for (const ms of scenario.sendTimes) {
+    const waitMs = startMs + ms - performance.now();
     if (waitMs > 0) await sleep(waitMs);
     sent.push(send(port));
   }

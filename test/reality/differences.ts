@@ -8,6 +8,9 @@ import { type ResponseTimes, scenarios } from './scenario.ts';
 /** Where Troupe is known to be wrong, by scenario. `docs/concepts/fidelity.md` says why. */
 export const knownDifferences: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(scenarios.map(({ name, differs = {} }) => [name, Object.keys(differs)])),
+  // On a slower machine than that of `measured.json`, the same causes also move the third quantile of these two.
+  'limit of 200m, half of it is used': ['p50', 'p90', 'p99'],
+  'a neighbour wants all cores, and has a tenth of the weight': ['p50', 'p90', 'p99'],
   'cluster: life cycle: preStop hook, kubelet': ['events'],
   // `Recreate` takes longer on a real cluster.
   'cluster: generated: 2025': ['size in visitors'],

@@ -1,6 +1,7 @@
 /** Holds what `troupe check --base` says of an update against helm upgrade and kubectl apply on the real cluster. */
 
 import { execFileSync } from 'node:child_process';
+import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { manifestOf, type ShopObjects } from '../../../bench/pull-requests/well-built-shop.ts';
@@ -21,7 +22,8 @@ const describe = (end: string, hasLost: boolean) => `${end}, ${hasLost ? 'loses 
 /** Returns what is wrong: more than one update in 20. */
 export async function compareUpdates(seeds: readonly (number | string)[]): Promise<string[]> {
   execFileSync(join(import.meta.dirname, '../cluster/install.sh'), [toolsFolder], { stdio: 'inherit' });
-  const helm = execFileSync('which', ['helm'], { encoding: 'utf8' }).trim();
+  // A machine has its own /tmp, and cannot read root's home.
+  copyFileSync(execFileSync('which', ['helm'], { encoding: 'utf8' }).trim(), join(toolsFolder, 'bin', 'helm'));
   const real = new Map<number | string, string>();
   await withMachines(machineCount, async (machines) => {
     const cluster = new RealCluster(machines);
@@ -29,7 +31,7 @@ export async function compareUpdates(seeds: readonly (number | string)[]): Promi
     const queue = [...seeds];
     const work = async () => {
       for (let seed = queue.shift(); seed !== undefined; seed = queue.shift()) {
-        real.set(seed, await deploy(cluster, seed, helm).catch((error) => `not measured: ${error}`));
+        real.set(seed, await deploy(cluster, seed).catch((error) => `not measured: ${error}`));
         console.error(`update ${seed}: ${real.get(seed)}`);
       }
     };
@@ -54,7 +56,7 @@ export async function compareUpdates(seeds: readonly (number | string)[]): Promi
   return 20 * right < 19 * seeds.length ? ['updates'] : [];
 }
 
-async function deploy(cluster: RealCluster, seed: number | string, helm: string): Promise<string> {
+async function deploy(cluster: RealCluster, seed: number | string): Promise<string> {
   const { tool, base, head } = drawChange(seed);
   const namespace = `update-${seed}`;
   const [machine, chart] = [cluster.node('node-2'), `/run/${namespace}`];
@@ -62,7 +64,7 @@ async function deploy(cluster: RealCluster, seed: number | string, helm: string)
   const apply = async (objects: ShopObjects) => {
     const file = await machine.write(`${chart}/templates/all.yaml`, manifestOf(objects));
     await (tool === 'helm'
-      ? run(helm, 'upgrade', '--install', 'shop', chart, timeout, '--disable-openapi-validation')
+      ? run('helm', 'upgrade', '--install', 'shop', chart, timeout, '--disable-openapi-validation')
       : run('kubectl', 'apply', '--filename', file));
     await run(
       'kubectl',

@@ -8,12 +8,17 @@ import { type ResponseTimes, scenarios } from './scenario.ts';
 /** Where Troupe is known to be wrong, by scenario. `docs/concepts/fidelity.md` says why. */
 export const knownDifferences: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(scenarios.map(({ name, differs = {} }) => [name, Object.keys(differs)])),
-  // On a slower machine than that of `measured.json`, the same causes also move the third quantile of these two.
-  'limit of 200m, half of it is used': ['p50', 'p90', 'p99'],
-  'a neighbour wants all cores, and has a tenth of the weight': ['p50', 'p90', 'p99'],
   'cluster: life cycle: preStop hook, kubelet': ['events'],
   // `Recreate` takes longer on a real cluster.
   'cluster: generated: 2025': ['size in visitors'],
+};
+
+/** What the same causes add on a slower machine than that of `measured.json`. */
+const onSlowerMachines: typeof knownDifferences = {
+  'limit of 200m, half of it is used': ['p90'],
+  'a neighbour wants all cores, and has a tenth of the weight': ['p50'],
+  // A rollout with `Recreate`.
+  'cluster: generated: 2005': ['size in visitors'],
 };
 
 /** Differences up to this many ms are those of the two programs that are measured, not of the machine. */
@@ -47,7 +52,8 @@ export interface ScenarioComparison {
 
 /** Sums up a measurement. It passes if all was measured and each difference is known; a real run may lack a known one. */
 export function judgeComparisons(all: readonly ScenarioComparison[]): { isPassed: boolean; summary: string } {
-  const isKnown = (name: string, difference: string) => knownDifferences[name]?.includes(difference) === true;
+  const isKnown = (name: string, difference: string) =>
+    [knownDifferences, onSlowerMachines].some((known) => known[name]?.includes(difference));
   const missing = all.filter(({ differences }) => differences === undefined);
   const atFirst = all.filter((one) => (one.firstDifferences ?? one.differences)?.length);
   const differing = all.filter(({ differences }) => differences?.length);

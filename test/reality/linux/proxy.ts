@@ -43,7 +43,8 @@ function play({ pod, does }: PodStep): void {
     for (const side of ['-s', '-d']) execFileSync('iptables', ['-A', 'INPUT', side, address, '-j', 'DROP']);
     return;
   }
-  if (does === 'terminate') servers[pod]?.close();
+  // `close` alone leaves a busy connection open, and the proxy would go on using it.
+  if (does === 'terminate') servers[pod]?.close().closeAllConnections();
   if (does === 'join') ready.add(address);
   else ready.delete(address);
   proxy.update([...ready]);

@@ -48,6 +48,18 @@ export function findNotTried(bed: TestBed, results: readonly ScenarioResult[]): 
   return { decisive, routine };
 }
 
+/** Returns the numbered ports that a pod's probes use, and that are missing among those that it declares. */
+function undeclaredProbePorts({ pod: { spec } }: DeployedWorkload): number[] {
+  const containers = [...spec.containers, ...(spec.initContainers ?? [])];
+  const declared = containers.flatMap(({ ports }) => ports ?? []).map(({ containerPort }) => containerPort);
+  const probed = containers
+    // A container need not declare its ports, so only a list that lacks one hints at a typo.
+    .filter(({ ports }) => ports?.length)
+    .flatMap(({ startupProbe, readinessProbe, livenessProbe }) => [startupProbe, readinessProbe, livenessProbe])
+    .map((probe) => Number((probe?.httpGet ?? probe?.tcpSocket ?? probe?.grpc)?.port));
+  return [...new Set(probed)].filter((port) => port > 0 && !declared.includes(port));
+}
+
 /** The assumptions of a run that a check does not state in its own words. */
 const passedOn: readonly AssumptionName[] = ['sidecars', 'proxies', 'kinds'];
 
@@ -67,7 +79,9 @@ export function findAssumptions(bed: TestBed, whole: Application, start: Trial, 
   const hasClaims = (one: DeployedWorkload) =>
     claimTemplatesOf(one).length > 0 || one.pod.spec.volumes?.some((volume) => volume.persistentVolumeClaim);
   const mayBeAbrupt = ({ name, onSigterm }: DeployedWorkload) => onSigterm === undefined && abrupt.has(name);
+  const probed = bed.workloads.flatMap((one) => undeclaredProbePorts(one).map((port) => `${one.name}:${port}`));
   const decisive = present([
+    probed.length > 0 && `Probes pass on ports that their pods do not declare: ${listSome(probed)}.`,
     about(mayBeAbrupt, (names) => `Pods of ${names} finish their requests at SIGTERM; otherwise those in flight fail.`),
     hasGuessedNeeds && 'A failed call fails its request.',
     offTheWay.length > 0 && `No client waits for ${listSome(offTheWay)}.`,

@@ -77,7 +77,7 @@ export function makePlayable(
   if (leftOut.length > 0)
     gaps.details.push(`Left out, as Troupe does not simulate their kinds: ${joinNames(leftOut)}.`);
   for (const one of unplayed) reportIfWorkload(one, gaps);
-  const complete = problems.length === 0 ? withStandIns(manifests, gaps.details) : manifests;
+  const complete = problems.length === 0 ? withStandIns(manifests, notes) : manifests;
   return {
     manifests: complete.toSorted((a, b) => rankOf(a) - rankOf(b)),
     unplayed,

@@ -44,8 +44,8 @@ describe('a folder', () => {
     expect(found.details).toEqual([
       'Skipped, as they contain no manifests, Compose services or telemetry: ci.yaml.',
       'Left out, as Troupe does not simulate their kinds: 1 ServiceMonitor.',
-      'Empty placeholders replace what pods need and the files lack: Secret keys.',
     ]);
+    expect(found.notes).toContain('Empty placeholders replace what pods need and the files lack: Secret keys.');
     expect(JSON.stringify(found)).not.toContain('hunter2');
   });
 

@@ -3,7 +3,7 @@
 import { tableLines } from '../../bench/table.ts';
 
 /** The commit of the last release. Each release changes it. */
-export const lastRelease = 'a849c7108dccbba48e9eefcd9a083e1484139fa4';
+export const lastRelease = '00db6ba1d2597df615d06c0c0e6bd508828f8a9e';
 
 /** One check, or one row of the benchmark. */
 export interface Part {

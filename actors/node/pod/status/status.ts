@@ -48,8 +48,10 @@ export function composeStatus(facts: StatusFacts): PodStatus {
   for (const status of initStatuses) byName.set(status.name, status);
   for (const status of statuses) byName.set(status.name, status);
   const ended = () => (end === undefined || end.keepsSuccess ? finalPhaseOf(pod.spec, byName) : 'Failed');
-  const phase = isTerminal ? ended() : phaseOf(pod.spec, byName, false);
-  const readiness = end === undefined ? phase : 'Failed';
+  const reached = isTerminal ? ended() : phaseOf(pod.spec, byName, false);
+  const isHeld = !isTerminal && (reached === 'Succeeded' || reached === 'Failed');
+  const phase = isHeld ? ((before?.phase ?? 'Pending') as typeof reached) : reached;
+  const readiness = end === undefined ? reached : 'Failed';
   const { hasSandbox } = facts;
   const wasInitialized = conditionOf(before?.conditions, 'Initialized')?.status === 'True';
   const undated = findConditions({ pod, phase: readiness, statuses: byName, hasSandbox, wasInitialized });

@@ -33,8 +33,6 @@ export interface TerminationStatus {
   message: string;
   /** The condition to add: `DisruptionTarget`. */
   condition?: PodCondition;
-  /** If all containers exit with 0, the pod has succeeded, and gets neither the reason nor the message. */
-  keepsSuccess?: true;
 }
 
 /** The input of a pod's worker. */
@@ -81,7 +79,7 @@ export type PodSync = Message<'pod.sync', { pod: Pod }>;
 export type MirrorSync = Message<'mirror.sync', { mirror?: Pod }>;
 /** The runtime's network condition has changed: whether pods on the node can get addresses. */
 export type NetworkChanged = Message<'network.changed', RuntimeCondition>;
-/** Terminates a pod: eviction, preemption, or a deadline. Its phase becomes Failed. */
+/** Terminates a pod: eviction, preemption, or a shutdown. It fails, unless all its containers exit with 0. */
 export type PodTerminate = Message<'pod.terminate', { status: TerminationStatus; graceSeconds?: number }>;
 /** The pod was deleted from its source. `graceSeconds` is set if it is shorter than the pod's own. */
 export type PodVanish = Message<'pod.vanish', { graceSeconds?: number }>;
@@ -137,7 +135,7 @@ export type VolumeContent = ({ files: Readonly<Record<string, string>> } | { wri
   mount?: Mount;
 };
 
-/** Starts a container in this sandbox, or lets it continue. */
+/** A step of a sync: starts a container in this sandbox, or takes over one that runs. */
 export type ContainerBegin = Message<
   'container.begin',
   {
@@ -151,6 +149,12 @@ export type ContainerBegin = Message<
     devices?: { readonly assigned?: DeviceEdits; readonly claimed?: DeviceEdits };
   }
 >;
+/** A step of a sync: kills a container whose probe has failed, or whose definition has changed. */
+export type ContainerTerminate = Message<'container.terminate', undefined>;
+/** Starts the probes of the container that the pod's status shows as running, or ends them if it shows none. */
+export type ContainerProbe = Message<'container.probe', { isRunning: boolean }>;
+/** The files in the pod's volumes have changed. */
+export type ContainerRemount = Message<'container.remount', { volumes: Readonly<Record<string, VolumeContent>> }>;
 /**
  * Stops a container until the next `container.begin`: preStop hook, SIGTERM, then SIGKILL after the grace period. A
  * sidecar gets it a second time, with `isTurn`, when all containers that need it have exited.
@@ -158,19 +162,23 @@ export type ContainerBegin = Message<
 export type ContainerHalt = Message<'container.halt', { graceSeconds: number; isTurn?: boolean }>;
 
 /**
- * The stage of a container. `starting` delays the next container. `blocked` waits for an image, configuration or crash
- * back-off, and delays no other. `finished` will not be restarted. `halted` has stopped after `container.halt`.
+ * The stage of a container. `due` waits for a sync to start it. `blocked` waits for a back-off after a crash or a failed
+ * start. `finished` will not be restarted. `halted` has stopped after `container.halt`.
  */
-export type ContainerStage = 'starting' | 'blocked' | 'running' | 'finished' | 'halted';
-/** The worker of a container reports its stage and status to the worker of the pod. */
+export type ContainerStage = 'due' | 'blocked' | 'running' | 'finished' | 'halted';
+/** The worker of a container reports its stage and status to the worker of the pod. `isDone` ends a step of a sync. */
 export type ContainerReported = Message<
   'container.reported',
   {
     name: string;
     stage: ContainerStage;
     status: ContainerStatus;
+    /** What the probes say of the container that the pod's status shows, which may have exited since. */
+    probed?: { started: boolean; ready: boolean };
+    /** The next sync has to kill it, and with `restart` to start it again. */
+    kill?: 'restart' | 'stop';
+    isDone?: true;
     isResizing?: true;
-    isUnlisted?: true;
     resizeError?: string;
   }
 >;

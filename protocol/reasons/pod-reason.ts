@@ -75,8 +75,12 @@ function explainDeletion({ metadata, spec, status }: Pod, facts: ClusterFacts): 
 /** Explains a pod that has ended for good. */
 export function explainFailure({ spec, status = {} }: Pod): Reason | undefined {
   const { phase, reason = '', message = '' } = status;
-  if (phase !== 'Failed') return undefined;
   const node = spec.nodeName ?? 'its node';
+  const disruption = conditionOf(status.conditions, 'DisruptionTarget');
+  // If an evicted pod exits with 0, only this condition tells of the eviction.
+  if (phase === 'Succeeded' && disruption?.reason === 'TerminationByKubelet')
+    return { code: 'evicted', text: describeEviction(textOf(disruption.message), node) };
+  if (phase !== 'Failed') return undefined;
   const details = message === '' ? {} : { message };
   if (reason === 'Evicted') return { code: 'evicted', text: describeEviction(message, node), ...details };
   if (/^OutOf/.test(reason)) {

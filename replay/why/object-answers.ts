@@ -111,7 +111,9 @@ function answerPod(facts: RunFacts, course: PodCourse, atMs: number, isPastWante
       ? `${is} terminating ${at(atMs)}`
       : goneMs <= atMs
         ? `has been gone since ${formatElapsed(goneMs)}`
-        : 'has failed';
+        : pod.status?.phase === 'Failed'
+          ? 'has failed'
+          : 'was terminated';
     const isSlow = deleted !== undefined && deleted.atMs <= atMs && (isEnding || goneMs - deleted.atMs > 2 * promptMs);
     const wait = isSlow ? explainWait(facts, course, isEnding ? atMs : (deleted.atMs + goneMs) / 2) : noExplanation;
     return isPastWanted || goneMs > atMs ? [answer(facts, `${title} ${state}.`, removal, inRole('lasted', wait))] : [];

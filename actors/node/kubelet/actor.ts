@@ -10,6 +10,7 @@ import { recordEvent } from '../../client-go/event-recorder.ts';
 import { applyChanges, byIndex, byNamespace } from '../../client-go/store.ts';
 import { acceptDirectly } from '../network/direct-server.ts';
 import { listCgroups, setNodeGroups } from './control-groups.ts';
+import * as critical from './critical-pod.ts';
 import * as plugins from './devices/plugins.ts';
 import * as eviction from './eviction/eviction.ts';
 import { recordExceeding } from './eviction/local-storage.ts';
@@ -88,7 +89,11 @@ export const kubelet = defineActor({
       recordStatusPosted: writer.recordStatusPosted,
       countFailedPost: writer.countFailedPost,
       holdChanges,
+      startStaticPods: mirrors.startStaticPods,
       servePods,
+      preemptVictim: critical.preemptVictim,
+      dropVictim: critical.dropVictim,
+      admitCriticalPod: critical.admitCriticalPod,
       handleChanges,
       handleSynced,
       releasePod: pods.releasePod,
@@ -135,6 +140,9 @@ export const kubelet = defineActor({
       endShutdown: shutdown.endShutdown,
     },
     guards: {
+      isPreempting: ({ state }) => state.preemption !== undefined,
+      hasVictim: critical.hasVictim,
+      isVictimStopped: critical.isVictimStopped,
       isAbout: (_self, event, { what }) => event.note?.about === what,
       isAdopted: registration.isAlreadyRegistered,
       isRegistering: ({ state }) => state.input.config['register-node'],
@@ -150,6 +158,7 @@ export const kubelet = defineActor({
       isGroupStopped: shutdown.isGroupStopped,
     },
     delays: {
+      victimTimeout: critical.victimTimeoutMs,
       reconnectPeriod: () => 1000,
       registrationBackOff: registration.registrationBackOffMs,
       renewInterval: renewPeriodMs,
@@ -198,16 +207,18 @@ function startInformer(self: KubeletSelf, resource: string, fieldSelector?: stri
   self.spawn(childAddress(self.address, 'informer', resource), 'informer', input);
 }
 
-/** Holds back changes of pods until the runtime is known. Other changes are handled at once. */
+/** Holds back changes of pods until the runtime is known, or a preemption is over. Other changes are handled at once. */
 function holdChanges(self: KubeletSelf, event: InformerChanged): void {
-  if (event.body.resource === 'pods') holdPodChanges(self, event.body);
+  if (event.body.resource === 'pods') holdPodChanges(self, event.body.changes);
   else handleChanges(self, event);
 }
 
 function handleChanges(self: KubeletSelf, event: InformerChanged): void {
   const { resource, changes } = event.body;
-  if (resource === 'pods') handlePodChanges(self, changes);
-  else if (resource === 'nodes') writer.handleNode(self, event.body);
+  if (resource === 'pods') {
+    holdPodChanges(self, changes);
+    handlePodChanges(self);
+  } else if (resource === 'nodes') writer.handleNode(self, event.body);
   else {
     applyChanges<Service>(self.state.services, changes, { namespace: byNamespace });
     self.state.variables.clear();
@@ -216,11 +227,8 @@ function handleChanges(self: KubeletSelf, event: InformerChanged): void {
 
 /** Starts to run pods: static pods first, then the pods of the API whose changes were held back. */
 function servePods(self: KubeletSelf): void {
-  const { state } = self;
-  mirrors.startStaticPods(self);
-  const { held } = state;
-  state.held = [];
-  handlePodChanges(self, held);
+  mirrors.startWaitingStaticPods(self);
+  handlePodChanges(self);
   pods.killOrphans(self);
 }
 

@@ -130,7 +130,6 @@ describe('the kubelet', () => {
     const [small, large] = [sizedPod('small', { cpu: '1' }), sizedPod('large', { cpu: '3' })];
     kubeletTest.add(small, large);
     kubeletTest.add(sizedPod('critical', { cpu: '2' }, { priority: 2_000_000_000 }));
-    expect(kubeletTest.workers.get('critical')?.rejection).toBeUndefined();
     expect(kubeletTest.workerMessages).toMatchObject([
       {
         to: workerOf(large),
@@ -149,6 +148,32 @@ describe('the kubelet', () => {
       },
     ]);
     expect(kubeletTest.events).toEqual(['Warning Preempting: Preempted in order to admit critical pod']);
+  });
+
+  test('lets a critical pod, and all that come after it, wait for one victim after the other', () => {
+    const kubeletTest = running();
+    const victims = [sizedPod('a', { cpu: '2500m' }), sizedPod('b', { cpu: '1500m' })];
+    kubeletTest.add(...victims);
+    kubeletTest.add(sizedPod('critical', { cpu: '3' }, { priority: 2_000_000_000 }));
+    kubeletTest.add(sizedPod('later', { cpu: '1' }));
+    for (const [i, victim] of victims.entries()) {
+      expect(kubeletTest.workers.size).toBe(2);
+      expect(kubeletTest.workerMessages).toHaveLength(i + 1);
+      kubeletTest.stopPod(victim);
+    }
+    const admitted = [...kubeletTest.workers].filter(([, { rejection }]) => rejection === undefined);
+    expect(admitted.map(([name]) => name)).toEqual(['a', 'b', 'critical', 'later']);
+  });
+
+  test('starts a critical pod after one and a half grace periods if its victim does not stop', () => {
+    const kubeletTest = running();
+    kubeletTest.add(sizedPod('large', { cpu: '3' }));
+    kubeletTest.add(sizedPod('critical', { cpu: '2' }, { priority: 2_000_000_000 }));
+    kubeletTest.advance(44_000);
+    expect(kubeletTest.workers.has('critical')).toBe(false);
+    kubeletTest.advance(2000);
+    expect(kubeletTest.workers.has('critical')).toBe(true);
+    expect(kubeletTest.events.at(-1)).toContain('Warning ExceededGracePeriod');
   });
 
   test('refuses a critical pod if preemption cannot free enough', () => {

@@ -5,7 +5,7 @@
  *   registration  makes its node known:             creating ─► (adopting ─► updating) ─► registered
  *   lease         shows that it lives, every 10 s:  unowned ─► reading ─► (creating) ─► resting ⇄ renewing
  *   report        posts the node's status:          resting ─ every 10 s ─► deciding ─► (posting)
- *   pods          runs what is bound to the node:   starting (the runtime is not known yet) ─► serving
+ *   pods          runs what is bound to the node:   starting (the runtime is not known yet) ─► serving ⇄ preempting
  *   eviction      evicts pods from a full node:     calm ─► waiting ─► looking ─► (cleaning) ─► easing ─► calm
  *   images        deletes unused images:            resting ─► waiting ⇄ listing
  *   mirrors       shows static pods in the API:     idle ─ one could not be written ─► waiting ─► idle
@@ -163,7 +163,11 @@ export const machine = setup({
     'recordStatusPosted',
     'countFailedPost',
     'holdChanges',
+    'startStaticPods',
     'servePods',
+    'preemptVictim',
+    'dropVictim',
+    'admitCriticalPod',
     'handleChanges',
     'handleSynced',
     'releasePod',
@@ -218,6 +222,9 @@ export const machine = setup({
     'isRegistering',
     'isReportOwed',
     'mayPostAgain',
+    'isPreempting',
+    'hasVictim',
+    'isVictimStopped',
     'isEvicting',
     'isReclaiming',
     'isCleanedUp',
@@ -233,6 +240,7 @@ export const machine = setup({
     'renewInterval',
     'leaseBackOff',
     'statusFrequency',
+    'victimTimeout',
     'nextLook',
     'cleanupPoll',
     'pressureEnd',
@@ -308,10 +316,35 @@ export const machine = setup({
     pods: {
       initial: 'starting',
       states: {
-        starting: { on: { 'informer.changed': { actions: 'holdChanges' }, 'runtime.known': 'serving' } },
+        starting: {
+          on: {
+            'informer.changed': { actions: 'holdChanges' },
+            'runtime.known': { actions: 'startStaticPods', target: 'serving' },
+          },
+        },
         serving: {
           entry: 'servePods',
+          always: { guard: 'isPreempting', target: 'preempting' },
           on: { 'informer.changed': { actions: 'handleChanges' }, 'runtime.known': { actions: 'killOrphans' } },
+        },
+        /** The admission of a critical pod waits for each victim. All other changes of pods wait behind it. */
+        preempting: {
+          initial: 'choosing',
+          on: { 'informer.changed': { actions: 'holdChanges' } },
+          states: {
+            choosing: {
+              always: [
+                { guard: 'hasVictim', target: 'killing' },
+                { actions: ['admitCriticalPod', 'syncMirrors'], target: '#kubelet.pods.serving' },
+              ],
+            },
+            killing: {
+              entry: 'preemptVictim',
+              exit: 'dropVictim',
+              always: { guard: 'isVictimStopped', target: 'choosing' },
+              after: { victimTimeout: 'choosing' },
+            },
+          },
         },
       },
     },

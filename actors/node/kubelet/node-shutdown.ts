@@ -99,7 +99,7 @@ export function stopGroup(self: KubeletSelf, isCritical: boolean): void {
   };
   for (const pod of pods) {
     const graceSeconds = Math.min(seconds, pod.spec.terminationGracePeriodSeconds ?? seconds);
-    evictPod(self, pod, { reason: 'Terminated', message, condition, keepsSuccess: true }, graceSeconds);
+    evictPod(self, pod, { reason: 'Terminated', message, condition }, graceSeconds);
   }
   self.state.shutdown = { stopping: pods.map(({ metadata }) => metadata.uid ?? '') };
   checkShutdown(self);

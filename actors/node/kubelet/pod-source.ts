@@ -2,25 +2,27 @@
 
 import { isMirror } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
-import type { InformerChanged, ObjectDelta } from '../../../protocol/messages/informer.ts';
+import type { ObjectDelta } from '../../../protocol/messages/informer.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { handlePodRemoval, syncPod } from './pods.ts';
 import type { KubeletSelf } from './state.ts';
 import { handleMirrorChange, handleMirrorDeletion } from './static-pods/static-pod-source.ts';
 
-/** Keeps changes until the runtime is known. Before that the kubelet cannot know which pods already run. */
-export function holdPodChanges({ state }: KubeletSelf, { changes }: InformerChanged['body']): void {
-  state.held.push(...changes);
-}
-
-/** Handles changes of the pods bound to this node. New pods are handled in the order of their creation. */
-export function handlePodChanges(self: KubeletSelf, changes: readonly ObjectDelta[]): void {
+/** Queues changes of the pods bound to this node. New pods come first, in the order of their creation. */
+export function holdPodChanges({ state }: KubeletSelf, changes: readonly ObjectDelta[]): void {
   const added = changes.filter(({ type }) => type === 'ADDED');
   if (added.length > 1) added.sort(byCreation);
-  for (const { object } of added) handlePodUpdate(self, object as Pod);
-  for (const { type, object } of changes) {
-    if (type === 'MODIFIED') handlePodUpdate(self, object as Pod);
-    else if (type === 'DELETED') handlePodDeletion(self, object as Pod);
+  state.held.push(...added, ...changes.filter(({ type }) => type !== 'ADDED'));
+}
+
+/** Handles the queued changes, until a critical pod has to wait for room. */
+export function handlePodChanges(self: KubeletSelf): void {
+  const { state } = self;
+  while (state.preemption === undefined) {
+    const change = state.held.shift();
+    if (change === undefined) return;
+    if (change.type === 'DELETED') handlePodDeletion(self, change.object as Pod);
+    else handlePodUpdate(self, change.object as Pod);
   }
 }
 

@@ -12,7 +12,6 @@ import type {
 import type { ActorEnded } from '../../../protocol/messages/system.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
 import { unescapeToken } from '../../../protocol/subjects.ts';
-import { toRfc3339 } from '../../../protocol/time.ts';
 import { withAllocatedResources } from '../pod/allocated-resources.ts';
 import { type AdmissionFacts, type AdmissionResult, checkAdmission, isCritical } from './admission/admission.ts';
 import { addAmounts, type PodResourceUse, podResourceUseOf } from './admission/pod-resource-use.ts';
@@ -53,7 +52,8 @@ export function syncPod(self: KubeletSelf, pod: Pod): void {
   else {
     const allocated = withAllocatedResources(pod);
     admitPod(self, allocated, 'api');
-    if (allocated !== pod) syncPod(self, pod);
+    // Its resize is considered once it has a worker.
+    if (allocated !== pod) state.held.unshift({ type: 'MODIFIED', object: pod });
   }
 }
 
@@ -68,22 +68,19 @@ export function handlePodRemoval(self: KubeletSelf, pod: Pod): void {
   if (entry.holds !== undefined) retryPendingResizes(self);
 }
 
-/** Admits or refuses a pod. Other pods may be preempted for a critical one. */
+/** Admits or refuses a pod. A critical one may have to wait until others are preempted. */
 export function admitPod(self: KubeletSelf, pod: Pod, source: PodInput['source']): void {
   const needs = podResourceUseOf(pod);
   const result = admitWithDevices(self, pod, needs);
-  const canMakeRoom = !result.admitted && result.lacking !== undefined && isCritical(pod);
-  const rejection = canMakeRoom
-    ? preemptPods(self, pod, result.lacking ?? {})
-    : result.admitted
-      ? undefined
-      : result.status;
-  if (rejection === undefined) startWorker(self, pod, source, { holds: needs });
-  else {
-    freeDevices(self, pod.metadata.uid ?? '');
-    recordPodEvent(self, pod, 'Warning', rejection.reason, rejection.message);
-    startWorker(self, pod, source, { rejection });
-  }
+  if (result.admitted) startWorker(self, pod, source, { holds: needs });
+  else if (result.lacking !== undefined && isCritical(pod)) makeRoom(self, pod, source, result.lacking);
+  else rejectPod(self, pod, source, result.status);
+}
+
+function rejectPod(self: KubeletSelf, pod: Pod, source: PodInput['source'], rejection: TerminationStatus): void {
+  freeDevices(self, pod.metadata.uid ?? '');
+  recordPodEvent(self, pod, 'Warning', rejection.reason, rejection.message);
+  startWorker(self, pod, source, { rejection });
 }
 
 /** Checks a pod after its devices, which it gets before the node's other resources are looked at. */
@@ -123,12 +120,13 @@ function currentNode(self: KubeletSelf): Node {
   return self.state.node ?? makeNode(nodeFacts(self));
 }
 
-/** Preempts pods for a critical pod. If that is not possible, returns the reason for refusing the critical pod. */
-function preemptPods(
+/** Chooses the pods to preempt for a critical pod, or refuses it if that would not help. */
+function makeRoom(
   self: KubeletSelf,
   critical: Pod,
+  source: PodInput['source'],
   lacking: Readonly<Record<string, number>>,
-): TerminationStatus | undefined {
+): void {
   const { state } = self;
   const others = [...state.pods.values()].filter(({ holds, isVanished }) => holds !== undefined && !isVanished);
   const preemption = pickPreempted(
@@ -139,21 +137,8 @@ function preemptPods(
   if ('failure' in preemption) {
     const reason = `preemption: error finding a set of pods to preempt: ${preemption.failure}`;
     const message = `Unexpected error while attempting to recover from admission failure: ${reason}`;
-    return { reason: 'UnexpectedAdmissionError', message };
-  }
-  const message = 'Preempted in order to admit critical pod';
-  const condition = {
-    type: 'DisruptionTarget',
-    status: 'True',
-    reason: 'TerminationByKubelet',
-    message: 'Pod was preempted by Kubelet to accommodate a critical pod.',
-    lastTransitionTime: toRfc3339(self.now()),
-  };
-  for (const pod of preemption.victims) {
-    recordPodEvent(self, pod, 'Warning', 'Preempting', message);
-    evictPod(self, pod, { reason: 'Preempting', message, condition });
-  }
-  return undefined;
+    rejectPod(self, critical, source, { reason: 'UnexpectedAdmissionError', message });
+  } else state.preemption = { critical, source, victims: [...preemption.victims] };
 }
 
 /** Terminates a pod that the node cannot keep. */
@@ -166,7 +151,7 @@ export function evictPod(self: KubeletSelf, pod: Pod, status: TerminationStatus,
 }
 
 /** Starts a pod's worker, which takes over what the runtime already has of the pod. */
-function startWorker(
+export function startWorker(
   self: KubeletSelf,
   pod: Pod,
   source: PodInput['source'],
@@ -218,7 +203,7 @@ export function releasePod(self: KubeletSelf, event: PodStopped): void {
 
 /** Tries deferred resizes again, after another pod has ended or got smaller. */
 export function retryPendingResizes(self: KubeletSelf): void {
-  retryResizes(self, () => admissionFacts(self));
+  if (self.state.preemption === undefined) retryResizes(self, () => admissionFacts(self));
 }
 
 function releaseResources(self: KubeletSelf, entry: ManagedPod): void {
@@ -251,7 +236,7 @@ export function removeWorker(self: KubeletSelf, event: ActorEnded): void {
 /** Terminates pods that only the runtime knows, such as pods deleted while the kubelet was down. */
 export function killOrphans(self: KubeletSelf): void {
   const { state } = self;
-  if (!state.synced.has('pods') || state.runtime.state !== 'up') return;
+  if (!state.synced.has('pods') || state.runtime.state !== 'up' || state.preemption !== undefined) return;
   for (const [uid, found] of state.found) {
     if (!state.pods.has(uid)) startWorker(self, orphanPod(uid, found), 'orphan');
   }

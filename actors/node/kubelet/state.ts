@@ -75,8 +75,10 @@ export interface KubeletState {
   lostAt: number | undefined;
   /** What the runtime has of pods without a worker, by pod uid. */
   found: Map<string, ExistingSandbox>;
-  /** Changes of pods that came before the runtime was known. */
+  /** Changes of pods that wait until the runtime is known, or until a preemption is over. */
   held: ObjectDelta[];
+  /** A critical pod that waits for room, and the pods that still have to stop for it. */
+  preemption?: { critical: Pod; source: PodInput['source']; victims: Pod[] } | undefined;
   /** The node as the API has it. */
   node: Node | undefined;
   lease: Lease | undefined;

@@ -1,18 +1,22 @@
 /** The pod worker's actor definition: actions, guards and delays of its statechart. */
 
 import { defineActor } from '../../../protocol/actor.ts';
-import type { ContainerChanged } from '../../../protocol/messages/cri.ts';
 import type { NetworkChanged } from '../../../protocol/messages/pod-worker.ts';
 import { handleStatusPatched, updateFromSource, updateMirror } from './api-updates.ts';
 import * as claims from './claims/prepare-claims.ts';
+import { deadlineCheckLeftMs, hasDeadline, isPastDeadline } from './deadline.ts';
 import { findContainer } from './find-container.ts';
 import { initialState } from './initial-state.ts';
 import { machine } from './machine.ts';
 import * as life from './pod-start.ts';
 import * as end from './pod-termination.ts';
+import { awaitsRelist, untilRelistMs } from './relist.ts';
 import { handleResize } from './resize.ts';
+import { getsAnotherSandbox } from './sandbox-loss.ts';
 import type { PodWorkerSelf } from './state.ts';
 import * as writer from './status/status-writer.ts';
+import * as steps from './sync/container-steps.ts';
+import { forwardContainer, handleContainerReport, observePod } from './sync/observation.ts';
 import { attachTimeoutMs } from './volumes/attachment.ts';
 import * as remount from './volumes/remount.ts';
 import * as watches from './volumes/source-watches.ts';
@@ -41,7 +45,7 @@ export const pod = defineActor({
       handlePodDeleted: end.handlePodDeleted,
       handleSandboxChange: end.handleSandboxChange,
       handleRuntimeList: end.handleRuntimeList,
-      handleContainerReport: life.handleContainerReport,
+      handleContainerReport,
       classifyPod: life.classifyPod,
       readVolumeSources: life.readVolumeSources,
       handleSource: life.handleSource,
@@ -55,18 +59,19 @@ export const pod = defineActor({
       runSandbox: life.runSandbox,
       handleSandboxReady: life.handleSandboxReady,
       recordSandboxFailure: life.recordSandboxFailure,
-      startNextContainer: life.startNextContainer,
+      observePod,
+      planSync: steps.planSync,
+      killContainer: steps.killContainer,
+      startContainer: steps.startContainer,
       recordSandboxChanged: end.recordSandboxChanged,
       haltAll: end.haltAll,
       haltForRestart: end.haltForRestart,
       resetContainers: end.resetContainers,
       haltSidecar: end.haltSidecar,
-      shortenGrace: end.shortenGrace,
       stopSandbox: end.stopSandbox,
       endSandbox: end.endSandbox,
       resetSandbox: end.resetSandbox,
       forgetSandbox: end.forgetSandbox,
-      handleSandboxMissing: end.handleSandboxMissing,
       startTermination: end.startTermination,
       recordTerminated: end.recordTerminated,
       deletePod: end.deletePod,
@@ -77,7 +82,6 @@ export const pod = defineActor({
       sendStatus: writer.sendStatus,
       handleStatusPatched,
       handleStatusRefused: writer.handleStatusRefused,
-      exceedDeadline: end.exceedDeadline,
       findContainer,
       planRemount: remount.planRemount,
       remountVolumes: remount.remountVolumes,
@@ -101,7 +105,18 @@ export const pod = defineActor({
       isAbout: (_self, event, { what }) => event.note?.about === what,
       isSandboxGone: ({ state }, event) => event.body.code === 'NotFound' || state.sandbox === undefined,
       areSourcesRead: life.areSourcesRead,
-      hasSandbox: ({ state }) => state.sandbox?.state === 'ready',
+      isSyncDue: ({ state }) => state.isSyncDue,
+      isEndRequested: end.isEndRequested,
+      mustEnd: (self) => end.isEndRequested(self) || isPastDeadline(self),
+      needsVolumes: life.needsVolumes,
+      isSandboxLost,
+      getsAnotherSandbox: (self) => isSandboxLost(self) && getsAnotherSandbox(self.state.pod.spec, self.state.reports),
+      restartsAll: steps.restartsAll,
+      isComplete: ({ state }) => state.plan?.isComplete === true,
+      hasKill: ({ state }) => state.plan?.kills[0] !== undefined,
+      hasStart: ({ state }) => state.plan?.starts[0] !== undefined,
+      awaitsRelist: ({ state }) => awaitsRelist(state.input.place),
+      hasSandbox: ({ state }) => state.sandbox !== undefined,
       hasNetwork: life.hasNetwork,
       areContainersDown: end.areContainersDown,
       areAllDown: end.areAllDown,
@@ -113,8 +128,8 @@ export const pod = defineActor({
       needsClaims: claims.needsClaims,
       isStatusOwed: writer.isStatusOutdated,
       isStatusNew: writer.isStatusNew,
-      hasDeadline: ({ state }) => state.pod.spec.activeDeadlineSeconds !== undefined && state.input.source !== 'orphan',
-      isPastDeadline: end.isPastDeadline,
+      hasDeadline,
+      isPastDeadline,
       hasChangingFiles: remount.hasChangingFiles,
     },
     delays: {
@@ -124,17 +139,16 @@ export const pod = defineActor({
       stopRetry: () => stopRetryMs,
       retryPeriod: life.retryMs,
       statusRetry: () => statusRetryMs,
-      nextRelist: end.untilCleanMs,
+      nextRelist: (self) => untilRelistMs(self.state.input.place, self.monotonic()),
+      cleanUp: end.untilCleanMs,
       remountPeriod: ({ state }) => state.remountMs,
       watchBackoff: ({ state }) => state.watchDelayMs,
-      deadlineCheck: end.deadlineCheckLeftMs,
+      deadlineCheck: deadlineCheckLeftMs,
       resyncPeriod: claims.resyncMs,
     },
   },
 });
 
-/** Forwards a container's change to the container's worker. */
-function forwardContainer(self: PodWorkerSelf, event: ContainerChanged): void {
-  const worker = self.state.workers.get(event.body.name);
-  if (worker !== undefined) self.send<ContainerChanged>(worker, 'container.changed', event.body);
+function isSandboxLost({ state }: PodWorkerSelf): boolean {
+  return state.sandbox?.state === 'not-ready';
 }

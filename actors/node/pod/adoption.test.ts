@@ -22,7 +22,7 @@ describe('a worker after a restart of the kubelet', () => {
       one.containers = before.containers;
       one.version = before.version;
     });
-    expect(worker.actor.state).toMatchObject({ life: { active: 'running' } });
+    expect(worker.actor.state).toMatchObject({ life: { active: 'idle' } });
     expect(worker.createdContainers).toHaveLength(0);
     expect(worker.statuses).toHaveLength(0);
     worker.exit('web-0', 1);

@@ -53,12 +53,13 @@ function updatePod(self: PodWorkerSelf, pod: Pod): void {
   // Clients take an observed generation without a resize condition for a finished resize.
   if (state.pod !== pod && (state.decidedGeneration ?? 0) < (pod.metadata.generation ?? 0))
     state.pod = withMeta(state.pod, { generation: before.metadata.generation ?? 0 });
-  const { labels, annotations, deletionGracePeriodSeconds } = before.metadata;
+  const { labels, annotations } = before.metadata;
   const isOther =
     !deepEqual(state.pod.spec, before.spec) ||
     !deepEqual(pod.metadata.labels, labels) ||
     !deepEqual(pod.metadata.annotations, annotations);
   if (isOther) {
+    state.isSyncDue = true;
     self.raise({ type: 'pod.changed' });
     for (const worker of state.workers.values()) self.send<PodSync>(worker, 'pod.sync', { pod: state.pod });
     if (pod.spec.activeDeadlineSeconds !== before.spec.activeDeadlineSeconds) self.raise({ type: 'deadline.changed' });
@@ -66,6 +67,4 @@ function updatePod(self: PodWorkerSelf, pod: Pod): void {
   const isAsked = pod.metadata.deletionTimestamp !== before.metadata.deletionTimestamp;
   const isNewSpec = !isAsked && pod.metadata.generation !== before.metadata.generation;
   if (isNewSpec || (pod.spec.readinessGates?.length ?? 0) > 0) refreshStatus(self);
-  if (isAsked || pod.metadata.deletionGracePeriodSeconds !== deletionGracePeriodSeconds)
-    self.raise({ type: 'verdict.end' });
 }

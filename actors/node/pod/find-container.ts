@@ -62,7 +62,7 @@ function idOf(containerID: string): string {
 /** Replies with the container that runs now. If none runs, the kubelet finds no container of that name. */
 function replyProcess(self: PodWorkerSelf, event: ContainerFind): void {
   const { container } = event.body;
-  const status = statusOf(self, container);
+  const status = self.state.reports.get(container)?.status;
   if (status?.state?.running === undefined) {
     refuse(self, event, { code: 500, message: `container not found ("${container}")` });
   } else replyFound(self, event, idOf(status.containerID ?? ''), processOf(self, container));

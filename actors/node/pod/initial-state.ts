@@ -1,15 +1,14 @@
 /** The state in which a pod's worker starts. It takes over what the runtime already has of the pod. */
 
-import { isSidecar } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { RuntimeContainerStatus } from '../../../protocol/messages/cri.ts';
 import type { PodInput } from '../../../protocol/messages/pod-worker.ts';
 import type { Container } from '../../../protocol/objects.ts';
 import { isBefore } from '../../../protocol/versions.ts';
 import { makeBackoff } from '../../client-go/backoff.ts';
-import type { ContainerReport } from './progress.ts';
 import { resizeConditionsOf } from './resize.ts';
 import { containersOf, type PodWorkerState, shownStatus } from './state.ts';
 import { containerStatus } from './status/container-status.ts';
+import type { ContainerReport } from './sync/sync-plan.ts';
 
 /** Returns the state of a new worker, which takes over what the runtime has of the pod. */
 export function initialState(input: PodInput): PodWorkerState {
@@ -20,7 +19,6 @@ export function initialState(input: PodInput): PodWorkerState {
     apiObject: input.source === 'api' ? input.pod : input.mirror,
     sandbox: newest,
     attempt: newest === undefined ? 0 : newest.attempt + 1,
-    isSandboxing: false,
     network: input.network,
     sandboxIds: new Set(input.sandboxes.map(({ sandboxId }) => sandboxId)),
     podIP: newest?.ip || input.pod.status?.podIP || '',
@@ -37,11 +35,14 @@ export function initialState(input: PodInput): PodWorkerState {
     begun: new Set(),
     isRestartingAll: false,
     sidecarInTurn: undefined,
+    found: input.containers,
     reports: new Map(),
+    observed: new Map(),
+    isSyncDue: false,
+    plan: undefined,
     isInitialized: false,
     end: input.rejection,
     graceSeconds: undefined,
-    killAt: 0,
     resize: resizeConditionsOf(input.pod),
     isVanished: input.source === 'orphan',
     isTerminal: false,
@@ -52,6 +53,7 @@ export function initialState(input: PodInput): PodWorkerState {
     jitter: 0,
     failure: undefined,
   };
+  state.sentStatus = state.status;
   if (input.devices !== undefined) state.devices = input.devices;
   adoptContainers(state);
   return state;
@@ -71,7 +73,6 @@ function adoptContainers(state: PodWorkerState): void {
   // If a main container was ever created, the init containers had succeeded.
   if (!containers.some(({ name, sandboxId }) => sandboxId === current && isMain(name))) return;
   state.isInitialized = true;
-  for (const spec of pod.spec.initContainers ?? []) if (!isSidecar(spec)) state.begun.add(spec.name);
 }
 
 function reportOf(

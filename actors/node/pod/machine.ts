@@ -1,11 +1,13 @@
 /**
  * The worker of one pod, from its first sync until nothing is left of it. It runs in the kubelet's process.
  *
- *   deciding ─► active ────────────────────────────────────────► terminating ─────────► terminated ─────────► gone
- *                 mounting ─► (claiming) ─► networking ─► sandboxing            containers, then       its status is written,
- *                    ▲   ─► initializing ─► running             sidecars, then         it is deleted if that
- *                    └── clearing ◄─ rebuilding ◄──┘             the pause container    was requested, and removed
- *                        (the pause container died)
+ *   deciding ─► active ────────────► terminating ─────────► terminated ─────────► gone
+ *               one sync after       containers, then       its status is written,
+ *               the other, each      sidecars, then         it is deleted if that
+ *               step by step         the pause container    was requested, and removed
+ *
+ * It does one thing at a time. Deletions, exits and failed probes are only noted when they arrive, and the next sync
+ * acts on them: see `sync/active-state.ts`.
  *
  * In parallel, `status` keeps the status in the API up to date, `remount` the files of ConfigMaps and Secrets, and
  * `deadline` counts activeDeadlineSeconds.
@@ -39,9 +41,10 @@ import type {
 import type { ContainerFind } from '../../../protocol/messages/streaming.ts';
 import type { ActorEnded, RequestExpired, StreamBroken } from '../../../protocol/messages/system.ts';
 import { setup } from '../../../protocol/setup.ts';
-import { claimingState, releasingState } from './claims/claiming-state.ts';
+import { releasingState } from './claims/claiming-state.ts';
 import type { NoteAbout, PodWorkerNote } from './state.ts';
 import { statusRegion } from './status/status-region.ts';
+import { activeState } from './sync/active-state.ts';
 import { terminatedState } from './terminated-state.ts';
 import { remountRegion } from './volumes/remount-region.ts';
 
@@ -51,16 +54,12 @@ type InternalEvent =
   | { type: 'verdict.end' }
   /** Nothing of the pod runs, and nothing will run any more. */
   | { type: 'verdict.rest' }
-  /** The pause container died. */
-  | { type: 'verdict.rebuild' }
-  /** All containers of the pod have to start anew. */
-  | { type: 'verdict.restart' }
+  /** The termination has begun. */
+  | { type: 'pod.ending' }
   /** An object that the volumes are made from was read, or the read failed. */
   | { type: 'sources.changed' }
   | { type: 'volumes.ready' }
   | { type: 'volumes.failed' }
-  /** An ephemeral container uses a volume that no other container has. */
-  | { type: 'volumes.needed' }
   /** The kubelet was asked to wait for volumes that have to be attached. */
   | { type: 'volumes.awaited' }
   /** The mounted files are as their sources, or older. */
@@ -69,7 +68,8 @@ type InternalEvent =
   /** The spec, a label or an annotation of the pod has changed. */
   | { type: 'pod.changed' }
   | { type: 'containers.changed' }
-  | { type: 'pod.initialized' }
+  /** The worker of a container has carried out a step of the sync. */
+  | { type: 'step.done' }
   | { type: 'status.changed' }
   /** The informer reported the pod. Its status may not be the wanted one. */
   | { type: 'status.seen' }
@@ -107,13 +107,6 @@ type Event =
   | WithNote<ClaimUnprepared, NoteAbout<'release'>>
   | InternalEvent;
 
-/** Devices come after volumes. */
-const volumesReady = [
-  { guard: 'needsClaims', target: 'claiming' },
-  { guard: 'hasSandbox', target: 'initializing' },
-  { target: 'networking' },
-] as const;
-
 export const machine = setup({
   types: { events: {} as Event },
   actions: actions(
@@ -139,18 +132,19 @@ export const machine = setup({
     'runSandbox',
     'handleSandboxReady',
     'recordSandboxFailure',
-    'startNextContainer',
+    'observePod',
+    'planSync',
+    'killContainer',
+    'startContainer',
     'recordSandboxChanged',
     'haltAll',
     'haltForRestart',
     'resetContainers',
     'haltSidecar',
-    'shortenGrace',
     'stopSandbox',
     'endSandbox',
     'resetSandbox',
     'forgetSandbox',
-    'handleSandboxMissing',
     'startTermination',
     'recordTerminated',
     'deletePod',
@@ -161,7 +155,6 @@ export const machine = setup({
     'sendStatus',
     'handleStatusPatched',
     'handleStatusRefused',
-    'exceedDeadline',
     'findContainer',
     'planRemount',
     'remountVolumes',
@@ -185,6 +178,17 @@ export const machine = setup({
     'isAbout',
     'isSandboxGone',
     'areSourcesRead',
+    'isSyncDue',
+    'isEndRequested',
+    'mustEnd',
+    'needsVolumes',
+    'isSandboxLost',
+    'getsAnotherSandbox',
+    'restartsAll',
+    'isComplete',
+    'hasKill',
+    'hasStart',
+    'awaitsRelist',
     'hasSandbox',
     'hasNetwork',
     'areContainersDown',
@@ -209,6 +213,7 @@ export const machine = setup({
     'retryPeriod',
     'statusRetry',
     'nextRelist',
+    'cleanUp',
     'deadlineCheck',
     'remountPeriod',
     'watchBackoff',
@@ -227,7 +232,6 @@ export const machine = setup({
     'container.reported': { actions: 'handleContainerReport' },
     'container.changed': { actions: 'forwardContainer' },
     'sandbox.changed': { actions: 'handleSandboxChange' },
-    'sandbox.started': { actions: 'handleSandboxReady' },
     'sandbox.removed': { actions: 'handleSandboxRemoved' },
     'runtime.listed': { actions: 'handleRuntimeList' },
     'container.find': { actions: 'findContainer' },
@@ -243,101 +247,18 @@ export const machine = setup({
           entry: 'classifyPod',
           on: {
             'verdict.run': 'active',
-            'verdict.rebuild': '#pod.life.active.rebuilding',
             'verdict.end': 'terminating',
             'verdict.rest': 'terminated',
           },
         },
-        active: {
-          initial: 'mounting',
-          on: {
-            'verdict.end': 'terminating',
-            'verdict.rebuild': '.rebuilding',
-            'verdict.restart': '.restarting',
-            'volumes.needed': '.mounting',
-            'request.succeeded': { guard: isAbout('source'), actions: 'handleSource' },
-            'request.refused': { guard: isAbout('source'), actions: 'handleSource' },
-            'request.expired': { guard: isAbout('source'), actions: 'handleSource' },
-          },
-          states: {
-            mounting: {
-              entry: 'readVolumeSources',
-              after: { cacheSync: { actions: 'mountVolumes' } },
-              on: {
-                'sources.changed': { guard: 'areSourcesRead', actions: 'mountVolumes' },
-                'volumes.ready': volumesReady,
-                'volumes.failed': 'mountFailed',
-                'volumes.awaited': 'attaching',
-              },
-            },
-            attaching: {
-              after: { attachTimeout: 'attachFailed' },
-              on: {
-                'volumes.attached': { actions: 'completeMount' },
-                'volumes.ready': volumesReady,
-              },
-            },
-            // The kubelet records no event when its wait times out (`!wait.Interrupted(err)` in `SyncPod`).
-            attachFailed: { after: { retryPeriod: 'mounting' } },
-            mountFailed: { entry: 'recordMountFailure', after: { mountBackOff: 'mounting' } },
-            claiming: claimingState,
-            networking: { entry: 'recordNetworkNotReady', always: { guard: 'hasNetwork', target: 'sandboxing' } },
-            sandboxing: {
-              entry: 'runSandbox',
-              on: {
-                'sandbox.started': { actions: 'handleSandboxReady', target: 'initializing' },
-                'cri.refused': { guard: isAbout('run'), actions: 'recordSandboxFailure', target: 'sandboxFailed' },
-                'request.expired': { guard: isAbout('run'), actions: 'recordSandboxFailure', target: 'sandboxFailed' },
-              },
-            },
-            sandboxFailed: { after: { retryPeriod: 'sandboxing' } },
-            initializing: {
-              entry: 'startNextContainer',
-              on: {
-                'containers.changed': { actions: 'startNextContainer' },
-                'pod.changed': { actions: 'startNextContainer' },
-                'pod.initialized': 'running',
-              },
-            },
-            running: {
-              on: {
-                'containers.changed': { actions: 'startNextContainer' },
-                'pod.changed': { actions: 'startNextContainer' },
-              },
-            },
-            /** A container has ended in a way after which all are restarted, in the same sandbox. */
-            restarting: {
-              entry: 'haltForRestart',
-              always: { guard: 'areAllDown', actions: 'resetContainers', target: 'initializing' },
-              on: { 'containers.changed': { actions: 'haltSidecar' } },
-            },
-            rebuilding: {
-              entry: ['recordSandboxChanged', 'haltAll'],
-              always: { guard: 'areAllDown', target: 'clearing' },
-              on: { 'containers.changed': { actions: 'haltSidecar' } },
-            },
-            clearing: {
-              entry: 'stopSandbox',
-              on: {
-                'sandbox.stopped': { actions: 'resetSandbox', target: 'mounting' },
-                'cri.refused': [
-                  { guard: 'isSandboxGone', actions: 'resetSandbox', target: 'mounting' },
-                  { guard: isAbout('sandbox'), target: 'clearFailed' },
-                ],
-                'request.expired': { guard: isAbout('sandbox'), target: 'clearFailed' },
-              },
-            },
-            clearFailed: { after: { stopRetry: 'clearing' } },
-          },
-        },
+        active: activeState,
+        /** A later deletion with a shorter grace period does not hurry it (kubernetes#83916). */
         terminating: {
           entry: ['startTermination', 'haltAll'],
           initial: 'stoppingContainers',
-          on: { 'verdict.end': { actions: 'shortenGrace' } },
           states: {
             stoppingContainers: {
               always: { guard: 'areContainersDown', target: 'stoppingSidecars' },
-              on: { 'containers.changed': {} },
             },
             stoppingSidecars: {
               entry: 'haltSidecar',
@@ -351,18 +272,12 @@ export const machine = setup({
                 { guard: 'isCleared', target: 'releasing' },
               ],
               on: {
-                // Another sandbox was requested before the pod's end and is still to come. It has to be stopped too.
-                'sandbox.started': { actions: 'handleSandboxReady', target: 'stoppingSandbox', reenter: true },
-                'sandbox.stopped': { actions: 'forgetSandbox', target: 'stoppingSandbox', reenter: true },
+                'sandbox.stopped': { actions: 'forgetSandbox' },
                 'cri.refused': [
-                  { guard: isAbout('run'), actions: 'handleSandboxMissing', target: 'stoppingSandbox', reenter: true },
-                  { guard: 'isSandboxGone', actions: 'forgetSandbox', target: 'stoppingSandbox', reenter: true },
+                  { guard: 'isSandboxGone', actions: 'forgetSandbox' },
                   { guard: isAbout('sandbox'), target: 'stopFailed' },
                 ],
-                'request.expired': [
-                  { guard: isAbout('run'), actions: 'handleSandboxMissing', target: 'stoppingSandbox', reenter: true },
-                  { guard: isAbout('sandbox'), target: 'stopFailed' },
-                ],
+                'request.expired': { guard: isAbout('sandbox'), target: 'stopFailed' },
               },
             },
             stopFailed: { after: { stopRetry: 'stoppingSandbox' } },
@@ -377,13 +292,15 @@ export const machine = setup({
     remount: remountRegion,
     deadline: {
       initial: 'choosing',
-      on: { 'pod.gone': '.closed', 'deadline.changed': '.choosing', 'verdict.end': '.none' },
+      on: { 'pod.gone': '.closed', 'deadline.changed': '.choosing', 'pod.ending': '.none' },
       states: {
         choosing: { always: [{ guard: 'hasDeadline', target: 'counting' }, { target: 'none' }] },
         counting: { after: { deadlineCheck: 'checking' } },
         checking: {
-          always: [{ guard: 'isPastDeadline', actions: 'exceedDeadline', target: 'none' }, { target: 'counting' }],
+          always: [{ guard: 'isPastDeadline', target: 'exceeded' }, { target: 'choosing' }],
         },
+        /** The next sync ends the pod. */
+        exceeded: {},
         none: {},
         closed: { type: 'final' },
       },

@@ -1,8 +1,6 @@
-/** The start of a pod: the first decision about it, its volumes, its sandbox, and its containers one by one. */
+/** The start of a pod: the first decision about it, its volumes and its sandbox. */
 
 import { copyWith } from '../../../protocol/copy-object.ts';
-import { isSidecar } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
-import { restartsAllAfter } from '../../../protocol/kubernetes/kinds/core/pod/restart-policy.ts';
 import { usedVolumesOf } from '../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import { findResource } from '../../../protocol/kubernetes/resources.ts';
 import type { WithNote } from '../../../protocol/message.ts';
@@ -14,21 +12,14 @@ import type {
   SandboxRun,
   SandboxStarted,
 } from '../../../protocol/messages/cri.ts';
-import type { ContainerBegin, ContainerReported, ContainerWorkerInput } from '../../../protocol/messages/pod-worker.ts';
 import type { RequestExpired } from '../../../protocol/messages/system.ts';
-import type { PodSpec } from '../../../protocol/objects.ts';
-import { childAddress } from '../../../protocol/subjects.ts';
 import { toRfc3339 } from '../../../protocol/time.ts';
 import { getObject, isNotFound, listObjects } from '../../client-go/api-calls.ts';
 import { hostnameOf, podNames } from '../../network/resolver/pod-names.ts';
-import { claimedEdits } from './claims/claimed-devices.ts';
 import { isForOnePod, podsOfNode } from './exclusive-claims.ts';
-import { progressOf } from './progress.ts';
-import { continueResize } from './resize.ts';
 import { rpcError } from './rpc-error.ts';
-import { getsAnotherSandbox } from './sandbox-loss.ts';
-import { containersOf, type NoteAbout, type PodWorkerSelf, recordPodEvent, shownStatus } from './state.ts';
-import { refreshStatus } from './status/status-writer.ts';
+import { type NoteAbout, type PodWorkerSelf, recordPodEvent } from './state.ts';
+import { observePod } from './sync/observation.ts';
 import { awaitAttachment, storageSources } from './volumes/attachment.ts';
 import { hasChangingFiles } from './volumes/remount.ts';
 import { type SourceRef, sourceKey, volumeSources } from './volumes/sources.ts';
@@ -51,27 +42,14 @@ export function classifyPod(self: PodWorkerSelf): void {
   const isLeaving = workerState.isVanished || pod.metadata.deletionTimestamp !== undefined;
   if (input.rejection !== undefined || isOver) self.raise({ type: runs ? 'verdict.end' : 'verdict.rest' });
   else if (isLeaving) self.raise({ type: 'verdict.end' });
-  else {
-    refreshStatus(self);
-    if (workerState.sandbox?.state === 'not-ready') handleLostSandbox(self);
-    else self.raise({ type: 'verdict.run' });
-  }
+  else self.raise({ type: 'verdict.run' });
 }
 
-/** Handles a pause container that died while no kubelet was running, or together with its node. */
-function handleLostSandbox(self: PodWorkerSelf): void {
-  const { pod, reports } = self.state;
-  if (!getsAnotherSandbox(pod.spec, reports)) {
-    self.raise({ type: 'verdict.end' });
-    return;
-  }
-  startWorkersForRunning(self);
-  self.raise({ type: 'verdict.rebuild' });
-}
-
-/** Starts workers for all containers that still run, so that they can be stopped. */
-export function startWorkersForRunning(self: PodWorkerSelf): void {
-  for (const { name, state } of self.state.input.containers) if (state !== 'exited') startContainerWorker(self, name);
+/** Returns whether the volumes are still to be mounted. An ephemeral container can need one that no other has. */
+export function needsVolumes({ state }: PodWorkerSelf): boolean {
+  if (state.probedSince === undefined) return true;
+  if (!state.pod.spec.ephemeralContainers?.some(({ name }) => !state.begun.has(name))) return false;
+  return usedVolumesOf(state.pod).some(({ name }) => !Object.hasOwn(state.volumes, name));
 }
 
 /** Requests all objects that the volumes need, except those that an earlier attempt has already requested. */
@@ -184,7 +162,6 @@ export function runSandbox(self: PodWorkerSelf): void {
   const { state } = self;
   const { metadata, spec } = state.pod;
   const { place } = state.input;
-  state.isSandboxing = true;
   // A sandbox that started after its request had timed out still occupies the pod's address on the node.
   for (const sandboxId of state.sandboxIds) {
     if (sandboxId !== state.sandbox?.sandboxId) removeSandbox(self, sandboxId);
@@ -223,7 +200,6 @@ export function handleSandboxRemoved(
 export function handleSandboxReady(self: PodWorkerSelf, event: SandboxStarted): void {
   const { state } = self;
   const sandbox = event.body;
-  state.isSandboxing = false;
   state.sandbox = sandbox;
   state.attempt = sandbox.attempt + 1;
   state.podIP = sandbox.ip;
@@ -238,122 +214,14 @@ export function handleSandboxReady(self: PodWorkerSelf, event: SandboxStarted): 
 /** Records an event with the reason why there is no sandbox. */
 export function recordSandboxFailure(self: PodWorkerSelf, event: CriRefused | RequestExpired): void {
   const { state } = self;
-  state.isSandboxing = false;
   state.jitter = self.random();
   // The runtime cleans up what it has created for this attempt. The next attempt is another sandbox.
   state.attempt += 1;
-  refreshStatus(self);
+  observePod(self);
   recordPodEvent(self, 'Warning', 'FailedCreatePodSandBox', `Failed to create pod sandbox: ${rpcError(event)}`);
 }
 
 /** Returns the ms until the next attempt: 10 to 15 s (kubelet's backOffPeriod, with a jitter of up to a half). */
 export function retryMs({ state }: PodWorkerSelf): number {
   return 10_000 * (1 + state.jitter * 0.5);
-}
-
-/** Starts the next container if it may start now. Ends the pod when all have finished. */
-export function startNextContainer(self: PodWorkerSelf): void {
-  const { state } = self;
-  if (state.sandbox?.state === 'not-ready') return;
-  // Ephemeral containers wait for no other, so that they can show why the pod does not start.
-  for (const { name } of state.pod.spec.ephemeralContainers ?? []) {
-    if (state.begun.has(name)) continue;
-    if (usedVolumesOf(state.pod).some((volume) => !Object.hasOwn(state.volumes, volume.name))) {
-      self.raise({ type: 'volumes.needed' });
-      return;
-    }
-    beginContainer(self, name);
-    // After such a mount the pod is in its first stage again.
-    if (state.isInitialized) self.raise({ type: 'pod.initialized' });
-  }
-  const progress = progressOf(state.pod.spec, state.reports, state.begun, state.isInitialized);
-  if (progress.isInitialized && !state.isInitialized) {
-    state.isInitialized = true;
-    self.raise({ type: 'pod.initialized' });
-  } else if (progress.isInitialized && state.begun.size === 0) self.raise({ type: 'pod.initialized' });
-  if (progress.next !== undefined) beginContainer(self, progress.next);
-  else if (progress.isComplete) self.raise({ type: 'verdict.end' });
-}
-
-function beginContainer(self: PodWorkerSelf, name: string): void {
-  const { state } = self;
-  const { pod, sandbox, podIP, volumes } = state;
-  const worker = startContainerWorker(self, name);
-  state.begun.add(name);
-  const status = state.reports.get(name)?.status ?? shownStatus(pod, name);
-  if (status !== undefined) state.reports.set(name, { stage: 'starting', status });
-  const body: ContainerBegin['body'] = { pod, sandboxId: sandbox?.sandboxId ?? '', podIP, volumes };
-  if (state.anew?.delete(name)) body.isAnew = true;
-  const devices = devicesOf(self, name);
-  if (devices !== undefined) body.devices = devices;
-  self.send<ContainerBegin>(worker, 'container.begin', body);
-}
-
-/** Returns what a container sees of its devices: those of plugins, and those of claims. */
-function devicesOf({ state }: PodWorkerSelf, name: string): ContainerBegin['body']['devices'] {
-  const container = containersOf(state.pod).find((one) => one.name === name);
-  const assigned = state.devices?.[name]?.edits;
-  const claimed = state.claims && container ? claimedEdits(state.pod, container, state.claims.prepared) : undefined;
-  if (assigned === undefined && claimed === undefined) return undefined;
-  return { ...(assigned !== undefined && { assigned }), ...(claimed !== undefined && { claimed }) };
-}
-
-/** Starts a container's worker, if it has none, and returns the worker's address. */
-function startContainerWorker(self: PodWorkerSelf, name: string): string {
-  const { state } = self;
-  const existing = state.workers.get(name);
-  if (existing !== undefined) return existing;
-  const address = childAddress(self.address, 'worker', name);
-  state.workers.set(name, address);
-  const { pod, input } = state;
-  const shown = shownStatus(pod, name);
-  const workerInput: ContainerWorkerInput = {
-    place: input.place,
-    pod,
-    name,
-    role: roleOf(pod.spec, name),
-    found: input.containers.filter((container) => container.name === name),
-  };
-  if (shown !== undefined) workerInput.shown = shown;
-  const probedSince = state.probedSince ?? self.monotonic();
-  workerInput.probedMs = self.monotonic() - probedSince;
-  if (input.kubeletMs !== undefined) workerInput.kubeletMs = input.kubeletMs + probedSince - state.startedMs;
-  self.spawn(address, 'container-worker', workerInput);
-  return address;
-}
-
-function roleOf({ initContainers, ephemeralContainers }: PodSpec, name: string): ContainerWorkerInput['role'] {
-  if (ephemeralContainers?.some((one) => one.name === name)) return 'ephemeral';
-  const init = initContainers?.find((one) => one.name === name);
-  return init === undefined ? 'main' : isSidecar(init) ? 'sidecar' : 'init';
-}
-
-/** Handles a report of a container's worker. */
-export function handleContainerReport(self: PodWorkerSelf, event: ContainerReported): void {
-  const { state } = self;
-  const { name, stage, isResizing, isUnlisted } = event.body;
-  const before = state.reports.get(name)?.status;
-  // A container that has ended or waits looks as before until it runs.
-  const isSame = isUnlisted || (stage === 'starting' && before?.containerID !== undefined && !before.state?.running);
-  const status = isSame ? (before ?? event.body.status) : event.body.status;
-  state.reports.set(name, isResizing ? { stage, status, isResizing } : { stage, status });
-  continueResize(self, event.body);
-  const container = stage === 'finished' ? containersOf(state.pod).find((one) => one.name === name) : undefined;
-  if (container !== undefined && restartsAllAfter(container, status.state?.terminated?.exitCode)) {
-    self.raise({ type: 'verdict.restart' });
-  }
-  self.raise({ type: 'containers.changed' });
-  // A container that starts for the first time looks as before. Halted containers are reported together at the end.
-  const isNews = stage === 'starting' ? status.state?.waiting === undefined : stage !== 'halted';
-  if (isNews && !isSame) refreshStatus(self);
-  if (state.isSandboxLost && !isUnlisted) noticeLostSandbox(self);
-}
-
-/** Handles the death of the pause container. A sync that is starting a container has to end first. */
-export function noticeLostSandbox(self: PodWorkerSelf): void {
-  const { state } = self;
-  const { pod, reports } = state;
-  state.isSandboxLost = [...reports.values()].some(({ stage }) => stage === 'starting');
-  if (state.isSandboxLost) return;
-  self.raise({ type: getsAnotherSandbox(pod.spec, reports) ? 'verdict.rebuild' : 'verdict.end' });
 }

@@ -70,13 +70,13 @@ describe('the termination of a pod', () => {
     expect(worker.deletes).toHaveLength(1);
   });
 
-  test('during an image pull prevents the container’s start', () => {
+  test('during an image pull waits until the container has started', () => {
     const worker = createWorker(makePod(), {}, (one) => one.silent.add('image.obtain'));
     worker.delete();
     const [pull] = worker.unanswered;
     worker.actor.answer(pull, 'image.obtained', { imageId: 'sha256:1', sizeBytes: 1, pullMs: 1 });
-    worker.advance(1000);
-    expect(worker.createdContainers).toHaveLength(0);
+    worker.advance(2000);
+    expect(worker.stops).toEqual([{ containerId: 'web-0', timeoutSeconds: 30 }]);
     expect(worker.actor.isAlive).toBe(false);
   });
 
@@ -180,11 +180,11 @@ describe('the termination of a pod', () => {
     expect(worker.stops).toEqual([{ containerId: 'web-0', timeoutSeconds: 2 }]);
   });
 
-  test('is faster after a second deletion with a shorter grace period', () => {
+  test('is no faster after a second deletion with a shorter grace period', () => {
     const worker = createWorker(makePod(), {}, (one) => one.silent.add('container.stop'));
     worker.delete(30);
     worker.delete(5);
-    expect(worker.unanswered.map(({ body }) => body.timeoutSeconds)).toEqual([30, 5]);
+    expect(worker.unanswered.map(({ body }) => body.timeoutSeconds)).toEqual([30]);
   });
 
   test('writes nothing if the pod has vanished from the API', () => {
@@ -204,7 +204,7 @@ describe('the termination of a pod', () => {
       status: { reason: 'Evicted', message: 'low on memory', condition },
       graceSeconds: 1,
     });
-    expect(worker.stops).toEqual([{ containerId: 'web-0', timeoutSeconds: 1 }]);
+    expect(worker.stops).toEqual([{ containerId: 'web-0', timeoutSeconds: 2 }]);
     expect(worker.api?.status).toMatchObject({ phase: 'Failed', reason: 'Evicted', message: 'low on memory' });
     expect(worker.condition('DisruptionTarget')).toMatchObject({ status: 'True' });
     expect(worker.deletes).toHaveLength(0);

@@ -10,25 +10,26 @@ import type {
   SandboxStopped,
 } from '../../../protocol/messages/cri.ts';
 import type { ContainerHalt, PodStopped, PodTerminate, PodVanish } from '../../../protocol/messages/pod-worker.ts';
-import { fromRfc3339 } from '../../../protocol/time.ts';
 import { reasonOf, targetOf } from '../../client-go/api-calls.ts';
 import { sendApiRequest } from '../../client-go/rest.ts';
-import { noticeLostSandbox, removeSandbox, startWorkersForRunning } from './pod-start.ts';
+import { applyDeadline } from './deadline.ts';
+import { removeSandbox } from './pod-start.ts';
 import { untilRelistMs } from './relist.ts';
 import { type PodWorkerNote, type PodWorkerSelf, recordPodEvent } from './state.ts';
 import { removedStatus } from './status/container-status.ts';
 import { isStatusOutdated, refreshStatus } from './status/status-writer.ts';
+import { startWorkersForRunning } from './sync/container-steps.ts';
+import { observePod } from './sync/observation.ts';
 
-/** kubelet's minimumGracePeriodInSeconds, which applies even to pods that are deleted by force. */
-const minGraceSeconds = 2;
-
-/** Handles the kubelet's order to end the pod. */
-export function handleTerminate(self: PodWorkerSelf, event: PodTerminate): void {
-  const { state } = self;
-  if (state.isTerminal) return;
-  state.end ??= event.body.status;
+/** Notes the kubelet's order to end the pod. It changes nothing for a pod that is already terminating. */
+export function handleTerminate({ state }: PodWorkerSelf, event: PodTerminate): void {
+  state.eviction = event.body.status;
   if (event.body.graceSeconds !== undefined) state.graceSeconds = event.body.graceSeconds;
-  self.raise({ type: 'verdict.end' });
+}
+
+/** Returns whether the pod was deleted or evicted. */
+export function isEndRequested({ state }: PodWorkerSelf): boolean {
+  return state.isVanished || state.eviction !== undefined || state.pod.metadata.deletionTimestamp !== undefined;
 }
 
 /** Handles the deletion of the pod from its source. */
@@ -37,60 +38,24 @@ export function handlePodDeleted(self: PodWorkerSelf, event: PodVanish): void {
   state.isVanished = true;
   state.apiObject = undefined;
   if (event.body.graceSeconds !== undefined) state.graceSeconds = event.body.graceSeconds;
-  self.raise({ type: 'verdict.end' });
 }
 
-/** Ends a pod that has exceeded its activeDeadlineSeconds. */
-export function exceedDeadline(self: PodWorkerSelf): void {
-  const message = 'Pod was active on the node longer than the specified deadline';
-  recordPodEvent(self, 'Normal', 'DeadlineExceeded', message);
-  self.state.end ??= { reason: 'DeadlineExceeded', message };
-  self.raise({ type: 'verdict.end' });
-}
-
-/**
- * Returns the ms until activeDeadlineSeconds have passed since the pod's start time, by the wall clock.
- *
- * The real kubelet compares `status.startTime` with its wall clock too (`pastActiveDeadline`). That time comes from the
- * API, and a restarted kubelet has nothing else to go by. So a clock that jumps moves the deadline.
- */
-function deadlineLeftMs(self: PodWorkerSelf): number {
-  const { startTime, pod } = self.state;
-  const startMs = startTime === '' ? self.now() : fromRfc3339(startTime);
-  return startMs + (pod.spec.activeDeadlineSeconds ?? 0) * 1000 - self.now();
-}
-
-/** Returns whether the pod has exceeded its activeDeadlineSeconds. A timer can be a little early by this clock. */
-export function isPastDeadline(self: PodWorkerSelf): boolean {
-  return deadlineLeftMs(self) < 1;
-}
-
-/** The ms after which a clock that has jumped is noticed at the latest. The real kubelet looks every second. */
-const deadlineCheckMs = 10_000;
-
-/** Returns the ms until the next look at the clock. */
-export function deadlineCheckLeftMs(self: PodWorkerSelf): number {
-  return Math.max(0, Math.min(deadlineLeftMs(self), deadlineCheckMs));
-}
-
-/** Starts the termination, in which everything that runs of the pod is stopped. */
+/** Starts the termination. The status is written now if there is news, and then only when all has stopped. */
 export function startTermination(self: PodWorkerSelf): void {
   const { state } = self;
-  state.killAt = self.monotonic() + graceSeconds(self) * 1000;
-  startWorkersForRunning(self);
-  if (state.end !== undefined) refreshStatus(self);
+  if (state.eviction !== undefined) state.end ??= { ...state.eviction, keepsSuccess: true };
+  applyDeadline(self);
+  const isBlocked = [...state.reports.values()].some(({ stage }) => stage === 'blocked');
+  const hasNews = state.isSyncDue || isBlocked || state.end !== undefined;
+  if (hasNews) observePod(self);
+  self.raise({ type: 'pod.ending' });
 }
 
+/** As `calculateEffectiveGracePeriod`: the shortest of those that were asked for, or else the pod's own. */
 function graceSeconds({ state }: PodWorkerSelf): number {
-  if (state.graceSeconds !== undefined) return state.graceSeconds;
   const { metadata, spec } = state.pod;
-  return Math.max(minGraceSeconds, metadata.deletionGracePeriodSeconds ?? spec.terminationGracePeriodSeconds ?? 30);
-}
-
-/** Returns the seconds left of the grace period. Sidecars share it with the main containers. */
-function graceLeftSeconds(self: PodWorkerSelf): number {
-  const left = Math.ceil((self.state.killAt - self.monotonic()) / 1000);
-  return Math.max(left, Math.min(minGraceSeconds, graceSeconds(self)));
+  const asked = [metadata.deletionGracePeriodSeconds, state.graceSeconds].filter((seconds) => seconds !== undefined);
+  return Math.max(1, asked.length > 0 ? Math.min(...asked) : (spec.terminationGracePeriodSeconds ?? 30));
 }
 
 /**
@@ -100,7 +65,8 @@ function graceLeftSeconds(self: PodWorkerSelf): number {
 export function haltAll(self: PodWorkerSelf): void {
   const { state } = self;
   state.sidecarInTurn = undefined;
-  const grace = state.killAt > self.monotonic() ? graceLeftSeconds(self) : graceSeconds(self);
+  startWorkersForRunning(self);
+  const grace = graceSeconds(self);
   for (const name of state.workers.keys()) halt(self, name, grace);
   haltSidecar(self);
 }
@@ -114,16 +80,7 @@ export function haltSidecar(self: PodWorkerSelf): void {
     .find((name) => isUp(self, name));
   if (next === undefined || next === state.sidecarInTurn) return;
   state.sidecarInTurn = next;
-  halt(self, next, state.killAt > self.monotonic() ? graceLeftSeconds(self) : graceSeconds(self), true);
-}
-
-/** Handles a later order with a shorter grace period: running containers must stop sooner. */
-export function shortenGrace(self: PodWorkerSelf): void {
-  const { state } = self;
-  const killAt = self.monotonic() + graceSeconds(self) * 1000;
-  if (killAt >= state.killAt) return;
-  state.killAt = killAt;
-  for (const name of state.workers.keys()) if (isUp(self, name)) halt(self, name, graceSeconds(self));
+  halt(self, next, graceSeconds(self), true);
 }
 
 function halt(self: PodWorkerSelf, name: string, seconds: number, isTurn = false): void {
@@ -141,11 +98,9 @@ function isUp({ state }: PodWorkerSelf, name: string): boolean {
   return state.workers.has(name) && stage !== 'halted' && stage !== 'finished';
 }
 
-/** Returns whether all containers except the sidecars are down. */
+/** Returns whether the main containers are down. Sidecars wait for no others. */
 export function areContainersDown(self: PodWorkerSelf): boolean {
-  const sidecars = sidecarsOf(self);
-  for (const name of self.state.workers.keys()) if (!sidecars.includes(name) && isUp(self, name)) return false;
-  return true;
+  return !self.state.pod.spec.containers.some(({ name }) => isUp(self, name));
 }
 
 /** Returns whether all containers are down, sidecars included. */
@@ -157,7 +112,6 @@ export function areAllDown(self: PodWorkerSelf): boolean {
 /** Records an event that the pause container died, so that the sandbox is replaced. */
 export function recordSandboxChanged(self: PodWorkerSelf): void {
   recordPodEvent(self, 'Normal', 'SandboxChanged', 'Pod sandbox changed, it will be killed and re-created.');
-  self.state.killAt = 0;
 }
 
 /** Handles a sandbox's change. A pod cannot stay in a sandbox that is no longer ready. */
@@ -168,7 +122,7 @@ export function handleSandboxChange(self: PodWorkerSelf, event: SandboxChanged):
   if (sandbox.sandboxId !== state.sandbox?.sandboxId) return;
   const wasReady = state.sandbox.state === 'ready';
   state.sandbox = sandbox;
-  if (wasReady && sandbox.state === 'not-ready') noticeLostSandbox(self);
+  if (wasReady && sandbox.state === 'not-ready') state.isSyncDue = true;
 }
 
 /** Handles the runtime's full list of the pod's sandboxes and containers. */
@@ -181,7 +135,7 @@ export function handleRuntimeList(self: PodWorkerSelf, event: RuntimeListed): vo
   const found = event.body.sandboxes.find(({ sandboxId }) => sandboxId === current.sandboxId);
   const wasReady = current.state === 'ready';
   state.sandbox = found ?? { ...current, state: 'not-ready' };
-  if (wasReady && state.sandbox.state === 'not-ready') noticeLostSandbox(self);
+  if (wasReady && state.sandbox.state === 'not-ready') state.isSyncDue = true;
 }
 
 /** Requests that the sandbox is stopped, since the pod gets another one. */
@@ -207,7 +161,6 @@ export function haltForRestart(self: PodWorkerSelf): void {
   const { state } = self;
   state.isRestartingAll = true;
   state.sidecarInTurn = undefined;
-  state.killAt = 0;
   refreshStatus(self);
   for (const name of state.workers.keys()) halt(self, name, 0, true);
 }
@@ -224,7 +177,7 @@ export function resetContainers(self: PodWorkerSelf): void {
     if (report !== undefined) state.reports.set(name, { ...report, status: removedStatus(report.status) });
   }
   state.isInitialized = false;
-  refreshStatus(self);
+  state.isSyncDue = true;
 }
 
 /** Forgets the sandbox, so that a new one is created. */
@@ -234,9 +187,9 @@ export function resetSandbox({ state }: PodWorkerSelf): void {
   state.isInitialized = false;
 }
 
-/** Returns whether the pod has no sandbox, and gets none. */
+/** Returns whether the pod has no sandbox. */
 export function isCleared({ state }: PodWorkerSelf): boolean {
-  return state.sandbox === undefined && !state.isSandboxing;
+  return state.sandbox === undefined;
 }
 
 /** Forgets a sandbox that has stopped or does not exist. */
@@ -245,19 +198,15 @@ export function forgetSandbox({ state }: PodWorkerSelf, event: SandboxStopped | 
   if (!isAnother) state.sandbox = undefined;
 }
 
-/** Records that a requested sandbox will not come. */
-export function handleSandboxMissing({ state }: PodWorkerSelf): void {
-  state.isSandboxing = false;
-}
-
 /** Records that nothing of the pod runs any more, and notifies the kubelet. */
 export function recordTerminated(self: PodWorkerSelf): void {
   const { state } = self;
   const wasOver = state.pod.status?.phase === 'Succeeded' || state.pod.status?.phase === 'Failed';
+  applyDeadline(self);
   state.isTerminal = true;
   if (state.sandbox !== undefined) state.sandbox = { ...state.sandbox, state: 'not-ready' };
   // A pod that had ended before this kubelet started keeps its status.
-  if (!wasOver || state.begun.size > 0) refreshStatus(self);
+  if (!wasOver || state.begun.size > 0) observePod(self);
   self.send<PodStopped>(state.input.place.kubelet, 'pod.stopped', { uid: state.pod.metadata.uid ?? '' });
 }
 

@@ -16,7 +16,7 @@ const createWorker = (initialPod: Pod, input?: Partial<PodInput>, set?: (play: P
 describe('the start of a pod', () => {
   test('creates the sandbox, then gets the image, starts the container, and reports Running and Ready', () => {
     const worker = createWorker(makePod());
-    expect(worker.actor.state).toMatchObject({ life: { active: 'running' }, status: 'clean' });
+    expect(worker.actor.state).toMatchObject({ life: { active: 'idle' }, status: 'clean' });
     expect(worker.events).toEqual([
       'Pulling: Pulling image "nginx"',
       'Pulled: Successfully pulled image "nginx" in 1.2s (0s including waiting). Image size: 1000 bytes.',

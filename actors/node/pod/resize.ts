@@ -69,7 +69,7 @@ function isResized({ state }: PodWorkerSelf): boolean {
   return containersOf(state.pod).every(({ name, resources = {} }) => {
     const report = state.reports.get(name);
     // One that is restarted for the resize has its resources when it runs again.
-    if (report?.isResizing && (report.stage === 'running' || report.stage === 'starting')) return false;
+    if (report?.isResizing && (report.stage === 'running' || report.stage === 'due')) return false;
     return report?.stage !== 'running' || deepEqual(report.status.resources ?? {}, resources);
   });
 }

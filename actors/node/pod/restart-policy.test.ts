@@ -37,7 +37,7 @@ test('a rule can restart all containers of the pod, init containers included, in
   const worker = runWith('RestartAllContainers');
   expect(worker.condition('AllContainersRestarting')).toMatchObject({ status: 'False' });
   worker.exit('main-0', 42);
-  expect(worker.stops).toEqual([{ containerId: 'side-0', timeoutSeconds: 0 }]);
+  expect(worker.stops).toEqual([{ containerId: 'side-0', timeoutSeconds: 2 }]);
   expect(worker.container('setup')).toMatchObject({ restartCount: 1, state: { running: {} } });
   expect(worker.statuses.some((one) => one?.conditions?.some((c) => c.reason === 'RestartAllContainersStarted'))).toBe(
     true,

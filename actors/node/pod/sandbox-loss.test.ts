@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import type { ContainerState, PodSpec } from '../../../protocol/objects.ts';
-import type { ContainerReport } from './progress.ts';
 import { getsAnotherSandbox } from './sandbox-loss.ts';
+import type { ContainerReport } from './sync/sync-plan.ts';
 
 const spec = (restartPolicy: string): PodSpec => ({ restartPolicy, containers: [{ name: 'a' }, { name: 'b' }] });
 
@@ -16,7 +16,7 @@ const made = (name: string, state: ContainerState): [string, ContainerReport] =>
 ];
 const ended = (exitCode: number) => ({ terminated: { exitCode } });
 const unmade = new Map<string, ContainerReport>([
-  ['a', { stage: 'starting', status: { name: 'a', image: '', imageID: '', ready: false, restartCount: 0 } }],
+  ['a', { stage: 'due', status: { name: 'a', image: '', imageID: '', ready: false, restartCount: 0 } }],
 ]);
 
 test.each([

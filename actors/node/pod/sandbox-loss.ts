@@ -1,7 +1,7 @@
 /** The decision whether a pod gets a new sandbox after it has lost one. */
 
 import type { PodSpec } from '../../../protocol/objects.ts';
-import type { ContainerReport } from './progress.ts';
+import type { ContainerReport } from './sync/sync-plan.ts';
 
 /**
  * Decides as kubelet's computePodActions does. A pod that is never restarted, or that has succeeded, ends instead. A

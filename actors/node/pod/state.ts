@@ -2,7 +2,7 @@
 
 import type { Self } from '../../../protocol/actor.ts';
 import type { VolumeMeasure } from '../../../protocol/messages/container.ts';
-import type { RuntimeCondition, SandboxStatus } from '../../../protocol/messages/cri.ts';
+import type { RuntimeCondition, RuntimeContainerStatus, SandboxStatus } from '../../../protocol/messages/cri.ts';
 import type { PreparedDevice } from '../../../protocol/messages/device-plugin.ts';
 import type {
   EventOccurred,
@@ -22,13 +22,19 @@ import type {
 import type { Backoff } from '../../client-go/backoff.ts';
 import { referenceTo } from '../../client-go/event-recorder.ts';
 import type { PodClaim, ResourceClaim } from './claims/claimed-devices.ts';
-import type { ContainerReport } from './progress.ts';
+import type { ContainerReport, SyncPlan } from './sync/sync-plan.ts';
 import type { SourceRef } from './volumes/sources.ts';
 
 /** The conditions of a pod that is resized. */
 export interface ResizeConditions {
   pending?: PodCondition;
   inProgress?: PodCondition;
+}
+
+/** The reason for which the kubelet fails a pod. */
+export interface PodFailure extends TerminationStatus {
+  /** As after an eviction: the pod stays ready until it has stopped, and succeeds if all containers exit with 0. */
+  keepsSuccess?: boolean;
 }
 
 /** Everything that a pod's worker knows. Maps and sets that few pods need are made at their first use. */
@@ -41,10 +47,6 @@ export interface PodWorkerState {
   /** The current sandbox, and the attempt number of the next one. */
   sandbox: SandboxStatus | undefined;
   attempt: number;
-  /** A sandbox was requested, and the runtime has not replied yet. */
-  isSandboxing: boolean;
-  /** The pause container has died while a container was being started. */
-  isSandboxLost?: boolean;
   /** All sandboxes of the pod that the runtime still has. */
   sandboxIds: Set<string>;
   network: RuntimeCondition;
@@ -73,14 +75,24 @@ export interface PodWorkerState {
   isRestartingAll: boolean;
   /** The sidecar whose turn it is to get SIGTERM. */
   sidecarInTurn: string | undefined;
+  /** The containers that the runtime had when this worker started. */
+  found: readonly RuntimeContainerStatus[];
+  /** How the containers are now, and how the last sync saw them. The pod's status shows the latter. */
   reports: Map<string, ContainerReport>;
+  observed: Map<string, ContainerStatus>;
+  /** The ids of the containers that are probed, by name. */
+  probed?: Map<string, string | undefined>;
+  /** Something has happened since the last sync began. */
+  isSyncDue: boolean;
+  /** The steps that are left of the sync. */
+  plan: SyncPlan | undefined;
   isInitialized: boolean;
-  /** The reason, if the pod was ended by the kubelet. */
-  end: TerminationStatus | undefined;
+  /** Why the kubelet has asked to end the pod. */
+  eviction?: TerminationStatus;
+  /** Why the pod fails, once its termination has begun. */
+  end: PodFailure | undefined;
   /** The grace period set by the kubelet, if it differs from the pod's own. */
   graceSeconds: number | undefined;
-  /** When SIGKILL is due for everything that still runs, in ms on the monotonic clock. */
-  killAt: number;
   resize: ResizeConditions;
   /** The generation of the last resize that the kubelet has decided on. */
   decidedGeneration?: number;

@@ -18,7 +18,7 @@ export const terminatedState = {
   states: {
     listing: {
       always: { guard: 'isVanished', target: 'removing' },
-      after: { nextRelist: 'settling' },
+      after: { cleanUp: 'settling' },
     },
     settling: {
       always: [

@@ -32,5 +32,5 @@ describe.each([
 
 test('a wait is found in any region of a state', () => {
   expect(waitIn(podWaits, { status: 'clean', life: { active: 'sandboxing' } })).toMatchObject({ awaits: 'runtime' });
-  expect(waitIn(podWaits, { status: 'clean', life: { active: 'running' } })).toBeUndefined();
+  expect(waitIn(podWaits, { status: 'clean', life: { active: 'idle' } })).toBeUndefined();
 });

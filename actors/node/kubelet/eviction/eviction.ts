@@ -85,7 +85,12 @@ function evictForStorage(self: KubeletSelf, pods: readonly PodUsage[]): boolean 
 function awaitEnd(self: KubeletSelf, evicted: readonly PodUsage[], graceSeconds: number): void {
   const { eviction } = self.state;
   eviction.evicted = evicted.map(({ pod }) => pod.metadata.uid ?? '');
-  eviction.waitsUntilMs = self.monotonic() + Math.max(minKillTimeoutMs, 1500 * graceSeconds) + cleanupTimeoutMs;
+  eviction.waitsUntilMs = self.monotonic() + killTimeoutMs(graceSeconds) + cleanupTimeoutMs;
+}
+
+/** Returns for how many ms the kubelet waits for a pod that it kills (`killPodNow`). */
+export function killTimeoutMs(graceSeconds: number): number {
+  return Math.max(minKillTimeoutMs, 1500 * graceSeconds);
 }
 
 /** Returns whether a report about the disk matters here. Others are only about images. */

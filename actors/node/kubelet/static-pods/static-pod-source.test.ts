@@ -110,6 +110,7 @@ describe('a manifest in the folder', () => {
     kubeletTest.add(sizedPod('common', { cpu: '3' }));
     kubeletTest.actor.send('manifest.place', { file: 'agent.yaml', manifest: big }, {});
     kubeletTest.settle();
+    kubeletTest.stopPod(sizedPod('common', { cpu: '3' }));
     expect(workerOfAgent(kubeletTest).input.rejection).toBeUndefined();
     expect(kubeletTest.workerMessages.map(({ type }) => type)).toContain('pod.terminate');
   });

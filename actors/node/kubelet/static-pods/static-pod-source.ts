@@ -82,8 +82,11 @@ export function startWaitingStaticPods(self: KubeletSelf): void {
   const { state } = self;
   if (state.waitingStatics.length === 0) return;
   const ready = state.waitingStatics.filter((pod) => findStaticPod(self, objectKey(pod)) === undefined);
-  state.waitingStatics = state.waitingStatics.filter((pod) => !ready.includes(pod));
-  for (const pod of ready) admitPod(self, pod, 'static');
+  for (const pod of ready) {
+    if (state.preemption !== undefined) break;
+    state.waitingStatics = state.waitingStatics.filter((waiting) => waiting !== pod);
+    admitPod(self, pod, 'static');
+  }
   syncMirrors(self);
 }
 

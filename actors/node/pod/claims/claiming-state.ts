@@ -13,7 +13,7 @@ export const claimingState = {
   initial: 'reading',
   on: {
     'claims.failed': '.failed',
-    'claims.ready': [{ guard: 'hasSandbox', target: 'initializing' }, { target: 'networking' }],
+    'claims.ready': [{ guard: 'hasSandbox', target: 'planning' }, { target: 'networking' }],
   },
   states: {
     reading: {
@@ -33,7 +33,11 @@ export const claimingState = {
         'request.expired': { guard: isAbout('prepare'), actions: 'handlePluginFailure' },
       },
     },
-    failed: { entry: 'recordClaimFailure', after: { resyncPeriod: 'reading' } },
+    failed: {
+      entry: 'recordClaimFailure',
+      always: { guard: 'mustEnd', target: '#pod.life.terminating' },
+      after: { resyncPeriod: 'reading' },
+    },
   },
 } as const;
 

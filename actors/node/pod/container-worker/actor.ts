@@ -3,18 +3,20 @@
 import { defineActor } from '../../../../protocol/actor.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import type { ContainerCreated } from '../../../../protocol/messages/cri.ts';
-import type { ContainerBegin, PodSync } from '../../../../protocol/messages/pod-worker.ts';
-import { awaitsRelist, relistPeriodMs, untilRelistMs } from '../relist.ts';
+import type { ContainerBegin, ContainerProbe, PodSync } from '../../../../protocol/messages/pod-worker.ts';
+import { relistPeriodMs } from '../relist.ts';
 import { containerResources } from './config/container-config.ts';
 import * as image from './image.ts';
 import { machine } from './machine.ts';
 import { restoreFiles, updateVolumes } from './mounted-files.ts';
+import * as next from './next-action.ts';
 import * as ticks from './probe-ticks.ts';
 import { type ProbeKind, probeOf, probeTimes } from './probes.ts';
 import * as run from './probes-and-hooks.ts';
 import { pullSecretsOf } from './pull-secrets.ts';
 import * as resources from './resources.ts';
 import {
+  endStep,
   handleContainerChange,
   handleContainerStopped,
   handleRuntimeList,
@@ -22,11 +24,19 @@ import {
   removeUnused,
   repeatReport,
   reportToPod,
-  reportUnlisted,
 } from './runtime-status.ts';
 import * as start from './start.ts';
 import { type ContainerWorkerSelf, initialState, specOf } from './state.ts';
-import { handleHalt, isTurn, killLeftMs, mayEnd, recordStopFailure, requestStop, startKill } from './stop.ts';
+import {
+  handleHalt,
+  hasPreStop,
+  killLeftMs,
+  mayEnd,
+  recordStopFailure,
+  requestKill,
+  requestStop,
+  startKill,
+} from './stop.ts';
 
 const probes: readonly ProbeKind[] = ['startup', 'liveness', 'readiness'];
 
@@ -60,9 +70,17 @@ export const containerWorker = defineActor({
       markLost,
       removeUnused,
       reportToPod,
-      decideNextAction: start.decideNextAction,
-      showCrashLoop: start.showCrashLoop,
-      beginAttempt: start.beginAttempt,
+      takeStep: ({ state }) => {
+        state.hasStep = true;
+      },
+      endStep,
+      dropKill: ({ state }) => {
+        state.kill = undefined;
+      },
+      recordExit: next.recordExit,
+      decideNextAction: next.decideNextAction,
+      showCrashLoop: next.showCrashLoop,
+      beginAttempt: next.beginAttempt,
       requestImageStatus: image.requestImageStatus,
       decideImageAction: image.decideImageAction,
       readPullSecrets: image.readPullSecrets,
@@ -84,14 +102,13 @@ export const containerWorker = defineActor({
       recordStartError: start.recordStartError,
       handleStartFailure: start.handleStartFailure,
       showFailure: start.showFailure,
-      startWatchingContainer: run.startWatchingContainer,
-      clearRun: run.clearRun,
+      adoptContainer: run.adoptContainer,
+      startProbes: run.startProbes,
+      stopProbes: run.stopProbes,
+      cancelUpdate: resources.cancelUpdate,
       runPostStart: run.runPostStart,
       endPostStart: run.endPostStart,
-      wake: run.wake,
-      endSleepHook: run.endSleepHook,
-      reportUnlisted,
-      finishHook: run.finishHook,
+      cancelHook: run.cancelHook,
       startTicks: ticks.startTicks,
       tryProbe: run.tryProbe,
       sendProbeRequest: run.sendProbeRequest,
@@ -99,7 +116,7 @@ export const containerWorker = defineActor({
       handleProbeResult: run.handleProbeResult,
       handleProbeTimeout: run.handleProbeTimeout,
       evaluateProbe: run.evaluateProbe,
-      finishProbe: run.finishProbe,
+      finishStartup: run.finishStartup,
       requestUpdate: resources.requestUpdate,
       finishUpdate: resources.finishUpdate,
       handleUpdateFailure: resources.handleUpdateFailure,
@@ -122,14 +139,14 @@ export const containerWorker = defineActor({
       isDown,
       isUpdateOwed: resources.isUpdateOwed,
       answersUpdate: (_self, { note }) => typeof note === 'object' && 'about' in note,
-      isTurn,
       mayEnd,
-      hasPostStart: ({ state }) => state.isFresh && specOf(state).lifecycle?.postStart !== undefined,
-      awaitsRelist: ({ state }) => awaitsRelist(state.input.place),
-      hasPreStop: ({ state }) => state.latest?.state === 'running' && specOf(state).lifecycle?.preStop !== undefined,
+      hasPostStart: ({ state }) => specOf(state).lifecycle?.postStart !== undefined,
+      hasPreStop,
       answersHook: ({ state }, event) => run.isReplyTo(event, state.hook?.flow),
       hasProbe: run.hasProbe,
-      isReadinessProbed: run.isReadinessProbed,
+      isShownRunning: (_self, { body }: ContainerProbe) => body.isRunning,
+      isOfProbe: (_self, { note }) => typeof note === 'object' && 'flow' in note,
+      isFinished: next.isFinished,
       answersProbe: ({ state }, event, { kind }: { kind: ProbeKind }) => run.isReplyTo(event, state.probes[kind]?.flow),
       acceptsProbe: run.acceptsProbe,
       redirectsProbe: run.redirectsProbe,
@@ -138,10 +155,9 @@ export const containerWorker = defineActor({
     delays: {
       /** The time until the next sync shows a change: the period of the kubelet's PLEG. */
       syncPeriod: () => relistPeriodMs,
-      nextRelist: (self) => untilRelistMs(self.state.input.place, self.monotonic()),
       /** As kubelet's backOffPeriod, with a jitter of up to a half: 10 to 15 s. */
       retryPeriod: (self) => 10_000 * (1 + self.state.jitter * 0.5),
-      crashBackOff: start.crashLeftMs,
+      crashBackOff: next.crashLeftMs,
       pullBackOff: image.pullLeftMs,
       launchLeft: (self) => Math.max(0, self.state.probedSince + (self.state.launchMs ?? 0) - self.monotonic()),
       hookLeft: (self) => Math.max(0, (self.state.hook?.untilMs ?? 0) - self.monotonic()),
@@ -177,9 +193,9 @@ function handlePodSync(self: ContainerWorkerSelf, event: PodSync): void {
   state.pod = event.body.pod;
   const now = specOf(state);
   // The image is part of the kubelet's GetBackoffKey, so a new one does not wait for the back-off of the old one.
-  if (before.image !== now.image && state.crash !== undefined) {
+  if (before.image !== now.image) {
     state.crash = undefined;
-    self.raise({ type: 'move.start' });
+    self.raise({ type: 'image.changed' });
   }
   const isResized =
     !deepEqual(before.resources, now.resources) || !deepEqual(ofPod.resources, state.pod.spec.resources);
@@ -189,12 +205,12 @@ function handlePodSync(self: ContainerWorkerSelf, event: PodSync): void {
   const { name, role } = state.input;
   // An init container that runs may finish with its old image.
   if (before.image !== now.image && role !== 'init') {
-    run.requestKill(self, `Container ${name} definition changed, will be restarted`, { isRestart: true });
+    requestKill(self, `Container ${name} definition changed, will be restarted`, true);
   } else if (isResized) {
     state.actuated ??= before.resources ?? {};
     repeatReport(self);
     if (resources.needsRestart(now, containerResources(now, state.pod.spec), containerResources(before, ofPod)))
-      run.requestKill(self, `Container ${name} resize requires restart`, { isRestart: true });
+      requestKill(self, `Container ${name} resize requires restart`, true);
     else self.raise({ type: 'resources.changed' });
   }
 }

@@ -1,13 +1,15 @@
 /**
- * The worker of one container: it starts the container, probes it, restarts it by policy, and stops it.
+ * The worker of one container. It starts and stops the container only when the pod's worker orders that, and reports
+ * all else for the pod's next sync:
  *
- *   idle ─ begin ─► deciding ─► starting ─────────────────────────────► running ── exited ──► deciding
- *                   │ │ ▲         inspecting ─► pulling ─► gathering ─►   │ (hook, and three probes side by side)
- *                   │ │ │         creating ─► launching                   │ a probe failed, the definition changed
- *      finished ◄───┘ │ │         (pullFailed, pullBackOff, failed:       ▼
- *                     ▼ │          blocked, and tried again)            stopping: hook ─► waiting ─► killing
- *                  backingOff (CrashLoopBackOff)                          │
- *                                                            halted ◄─────┘  container.halt, from any state
+ *   idle ─ begin ─► deciding ─► starting ─► postStart ─► running ─ terminate ─► stopping
+ *                    ▲   │         │ failed                 │                      │
+ *              begin │   ▼         ▼                        ▼                      │
+ *                    │  backingOff, or a retry            exited ◄─────────────────┘
+ *                    │   ▼                                 │  └─► finished
+ *                    └─ due ◄──────────────────────────────┘           halt: any state ─► (stopping) ─► halted
+ *
+ * In parallel, `probes` run for as long as the pod's status shows the container as running.
  */
 
 import { actions, delays, guards } from '../../../../protocol/declare-names.ts';
@@ -29,15 +31,18 @@ import type { PacketForward } from '../../../../protocol/messages/network.ts';
 import type {
   ContainerBegin,
   ContainerHalt,
+  ContainerProbe,
+  ContainerRemount,
+  ContainerTerminate,
   ImageObtained,
   PodSync,
   ServiceVariablesGiven,
 } from '../../../../protocol/messages/pod-worker.ts';
 import type { RequestExpired } from '../../../../protocol/messages/system.ts';
 import { setup } from '../../../../protocol/setup.ts';
-import { probeRegion, stoppingReadiness } from './probe-region.ts';
-import { resourcesRegion } from './resources-region.ts';
-import { startingState } from './starting-state.ts';
+import { isOfProbe, probesRegion } from './probe-region.ts';
+import { runningState } from './running-state.ts';
+import { report, startingState } from './starting-state.ts';
 import type { ContainerWorkerNote } from './state.ts';
 
 type InternalEvent =
@@ -50,18 +55,20 @@ type InternalEvent =
   | { type: 'environment.ready' }
   /** The container cannot be started now. `waiting` in the state has the reason. */
   | { type: 'start.failed' }
-  | { type: 'hook.passed' }
-  /** The kubelet has seen that the container runs. */
-  | { type: 'start.listed' }
+  | { type: 'hook.ended' }
+  | { type: 'hook.failed' }
   | { type: 'startup.passed' }
   /** The pod was resized, and the container can get its new resources while it runs. */
   | { type: 'resources.changed' }
-  /** The container must be killed, and restarted if the policy allows. `kill` in the state has the reason. */
-  | { type: 'container.kill' };
+  /** The pod's spec has another image for the container. */
+  | { type: 'image.changed' };
 
 type Event =
   | ContainerBegin
+  | ContainerTerminate
   | ContainerHalt
+  | ContainerProbe
+  | ContainerRemount
   | PodSync
   | ContainerChanged
   | RuntimeListed
@@ -79,36 +86,27 @@ type Event =
     >
   | InternalEvent;
 
-const report = (stage: 'starting' | 'blocked' | 'running' | 'finished' | 'halted') =>
-  ({ type: 'reportToPod', params: { stage } }) as const;
-
 /** Handles any reply to a hook: success, failure or a timeout. */
-const hookReplies = (target: string, actions: 'endPostStart' | 'endPreStop') =>
-  Object.fromEntries(
-    ['container.execed', 'cri.refused', 'request.expired', 'packet.forward'].map((type) => [
-      type,
-      { guard: 'answersHook' as const, actions, target },
-    ]),
-  );
+function hookReplies<const Action extends 'endPostStart' | 'endPreStop'>(actions: Action) {
+  const reply = { guard: 'answersHook', actions } as const;
+  return { 'container.execed': reply, 'cri.refused': reply, 'request.expired': reply, 'packet.forward': reply };
+}
 
-/** Ignores a reply to the readiness probe, which another region handles. */
-const isOfProbe = { guard: { type: 'answersProbe', params: { kind: 'readiness' } } } as const;
-
-/** The steps that stop a running container. */
-const stoppingRegion = {
+/** The steps that stop a running container. Nothing shortens them once they have begun. */
+const stoppingState = {
+  entry: 'startKill',
   initial: 'choosing',
-  on: {
-    'container.halt': [
-      { guard: 'isTurn', actions: 'handleHalt' },
-      { actions: 'handleHalt', target: '.waiting' },
-    ],
-  },
+  always: [
+    { guard: 'isHalted', target: 'halted' },
+    { guard: 'isDown', target: 'exited' },
+  ],
+  on: { 'container.halt': { actions: 'handleHalt' } },
   states: {
     choosing: { always: [{ guard: 'hasPreStop', target: 'hook' }, { target: 'waiting' }] },
     hook: {
       entry: 'runPreStop',
-      exit: 'wake',
-      on: hookReplies('waiting', 'endPreStop'),
+      exit: 'cancelHook',
+      on: { ...hookReplies('endPreStop'), 'hook.ended': 'waiting' },
       after: { graceLeft: 'waiting' },
     },
     /** A sidecar runs on as long as a container that may need it. */
@@ -126,6 +124,8 @@ const stoppingRegion = {
   },
 } as const;
 
+const begin = { actions: ['takeStep', 'begin'], target: 'deciding' } as const;
+
 export const machine = setup({
   types: { events: {} as Event },
   actions: actions(
@@ -135,6 +135,7 @@ export const machine = setup({
     'handleContainerChange',
     'handleRuntimeList',
     'decideNextAction',
+    'recordExit',
     'reportToPod',
     'showCrashLoop',
     'beginAttempt',
@@ -159,13 +160,12 @@ export const machine = setup({
     'recordStartError',
     'handleStartFailure',
     'showFailure',
-    'startWatchingContainer',
+    'adoptContainer',
+    'startProbes',
+    'stopProbes',
     'runPostStart',
     'endPostStart',
-    'wake',
-    'endSleepHook',
-    'reportUnlisted',
-    'finishHook',
+    'cancelHook',
     'startTicks',
     'tryProbe',
     'sendProbeRequest',
@@ -173,8 +173,11 @@ export const machine = setup({
     'handleProbeResult',
     'handleProbeTimeout',
     'evaluateProbe',
-    'finishProbe',
-    'clearRun',
+    'finishStartup',
+    'cancelUpdate',
+    'takeStep',
+    'endStep',
+    'dropKill',
     'handleHalt',
     'startKill',
     'requestUpdate',
@@ -200,14 +203,14 @@ export const machine = setup({
     'isDown',
     'isUpdateOwed',
     'answersUpdate',
-    'isTurn',
     'mayEnd',
     'hasPostStart',
-    'awaitsRelist',
     'hasPreStop',
     'answersHook',
     'hasProbe',
-    'isReadinessProbed',
+    'isShownRunning',
+    'isOfProbe',
+    'isFinished',
     'acceptsProbe',
     'redirectsProbe',
     'answersProbe',
@@ -215,7 +218,6 @@ export const machine = setup({
   ),
   delays: delays(
     'syncPeriod',
-    'nextRelist',
     'retryPeriod',
     'crashBackOff',
     'pullBackOff',
@@ -235,81 +237,68 @@ export const machine = setup({
   ),
 }).createMachine({
   id: 'container-worker',
-  initial: 'idle',
+  type: 'parallel',
   on: {
     'pod.sync': { actions: 'handlePodSync' },
     'container.changed': { actions: 'handleContainerChange' },
     'runtime.listed': { actions: 'handleRuntimeList' },
-    'container.created': { actions: 'removeUnused' },
-    'container.begin': { actions: 'updateVolumes' },
-    'container.halt': [
-      { guard: 'mayRun', actions: 'handleHalt', target: '.stopping' },
-      { actions: 'handleHalt', target: '.halted' },
-    ],
+    'container.remount': { actions: 'updateVolumes' },
   },
   states: {
-    idle: { on: { 'container.begin': { actions: 'begin', target: 'deciding' } } },
-    deciding: {
-      entry: 'decideNextAction',
+    life: {
+      initial: 'idle',
       on: {
-        'move.start': 'starting',
-        'move.adopt': 'running',
-        'move.wait': 'backingOff',
-        'move.finish': 'finished',
+        'container.created': { actions: 'removeUnused' },
+        // It has exited by itself since the sync began.
+        'container.terminate': { actions: ['takeStep', 'endStep'] },
+        'container.halt': [
+          { guard: 'mayRun', actions: 'handleHalt', target: '.stopping' },
+          { actions: 'handleHalt', target: '.halted' },
+        ],
       },
-    },
-    backingOff: {
-      initial: 'ended',
-      on: { 'move.start': 'starting' },
-      after: { crashBackOff: 'starting' },
       states: {
-        /** The API shows how the container ended until the next sync. */
-        ended: { entry: report('blocked'), after: { syncPeriod: 'crashLoop' } },
-        crashLoop: { entry: ['showCrashLoop', report('blocked')] },
-      },
-    },
-    starting: startingState,
-    running: {
-      entry: 'startWatchingContainer',
-      exit: 'clearRun',
-      type: 'parallel',
-      always: { guard: 'hasExited', target: 'deciding' },
-      on: { 'container.kill': 'stopping' },
-      states: {
-        hook: {
-          initial: 'choosing',
-          states: {
-            choosing: { always: [{ guard: 'hasPostStart', target: 'running' }, { target: 'done' }] },
-            running: {
-              entry: 'runPostStart',
-              exit: 'wake',
-              on: hookReplies('ended', 'endPostStart'),
-              after: { hookLeft: { actions: 'endSleepHook', target: 'ended' } },
-            },
-            ended: { on: { 'hook.passed': 'done' } },
-            done: { always: [{ guard: 'awaitsRelist', target: 'unlisted' }, { target: 'passed' }] },
-            /** The next container may start. The status and the probes wait for the kubelet's next list. */
-            unlisted: { entry: 'reportUnlisted', after: { nextRelist: 'passed' } },
-            passed: { entry: 'finishHook' },
+        idle: { on: { 'container.begin': begin } },
+        due: { entry: report('due'), on: { 'container.begin': begin } },
+        deciding: {
+          entry: 'decideNextAction',
+          on: {
+            'move.start': 'starting',
+            'move.adopt': { actions: 'adoptContainer', target: 'running' },
+            'move.wait': 'backingOff',
+            'move.finish': 'finished',
           },
         },
-        startup: probeRegion('startup', 'start.listed'),
-        liveness: probeRegion('liveness', 'startup.passed'),
-        readiness: probeRegion('readiness', 'startup.passed'),
-        resources: resourcesRegion,
+        backingOff: {
+          initial: 'ended',
+          on: { 'image.changed': 'due' },
+          after: { crashBackOff: 'due' },
+          states: {
+            /** The API shows how the container ended until the next sync. */
+            ended: { entry: report('blocked'), after: { syncPeriod: 'crashLoop' } },
+            crashLoop: { entry: ['showCrashLoop', report('blocked')] },
+          },
+        },
+        starting: startingState,
+        /** The hook is part of the start, and so is the kill after its failure. */
+        postStart: {
+          entry: 'runPostStart',
+          exit: 'cancelHook',
+          always: { guard: 'hasExited', actions: 'dropKill', target: 'exited' },
+          on: { ...hookReplies('endPostStart'), 'hook.ended': 'running', 'hook.failed': 'stopping' },
+          after: {
+            hookLeft: [
+              { guard: 'mayRun', target: 'running' },
+              { actions: 'dropKill', target: 'exited' },
+            ],
+          },
+        },
+        running: runningState,
+        stopping: stoppingState,
+        exited: { entry: 'recordExit', always: [{ guard: 'isFinished', target: 'finished' }, { target: 'due' }] },
+        finished: { entry: report('finished'), on: { 'container.begin': begin } },
+        halted: { entry: report('halted'), on: { 'container.begin': begin } },
       },
     },
-    stopping: {
-      entry: 'startKill',
-      exit: 'clearRun',
-      type: 'parallel',
-      always: [
-        { guard: 'isHalted', target: 'halted' },
-        { guard: 'isDown', target: 'deciding' },
-      ],
-      states: { end: stoppingRegion, readiness: stoppingReadiness },
-    },
-    finished: { entry: report('finished'), on: { 'container.begin': { actions: 'begin', target: 'deciding' } } },
-    halted: { entry: report('halted'), on: { 'container.begin': { actions: 'begin', target: 'deciding' } } },
+    probes: probesRegion,
   },
 });

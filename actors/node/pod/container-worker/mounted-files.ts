@@ -1,14 +1,14 @@
 /** The files of a running container that change with their ConfigMap, Secret or pod. */
 
 import type { VolumeWrite } from '../../../../protocol/messages/container.ts';
-import type { ContainerBegin } from '../../../../protocol/messages/pod-worker.ts';
+import type { ContainerRemount } from '../../../../protocol/messages/pod-worker.ts';
 import { clusterOf, containerAddress } from '../../../../protocol/subjects.ts';
 import { withChangingFiles } from '../volumes/changing-files.ts';
 import { mountsOf } from '../volumes/mounts.ts';
 import { type ContainerWorkerSelf, type ContainerWorkerState, specOf } from './state.ts';
 
 /** Stores the new contents of volumes, and writes the changed files into the container if it runs. */
-export function updateVolumes(self: ContainerWorkerSelf, event: ContainerBegin): void {
+export function updateVolumes(self: ContainerWorkerSelf, event: ContainerRemount): void {
   const { state } = self;
   const before = changingFilesOf(state);
   state.volumes = event.body.volumes;

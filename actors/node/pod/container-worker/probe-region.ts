@@ -1,38 +1,54 @@
-/** The regions of a container worker's statechart that run its probes. */
+/** The region of a container worker's statechart that runs its probes. */
 
 import type { ProbeKind } from './probes.ts';
 
+/** Lets another region ignore the reply to a probe. */
+export const isOfProbe = { guard: 'isOfProbe' } as const;
+
 /**
- * Returns the region of a probe. The probe starts when `startEvent` is raised:
+ * The kubelet's prober goes by the pod's status, which only a sync renews. So it begins after the sync that has started
+ * the container, and goes on after an exit until a sync has seen it. Each probe runs at the ticks of its period:
  *
- *   waiting ─► delaying ─► trying ─► judging ─► resting ─► trying ...      each time at a tick of its period
+ *   waiting ─► delaying ─► trying ─► judging ─► resting ─► trying ...
  *      └─ no such probe ─► off ◄── decided ────┘
  */
-export function probeRegion<const Kind extends ProbeKind>(kind: Kind, startEvent: 'start.listed' | 'startup.passed') {
-  const params = { kind };
-  return {
-    initial: 'waiting',
-    states: {
-      waiting: {
-        on: { [startEvent]: [{ guard: { type: 'hasProbe', params }, target: 'delaying' }, { target: 'off' }] },
-      },
-      delaying: { entry: { type: 'startTicks', params }, after: { [`${kind}Delay`]: 'trying' } },
-      ...attemptStates(kind),
-      off: { entry: { type: 'finishProbe', params } },
-    },
-  } as const;
-}
-
-/** The readiness probe of a container that stops. It goes on until the container has ended, as in the kubelet. */
-export const stoppingReadiness = {
-  initial: 'choosing',
+export const probesRegion = {
+  initial: 'off',
+  on: { 'container.probe': [{ guard: 'isShownRunning', target: '.probing' }, { target: '.off' }] },
   states: {
-    choosing: { always: [{ guard: 'isReadinessProbed', target: 'delaying' }, { target: 'off' }] },
-    delaying: { after: { readinessDelay: 'trying' } },
-    ...attemptStates('readiness'),
     off: {},
+    probing: {
+      entry: 'startProbes',
+      exit: 'stopProbes',
+      type: 'parallel',
+      states: {
+        startup: {
+          initial: 'waiting',
+          on: { 'container.halt': '.stopped' },
+          states: {
+            waiting: { always: firstTick('startup') },
+            ...attemptStates('startup'),
+            off: { entry: 'finishStartup' },
+            stopped: {},
+          },
+        },
+        liveness: { ...afterStartup('liveness'), on: { 'container.halt': '.off' } },
+        readiness: afterStartup('readiness'),
+      },
+    },
   },
 } as const;
+
+function firstTick<const Kind extends ProbeKind>(kind: Kind) {
+  return [{ guard: { type: 'hasProbe', params: { kind } }, target: 'delaying' }, { target: 'off' }] as const;
+}
+
+function afterStartup<const Kind extends ProbeKind>(kind: Kind) {
+  return {
+    initial: 'waiting',
+    states: { waiting: { on: { 'startup.passed': firstTick(kind) } }, ...attemptStates(kind), off: {} },
+  } as const;
+}
 
 function attemptStates<const Kind extends ProbeKind>(kind: Kind) {
   const params = { kind };
@@ -42,6 +58,7 @@ function attemptStates<const Kind extends ProbeKind>(kind: Kind) {
     target: 'judging',
   } as const;
   return {
+    delaying: { entry: { type: 'startTicks', params }, after: { [`${kind}Delay`]: 'trying' } },
     trying: {
       entry: { type: 'tryProbe', params },
       on: {

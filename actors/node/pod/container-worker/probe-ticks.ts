@@ -39,7 +39,7 @@ export function firstTickLeftMs(self: ContainerWorkerSelf, kind: ProbeKind): num
   const now = self.monotonic();
   const since = state.ticks[kind] ?? now;
   // The kubelet reads the start from the pod's status, which has whole seconds.
-  const startedMs = state.startedMs - ((state.latest?.startedAt ?? 0) % 1000);
+  const startedMs = state.startedMs - ((state.probed?.startedAt ?? 0) % 1000);
   if (kind === 'readiness' && state.triggeredMs === now && startedMs + initialDelayMs <= now) return 0;
   const earliest = Math.max(now, since, startedMs + initialDelayMs);
   return Math.max(0, since + Math.ceil((earliest - since) / periodMs - tolerance) * periodMs - now);

@@ -31,7 +31,7 @@ import {
   probeTimes,
   probeTitle,
 } from './probes.ts';
-import { repeatReport, reportToPod, toMonotonic } from './runtime-status.ts';
+import { repeatReport, toMonotonic } from './runtime-status.ts';
 import {
   type ContainerWorkerNote,
   type ContainerWorkerSelf,
@@ -39,6 +39,7 @@ import {
   recordContainerEvent,
   specOf,
 } from './state.ts';
+import { requestKill } from './stop.ts';
 
 /** The timeout of a postStart hook, long enough for any. */
 const hookTimeoutMs = 86_400_000;
@@ -49,37 +50,37 @@ const withinNode = { skipsHops: true } as const;
 
 type HandlerRun = { flow: string; call?: ProbeCall; request?: number };
 type ProbeParams = { kind: ProbeKind };
-type KillOptions = { isRestart?: boolean; graceSeconds?: number | undefined };
 
-/** Starts to watch a running container. If it started under an earlier worker, it keeps its readiness. */
-export function startWatchingContainer(self: ContainerWorkerSelf): void {
+/** Takes over a container that already runs. If the API shows it, it keeps its readiness. */
+export function adoptContainer(self: ContainerWorkerSelf): void {
   const { state } = self;
   const { shown } = state.input;
-  const isKnown = !state.isFresh && shown?.containerID === `containerd://${state.latest?.containerId}`;
+  const isKnown = shown?.containerID === `containerd://${state.latest?.containerId}`;
+  state.probed = state.latest;
   state.startedMs = toMonotonic(self, state.latest?.startedAt ?? 0);
   // Until 1.34, a kubelet does not trust the probes of the one before it (`ChangeContainerStatusOnKubeletRestart`).
   const { startupProbe, readinessProbe } = isBefore(state.input.place.version, '1.35') ? specOf(state) : noProbes;
   state.started = isKnown && shown?.started === true && startupProbe === undefined;
   state.ready = isKnown && shown?.ready === true && (startupProbe ?? readinessProbe) === undefined && staysReady(self);
-  state.waiting = undefined;
-  state.probes = {};
   state.actuated = isKnown ? shown?.resources : undefined;
-  if (state.isFresh && specOf(state).lifecycle?.postStart && state.previous === undefined)
-    state.waiting = { reason: state.pod.spec.initContainers?.length ? 'PodInitializing' : 'ContainerCreating' };
 }
 
-/** Cancels the probes and hooks of a container that is stopped or has ended. Its readiness probe can go on. */
-export function clearRun(self: ContainerWorkerSelf): void {
+/** Starts to probe the newest container. One that was taken over has its results already. */
+export function startProbes(self: ContainerWorkerSelf): void {
+  const { state } = self;
+  if (state.probed?.containerId === state.latest?.containerId) return;
+  state.probed = state.latest;
+  state.startedMs = toMonotonic(self, state.latest?.startedAt ?? 0);
+  state.started = false;
+  state.ready = false;
+}
+
+/** Cancels the probes that are under way. */
+export function stopProbes(self: ContainerWorkerSelf): void {
   const { state } = self;
   for (const probe of Object.values(state.probes)) if (probe.request !== undefined) self.forget(probe.request);
-  if (state.hook?.request !== undefined) self.forget(state.hook.request);
-  if (state.updating !== undefined) self.forget(state.updating);
-  state.updating = undefined;
-  state.actuated = undefined;
-  state.hook = undefined;
-  const { readiness } = state.probes;
-  state.probes = readiness === undefined ? {} : { readiness };
-  state.isFresh = false;
+  state.probes = {};
+  state.probed = undefined;
 }
 
 /** Runs a handler. Its reply has the flow in its note or in its packet. */
@@ -87,7 +88,8 @@ function runHandler(self: ContainerWorkerSelf, handler: ProbeHandler, timeoutMs:
   const { state } = self;
   const { place } = state.input;
   const flow = nextFlow(self);
-  const exec = execOf(handler, state.latest?.containerId ?? '', Math.ceil(timeoutMs / 1000));
+  const container = isHook ? state.latest : state.probed;
+  const exec = execOf(handler, container?.containerId ?? '', Math.ceil(timeoutMs / 1000));
   if (exec !== undefined) {
     const options = { deadlineMs: timeoutMs + 1000, note: { flow } };
     const body = { ...exec, ...(isHook && { isHook }) };
@@ -228,29 +230,18 @@ function setReady(self: ContainerWorkerSelf, ready: boolean): void {
 }
 
 function killAfterProbe(self: ContainerWorkerSelf, kind: ProbeKind, graceSeconds: number | undefined): void {
-  const { input, pod } = self.state;
+  const { input, pod, latest, probed } = self.state;
+  if (latest?.state !== 'running' || latest.containerId !== probed?.containerId) return;
   // No restart rule applies yet, since the container still runs.
   const isRestart = (specOf(self.state).restartPolicy ?? pod.spec.restartPolicy) !== 'Never';
   const message = `Container ${input.name} failed ${kind} probe${isRestart ? ', will be restarted' : ''}`;
-  requestKill(self, message, { isRestart, graceSeconds });
-}
-
-/** Requests that the container is killed. Without `isRestart`, the policy decides about a restart after its end. */
-export function requestKill(self: ContainerWorkerSelf, message: string, options: KillOptions = {}): void {
-  const { isRestart, graceSeconds = podGraceSeconds(self.state.pod) } = options;
-  self.state.kill = { isHalt: false, isRestart, message, graceSeconds: Math.max(2, graceSeconds) };
-  self.raise({ type: 'container.kill' });
+  requestKill(self, message, isRestart, graceSeconds);
 }
 
 /** Returns whether a probe must run: the container has one, and has not passed it already if it is a startup probe. */
 export function hasProbe(self: ContainerWorkerSelf, _event: unknown, { kind }: ProbeParams): boolean {
   const { state } = self;
   return probeOf(specOf(state), kind) !== undefined && !(kind === 'startup' && state.started);
-}
-
-/** Returns whether a container that stops had begun to have readiness probes. */
-export function isReadinessProbed({ state }: ContainerWorkerSelf): boolean {
-  return state.started && state.latest?.state === 'running' && specOf(state).readinessProbe !== undefined;
 }
 
 /** Returns whether a probe is finished for this run of the container. */
@@ -260,15 +251,13 @@ export function isDecided(self: ContainerWorkerSelf, _event: unknown, { kind }: 
   return result === 'failed' || (kind === 'startup' && result === 'passed');
 }
 
-/** Continues after a probe that does not exist or is finished. */
-export function finishProbe(self: ContainerWorkerSelf, _event: unknown, { kind }: ProbeParams): void {
+/** Lets the other probes begin, unless the startup probe has failed. */
+export function finishStartup(self: ContainerWorkerSelf): void {
   const { state } = self;
-  if (kind === 'startup' && state.probes.startup?.verdict !== 'failed') {
-    state.started = true;
-    if (specOf(state).readinessProbe) repeatReport(self);
-    self.raise({ type: 'startup.passed' });
-  }
-  if (kind === 'readiness') setReady(self, true);
+  if (state.probes.startup?.verdict === 'failed') return;
+  state.started = true;
+  if (state.probes.startup !== undefined) repeatReport(self);
+  self.raise({ type: 'startup.passed' });
 }
 
 /** Runs the postStart hook. */
@@ -291,9 +280,11 @@ function runHook(
   if (hook.sleep !== undefined) self.state.hook.isAsleep = true;
 }
 
-/** Records that no hook sleeps any more. */
-export function wake({ state }: ContainerWorkerSelf): void {
-  if (state.hook?.isAsleep) state.hook.isAsleep = false;
+/** Forgets the hook, which has ended or is cut off. */
+export function cancelHook(self: ContainerWorkerSelf): void {
+  const { state } = self;
+  if (state.hook?.request !== undefined) self.forget(state.hook.request);
+  state.hook = undefined;
 }
 
 function hookOutcome(self: ContainerWorkerSelf, event: HandlerReply, handler: ProbeHandler): ProbeOutcome {
@@ -306,30 +297,19 @@ function hookOutcome(self: ContainerWorkerSelf, event: HandlerReply, handler: Pr
 export function endPostStart(self: ContainerWorkerSelf, event: HandlerReply): void {
   const outcome = hookOutcome(self, event, specOf(self.state).lifecycle?.postStart ?? {});
   if (outcome.ok) {
-    self.raise({ type: 'hook.passed' });
+    self.raise({ type: 'hook.ended' });
     return;
   }
   recordContainerEvent(self, 'Warning', 'FailedPostStartHook', 'PostStartHook failed');
-  requestKill(self, 'FailedPostStartHook');
-}
-
-/** Ends a hook that only sleeps. */
-export function endSleepHook(self: ContainerWorkerSelf): void {
-  self.raise({ type: 'hook.passed' });
+  const { state } = self;
+  state.waiting = { reason: 'PostStartHookError', message: outcome.message };
+  state.kill = { isHalt: false, message: 'FailedPostStartHook', graceSeconds: podGraceSeconds(state.pod) };
+  self.raise({ type: 'hook.failed' });
 }
 
 /** Handles the result of the preStop hook. The container is stopped in any case. */
 export function endPreStop(self: ContainerWorkerSelf, event: HandlerReply): void {
   const outcome = hookOutcome(self, event, specOf(self.state).lifecycle?.preStop ?? {});
   if (!outcome.ok) recordContainerEvent(self, 'Warning', 'FailedPreStopHook', 'PreStopHook failed');
-}
-
-/** Continues after the postStart hook. The pod gets a report now if no probe delays the container's readiness. */
-export function finishHook(self: ContainerWorkerSelf): void {
-  const { state } = self;
-  state.waiting = undefined;
-  const spec = specOf(state);
-  if (state.told !== undefined) state.told = { ...state.told, stage: 'running' };
-  if (spec.startupProbe || spec.readinessProbe || state.ready) reportToPod(self, undefined, { stage: 'running' });
-  self.raise({ type: 'start.listed' });
+  self.raise({ type: 'hook.ended' });
 }

@@ -55,7 +55,6 @@ export function handleUpdateFailure(self: ContainerWorkerSelf, event: CriRefused
   if (state.told === undefined) return;
   const resizeError = event.type === 'cri.refused' ? event.body.message : rpcError(event);
   self.send<ContainerReported>(self.parent, 'container.reported', {
-    name: state.input.name,
     ...state.told,
     resizeError,
   });
@@ -63,6 +62,15 @@ export function handleUpdateFailure(self: ContainerWorkerSelf, event: CriRefused
 
 /** Returns whether a container still has to get resources that were allocated while it started, or by an earlier kubelet. */
 export function isUpdateOwed({ state }: ContainerWorkerSelf): boolean {
+  if (state.kill !== undefined) return false;
   if (state.isResizing) return true;
   return state.actuated !== undefined && !deepEqual(state.actuated, specOf(state).resources ?? {});
+}
+
+/** Gives up the resize of a container that is stopped or has ended. */
+export function cancelUpdate(self: ContainerWorkerSelf): void {
+  const { state } = self;
+  if (state.updating !== undefined) self.forget(state.updating);
+  state.updating = undefined;
+  state.actuated = undefined;
 }

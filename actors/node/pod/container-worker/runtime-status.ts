@@ -104,30 +104,39 @@ export function removeUnused(self: ContainerWorkerSelf, event: { body: { contain
   if (event.body.containerId !== self.state.latest?.containerId) removeContainer(self, event.body.containerId);
 }
 
-/** Reports the container's status and stage to the pod's worker, if they have changed. */
+/** Reports a new stage to the pod's worker. If its sync waits for this worker, that ends the step. */
 export function reportToPod(self: ContainerWorkerSelf, _event: unknown, { stage }: { stage: ContainerStage }): void {
-  const { state } = self;
-  const { told, isResizing = false } = state;
-  const isUnseen = stage === 'starting' && state.isReplacing && told !== undefined;
-  const status = isUnseen ? told.status : containerStatus(factsOf(state));
-  if (told?.stage === stage && isResizing === (told.isResizing ?? false) && deepEqual(told.status, status)) return;
-  state.told = isResizing ? { stage, status, isResizing } : { stage, status };
-  const body: ContainerReported['body'] = { name: state.input.name, stage, status };
-  if (isResizing) body.isResizing = true;
-  self.send<ContainerReported>(self.parent, 'container.reported', body);
+  sendReport(self, stage, self.state.hasStep);
+  self.state.hasStep = false;
 }
 
-/** Reports that the container was started, which its status does not show yet. */
-export function reportUnlisted(self: ContainerWorkerSelf): void {
-  const { state } = self;
-  const status = state.told?.status ?? containerStatus(factsOf(state));
-  const body = { name: state.input.name, stage: 'running', status, isUnlisted: true } as const;
-  self.send<ContainerReported>(self.parent, 'container.reported', body);
+/** Ends a step for which nothing is left to do. */
+export function endStep(self: ContainerWorkerSelf): void {
+  reportToPod(self, undefined, { stage: self.state.told?.stage ?? 'due' });
 }
 
-/** Reports the status again, with the last reported stage. */
+/** Reports what has changed within the last reported stage. */
 export function repeatReport(self: ContainerWorkerSelf): void {
-  reportToPod(self, undefined, { stage: self.state.told?.stage ?? 'running' });
+  sendReport(self, self.state.told?.stage ?? 'running', false);
+}
+
+function sendReport(self: ContainerWorkerSelf, stage: ContainerStage, isDone: boolean): void {
+  const { state } = self;
+  const body: ContainerReported['body'] = { name: state.input.name, stage, status: containerStatus(factsOf(state)) };
+  if (state.probed !== undefined) body.probed = probeResults(state, true);
+  if (state.kill?.isHalt === false) body.kill = state.kill.isRestart ? 'restart' : 'stop';
+  if (state.isResizing) body.isResizing = true;
+  if (!isDone && deepEqual(state.told, body)) return;
+  state.told = body;
+  self.send<ContainerReported>(self.parent, 'container.reported', isDone ? { ...body, isDone } : body);
+}
+
+/** Returns whether a running container has started and is ready. A probe that it lacks counts as passed. */
+function probeResults(state: ContainerWorkerState, isProbed: boolean): { started: boolean; ready: boolean } {
+  const { startupProbe, readinessProbe } = specOf(state);
+  const serves = state.input.role === 'main' || state.input.role === 'sidecar';
+  const started = startupProbe === undefined || (isProbed && state.started);
+  return { started, ready: serves && started && (readinessProbe === undefined || (isProbed && state.ready)) };
 }
 
 const restartingAllWait = { reason: restartingAll, message: restartingAllMessage };
@@ -135,16 +144,18 @@ const restartingAllWait = { reason: restartingAll, message: restartingAllMessage
 function factsOf(state: ContainerWorkerState) {
   const { latest, input } = state;
   const isRunning = latest?.state === 'running';
-  // An init container is ready once it has succeeded.
-  const isDone = input.role === 'init' && latest?.state === 'exited' && latest.exitCode === 0;
+  const hasSucceeded = latest?.state === 'exited' && latest.exitCode === 0;
+  const { started, ready } = probeResults(state, state.probed?.containerId === latest?.containerId);
+  // The kubelet shows no reason for waiting on an init container that has exited with 0, even on a sidecar.
+  const waiting = input.role === 'sidecar' && hasSucceeded ? undefined : state.waiting;
   return {
     pod: state.pod.spec,
     container: specOf(state),
     latest,
     previous: state.previous,
-    waiting: state.waiting ?? (latest !== undefined && isReset(latest) ? restartingAllWait : undefined),
-    ready: (isRunning && state.ready && input.role !== 'init' && input.role !== 'ephemeral') || isDone,
-    started: isRunning && state.started,
+    waiting: waiting ?? (latest !== undefined && isReset(latest) ? restartingAllWait : undefined),
+    ready: isRunning ? ready : input.role === 'init' && hasSucceeded,
+    started: isRunning && started,
     shown: input.shown,
     resources: (isRunning ? state.actuated : undefined) ?? specOf(state).resources,
     allocated: specOf(state).resources,

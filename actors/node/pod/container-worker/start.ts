@@ -1,9 +1,7 @@
 /** The worker's steps to start its container: environment, creation and start, and their failures. */
 
 import { type ContainerProgram, programAnnotation } from '../../../../protocol/container-program.ts';
-import { formatDuration } from '../../../../protocol/flags.ts';
 import { istioRoleOf } from '../../../../protocol/istio.ts';
-import { isRestartedAfter, restartsAllAfter } from '../../../../protocol/kubernetes/kinds/core/pod/restart-policy.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type { VolumesListed, VolumesRead } from '../../../../protocol/messages/container.ts';
@@ -23,15 +21,12 @@ import { getObject, isNotFound } from '../../../client-go/api-calls.ts';
 import { descriptionOf, rpcError } from '../rpc-error.ts';
 import { findSubPathError, mountsOf } from '../volumes/mounts.ts';
 import { environmentSources, type SourceRef, sourceKey } from '../volumes/sources.ts';
-import { backOffLeftMs, nextBackOff } from './backoff.ts';
 import { containerConfig } from './config/container-config.ts';
 import { makeEnvironment } from './config/environment.ts';
 import { listeningPorts } from './config/listening-ports.ts';
 import { oomScoreAdjustment } from './config/oom-score.ts';
-import { imagesOf } from './image.ts';
 import { withDefaultTag } from './pull-policy.ts';
-import { nextContainerAction } from './restart.ts';
-import { isReset, resetContainer, toMonotonic, updateStatus } from './runtime-status.ts';
+import { updateStatus } from './runtime-status.ts';
 import {
   type ContainerWorkerNote,
   type ContainerWorkerSelf,
@@ -41,75 +36,6 @@ import {
   runtimeCall,
   specOf,
 } from './state.ts';
-
-/** Decides what to do with the container next. */
-export function decideNextAction(self: ContainerWorkerSelf): void {
-  const { state } = self;
-  const { waiting } = state;
-  // The sync that kills a container has read the status before, so doBackOff counts from the previous container's end.
-  state.isReplacing = state.kill?.isRestart && crashLeftMs(self) === 0;
-  state.kill = undefined;
-  state.waiting = undefined;
-  recordEnd(self);
-  const { isAnew } = state;
-  state.isAnew = false;
-  const [container, exitCode] = [specOf(state), state.latest?.exitCode ?? 0];
-  if (isAnew) resetContainer(self);
-  if (isAnew || state.isReplacing) {
-    self.raise({ type: 'move.start' });
-    return;
-  }
-  // It does not start alone: the pod's worker starts all containers again.
-  if (state.latest?.state === 'exited' && restartsAllAfter(container, exitCode)) {
-    self.raise({ type: 'move.finish' });
-    return;
-  }
-  const move = nextContainerAction({
-    role: state.input.role,
-    isRestartable: isRestartedAfter(state.pod.spec, container, exitCode),
-    latest: state.latest,
-    sandboxId: state.sandboxId,
-    backOffLeftMs: crashLeftMs(self),
-  });
-  // A back-off goes on in a new sandbox.
-  if (move === 'wait' && waiting?.reason === 'CrashLoopBackOff') state.waiting = waiting;
-  self.raise({ type: `move.${move}` });
-}
-
-/** Records when the container ended. The back-off counts from there, even if the wall clock is changed. */
-function recordEnd(self: ContainerWorkerSelf): void {
-  const { latest, ended } = self.state;
-  if (latest?.state !== 'exited' || latest.containerId === ended?.containerId) return;
-  self.state.ended = { containerId: latest.containerId, atMs: toMonotonic(self, latest.finishedAt) };
-}
-
-/** Shows that the container waits for its crash back-off. */
-export function showCrashLoop(self: ContainerWorkerSelf): void {
-  const { state } = self;
-  const { name } = state.input;
-  const [title, seconds] = [podTitle(state.pod), formatDuration(state.crash?.durationMs ?? 0)];
-  recordContainerEvent(self, 'Warning', 'BackOff', `Back-off restarting failed container ${name} in pod ${title}`);
-  const message = `back-off ${seconds} restarting failed container=${name} pod=${title}`;
-  state.waiting = { reason: 'CrashLoopBackOff', message };
-}
-
-/** Returns the ms until a crashed container may start. */
-export function crashLeftMs(self: ContainerWorkerSelf): number {
-  const { crash, ended } = self.state;
-  return ended === undefined ? 0 : backOffLeftMs(crash, ended.atMs, self.monotonic());
-}
-
-/** Starts an attempt. An attempt after an end increases the back-off. */
-export function beginAttempt(self: ContainerWorkerSelf): void {
-  const { state } = self;
-  state.waiting = undefined;
-  state.images = imagesOf(state);
-  // A container that was removed for a restart of all containers has no back-off.
-  if (state.latest?.state !== 'exited' || isReset(state.latest)) return;
-  if (state.isReplacing && state.previous === undefined) return;
-  const now = self.monotonic();
-  state.crash = nextBackOff(state.crash, state.ended?.atMs ?? now, now, state.input.place.maxRestartMs);
-}
 
 /** Requests all objects that the environment is made from. */
 export function readEnvironment(self: ContainerWorkerSelf): void {
@@ -280,7 +206,6 @@ export function recordStarted(self: ContainerWorkerSelf, event: ContainerStarted
   if (state.latest?.state === 'created') {
     state.latest = { ...state.latest, state: 'running', startedAt: event.body.startedAt };
   }
-  state.isFresh = true;
   recordContainerEvent(self, 'Normal', 'Started', 'Container started');
 }
 

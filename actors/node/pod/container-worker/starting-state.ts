@@ -1,10 +1,17 @@
 /** The state of a container worker's statechart in which the container is started. */
 
+import type { ContainerStage } from '../../../../protocol/messages/pod-worker.ts';
+import { isOfProbe } from './probe-region.ts';
 import type { StartFailure } from './start.ts';
 
+/** Returns the action that reports a stage to the pod's worker, and so ends a step of its sync. */
+export const report = (stage: ContainerStage) => ({ type: 'reportToPod', params: { stage } }) as const;
+
 const startFailure = (reason: StartFailure) =>
-  ({ actions: { type: 'handleStartFailure', params: { reason } } }) as const;
-const report = (stage: 'starting' | 'blocked') => ({ type: 'reportToPod', params: { stage } }) as const;
+  [isOfProbe, { actions: { type: 'handleStartFailure', params: { reason } } }] as const;
+const pullFailure = [isOfProbe, { actions: 'handlePullFailure', target: 'pullFailed' }] as const;
+const due = '#container-worker.life.due';
+const newImage = { 'image.changed': due } as const;
 const decided = { 'image.ready': 'imaged', 'image.missing': 'pulling' } as const;
 const secretRead = { actions: 'handlePullSecret' } as const;
 
@@ -12,12 +19,12 @@ const secretRead = { actions: 'handlePullSecret' } as const;
  * The steps from the image to the process:
  *
  *   inspecting ─► (pulling) ─► gathering ─► creating ─► launching ─► running
- *        ▲           │                         │           │
- *        │           ▼                         ▼           ▼
- *   pullBackOff ◄─ pullFailed                failed: tried again by the next sync
+ *                    │                         │           │
+ *                    ▼                         ▼           ▼
+ *   pullBackOff ◄─ pullFailed                failed: the sync goes on, and a later one tries again
  */
 export const startingState = {
-  entry: ['beginAttempt', report('starting')],
+  entry: 'beginAttempt',
   initial: 'inspecting',
   on: { 'start.failed': '.failed' },
   states: {
@@ -41,14 +48,14 @@ export const startingState = {
       entry: 'pullImage',
       on: {
         'image.obtained': { actions: 'handleImagePulled', target: 'imaged' },
-        'cri.refused': { actions: 'handlePullFailure', target: 'pullFailed' },
-        'request.expired': { actions: 'handlePullFailure', target: 'pullFailed' },
+        'cri.refused': pullFailure,
+        'request.expired': pullFailure,
       },
     },
     /** An image is there. A container that mounts images as volumes needs several. */
     imaged: { entry: 'finishImage', always: [{ guard: 'needsImage', target: 'inspecting' }, { target: 'gathering' }] },
-    pullFailed: { entry: report('blocked'), after: { syncPeriod: 'pullBackOff' } },
-    pullBackOff: { entry: ['showPullBackOff', report('blocked')], after: { pullBackOff: 'inspecting' } },
+    pullFailed: { entry: report('blocked'), on: newImage, after: { syncPeriod: 'pullBackOff' } },
+    pullBackOff: { entry: ['showPullBackOff', report('blocked')], on: newImage, after: { pullBackOff: due } },
     gathering: {
       entry: 'readEnvironment',
       on: {
@@ -76,14 +83,18 @@ export const startingState = {
     launching: {
       entry: 'requestStart',
       on: {
-        'container.started': { actions: 'recordStarted', target: '#container-worker.running' },
+        'container.started': [
+          { guard: 'hasPostStart', actions: 'recordStarted', target: '#container-worker.life.postStart' },
+          { guard: 'mayRun', actions: 'recordStarted', target: '#container-worker.life.running' },
+          { actions: 'recordStarted', target: '#container-worker.life.exited' },
+        ],
         'cri.refused': [
-          { guard: 'isStartError', actions: 'recordStartError', target: '#container-worker.deciding' },
-          startFailure('RunContainerError'),
+          { guard: 'isStartError', actions: 'recordStartError', target: '#container-worker.life.exited' },
+          ...startFailure('RunContainerError'),
         ],
         'request.expired': startFailure('RunContainerError'),
       },
     },
-    failed: { entry: ['showFailure', report('blocked')], after: { retryPeriod: '#container-worker.deciding' } },
+    failed: { entry: ['showFailure', report('blocked')], on: newImage, after: { retryPeriod: due } },
   },
 } as const;

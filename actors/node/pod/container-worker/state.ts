@@ -5,12 +5,12 @@ import type { StoredVolumes } from '../../../../protocol/messages/container.ts';
 import type { ImageDescribed, RuntimeContainerStatus } from '../../../../protocol/messages/cri.ts';
 import type {
   ContainerBegin,
-  ContainerStage,
+  ContainerReported,
   ContainerWorkerInput,
   EventOccurred,
   VolumeContent,
 } from '../../../../protocol/messages/pod-worker.ts';
-import type { Container, ContainerStatus, KubernetesObject, Pod, Secret } from '../../../../protocol/objects.ts';
+import type { Container, KubernetesObject, Pod, Secret } from '../../../../protocol/objects.ts';
 import { referenceTo } from '../../../client-go/event-recorder.ts';
 import type { WaitingReason } from '../status/container-status.ts';
 import type { SourceRef } from '../volumes/sources.ts';
@@ -58,7 +58,7 @@ export interface ContainerWorkerState {
   /** The newest container of this name in the runtime, and the one before. */
   latest: RuntimeContainerStatus | undefined;
   previous: RuntimeContainerStatus | undefined;
-  /** When the newest container started, and when the last one ended, in ms on the monotonic clock. */
+  /** When the probed container started, and when the last one ended, in ms on the monotonic clock. */
   startedMs: number;
   ended: { containerId: string; atMs: number } | undefined;
   crash: BackOffEntry | undefined;
@@ -79,8 +79,10 @@ export interface ContainerWorkerState {
   files: StoredVolumes;
   services: Readonly<Record<string, string>>;
   variables: Readonly<Record<string, string>>;
-  /** This worker started the container itself, so it must run the postStart hook. */
-  isFresh: boolean;
+  /** The pod's sync waits for this worker's next stage. */
+  hasStep: boolean;
+  /** The container that is probed, and what its startup and readiness probes say. */
+  probed: RuntimeContainerStatus | undefined;
   started: boolean;
   ready: boolean;
   probes: Partial<Record<ProbeKind, ProbeState>>;
@@ -97,7 +99,7 @@ export interface ContainerWorkerState {
   /** Whether it still has to get new resources, its own or its pod's. */
   isResizing?: boolean;
   kill: PendingKill | undefined;
-  /** The sync that has killed the last container starts the next one, and writes no status in between. */
+  /** The sync that has killed the last container also starts the next one. */
   isReplacing?: boolean | undefined;
   /** When SIGKILL is due, in ms on the monotonic clock. */
   killAt: number;
@@ -108,7 +110,7 @@ export interface ContainerWorkerState {
   flows: number;
   /** A random number in [0, 1), drawn after a failed start, that spreads the next attempts. */
   jitter: number;
-  told: { stage: ContainerStage; status: ContainerStatus; isResizing?: true } | undefined;
+  told: ContainerReported['body'] | undefined;
 }
 
 /** kubelet's --runtime-request-timeout of 2 min. Within it requests are repeated, in case a message was lost. */
@@ -127,7 +129,7 @@ export type ContainerWorkerSelf = Self<ContainerWorkerState, ContainerWorkerNote
 
 /** Returns the state of a new worker. */
 export function initialState(input: ContainerWorkerInput): ContainerWorkerState {
-  const { found, shown } = input;
+  const { found } = input;
   const [latest, previous] = found.length < 2 ? found : [...found].sort((a, b) => b.attempt - a.attempt);
   return {
     input,
@@ -150,7 +152,8 @@ export function initialState(input: ContainerWorkerInput): ContainerWorkerState 
     files: {},
     services: {},
     variables: {},
-    isFresh: false,
+    hasStep: false,
+    probed: undefined,
     started: false,
     ready: false,
     probes: {},
@@ -165,8 +168,7 @@ export function initialState(input: ContainerWorkerInput): ContainerWorkerState 
     isAnew: false,
     flows: 0,
     jitter: 0,
-    // For a container that was never created, the pod's worker already knows the status, and that the container starts.
-    told: found.length > 0 || shown === undefined ? undefined : { stage: 'starting', status: shown },
+    told: undefined,
   };
 }
 
@@ -206,5 +208,5 @@ export function recordContainerEvent(
 
 /** Returns the pod's grace period in seconds, by default 30. */
 export function podGraceSeconds(pod: Pod): number {
-  return pod.metadata.deletionGracePeriodSeconds ?? pod.spec.terminationGracePeriodSeconds ?? 30;
+  return pod.spec.terminationGracePeriodSeconds ?? 30;
 }

@@ -5,11 +5,27 @@ import type { ContainerHalt, EventOccurred } from '../../../../protocol/messages
 import type { RequestExpired } from '../../../../protocol/messages/system.ts';
 import { referenceTo } from '../../../client-go/event-recorder.ts';
 import { rpcError } from '../rpc-error.ts';
-import { type ContainerWorkerSelf, recordContainerEvent } from './state.ts';
+import { repeatReport } from './runtime-status.ts';
+import { type ContainerWorkerSelf, podGraceSeconds, recordContainerEvent, specOf } from './state.ts';
 
-/** Returns whether an order gives a sidecar that stops its turn. */
-export function isTurn({ state }: ContainerWorkerSelf, event: ContainerHalt): boolean {
-  return state.kill?.isHalt === true && event.body.isTurn === true;
+/** kubelet's minimumGracePeriodInSeconds, which a container gets after its hook, however short its grace period is. */
+const minGraceSeconds = 2;
+
+/** Asks the pod's next sync to kill the container. Without `isRestart`, the policy decides about a restart. */
+export function requestKill(
+  self: ContainerWorkerSelf,
+  message: string,
+  isRestart: boolean,
+  graceSeconds = podGraceSeconds(self.state.pod),
+): void {
+  self.state.kill ??= { isHalt: false, isRestart, message, graceSeconds };
+  repeatReport(self);
+}
+
+/** Returns whether the preStop hook runs. Without a grace period it does not. */
+export function hasPreStop({ state }: ContainerWorkerSelf): boolean {
+  if (state.latest?.state !== 'running' || state.kill?.graceSeconds === 0) return false;
+  return specOf(state).lifecycle?.preStop !== undefined;
 }
 
 /** Returns whether the container may get SIGTERM. A sidecar that stops with its pod waits for its turn. */
@@ -22,12 +38,10 @@ export function killLeftMs(self: ContainerWorkerSelf): number {
   return Math.max(0, self.state.killAt - self.monotonic());
 }
 
-/** Handles the order to stop the container for good. A second order can only shorten the time. */
+/** Handles the order to stop the container for good. A second order gives a sidecar its turn. */
 export function handleHalt(self: ContainerWorkerSelf, event: ContainerHalt): void {
   const { state } = self;
   const { graceSeconds } = event.body;
-  const killAt = self.monotonic() + graceSeconds * 1000;
-  state.killAt = state.kill === undefined ? killAt : Math.min(state.killAt, killAt);
   state.isInTurn ||= event.body.isTurn === true;
   state.kill = { isHalt: true, message: `Stopping container ${state.input.name}`, graceSeconds };
 }
@@ -40,12 +54,12 @@ export function startKill(self: ContainerWorkerSelf): void {
   recordContainerEvent(self, 'Normal', 'Killing', message);
 }
 
-/** Requests SIGTERM, then SIGKILL after what is left of the grace period, with the kubelet's minimum of 2 s. */
+/** Requests SIGTERM, then SIGKILL after what is left of the grace period. */
 export function requestStop(self: ContainerWorkerSelf): void {
   const { state } = self;
   const containerId = state.latest?.containerId ?? '';
   const leftSeconds = Math.ceil((state.killAt - self.monotonic()) / 1000);
-  const timeoutSeconds = Math.max(leftSeconds, Math.min(2, state.kill?.graceSeconds ?? 2));
+  const timeoutSeconds = Math.max(leftSeconds, minGraceSeconds);
   const options = { deadlineMs: timeoutSeconds * 1000 + 120_000, retries: 10, retryMs: timeoutSeconds * 1000 + 10_000 };
   self.request<ContainerStop>(state.input.place.runtime, 'container.stop', { containerId, timeoutSeconds }, options);
 }

@@ -39,11 +39,6 @@ export function phaseOf(spec: PodSpec, statuses: Statuses, isTerminal: boolean):
   return tally.stopped === tally.succeeded ? 'Succeeded' : 'Failed';
 }
 
-/** Returns the phase of a pod that has ended. What never ran or still seems to run has failed. */
-export function finalPhaseOf(spec: PodSpec, statuses: Statuses): Phase {
-  return phaseOf(spec, statuses, true) === 'Succeeded' ? 'Succeeded' : 'Failed';
-}
-
 /** Returns the end of a container that does not run now. */
 function endOf({ state, lastState }: KnownStatus): ContainerEnd | undefined {
   return state?.terminated ?? (state?.waiting && lastState?.terminated);

@@ -16,7 +16,10 @@ export const statusRegion = {
     clean: {
       on: {
         'status.changed': { guard: 'isStatusOwed', target: 'patching' },
-        'status.seen': { guard: 'isStatusOwed', target: 'waiting' },
+        'status.seen': [
+          { guard: 'isStatusNew', target: 'patching' },
+          { guard: 'isStatusOwed', target: 'waiting' },
+        ],
       },
     },
     patching: {

@@ -22,7 +22,7 @@ export function refreshStatus(self: PodWorkerSelf): void {
       : composeStatus({
           pod,
           before: state.status,
-          reports: state.reports,
+          observed: state.observed,
           podIP: state.podIP,
           nodeIP: input.place.nodeIP,
           hasSandbox: state.sandbox?.state === 'ready' && state.podIP !== '',

@@ -6,18 +6,19 @@ import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { canRestartAll } from '../../../../protocol/kubernetes/kinds/core/pod/restart-policy.ts';
 import type { DeviceStatus, TerminationStatus } from '../../../../protocol/messages/pod-worker.ts';
 import type { ContainerStatus, Pod, PodCondition, PodStatus } from '../../../../protocol/objects.ts';
-import type { ResizeConditions } from '../state.ts';
+import type { PodFailure, ResizeConditions } from '../state.ts';
 import { findAllRestarting, findConditions, ownConditions, setTransitionTimes } from './conditions.ts';
 import { untouchedStatus } from './container-status.ts';
-import { finalPhaseOf, phaseOf } from './phase.ts';
+import { endContainers, withoutBackOff } from './final-status.ts';
+import { type Phase, phaseOf } from './phase.ts';
 
 /** The facts that a status is made from. */
 export interface StatusFacts {
   pod: Pod;
   /** The kubelet's last status, or the one in the API. Unchanged conditions keep its times. */
   before: PodStatus | undefined;
-  /** The workers' reports by container name. */
-  reports: ReadonlyMap<string, { status: ContainerStatus }>;
+  /** The containers as the last sync saw them, by name. */
+  observed: ReadonlyMap<string, ContainerStatus>;
   podIP: string;
   nodeIP: string;
   hasSandbox: boolean;
@@ -25,7 +26,7 @@ export interface StatusFacts {
   /** Everything has stopped, and nothing will be started again. */
   isTerminal: boolean;
   /** The reason, if the kubelet ended or refused the pod. */
-  end: TerminationStatus | undefined;
+  end: PodFailure | undefined;
   qosClass: string | undefined;
   resize: ResizeConditions;
   actuated?: Pod['spec']['resources'];
@@ -35,31 +36,24 @@ export interface StatusFacts {
   now: string;
 }
 
-const lostMessage = 'The container could not be located when the pod was terminated';
-
 /** Returns the status that a pod should have. */
 export function composeStatus(facts: StatusFacts): PodStatus {
   const { pod, before, end, isTerminal } = facts;
   const initStatuses = statusesOf(facts, 'initContainers');
-  const isInitialized = initStatuses.every(({ ready, started }) => ready || started);
-  const last = withDevices(statusesOf(facts, 'containers'), facts.devices);
-  const statuses = isTerminal && isInitialized ? last.map(asEnded) : last;
+  const statuses = withDevices(statusesOf(facts, 'containers'), facts.devices);
   const byName = new Map<string, ContainerStatus>();
   for (const status of initStatuses) byName.set(status.name, status);
   for (const status of statuses) byName.set(status.name, status);
-  const ended = () => (end === undefined || end.keepsSuccess ? finalPhaseOf(pod.spec, byName) : 'Failed');
-  const reached = isTerminal ? ended() : phaseOf(pod.spec, byName, false);
-  const isHeld = !isTerminal && (reached === 'Succeeded' || reached === 'Failed');
-  const phase = isHeld ? ((before?.phase ?? 'Pending') as typeof reached) : reached;
-  const readiness = end === undefined ? reached : 'Failed';
+  const reached = reachedPhase(facts, phaseOf(pod.spec, byName, isTerminal));
+  const phase = reportedPhase(facts, reached);
   const { hasSandbox } = facts;
   const wasInitialized = conditionOf(before?.conditions, 'Initialized')?.status === 'True';
-  const undated = findConditions({ pod, phase: readiness, statuses: byName, hasSandbox, wasInitialized });
-  if (canRestartAll(pod.spec)) undated.push(findAllRestarting(facts.isRestartingAll, phase));
+  const undated = findConditions({ pod, phase: reached, statuses: byName, hasSandbox, wasInitialized });
+  if (canRestartAll(pod.spec)) undated.push(findAllRestarting(facts.isRestartingAll, reached));
   const { generation } = pod.metadata;
   const conditions = setTransitionTimes(undated, before?.conditions ?? [], facts.now, generation);
   if (!isTerminal) conditions.unshift(...Object.values(facts.resize));
-  if (end?.condition !== undefined) conditions.push(end.condition);
+  if (isTerminal && end?.condition !== undefined) conditions.push(end.condition);
   const composed: PodStatus = { phase, conditions, hostIP: facts.nodeIP, hostIPs: [{ ip: facts.nodeIP }] };
   if (generation !== undefined) composed.observedGeneration = generation;
   if (end !== undefined && isTerminal && phase === 'Failed') {
@@ -74,13 +68,29 @@ export function composeStatus(facts: StatusFacts): PodStatus {
   if (initStatuses.length > 0) composed.initContainerStatuses = initStatuses;
   composed.containerStatuses = statuses;
   const ephemeral = statusesOf(facts, 'ephemeralContainers');
-  if (ephemeral.length > 0) composed.ephemeralContainerStatuses = isTerminal ? ephemeral.map(asEnded) : ephemeral;
+  if (ephemeral.length > 0) composed.ephemeralContainerStatuses = ephemeral;
   if (pod.spec.resources !== undefined) {
     composed.resources = facts.actuated ?? pod.spec.resources;
     if (pod.spec.resources.requests !== undefined) composed.allocatedResources = pod.spec.resources.requests;
   }
   if (facts.qosClass !== undefined) composed.qosClass = facts.qosClass;
-  return composed;
+  return isTerminal ? endContainers(composed) : composed;
+}
+
+/** Returns the phase that the conditions follow, from that of the containers (`generateAPIPodStatus`). */
+function reachedPhase({ end, isTerminal }: StatusFacts, ofContainers: Phase): Phase {
+  if (end === undefined) return ofContainers;
+  return end.keepsSuccess && (!isTerminal || ofContainers === 'Succeeded') ? ofContainers : 'Failed';
+}
+
+/**
+ * Returns the phase for the API. It is final only when all of the pod has stopped, since the scheduler then gives its
+ * resources to another pod (`mergePodStatus`).
+ */
+function reportedPhase({ before, end, isTerminal }: StatusFacts, reached: Phase): string {
+  if (isTerminal) return reached === 'Succeeded' ? reached : 'Failed';
+  const isEnding = end !== undefined || reached === 'Succeeded' || reached === 'Failed';
+  return isEnding ? (before?.phase ?? 'Pending') : reached;
 }
 
 /** Returns the status of a pod that was not admitted. It has no container statuses. */
@@ -99,13 +109,14 @@ const statusFields = {
   ephemeralContainers: 'ephemeralContainerStatuses',
 } as const;
 
-function statusesOf({ pod, reports }: StatusFacts, which: keyof typeof statusFields): ContainerStatus[] {
+function statusesOf({ pod, observed }: StatusFacts, which: keyof typeof statusFields): ContainerStatus[] {
   const hasInit = which === 'containers' && (pod.spec.initContainers?.length ?? 0) > 0;
   const shown = pod.status?.[statusFields[which]];
   return (pod.spec[which] ?? []).map((container) => {
     const { name } = container;
-    const reported = reports.get(name)?.status ?? shown?.find((status) => status.name === name);
-    return reported ?? untouchedStatus(container, hasInit || which === 'initContainers');
+    const reported = observed.get(name) ?? shown?.find((status) => status.name === name);
+    if (reported === undefined) return untouchedStatus(container, hasInit || which === 'initContainers');
+    return pod.metadata.deletionTimestamp === undefined ? reported : withoutBackOff(reported);
   });
 }
 
@@ -117,15 +128,6 @@ function withDevices(statuses: ContainerStatus[], devices: StatusFacts['devices'
     if (own.length === 0) return status;
     return { ...status, allocatedResourcesStatus: own as NonNullable<ContainerStatus['allocatedResourcesStatus']> };
   });
-}
-
-/** Ends a container's status when the pod has ended. A container that still seems to wait or run was lost. */
-function asEnded(status: ContainerStatus): ContainerStatus {
-  if (status.state?.terminated !== undefined) return { ...status, ready: false, started: false };
-  const terminated = { exitCode: 137, reason: 'ContainerStatusUnknown', message: lostMessage };
-  const wasWaiting = status.state?.waiting !== undefined && status.lastState?.terminated !== undefined;
-  const state = wasWaiting ? { terminated: status.lastState?.terminated ?? terminated } : { terminated };
-  return { ...status, ready: false, started: false, state };
 }
 
 /**

@@ -14,7 +14,7 @@ export const remountRegion = {
   initial: 'unmounted',
   on: {
     'pod.gone': '.closed',
-    'verdict.end': '.none',
+    'pod.ending': '.none',
     'volumes.ready': [{ guard: 'hasChangingFiles', target: '.mounted' }, { target: '.none' }],
   },
   states: {

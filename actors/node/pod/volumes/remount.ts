@@ -1,7 +1,7 @@
 /** The repeated mount of volumes whose files can change: ConfigMaps, Secrets and the downward API. */
 
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
-import type { ContainerBegin } from '../../../../protocol/messages/pod-worker.ts';
+import type { ContainerRemount } from '../../../../protocol/messages/pod-worker.ts';
 import { type PodWorkerSelf, recordPodEvent } from '../state.ts';
 import { withChangingFiles } from './changing-files.ts';
 import { makeVolumes } from './volumes.ts';
@@ -22,7 +22,7 @@ export function planRemount(self: PodWorkerSelf): void {
 /** Gives the new files to all containers, if there are any. If a source is gone, the old files stay. */
 export function remountVolumes(self: PodWorkerSelf): void {
   const { state } = self;
-  const { pod, input, sandbox, podIP } = state;
+  const { pod, input } = state;
   const result = makeVolumes(withChangingFiles(pod), input.place, state.mounted ?? new Map());
   if ('failure' in result) {
     recordPodEvent(self, 'Warning', 'FailedMount', result.failure.message);
@@ -33,9 +33,5 @@ export function remountVolumes(self: PodWorkerSelf): void {
   const volumes = { ...state.volumes, ...result.volumes };
   if (deepEqual(volumes, state.volumes)) return;
   state.volumes = volumes;
-  const body = { pod, sandboxId: sandbox?.sandboxId ?? '', podIP, volumes };
-  for (const [name, worker] of state.workers) {
-    const stage = state.reports.get(name)?.stage;
-    if (stage !== 'finished' && stage !== 'halted') self.send<ContainerBegin>(worker, 'container.begin', body);
-  }
+  for (const worker of state.workers.values()) self.send<ContainerRemount>(worker, 'container.remount', { volumes });
 }

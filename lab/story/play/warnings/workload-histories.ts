@@ -1,6 +1,6 @@
 /** Follows the pods of each workload: whether one has ever served, and whether one was lost. */
 
-import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
+import { conditionOf, isReady } from '../../../../protocol/kubernetes/conditions.ts';
 import { summarizePod } from '../../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
 import { controllerOf } from '../../../../protocol/kubernetes/meta.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
@@ -52,7 +52,8 @@ export class WorkloadHistories {
     const exits = newExitsOf(now, before);
     const wasReady = before !== undefined && isReady(before);
     const isLost = wasReady && (now === undefined || now.metadata.deletionTimestamp !== undefined || !isReady(now));
-    const isDone = pod.status?.phase === 'Succeeded';
+    // An evicted pod succeeds too if it exits with 0.
+    const isDone = pod.status?.phase === 'Succeeded' && !conditionOf(pod.status.conditions, 'DisruptionTarget');
     if ((isLost || (wasReady && exits.length > 0)) && !isDone) history.hasLostPod = true;
     if (history.hasServed) return exits;
     // Two exits within one second have the same time, so the second does not look new.

@@ -1,6 +1,7 @@
 /** Checks that all pods that can run do so, and that deleted pods end. */
 
 import { podsOfNode } from '../../../../../actors/node/pod/exclusive-claims.ts';
+import { containersOf, shownStatus } from '../../../../../actors/node/pod/state.ts';
 import { storageSources } from '../../../../../actors/node/pod/volumes/attachment.ts';
 import { sourceKey, volumeSources } from '../../../../../actors/node/pod/volumes/sources.ts';
 import { makeVolumes } from '../../../../../actors/node/pod/volumes/volumes.ts';
@@ -53,12 +54,13 @@ const podFaultReasons = new Set([
   'CreateContainerConfigError',
   'CreateContainerError',
   'RunContainerError',
+  'PostStartHookError',
 ]);
 
 function faultOf(pod: Pod, objects: StoredObjects): string | undefined {
   const { metadata, spec, status } = pod;
   if (metadata.deletionTimestamp !== undefined) {
-    return metadata.finalizers?.length ? undefined : 'was deleted but still exists';
+    return metadata.finalizers?.length || mayBeInHook(pod) ? undefined : 'was deleted but still exists';
   }
   if (status?.phase !== 'Pending') return undefined;
   if (spec.nodeName === undefined) {
@@ -72,9 +74,17 @@ function faultOf(pod: Pod, objects: StoredObjects): string | undefined {
     : `is on ${spec.nodeName} but is not running`;
 }
 
-/** Returns whether an init container runs. It may take any time. */
+/** Returns whether an init container runs, which may take any time, or a sidecar keeps exiting. */
 function isRunningInit({ status }: Pod): boolean {
-  return status?.initContainerStatuses?.some(({ state }) => state?.running !== undefined) === true;
+  const statuses = status?.initContainerStatuses ?? [];
+  return statuses.some(({ state, ready }) => state?.running || (state?.terminated?.exitCode === 0 && !ready));
+}
+
+/** Returns whether the kubelet may be waiting for a postStart hook. It sees no deletion until that has ended. */
+function mayBeInHook(pod: Pod): boolean {
+  return containersOf(pod).some(
+    ({ name, lifecycle }) => lifecycle?.postStart && shownStatus(pod, name)?.state?.waiting,
+  );
 }
 
 /** Returns whether a kubelet that reads the stored objects can mount the volumes of a pod. */

@@ -134,7 +134,7 @@ export const parts: Readonly<Record<string, Part>> = {
   'real-cluster': {
     command: 'npm run check:linux -- cluster',
     own: /^test\/reality\//,
-    minutes: 60,
+    minutes: 70,
     figuresIn: scenarioCounts,
   },
   ...Object.fromEntries(tableLines.map(([, row]) => [`bench:${row}`, benchRow(row)])),

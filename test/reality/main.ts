@@ -7,12 +7,14 @@ import { parseArgs } from 'node:util';
 import { parseSeedRange, seedsOf } from '../../cli/lab/seeds.ts';
 import { type ApiFigures, apiScenarios } from './api-scenario.ts';
 import { simulateApi } from './api-simulated.ts';
+import { drawPodStory, keptPodSeeds, type PodStory } from './cluster/drawn-pods.ts';
 import { differencesOf, type RealFigures, simulatedFigures } from './cluster/figures.ts';
 import { playFixed } from './cluster/fixed.ts';
 import { compareForecasts } from './cluster/forecasts.ts';
 import { generatedStories, keptSeeds } from './cluster/generated.ts';
 import { lifeCycleStories } from './cluster/life-cycles.ts';
-import { measureCluster } from './cluster/measure.ts';
+import { measureCluster, measurePods } from './cluster/measure.ts';
+import { describePodFigures, podDifferences, simulatedPodFigures } from './cluster/pod-figures.ts';
 import { writtenStories } from './cluster/stories.ts';
 import {
   apiDifferences,
@@ -47,16 +49,17 @@ need traefik and Debian's nginx with libnginx-mod-http-lua.
 
 The scenarios with "gRPC" in their names need Go. They take four more minutes.
 
-The scenarios with "cluster" in their names run stories on a whole real cluster. They take about 60 more minutes, and
+The scenarios with "cluster" in their names run stories on a whole real cluster. They take about 70 more minutes, and
 need Debian, cgroup v1, Go and micromamba. The first run downloads Kubernetes and containerd. "fixed" runs the
 generated applications with the fixes of troupe check, and fails if they lose what its report has not said.
-"forecasts" holds troupe check --context against kubectl drain, in 30 drawn states.
+"forecasts" holds troupe check --context against kubectl drain, in 30 drawn states. "drawn pod" plays 60 pods whose
+start or end is interrupted, in five minutes, and then repeats those that differ.
 
 It fails if a scenario cannot be measured, or has a difference that test/reality/differences.ts does not list.
 
   WORD      Only scenarios whose names contain one of the words.
   --except  No scenario whose name contains this word.
-  --seeds   The seeds of the generated applications, instead of those that are kept.
+  --seeds   The seeds of the generated applications and drawn pods, instead of those that are kept.
   --keep    Keeps what was measured, which npm test holds Troupe against.`;
 
 const { values, positionals } = parseArgs({
@@ -120,6 +123,23 @@ function compare<Real extends object, Ours>(
   console.log(`  Linux   ${JSON.stringify(real)}\n  Troupe  ${JSON.stringify(ours)}`);
 }
 
+/** Prints both sides of each drawn pod that differs, and the score. */
+async function comparePods(stories: readonly PodStory[]): Promise<void> {
+  const figures = await measurePods(stories);
+  let agreeing = 0;
+  for (const story of stories) {
+    const { name, about } = story;
+    const runs = figures[name] ?? [];
+    const ours = simulatedPodFigures(story);
+    const differences = podDifferences(runs, ours);
+    measured[name] = runs;
+    comparisons.push({ name, differences, firstDifferences: podDifferences(runs.slice(0, 1), ours) });
+    if (differences.length === 0) agreeing++;
+    else console.log(`${name}, ${about}\n${describePodFigures(runs, ours)}`);
+  }
+  console.log(`${agreeing} of ${stories.length} drawn pods have the real outcome, with long waits within 25 %`);
+}
+
 if (values.help) console.log(usage);
 else {
   const isChosen = ({ name }: { name: string }) =>
@@ -176,6 +196,9 @@ else {
       (real: RealFigures) => simulatedFigures(one, real),
       differencesOf,
     );
+  const pods = (values.seeds ? seeds : keptPodSeeds).map(drawPodStory).filter(isChosen);
+  if (missing.length > 0) for (const { name } of pods) leaveOut(name, missing);
+  else if (pods.length > 0) await comparePods(pods);
   if (values.keep) writeFileSync(measuredFile, `${JSON.stringify({ ...readMeasured(), ...measured }, undefined, 2)}\n`);
   for (const { name } of [{ name: 'cluster: updates' }].filter(isChosen)) {
     if (missing.length > 0) leaveOut(name, missing);

@@ -12,6 +12,7 @@ import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
 import { drawState, nodeNames, stuckLabel } from './drain-states.ts';
 import { toolsFolder, withMachines } from './machines.ts';
+import type { WatchedChange } from './pod-history.ts';
 import { machineCount, RealCluster } from './real-cluster.ts';
 
 /** What a drain comes to. The lists have the names of workloads, `pending` once for each pod. */
@@ -76,9 +77,10 @@ const namesOf = (pods: readonly Pod[]) => pods.map(({ metadata }) => String(meta
 /** Waits until each pod has got as far as it can, and nothing has changed for a while. */
 async function settle(cluster: RealCluster): Promise<void> {
   let changedMs = Date.now();
-  cluster.onChange = (resource) => {
+  const listener = ({ resource }: WatchedChange) => {
     if (resource !== 'events') changedMs = Date.now();
   };
+  cluster.listeners.add(listener);
   const isSettled = (pod: Pod) =>
     !pod.metadata.deletionTimestamp &&
     (pod.spec.nodeName
@@ -89,6 +91,7 @@ async function settle(cluster: RealCluster): Promise<void> {
     .catch((error) => {
       throw new Error(`${error.message}: ${JSON.stringify(podsOf(cluster).find((pod) => !isSettled(pod))?.status)}`);
     });
+  cluster.listeners.delete(listener);
 }
 
 async function foretell(cluster: RealCluster, troupe: string, node: string): Promise<DrainResult> {

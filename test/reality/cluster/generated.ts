@@ -3,7 +3,14 @@
 import { seedOf, splitRandom } from '../../../engine/hash/random.ts';
 import { type ClusterStory, nodesWithSpare, type StoryParts, storyOf } from './stories.ts';
 
-type Draw = <T>(...choices: T[]) => T;
+/** Returns one of the choices. */
+export type Draw = <T>(...choices: T[]) => T;
+
+/** Returns the draws of a seed. */
+export function drawsOf(seed: number | string): Draw {
+  const random = splitRandom(seedOf(seed), 0, 0, 0);
+  return (...choices) => choices[random.below(choices.length)] as (typeof choices)[number];
+}
 
 const clients = ['go', 'python-requests'];
 const strategies = {
@@ -22,8 +29,7 @@ export function generatedStories(seeds: readonly (number | string)[] = keptSeeds
 
 /** Returns a chain of one to three workloads, and what happens to one of them. */
 export function drawCase(seed: number | string) {
-  const random = splitRandom(seedOf(seed), 0, 0, 0);
-  const draw: Draw = (...choices) => choices[random.below(choices.length)] as (typeof choices)[number];
+  const draw = drawsOf(seed);
   const names = ['web', 'orders', 'stock'].slice(0, draw(1, 2, 3));
   const workloads = names.map((name, i) => drawWorkload(draw, name, names[i + 1]));
   const target = draw(...names);

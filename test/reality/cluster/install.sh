@@ -27,7 +27,7 @@ done
 cat >image/manifest.json <<END
 [{ "Config": "pause.json", "RepoTags": ["images.invalid/pause:1"], "Layers": ["layer.tar"] },
  { "Config": "task.json", "RepoTags": ["images.invalid/task:1"], "Layers": ["layer.tar"] },
- { "Config": "web.json", "RepoTags": ["images.invalid/web:1", "images.invalid/orders:1", "images.invalid/stock:1"],
-   "Layers": ["layer.tar"] }]
+ { "Config": "web.json", "RepoTags": ["images.invalid/web:1", "images.invalid/orders:1", "images.invalid/stock:1",
+   "images.invalid/init:1", "images.invalid/sidecar:1", "images.invalid/worker:1"], "Layers": ["layer.tar"] }]
 END
 tar --create --file images.tar --directory image layer.tar pause.json task.json web.json manifest.json

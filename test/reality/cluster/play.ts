@@ -15,7 +15,7 @@ import { kindsOf } from '../../../lab/story/story-kinds.ts';
 import { parseMs, parseRate } from '../../../lab/story/value-formats.ts';
 import type { Pod, Service } from '../../../protocol/objects.ts';
 import { outputOf } from './machines.ts';
-import { PodHistory } from './pod-history.ts';
+import { PodHistory, type WatchedChange } from './pod-history.ts';
 import { clientAddresses, type RealCluster } from './real-cluster.ts';
 import type { PlayedRun } from './stories.ts';
 
@@ -36,19 +36,38 @@ const settleMs = 4500;
  * Plays a story, and leaves the cluster empty. Of its `cluster`, only the taints of the nodes are used. A story with
  * traffic waits until all is ready, and then its clock is set to shortly before the traffic begins.
  */
-export async function play(cluster: RealCluster, { story, manifests }: PreparedStory): Promise<RealRun> {
-  refuseAny(Object.fromEntries(Object.entries(story).filter(([field]) => !playedFields.includes(field))));
-  const { traffic = [] } = story;
+export async function play(cluster: RealCluster, prepared: PreparedStory): Promise<RealRun> {
+  const { story } = prepared;
   const groups = typeof story.cluster?.nodes === 'object' ? story.cluster.nodes : [];
   for (const [i, { taints = null }] of groups.flatMap((group) => Array(group.count).fill(group)).entries())
     await patchObject(cluster, `node/node-${i + 1}`, { spec: { taints, unschedulable: null } });
+  const run = await playBesideOthers(cluster, prepared);
+  await removePods(cluster);
+  return run;
+}
 
+/** Deletes all pods, and waits until they are gone. */
+export async function removePods(cluster: RealCluster): Promise<void> {
+  await cluster.kubectl(['delete', 'pods', '--all', '--ignore-not-found', '--now', '--wait=false']);
+  await cluster.until('all pods are gone', () => cluster.all('pods').length === 0);
+}
+
+/** Plays a story on the nodes as they are, and then deletes only its own objects. */
+export async function playBesideOthers(
+  cluster: RealCluster,
+  prepared: PreparedStory,
+  secondDeletionMs?: number,
+): Promise<RealRun> {
+  const { story, manifests } = prepared;
+  refuseAny(Object.fromEntries(Object.entries(story).filter(([field]) => !playedFields.includes(field))));
+  const { traffic = [] } = story;
   const applied: AppliedObjects = new Map();
   for (const { kind, object } of manifests.first)
     noteApplied(applied, { kind, namespace: object.metadata.namespace ?? 'default', name: object.metadata.name });
-  const history = new PodHistory();
+  const history = new PodHistory(prepared);
   let startMs = Date.now();
-  cluster.onChange = (resource, object) => history.handleChange(resource, object, Date.now() - startMs);
+  const listener = (change: WatchedChange) => history.handleChange(change, Date.now() - startMs);
+  cluster.listeners.add(listener);
   // Conditions on objects and Events need no more of a run than this.
   const events = { countOf: ({ reason }) => history.countOf(reason), latest: (_) => undefined } as RunContext['events'];
   const base: Partial<RunContext> = { applied, events, names: new Map(), chosen: new Map(), kinds: kindsOf([]) };
@@ -73,20 +92,24 @@ export async function play(cluster: RealCluster, { story, manifests }: PreparedS
       await act(cluster, look() as RunContext, action, faults);
     }
   };
+  const deleteAgain = async () => {
+    if (secondDeletionMs === undefined) return;
+    await cluster.until('the pod is deleted', () => history.deletedMs !== undefined);
+    await pause(secondDeletionMs);
+    await cluster.kubectl(['delete', 'pod', history.podName, '--ignore-not-found', '--now', '--wait=false']);
+  };
   const ended = playSteps();
   const flows = traffic.map(async ({ name, from = '0s', ...plan }, i) => {
     await reach(from);
     return [name, await countFailures(cluster, plan, clientAddresses[i], ended)] as const;
   });
-  const [failed] = await Promise.all([Promise.all(flows), ended]);
-  cluster.onChange = () => {};
+  const [failed] = await Promise.all([Promise.all(flows), ended, deleteAgain()]);
+  cluster.listeners.delete(listener);
   await Promise.all(faults);
   const pods = (cluster.all('pods') as Pod[]).filter(({ metadata }) => traffic.length > 0 && !first.has(metadata.uid));
   const launchMs = await Promise.all(pods.map((pod) => launchMsOf(cluster, pod)));
 
   await cluster.kubectl(['delete', '--filename=-', '--ignore-not-found', '--wait=false'], list);
-  await cluster.kubectl(['delete', 'pods', '--all', '--ignore-not-found', '--now', '--wait=false']);
-  await cluster.until('all pods are gone', () => cluster.all('pods').length === 0);
   return { failed: Object.fromEntries(failed), history: history.entries, launchMs, load: Number(loadavg()[0]) };
 }
 

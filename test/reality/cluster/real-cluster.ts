@@ -10,6 +10,7 @@ import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { keyOf } from '../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject, Node, Pod } from '../../../protocol/objects.ts';
 import { type NamespaceMachine, outputOf, toolsFolder } from './machines.ts';
+import type { WatchedChange } from './pod-history.ts';
 
 /** The control plane, the clients, and three nodes. */
 export const machineCount = 5;
@@ -50,7 +51,7 @@ export class RealCluster implements ObjectSource {
   /** When each object was first reported, by its uid. */
   readonly createdMs = new Map<string | undefined, number>();
   /** Called with each change that a watch reports. */
-  onChange: (resource: string, object: KubernetesObject | undefined) => void = () => {};
+  readonly listeners = new Set<(change: WatchedChange) => void>();
   /** The kubeconfig of a second administrator, whose requests are in the audit log. */
   auditedConfig: object = {};
   /** The daemons, by the pid of their machine and their program. */
@@ -164,9 +165,11 @@ export class RealCluster implements ObjectSource {
         const { type, object } = change;
         const { namespace = '', name, uid } = object.metadata;
         if (!this.createdMs.has(uid)) this.createdMs.set(uid, Date.now());
-        if (type === 'DELETED') objects.delete(keyOf(namespace, name));
-        else objects.set(keyOf(namespace, name), object);
-        this.onChange(resource, type === 'DELETED' ? undefined : object);
+        const key = keyOf(namespace, name);
+        if (type === 'DELETED') objects.delete(key);
+        else objects.set(key, object);
+        const now = objects.get(key);
+        for (const listener of this.listeners) listener({ resource, key, now });
       })
       .on('close', () => {
         this.#failure ??= new Error(`the watch of ${resource} has ended`);

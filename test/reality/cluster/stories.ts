@@ -2,11 +2,16 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { runOnce } from '../../../lab/runs/trial/run-once.ts';
+import { externalMachine } from '../../../cluster/cluster-part.ts';
 import { loadStory } from '../../../lab/story/load-story.ts';
 import { parseStory } from '../../../lab/story/parse-story.ts';
+import { newRun } from '../../../lab/story/play/play-story.ts';
+import type { RunContext } from '../../../lab/story/play/run-context.ts';
+import { combineObservers, type RunObserver } from '../../../lab/story/play/run-observer.ts';
 import type { PreparedStory } from '../../../lab/story/prepared-story.ts';
 import { choiceOf } from '../../../lab/story/variant-choice.ts';
+import type { ObjectDelete } from '../../../protocol/messages/api.ts';
+import { clientAddress } from '../../../protocol/subjects.ts';
 import { silentReporter } from '../simulated.ts';
 import { type HistoryEntry, PodHistory } from './pod-history.ts';
 
@@ -15,6 +20,8 @@ export interface ClusterStory {
   readonly name: string;
   /** `launchMs` is the time from a pod's creation to the start of its program. */
   load(seed?: number, launchMs?: number): PreparedStory;
+  /** The time from the deletion of its pod to a `kubectl delete --now`, for which stories have no step. */
+  readonly secondDeletionMs?: number;
 }
 
 /** What one run has shown on either side. */
@@ -74,12 +81,30 @@ export function storyOf(name: string, { nodes, programs, ...rest }: StoryParts):
 }
 
 /** Plays a story in Troupe. */
-export function simulateCluster(story: PreparedStory): PlayedRun {
-  const history = new PodHistory();
-  const { outcome, error } = runOnce(story, silentReporter, { isWatched: false, observers: [history.observe()] });
-  if (outcome === undefined) throw error;
+export function simulateCluster(story: PreparedStory, secondDeletionMs = Infinity): PlayedRun {
+  const history = new PodHistory(story);
+  let isDeletedAgain = false;
+  const secondDeletion: RunObserver = {
+    begin: () => ({}),
+    afterEvent: (engine) => {
+      const dueMs = (history.deletedMs ?? Infinity) + secondDeletionMs;
+      if (isDeletedAgain || engine.now() - engine.epochMs < dueMs) return;
+      isDeletedAgain = true;
+      deleteNow(run.context, history.podName);
+    },
+  };
+  const run = newRun(story, silentReporter, combineObservers([history.observe(), secondDeletion]));
+  const outcome = run.playToEnd();
   if (outcome.stop !== undefined) throw new Error(outcome.stop.what);
   const failed: PlayedRun['failed'] = {};
   for (const { name, measured } of outcome.traffic) failed[name] = (failed[name] ?? 0) + measured.failed;
   return { failed, history: history.entries };
+}
+
+/** Sends the request of `kubectl delete --now`. An observer cannot wait for the reply, as the story's kubectl would. */
+function deleteNow({ engine, cluster }: RunContext, name: string): void {
+  const address = clientAddress(cluster.spec.name, 'second-user');
+  const user = engine.addExternalActor(address, undefined, { machine: externalMachine });
+  const body = { resource: 'pods', namespace: 'default', name, options: { gracePeriodSeconds: 1 } };
+  user.request<ObjectDelete>(cluster.apiserver, 'object.delete', body, { deadlineMs: 60_000 });
 }

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -44,14 +45,24 @@ func main() {
 	}
 }
 
-// serve listens after STARTUP. It answers after LATENCY on average, and after a call to NEXT_URL if there is one.
+// serve listens on PORT after STARTUP. It answers after LATENCY on average, and after a call to NEXT_URL if there is one.
 // ON_SIGTERM is finish, exit or ignore. Its log is the time of its start, which the API has only in whole seconds.
+// Finishing takes SHUTDOWN, if that is set. With a DURATION, it exits by itself with EXIT_CODE.
 func serve(terminated context.Context) {
 	fmt.Println(time.Now().UnixMilli())
+	if os.Getenv("DURATION") != "" {
+		code, err := strconv.Atoi(os.Getenv("EXIT_CODE"))
+		must(err)
+		time.AfterFunc(duration("DURATION"), func() { os.Exit(code) })
+	}
 	latency := float64(duration("LATENCY"))
 	next := resolve(os.Getenv("NEXT_URL"))
 	client := newClient(os.Getenv("CLIENT") == "go", time.Second, "")
-	server := &http.Server{Addr: ":8080", Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	port := os.Getenv("PORT")
+	if port == "" {
+		port = "8080"
+	}
+	server := &http.Server{Addr: ":" + port, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.UserAgent(), "kube-probe") {
 			return
 		}
@@ -69,6 +80,9 @@ func serve(terminated context.Context) {
 		time.Sleep(time.Hour)
 	}
 	must(server.Shutdown(context.Background()))
+	if os.Getenv("SHUTDOWN") != "" {
+		time.Sleep(duration("SHUTDOWN"))
+	}
 }
 
 // resolve finds the Service of http://NAME/ in the kubelet's variables, since the cluster has no DNS.

@@ -1,6 +1,7 @@
 /** How containers that were still waiting show in the status of a pod that is deleted, or has ended. */
 
-import type { ContainerStatus, PodStatus } from '../../../../protocol/objects.ts';
+import { isSidecar } from '../../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
+import type { ContainerStatus, PodSpec, PodStatus } from '../../../../protocol/objects.ts';
 
 const lost = {
   exitCode: 137,
@@ -15,13 +16,12 @@ export function withoutBackOff(status: ContainerStatus): ContainerStatus {
 }
 
 /** Marks the containers that had their turn and show no exit as lost, as the status manager's `TerminatePod` does. */
-export function endContainers(status: PodStatus): PodStatus {
+export function endContainers(status: PodStatus, spec: PodSpec, before: PodStatus = {}): PodStatus {
   const inits = status.initContainerStatuses;
   const { containerStatuses = [], ephemeralContainerStatuses } = status;
   const ended = { ...status };
-  // By now only an init container that has succeeded is ready, and no sidecar.
-  const isInitialized = inits?.at(-1)?.ready ?? true;
-  if (isInitialized || containerStatuses.some(hasRun)) ended.containerStatuses = containerStatuses.map(asEnded);
+  if (wasInitialized(spec, before) || containerStatuses.some(hasRun))
+    ended.containerStatuses = containerStatuses.map(asEnded);
   if (inits !== undefined) {
     const last = Math.max(0, inits.findLastIndex(hasRun));
     ended.initContainerStatuses = inits.map((one, i) => (i <= last ? asEnded(one) : one));
@@ -29,6 +29,15 @@ export function endContainers(status: PodStatus): PodStatus {
   if (ephemeralContainerStatuses !== undefined)
     ended.ephemeralContainerStatuses = ephemeralContainerStatuses.map(asEnded);
   return ended;
+}
+
+/** As `hasPodInitialized`, which reads the status from before the containers were stopped. */
+function wasInitialized({ initContainers }: PodSpec, before: PodStatus): boolean {
+  const last = initContainers?.at(-1);
+  if (last === undefined || before.containerStatuses?.some(hasRun)) return true;
+  if (before.phase === 'Failed') return false;
+  const status = before.initContainerStatuses?.at(-1);
+  return (isSidecar(last) ? status?.started : status?.ready) === true;
 }
 
 function hasRun({ state, lastState }: ContainerStatus): boolean {

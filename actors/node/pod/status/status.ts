@@ -74,7 +74,7 @@ export function composeStatus(facts: StatusFacts): PodStatus {
     if (pod.spec.resources.requests !== undefined) composed.allocatedResources = pod.spec.resources.requests;
   }
   if (facts.qosClass !== undefined) composed.qosClass = facts.qosClass;
-  return isTerminal ? endContainers(composed) : composed;
+  return isTerminal ? endContainers(composed, pod.spec, before) : composed;
 }
 
 /** Returns the phase that the conditions follow, from that of the containers (`generateAPIPodStatus`). */

@@ -142,8 +142,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         recordKilled: (self, { body }: SignalSend) =>
           life.recordExit(self, { exitCode: 137, reason: body.reason ?? 'Error', message: '' }),
         recordTerminated: (self) => life.recordExit(self, unfinishedExit),
-        recordStopped: (self) =>
-          life.recordExit(self, Number.isFinite(self.state.plan?.endsAfterMs) ? unfinishedExit : stoppedExit),
+        recordStopped: (self) => life.recordExit(self, failsWhenStopped(self) ? unfinishedExit : stoppedExit),
         recordPortRefused: (self, { body }: PortRefused) => {
           life.recordExit(self, { exitCode: 1, reason: 'Error', message: body.message });
         },
@@ -191,6 +190,12 @@ function isTerm(self: AppContainerSelf, event: SignalSend, behaviour: SigtermBeh
   const { handlesTerm = false, term, workload } = self.state.plan ?? {};
   if ((workload?.onSigterm ?? 'finish') !== behaviour) return false;
   return isMine(self, event) && event.body.signal === 'SIGTERM' && handlesTerm && term !== 'ignored';
+}
+
+/** Returns whether SIGTERM cuts a task short. That is a failure, unless its description says that it handles the signal. */
+function failsWhenStopped({ state: { plan } }: AppContainerSelf): boolean {
+  if (plan === undefined || plan.workload.onSigterm === 'finish') return false;
+  return Number.isFinite(plan.endsAfterMs) || plan.workload.taskCpuMs !== undefined;
 }
 
 function catchesTerm(kernel: Kernel): boolean {

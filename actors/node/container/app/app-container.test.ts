@@ -155,12 +155,22 @@ describe('an app container', () => {
     expect(s.takeOne('process.inspected').body).toMatchObject(ended);
   });
 
-  test('reports an error if it is stopped before its work is done', () => {
-    const s = set({}, { exitAfterMs: 60_000 });
+  test.each([
+    [{ exitAfterMs: 60_000 }, 143],
+    [{ taskMs: 60_000 }, 143],
+    [{ taskCpuMs: 60_000 }, 143],
+    [{ exitAfterMs: 60_000, exitCode: 1, onSigterm: 'finish' }, 0],
+    [{ taskMs: 60_000, onSigterm: 'finish' }, 0],
+    [{ taskCpuMs: 60_000, onSigterm: 'finish' }, 0],
+  ] as const)('with %j exits with %i if it is stopped before its work is done', (program, exitCode) => {
+    const s = set({ isTask: true }, program);
     s.ask<ProcessStart>('process.start', { containerId: 'id1' });
     s.ask<SignalSend>('signal.send', { containerId: 'id1', signal: 'SIGTERM' });
     s.advance(2000);
-    expect(s.takeOne('process.exited').body).toMatchObject({ exitCode: 143, reason: 'Error' });
+    expect(s.takeOne('process.exited').body).toMatchObject({
+      exitCode,
+      reason: exitCode === 0 ? 'Completed' : 'Error',
+    });
   });
 
   test('ignores signals for an earlier container of the same name', () => {

@@ -115,9 +115,18 @@ export const resourceQuotaReconciler: Reconciler<QuotaCache, typeof flags> = {
 
 /** The changes that can reduce the usage. For other resources, only deletions matter. */
 const changeFilters: Readonly<Record<string, ChangeFilter>> = {
-  pods: { fields: ['status.phase', 'spec.containers', 'spec.initContainers', 'spec.resources'] },
+  pods: {
+    fields: ['status.phase', 'spec.containers', 'spec.initContainers', 'spec.resources', 'spec.activeDeadlineSeconds'],
+  },
   services: { fields: ['spec.type', 'spec.ports'] },
-  persistentvolumeclaims: { fields: ['spec.resources'] },
+  persistentvolumeclaims: {
+    fields: [
+      'spec.resources',
+      'spec.volumeAttributesClassName',
+      'status.currentVolumeAttributesClassName',
+      'status.modifyVolumeStatus.targetVolumeAttributesClassName',
+    ],
+  },
 };
 const deletionsOnly: ChangeFilter = { fields: [] };
 
@@ -157,7 +166,10 @@ function releasesQuota(resource: string, { type, object, old }: ObjectDelta): bo
   if (type !== 'MODIFIED') return type === 'DELETED';
   if (resource !== 'pods') return resource in changeFilters;
   if (old === undefined) return false;
-  const [now, before] = [object as Pod, old as Pod];
+  const now = object as Pod;
+  const before = old as Pod;
+  // Its first deadline moves a pod into the scope Terminating.
+  if (before.spec.activeDeadlineSeconds === undefined && now.spec.activeDeadlineSeconds !== undefined) return true;
   const isResized = (['requests', 'limits'] as const).some(
     (which) => !deepEqual(sumPodResources(now.spec, which), sumPodResources(before.spec, which)),
   );

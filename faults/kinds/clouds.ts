@@ -24,7 +24,7 @@ export const cloudFaults = {
   }),
 
   failCloud: defineFault({
-    says: 'Makes the cloud API fail: no machine or disk can be created or changed. Running machines are not affected.',
+    says: 'Makes the cloud API fail: no machine, disk or load balancer can be created or changed. Running machines are not affected.',
     aim: 'the cloud',
     parameters: {
       share: { format: 'share', says: 'The share of calls that fail; all by default.', example: '80%' },
@@ -55,7 +55,7 @@ export const cloudFaults = {
   }),
 
   slowCloud: defineFault({
-    says: 'Slows the cloud API: creating machines and changing disks takes longer.',
+    says: 'Slows the cloud API: creating machines and changing disks or load balancers takes longer.',
     aim: 'the cloud',
     parameters: { by: { format: 'span', says: 'How much longer.', isNeeded: true, example: '5m' } },
     examples: ['slow-cloud --by 5m --for 1h', 'slow-cloud zone-a --by 90s --for 30m'],

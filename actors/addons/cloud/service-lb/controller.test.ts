@@ -12,7 +12,20 @@ import {
   describeCalls,
   testController,
 } from '../../../control-plane/controller-manager/testing/stage.ts';
-import { serviceBalancerReconciler as rule } from './controller.ts';
+import { serviceBalancerReconciler } from './controller.ts';
+
+/** The controller with a cloud that agrees at once. `test/scenarios/refused-balancers.test.ts` has one that does not. */
+const rule: typeof serviceBalancerReconciler = {
+  ...serviceBalancerReconciler,
+  stages: Object.fromEntries(
+    Object.entries(serviceBalancerReconciler.stages).map(([name, stage]) => {
+      if (!['ensuring', 'deleting', 'updating'].includes(name)) return [name, stage];
+      const after: typeof stage.after = (self, data, _answers, key) =>
+        stage.after(self, data, [{ object: service() }], key);
+      return [name, { next: stage.next, after }];
+    }),
+  ),
+};
 
 const balanced = (name = 'web', spec: object = {}) =>
   service({ meta: { name, uid: name }, spec: { type: 'LoadBalancer', ...spec } });

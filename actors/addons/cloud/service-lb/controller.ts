@@ -31,6 +31,7 @@ import {
 } from '../../../control-plane/controller-manager/controller/reconciler.ts';
 import { type StageTable, stagesOf } from '../../../control-plane/controller-manager/controller/stages.ts';
 import {
+  type ApiCall,
   type ApiResult,
   failSync,
   finishSync,
@@ -71,6 +72,10 @@ type BalancerSelf = ControllerSelf<BalancerCache>;
 interface Stages {
   /** Adds the finalizer. */
   protecting: Service;
+  /** These wait until the cloud agrees to make or change a load balancer, to delete it, or to change the nodes of all. */
+  ensuring: Service;
+  deleting: Service;
+  updating: undefined;
   /** Removes the finalizer. */
   releasing: Service;
   /** Writes the address into the status, or removes it. */
@@ -86,36 +91,62 @@ const nodesDelayMs = 1000;
 
 const stages: StageTable<BalancerCache, Stages> = {
   begin: stage({
-    next: ['protecting', 'releasing', 'publishing'],
+    next: ['protecting', 'ensuring', 'deleting', 'updating', 'releasing', 'publishing'],
     after(self, key) {
       const { services, balancers } = self.state.known;
-      if (key === nodesKey) return updateHosts(self);
+      if (key === nodesKey) return outdatedBalancers(self).length === 0 ? finishSync : enter('updating', undefined);
       const service = services.objects.get(key);
       if (service === undefined) {
         // Somebody has removed the finalizer.
         const left = balancers.get(key)?.service;
-        if (left === undefined) return finishSync;
-        deleteBalancer(self, left, key);
-        recordDeleted(self, left);
-        return finishSync;
+        return left === undefined ? finishSync : beginDeletion(self, left);
       }
       if (!wantsBalancer(service) || needsCleanup(service)) {
-        if (balancers.has(key) || addressesOf(service).length > 0) deleteBalancer(self, service, key);
-        return hasFinalizer(service) ? enter('releasing', service) : endCleanup(self, service);
+        const hasBalancer = balancers.has(key) || addressesOf(service).length > 0;
+        return hasBalancer ? beginDeletion(self, service) : release(self, service);
       }
       recordObjectEvent(self, service, 'Normal', 'EnsuringLoadBalancer', 'Ensuring load balancer');
-      return hasFinalizer(service) ? ensureBalancer(self, service, key) : enter('protecting', service);
+      return hasFinalizer(service) ? enter('ensuring', service) : enter('protecting', service);
     },
   }),
 
   protecting: stage({
-    next: ['publishing'],
+    next: ['ensuring'],
     calls: (_self, service) => [
       patchCall('services', service, { metadata: { finalizers: [cleanupFinalizer] } }, 'status'),
     ],
-    after: (self, service, [answer], key) =>
-      failureIn(self, service, answer, 'failed to add load balancer cleanup finalizer') ??
-      ensureBalancer(self, service, key),
+    after: (self, service, [answer]) =>
+      failureIn(self, service, answer, 'failed to add load balancer cleanup finalizer') ?? enter('ensuring', service),
+  }),
+
+  ensuring: stage({
+    next: ['publishing'],
+    calls: askCloud,
+    after(self, service, [answer], key) {
+      // A slow call can outlast its Service, whose deletion has queued nothing.
+      if (!self.state.known.services.objects.has(key)) return finishSync;
+      return failureIn(self, service, answer, 'failed to ensure load balancer') ?? ensureBalancer(self, service, key);
+    },
+  }),
+
+  deleting: stage({
+    next: ['releasing', 'publishing'],
+    calls: askCloud,
+    after(self, service, [answer], key) {
+      const failure = failureIn(self, service, answer, 'failed to delete load balancer');
+      if (failure !== undefined) return failure;
+      deleteBalancer(self, key);
+      if (self.state.known.services.objects.get(key)?.metadata.uid === service.metadata.uid)
+        return release(self, service);
+      recordDeleted(self, service);
+      return finishSync;
+    },
+  }),
+
+  updating: stage({
+    calls: askCloud,
+    after: (self, _data, [{ refusal }]) =>
+      refusal === undefined ? updateHosts(self) : failUpdate(self, refusal.message ?? ''),
   }),
 
   releasing: stage({
@@ -165,6 +196,11 @@ export const serviceBalancerReconciler: Reconciler<BalancerCache, typeof flags> 
   onLostMessage: handleRefusal,
   stages,
 };
+
+/** A load balancer belongs to the region, so the call names no zone. */
+function askCloud(): [ApiCall] {
+  return [{ type: 'cloud.call', body: {} }];
+}
 
 function handleChange(self: BalancerSelf, resource: string, change: ObjectDelta): void {
   const { known, queue } = self.state;
@@ -259,7 +295,7 @@ function setBalancer(self: BalancerSelf, key: string, balancer: Balancer): void 
   self.send<ControllersNeeded>(manager, 'controllers.needed', 'pods behind load balancers');
 }
 
-/** Syncs a Service again later, since the cloud refused the controller manager. Its load balancer stays as it was. */
+/** Syncs a Service again later, since the cloud agreed to a change and then refused the connection. Its load balancer stays as it was. */
 function handleRefusal(self: BalancerSelf, { body }: SendFailed): void {
   const { known, queue } = self.state;
   const key = (body.body as BalancerSet['body']).service;
@@ -275,10 +311,18 @@ function handleRefusal(self: BalancerSelf, { body }: SendFailed): void {
   addAfter(queue, key, Math.min(retryMsMin * 2 ** refusals, retryMsMax), self.monotonic());
 }
 
-function deleteBalancer(self: BalancerSelf, service: Service, key: string): void {
+function beginDeletion(self: BalancerSelf, service: Service) {
   recordObjectEvent(self, service, 'Normal', 'DeletingLoadBalancer', 'Deleting load balancer');
+  return enter('deleting', service);
+}
+
+function deleteBalancer(self: BalancerSelf, key: string): void {
   self.state.known.balancers.delete(key);
   self.send<BalancerDelete>(cloudSubject(clusterOf(self.address)), 'balancer.delete', { service: key }, inOrder);
+}
+
+function release(self: BalancerSelf, service: Service) {
+  return hasFinalizer(service) ? enter('releasing', service) : endCleanup(self, service);
 }
 
 function endCleanup(self: BalancerSelf, service: Service) {
@@ -290,14 +334,29 @@ function recordDeleted(self: BalancerSelf, service: Service): void {
   recordObjectEvent(self, service, 'Normal', 'DeletedLoadBalancer', 'Deleted load balancer');
 }
 
-/** Changes the nodes behind all load balancers. */
-function updateHosts(self: BalancerSelf): SyncEnd {
+/** Returns the load balancers whose nodes have changed, as they should be. */
+function outdatedBalancers(self: BalancerSelf): Balancer[] {
   const { nodes, balancers } = self.state.known;
   const hosts = hostsOf(nodes.objects.values(), leavesCordoned(self));
-  for (const [key, balancer] of balancers) {
-    if (deepEqual([...balancer.hosts].sort(), [...hosts].sort())) continue;
-    setBalancer(self, key, { ...balancer, hosts });
-    const { service } = balancer;
+  return [...balancers.values()]
+    .filter((balancer) => !deepEqual([...balancer.hosts].sort(), [...hosts].sort()))
+    .map((balancer) => ({ ...balancer, hosts }));
+}
+
+function failUpdate(self: BalancerSelf, error: string): SyncEnd {
+  for (const { service, hosts } of outdatedBalancers(self)) {
+    const names = [...hosts.keys()].slice(0, 20).join(' ');
+    const message = `Error updating load balancer with new hosts [${names}] [node names limited, total number of nodes: ${hosts.size}], error: ${error}`;
+    recordObjectEvent(self, service, 'Warning', 'UpdateLoadBalancerFailed', message);
+  }
+  return failSync(error);
+}
+
+/** Changes the nodes behind all load balancers. */
+function updateHosts(self: BalancerSelf): SyncEnd {
+  for (const balancer of outdatedBalancers(self)) {
+    const { service, hosts } = balancer;
+    setBalancer(self, objectKey(service), balancer);
     if (hosts.size === 0) recordNoHosts(self, service);
     else recordObjectEvent(self, service, 'Normal', 'UpdatedLoadBalancer', 'Updated load balancer with new hosts');
   }

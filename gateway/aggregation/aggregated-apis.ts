@@ -3,17 +3,18 @@
  * checked again and again, and its resources appear in discovery while it is available.
  */
 
+import { hasCondition } from '../../protocol/kubernetes/conditions.ts';
+import type { APIService } from '../../protocol/kubernetes/kinds/apiregistration/api-service.ts';
+import { hasServerFailed, withAvailability } from '../../protocol/kubernetes/kinds/apiregistration/availability.ts';
 import type { ObjectPatch, Requester } from '../../protocol/messages/api.ts';
 import type { ServedResource } from '../../protocol/rest/discovery/served-resource.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
-import { toRfc3339 } from '../../protocol/time.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Reflector } from '../cluster/reflector.ts';
 import type { PacketClient } from '../connect/packets.ts';
 import { responseBody } from '../connect/response-body.ts';
 import { contentOf } from '../http/content.ts';
 import type { RestMapper, ServedKind } from '../kinds/served-kinds.ts';
-import type { APIService } from './api-service.ts';
 import { type Availability, aggregator, checkAvailability, documentTimeoutMs } from './availability.ts';
 import { resourcesIn } from './discovered-resources.ts';
 import { ExtensionServers } from './extension-server.ts';
@@ -75,7 +76,9 @@ export class AggregatedApis {
       return;
     }
     if (known !== undefined) {
-      const isSame = JSON.stringify(known.apiService.spec) === JSON.stringify(apiService.spec);
+      const isSame =
+        JSON.stringify(known.apiService.spec) === JSON.stringify(apiService.spec) &&
+        hasEndpoint(known.apiService) === hasEndpoint(apiService);
       known.apiService = apiService;
       // The change can be the condition that was written here.
       if (isSame) return;
@@ -88,10 +91,11 @@ export class AggregatedApis {
 
   async #check(api: AggregatedApi): Promise<void> {
     const { apiService } = api;
+    if (!hasEndpoint(apiService)) return;
     const availability = await checkAvailability(this.#client, this.#apiserver, this.#servers, apiService);
     if (this.#isStopped || this.#apis.get(apiService.metadata.name) !== api) return;
     const isAvailable = availability.condition.status === 'True';
-    await this.#writeCondition(api.apiService, availability);
+    await this.#writeCondition(apiService, availability);
     if (isAvailable) {
       const resources = resourcesIn(availability.discovery, apiService);
       if (resources.length > 0)
@@ -114,18 +118,17 @@ export class AggregatedApis {
     return typeof response !== 'string' && response.status === 200 ? response.content : undefined;
   }
 
-  async #writeCondition({ metadata, status }: APIService, { condition }: Availability): Promise<void> {
-    const { conditions = [] } = status ?? {};
-    const before = conditions.find(({ type }) => type === 'Available');
-    if (before?.status === condition.status && before.message === condition.message) return;
-    const isSame = before?.status === condition.status;
-    const lastTransitionTime = isSame ? before?.lastTransitionTime : toRfc3339(this.#client.now());
+  async #writeCondition(apiService: APIService, { condition }: Availability): Promise<void> {
+    const updated = withAvailability(apiService, condition, this.#client.now());
+    if (updated === undefined) return;
+    const { metadata, status } = updated;
     await this.#client.request<ObjectPatch>(this.#apiserver, 'object.patch', {
       resource,
       name: metadata.name,
       subresource: 'status',
       patchType: 'merge',
-      patch: { status: { conditions: [{ ...condition, lastTransitionTime }] } },
+      // With the version, a late result does not overwrite what the API server has found meanwhile.
+      patch: { metadata: { resourceVersion: metadata.resourceVersion }, status },
     });
   }
 
@@ -155,6 +158,11 @@ export class AggregatedApis {
     }
     return { status: 503, headers: { 'content-type': 'text/plain; charset=utf-8' }, body: 'service unavailable\n' };
   }
+}
+
+/** Returns whether the API server has found a server behind the Service. */
+function hasEndpoint(apiService: APIService): boolean {
+  return hasCondition(apiService, 'Available') || hasServerFailed(apiService);
 }
 
 function withSchema(resource: ServedResource, schemas: ServerSchemas | undefined): ServedResource {

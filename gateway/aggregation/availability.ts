@@ -1,10 +1,15 @@
-/** Whether the server behind an APIService can be used (kube-aggregator's `remote_available_controller.go`). */
+/** Whether the server behind an APIService sends its discovery document. The API server has checked its Service. */
 
-import { isEndpointReady, serviceNameLabel } from '../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
-import type { ObjectGet, ObjectList, RequestSucceeded } from '../../protocol/messages/api.ts';
-import type { EndpointSlice, KubernetesObject, Service } from '../../protocol/objects.ts';
+import type { APIService } from '../../protocol/kubernetes/kinds/apiregistration/api-service.ts';
+import {
+  type AvailableCondition,
+  discoveryUrl,
+  failedDiscovery,
+  passedChecks,
+} from '../../protocol/kubernetes/kinds/apiregistration/availability.ts';
+import type { ObjectGet, RequestSucceeded } from '../../protocol/messages/api.ts';
+import type { Service } from '../../protocol/objects.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import type { APIService, AvailableCondition } from './api-service.ts';
 import type { ExtensionServers } from './extension-server.ts';
 
 /** How long the aggregator waits for a document of a server. */
@@ -18,57 +23,32 @@ export interface Availability {
   readonly discovery: string;
 }
 
-/** Checks the Service of an APIService, its endpoints, and the discovery document of the server. */
+/** Asks the server of an APIService for its discovery document. */
 export async function checkAvailability(
   client: ClusterClient,
   apiserver: string,
   servers: ExtensionServers,
   apiService: APIService,
 ): Promise<Availability> {
-  const { group = '', version = '', service: { namespace = '', name = '', port = 443 } = {} } = apiService.spec ?? {};
-  const problem = await findServiceProblem(client, apiserver, { namespace, name, port });
-  if (problem !== undefined) return { condition: { type: 'Available', status: 'False', ...problem }, discovery: '' };
+  // The gateway cannot reach such a server, which must not make it unavailable for the cluster.
+  if (await isExternalName(client, apiserver, apiService)) return { condition: passedChecks, discovery: '' };
+  const { group = '', version = '' } = apiService.spec ?? {};
   const path = `/apis/${group}/${version}`;
   const request = { method: 'GET', path, headers: { accept: 'application/json' }, content: '' };
   const response = await servers.send(apiService, aggregator, request, documentTimeoutMs);
-  const url = `https://${name}.${namespace}.svc:${port}${path}`;
+  const url = discoveryUrl(apiService);
   const isGood = typeof response !== 'string' && response.status >= 200 && response.status < 300;
-  if (isGood) {
-    const passed = { type: 'Available', status: 'True', reason: 'Passed', message: 'all checks passed' } as const;
-    return { condition: passed, discovery: response.content ?? '' };
-  }
+  if (isGood) return { condition: passedChecks, discovery: response.content ?? '' };
   const reason =
     typeof response === 'string' ? `Get "${url}": ${response}` : `bad status from ${url}: ${response.status}`;
-  const message = `failing or missing response from ${url}: ${reason}`;
-  return { condition: { type: 'Available', status: 'False', reason: 'FailedDiscoveryCheck', message }, discovery: '' };
+  return { condition: failedDiscovery(url, reason), discovery: '' };
 }
 
-async function findServiceProblem(
-  client: ClusterClient,
-  apiserver: string,
-  { namespace, name, port }: { namespace: string; name: string; port: number },
-): Promise<{ reason: string; message: string } | undefined> {
-  const subject = `service/${name} in "${namespace}"`;
+async function isExternalName(client: ClusterClient, apiserver: string, { spec }: APIService): Promise<boolean> {
+  const { namespace = '', name = '' } = spec?.service ?? {};
   const found = await client.request<ObjectGet>(apiserver, 'object.get', { resource: 'services', namespace, name });
-  if (found.type !== 'request.succeeded') return { reason: 'ServiceNotFound', message: `${subject} is not present` };
-  const { spec } = (found as RequestSucceeded).body.object as Service;
-  const servicePort = spec.ports?.find((one) => one.port === port);
-  if (servicePort === undefined)
-    return { reason: 'ServicePortError', message: `${subject} is not listening on port ${port}` };
-  const labelSelector = `${serviceNameLabel}=${name}`;
-  const body = { resource: 'endpointslices.discovery.k8s.io', namespace, labelSelector };
-  const listed = await client.request<ObjectList>(apiserver, 'object.list', body);
-  const slices =
-    listed.type === 'request.succeeded'
-      ? ((listed as RequestSucceeded).body.object as KubernetesObject & { items: EndpointSlice[] }).items
-      : [];
-  if (slices.length === 0) return { reason: 'EndpointsNotFound', message: `cannot find endpointslices for ${subject}` };
-  const portName = servicePort.name ?? '';
-  const isServed = slices.some(
-    ({ endpoints = [], ports = [] }) =>
-      endpoints.some(isEndpointReady) && ports.some((one) => (one.name ?? '') === portName && one.port !== undefined),
+  return (
+    found.type === 'request.succeeded' &&
+    ((found as RequestSucceeded).body.object as Service).spec.type === 'ExternalName'
   );
-  if (isServed) return undefined;
-  const message = `endpointslices for ${subject} have no addresses with port name "${portName}"`;
-  return { reason: 'MissingEndpoints', message };
 }

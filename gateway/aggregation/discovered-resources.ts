@@ -1,9 +1,9 @@
 /** The resources in the discovery document of a server behind an APIService. */
 
+import type { APIService } from '../../protocol/kubernetes/kinds/apiregistration/api-service.ts';
 import type { Subresource } from '../../protocol/kubernetes/served-verbs.ts';
 import type { ServedResource } from '../../protocol/rest/discovery/served-resource.ts';
 import { anyResource } from '../kinds/served-kinds.ts';
-import type { APIService } from './api-service.ts';
 
 /** A resource in an APIResourceList. */
 interface APIResource {

@@ -1,12 +1,12 @@
 /** Requests to the server behind an APIService: through its Service and the network of the cluster. */
 
+import type { APIService } from '../../protocol/kubernetes/kinds/apiregistration/api-service.ts';
 import type { ObjectConnect, ObjectConnected, UserInfo } from '../../protocol/messages/api.ts';
 import type { HttpContent } from '../../protocol/messages/egress.ts';
 import { userHeaders } from '../../protocol/messages/user-headers.ts';
 import { clusterOf, nodeAddress } from '../../protocol/subjects.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { PacketClient, PacketReply } from '../connect/packets.ts';
-import type { APIService } from './api-service.ts';
 
 /** An HTTP request, without its host. */
 export interface ExtensionRequest extends HttpContent {

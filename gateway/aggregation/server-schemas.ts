@@ -2,8 +2,8 @@
 
 import { ownField } from '../../protocol/copy-object.ts';
 import { tryParseJson } from '../../protocol/json-object.ts';
+import type { APIService } from '../../protocol/kubernetes/kinds/apiregistration/api-service.ts';
 import type { JsonSchema } from '../../protocol/rest/discovery/json-schema.ts';
-import type { APIService } from './api-service.ts';
 
 /** Requests a path of the server. Returns undefined if that fails. */
 type ReadPath = (path: string) => Promise<string | undefined>;

@@ -1,6 +1,8 @@
 /** The metrics-server actor: scrapes the kubelets and answers requests for metrics. */
 
 import { defineActor, type Self } from '../../../protocol/actor.ts';
+import { reportOmission } from '../../../protocol/assumptions.ts';
+import { addedApiServices, isUnavailable } from '../../../protocol/kubernetes/kinds/apiregistration/availability.ts';
 import { FieldSelectorError, parseFieldSelector } from '../../../protocol/kubernetes/selectors/field-selectors.ts';
 import {
   matchEverything,
@@ -10,7 +12,12 @@ import {
 } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import { failure } from '../../../protocol/kubernetes/status.ts';
 import type { ObjectGet, ObjectList, RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
-import type { InformerChanged, InformerInput, InformerSynced } from '../../../protocol/messages/informer.ts';
+import type {
+  InformerChanged,
+  InformerInput,
+  InformerSynced,
+  ObjectDelta,
+} from '../../../protocol/messages/informer.ts';
 import type { NodeStats } from '../../../protocol/messages/streaming.ts';
 import type { KubernetesObject, Node, Pod, Status } from '../../../protocol/objects.ts';
 import { childAddress, clusterOf, nodeAddress } from '../../../protocol/subjects.ts';
@@ -46,11 +53,14 @@ export interface MetricsServerState {
   synced: Set<string>;
   /** The usage samples by node. */
   readings: Map<string, NodeUsageSamples>;
+  /** Whether the cluster has an APIService for metrics that is unavailable. */
+  isUnavailable?: boolean;
 }
 
 type MetricsServerSelf = Self<MetricsServerState, ReviewNote | StatsNote>;
 
-const watched = ['nodes', 'pods'];
+const watched = [{ resource: 'nodes' }, { resource: 'pods' }, addedApiServices];
+const apiServiceName = 'v1beta1.metrics.k8s.io';
 
 /** The server of metrics.k8s.io: it handles requests for `nodes.metrics.k8s.io` and `pods.metrics.k8s.io`. */
 export const metricsServer = defineActor({
@@ -66,14 +76,16 @@ export const metricsServer = defineActor({
   implementations: {
     actions: {
       watch: (self) => {
-        for (const resource of watched) {
-          const input: InformerInput = { resource, apiserver: self.state.input.apiserver };
-          self.spawn(childAddress(self.address, 'informer', resource), 'informer', input);
+        for (const selection of watched) {
+          const input: InformerInput = { ...selection, apiserver: self.state.input.apiserver };
+          self.spawn(childAddress(self.address, 'informer', selection.resource), 'informer', input);
         }
       },
-      handleChanges: ({ state }, { body }: InformerChanged) => {
+      handleChanges: (self, { body }: InformerChanged) => {
+        const { state } = self;
         if (body.resource === 'nodes') applyChanges(state.nodes, body.changes);
-        else applyChanges(state.pods, body.changes);
+        else if (body.resource === 'pods') applyChanges(state.pods, body.changes);
+        else for (const change of body.changes) followApiService(self, change);
       },
       recordSynced: ({ state }, { body }: InformerSynced) => {
         state.synced.add(body.resource);
@@ -93,11 +105,21 @@ export const metricsServer = defineActor({
     },
     guards: {
       isAwake: ({ state }) => state.input.isAwake,
-      isSynced: ({ state }) => watched.every((resource) => state.synced.has(resource)),
+      isUnavailable: ({ state }) => state.isUnavailable === true,
+      isSynced: ({ state }) => watched.every(({ resource }) => state.synced.has(resource)),
     },
     delays: { resolution: ({ state }) => state.input.config['metric-resolution'] },
   },
 });
+
+/** Where a cluster installs its own server of metrics, this one stands in for it, and is unavailable when that is. */
+function followApiService(self: MetricsServerSelf, { type, object }: ObjectDelta): void {
+  if (object.metadata.name !== apiServiceName) return;
+  self.state.isUnavailable = type !== 'DELETED' && isUnavailable(object);
+  if (type !== 'DELETED') return;
+  const text = `the built-in metrics server took over when the APIService ${apiServiceName} was deleted; a real cluster has no metrics without it`;
+  reportOmission(self, { name: 'webhooks', subject: 'metrics-server', text });
+}
 
 /** Replies to a request once all access reviews have passed. */
 function continueReview(self: MetricsServerSelf, review: PendingReviews): void {

@@ -6,6 +6,8 @@
  *
  * Scraping all kubelets all the time is expensive, so by default it starts with the first request.
  *
+ * It also answers 503 while an APIService for metrics.k8s.io is unavailable.
+ *
  * CPU usage is the difference of two samples, so a new container has no metrics before its second sample.
  */
 
@@ -39,7 +41,7 @@ export const machine = setup({
     'handleReview',
     'refuse',
   ),
-  guards: guards('isAwake', 'isSynced'),
+  guards: guards('isAwake', 'isSynced', 'isUnavailable'),
   delays: delays('resolution'),
 }).createMachine({
   id: 'metrics-server',
@@ -67,8 +69,8 @@ export const machine = setup({
       on: {
         // A kubelet that does not answer is asked again at the next scrape. Until then its last samples stay.
         'node.stats-given': { actions: 'handleStats' },
-        'object.get': { actions: 'review' },
-        'object.list': { actions: 'review' },
+        'object.get': [{ guard: 'isUnavailable', actions: 'refuse' }, { actions: 'review' }],
+        'object.list': [{ guard: 'isUnavailable', actions: 'refuse' }, { actions: 'review' }],
         'request.succeeded': { actions: 'handleReview' },
         'request.refused': { actions: 'handleReview' },
         'request.expired': { actions: 'handleReview' },

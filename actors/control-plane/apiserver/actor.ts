@@ -6,6 +6,7 @@ import type { ObjectCreate } from '../../../protocol/messages/api.ts';
 import { popExpired } from '../../client-go/deadline-heap.ts';
 import { answerDirectly } from '../../node/network/direct-server.ts';
 import { isToServer } from '../../node/network/packet.ts';
+import { updateAvailability } from './api-availability.ts';
 import { bootstrap, bootstrapNote, handleBootstrapReply } from './bootstrap/bootstrap.ts';
 import {
   grantServerLease,
@@ -95,6 +96,7 @@ function runDue(self: ApiServerSelf): void {
     else if (deadlineType === 'batch') sendBatch(self, cacheOf(self.state, id));
     else if (deadlineType === 'late') applyDelayedChanges(self);
     else if (deadlineType === 'define') enqueueDefinition(self, id);
+    else if (deadlineType === 'available') updateAvailability(self, id);
     else if (deadlineType === 'seat') timeOutSeat(self, Number(id));
     else if (deadlineType === 'seats') runSeated(self);
     else if (deadlineType === 'answer') timeOutAnswer(self, Number(id));

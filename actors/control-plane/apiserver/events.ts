@@ -34,6 +34,7 @@ export type ServerCallNote =
   | 'bootstrap'
   | 'presence'
   | 'definitions'
+  | 'availability'
   | 'follow'
   | 'compaction'
   | 'event-lease'

@@ -77,12 +77,10 @@ function findSimulatedServers(cluster: ClusterInventory): Omission[] {
   const effects: [string, string][] = [
     ...webhookResources.map((resource): [string, string] => [resource, 'allows everything and changes nothing']),
     [definitions, 'converts no field'],
-    [apiServices, 'serves no API'],
+    [apiServices, 'serves no API, and counts as available whenever it has a ready pod'],
   ];
   return effects.flatMap(([resource, effect]) =>
     cluster.objectsOf<Caller>(resource).flatMap((caller): Omission[] => {
-      // The cluster's own metrics-server answers for this group.
-      if (caller.metadata.name === 'v1beta1.metrics.k8s.io') return [];
       const { webhooks = [], spec } = caller;
       const clients = [
         ...webhooks.map(({ clientConfig }) => clientConfig),
@@ -91,7 +89,10 @@ function findSimulatedServers(cluster: ClusterInventory): Omission[] {
       ];
       if (!clients.some((client) => simulated.has(`${client?.service?.namespace}/${client?.service?.name}`))) return [];
       const subject = titleOf(caller);
-      return [{ name: 'webhooks', subject, text: `the server behind ${subject} is simulated: it ${effect}` }];
+      // The cluster's own metrics-server answers for this group.
+      const behaviour =
+        caller.metadata.name === 'v1beta1.metrics.k8s.io' ? 'serves metrics whenever it has a ready pod' : effect;
+      return [{ name: 'webhooks', subject, text: `the server behind ${subject} is simulated: it ${behaviour}` }];
     }),
   );
 }

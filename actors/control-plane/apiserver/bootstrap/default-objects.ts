@@ -6,6 +6,7 @@
 
 import { copyWith } from '../../../../protocol/copy-object.ts';
 import { localApiService } from '../../../../protocol/kubernetes/kinds/apiregistration/api-service.ts';
+import { addedApiServices } from '../../../../protocol/kubernetes/kinds/apiregistration/availability.ts';
 import {
   defaultFlowSchemas,
   defaultPriorityLevels,
@@ -16,10 +17,11 @@ import { defaultServiceCidr, type ServiceCIDR } from '../../../../protocol/kuber
 import { withMeta } from '../../../../protocol/kubernetes/meta.ts';
 import { apiVersionOf, resourceKinds } from '../../../../protocol/kubernetes/resources.ts';
 import { storageKey } from '../../../../protocol/kubernetes/storage/storage-keys.ts';
+import type { ObjectList } from '../../../../protocol/messages/api.ts';
 import type { KvOp } from '../../../../protocol/messages/etcd.ts';
 import type { KubernetesObject, Service } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
-import type { InFlightRequest, RequestEnd } from '../request/in-flight-request.ts';
+import { bodyOf, type InFlightRequest, type RequestEnd } from '../request/in-flight-request.ts';
 import type { AnyStep, Stage, VerbStages } from '../request/stages.ts';
 import type { DecisionContext } from '../state.ts';
 import { cacheOf, findEntry } from '../watch/watch-cache.ts';
@@ -33,7 +35,7 @@ export function withDefaultObjects(stages: VerbStages): VerbStages {
   const { begun } = stages;
   const next = [creating, ...begun.next];
   const begin = (context: DecisionContext, request: InFlightRequest): AnyStep | RequestEnd => {
-    const writes = missingWrites(context, request.resource);
+    const writes = selectsNoDefaults(request) ? [] : missingWrites(context, request.resource);
     return writes.length === 0
       ? begun.after(context, request, undefined as never, undefined as never)
       : { to: creating, data: { writes } };
@@ -60,6 +62,11 @@ export function withDefaultObjects(stages: VerbStages): VerbStages {
       isReached ? begin(context, request) : begun.after(context, request, undefined as never, undefined as never),
   };
   return { ...stages, begun: { ...begun, next, after: begin }, [creating]: creatingStage, [awaiting]: awaitingStage };
+}
+
+function selectsNoDefaults(request: InFlightRequest): boolean {
+  const { resource, labelSelector } = addedApiServices;
+  return request.resource === resource && bodyOf<ObjectList>(request).labelSelector === labelSelector;
 }
 
 function revisionOf({ state }: DecisionContext, { resource }: InFlightRequest, key: string): number {

@@ -2,6 +2,7 @@
 
 import { crdResource } from '../../../../protocol/kubernetes/custom-resources/definition.ts';
 import { declaresMachine } from '../../../../protocol/kubernetes/declared-machine.ts';
+import { apiServiceResource } from '../../../../protocol/kubernetes/kinds/apiregistration/availability.ts';
 import { resourceOfKey } from '../../../../protocol/kubernetes/storage/storage-keys.ts';
 import { fromStored } from '../../../../protocol/kubernetes/storage/stored-object.ts';
 import type { NodeDeclared } from '../../../../protocol/messages/cloud.ts';
@@ -16,6 +17,7 @@ import type {
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { cloudSubject, clusterOf } from '../../../../protocol/subjects.ts';
 import { addressPrefix, portPrefix } from '../allocation/allocation-keys.ts';
+import { queueApiServices } from '../api-availability.ts';
 import { affectsEndpoints, reconcileEndpoints, serverLeasePrefix } from '../bootstrap/endpoint-reconciler.ts';
 import { cacheFor, handleDefinitionChange, handleDefinitionList } from '../custom-resources/watch-definitions.ts';
 import { resumeWaiting } from '../request/run-request.ts';
@@ -87,6 +89,7 @@ function fillCaches(self: ApiServerSelf, { pages, revision }: InitialList): void
   for (const resource of entries.keys()) cacheFor(state, resource);
   for (const [resource, cache] of state.caches) fillCache(cache, entries.get(resource) ?? [], revision);
   handleDefinitionList(self);
+  for (const { object } of entries.get(apiServiceResource) ?? []) queueApiServices(self, apiServiceResource, object);
   for (const { object } of entries.get('nodes') ?? []) reportDeclaredNode(self, object);
   resumeWaiting(self);
 }
@@ -158,6 +161,7 @@ function applyObjectChange(self: ApiServerSelf, resource: string, { type, kv }: 
   if (change === undefined) return;
   dispatchEvent(self, cache.watchers, change);
   batchEvent(self, cache, change);
+  queueApiServices(self, resource, change.object);
   if (resource === crdResource) handleDefinitionChange(self, change);
   if (resource === 'nodes' && !change.deleted) reportDeclaredNode(self, change.object, change.old);
 }

@@ -24,8 +24,13 @@ const healthyConditions: readonly (readonly [type: string, ...ConditionText])[] 
 ];
 
 /** Returns the namespace with updated conditions, or undefined if they are up to date. */
-export function withConditions(namespace: Namespace, remains: RemainingContent, nowMs: number): Namespace | undefined {
-  const problems = problemsOf(remains);
+export function withConditions(
+  namespace: Namespace,
+  remains: RemainingContent,
+  nowMs: number,
+  discoveryFailure?: string,
+): Namespace | undefined {
+  const problems = problemsOf(remains, discoveryFailure);
   const conditions = [...(namespace.status?.conditions ?? [])];
   let isChanged = false;
   for (const [type, ...healthyText] of healthyConditions) {
@@ -50,9 +55,14 @@ export function withConditions(namespace: Namespace, remains: RemainingContent, 
   return isChanged ? { ...namespace, status: { ...namespace.status, conditions } } : undefined;
 }
 
-function problemsOf(remains: RemainingContent): Readonly<Record<string, ConditionText>> {
+function problemsOf(
+  remains: RemainingContent,
+  discoveryFailure: string | undefined,
+): Readonly<Record<string, ConditionText>> {
   const troubles: Record<string, ConditionText> = {};
   const { errors, byResource, byFinalizer } = remains;
+  if (discoveryFailure !== undefined)
+    troubles.NamespaceDeletionDiscoveryFailure = ['DiscoveryFailed', discoveryFailure];
   if (errors.length > 0) {
     const message = `Failed to delete all resource types, ${errors.length} remaining: ${[...errors].sort().join(', ')}`;
     troubles.NamespaceDeletionContentFailure = ['ContentDeletionFailed', message];

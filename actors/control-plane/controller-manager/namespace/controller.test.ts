@@ -71,9 +71,9 @@ test.each([
 test('the pods are deleted in the background and counted, and then all other contents', () => {
   const p = deleted();
   p.ok(p.takeOnlyRequest(), ending);
-  const estimate = p.takeOnlyRequest();
-  expect(describeCalls([estimate])).toEqual(['list pods']);
-  p.ok(estimate, { items: [] });
+  const lists = p.takeRequests();
+  expect(describeCalls(lists)).toEqual(['list pods', 'list apiservices.apiregistration.k8s.io']);
+  for (const list of lists) p.ok(list, { items: [] });
   const podDeletion = p.takeOnlyRequest();
   expect(describeCalls([podDeletion])).toEqual(['delete-collection pods']);
   p.ok(podDeletion);
@@ -165,7 +165,7 @@ describe('a namespace whose pods take their time', () => {
 test('nothing else is deleted while pods are left', () => {
   const p = deleted();
   p.ok(p.takeOnlyRequest(), ending);
-  p.ok(p.takeOnlyRequest(), { items: [slow] });
+  for (const list of p.takeRequests()) p.ok(list, { items: [slow] });
   p.ok(p.takeOnlyRequest());
   p.ok(p.takeOnlyRequest(), { items: [slow] });
   expect(describeCalls(p.takeRequests())).toEqual(['replace namespaces/shop status']);
@@ -178,5 +178,5 @@ test('the phase of a namespace becomes Terminating first', () => {
   expect(describeCalls([mark])).toEqual(['replace namespaces/shop status']);
   expect(mark.body.object.status).toEqual({ phase: 'Terminating' });
   p.ok(mark, mark.body.object);
-  expect(describeCalls(p.takeRequests())).toEqual(['list pods']);
+  expect(describeCalls(p.takeRequests())).toEqual(['list pods', 'list apiservices.apiregistration.k8s.io']);
 });

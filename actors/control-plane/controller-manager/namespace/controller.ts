@@ -8,6 +8,8 @@
 import { copyWith } from '../../../../protocol/copy-object.ts';
 import { number } from '../../../../protocol/flags.ts';
 import { crdResource } from '../../../../protocol/kubernetes/custom-resources/definition.ts';
+import type { APIService } from '../../../../protocol/kubernetes/kinds/apiregistration/api-service.ts';
+import { addedApiServices, isUnavailable } from '../../../../protocol/kubernetes/kinds/apiregistration/availability.ts';
 import { isDeleting } from '../../../../protocol/kubernetes/meta.ts';
 import { groupResource, type ResourceKind } from '../../../../protocol/kubernetes/resources.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
@@ -15,7 +17,7 @@ import type { Namespace, Pod, Status } from '../../../../protocol/objects.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
 import { addAfter } from '../../../client-go/work-queue.ts';
 import { handleDefinitionChange } from '../controller/custom-kinds.ts';
-import { listCall, replaceCall } from '../controller/patches.ts';
+import { type ListOf, listCall, replaceCall } from '../controller/patches.ts';
 import type { ControllerSelf, Reconciler } from '../controller/reconciler.ts';
 import { type CallFor, type StageTable, stagesOf } from '../controller/stages.ts';
 import {
@@ -60,6 +62,7 @@ interface Deletion extends NamespaceSync {
   readonly podSeconds: number;
   /** Why the pods could not be listed before they were deleted. */
   readonly estimateRefusal: Status | undefined;
+  readonly discoveryFailure: string | undefined;
   readonly results: readonly KindResult[];
 }
 
@@ -71,7 +74,7 @@ interface Stages {
   estimating: NamespaceSync;
   deleting: Deletion;
   counting: Deletion & { readonly deletions: readonly ApiResult[] };
-  reporting: NamespaceSync & { readonly remains: RemainingContent };
+  reporting: NamespaceSync & { readonly remains: RemainingContent; readonly discoveryFailure: string | undefined };
   finalizing: { readonly namespace: Namespace };
 }
 
@@ -122,13 +125,17 @@ const stages: StageTable<NamespaceCache, Stages> = {
     },
   }),
 
-  /** Lists the pods, to know how long they may take to stop. */
+  /** Lists the pods, to know how long they may take to stop, and the APIServices, on which discovery depends. */
   estimating: stage({
     next: ['deleting'],
-    calls: (_self, { namespace }) => [listCall<Pod>({ resource: 'pods', namespace: namespace.metadata.name })],
-    after(self, sync, [{ object, refusal }]) {
+    calls: (_self, { namespace }) => [
+      listCall<Pod>({ resource: 'pods', namespace: namespace.metadata.name }),
+      listCall<APIService>(addedApiServices),
+    ],
+    after(self, sync, [{ object, refusal }, apiServices]) {
+      const discoveryFailure = discoveryFailureOf(apiServices);
       const podSeconds = graceSeconds(sync.namespace, object?.items ?? [], self.now());
-      return enter('deleting', copyWith(sync, { podSeconds, estimateRefusal: refusal, results: [] }));
+      return enter('deleting', copyWith(sync, { podSeconds, estimateRefusal: refusal, discoveryFailure, results: [] }));
     },
   }),
 
@@ -163,14 +170,15 @@ const stages: StageTable<NamespaceCache, Stages> = {
 
   reporting: stage({
     next: ['finalizing'],
-    calls(self, { namespace, laterKinds, remains }) {
+    calls(self, { namespace, laterKinds, remains, discoveryFailure }) {
       // As long as pods are left, Kubernetes counts nothing, so the conditions say that all content was removed.
       const reported = laterKinds.length > 0 ? { ...remains, ...nothingLeft } : remains;
-      const updated = withConditions(namespace, reported, self.now());
+      const updated = withConditions(namespace, reported, self.now(), discoveryFailure);
       return updated === undefined ? [] : [replaceCall('namespaces', updated, 'status')];
     },
-    after(_self, { namespace, remains: { errors, waitSeconds } }, answers) {
+    after(_self, { namespace, discoveryFailure, remains: { errors, waitSeconds } }, answers) {
       const messages = [...errors, ...refusalsOf(answers).map(({ message = '' }) => message)];
+      if (discoveryFailure !== undefined) messages.unshift(discoveryFailure);
       if (messages.length > 0) return failSync(messages.join(', '));
       if (waitSeconds > 0) return requeueAfter((Math.floor(waitSeconds / 2) + 1) * 1000);
       return enter('finalizing', { namespace: answers[0]?.object ?? namespace });
@@ -219,6 +227,15 @@ function handleChange(self: NamespaceSelf, resource: string, change: ObjectDelta
   applyChange(known.namespaces, change);
   const isEnding = change.type !== 'DELETED' && isDeleting(change.object);
   if (isEnding) addAfter(queue, change.object.metadata.name, waitMs, self.monotonic());
+}
+
+/** Returns why some kinds are unknown, so that objects of them may be left; undefined if all are known. */
+function discoveryFailureOf(answer: ApiResult<ListOf<APIService>> | undefined): string | undefined {
+  if (answer?.object === undefined) return answer?.refusal.message;
+  const versions = answer.object.items.filter(isUnavailable).map(({ spec }) => `${spec?.group}/${spec?.version}`);
+  if (versions.length === 0) return undefined;
+  const errors = versions.map((version) => `${version}: stale GroupVersion discovery: ${version}`).sort();
+  return `Discovery failed for some groups, ${errors.length} failing: unable to retrieve the complete list of server APIs: ${errors.join(', ')}`;
 }
 
 function collectionOf(namespace: Namespace, kind: ResourceKind) {

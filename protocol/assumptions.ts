@@ -25,6 +25,7 @@ export const assumptionNames = [
   'protocols',
   'proxies',
   'webhooks',
+  'roles',
   'disks',
   'autoscaler',
   'resizes',

@@ -122,6 +122,7 @@ export const apiserver = defineActor({
   activities: ({ pending }) => [...pending.values()].map(activityOf),
   stages: requestStages,
   readings: {
+    restrictsComponents: ({ state }) => state.restrictedUsers !== undefined,
     isBatching: ({ state }) => [...state.caches.values()].some(({ watchers }) => watchers.batch?.events.length),
   },
   // A server with limits can be too busy for the renewal of a Lease.

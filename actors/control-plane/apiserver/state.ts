@@ -137,6 +137,8 @@ export interface ApiServerState {
   tokenKey?: PublicKey;
   /** From the first fault of a client in a pod on. */
   clientFaults?: FaultsOfClients;
+  /** The users of the components that lack a default permission; undefined while none does. */
+  restrictedUsers?: ReadonlySet<string> | undefined;
 }
 
 /** The watches that wait for a bookmark, from `head` on. All wait equally long, so they are due in this order. */

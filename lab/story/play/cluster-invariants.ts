@@ -89,6 +89,8 @@ export class ClusterInvariants implements RunObserver {
   end(engine: Engine, hasFailed: boolean): void {
     if (hasFailed) return;
     this.afterEvent(engine);
+    // A real cluster does not recover either while one of its components lacks permissions.
+    if (engine.actors('*.master.apiserver.*').some((server) => engine.read(server, 'restrictsComponents'))) return;
     const endMs = engine.now() + convergenceTimeoutMs;
     while (this.faultFreePeriods.isHealed && this.#missing(engine).length > 0 && engine.now() < endMs) {
       for (let i = 0; i < 10; i++) {

@@ -1,4 +1,4 @@
-/** The first stage of a request: checks whether its external user may make it. */
+/** The first stage of a request: checks whether its user may make it. */
 
 import {
   type Attributes,
@@ -18,6 +18,7 @@ import type {
 } from '../../../../protocol/messages/api.ts';
 import type { Status } from '../../../../protocol/objects.ts';
 import { authorize } from '../authorization/authorize.ts';
+import { findNeededPermission } from '../authorization/component-rights.ts';
 import type { ApiServerState } from '../state.ts';
 import type { AuthorizedUser } from './in-flight-request.ts';
 
@@ -27,7 +28,7 @@ interface ForbiddenRequest {
   readonly authorization: Authorization;
 }
 
-type CacheState = Pick<ApiServerState, 'caches'>;
+type CacheState = Pick<ApiServerState, 'caches' | 'restrictedUsers'>;
 
 /** Returns whether the request was refused. */
 export function isForbidden(result: AuthorizedUser | ForbiddenRequest | undefined): result is ForbiddenRequest {
@@ -37,14 +38,14 @@ export function isForbidden(result: AuthorizedUser | ForbiddenRequest | undefine
 /**
  * Authorizes a request for objects, a connection to one, or a check of a path.
  *
- * Returns undefined for a component of the cluster, which may do everything.
+ * Returns undefined for a component of the cluster, unless it needs a default permission that it has lost.
  */
 export function authorizeRequest(
   state: CacheState,
-  request: Pick<Message, 'type' | 'body'>,
+  request: Pick<Message, 'from' | 'type' | 'body'>,
 ): AuthorizedUser | ForbiddenRequest | undefined {
   const { user, impersonated } = request.body as Requester;
-  if (user === undefined) return undefined;
+  if (user === undefined) return forbiddenToComponent(state, request);
   if (impersonated !== undefined) {
     for (const attributes of impersonations(user, impersonated)) {
       const authorization = authorize(state, attributes);
@@ -56,6 +57,16 @@ export function authorizeRequest(
   const authorization = authorize(state, attributes);
   if (authorization.decision === 'forbid') return forbiddenRequest(attributes, authorization);
   return forbiddenUpgrade(state, attributes) ?? { user: acting, authorization };
+}
+
+function forbiddenToComponent(
+  state: CacheState,
+  request: Pick<Message, 'from' | 'type' | 'body'>,
+): ForbiddenRequest | undefined {
+  const attributes = state.restrictedUsers && findNeededPermission(state.restrictedUsers, request);
+  if (attributes === undefined) return undefined;
+  const authorization = authorize(state, attributes);
+  return authorization.decision === 'forbid' ? forbiddenRequest(attributes, authorization) : undefined;
 }
 
 /** The subresources of pods that let a client act in a container, although a WebSocket is opened by a GET. */

@@ -18,6 +18,7 @@ import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { cloudSubject, clusterOf } from '../../../../protocol/subjects.ts';
 import { addressPrefix, portPrefix } from '../allocation/allocation-keys.ts';
 import { queueApiServices } from '../api-availability.ts';
+import { affectsComponents, updateRestrictedUsers } from '../authorization/component-rights.ts';
 import { affectsEndpoints, reconcileEndpoints, serverLeasePrefix } from '../bootstrap/endpoint-reconciler.ts';
 import { cacheFor, handleDefinitionChange, handleDefinitionList } from '../custom-resources/watch-definitions.ts';
 import { resumeWaiting } from '../request/run-request.ts';
@@ -89,6 +90,7 @@ function fillCaches(self: ApiServerSelf, { pages, revision }: InitialList): void
   for (const resource of entries.keys()) cacheFor(state, resource);
   for (const [resource, cache] of state.caches) fillCache(cache, entries.get(resource) ?? [], revision);
   handleDefinitionList(self);
+  updateRestrictedUsers(self);
   for (const { object } of entries.get(apiServiceResource) ?? []) queueApiServices(self, apiServiceResource, object);
   for (const { object } of entries.get('nodes') ?? []) reportDeclaredNode(self, object);
   resumeWaiting(self);
@@ -162,6 +164,7 @@ function applyObjectChange(self: ApiServerSelf, resource: string, { type, kv }: 
   dispatchEvent(self, cache.watchers, change);
   batchEvent(self, cache, change);
   queueApiServices(self, resource, change.object);
+  if (affectsComponents(state, cache, change)) updateRestrictedUsers(self);
   if (resource === crdResource) handleDefinitionChange(self, change);
   if (resource === 'nodes' && !change.deleted) reportDeclaredNode(self, change.object, change.old);
 }

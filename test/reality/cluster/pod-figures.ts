@@ -7,7 +7,8 @@ import { type ClusterStory, simulateCluster } from './stories.ts';
 
 /**
  * What one run has shown. `end` is the pod's last status. The others are timelines, such as `Started 0 → Killing 21`, in
- * seconds from the start of its first container: `phase`, `ready`, and one for each container that has started.
+ * seconds from the start of its first container, or else from its binding: `phase`, `ready`, and one for each container
+ * that has started.
  */
 export type PodFigures = Readonly<Record<string, string>>;
 
@@ -26,7 +27,8 @@ const noiseSeconds = 4;
 
 /** Returns the figures of a run. */
 export function podFiguresOf(history: readonly HistoryEntry[]): PodFigures {
-  const originMs = (history.find(({ text }) => text.startsWith('Started ')) ?? history[0])?.atMs ?? 0;
+  const firstEvent = (reason: string) => history.find(({ text }) => text.startsWith(reason));
+  const originMs = (firstEvent('Started') ?? firstEvent('Scheduled'))?.atMs ?? 0;
   const figures: Record<string, string> = { end: history.findLast(({ pod }) => pod)?.text ?? '' };
   const latest = new Map<string, string>();
   for (const { kind, text, pod, atMs } of history) {

@@ -4,6 +4,7 @@ import { boundOnce } from './bound-once.ts';
 import { cacheConsistency } from './cache-consistency.ts';
 import { caughtExceptions } from './caught-exceptions.ts';
 import { durableWrites } from './durable-writes.ts';
+import { endedPods } from './ended-pods.ts';
 import { endpoints } from './endpoints.ts';
 import type { Invariant } from './invariant.ts';
 import { controllersDone } from './liveness/controllers-done.ts';
@@ -34,6 +35,7 @@ export const safetyInvariants: readonly Invariant[] = [
   endpoints,
   uniquePodAddress,
   pauseOutlives,
+  endedPods,
   singleLeader,
   watchDelivery,
   cacheConsistency,

@@ -44,6 +44,18 @@ export const nodeMutants: readonly ClusterMutant[] = [
     ],
   },
   {
+    wrong: 'a kubelet reports the end of a pod that still runs',
+    cast: replaceRequests('pod', (body) => {
+      if (body?.patch?.status?.phase !== 'Running') return body;
+      return { ...body, patch: { ...body.patch, status: { ...body.patch.status, phase: 'Succeeded' } } };
+    }),
+    story: story(pod('web'), '10s'),
+    says: [
+      'a pod ends only when all of it has stopped',
+      /^node-\d reports pod default\/web as Succeeded, but its sandbox is ready and container main is running$/,
+    ],
+  },
+  {
     wrong: 'a kubelet never says that its node is ready',
     cast: replaceRequests('kubelet', (body) => {
       const { conditions } = (body?.patch ?? body?.object)?.status ?? {};

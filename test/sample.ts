@@ -14,6 +14,7 @@ const sizes = {
   'stories of the reference': 2, // 3
   outages: 2, // 10
   'generated applications': 2, // 4
+  'queued work': 5, // 1
   'drawn causes': 2,
   'causes of outages': 1, // 10
   'commands on released files': 25, // 0.5

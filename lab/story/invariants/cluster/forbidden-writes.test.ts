@@ -36,3 +36,11 @@ test('a webhook that keeps the endpoints of a Service old violates nothing', () 
 test('a webhook that refuses the pods of a StatefulSet violates nothing', () => {
   expect(violationsOf(story(webhook('', 'pods', 'CREATE') + database, '30s'))).toEqual([]);
 });
+
+test('a controller whose binding was deleted violates nothing', () => {
+  const steps = `${service}${controller(2)}
+  - when: { ready: all }
+  - delete: "clusterrolebinding/system:controller:endpointslice-controller"
+  - { after: 1s, delete: { pod: { matching: app=web } } }`;
+  expect(violationsOf(story(steps, '3m'))).toEqual([]);
+});

@@ -61,8 +61,8 @@ export class ForbiddenWrites {
   }
 }
 
-/** Returns whether a refusal comes from a rule of the user. A missing permission is a fault of the cluster. */
+/** Returns whether a refusal comes from a rule of the user. A controller lacks only permissions that were taken away. */
 function isRuleOfUser({ reason, message = '' }: Status): boolean {
   if (message.includes('webhook') || message.includes('AdmissionPolicy')) return true;
-  return reason === 'Forbidden' && !message.includes('" cannot ');
+  return reason === 'Forbidden';
 }

@@ -162,10 +162,11 @@ export type ContainerRemount = Message<'container.remount', { volumes: Readonly<
 export type ContainerHalt = Message<'container.halt', { graceSeconds: number; isTurn?: boolean }>;
 
 /**
- * The stage of a container. `due` waits for a sync to start it. `blocked` waits for a back-off after a crash or a failed
- * start. `finished` will not be restarted. `halted` has stopped after `container.halt`.
+ * The stage of a container. `due` waits for a sync to start it, and `delayed` for its program's `launchMs`. `blocked`
+ * waits for a back-off after a crash or a failed start. `finished` will not be restarted.
+ * `halted` has stopped after `container.halt`.
  */
-export type ContainerStage = 'due' | 'blocked' | 'running' | 'finished' | 'halted';
+export type ContainerStage = 'due' | 'delayed' | 'blocked' | 'running' | 'finished' | 'halted';
 /** The worker of a container reports its stage and status to the worker of the pod. `isDone` ends a step of a sync. */
 export type ContainerReported = Message<
   'container.reported',

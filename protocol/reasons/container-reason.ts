@@ -200,7 +200,7 @@ export function describeEnd(
     return { code: 'oom', text: `${own} was killed ${why}${after}`, ...details };
   }
   const killing = lastEvent(events, 'Killing');
-  const probe = /failed (liveness|startup) probe/.exec(killing?.message ?? '')?.[1];
+  const probe = killingProbeOf(pod, events);
   if (probe !== undefined && isAround(killing, finishedAt)) {
     const failure = events.findLast(({ message = '' }) => message.toLowerCase().startsWith(`${probe} probe failed`));
     return {
@@ -214,6 +214,18 @@ export function describeEnd(
   if (reason === 'ContainerStatusUnknown') return { code: 'exit', text: `${own} ended in an unknown way`, ...details };
   if (exitCode === 0) return { code: 'exit', text: `${own} exited without an error${after}`, ...details };
   return { code: 'exit', text: `${own} exited with code ${exitCode}${after}`, ...details };
+}
+
+/** Returns the probe for whose failure a container was last killed, from the Events about that container. */
+export function killingProbeOf(pod: Pod, events: readonly KubernetesEvent[]): string | undefined {
+  const killing = lastEvent(events, 'Killing');
+  const named = /failed (liveness|startup) probe/.exec(killing?.message ?? '')?.[1];
+  if (named !== undefined || pod.spec.restartPolicy !== 'Never') return named;
+  // If no container is left to run, the kubelet stops the whole pod, and names no probe.
+  const failure = events.findLast(({ message = '' }) => /^(Liveness|Startup) probe failed/.test(message));
+  if (failure?.lastTimestamp === undefined || killing?.lastTimestamp === undefined) return undefined;
+  const isAtOnce = fromRfc3339(killing.lastTimestamp) - fromRfc3339(failure.lastTimestamp) <= 1000;
+  return isAtOnce ? failure.message?.split(' ')[0]?.toLowerCase() : undefined;
 }
 
 /** Returns whether an Event was last seen at about the time when a container ended. */

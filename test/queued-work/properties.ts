@@ -9,17 +9,15 @@ import type { Pod } from '../../protocol/objects.ts';
 import { silentReporter } from '../reality/simulated.ts';
 import { drawWork } from './drawn-work.ts';
 
-/** How many pods have had to wait for room, and how many were preempted. */
-export interface Crowding {
-  readonly waited: number;
-  readonly preempted: number;
-}
-
 /** The largest pod takes the room of this many of the smallest. */
 const victimsMax = 4;
 
-/** Plays the work of a seed. @throws Error at the first property or invariant that does not hold */
-export function checkQueuedWork(seed: number): Crowding {
+/**
+ * Plays the work of a seed, and returns how many pods had to wait for room.
+ *
+ * @throws Error at the first property or invariant that does not hold
+ */
+export function checkQueuedWork(seed: number): number {
   const { workloads, story } = drawWork(seed);
   const podsLeft = new Map(workloads.map(({ name, podsMax }) => [name, podsMax]));
   const preemptionsMax = victimsMax * workloads.reduce((sum, { podsMax }) => sum + podsMax, 0);
@@ -52,7 +50,7 @@ export function checkQueuedWork(seed: number): Crowding {
     const violated = outcome.invariants?.violations.map(({ invariant, what }) => `${invariant}: ${what}`) ?? [];
     throw new Error(outcome.stop?.what ?? [...unmet, ...violated].join('\n'));
   }
-  return { waited: waited.size, preempted: preempted.size };
+  return waited.size;
 }
 
 /** Returns an observer that sees each version of each pod. */

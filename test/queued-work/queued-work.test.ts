@@ -9,5 +9,5 @@ import { expect, test } from 'vitest';
 import { checkQueuedWork } from './properties.ts';
 
 test.each([1, 2, 3, 4])('work waits for room and then completes, with seed %i', (seed) => {
-  expect(checkQueuedWork(seed).waited).toBeGreaterThan(0);
+  expect(checkQueuedWork(seed)).toBeGreaterThan(0);
 });

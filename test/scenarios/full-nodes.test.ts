@@ -41,8 +41,10 @@ test('the kernel kills before the kubelet evicts in 1 - 10/g of all cases, if me
     pods.filter(({ metadata }) => {
       if (!metadata.name.startsWith(`leak-${rate}-`)) return false;
       const { status } = cluster.get<Pod>('pods', metadata.name);
-      expect(status?.phase).toBe('Failed');
-      return status?.containerStatuses?.[0]?.state?.terminated?.reason === 'OOMKilled';
+      const isKilled = status?.containerStatuses?.[0]?.state?.terminated?.reason === 'OOMKilled';
+      // An evicted program has the time to exit with 0.
+      expect(status?.phase).toBe(isKilled ? 'Failed' : 'Succeeded');
+      return isKilled;
     }).length;
   expect(rates.map(killedAt)).toEqual([0, 5, 9]);
 });

@@ -83,7 +83,7 @@ describe('a ReplicationController', () => {
 
   test('replaces a pod that has failed for good, and keeps the failed one for inspection', () => {
     // A program that leaks slowly and without a limit: the kubelet evicts the pod, and an evicted pod never runs again.
-    const workload = { memoryBytes: 1_800e6, memoryGrowthBytesPerSecond: 5e6 };
+    const workload = { memoryBytes: 1_800e6, memoryGrowthBytesPerSecond: 5e6, onSigterm: 'exit' as const };
     const cluster = startTestCluster({
       nodes: [{ count: 2, capacity: { memory: '2Gi' } }],
       images: [{ image: 'httpd', workload }],

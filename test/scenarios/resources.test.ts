@@ -128,7 +128,10 @@ describe('a node', () => {
   test('that runs out of memory evicts pods above their requests first, and accepts no more BestEffort pods', () => {
     const images = [
       { image: 'example.com/app', workload: { memoryBytes: 200e6 } },
-      { image: 'example.com/leak', workload: { memoryBytes: 100e6, memoryGrowthBytesPerSecond: 20e6 } },
+      {
+        image: 'example.com/leak',
+        workload: { memoryBytes: 100e6, memoryGrowthBytesPerSecond: 20e6, onSigterm: 'exit' as const },
+      },
     ];
     const cluster = startTestCluster({ nodes: [{ count: 1, capacity: { memory: '2Gi' } }], images });
     const amounts = { cpu: '100m', memory: '300M' };

@@ -107,7 +107,9 @@ export const pod = defineActor({
       areSourcesRead: life.areSourcesRead,
       isSyncDue: ({ state }) => state.isSyncDue,
       isEndRequested: end.isEndRequested,
-      mustEnd: (self) => end.isEndRequested(self) || isPastDeadline(self),
+      mustEnd,
+      endsDuringLaunchTime: (self) =>
+        mustEnd(self) && [...self.state.reports.values()].some(({ stage }) => stage === 'delayed'),
       needsVolumes: life.needsVolumes,
       isSandboxLost,
       getsAnotherSandbox: (self) => isSandboxLost(self) && getsAnotherSandbox(self.state.pod.spec, self.state.reports),
@@ -151,4 +153,8 @@ export const pod = defineActor({
 
 function isSandboxLost({ state }: PodWorkerSelf): boolean {
   return state.sandbox?.state === 'not-ready';
+}
+
+function mustEnd(self: PodWorkerSelf): boolean {
+  return end.isEndRequested(self) || isPastDeadline(self);
 }

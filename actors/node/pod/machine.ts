@@ -181,6 +181,7 @@ export const machine = setup({
     'isSyncDue',
     'isEndRequested',
     'mustEnd',
+    'endsDuringLaunchTime',
     'needsVolumes',
     'isSandboxLost',
     'getsAnotherSandbox',

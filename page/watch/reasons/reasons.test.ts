@@ -233,6 +233,22 @@ describe('a pod says why it is not ready', () => {
     [
       {
         status: {
+          phase: 'Succeeded',
+          conditions: [
+            {
+              type: 'DisruptionTarget',
+              status: 'True',
+              reason: 'TerminationByKubelet',
+              message: 'The node was low on resource: memory.',
+            },
+          ],
+        },
+      },
+      'Evicted because node-1 was low on memory',
+    ],
+    [
+      {
+        status: {
           phase: 'Failed',
           reason: 'Evicted',
           message: 'The node was low on resource: memory. Threshold quantity: 100Mi.',

@@ -3,7 +3,7 @@
 import { programOf } from '../../../actors/programs/process-plan.ts';
 import type { HorizontalPodAutoscaler } from '../../../protocol/kubernetes/kinds/autoscaling/autoscaling-v1.ts';
 import type { KubernetesEvent } from '../../../protocol/objects.ts';
-import { describeEnd } from '../../../protocol/reasons/container-reason.ts';
+import { describeEnd, killingProbeOf } from '../../../protocol/reasons/container-reason.ts';
 import { describeDisruption, explainFailure } from '../../../protocol/reasons/pod-reason.ts';
 import { describeProbeFailure, isProbeTimeout } from '../../../protocol/reasons/probe-reason.ts';
 import { lastEvent, specInputs } from '../../../protocol/reasons/reason.ts';
@@ -140,9 +140,10 @@ export function explainExit(facts: RunFacts, course: PodCourse, run: ContainerRu
 function explainKill(facts: RunFacts, course: PodCourse, run: ContainerRun, atMs: number): Explanation {
   const removal = explainRemoval(facts, course, atMs);
   if (removal !== undefined) return chain(explainShutdown(facts, course, run), removal);
-  const { message = '' } = lastEvent(eventsOfRun(facts, run, atMs), 'Killing') ?? {};
+  const events = eventsOfRun(facts, run, atMs);
+  const { message = '' } = lastEvent(events, 'Killing') ?? {};
   const killed = `The kubelet killed the container ${run.name} of ${nameOf(course)} ${at(atMs)}`;
-  const probe = /failed (liveness|startup) probe/.exec(message)?.[1] as ProbeName | undefined;
+  const probe = killingProbeOf(course.pod, events) as ProbeName | undefined;
   if (probe !== undefined)
     return chain(
       say(['exit', 'probe', course], `${killed}.`),

@@ -23,6 +23,7 @@ import {
   markLost,
   removeUnused,
   repeatReport,
+  reportProgress,
   reportToPod,
 } from './runtime-status.ts';
 import * as start from './start.ts';
@@ -69,6 +70,7 @@ export const containerWorker = defineActor({
       handleContainerStopped,
       markLost,
       removeUnused,
+      reportProgress,
       reportToPod,
       takeStep: ({ state }) => {
         state.hasStep = true;
@@ -131,7 +133,7 @@ export const containerWorker = defineActor({
       mayRun: ({ state }) => state.latest?.state === 'running' || state.latest?.state === 'created',
       isStartError: (_, { body }: { body: { code: string } }) => body.code === 'StartError',
       hasExited: ({ state }) => state.latest?.state !== 'running' && !state.hook?.isAsleep,
-      hasLaunchTime: (_, { body }: ContainerCreated) => body.launchMs !== undefined,
+      hasLaunchTime: (self, { body }: ContainerCreated) => launchLeftMs(self, body.launchMs) > 0,
       needsImage: ({ state }) => state.images.length > 0,
       hasPullSecrets: ({ state }) => pullSecretsOf(state.pod).length > 0,
       isHalted: (self) => isDown(self) && self.state.kill?.isHalt === true,
@@ -159,7 +161,7 @@ export const containerWorker = defineActor({
       retryPeriod: (self) => 10_000 * (1 + self.state.jitter * 0.5),
       crashBackOff: next.crashLeftMs,
       pullBackOff: image.pullLeftMs,
-      launchLeft: (self) => Math.max(0, self.state.probedSince + (self.state.launchMs ?? 0) - self.monotonic()),
+      launchLeft: (self) => launchLeftMs(self, self.state.launchMs),
       hookLeft: (self) => Math.max(0, (self.state.hook?.untilMs ?? 0) - self.monotonic()),
       graceLeft: (self) => Math.max(0, Math.min(self.state.hook?.untilMs ?? 0, self.state.killAt) - self.monotonic()),
       killLeft: killLeftMs,
@@ -167,6 +169,10 @@ export const containerWorker = defineActor({
     },
   },
 });
+
+function launchLeftMs(self: ContainerWorkerSelf, launchMs = 0): number {
+  return Math.max(0, self.state.probedSince + launchMs - self.monotonic());
+}
 
 function isDown({ state }: ContainerWorkerSelf): boolean {
   return state.latest?.state === 'exited' && !state.hook?.isAsleep;

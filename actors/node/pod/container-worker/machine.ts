@@ -137,6 +137,7 @@ export const machine = setup({
     'decideNextAction',
     'recordExit',
     'reportToPod',
+    'reportProgress',
     'showCrashLoop',
     'beginAttempt',
     'requestImageStatus',

@@ -110,6 +110,11 @@ export function reportToPod(self: ContainerWorkerSelf, _event: unknown, { stage 
   self.state.hasStep = false;
 }
 
+/** Reports a stage within a step, which goes on. */
+export function reportProgress(self: ContainerWorkerSelf, _event: unknown, { stage }: { stage: ContainerStage }): void {
+  sendReport(self, stage, false);
+}
+
 /** Ends a step for which nothing is left to do. */
 export function endStep(self: ContainerWorkerSelf): void {
   reportToPod(self, undefined, { stage: self.state.told?.stage ?? 'due' });

@@ -7,6 +7,7 @@ import type { StartFailure } from './start.ts';
 /** Returns the action that reports a stage to the pod's worker, and so ends a step of its sync. */
 export const report = (stage: ContainerStage) => ({ type: 'reportToPod', params: { stage } }) as const;
 
+const progress = (stage: ContainerStage) => ({ type: 'reportProgress', params: { stage } }) as const;
 const startFailure = (reason: StartFailure) =>
   [isOfProbe, { actions: { type: 'handleStartFailure', params: { reason } } }] as const;
 const pullFailure = [isOfProbe, { actions: 'handlePullFailure', target: 'pullFailed' }] as const;
@@ -79,7 +80,7 @@ export const startingState = {
       },
     },
     /** The rest of its program's `launchMs` passes. */
-    delayed: { after: { launchLeft: 'launching' } },
+    delayed: { entry: progress('delayed'), after: { launchLeft: { actions: progress('due'), target: 'launching' } } },
     launching: {
       entry: 'requestStart',
       on: {

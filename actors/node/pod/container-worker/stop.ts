@@ -42,6 +42,7 @@ export function killLeftMs(self: ContainerWorkerSelf): number {
 export function handleHalt(self: ContainerWorkerSelf, event: ContainerHalt): void {
   const { state } = self;
   const { graceSeconds } = event.body;
+  state.hasStep = false;
   state.isInTurn ||= event.body.isTurn === true;
   state.kill = { isHalt: true, message: `Stopping container ${state.input.name}`, graceSeconds };
 }

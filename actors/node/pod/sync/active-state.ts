@@ -9,13 +9,9 @@ const terminating = '#pod.life.terminating';
 /** Only the states between two syncs have this transition: a deletion, an eviction or the deadline ends the pod. */
 const endIfDue = { guard: 'mustEnd', target: terminating } as const;
 
-const nextStep = [
-  { guard: 'hasKill', target: 'killing', reenter: true },
-  { guard: 'hasStart', target: 'starting', reenter: true },
-] as const;
-
-/** The steps of a sync have changed the pod, so another sync follows. */
-const stepDone = [...nextStep, { guard: 'awaitsRelist', target: 'listing' }, { target: 'idle' }] as const;
+const nextKill = { guard: 'hasKill', target: 'killing', reenter: true } as const;
+const nextStart = { guard: 'hasStart', target: 'starting', reenter: true } as const;
+const endSync = [{ guard: 'awaitsRelist', target: 'listing' }, { target: 'idle' }] as const;
 
 /**
  * As the kubelet's `SyncPod`, a sync writes the status, makes a plan, and carries it out one step at a time. Whatever
@@ -68,12 +64,17 @@ export const activeState = {
     sandboxFailed: { always: endIfDue, after: { retryPeriod: 'sandboxing' } },
     planning: {
       entry: 'planSync',
-      always: [{ guard: 'isComplete', target: terminating }, ...nextStep, { target: 'idle' }],
+      always: [{ guard: 'isComplete', target: terminating }, nextKill, nextStart, { target: 'idle' }],
     },
     /** A container gets its preStop hook and its grace period. */
-    killing: { entry: 'killContainer', on: { 'step.done': stepDone } },
+    killing: { entry: 'killContainer', on: { 'step.done': [nextKill, nextStart, ...endSync] } },
     /** A container gets its image, is started, and runs its postStart hook. */
-    starting: { entry: 'startContainer', on: { 'step.done': stepDone } },
+    starting: {
+      entry: 'startContainer',
+      // `launchMs` is no step of a real kubelet, and may stand for a start that never comes.
+      always: { guard: 'endsDuringLaunchTime', target: terminating },
+      on: { 'step.done': [nextStart, ...endSync] },
+    },
     /** The next sync needs a list of the containers (PLEG) that is newer than this one's end. */
     listing: { after: { nextRelist: 'idle' } },
     /** All containers start anew, in the same sandbox. */

@@ -9,6 +9,8 @@ import { type ResponseTimes, scenarios } from './scenario.ts';
 export const knownDifferences: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(scenarios.map(({ name, differs = {} }) => [name, Object.keys(differs)])),
   'cluster: life cycle: preStop hook, kubelet': ['events'],
+  // Real runs vary in how they show the containers that never started.
+  'cluster: drawn pod: 49': ['end'],
   // `Recreate` takes longer on a real cluster.
   'cluster: generated: 2025': ['size in visitors'],
 };

@@ -80,6 +80,7 @@ export const containerWaits: WaitTable = {
   'life.running': null,
   'life.stopping.choosing': null,
   'life.stopping.hook': waitsFor('its preStop hook', 'hook', undefined, 'containers[].lifecycle.preStop'),
+  'life.stopping.signalling': null,
   'life.stopping.waiting': null,
   'life.stopping.killing': waitsFor(`its program to exit after SIGTERM (${grace})`, 'terminating', 'runtime', grace),
   'life.stopping.unanswered': waitsFor('the container runtime to stop its container', 'terminating', 'runtime'),

@@ -144,6 +144,7 @@ export const containerWorker = defineActor({
       mayEnd,
       hasPostStart: ({ state }) => specOf(state).lifecycle?.postStart !== undefined,
       hasPreStop,
+      isProbeTriggered: (self) => self.state.triggeredMs === self.monotonic(),
       answersHook: ({ state }, event) => run.isReplyTo(event, state.hook?.flow),
       hasProbe: run.hasProbe,
       isShownRunning: (_self, { body }: ContainerProbe) => body.isRunning,
@@ -164,6 +165,8 @@ export const containerWorker = defineActor({
       launchLeft: (self) => launchLeftMs(self, self.state.launchMs),
       hookLeft: (self) => Math.max(0, (self.state.hook?.untilMs ?? 0) - self.monotonic()),
       graceLeft: (self) => Math.max(0, Math.min(self.state.hook?.untilMs ?? 0, self.state.killAt) - self.monotonic()),
+      /** containerd starts runc for each signal. */
+      signalDelay: () => 10,
       killLeft: killLeftMs,
       ...probeDelays,
     },

@@ -102,7 +102,15 @@ const stoppingState = {
   ],
   on: { 'container.halt': { actions: 'handleHalt' } },
   states: {
-    choosing: { always: [{ guard: 'hasPreStop', target: 'hook' }, { target: 'waiting' }] },
+    choosing: {
+      always: [
+        { guard: 'hasPreStop', target: 'hook' },
+        { guard: 'isProbeTriggered', target: 'signalling' },
+        { target: 'waiting' },
+      ],
+    },
+    /** The first readiness probe, which the same sync has triggered, arrives before the runtime's signal. */
+    signalling: { after: { signalDelay: 'waiting' } },
     hook: {
       entry: 'runPreStop',
       exit: 'cancelHook',
@@ -207,6 +215,7 @@ export const machine = setup({
     'mayEnd',
     'hasPostStart',
     'hasPreStop',
+    'isProbeTriggered',
     'answersHook',
     'hasProbe',
     'isShownRunning',
@@ -226,6 +235,7 @@ export const machine = setup({
     'hookLeft',
     'graceLeft',
     'killLeft',
+    'signalDelay',
     'startupDelay',
     'startupTimeout',
     'startupPeriod',

@@ -188,7 +188,7 @@ if (sampleSeed === undefined)
         "namespace-controller: marking",
         "garbage-collector-controller: orphaning, rereading",
         "csi-drivers: deleting a volume, releasing a volume, growing the disk, growing the volume, reporting the growth",
-        "service-lb-controller: protecting, releasing, publishing",
+        "service-lb-controller: protecting, ensuring, deleting, updating, releasing, publishing",
       ]
     `);
   });

@@ -61,8 +61,11 @@ describe.each([
 
       cluster.until(`it converges (${events})`, () => hasConverged(cluster, 2), { withinMs: 60_000, everyMs: 500 });
       const uids = cluster.pods('app=web').map(({ metadata }) => metadata.uid);
-      expect([...starts.keys()].sort(), `after ${events} events`).toEqual(uids.sort());
-      expect([...starts.values()], `after ${events} events`).toEqual([1, 1]);
+      // A create that is repeated after a lost reply makes a surplus pod, which may start before it is stopped.
+      const surplus = [...starts.keys()].filter((uid) => !uids.includes(uid));
+      const deletions = cluster.events('web').filter((text) => text.startsWith('SuccessfulDelete'));
+      expect(surplus.length, `after ${events} events`).toBeLessThanOrEqual(deletions.length);
+      for (const uid of [...uids, ...surplus]) expect(starts.get(uid ?? ''), `after ${events} events`).toBe(1);
     }
     expect(moments).toBeGreaterThan(10);
   });

@@ -161,9 +161,9 @@ describe('programs', () => {
 });
 
 test.each([
-  ['5s', []],
-  ['25s', ['fields:type']],
-])('a load balancer is named only if the cloud has refused to create it (at %s)', (at, items) => {
+  ['5s', true],
+  ['25s', false],
+])('a load balancer that the cloud refuses gets no address, and needs no assumption (at %s)', (at, hasAddress) => {
   const spec = { type: 'LoadBalancer', ports: [{ port: 80 }] };
   const outcome = play([], {
     cluster: { certificates: { 'cloud.conf': '20s' } },
@@ -172,8 +172,12 @@ test.each([
       { at: '30s', join: { count: 1 } },
     ],
     end: '45s',
+    expect: [
+      { cel: `services.exists(s, s.metadata.name == 'web' && has(s.status.loadBalancer.ingress) == ${hasAddress})` },
+    ],
   });
-  expect(itemsOf(outcome).filter((item) => item.startsWith('fields'))).toEqual(items);
+  expect(outcome.verdicts).toMatchObject([{ holds: true }]);
+  expect(itemsOf(outcome).filter((item) => item.startsWith('fields'))).toEqual([]);
 });
 
 describe('connections to the API servers', () => {

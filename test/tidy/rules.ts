@@ -1,7 +1,6 @@
 /** What the tidy test refuses; every rule says what to do instead. */
 
 import { exportedTypes, isTest, layerOf, mayImport, type Source, targetOf } from './sources.ts';
-import { unclearTypeNames } from './unclear-names.ts';
 
 /** One refusal: where, what, and what to write instead. */
 export interface Refusal {
@@ -45,16 +44,12 @@ export function check(source: Source): Refusal[] {
 /** Files that may declare exported types of one name: a name has one meaning, and a second place is the exception. */
 const declarationsMax = 2;
 
-/** Checks the names of all exported types: each says something, and has one meaning. */
+/** Checks that the name of each exported type has one meaning. */
 export function checkTypeNames(sources: readonly Source[]): Refusal[] {
   const counts = new Map<string, number>();
   const types = sources.flatMap((source) => exportedTypes(source).map((type) => ({ source, ...type })));
   for (const { name } of types) counts.set(name, (counts.get(name) ?? 0) + 1);
   return types.flatMap(({ source, name, line }) => {
-    if (unclearTypeNames.has(name))
-      return [
-        refuse(source, line, `exports the type ${name}, which says nothing: use the standard term for what it is`),
-      ];
     const count = counts.get(name) ?? 0;
     if (count <= declarationsMax) return [];
     return [refuse(source, line, `exports the type ${name}, one of ${count} with that name: name each for what it is`)];

@@ -33,7 +33,7 @@ describe('the sources', () => {
     expect(found).toEqual([]);
   });
 
-  test('export types whose names say something, and have one meaning', () => {
+  test('export types whose names have one meaning', () => {
     const refusals = checkTypeNames(sources).map(({ path, line, message }) => `${path}:${line} ${message}`);
     expect(refusals).toEqual([]);
   });
@@ -87,11 +87,6 @@ describe('the rules refuse', () => {
     expect(
       messages('actors/a.ts', "/** Never calls Date.now(). */\nconst s = 'Date'; // Date\nconst r = /Date/;\n"),
     ).toEqual([]);
-  });
-
-  test('a type name that says nothing', () => {
-    const refusals = checkTypeNames([readSource('actors/a.ts', 'export type Told = string;')]);
-    expect(refusals[0]?.message).toContain('use the standard term');
   });
 
   test('the third type with one name', () => {

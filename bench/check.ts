@@ -12,7 +12,8 @@ import type { Figures } from './shared/measure.ts';
 
 /** Returns a workload with one replica and a readiness probe, as in most demos, and its Service. */
 function workloadOf(index: number, count: number): object[] {
-  const [name, labels] = [`part-${index}`, { app: `part-${index}` }];
+  const name = `part-${index}`;
+  const labels = { app: `part-${index}` };
   // Each calls five others, so a hundred are four calls deep.
   const callees = [1, 2, 3, 4, 5].map((i) => 5 * index + i).filter((i) => i < count);
   const container = {

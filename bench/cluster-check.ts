@@ -23,7 +23,7 @@ export function productionCluster(count: number): string {
       runningWorkload(name, names, { kind: 'DaemonSet', namespace: 'kube-system', startSeconds: 5 }),
     ),
   ];
-  for (let [i, placed] = [0, 0]; placed < 21 * count; i++) {
+  for (let i = 0, placed = 0; placed < 21 * count; i++) {
     const isStateful = i % 10 === 3;
     const replicas = Math.min(
       21 * count - placed,
@@ -56,11 +56,10 @@ export function productionCluster(count: number): string {
 
 /** Measures the whole check. With another version, also what that needs to import the cluster and run three minutes. */
 export function measureClusterCheck(nodes = Number(process.argv[3] || 60), other = process.argv[4]): Figures {
-  const [before, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), 'troupe-bench-'))];
-  const [own, otherCli] = [
-    fileURLToPath(new URL('../cli/main.js', import.meta.url)),
-    other && resolve(other, 'cli/main.js'),
-  ];
+  const before = process.cwd();
+  const folder = mkdtempSync(join(tmpdir(), 'troupe-bench-'));
+  const own = fileURLToPath(new URL('../cli/main.js', import.meta.url));
+  const otherCli = other && resolve(other, 'cli/main.js');
   try {
     process.chdir(folder);
     writeFileSync('cluster.json', productionCluster(nodes));

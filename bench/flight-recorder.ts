@@ -24,7 +24,8 @@ const measuredSeconds = 240;
 export async function measureFlightRecorder(name: string, seconds = measuredSeconds): Promise<Figures> {
   const size = flightCases[name];
   if (size === undefined) throw new Error(`the cases are ${Object.keys(flightCases).join(', ')}`);
-  const [plain, recorded] = [new LiveShop(), new LiveShop()];
+  const plain = new LiveShop();
+  const recorded = new LiveShop();
   try {
     await Promise.all([plain.start(size), recorded.start({ ...size, options: ['--flight-recorder', '10m'] })]);
     if (size.rate > 0) await Promise.all([plain, recorded].map((shop) => shop.startTraffic(size.rate)));

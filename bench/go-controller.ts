@@ -15,11 +15,14 @@ const folder = resolve('experiments/controller');
 export function measureGoController(): Figures {
   const scratch = mkdtempSync(join(tmpdir(), 'troupe-bench-'));
   try {
-    const [source, native, binary] = [join(folder, 'go'), join(scratch, 'manager'), join(scratch, 'manager.wasm')];
+    const source = join(folder, 'go');
+    const native = join(scratch, 'manager');
+    const binary = join(scratch, 'manager.wasm');
     execFileSync('go', ['build', '-o', native, '.'], { cwd: source });
     secondsOfProgram(program, 'generate', 'wasm', source, binary);
     // The short runs vary most.
-    const [virtual, real] = [measureTest(scratch, ['--virtual', binary], 3), measureTest(scratch, [native], 1)];
+    const virtual = measureTest(scratch, ['--virtual', binary], 3);
+    const real = measureTest(scratch, [native], 1);
     return {
       plans: virtual.plans,
       virtualPerSecond: virtual.perSecond,
@@ -40,7 +43,8 @@ function measureTest(scratch: string, controller: readonly string[], times: numb
   const command = [program, 'test', 'controller', ...controller, ...files, '--fresh'];
   const meanSeconds = (...options: string[]) =>
     Array.from({ length: times }, () => secondsOfProgram(...command, ...options)).reduce((a, b) => a + b) / times;
-  const [learningSeconds, seconds] = [meanSeconds('--list'), meanSeconds('--junit', junit)];
+  const learningSeconds = meanSeconds('--list');
+  const seconds = meanSeconds('--junit', junit);
   // The others have an element inside.
   const plans = readFileSync(junit, 'utf8').match(/^<testcase [^<]*\/>$/gm)?.length ?? 0;
   return { plans, seconds, perSecond: plans / (seconds - learningSeconds) };

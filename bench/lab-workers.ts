@@ -46,7 +46,9 @@ function startWorker(url: string, core: number): ChildProcess {
 async function measureLab(url: string, workers: readonly ChildProcess[]): Promise<number> {
   const job = { script: parseStory(story, { file: 'ten-nodes.yaml', folder: '' }), isWatched: true };
   const waits = () => workers.reduce((sum, { pid = 0 }) => sum + waitedSeconds(pid), 0) / workers.length;
-  let [startedAt, waitedBefore, counted] = [0, 0, 0];
+  let startedAt = 0;
+  let waitedBefore = 0;
+  let counted = 0;
   await runSeedsOnWorkers(job, seeds, {
     nats: { servers: [url], name: 'bench' },
     included: [],
@@ -55,7 +57,10 @@ async function measureLab(url: string, workers: readonly ChildProcess[]): Promis
     onTrial: () => {
       counted += 1;
       // The first results come while workers still join.
-      if (counted === seeds.length / 6) [startedAt, waitedBefore] = [performance.now(), waits()];
+      if (counted === seeds.length / 6) {
+        startedAt = performance.now();
+        waitedBefore = waits();
+      }
     },
   });
   return (performance.now() - startedAt) / 1000 - (waits() - waitedBefore);

@@ -11,7 +11,8 @@ const program = join(import.meta.dirname, '..', 'cli', 'main.js');
 
 /** Each target has a single replica, so each has findings. */
 export function measureManyTargets(): Figures {
-  const [folder, before] = [mkdtempSync(join(tmpdir(), 'troupe-bench-')), process.cwd()];
+  const folder = mkdtempSync(join(tmpdir(), 'troupe-bench-'));
+  const before = process.cwd();
   const write = (index: number, replicas = 1) => {
     const text = manifestOf(wellBuilt('web', replicas)).replaceAll('web', `part-${index}`);
     mkdirSync(join(folder, 'repository', 'prod', `part-${index}`), { recursive: true });

@@ -12,7 +12,9 @@ const variants = ['none', 'closed', 'open'] as const;
 type Variant = (typeof variants)[number];
 
 const size: Size = { nodes: 100, pods: 3000 };
-const [ratePerSecond, trafficMs, rounds] = [100, 30_000, 2];
+const ratePerSecond = 100;
+const trafficMs = 30_000;
+const rounds = 2;
 const noFaults = { did: 'faults', faults: [] };
 
 /**

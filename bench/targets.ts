@@ -56,6 +56,7 @@ function secondsFor(fileCount: number): number {
 /** Measures 5,000 files first, while nothing is compiled yet, as in a command. */
 export function measureTargets(): Figures {
   const seconds = secondsFor(5000);
-  const [few, many] = [secondsFor(2000), secondsFor(20_000)];
+  const few = secondsFor(2000);
+  const many = secondsFor(20_000);
   return { secondsFor5000Files: seconds, growthForTenTimesTheFiles: many / few };
 }

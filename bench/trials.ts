@@ -20,7 +20,8 @@ const measuredSeeds = 10;
 export function measureTrials(): Figures {
   const guestbook = loadStory([findStory('guestbook')]);
   const nodes = parseStory('name: 100 nodes\ncluster: { nodes: 100 }\nend: 5m\n', { file: 'nodes.yaml', folder: '' });
-  const [ofGuestbook, ofNodes] = [measureSeeds(guestbook), measureSeeds(nodes)];
+  const ofGuestbook = measureSeeds(guestbook);
+  const ofNodes = measureSeeds(nodes);
   return {
     guestbookSeconds: ofGuestbook.wall,
     guestbookSpeed: ofGuestbook.virtual / ofGuestbook.wall,
@@ -74,9 +75,11 @@ export function measureVariants(): Figures {
     return measure(() => some.map((job) => player.play(job, seed)));
   };
   play(withBeginnings(jobs), 0);
-  let [fromStartSeconds, fromMomentSeconds] = [0, 0];
+  let fromStartSeconds = 0;
+  let fromMomentSeconds = 0;
   for (const seed of [1, 2]) {
-    const [whole, shared] = [play(jobs, seed), play(withBeginnings(jobs), seed)];
+    const whole = play(jobs, seed);
+    const shared = play(withBeginnings(jobs), seed);
     strictEqual(JSON.stringify(shared.result), JSON.stringify(whole.result));
     fromStartSeconds += whole.processorSeconds / 2;
     fromMomentSeconds += shared.processorSeconds / 2;

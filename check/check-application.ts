@@ -132,7 +132,8 @@ async function playAbruptStops(
   seed: number,
 ): Promise<Set<string>> {
   const isClean = (workload: DeployedWorkload) => {
-    const [loss, fix] = [losses.get(keyOf('rollout', workload)), fixes.get(workload.name)];
+    const loss = losses.get(keyOf('rollout', workload));
+    const fix = fixes.get(workload.name);
     const isFixed = fix?.cured.has('rollout') === true && fix.remainingLoss === undefined;
     return isFixed || (loss !== undefined && !isSignificant(loss));
   };

@@ -41,7 +41,8 @@ function check(choice: TargetChoice, more: Partial<TargetsInput> = {}) {
 }
 
 async function conclude(before: RepositoryTexts, edits: RepositoryTexts): Promise<string> {
-  const [base, head] = [choiceIn(before, { isOffline: true }), choiceIn({ ...before, ...edits }, { isOffline: true })];
+  const base = choiceIn(before, { isOffline: true });
+  const head = choiceIn({ ...before, ...edits }, { isOffline: true });
   const changes = { ...findChangedTargets(head, base, Object.keys(edits)), commit: { ref: 'main', commit: 'a' } };
   try {
     return conclusionOf(await check(head, { changes }));

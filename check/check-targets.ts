@@ -60,7 +60,8 @@ export class TargetsCheck {
   /** @throws InputError if there is only one thing to check, and it cannot be read */
   constructor(choice: TargetChoice, input: TargetsInput) {
     const { changes } = input;
-    [this.#choice, this.#input] = [choice, input];
+    this.#choice = choice;
+    this.#input = input;
     this.#sides = changes?.sides ?? choice.readAll().map((head) => ({ head }));
     throwMistakes(this.#sides.flatMap(({ head }) => head.mistakes));
     this.#unjudged = [...(changes?.unjudged ?? choice.unreadable)];

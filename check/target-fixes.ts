@@ -38,7 +38,8 @@ function renderedFixes(findings: readonly CheckFinding[], { head, sources, edits
   const all = distinctChanges(findings.flatMap(({ fix }) => fix?.changes ?? []));
   const { texts = [], changes = [], alsoChanges = [] } = edits.find(all.filter(({ isAdvice }) => !isAdvice)) ?? {};
   const diffs = [...texts].map(([file, text]) => {
-    const [before, path] = [sources.textOf(file), relative('', file)];
+    const before = sources.textOf(file);
+    const path = relative('', file);
     return unifiedDiff(before ?? '', text, before === undefined ? '/dev/null' : `a/${path}`, `b/${path}`);
   });
   const also = alsoChanges.length === 0 ? '' : `; it also changes ${listWords(alsoChanges, 6)}`;

@@ -90,7 +90,8 @@ lasts as long as the command runs: Ctrl-C heals it, and it expires ten seconds a
 
 function faultCommand(kind: FaultKind): CliCommand {
   const { says, endedBy, examples } = faultCatalog[kind];
-  const [name, args] = [optionName(kind), faultArguments(kind)];
+  const name = optionName(kind);
+  const args = faultArguments(kind);
   return defineCommand({
     description: says,
     examples: formatExamples(examples),

@@ -64,7 +64,8 @@ test('troupe init writes a story about manifests that are there', async () => {
 test.each(['Deployment', 'StatefulSet', 'DaemonSet'] as const)(
   'the story about a %s goes on until the cluster has recovered from the return of the node',
   async (kind) => {
-    const [manifests, own] = [join(folder, `${kind}.json`), join(folder, kind)];
+    const manifests = join(folder, `${kind}.json`);
+    const own = join(folder, kind);
     writeFileSync(
       manifests,
       JSON.stringify({ apiVersion: 'v1', kind: 'List', items: workload('web', { kind, replicas: 2 }) }),
@@ -89,7 +90,8 @@ test('troupe init refuses manifests without a Service to visit', async () => {
 const times = ['--began', '2026-03-14 23:58', '--mended', '0:01'];
 
 test('troupe init outage writes a story that fails at the times of the outage', async () => {
-  const [manifests, own] = [join(folder, 'before.yaml'), join(folder, 'march')];
+  const manifests = join(folder, 'before.yaml');
+  const own = join(folder, 'march');
   writeFileSync(manifests, web);
   const options = ['--trigger', 'deletion', '--manifests', manifests, ...times];
   expect(await runTroupe(['init', 'outage', own, ...options]), output.err).toBe(0);
@@ -103,7 +105,8 @@ test('troupe init outage writes a story that fails at the times of the outage', 
 test.each(triggerNames)(
   'the story for the trigger %s has no mistake, nor has the fix that it suggests',
   async (name) => {
-    const [own, change] = [join(folder, name), join(folder, 'change.yaml')];
+    const own = join(folder, name);
+    const change = join(folder, 'change.yaml');
     writeFileSync(change, '{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}');
     const options = ['--trigger', name, ...times, ...(name === 'change' ? ['--change', change] : [])];
     expect(await runTroupe(['init', 'outage', own, ...options]), output.err).toBe(0);

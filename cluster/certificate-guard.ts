@@ -56,7 +56,8 @@ export class CertificateGuard implements ConnectionGuard {
   refusalOf(message: Message, connection: Connection, nowMs: number): MessageRefusal | undefined {
     if (trafficForm.test(message.type)) return undefined;
     const { from, to } = connection;
-    const [client, server] = [componentOf(from.process), componentOf(to.process)];
+    const client = componentOf(from.process);
+    const server = componentOf(to.process);
     const outsider = client === 'gateway' && server === 'apiserver' ? (message.body as Requester)?.user : undefined;
     const trust = outsider === undefined ? trustBetween(client, server) : trustOfOutsider(outsider);
     if (trust === undefined) return undefined;

@@ -37,7 +37,8 @@ const controlPlaneCores = 4;
 /** Up to so many nodes, each kube-proxy gets each change of an EndpointSlice in a message of its own. */
 const smallNodesMax = 100;
 
-const [nodesAtOnce, bootEveryMs] = [200, 8];
+const nodesAtOnce = 200;
+const bootEveryMs = 8;
 
 /** A cluster on an engine, as a whole or as one host's part of it. Nodes can join later. */
 export class Cluster {

@@ -82,7 +82,9 @@ test('fields that were deleted and added are restored in their order', () => {
 });
 
 test('a SavableWeakMap forgets what was set and deleted since it was saved', () => {
-  const [changed, deleted, added] = [{}, {}, {}];
+  const changed = {};
+  const deleted = {};
+  const added = {};
   const map = new SavableWeakMap<object, number>();
   const values = () => [changed, deleted, added].map((key) => map.get(key));
   map.set(changed, 1);

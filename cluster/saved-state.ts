@@ -102,7 +102,8 @@ function saveList(list: unknown[], held: unknown[]): SavedObject {
 }
 
 function saveMap(map: Map<unknown, unknown>, held: unknown[]): SavedObject {
-  const [keys, values] = [[...map.keys()], [...map.values()]];
+  const keys = [...map.keys()];
+  const values = [...map.values()];
   for (let i = 0; i < keys.length; i++) held.push(keys[i], values[i]);
   return {
     restore: () => {

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { ActivityLog } from './activity-log.ts';
 
-const [web, again, api] = [{}, {}, {}];
+const web = {};
+const again = {};
+const api = {};
 const sync = (source: object, stage: string) => ({ about: 'default/web', table: 'deployments', stage, source });
 
 test('the log has each stage of a sync with its time, and how long it took', () => {

@@ -61,7 +61,8 @@ export class MachineFaults {
 
   /** Sets a clock. While it drifts, it keeps what it has gained. */
   #setClock(machine: string, { offsetMs, driftPpm }: typeof correctClock): void {
-    const [last, atMs] = [this.drifts.get(machine), this.engine.now()];
+    const last = this.drifts.get(machine);
+    const atMs = this.engine.now();
     const gainedMs = last && driftPpm !== 0 ? last.gainedMs + ((atMs - last.atMs) * last.driftPpm) / 1e6 : 0;
     if (driftPpm === 0) this.drifts.delete(machine);
     else this.drifts.set(machine, { gainedMs, atMs, driftPpm });

@@ -90,7 +90,8 @@ function overHttp1({ method, path, body }: ClientRequest): Promise<ClientRespons
 function overHttp2({ method, path, body }: ClientRequest): Promise<ClientResponse> {
   return new Promise((resolve, reject) => {
     const stream = session.request({ ':method': method, ':path': path }, { endStream: body === undefined });
-    let [headers, text]: [Record<string, unknown>, string] = [{}, ''];
+    let headers: Record<string, unknown> = {};
+    let text: string = '';
     stream.on('response', (head) => {
       headers = head;
     });

@@ -63,7 +63,8 @@ const pod = (name: string): WireMessage => ({
 
 describe('the codec', () => {
   it('decodes every envelope exactly, alone and in frames', () => {
-    const [sender, reader] = [new Codec(), new Codec()];
+    const sender = new Codec();
+    const reader = new Codec();
     fc.assert(
       fc.property(fc.array(clean, { maxLength: 5 }), (frame) => {
         expect(reader.decodeFrame(sender.encodeFrame(frame))).toStrictEqual(frame);
@@ -103,7 +104,9 @@ describe('the codec', () => {
   });
 
   it('decodes any frame without the earlier ones, so that a lost frame does no harm', () => {
-    const [one, other, reader] = [new Codec(), new Codec(), new Codec()];
+    const one = new Codec();
+    const other = new Codec();
+    const reader = new Codec();
     const frames = Array.from({ length: 60 }, (_, i) => [
       { ...pod(`a${i}`), body: { [`only${i}`]: { [`deep${i}`]: i } } },
       pod(`b${i}`),
@@ -139,7 +142,8 @@ describe('the codec', () => {
   });
 
   it('encodes a body for many readers once, and decodes it once for all readers on a host', () => {
-    const [sender, reader] = [new Codec(), new Codec()];
+    const sender = new Codec();
+    const reader = new Codec();
     const bodies = [1, 2].map((i) => ({ type: 'MODIFIED', object: { metadata: { name: `node-${i}` } } }));
     const to = (name: string, sequence: number): WireMessage => ({
       ...pod('x'),
@@ -156,7 +160,8 @@ describe('the codec', () => {
   });
 
   it('distinguishes bodies of the same length, and caches more than come at once', () => {
-    const [sender, reader] = [new Codec(), new Codec()];
+    const sender = new Codec();
+    const reader = new Codec();
     const bodiesSent = Array.from({ length: 100 }, (_, i) => ({ name: `node-${i + 100}` }));
     for (let round = 0; round < 3; round++) {
       for (const body of bodiesSent) {
@@ -169,7 +174,8 @@ describe('the codec', () => {
 });
 
 it('the size of a message is known without encoding it', () => {
-  const [codec, meter] = [new Codec(), new MessageMeter()];
+  const codec = new Codec();
+  const meter = new MessageMeter();
   const hasSameSize = (message: WireMessage) => {
     // Bodies in streams have several readers: from the second time on, they are encoded by themselves.
     for (let i = 0; i < 3; i++) expect(meter.sizeOf(message)).toBe(codec.encode(message).length);

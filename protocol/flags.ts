@@ -63,7 +63,8 @@ export function formatDuration(ms: number): string {
   if (ms === 0) return '0s';
   if (ms < 1) return `${ms * 1000}µs`;
   if (ms < 1000) return `${ms}ms`;
-  const [hours, minutes] = [Math.floor(ms / 3_600_000), Math.floor(ms / 60_000) % 60];
+  const hours = Math.floor(ms / 3_600_000);
+  const minutes = Math.floor(ms / 60_000) % 60;
   const seconds = `${Number(((ms % 60_000) / 1000).toFixed(6))}s`;
   return hours > 0 ? `${hours}h${minutes}m${seconds}` : minutes > 0 ? `${minutes}m${seconds}` : seconds;
 }

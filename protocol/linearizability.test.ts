@@ -59,7 +59,8 @@ describe('a history is a violation', () => {
 });
 
 test('a violation includes the longest valid order, and the calls that had to come next', () => {
-  const [good, stale] = [write(0, 1, 7), read(2, 3, 0)];
+  const good = write(0, 1, 7);
+  const stale = read(2, 3, 0);
   const finding = checkLinearizability([good, read(2, 9, 7), stale], register);
   expect(finding).toMatchObject({ verdict: 'violation', state: 7, overdue: stale });
   expect(finding.order).toContain(good);

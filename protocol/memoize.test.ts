@@ -7,7 +7,11 @@ test('a list is mapped anew only where it has changed, and for another owner', (
     computed.push(item.name);
     return owner.prefix + item.name;
   });
-  const [owner, a, b, c, d] = [{ prefix: '' }, { name: 'a' }, { name: 'b' }, { name: 'c' }, { name: 'd' }];
+  const owner = { prefix: '' };
+  const a = { name: 'a' };
+  const b = { name: 'b' };
+  const c = { name: 'c' };
+  const d = { name: 'd' };
   const step = (...items: (typeof a)[]) => [namesOf(owner, items).join(''), computed.splice(0).join('')];
   expect(step(a, b, c)).toEqual(['abc', 'abc']);
   expect(step(a, d, c)).toEqual(['adc', 'd']);

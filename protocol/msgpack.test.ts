@@ -42,7 +42,8 @@ function entriesOf(value: unknown): unknown {
 }
 
 test('each value comes back with all its keys, whatever was encoded before', () => {
-  const [writer, reader] = [new MessagePack(), new MessagePack()];
+  const writer = new MessagePack();
+  const reader = new MessagePack();
   fc.assert(
     fc.property(values, fc.constantFrom(0, 5), (value, room) => {
       const bytes = writer.pack(value, room).subarray(room);
@@ -61,7 +62,8 @@ test('the bytes of ordinary data are those that earlier releases wrote', () => {
     withSet: true,
     withBigInt: true,
   });
-  const [now, earlier] = [new MessagePack(), new Packr({ moreTypes: true })];
+  const now = new MessagePack();
+  const earlier = new Packr({ moreTypes: true });
   fc.assert(fc.property(ordinary, (value) => now.pack(value).equals(earlier.pack(value))));
 });
 

@@ -11,7 +11,8 @@
 
 import { Packr, RESERVE_START_SPACE } from 'msgpackr';
 
-const [unwritableKey, unreadableKey] = ['__keys__', '__proto__'];
+const unwritableKey = '__keys__';
+const unreadableKey = '__proto__';
 
 /** Encodes and decodes plain data. Each value can be decoded alone. Maps, Sets, undefined and big integers are kept. */
 export class MessagePack {
@@ -91,8 +92,11 @@ function replaceIn(value: unknown, from: string, to: string): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [replace(key), replace(item)]));
 }
 
-/** MessagePack's first bytes: that of an empty string, and the first and last of the types with a table entry below. */
-const [fixedString, firstListed, lastListed] = [0xa0, 0xc0, 0xdf];
+/** MessagePack's first byte for an empty string. */
+const fixedString = 0xa0;
+/** The first of the types that have an entry in the table below. */
+const firstListed = 0xc0;
+const lastListed = 0xdf;
 /** For each of these types, the size of a token without its content, and how many bytes give the content's length. */
 const tokenSizes = [1, 1, 1, 1, 2, 3, 5, 3, 4, 6, 5, 9, 2, 3, 5, 9, 2, 3, 5, 9, 3, 4, 6, 10, 18, 2, 3, 5, 3, 5, 3, 5];
 const lengthSizes = [0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 0, 0, 0, 0];

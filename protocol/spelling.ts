@@ -13,7 +13,10 @@ export function closestWord(word: string, candidates: Iterable<string>): string 
     // There are at least as many edits as one word has more letters than the other.
     if (Math.abs(candidate.length - word.length) >= fewest) continue;
     const edits = editsBetween(letters, candidate.toLowerCase());
-    if (edits < fewest) [best, fewest] = [candidate, edits];
+    if (edits < fewest) {
+      best = candidate;
+      fewest = edits;
+    }
   }
   return best;
 }
@@ -29,7 +32,8 @@ export function editsBetween(a: string, b: string): number {
       const swapped = a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1] ? Number(above[j - 2]) + 1 : replaced;
       next.push(Math.min(replaced, swapped, Number(row[j]) + 1, Number(next[j - 1]) + 1));
     }
-    [above, row] = [row, next];
+    above = row;
+    row = next;
   }
   return Number(row[b.length]);
 }

@@ -87,7 +87,8 @@ it('times are in the same order whether their texts or their values are compared
   const stepMs = fc.constantFrom(0, 0.002, -0.002, 999, -1_000, 3_600_000, -86_400_000);
   fc.assert(
     fc.property(fc.integer({ min: 0, max: Date.UTC(2100, 0, 1) }), stepMs, form, form, (ms, step, first, second) => {
-      const [time, other] = [first(ms), second(ms + step)];
+      const time = first(ms);
+      const other = second(ms + step);
       expect(isEarlier(time, other)).toBe(fromRfc3339(time) < fromRfc3339(other));
     }),
     { seed: 1, numRuns: 2_000 },

@@ -6,7 +6,8 @@ import { defaultsOfVersion, explainVersion, readVersion } from './versions.ts';
 
 /** A cluster of one version, with two API servers and two nodes. */
 function clusterOf(version: string, others: Partial<ComponentVersions> = {}): ComponentVersions {
-  const [master, nodes] = [{ 'master-0': version }, { 'node-1': version, 'node-2': version }];
+  const master = { 'master-0': version };
+  const nodes = { 'node-1': version, 'node-2': version };
   return {
     'kube-apiserver': { 'master-0': version, 'master-1': version },
     'kube-controller-manager': master,

@@ -21,7 +21,8 @@ export interface ComponentVersions {
  */
 export function skewProblems(versions: ComponentVersions): string[] {
   const servers = Object.values(versions['kube-apiserver']);
-  const [oldest = '', newest = ''] = [servers.reduce(olderOf), servers.reduce((a, b) => (olderOf(a, b) === a ? b : a))];
+  const oldest = servers.reduce(olderOf) ?? '';
+  const newest = servers.reduce((a, b) => (olderOf(a, b) === a ? b : a)) ?? '';
   const problems: string[] = [];
   if (minorOf(newest) - minorOf(oldest) > 1)
     problems.push(`kube-apiserver ${newest} cannot run beside ${oldest}: they may be at most one minor version apart`);

@@ -6,7 +6,8 @@
 
 import { oldBehaviours } from './old-behaviours.ts';
 
-const [oldestMinor, newestMinor] = [20, 36];
+const oldestMinor = 20;
+const newestMinor = 36;
 
 /** All versions, from the oldest to the newest. */
 export const versions: readonly string[] = Array.from(

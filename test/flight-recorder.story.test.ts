@@ -34,8 +34,10 @@ function startRecorded(limits: Partial<FlightOptions> = {}, msPerLook = 0) {
   c.create(webService());
   c.create(webPods(2));
   const place = mkdtempSync(join(root, 'host-'));
-  const [folder, path] = [join(place, 'flight-recorder'), join(place, 'taken.troupe')];
-  const [time, warnings] = [new VirtualTime(), [] as string[]];
+  const folder = join(place, 'flight-recorder');
+  const path = join(place, 'taken.troupe');
+  const time = new VirtualTime();
+  const warnings = [] as string[];
   let slowMs = 0;
   const clock: Clock = {
     now: () => {

@@ -121,7 +121,8 @@ test('a pull request is compared with the commit that it was merged into, which 
     );
   git('init', '--initial-branch=main', origin);
   const opened = commit('when the pull request was opened');
-  const [target, head] = [commit('target', opened), commit('head', opened)];
+  const target = commit('target', opened);
+  const head = commit('head', opened);
   git('-C', origin, 'update-ref', 'refs/heads/main', commit('merge', target, head));
   git('clone', '--depth=1', pathToFileURL(origin).href, clone);
   const wordsFor = (env: Record<string, string>) => {

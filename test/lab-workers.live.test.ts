@@ -93,7 +93,8 @@ test.skipIf(!hasNatsServer)(
     const included = ['--include', join('study', 'limit.txt')];
     const far = start('lab', [...lab, ...included, '--nats', server.url, '--out', 'far.jsonl']);
     const ended = once(far.process, 'exit');
-    const [first, second] = [startWorker('first'), startWorker('second')];
+    const first = startWorker('first');
+    const second = startWorker('second');
     const results = join(folder, 'far.jsonl');
     await until(() => existsSync(results) && readFileSync(results, 'utf8').split('\n').length > 4, 'results', 60_000);
     first.process.kill('SIGKILL');

@@ -36,7 +36,8 @@ test('a write that ends while the list is read may be in it or not', () => {
 
 test('a deleted object must not return, and a refused one must not appear', () => {
   const ledger = new Ledger();
-  const [a, b] = [write(ledger, 'create', 'a', 'acknowledged'), write(ledger, 'create', 'b', 'refused')];
+  const a = write(ledger, 'create', 'a', 'acknowledged');
+  const b = write(ledger, 'create', 'b', 'refused');
   write(ledger, 'delete', 'a', 'acknowledged');
   expect(ledger.check([listed('a', a), listed('b', b)], now)).toEqual([
     'a is there again: its deletion was acknowledged (write 3)',
@@ -65,7 +66,8 @@ test('a plan depends on its seed alone, and no machine has two faults at a time'
 test('a recording may lack the marked end of a dead host, but nothing that NATS holds or that a host gave up', () => {
   const traceOf = (...records: object[]) =>
     summarizeTrace(records.map((record) => ({ host: 'a', ...record }) as TraceRecord));
-  const [begun, sent] = [{ what: 'host.begun' }, { what: 'message.sent' }];
+  const begun = { what: 'host.begun' };
+  const sent = { what: 'message.sent' };
   const gap = (count: number, why: string) => ({ what: 'records.lost', count, why });
   const held = traceOf(begun, sent, begun, sent);
   const problemsOf = (...records: object[]) => checkRecording(traceOf(...records), held).problems;

@@ -87,7 +87,8 @@ cases.set('a controller that forgets what it was doing when it is killed', async
 });
 
 cases.set('a controller that is started elsewhere: its own command kills it', async () => {
-  const [pid, kubeconfig] = [join(scratch, 'pid'), join(scratch, 'kubeconfig')];
+  const pid = join(scratch, 'pid');
+  const kubeconfig = join(scratch, 'kubeconfig');
   const end = `[ ! -e ${pid} ] || kill -9 $(cat ${pid})`;
   const restart = `${end}; ${process.execPath} ${program} crash >${scratch}/log 2>&1 & echo $! >${pid}`;
   const reference = learnReference(await learn('crash'));

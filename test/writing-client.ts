@@ -33,7 +33,8 @@ class Server {
     const headers = { ':method': method, ':path': path, 'content-type': 'application/json' };
     const stream = session.request(headers, { endStream: object === undefined });
     if (object !== undefined) stream.end(JSON.stringify(object));
-    let [code, body] = [0, ''];
+    let code = 0;
+    let body = '';
     stream.on('response', (head) => {
       code = Number(head[':status']);
     });

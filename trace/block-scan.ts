@@ -102,7 +102,9 @@ export class BlockScan {
       what: skipped === 0 ? 'the bytes before it are not a block' : what,
       records: recordsBefore - this.#records,
     };
-    [this.#at, this.#number, this.#records] = [at, number, recordsBefore];
+    this.#at = at;
+    this.#number = number;
+    this.#records = recordsBefore;
     return damage;
   }
 

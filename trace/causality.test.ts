@@ -20,7 +20,8 @@ let reader: TraceReader;
 let records: TraceRecord[];
 
 beforeAll(() => {
-  const [whole, parted] = [join(folder, 'whole.troupe'), join(folder, 'parted.troupe')];
+  const whole = join(folder, 'whole.troupe');
+  const parted = join(folder, 'parted.troupe');
   recordShortRun(whole, 'messages');
   copyInSmallBlocks(whole, parted, 200);
   reader = new TraceReader(parted);

@@ -75,7 +75,8 @@ class ReferenceProbe extends ValueReader {
   }
 
   protected override structure(kind: number): unknown {
-    const [place, start] = [this.seen.length, this.at - 1];
+    const place = this.seen.length;
+    const start = this.at - 1;
     const value = super.structure(kind);
     if (this.seen.length > place) this.#sizes[place] = this.at - start;
     return value;

@@ -10,12 +10,11 @@ const messagesMax = 25_000;
 const blocksMax = 32;
 /** The states of one actor may fill a tenth of the trace. The state of a large cluster's etcd fills many blocks. */
 const shareOfTrace = 10;
-/**
- * How many bytes of first keyframes are written per ms, and how many ms of that may be written at once. A host that
- * begins to record has thousands of actors; to write all their states at their next message would block it for seconds.
- * This rate takes a fifth of a core.
- */
-const [firstBytesPerMs, firstBurstMs] = [2_000, 500];
+// How many bytes of first keyframes are written per ms, and how many ms of that may be written at once. A host that
+// begins to record has thousands of actors; to write all their states at their next message would block it for seconds.
+// This rate takes a fifth of a core.
+const firstBytesPerMs = 2_000;
+const firstBurstMs = 500;
 
 interface LastKeyframe {
   /** The number of the block with the keyframe, and the messages since. */

@@ -29,7 +29,8 @@ export class RecordFilter {
   readonly #object: ObjectMentions | undefined;
 
   constructor({ fromMs, toMs, subjects = [], types = [], object }: RecordQuery) {
-    const [from, to] = [fromMs ?? Number.NEGATIVE_INFINITY, toMs ?? Number.POSITIVE_INFINITY];
+    const from = fromMs ?? Number.NEGATIVE_INFINITY;
+    const to = toMs ?? Number.POSITIVE_INFINITY;
     this.#isTime = (ms) => ms >= from && ms <= to;
     const patterns = types.map((type) => wildcardTest(type));
     if (types.length > 0) this.#isType = memoize((type) => patterns.some((pattern) => pattern.test(type)));

@@ -66,7 +66,8 @@ function read(bytes?: Uint8Array): ReadResult {
   const reader = new TraceReader(path);
   try {
     const all = [...reader.records()];
-    const [records, lost] = [all.filter((record) => !isGap(record)), all.filter(isGap)];
+    const records = all.filter((record) => !isGap(record));
+    const lost = all.filter(isGap);
     return { records, lost, isWhole: reader.isComplete, damage: reader.verify() };
   } finally {
     reader.close();

@@ -13,7 +13,8 @@ const indexers = { namespace: byNamespace, node: (pod: ObjectOnNode) => [pod.nod
 
 test('finds an object by key and by index, and updates the index when the value changes', () => {
   const store = makeStore<ObjectOnNode>();
-  const [a, b] = [object('a', ''), object('b', 'n1')];
+  const a = object('a', '');
+  const b = object('b', 'n1');
   applyChanges(
     store,
     [

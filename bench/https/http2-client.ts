@@ -41,7 +41,8 @@ export class Http2Client implements Client {
           ? this.#session.request(head, { endStream: true })
           : this.#session.request({ ...head, 'content-type': 'application/json' });
       if (object !== undefined) stream.end(JSON.stringify(object));
-      let [code, length] = [0, 0];
+      let code = 0;
+      let length = 0;
       stream.on('response', ({ ':status': status = 0 }) => {
         code = status;
       });

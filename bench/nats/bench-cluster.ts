@@ -61,7 +61,8 @@ export class BenchCluster {
   }
 
   async deploy({ name, pods, hasProbes }: BenchApp): Promise<void> {
-    const [labels, probe] = [{ app: name }, { httpGet: { path: '/', port: 8080 } }];
+    const labels = { app: name };
+    const probe = { httpGet: { path: '/', port: 8080 } };
     const server = { name: 'server', image: 'registry.example/server:1.0', ports: [{ containerPort: 8080 }] };
     const containers = [hasProbes ? { ...server, readinessProbe: probe, livenessProbe: probe } : server];
     const template = { metadata: { labels }, spec: { containers } };
@@ -115,7 +116,8 @@ export class BenchCluster {
   /** Sends a request to the API server. @throws Error with its refusal */
   call<Answer>(path: string, method = 'GET', body?: object): Promise<Answer> {
     const { clusters, users } = parse(readFileSync(join(this.folder, 'kubeconfig'), 'utf8'));
-    const [{ cluster }, { user }] = [clusters[0], users[0]];
+    const { cluster } = clusters[0];
+    const { user } = users[0];
     const pems = [cluster['certificate-authority-data'], user['client-certificate-data'], user['client-key-data']];
     const [ca, cert, key] = pems.map((text) => Buffer.from(text, 'base64'));
     const headers = { 'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json' };

@@ -7,8 +7,9 @@ import type { Figures } from '../shared/measure.ts';
 import { delay, HostProcess, usedSeconds } from './host-process.ts';
 import { startNats } from './server.ts';
 
-/** The delay after the nodes are ready, and the length of the measurement, in seconds. */
-const [settleSeconds, measuredSeconds] = [30, 40];
+// The delay after the nodes are ready, and the length of the measurement, in seconds.
+const settleSeconds = 30;
+const measuredSeconds = 40;
 /** How many requests per second the controller manager may send. */
 const managerQps = 200;
 

@@ -16,8 +16,9 @@ import type { Figures } from '../shared/measure.ts';
 import { delay } from './host-process.ts';
 import { startNats } from './server.ts';
 
-/** The delay after the start, and the length of the measurement: one round of clock comparisons. In seconds. */
-const [settleSeconds, measuredSeconds] = [5, 30];
+// The delay after the start, and the length of the measurement: one round of clock comparisons. In seconds.
+const settleSeconds = 5;
+const measuredSeconds = 30;
 const log: Log = { isOn: () => true, write: () => {}, bind: () => {} };
 const code = { version: '1.0.0', fingerprint: 'bench' };
 const frame = { name: 'c', controlPlane: singleControlPlane, settings: {}, images: [] };
@@ -60,7 +61,8 @@ async function joinHost(url: string, host: string, roles: string) {
   await membership.startRenewing({ uncertain() {}, confirmed() {}, lost() {}, changed() {} });
   const start = async () => {
     const watch = new HostWatch(client, host, await membership.refresh(), log);
-    const [engine, traffic] = [new Engine({ seed: 1, definitions: [] }), () => ({ in: 0, out: 0, dropped: 0 })];
+    const engine = new Engine({ seed: 1, definitions: [] });
+    const traffic = () => ({ in: 0, out: 0, dropped: 0 });
     const agent = new HostAgent({ connection, membership, engine, traffic, warn: () => {} });
     for (const part of [agent, watch]) part.start();
     return () => {

@@ -9,7 +9,8 @@ import { hostAddress } from '../../protocol/subjects.ts';
 import { BenchCluster, rateLimits, until } from './bench-cluster.ts';
 import { delay, residentMiB, usedSeconds } from './host-process.ts';
 
-const [hostCount, podsPerDeployment] = [8, 100];
+const hostCount = 8;
+const podsPerDeployment = 100;
 /** In the cluster's time. After ten minutes etcd first compacts its history, and writes a snapshot of 360 MB. */
 const lastsMs = 11 * 60_000;
 /** With the defaults of Kubernetes, moving the pods of 2,500 nodes would take seven hours. */

@@ -38,7 +38,8 @@ export class BaselinePair {
   /** Sends `count` messages, a multiple of the credit. Returns the seconds until the other side has all of them. */
   flood(count: number): Promise<number> {
     const startedAt = performance.now();
-    let [sent, received] = [0, 0];
+    let sent = 0;
+    let received = 0;
     const send = (limit: number) => {
       for (let i = 0; i < limit && sent < count; i++, sent++) this.#nats.publish('bare.flood', this.#payload);
     };

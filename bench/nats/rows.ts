@@ -29,7 +29,8 @@ export async function measureWire(): Promise<Figures> {
   const times = { bare: [] as number[], bus: [] as number[] };
   for (let round = -2; round < rounds; round++) {
     for (const [name, pair] of Object.entries({ bare, bus }) as ['bare' | 'bus', BaselinePair | BusPair][]) {
-      const [floodSeconds, answerTimes] = [await pair.flood(messages), await pair.ask(requests)];
+      const floodSeconds = await pair.flood(messages);
+      const answerTimes = await pair.ask(requests);
       // The first rounds only warm up the compiler.
       if (round < 0) continue;
       seconds[name].push(floodSeconds);

@@ -13,8 +13,9 @@ interface CpuTimes {
   readonly all: number;
 }
 
-/** Leases are renewed every 10 seconds and watches kept alive every 30, so the measurement has whole periods. */
-const [settleSeconds, restSeconds] = [30, 60];
+// Leases are renewed every 10 seconds and watches kept alive every 30, so the measurement has whole periods.
+const settleSeconds = 30;
+const restSeconds = 60;
 
 /** Prints a table. The clusters run one after the other. */
 export async function printScaleOut(other: string | undefined): Promise<void> {

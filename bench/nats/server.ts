@@ -19,7 +19,8 @@ export interface BenchServer {
  * @throws Error when it ends before
  */
 export async function startNats(store?: string): Promise<BenchServer> {
-  const [port, monitorPort] = [await freePort(), await freePort()];
+  const port = await freePort();
+  const monitorPort = await freePort();
   const args = [
     '-a',
     '127.0.0.1',

@@ -68,7 +68,8 @@ export async function startKwokCluster(programs: Programs): Promise<MeasuredClus
     rmSync(folder, { recursive: true, force: true });
   };
   try {
-    const [etcd, peer] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
+    const etcd = `http://127.0.0.1:${await freePort()}`;
+    const peer = `http://127.0.0.1:${await freePort()}`;
     const { access, files } = await writeCredentials(folder, await freePort());
     start('etcd', {
       'data-dir': join(folder, 'etcd'),

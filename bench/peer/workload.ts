@@ -43,14 +43,16 @@ export async function runWorkload({ access, pids, signal }: MeasuredCluster): Pr
   try {
     const failure = new AbortController();
     session.on('error', (error) => failure.abort(error));
-    const [nodes, pods] = [watch<Node>(session, nodesPath), watch<Pod>(session, podsPath)];
+    const nodes = watch<Node>(session, nodesPath);
+    const pods = watch<Pod>(session, podsPath);
     let deadline = AbortSignal.abort();
     const until = async (isDone: () => boolean) => {
       for (; !isDone(); await delay(0.05)) for (const one of [signal, failure.signal, deadline]) one.throwIfAborted();
     };
     for (const [name, run] of Object.entries(phasesOf(new Http2Client(session), nodes, pods, until))) {
       deadline = AbortSignal.timeout(phaseTimeoutMs);
-      const [usedBefore, startedAt] = [sum(usedSeconds), performance.now()];
+      const usedBefore = sum(usedSeconds);
+      const startedAt = performance.now();
       await run();
       const wallSeconds = (performance.now() - startedAt) / 1000;
       costs.push({ name, processorSeconds: sum(usedSeconds) - usedBefore, wallSeconds, memoryMiB: sum(residentMiB) });

@@ -81,7 +81,8 @@ export async function medianOf(
   limit: number,
   timeOf: (seed: number, limit: number) => Promise<number>,
 ): Promise<number> {
-  const [lower, upper] = [(seeds - 1) >> 1, seeds >> 1];
+  const lower = (seeds - 1) >> 1;
+  const upper = seeds >> 1;
   const times: number[] = [];
   for (let seed = 1; seed <= seeds; seed++) {
     if (times.filter(Number.isFinite).length + seeds - times.length <= upper) return Number.POSITIVE_INFINITY;
@@ -103,7 +104,8 @@ async function search(bug: PlantedBug, { dist, options, hasBug, limit }: Column,
   let result: SearchResult | undefined;
   let printed = '';
   const look = () => {
-    const [seconds, finding] = [cpuSecondsOf(child.pid ?? 0), /✗ (run .*)\n/.exec(printed)?.[1]];
+    const seconds = cpuSecondsOf(child.pid ?? 0);
+    const finding = /✗ (run .*)\n/.exec(printed)?.[1];
     if (result !== undefined || (finding === undefined && seconds < limit)) return;
     result = finding === undefined ? { seconds } : { seconds, finding };
     child.kill('SIGINT');

@@ -10,8 +10,10 @@ import { ObjectWatcher } from './watcher.ts';
 import { Writers, written } from './writers.ts';
 
 const writerCount = 3;
-/** ms between two writes of a writer, and between two comparisons. */
-const [writeEveryMs, checkEveryMs] = [700, 20_000];
+/** The interval between two writes of a writer. */
+const writeEveryMs = 700;
+/** The interval between two comparisons. */
+const checkEveryMs = 20_000;
 
 /** What the clients use. */
 export interface AuditOptions {

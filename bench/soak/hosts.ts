@@ -11,7 +11,8 @@ export const troupeProgram = fileURLToPath(new URL('../../cli/main.js', import.m
 const clockModule = pathToFileURL(fileURLToPath(new URL('./clock.js', import.meta.url))).href;
 /** The names of the machines. */
 export const names = { control: ['control-1', 'control-2', 'control-3'], workers: ['workers-1', 'workers-2'] };
-const [natsPort, routePort] = [4222, 6222];
+const natsPort = 4222;
+const routePort = 6222;
 
 /** Returns the URLs of the NATS servers. */
 export function natsUrls(hosts: readonly SoakHost[]): string[] {

@@ -44,8 +44,9 @@ export interface PlanMachines {
 const minute = 60;
 const natsFaults = ['kill-nats', 'restart-nats', 'power'] as const;
 const otherFaults = ['freeze', 'cut', 'cut', 'deaf', 'lose', 'slow', 'clock'] as const;
-/** Leases of hosts last for 20 s: half of the faults are shorter, and half longer. */
-const [shortest, longest] = [2, 38];
+// Leases of hosts last for 20 s: half of the faults are shorter, and half longer.
+const shortest = 2;
+const longest = 38;
 const clocks = [-3600, -30, -2, 2, 30, 3600];
 
 /**

@@ -43,10 +43,14 @@ export function printResult(result: SoakResult): void {
 
 /** Describes the longest time between two acknowledged writes, with the faults that were in force then. */
 function describeLongestGap(successes: readonly number[], faults: readonly PastFault[]): string {
-  let [from, until] = [0, 0];
+  let from = 0;
+  let until = 0;
   for (const [i, next] of successes.entries()) {
     const last = successes[i - 1] ?? next;
-    if (next - last > until - from) [from, until] = [last, next];
+    if (next - last > until - from) {
+      from = last;
+      until = next;
+    }
   }
   const causes = faults.filter(({ begunMs, endedMs }) => begunMs < until && endedMs > from);
   return [

@@ -17,7 +17,8 @@ const sampleEveryMs = 5_000;
 const warmUpSeconds = 120;
 /** How long a life must go on after that, for its growth to say something. */
 const measuredSeconds = 120;
-const [mebibyte, kibibytes] = [2 ** 20, 2 ** 10];
+const mebibyte = 2 ** 20;
+const kibibytes = 2 ** 10;
 
 /** The memory and the data of all hosts and NATS servers. */
 export class UsageLog {
@@ -102,7 +103,8 @@ class MemoryLog {
 /** Returns the slope of the line through the samples that fits best, in MiB a second. */
 function slopeOf(samples: Life['samples']): number {
   const mean = (values: number[]) => values.reduce((sum, value) => sum + value, 0) / values.length;
-  const [time, memory] = [mean(samples.map(({ seconds }) => seconds)), mean(samples.map(({ mebibytes }) => mebibytes))];
+  const time = mean(samples.map(({ seconds }) => seconds));
+  const memory = mean(samples.map(({ mebibytes }) => mebibytes));
   const products = samples.map((one) => (one.seconds - time) * (one.mebibytes - memory));
   return mean(products) / mean(samples.map(({ seconds }) => (seconds - time) ** 2));
 }

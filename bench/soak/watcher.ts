@@ -7,8 +7,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type ApiClient, ApiError, type ApiList, type ApiObject, type WatchEvent } from './api-client.ts';
 import type { Write } from './ledger.ts';
 
-/** How long a server keeps a watch, in s, and after how many ms the client believes that the server is dead. */
-const [watchSeconds, silentMs] = [30, 45_000];
+/** How long a server keeps a watch. */
+const watchSeconds = 30;
+/** After this much silence, the client believes that the server is dead. */
+const silentMs = 45_000;
 const retryMs = 500;
 
 /** The objects as the events of watches tell them. */

@@ -67,7 +67,8 @@ export async function checkCluster(input: ClusterCheckInput): Promise<CheckRepor
   const { losses, untried } = drained.length > 0 ? { losses: [], untried: [] } : planLosses(twin, needs);
   let found: CheckReport | undefined;
   try {
-    let [done, isRotating] = [0, true];
+    let done = 0;
+    let isRotating = true;
     const tell = () => isRotating || onProgress({ stage: 'taking zones and nodes away', done, total: losses.length });
     const runs = await Promise.all([
       rotate(rehearsal, 'draining nodes').finally(() => {

@@ -242,7 +242,8 @@ function proposeFix(twin: ClusterTwin, problems: readonly ClusterProblem[]): Clu
 
 /** Says where a node like this one is added. Fixes that say the same share it. */
 export function describeNewNode(node: Node): string {
-  const [pool, zone] = [poolOf({ node }), zoneOfNode(node)];
+  const pool = poolOf({ node });
+  const zone = zoneOfNode(node);
   if (pool === '') return `one more node like ${node.metadata.name}`;
   return `one more node in ${pool}${zone === undefined ? '' : `, in zone ${zone}`}`;
 }

@@ -48,7 +48,8 @@ const isLasting = ({ code, gap, pending }: ClusterProblem) =>
 
 /** Returns the names in keys: with the namespace, and then the kind, only where several workloads need that. */
 function namingOf({ workloads }: ClusterTwin): (workload: TwinWorkload) => string {
-  const [byName, byTitle] = [groupBy(workloads, ({ name }) => name), groupBy(workloads, titleOf)];
+  const byName = groupBy(workloads, ({ name }) => name);
+  const byTitle = groupBy(workloads, titleOf);
   return (one) =>
     byName.get(one.name)?.length === 1
       ? one.name
@@ -61,7 +62,8 @@ function namingOf({ workloads }: ClusterTwin): (workload: TwinWorkload) => strin
 export function acceptanceOf(twin: ClusterTwin, accepted: RehearsalFacts['accepted']) {
   const nameOf = namingOf(twin);
   return (problem: ClusterProblem): string | undefined => {
-    const [{ workload }, scenario] = [problem, scenarioOf(problem)];
+    const { workload } = problem;
+    const scenario = scenarioOf(problem);
     const annotations = { ...workload.pods[0]?.metadata.annotations, ...workload.object?.metadata.annotations };
     return (
       accepted[`${scenario}/${nameOf(workload)}`] ??
@@ -115,7 +117,8 @@ export function reportOf(facts: RehearsalFacts, fixes: TriedFixes): CheckReport 
 
 function findingsOf({ runs, problems, seed, accepted }: RehearsalFacts, fixes: TriedFixes): CheckFinding[] {
   const { rehearsal } = runs[0];
-  const [nameOf, reasonFor] = [namingOf(rehearsal.twin), acceptanceOf(rehearsal.twin, accepted)];
+  const nameOf = namingOf(rehearsal.twin);
+  const reasonFor = acceptanceOf(rehearsal.twin, accepted);
   const rankOf = (one: ClusterProblem) =>
     [undefined, 'node', 'zone'].indexOf(one.run.loss?.scenario) * 100 +
     clusterProblems.indexOf(one.code) * 2 +
@@ -127,7 +130,8 @@ function findingsOf({ runs, problems, seed, accepted }: RehearsalFacts, fixes: T
     const problem = { ...first, places: [...new Set(all.flatMap(({ places }) => places))] };
     const { code, workload, run, places, gap } = problem;
     const seconds = Math.ceil((gap?.ms ?? 0) / 1000);
-    const [fix, reason] = [fixes.cured.get(first), reasonFor(first)];
+    const fix = fixes.cured.get(first);
+    const reason = reasonFor(first);
     const rest = run.loss ? undefined : fixes.proof?.left.find((one) => titleOf(one.workload) === titleOf(workload));
     const result = run.loss
       ? `Its pods then fit, and enough of them are outside any one ${run.loss.scenario}.`
@@ -193,10 +197,8 @@ function resultsOf(
     ).some((node) => untried.includes(node));
   const open = new Set(needs.filter(isOpen).flatMap(({ workloads }) => workloads));
   for (const { loss } of runs) {
-    const [scenario, nodes] = [
-      loss?.scenario ?? ('drain' as const),
-      new Set(loss?.nodes ?? pools.flatMap((pool) => pool.nodes)),
-    ];
+    const scenario = loss?.scenario ?? ('drain' as const);
+    const nodes = new Set(loss?.nodes ?? pools.flatMap((pool) => pool.nodes));
     for (const one of twin.workloads) {
       const key = `${scenario}/${nameOf(one)}`;
       if (results.has(key) || one.kind === 'DaemonSet' || (scenario === 'node' && open.has(one))) continue;

@@ -13,7 +13,8 @@ type Unread = NonNullable<CheckReport['unread']>[number];
 /** Returns how many ready pods are ready on their own nodes, and a sentence for each workload or budget that differs. */
 export function compareWithSnapshot(run: TwinRun): ClusterRehearsal['match'] {
   const { workloads, snapshot } = run.rehearsal.twin;
-  let [readyPods, samePods] = [0, 0];
+  let readyPods = 0;
+  let samePods = 0;
   const differences: string[] = [];
   for (const workload of workloads) {
     const here = new Map(run.podsAtFirst(workload).map((pod) => [pod.key, pod]));
@@ -33,7 +34,8 @@ export function compareWithSnapshot(run: TwinRun): ClusterRehearsal['match'] {
       differences.push(`${titleOf(workload)} has ${placed[0]} scheduled pods here, and ${placed[1]} there`);
   }
   for (const budget of snapshot.all<PodDisruptionBudget>('PodDisruptionBudget')) {
-    const [here, there] = [run.history.allowed?.get(objectKey(budget)), budget.status?.disruptionsAllowed];
+    const here = run.history.allowed?.get(objectKey(budget));
+    const there = budget.status?.disruptionsAllowed;
     if (there !== undefined && here !== there)
       differences.push(`the budget ${objectKey(budget)} allows ${here} evictions here, and ${there} there`);
   }
@@ -46,7 +48,8 @@ export function gapsOf(
   drained: readonly string[],
 ): { unread: Unread[]; notes: string[] } {
   const { forbiddenKinds, listedKinds, damagedKinds } = snapshot.recording;
-  const [unread, notes]: [Unread[], string[]] = [[], []];
+  const unread: Unread[] = [];
+  const notes: string[] = [];
   const fix = 'read the cluster itself, with --context NAME';
   for (const [kind, { resource, open, isDecisive }] of Object.entries(askedKinds)) {
     const name = resource.split('.')[0] as string;

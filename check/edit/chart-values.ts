@@ -127,7 +127,8 @@ class ValueSearch {
       typeof step === 'string' && !/^(spec|template|containers)$/.test(step) ? i : [],
     );
     const byName = depths.toReversed().flatMap((depth) => {
-      const [field, rest] = [String(change.path[depth]), change.path.slice(depth + 1)];
+      const field = String(change.path[depth]);
+      const rest = change.path.slice(depth + 1);
       const named = paths.filter((path) => isNamedLike(path, field, change.path.slice(0, depth)));
       const own = rest.reduceRight((inner: unknown, step) => ({ [step]: inner }), change.value);
       return named.flatMap((path) => [

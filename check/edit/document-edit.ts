@@ -131,8 +131,10 @@ class DocumentEditor {
 
   #remove(map: YAMLMap<Node, Node | null>, field: Field, kept: readonly Field[]): void {
     const i = map.items.indexOf(field);
-    const [previous, next] = [map.items[i - 1], map.items[i + 1]];
-    const [start, end] = [startOf(field.key), this.#endOf(field.value ?? field.key)];
+    const previous = map.items[i - 1];
+    const next = map.items[i + 1];
+    const start = startOf(field.key);
+    const end = this.#endOf(field.value ?? field.key);
     const isLeading = !map.items.slice(0, i).some((one) => kept.includes(one));
     const followsBracketOrDash = map.flow || indentBefore(this.#text, startOf(map)) === undefined;
     if (isLeading && followsBracketOrDash && next !== undefined) this.#splice(start, startOf(next.key), '');
@@ -144,7 +146,8 @@ class DocumentEditor {
   }
 
   #replace(node: Node, value: unknown, { key, isInBrackets }: Surrounding): void {
-    const [start, end] = [startOf(node), this.#endOf(node)];
+    const start = startOf(node);
+    const end = this.#endOf(node);
     const isFilled = typeof value === 'object' && value !== null && Object.keys(value).length > 0;
     const hasBrackets = (isMap(node) || isSeq(node)) && node.flow === true && node.items.length > 0;
     if (isScalar(node) && typeof value === 'string' && node.type === 'QUOTE_DOUBLE') {

@@ -47,7 +47,8 @@ export function sideEffectsOf(
 ): string[] | undefined {
   const byName = (all: readonly JsonObject[]) =>
     new Map(all.map((one) => [`${keyOf(one)} ${fieldsOf(one.metadata).namespace}`, one]));
-  const [before, after] = [byName(wanted), byName(now)];
+  const before = byName(wanted);
+  const after = byName(now);
   const differing = new Set<unknown>(
     [...new Map([...before, ...after])].flatMap(([key, one]) =>
       before.has(key) === after.has(key) && deepEqual(specOf(before.get(key)), specOf(after.get(key))) ? [] : one,

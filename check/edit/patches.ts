@@ -74,7 +74,9 @@ export function overlayTexts(
 ): Map<string, string> | undefined {
   const kustomization = sources.kustomizationIn(folder);
   if (kustomization === undefined) return undefined;
-  const [merged, added, inline]: [unknown[], unknown[], unknown[]] = [[], [], []];
+  const merged: unknown[] = [];
+  const added: unknown[] = [];
+  const inline: unknown[] = [];
   let wanted = kustomization.value;
   for (const patch of byObject(changes, manifests)) {
     // A patch finds an object by the name and the namespace in its own file.

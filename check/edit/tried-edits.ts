@@ -35,7 +35,9 @@ export class TriedEdits {
 
   constructor(choice: TargetChoice, head: TargetRead, sources: RenderedSources, isPiped = false) {
     this.#isPiped = isPiped;
-    [this.#choice, this.#head, this.#sources] = [choice, head, sources];
+    this.#choice = choice;
+    this.#head = head;
+    this.#sources = sources;
   }
 
   /** Returns a report whose fixes have their diffs. A change that no edit makes becomes advice. */
@@ -79,7 +81,9 @@ export class TriedEdits {
 
   /** Returns what else an edit changes; undefined unless it makes the changes, or if it breaks another target. */
   #try(texts: NewTexts, changes: readonly Change[]): string[] | undefined {
-    const [before, after, head] = [this.#choice, this.#choice.withTexts(texts), this.#head];
+    const before = this.#choice;
+    const after = this.#choice.withTexts(texts);
+    const head = this.#head;
     const targets = new Map(after.targets.map((one) => [one.id, one]));
     const own = targets.get(head.target?.id ?? '');
     if (head.target !== undefined && own === undefined) return undefined;

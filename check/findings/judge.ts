@@ -120,7 +120,8 @@ function resultOf(
   losses: CheckMeasurements['losses'],
 ): ScenarioResult {
   const key = keyOf(scenario, workload);
-  const [kind, harsh] = [losses.kind.get(key), losses.harsh.get(key)];
+  const kind = losses.kind.get(key);
+  const harsh = losses.harsh.get(key);
   const secondsOf = (loss: Loss | undefined) => Math.round((loss?.seconds ?? 0) * 10) / 10;
   const isLasting = [kind, harsh].every((loss) => loss?.isUnfinished === true || loss?.isStuck === true);
   return {
@@ -143,14 +144,18 @@ function holdsKindly(loss: Loss | undefined): boolean {
 /** Returns the weak points of a workload. All that follows from a single pod is one of them. */
 function weaknessesOf(workload: DeployedWorkload, { bed, losses }: CheckMeasurements): Weakness[] {
   const all = playedScenarios.flatMap((scenario): Weakness[] => {
-    const [kind, harsh] = [losses.kind.get(keyOf(scenario, workload)), losses.harsh.get(keyOf(scenario, workload))];
+    const kind = losses.kind.get(keyOf(scenario, workload));
+    const harsh = losses.harsh.get(keyOf(scenario, workload));
     if (!isSignificant(harsh)) return [];
     const flow = harsh.isUnfinished && harsh.seconds === 0 ? undefined : harsh.flow;
     const unsure = flow && (findUnsureCall(flow) ?? chainOf(flow).find(({ call }) => call?.isAssumed)?.call);
     return [{ scenario, workload, bed, kind, harsh, isSure: holdsKindly(kind), unsure }];
   });
   const find = (scenario: PlayedScenario) => all.find((one) => one.scenario === scenario);
-  const [pod, node, drain, rollout] = [find('pod'), find('node'), find('drain'), find('rollout')];
+  const pod = find('pod');
+  const node = find('node');
+  const drain = find('drain');
+  const rollout = find('rollout');
   const isBlocked = drain?.harsh.isUnfinished === true;
   const merged = new Set<Weakness | undefined>();
   const isSingle = workload.replicas === 1 && node?.harsh.wasEmpty === true;

@@ -30,7 +30,8 @@ function printed(report: CheckReport): string {
 
 const keysOf = (report: CheckReport) => leadingFindings(report).map(({ key }) => key);
 const recreate = { 'spec.strategy': { type: 'Recreate' } };
-const [ui, api] = [{ name: 'ui' }, { name: 'api', set: recreate }];
+const ui = { name: 'ui' };
+const api = { name: 'api', set: recreate };
 const gap = { 'rollout/api': { seconds: 12, wasEmpty: true } };
 const both = { ...gap, 'rollout/ui': 3 };
 

@@ -48,9 +48,11 @@ function choiceOf({ scenario, workload, harsh, bed }: Weakness): ChoiceQuestion 
 
 /** Formats the seconds of both guesses: `5 to 29 seconds`, `about 6 minutes`. */
 export function formatRange(a: number, b: number): string {
-  const [low, high] = [Math.min(a, b), Math.max(a, b)];
+  const low = Math.min(a, b);
+  const high = Math.max(a, b);
   const [unit, size] = low >= 100 ? ['minute', 60] : ['second', 1];
-  const [from, to] = [Math.round(low / size), Math.max(1, Math.round(high / size))];
+  const from = Math.round(low / size);
+  const to = Math.max(1, Math.round(high / size));
   const units = to === 1 ? unit : `${unit}s`;
   return from === to ? `about ${to} ${units}` : from === 0 ? `up to ${to} ${units}` : `${from} to ${to} ${units}`;
 }

@@ -14,11 +14,10 @@ export type StaticFinding = Pick<
   'scenario' | 'headline' | 'explanation' | 'advice' | 'question' | 'asks'
 >;
 
-/** Stores that never keep data, and those that are often only caches or pass messages on. */
-const [cacheImage, maybeCacheImage] = [
-  /memcache|varnish|proxy|bouncer/,
-  /redis|valkey|keydb|dragonfly|nats|consul|hazelcast/,
-];
+/** Stores that never keep data. */
+const cacheImage = /memcache|varnish|proxy|bouncer/;
+/** Stores that are often only caches, or only pass messages on. */
+const maybeCacheImage = /redis|valkey|keydb|dragonfly|nats|consul|hazelcast/;
 /** The volumes that end with their pod. */
 const passingVolumes = ['emptyDir', 'configMap', 'secret', 'projected', 'downwardAPI', 'ephemeral'];
 

@@ -44,7 +44,8 @@ export function matrixOf({ results, findings, questions, rehearsal }: ComparedRe
   const all = new Map<string, ScenarioResult>([...reported, ...results.map((one) => [one.key, one] as const)]);
   const names = scenarioNames.filter((name) => [...all.values()].some(({ scenario }) => scenario === name));
   const cellOf = (key: string): MatrixCell | null => {
-    const [result, finding] = [all.get(key), reported.get(key)];
+    const result = all.get(key);
+    const finding = reported.get(key);
     if (result === undefined) return null;
     const texts = (without: string, mark = '') => ({
       text: (costOf(result) || without) + mark,

@@ -155,7 +155,8 @@ function describeVerdict(report: ComparedReport): string {
       ? 'the manifests'
       : `${plural(results.length, 'scenario', 'scenarios')} on ${plural(cluster.nodes, 'node', 'nodes')} in ${plural(cluster.zones, 'zone', 'zones')}`;
   const unanswered = questions.filter(({ accepted }) => accepted === undefined);
-  const [asked, choices] = [unanswered.length, unanswered.filter(isCertain).length];
+  const asked = unanswered.length;
+  const choices = unanswered.filter(isCertain).length;
   const but = asked === 0 ? '' : `, but ${plural(asked, 'question is', 'questions are')} open`;
   const chosen = `${plural(choices, 'loss', 'losses')} that may be your choice`;
   const own =

@@ -14,8 +14,9 @@ import { type CheckedApplication, TestBed, visitorTimeoutMs } from '../setup/tes
 import { releaseOf } from './planned-changes.ts';
 import { flowsTo, referenceTo, replacementMs, runOf, type ScenarioRun } from './scenario.ts';
 
-/** With these, six requests are in flight. */
-const [rate, latencyMs] = [20, 300];
+// With these, six requests are in flight.
+const rate = 20;
+const latencyMs = 300;
 
 /** Returns a rollout of some workloads, each with clients of its own that call it directly. */
 export function abruptStops(

@@ -50,8 +50,10 @@ export function busyRateOf(
   return rates.length === 0 ? undefined : rates.reduce((sum, rate) => sum + rate);
 }
 
-/** The most requests per second of a run, and the most CPU ms of one. Beyond the first, fewer and larger ones stand in. */
-const [rateMax, cpuMsMax] = [40, 100];
+/** The most requests per second in a run. Beyond that, fewer and larger requests stand in. */
+const rateMax = 40;
+/** The most CPU time of one request. */
+const cpuMsMax = 100;
 
 /** Twice the busy load comes at once, for three minutes. Autoscalers react. */
 export const load: Scenario = (bed, workloads) =>

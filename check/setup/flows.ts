@@ -30,7 +30,8 @@ export function flowsOf({ entries, services, calls }: Application): Flow[] {
   const behind = (service: string, { port }: Entry | ServiceCall) =>
     byName.get(service)?.workloadsByPort?.[port] ?? byName.get(service)?.workloads ?? [];
   const flows: Flow[] = [];
-  const [names, kinds] = [new Set<string>(), new Set<string>()];
+  const names = new Set<string>();
+  const kinds = new Set<string>();
   const add = (service: string, kind: string, rest: Pick<Flow, 'entry' | 'call' | 'parent'>) => {
     if (kinds.has(kind)) return;
     kinds.add(kind);

@@ -103,7 +103,8 @@ export class TestBed {
       usesBalancer && this.guesses === 'harsh' && entry.balancer !== undefined && parent === undefined
         ? balancerAddressOf(entry, application)
         : addressOf(entry.service, entry.port, application, this.workloads);
-    const [rate, timeout] = [`${perSecond}/s`, `${visitorTimeoutMs / 1000}s`];
+    const rate = `${perSecond}/s`;
+    const timeout = `${visitorTimeoutMs / 1000}s`;
     const to = `http://${address}${path}`;
     return { name, to, rate, steady: true, timeout, client: 'python-requests', clients: visitorAddresses };
   }

@@ -63,7 +63,8 @@ export function findChangedTargets(
       if (isEdited && now !== undefined && isRunning(now)) changed.skipped.push(now);
       continue;
     }
-    const [read, former] = [readIfRunning(head, now), readIfRunning(base, before)];
+    const read = readIfRunning(head, now);
+    const former = readIfRunning(base, before);
     if (read === undefined && former !== undefined && before !== undefined) {
       const { name } = before;
       const fix = `if that is intended, accept unread/${name} in ${applicationFileName}`;
@@ -178,7 +179,8 @@ function looseChanges(
   sides: readonly TargetSides[],
 ): UnreadPart[] {
   const { name } = now ?? (before as Target);
-  const [rendered, former] = [now && head.documentsOf(now), before && base?.documentsOf(before)];
+  const rendered = now && head.documentsOf(now);
+  const former = before && base?.documentsOf(before);
   const obstacle = rendered?.obstacle ?? rendered?.unread[0];
   if (obstacle !== undefined) return [{ ...obstacle, name }];
   const onlyIn = (one: typeof rendered, other: typeof rendered, side: 'head' | 'base') => {
@@ -206,7 +208,8 @@ const checkTogether = 'name it together with the folder of its workloads: troupe
 function strayFiles(files: readonly string[], head: TargetChoice, base: TargetChoice | undefined): UnreadPart[] {
   const inputs = (isMeant: (target: Target) => unknown) =>
     new Set([head, base].flatMap((side) => inputsOf(side, side?.all.filter(isMeant) ?? [])));
-  const [claimed, ofUnread] = [inputs(() => true), inputs(({ obstacle }) => obstacle)];
+  const claimed = inputs(() => true);
+  const ofUnread = inputs(({ obstacle }) => obstacle);
   const index = head.index as RepositoryIndex;
   return files.flatMap((file) => {
     const path = join(index.root, file);

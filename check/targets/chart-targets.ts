@@ -103,7 +103,8 @@ export class Charts {
   #targetOf(folder: string, values: readonly string[]): Target {
     const last = values.at(-1);
     const { workloads, hasEntry, hasPointers, inputs } = this.at(folder) as SeenChart;
-    const [own, ofValues] = [this.#index.identify(folder), this.#index.identify(last ?? dirname(folder))];
+    const own = this.#index.identify(folder);
+    const ofValues = this.#index.identify(last ?? dirname(folder));
     return {
       ...{ workloads, hasEntry, hasPointers, inputs: [...inputs, ...values] },
       ...ofValues,
@@ -123,7 +124,9 @@ export class Charts {
     const index = this.#index;
     const chartsByKey = new Map<string, string[]>();
     for (const folder of folders) for (const key of this.at(folder)?.keys ?? []) appendTo(chartsByKey, key, folder);
-    const [all, found, seen] = [new Set(index.charts), new Map<string, string[]>(), new Set<string>()];
+    const all = new Set(index.charts);
+    const found = new Map<string, string[]>();
+    const seen = new Set<string>();
     const words = new Map(folders.map((folder) => [folder, wordsOf(index.ownPart(folder))]));
     // A file comes before the links to it.
     for (const path of index.paths.toSorted((a, b) => a.split('/').length - b.split('/').length)) {

@@ -25,7 +25,8 @@ export interface TargetSearch {
 
 /** Returns the targets. Of charts and overlays it renders only those that may list production's targets. */
 export function findTargets(index: RepositoryIndex, search: TargetSearch): Target[] {
-  const [overlays, charts] = [new Overlays(index), new Charts(index)];
+  const overlays = new Overlays(index);
+  const charts = new Charts(index);
   const repository = { index, overlays, charts, own: new OwnRepository(index, search.checkout), fetch: search.fetch };
   const projects = new Set([...index.charts, ...index.kustomizations]);
   const isPlain = (path: string) =>

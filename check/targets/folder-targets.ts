@@ -80,7 +80,8 @@ function byEnvironment(files: readonly SeenFile[], index: RepositoryIndex): File
     const [words = '', scope = '', folder] = key.split('\0');
     if (words === 'sample') return { files: own, name: scope };
     const environment = environmentOf(words);
-    const [paths, keys] = [new Set(own.map(({ path }) => index.realPath(path))), new Set(own.flatMap(keysOf))];
+    const paths = new Set(own.map(({ path }) => index.realPath(path)));
+    const keys = new Set(own.flatMap(keysOf));
     const linked = own.some(({ path }) => dirname(index.realPath(path)) === index.realPath(scope) && folder);
     const beside = sharedBelow.get(scope) ?? [];
     const added = beside.filter(

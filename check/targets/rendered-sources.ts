@@ -115,7 +115,8 @@ export class RenderedSources {
   /** Returns the name of an object before the kustomization of a folder added its prefix and suffix. */
   nameBelow(folder: string, name: string): string {
     const fields = { ...fieldsOf(this.kustomizationIn(folder)?.value), ...this.#overridesOf(folder) };
-    const [prefix, suffix] = [textOf(fields.namePrefix), textOf(fields.nameSuffix)];
+    const prefix = textOf(fields.namePrefix);
+    const suffix = textOf(fields.nameSuffix);
     const hasBoth = name.startsWith(prefix) && name.endsWith(suffix);
     return hasBoth ? name.slice(prefix.length, name.length - suffix.length) : name;
   }

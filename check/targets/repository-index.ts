@@ -86,7 +86,9 @@ export class RepositoryIndex {
   /** Returns the files below a folder. A link to a folder is followed only if that is not there under its own name. */
   below(top: string): readonly string[] {
     return getOrCreate(this.#below, top, () => {
-      const [paths, links, seen] = [[] as string[], [] as string[], new Set<string>()];
+      const paths = [] as string[];
+      const links = [] as string[];
+      const seen = new Set<string>();
       const visit = (folder: string, real: string) => {
         if (seen.has(real)) return;
         seen.add(real);

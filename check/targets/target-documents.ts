@@ -51,7 +51,9 @@ export class TargetDocuments {
     if (this.#earlier !== undefined && !isEdited(target, this.#files)) return this.#earlier.of(target);
     const { neighbours, ...source } = target.source;
     return getOrCreate(this.#known, JSON.stringify(source), () => {
-      const [gaps, kinds, fetched] = [new PipelineGaps(), new KindLookup(), [] as string[]];
+      const gaps = new PipelineGaps();
+      const kinds = new KindLookup();
+      const fetched = [] as string[];
       const options = {
         ...source,
         gaps,

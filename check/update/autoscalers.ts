@@ -26,7 +26,10 @@ export class AutoscalerCheck {
   readonly #seed: number;
 
   constructor(bed: TestBed, deployer: Deployer, player: ScenarioPlayer, seed: number) {
-    [this.#bed, this.#deployer, this.#player, this.#seed] = [bed, deployer, player, seed];
+    this.#bed = bed;
+    this.#deployer = deployer;
+    this.#player = player;
+    this.#seed = seed;
   }
 
   /** Returns what is wrong whatever a change does. */
@@ -37,12 +40,14 @@ export class AutoscalerCheck {
 
   /** Returns the harms of lowering or removing replicas, and a warning where the autoscaler is new. */
   async findHarmsOf(head: TestBed): Promise<{ harms: DeploymentProblem[]; warnings: string[] }> {
-    const [harms, warnings]: [DeploymentProblem[], string[]] = [[], []];
+    const harms: DeploymentProblem[] = [];
+    const warnings: string[] = [];
     for (const workload of head.workloads.filter(isScaled)) {
       const { name } = workload;
       const subject = workload.manifest;
       const former = this.#bed.workloads.find(({ manifest }) => idOf(manifest) === idOf(subject));
-      const [before, after] = [former && this.#appliedReplicas(former), this.#appliedReplicas(workload)];
+      const before = former && this.#appliedReplicas(former);
+      const after = this.#appliedReplicas(workload);
       if (former === undefined || before === undefined || this.#isLeftAlone(workload)) continue;
       if (!isScaled(former)) {
         if (after === undefined && before > 1)
@@ -85,7 +90,8 @@ export class AutoscalerCheck {
   async #reset(workload: DeployedWorkload, replicas: number | undefined, what: string) {
     const { name, autoscaler, manifest } = workload;
     const { tool } = this.#deployer;
-    const [id, left] = [idOf(manifest), replicas ?? 1];
+    const id = idOf(manifest);
+    const left = replicas ?? 1;
     const most =
       (autoscaler && autoscalerSpecOf(autoscaler).maxReplicas) ?? workload.scaledObject?.maxReplicaCount ?? 100;
     const busy = Math.min(most, Math.max(left, workload.replicas ?? 1) + 3);

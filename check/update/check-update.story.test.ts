@@ -83,7 +83,8 @@ async function update(deployer: Deployer, before: Edits, change: Edits) {
   return { ends: ends.join(', '), said: said.join('\n'), found };
 }
 
-const [clean, lossy] = ['completes, completes', 'completes with loss, completes with loss'];
+const clean = 'completes, completes';
+const lossy = 'completes with loss, completes with loss';
 
 test.each<[string, Deployer, Edits, Edits, string, RegExp]>([
   [

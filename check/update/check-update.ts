@@ -63,7 +63,10 @@ class UpdateCheck {
   readonly #refusals: Refusals;
 
   constructor(head: CheckInput, base: ReleaseInput, releases: readonly [Release, Release], reports: SideReports) {
-    [this.#head, this.#base, this.#releases, this.#reports] = [head, base, releases, reports];
+    this.#head = head;
+    this.#base = base;
+    this.#releases = releases;
+    this.#reports = reports;
     this.#refusals = findRefusals(...releases, [...base.manifests, ...head.manifests]);
     this.#add(this.isRefused ? this.#refusals : findPruned(base, head, releases, this.#refusals.recreated));
     const absent = new Set(findNewNeeds(...releases).map((need) => mention(need)));
@@ -84,7 +87,8 @@ class UpdateCheck {
       ({ scenario, isLasting, key }) =>
         scenario === 'start' && isLasting && !this.#reports.base.findings.some((one) => one.key === key),
     );
-    const [base, head] = [repairApplication({ ...this.#base, cluster }), repairApplication({ ...this.#head, cluster })];
+    const base = repairApplication({ ...this.#base, cluster });
+    const head = repairApplication({ ...this.#head, cluster });
     // The repair of a new mistake would be deployed as a part of the change.
     const isRepaired = head.seen.some(
       ({ repairs, workload }) =>

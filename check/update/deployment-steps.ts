@@ -72,7 +72,8 @@ export function stepsOfWaves(
     apply(objects.map(({ object }) => object));
     remove(deleted.map(idOf));
     for (const subject of awaited) {
-      const [object, withinMs] = [to.objectOf(subject), to.patienceMs(subject)];
+      const object = to.objectOf(subject);
+      const withinMs = to.patienceMs(subject);
       if (object === undefined || withinMs === undefined || !touched.has(idOf({ object }))) continue;
       const step = { after: '1s', when: { ready: idOf({ object }) }, within: formatMs(withinMs) };
       steps.push(step);

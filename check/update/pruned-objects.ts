@@ -23,7 +23,8 @@ export function findPruned(
   }
   const formerNames = formerNamesOf(head.application, base.application);
   const formers = findWorkloads(base.application, base.manifests);
-  const [harms, warnings]: [DeploymentProblem[], string[]] = [[], []];
+  const harms: DeploymentProblem[] = [];
+  const warnings: string[] = [];
   for (const workload of findWorkloads(head.application, head.manifests).filter(({ replicas }) => replicas !== 0)) {
     const { name } = workload;
     const subject = workload.manifest;

@@ -16,7 +16,8 @@ const isConfiguration = ({ object }: Pick<Manifest, 'object'>) => /^(ConfigMap|S
 
 /** Returns whether a change replaces the pods of a workload that both releases have. */
 export function isRolled(id: string, from: Release, to: Release): boolean {
-  const [before, after] = [from.objects.get(id), to.objects.get(id)];
+  const before = from.objects.get(id);
+  const after = to.objects.get(id);
   if (before === undefined || after === undefined) return false;
   const isReloaded =
     JSON.stringify(after.object).includes('reloader.stakater.com/') &&
@@ -38,7 +39,9 @@ export class SimulatedRelease {
   readonly missing: ReadonlySet<string>;
 
   constructor(release: Release, bed: TestBed, before?: SimulatedRelease) {
-    [this.release, this.bed, this.#before] = [release, bed, before];
+    this.release = release;
+    this.bed = bed;
+    this.#before = before;
     const all = [...release.hooks, ...release.objects.values()];
     this.#ofBed = new Map(bed.objects.map((one) => [idOf(one), one]));
     this.#written = new Map(all.map((one) => [idOf(one), one]));

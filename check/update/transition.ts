@@ -49,7 +49,8 @@ export function transitionOf(
     const next =
       siblings.find((one) => one.service === service) ??
       siblings.find((one) => one.workloads.some((name) => workloads.includes(formerNames.get(name) ?? name)));
-    const [from, to] = [serviceAt(flow, base), next && serviceAt(next, head)];
+    const from = serviceAt(flow, base);
+    const to = next && serviceAt(next, head);
     const isBeside = from?.object.metadata.namespace === to?.object.metadata.namespace;
     const stays = isBeside && next?.service === service && portOf(next) === portOf(flow);
     // Old pods go on making a call that the head has dropped, but only if it is a real one.

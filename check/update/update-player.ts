@@ -57,7 +57,9 @@ export class UpdatePlayer {
     player: ScenarioPlayer,
     seed: number,
   ) {
-    [this.#transition, this.#player, this.#seed] = [transition, player, seed];
+    this.#transition = transition;
+    this.#player = player;
+    this.#seed = seed;
     const { base, head, routes } = transition;
     const workloads = [base, head].flatMap(({ application, manifests }) => findWorkloads(application, manifests));
     // The ports of a program are partly guessed from its Services. One that stays has those of both sides.

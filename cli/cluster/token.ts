@@ -14,8 +14,10 @@ import { printJson, printLine, printWarning } from '../shared/terminal.ts';
 import { parseDurationOption } from '../trace/units.ts';
 
 const name = 'troupe cluster token';
-/** The timeout for an answer, which includes a reload of the server, and the longest life of a token, in ms. */
-const [timeoutMs, lifetimeMaxMs] = [60_000, 3650 * 86_400_000];
+/** The timeout for an answer, which includes a reload of the server. */
+const timeoutMs = 60_000;
+/** The longest lifetime of a token. */
+const lifetimeMaxMs = 3650 * 86_400_000;
 
 /** The command. */
 export const command = defineCommand({

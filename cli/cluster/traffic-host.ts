@@ -13,8 +13,11 @@ import { withCluster } from '../nats/visit.ts';
 /** Sends a request about traffic to a cluster. @throws InputError where it refuses, or does not answer */
 export type AskTraffic = <Answer>(request: TrafficCommand) => Promise<Answer>;
 
-/** How long a host may take to answer, and how long results are asked for again while NATS is away, in ms. */
-const [answerTimeoutMs, retryForMs, retryPauseMs] = [10_000, 15_000, 500];
+/** How long a host may take to answer. */
+const answerTimeoutMs = 10_000;
+/** How long requests for results are retried while NATS is unreachable. */
+const retryForMs = 15_000;
+const retryPauseMs = 500;
 
 /** Connects to the host that the options choose, and runs `send`. Returns the exit code. @throws InputError */
 export function withTrafficHost(

@@ -98,7 +98,8 @@ export class DrillOutput implements LiveStoryReporter {
 
   /** Shows what was hidden, with `servesPage` in the page too. Returns the outcome; undefined if the story has none. */
   async reveal(servesPage: boolean): Promise<RunOutcome | undefined> {
-    const [held, played] = [this.#held, this.#outcome];
+    const held = this.#held;
+    const played = this.#outcome;
     this.#held = undefined;
     if (played?.drill === undefined) return undefined;
     if (held !== undefined) {

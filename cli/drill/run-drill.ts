@@ -97,7 +97,8 @@ class DrillSession {
   /** Starts the cluster, plays the story on it, and stops it. The cluster outlasts the signal, for the verdict so far. */
   async #runCluster(signal: AbortSignal): Promise<void> {
     const { story, seed } = this.#story;
-    const [ready, ending] = [new AbortController(), new AbortController()];
+    const ready = new AbortController();
+    const ending = new AbortController();
     const drill: UpOptions['drill'] = {
       cluster: { requested: story.cluster ?? {}, spec: clusterSpecOf(story), seed, ...newCluster },
       attach: (site) => {

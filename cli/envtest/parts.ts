@@ -15,7 +15,8 @@ const nodesMax = 1_000;
 
 /** Parses the value of the variable. @throws UsageError */
 export function parseParts(text = ''): EnvtestParts {
-  let [hasControllers, nodes] = [false, 0];
+  let hasControllers = false;
+  let nodes = 0;
   for (const word of text.split(/[\s,]+/).filter((part) => part !== '')) {
     const count = /^nodes=(\d+)$/.exec(word)?.[1];
     if (count !== undefined && Number(count) <= nodesMax) nodes = Number(count);

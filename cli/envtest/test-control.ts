@@ -28,7 +28,8 @@ type ControlRequest =
   /** Keeps the trace of the run in a file. */
   | { readonly do: 'keep-trace'; readonly path: string };
 
-const [quietMs, withinMs] = [1_000, 60_000];
+const quietMs = 1_000;
+const withinMs = 60_000;
 const requests = ['fault', 'heal', 'faults', 'find', 'settle', 'keep-trace'];
 
 /** Answers the requests of a test to its cluster. */

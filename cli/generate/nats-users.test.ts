@@ -19,7 +19,8 @@ test('a key is for its owner alone, and outlives all changes of the users', asyn
   expect(await runTroupe(['nats-users', file, users]), output.err).toBe(0);
   expect(output.out).toContain(`the key of a: --nats-nkey ${join(users, 'a.nk')}`);
   expect(statSync(join(users, 'a.nk')).mode & 0o777).toBe(0o600);
-  const [key, config] = [read('a.nk'), read('users.conf')];
+  const key = read('a.nk');
+  const config = read('users.conf');
 
   writeFileSync(file, 'hosts: { a: { control: true }, b/c: { nodes: b-1..b-3 } }');
   expect(await runTroupe(['nats-users', file, users])).toBe(1);

@@ -36,7 +36,8 @@ export const command = defineCommand({
     const users = readUsers(file);
     const keys = users.map((user) => keyOf(user, folder));
     const publicKeyOf = (name: string) => keys[users.findIndex((user) => user.name === name)]?.publicKey ?? '';
-    const [config, labConfig] = [join(folder, 'users.conf'), join(folder, 'lab-users.conf')];
+    const config = join(folder, 'users.conf');
+    const labConfig = join(folder, 'lab-users.conf');
     const labUsers = users.filter(({ isForLabs }) => isForLabs).length;
     const newKeys = keys.filter(({ isNew }) => isNew);
     writeFiles(

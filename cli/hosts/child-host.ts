@@ -17,8 +17,11 @@ export type ChildMessage =
   | { readonly is: 'failed'; readonly mistakes: readonly Mistake[] };
 
 const program = new URL(import.meta.url.replace(/child-host(?=\.\w+$)/, 'child-main'));
-/** The first and the longest delay before a restart, and the timeout of an orderly stop, in ms. */
-const [restartDelayMs, restartDelayMaxMs, stopTimeoutMs] = [2_000, 30_000, 15_000];
+/** The delay before the first restart. */
+const restartDelayMs = 2_000;
+const restartDelayMaxMs = 30_000;
+/** The timeout of a graceful stop. */
+const stopTimeoutMs = 15_000;
 
 /** A child from its first start to `stop`. */
 export class ChildHost {

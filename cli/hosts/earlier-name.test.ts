@@ -39,7 +39,8 @@ test('the only stopped cluster that the machine has served is continued', () => 
 });
 
 test("among several the user chooses, unless the data folder or the machine's name does", () => {
-  const [dataDir] = [addFolder('one'), addFolder('two')];
+  const dataDir = addFolder('one');
+  addFolder('two');
   expect(() => servingHostName(renamed)).toThrow('has served it as one and two');
   expect(servingHostName({ ...renamed, dataDir })).toBe('one');
   expect(servingHostName({ ...renamed, host: 'two' })).toBe('two');

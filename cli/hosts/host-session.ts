@@ -163,7 +163,8 @@ export class HostSession extends LiveSession<HostOptions> {
 
   /** Connects to NATS and locks the data folder. A server of this host keeps its data there, so it starts in between. */
   async #openNats() {
-    const [given, host] = [this.options.nats, this.options.host];
+    const given = this.options.nats;
+    const host = this.options.host;
     if ('servers' in given) return { nats: given, link: await this.#connect(given), ...this.#claimData() };
     const { state, folder } = this.#claimData();
     const { FirstHostServer } = await import('./serve-nats.ts');

@@ -204,7 +204,8 @@ describe('a real cluster, from what kubectl get prints', () => {
   });
 
   test('may be in several files', async () => {
-    const [nodes, load] = [join(folder, 'nodes.json'), join(folder, 'load.json')];
+    const nodes = join(folder, 'nodes.json');
+    const load = join(folder, 'load.json');
     const list = (...items: object[]) => JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
     writeFileSync(nodes, list(node('a', {}), node('b', {})));
     writeFileSync(load, list(web(3)));
@@ -216,7 +217,8 @@ describe('a real cluster, from what kubectl get prints', () => {
 
   test('may be a list in YAML, whose mistakes have their lines', async () => {
     const items = [node('a', {}), node('b', {}), web(2)].map((one) => stringify([one], { indentSeq: false }));
-    const [path, story] = [join(folder, 'printed.yaml'), join(folder, 'printed.story.yaml')];
+    const path = join(folder, 'printed.yaml');
+    const story = join(folder, 'printed.story.yaml');
     const write = (last: string) =>
       writeFileSync(
         path,
@@ -271,7 +273,8 @@ describe('a real cluster, from what kubectl get prints', () => {
       status: { phase: 'Running' },
     }));
     const replicaSet = { ...workload('ReplicaSet', 'web-1'), metadata: of('web-1', owner('Deployment', 'web')) };
-    const [objects, top] = [join(folder, 'objects.json'), join(folder, 'top.txt')];
+    const objects = join(folder, 'objects.json');
+    const top = join(folder, 'top.txt');
     const items = [node('a', {}), web(2), replicaSet, ...pods];
     writeFileSync(objects, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
     const lines = ['NAMESPACE   NAME      CPU(cores)   MEMORY(bytes)'];

@@ -4,8 +4,10 @@ import type { OutageFacts } from './outage-questions.ts';
 import { type OutageTrigger, outageTriggers, type TriggerSubject } from './outage-triggers.ts';
 import { nameOf, selectorOf, urlOf, type VisitedService, yamlText } from './visited-services.ts';
 
-/** The minutes before the trigger, and after the cause is gone. */
-const [minutesBefore, minutesAfter] = [5, 10];
+/** The minutes before the trigger. */
+const minutesBefore = 5;
+/** The minutes after the cause is gone. */
+const minutesAfter = 10;
 /** A run with more requests takes longer than a few seconds. */
 const requestsMax = 30_000;
 

@@ -138,7 +138,8 @@ function noCommonSeeds(files: readonly FinishedLab[]): InputError {
   return new InputError(
     files.map(({ file, trials }, i) => {
       const seeds = trials.map(({ seed }) => Number(seed));
-      const [least, most] = [seeds.reduce((a, b) => Math.min(a, b)), seeds.reduce((a, b) => Math.max(a, b))];
+      const least = seeds.reduce((a, b) => Math.min(a, b));
+      const most = seeds.reduce((a, b) => Math.max(a, b));
       const fix = 'labs are compared seed by seed: run them with the same --seeds';
       return {
         file,

@@ -42,10 +42,8 @@ export function printCoverage(
   exercises: readonly ComponentCoverage[],
   { gaps }: { readonly gaps: readonly string[] },
 ): void {
-  const [there, absent] = [
-    exercises.filter(({ actors }) => actors > 0),
-    exercises.filter(({ actors }) => actors === 0),
-  ];
+  const there = exercises.filter(({ actors }) => actors > 0);
+  const absent = exercises.filter(({ actors }) => actors === 0);
   const total = {
     component: 'all',
     actors: there.reduce((sum, { actors }) => sum + actors, 0),

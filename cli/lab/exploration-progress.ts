@@ -125,8 +125,10 @@ export function printFinding(output: TextOutput, finding: StoredFinding, aim: Ba
   for (const history of servers.slice(0, podsMax)) printHistory(output, history, candidate.schedule[0]?.atMs ?? 0);
 }
 
-/** How many pods a finding shows, and how many files of each. */
-const [podsMax, filesMax] = [3, 3];
+/** How many pods a finding shows. */
+const podsMax = 3;
+/** How many files it shows of each pod. */
+const filesMax = 3;
 
 function printHistory(output: TextOutput, history: ProgramHistory, faultMs: number): void {
   const { print, colours } = textOnly(output);

@@ -9,8 +9,10 @@ import { showControls } from '../../protocol/text/control-characters.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { formatElapsed, formatLength, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 
-/** The most groups of failures that are printed, and causes of each. Nobody reads a hundred of them. */
-const [maxGroups, maxCauses] = [10, 5];
+/** The most groups of failures that are printed. Nobody reads a hundred of them. */
+const maxGroups = 10;
+/** The most causes that are printed for a group. */
+const maxCauses = 5;
 
 /** Prints the name, description, file and settings of a story. */
 export function printTitle(

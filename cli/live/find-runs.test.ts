@@ -48,7 +48,8 @@ test('a port, a name and a kubeconfig choose', () => {
 });
 
 test('without an option it is the cluster that kubectl uses', () => {
-  const [shop, gone] = [writeKubeconfig('shop', 'https://127.0.0.1:6443'), join(folder, 'gone')];
+  const shop = writeKubeconfig('shop', 'https://127.0.0.1:6443');
+  const gone = join(folder, 'gone');
   expect(findWith({}, `${gone}:${shop}`)).toBe('shop');
 });
 

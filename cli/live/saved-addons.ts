@@ -63,7 +63,8 @@ function describeChanges(before: readonly AddonModule[], now: readonly AddonModu
   const notIn = (modules: readonly AddonModule[]) => (module: AddonModule) =>
     !modules.some(({ hash }) => hash === module.hash);
   const byName = (modules: readonly AddonModule[]) => new Map(modules.map(({ file, hash }) => [basename(file), hash]));
-  const [gone, added] = [byName(before.filter(notIn(now))), byName(now.filter(notIn(before)))];
+  const gone = byName(before.filter(notIn(now)));
+  const added = byName(now.filter(notIn(before)));
   return [...new Set([...gone.keys(), ...added.keys()])].map((name) => {
     if (!added.has(name)) return `the add-on ${name} no longer runs; its objects stay`;
     if (!gone.has(name)) return `the add-on ${name} is new in this cluster`;

@@ -38,8 +38,9 @@ export interface ReadyCluster {
 
 /** ms of real time between two lines about ready nodes. */
 const progressIntervalMs = 500;
-/** The limits for a measured sync, in ms. Less means a disk with a write cache, more a disk that was busy just then. */
-const [leastSyncMs, mostSyncMs] = [1, 25];
+// The limits for a measured sync, in ms. Less means a disk with a write cache, more a disk that was busy just then.
+const leastSyncMs = 1;
+const mostSyncMs = 25;
 
 /**
  * Checks the disks of the etcd members, and warns of damaged ones.

@@ -24,7 +24,8 @@ export async function defaultHostName(args: NatsArgs): Promise<string> {
   // The host's own connection reports what is wrong.
   const client = await connectNats({ ...nats, connectTimeoutMs }).catch(() => undefined);
   if (client === undefined) return machine;
-  const [machineInbox, keyInbox] = [`${inboxOf(machine)}.>`, `${inboxOf(ofKey)}.>`];
+  const machineInbox = `${inboxOf(machine)}.>`;
+  const keyInbox = `${inboxOf(ofKey)}.>`;
   const forbidden = await forbiddenAmong(client.nats, [machineInbox, keyInbox]).finally(() => client.close());
   return forbidden.has(machineInbox) && !forbidden.has(keyInbox) ? ofKey : machine;
 }

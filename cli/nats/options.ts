@@ -37,11 +37,9 @@ export function parseNatsOptions(args: NatsArgs, name: string, env: NodeJS.Proce
   if (servers === undefined) {
     throw new UsageError('no NATS server is given', 'write --nats nats://127.0.0.1:4222, or set NATS_URL');
   }
-  const [user, password, token] = [
-    of('nats-user', 'NATS_USER'),
-    of('nats-password', 'NATS_PASSWORD'),
-    of('nats-token', 'NATS_TOKEN'),
-  ];
+  const user = of('nats-user', 'NATS_USER');
+  const password = of('nats-password', 'NATS_PASSWORD');
+  const token = of('nats-token', 'NATS_TOKEN');
   const files = {
     nkeyFile: of('nats-nkey', 'NATS_NKEY'),
     credsFile: of('nats-creds', 'NATS_CREDS'),

@@ -71,7 +71,8 @@ export class LiveOutput implements LiveStoryReporter {
     // Before the story begins: its time would pass meanwhile.
     if (access !== undefined) {
       const { page, url } = await openPage(access.port, () => LiveStoryPage.start(this.#story, version(), access));
-      [this.page, this.#pageUrl] = [page, url];
+      this.page = page;
+      this.#pageUrl = url;
     }
     try {
       await playLive(this.#story, hosts, this, { isWatched, keepsObjects, isOnNats, level }, signal);

@@ -14,8 +14,10 @@ import { isOnServedNats, operatorNatsOptions } from '../nats/operator-options.ts
 import { type ClusterArgs, isOverNats } from '../nats/reach-cluster.ts';
 
 const command = 'troupe run';
-/** How long a host may be silent before the story stops, and how long each try waits, in ms. The lease is longer. */
-const [silenceMsMax, tryMs] = [8_000, 2_000];
+/** How long a host may be silent before the story stops. The lease is longer. */
+const silenceMsMax = 8_000;
+/** The timeout of each attempt to reach it. */
+const tryMs = 2_000;
 
 /** The hosts of a cluster; `close` disconnects from them. */
 export interface ConnectedHosts extends StoryHosts {

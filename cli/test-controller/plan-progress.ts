@@ -13,8 +13,10 @@ interface PlannedWork {
   readonly runMs: number;
 }
 
-/** ms between two updates on a terminal, and elsewhere, where each is a line of its own. */
-const [updateMs, lineMs] = [1_000, 60_000];
+/** The interval between updates on a terminal. */
+const updateMs = 1_000;
+/** The interval elsewhere, where each update is a line of its own. */
+const lineMs = 60_000;
 
 /** Keeps the status line of a test up to date from its creation to `end`. */
 export class PlanProgress {

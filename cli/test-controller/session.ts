@@ -33,8 +33,9 @@ import { PlanProgress } from './plan-progress.ts';
 import type { TestReporter } from './test-reporter.ts';
 import { textReporter } from './text-reporter.ts';
 
-/** Undisturbed runs at the beginning, and at most: more are played when something is found. */
-const [firstRuns, runsMax] = [2, 8];
+// Undisturbed runs at the beginning, and at most: more are played when something is found.
+const firstRuns = 2;
+const runsMax = 8;
 
 /** One run of the command. */
 export class ControllerTestSession {

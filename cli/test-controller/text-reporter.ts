@@ -73,7 +73,8 @@ export function textReporter({ print, colours }: TextOutput, again: CommandForPl
 
 function describeCounts({ results, planned }: TestOutcome): string {
   const countOf = (verdict: PlanResult['verdict']) => results.filter((one) => one.verdict === verdict).length;
-  const [failed, unsure] = [countOf('failed'), countOf('unsure')];
+  const failed = countOf('failed');
+  const unsure = countOf('unsure');
   const notPlayed = planned - results.length + countOf('not played');
   const rest = `${unsure === 0 ? '' : `   ${unsure} unsure`}   ${notPlayed} not run`;
   return `${failed > 0 ? failed : planned - notPlayed - unsure} of ${planned} plans${rest}`;

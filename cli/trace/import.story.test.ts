@@ -25,16 +25,15 @@ const apply = ({ kubectl }: LiveRun, object: object) => kubectl.apply(object as 
 
 describe('an incident under traffic', () => {
   const trace = at('incident.troupe');
-  let [used, idle] = ['', ''];
+  let used = '';
+  let idle = '';
 
   beforeAll(() => {
     const run = new LiveRun({ nodes: nodesOf([{ count: 8, prefix: 'b-' }]) });
     run.deploy('web', 2);
     const nodes = podsOf(run).map(({ spec }) => spec.nodeName ?? '');
-    [used = '', idle = ''] = [
-      nodes.find((node) => node !== 'b-1'),
-      ['b-2', 'b-3', 'b-4'].find((node) => !nodes.includes(node)),
-    ];
+    used = nodes.find((node) => node !== 'b-1') ?? '';
+    idle = ['b-2', 'b-3', 'b-4'].find((node) => !nodes.includes(node)) ?? '';
     run.sendTraffic('http://web/', 10);
     run.engine.runFor(5_000);
     run.record(trace);

@@ -154,7 +154,8 @@ describe('troupe trace grep', () => {
 
 test('troupe trace cat --follow prints present and new records, and ends when the trace is closed', async () => {
   const reader = new TraceReader(path);
-  const [header, records] = [reader.header, [...reader.records({ kinds: ['line.logged'] })]];
+  const header = reader.header;
+  const records = [...reader.records({ kinds: ['line.logged'] })];
   reader.close();
   if (header === undefined) throw new Error('the run has no header');
   const growing = join(folder, 'growing.troupe');

@@ -17,7 +17,8 @@ import { captureOutput } from '../testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-played-damage-'));
-const [broken, whole] = [join(folder, 'broken.troupe'), join(folder, 'messages')];
+const broken = join(folder, 'broken.troupe');
+const whole = join(folder, 'messages');
 
 /** A recorded trace with small blocks, and the position of each block. */
 interface Recorded {
@@ -26,7 +27,8 @@ interface Recorded {
 }
 
 function recordRun(level: 'inputs' | 'messages', recordsMax: number): Recorded {
-  const [long, path] = [join(folder, `long-${level}`), join(folder, level)];
+  const long = join(folder, `long-${level}`);
+  const path = join(folder, level);
   recordShortRun(long, level);
   copyInSmallBlocks(long, path, recordsMax);
   const reader = new TraceReader(path);

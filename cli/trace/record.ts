@@ -131,7 +131,8 @@ function parseSince(text: string): number {
 
 async function headerOf(client: NatsClient, { cluster, level }: RecordingRequest): Promise<TraceHeader> {
   const document = await readCluster(client.nats, cluster);
-  const [seed, code] = [document.seed, currentCode(version()).fingerprint];
+  const seed = document.seed;
+  const code = currentCode(version()).fingerprint;
   const epochMs = Math.floor((await readReachedTime(client.nats, document)).nowMs);
   return mergedHeader({ level, version: version(), code, epochMs, seed, cluster: specOf(document) });
 }
@@ -163,7 +164,8 @@ async function recordCluster(
   const timer = lastMs === undefined ? undefined : setTimeout(end, lastMs);
   signal.addEventListener('abort', end, { once: true });
   if (signal.aborted) end();
-  const [began, since] = [performance.now(), new Date().toISOString()];
+  const began = performance.now();
+  const since = new Date().toISOString();
   const counts = await session.run(over.signal).finally(() => clearTimeout(timer));
   for (const line of summaryLines(counts, path, performance.now() - began)) print(line);
   if (!session.isAllRead) print(`NATS may hold more. To fetch it: troupe trace record -o FILE --since ${since}`);

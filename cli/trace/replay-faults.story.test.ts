@@ -134,7 +134,8 @@ function harmWithoutFault(trace: string): string[] {
 test.each(faultKinds.flatMap((kind) => variants[kind].map((value) => [kind, value] as const)))(
   'the replay of a run with %s: %j is the same, and it can be left out',
   async (kind, value) => {
-    const [story, trace] = [join(folder, 'story.yaml'), join(folder, 'run.troupe')];
+    const story = join(folder, 'story.yaml');
+    const trace = join(folder, 'run.troupe');
     writeFileSync(story, JSON.stringify(storyWith(kind, value)));
     await runTroupe(['run', story, '--quiet', '--record', trace, '--level', 'full']);
     expect(output.out + output.err).toMatch(/^(PASSED|FAILED)/m);

@@ -143,7 +143,8 @@ export class SearchView implements ListingView {
     const body = this.#searched.bodyOf(entry);
     const at = body.search(pattern);
     if (at < 0) return undefined;
-    const [from, to] = [Math.max(0, at - excerptMargin), at + excerptMargin];
+    const from = Math.max(0, at - excerptMargin);
+    const to = at + excerptMargin;
     return `${from > 0 ? '…' : ''}${body.slice(from, to)}${to < body.length ? '…' : ''}`;
   }
 }

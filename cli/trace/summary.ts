@@ -77,7 +77,8 @@ function printTraceSummary(reader: TraceReader, isJson: boolean): number {
 
 /** Reads the few records that are about the run as a whole; the index says which blocks have some of them. */
 function readFindings(reader: TraceReader): TraceFindings {
-  const [faults, restarts] = [new FaultSpans(), new RestartCounter()];
+  const faults = new FaultSpans();
+  const restarts = new RestartCounter();
   const inputs = new Map<string, number>();
   const hosts: HostStarted[] = [];
   for (const record of reader.records({ kinds: [...faultKinds, ...lifecycleKinds, 'host.begun'] })) {

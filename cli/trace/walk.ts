@@ -43,7 +43,8 @@ COMMANDS
     ...pageArgs,
   },
   async run({ args, rawArgs }) {
-    const [path, commands] = [args.trace, args._.slice(1)];
+    const path = args.trace;
+    const commands = args._.slice(1);
     const access = parsePageAccess(args);
     if (access !== undefined) {
       const { showTrace } = await import('./walk/show-trace.ts');

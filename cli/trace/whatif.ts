@@ -175,7 +175,8 @@ function comparedPeriod(
   atMs: number,
   wantedMs: number,
 ): ChangedPeriod & { readonly missing: readonly string[] } {
-  const [given, played] = [new TraceReader(path), new TraceReader(withMessages)];
+  const given = new TraceReader(path);
+  const played = new TraceReader(withMessages);
   try {
     const missing = missingLinesUntil(given, wantedMs);
     const lastedMs = Math.min((played.span?.toMs ?? played.beginMs) - played.beginMs, given.wholeForMs - beforeLossMs);

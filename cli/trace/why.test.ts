@@ -11,7 +11,8 @@ import { captureOutput } from '../testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-why-'));
-const [file, trace] = [join(folder, 'story.yaml'), join(folder, 'run.troupe')];
+const file = join(folder, 'story.yaml');
+const trace = join(folder, 'run.troupe');
 const output = captureOutput();
 const traffic = [{ name: 'users', to: 'http://web/', rate: '4/s', client: 'python-requests', timeout: '1s' }];
 const story = {
@@ -87,7 +88,8 @@ test('a lab tells the causes of one failed expectation apart', () => {
 
 /** Records the story with other steps. Returns a function that runs a command on its trace. */
 async function recordWith(steps: readonly object[], more: object = {}) {
-  const [other, otherTrace] = [join(folder, 'other.yaml'), join(folder, 'other.troupe')];
+  const other = join(folder, 'other.yaml');
+  const otherTrace = join(folder, 'other.troupe');
   writeFileSync(other, JSON.stringify({ name: 'a test', ...story, story: steps, expect: undefined, ...more }));
   expect(await runTroupe(['run', other, '--quiet', '--record', otherTrace]), output.err).toBe(0);
   return async (command: string, ...args: string[]) => {

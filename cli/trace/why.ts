@@ -95,7 +95,8 @@ export const command = defineCommand({
           args,
         );
       else {
-        const [groups, incidents] = [failed.groups(), failed.incidents()];
+        const groups = failed.groups();
+        const incidents = failed.incidents();
         const shown = args.all || args.json ? incidents : incidents.slice(0, answersMax);
         const largest = shown.map((incident) => provedGroupOf(incident, groups, failed.facts));
         const tested = args.json ? groups : largest;
@@ -184,7 +185,8 @@ function singleRunOf({ path, header }: TraceReader): RecordedRun | undefined {
 
 /** Returns the run that `--prove` repeats. @throws InputError */
 function provableRunOf(given: TraceReader): RecordedRun {
-  const [{ path }, run] = [given, singleRunOf(given)];
+  const { path } = given;
+  const run = singleRunOf(given);
   if (run === undefined) {
     const fix = `run its story without the cause: troupe trace whatif ${shellQuote(path)} --at TIME --without-fault`;
     throw new InputError([

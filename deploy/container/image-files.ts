@@ -40,7 +40,8 @@ export function folderFiles(
   const files: ImageFile[] = [];
   for (const name of readdirSync(source).sort()) {
     if (leaves(name, source)) continue;
-    const [from, to] = [join(source, name), join(path, name)];
+    const from = join(source, name);
+    const to = join(path, name);
     const stats = lstatSync(from);
     if (stats.isSymbolicLink()) files.push({ path: to, kind: 'link', target: readlinkSync(from) });
     else if (stats.isDirectory()) files.push(...folderFiles(from, to, leaves));

@@ -82,7 +82,8 @@ function summarize(source: ActorSource, address: string): ListedActor | undefine
 
 function firstAfter(sorted: readonly string[], after: string): number {
   if (after === '') return 0;
-  let [low, high] = [0, sorted.length];
+  let low = 0;
+  let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if ((sorted[middle] as string) <= after) low = middle + 1;

@@ -55,7 +55,8 @@ test('a host with fewer, more or other modules is refused, although it could rea
 });
 
 test('only a cluster with add-ons has a format that earlier releases refuse', async () => {
-  const [plain, extended] = [new VirtualHosts(), new VirtualHosts()];
+  const plain = new VirtualHosts();
+  const extended = new VirtualHosts();
   await plain.found();
   await extended.found('', founding([census]));
   expect([plain.document?.format, extended.document?.format]).toEqual([documentFormat, 2]);

@@ -63,7 +63,8 @@ export async function measureClock(
 
 async function exchange(connection: NatsConnection, subject: string, clock: Clock): Promise<ClockOffset | undefined> {
   try {
-    const [askedAt, startedAt] = [clock.wall(), clock.now()];
+    const askedAt = clock.wall();
+    const startedAt = clock.now();
     const answer = (await connection.request(subject, '', { timeout: answerTimeoutMs })).json<ClockAnswer>();
     if (!Number.isFinite(answer.receivedAt) || !Number.isFinite(answer.sentAt)) return undefined;
     return offsetOf({ ...answer, askedAt, tookMs: clock.now() - startedAt });

@@ -18,7 +18,8 @@ let hosts: Map<string, { host: VirtualHost; engine: Engine; clock: HostClock; pr
 let deaf: Set<string>;
 
 function run(host: VirtualHost): Engine {
-  const [membership, real] = [host.membership, host.clock];
+  const membership = host.membership;
+  const real = host.clock;
   const time = { now: () => real.now(), wait: real.wait.bind(real), yield: (call: () => void) => real.wait(0, call) };
   const epochMs = clusterTimeOf(membership.document, real.wall());
   const engine = new Engine({ seed: 1, epochMs, definitions: [doer], wall: { time } });
@@ -48,7 +49,9 @@ function times(): number[] {
 }
 
 beforeEach(async () => {
-  [nats, hosts, deaf] = [new VirtualHosts(), new Map(), new Set()];
+  nats = new VirtualHosts();
+  hosts = new Map();
+  deaf = new Set();
   run(await nats.found());
   await join('b');
   await nats.time.pass(1_000);

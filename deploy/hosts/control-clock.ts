@@ -31,13 +31,14 @@ export interface ClockLink {
 /** How far ahead a change is planned, in ms of real time: all hosts should have read it by then. */
 const noticeMs = 250;
 const answerTimeoutMs = 2_000;
-/** How long hosts that lag may take to reach a pause, and how often they are asked, in ms. */
-const [catchUpMs, pollMs] = [5_000, 20];
-/**
- * How far one round of a step goes, in ms of the cluster's time: at least, and while nothing is due. A message between
- * hosts takes one round.
- */
-const [roundMinMs, roundMaxMs] = [1, 100];
+/** How long hosts that lag may take to reach a pause. */
+const catchUpMs = 5_000;
+/** How often they are asked. */
+const pollMs = 20;
+/** The shortest round of a step, in the cluster's time. A message between hosts takes one round. */
+const roundMinMs = 1;
+/** The length of a round while nothing is due. */
+const roundMaxMs = 100;
 
 /**
  * Carries out a request on the hosts of a cluster on NATS. A host passes its `own` clock, since its connection does not
@@ -154,7 +155,8 @@ class ClockControl {
 
   answer(): TimeAnswer {
     const { isPaused, atMs, isMax } = this.#clock;
-    const [speed, { nowMs }] = [speedOf(this.#clock), this.#latest()];
+    const speed = speedOf(this.#clock);
+    const { nowMs } = this.#latest();
     const silentHosts = this.#hosts.filter((host) => !this.#times.has(host));
     const laggingHosts = [...this.#times].filter(([, time]) => isPaused && !time.isPaused).map(([host]) => host);
     return {

@@ -7,7 +7,8 @@ import { VirtualTime } from '../../engine/testing/virtual-time.ts';
 import { FollowedActors } from './followed-actors.ts';
 
 test('an actor is followed until nobody has asked for 10 s', async () => {
-  const [engine, clock] = [new Engine({ seed: 1, definitions: [pinger] }), new VirtualTime()];
+  const engine = new Engine({ seed: 1, definitions: [pinger] });
+  const clock = new VirtualTime();
   engine.spawn('c.a', 'pinger', {});
   const stop = vi.fn();
   const record = vi.spyOn(engine, 'record').mockReturnValue(stop);

@@ -65,7 +65,8 @@ export class UsageSampler {
 
   /** Takes a sample, and computes the rates since the one before. */
   sample(): void {
-    const [before, now] = [this.#last, this.#readUsage()];
+    const before = this.#last;
+    const now = this.#readUsage();
     const seconds = (now.atMs - before.atMs) / 1000;
     if (seconds <= 0) return;
     this.#last = now;

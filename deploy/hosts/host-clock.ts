@@ -46,8 +46,10 @@ export interface HostClockOptions {
 
 /** How far the clock is set ahead at speed `max`, in ms. If all hosts stop, they skip what is left of it. */
 const aheadAtMaxMs = 600_000;
-/** How often the clocks are checked, and by how much the wall clock must have jumped to matter, in ms. */
-const [checkEveryMs, jumpMinMs] = [250, 250];
+/** How often the clocks are checked. */
+const checkEveryMs = 250;
+/** By how much the wall clock must have jumped to matter. */
+const jumpMinMs = 250;
 
 /** The clock of one host, from `start` to `stop`. */
 export class HostClock {
@@ -94,7 +96,8 @@ export class HostClock {
 
   /** Adopts the clock of a new document. */
   update(): void {
-    const [known, clock] = [this.#known, clockOf(this.#options.membership.document)];
+    const known = this.#known;
+    const clock = clockOf(this.#options.membership.document);
     if (known === undefined || deepEqual(clock, known)) return;
     this.#adopt(clock);
     if (describeClock(clock) !== describeClock(known)) this.#options.print(describeClock(clock));

@@ -8,8 +8,10 @@ import type { LeaseStore } from './lease-store.ts';
 
 /** Interval between two renewals, in ms. */
 const renewEveryMs = 2_000;
-/** Interval between two calls of the holder's `maintain`, and between two changes of the server, in ms. */
-const [maintainEveryMs, changeServerEveryMs] = [60_000, 60_000];
+/** The interval between two calls of the holder's `maintain`. */
+const maintainEveryMs = 60_000;
+/** The interval between two changes of the server. */
+const changeServerEveryMs = 60_000;
 /**
  * The part of a lease's duration that does not count as valid: the clocks of NATS's servers may differ by that much.
  */

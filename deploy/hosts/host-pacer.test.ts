@@ -31,7 +31,9 @@ async function startHosts({ speed = 1, latencyMs = 1, hasPackets = false } = {})
     hosts.set(host, { clock, engine, pacer, state });
     return { clock, engine, pacer, state };
   };
-  const [a, b, c] = [start('a', ['b', 'c']), start('b', ['a']), start('c', ['a'])];
+  const a = start('a', ['b', 'c']);
+  const b = start('b', ['a']);
+  const c = start('c', ['a']);
   let widestMs = 0;
   time.afterStep = () => {
     widestMs = Math.max(widestMs, Math.abs(a.engine.now() - b.engine.now()));

@@ -187,7 +187,9 @@ export class HostPacer {
   #report(): void {
     const { host, engine, clock, send, sent } = this.#options;
     const { bytes, hasPackets } = sent();
-    const [nowMs, phase, waitsFor] = [engine.now(), this.#phase, this.#waitsFor()];
+    const nowMs = engine.now();
+    const phase = this.#phase;
+    const waitsFor = this.#waitsFor();
     this.#reported = { at: clock.now(), nowMs, bytes };
     for (const name of this.#names) {
       const { report, leastDelayMs } = this.#peers.get(name) ?? {};

@@ -100,7 +100,8 @@ function fillEvenly(loads: readonly number[], count: number): number[] {
   const levels = [...new Set(loads)].sort((a, b) => b - a);
   const needed = (level: number) => loads.reduce((sum, load) => sum + (load < level ? level - load : 0), 0);
   const level = levels.find((one) => needed(one) <= count) ?? 0;
-  let [rest, takers] = [count - needed(level), loads.filter((load) => load <= level).length];
+  let rest = count - needed(level);
+  let takers = loads.filter((load) => load <= level).length;
   return loads.map((load) => {
     if (load > level) return 0;
     const more = Math.ceil(rest / takers--);

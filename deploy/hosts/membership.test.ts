@@ -87,7 +87,8 @@ test('a host whose entry is removed ends at its next renewal', async () => {
 test('an administrator can remove a host, a member or the cluster only after the lease has expired', async () => {
   const hosts = new VirtualHosts();
   const { time } = hosts;
-  const [a, admin] = [await hosts.found('etcd'), hosts.connect()];
+  const a = await hosts.found('etcd');
+  const admin = hosts.connect();
   await time.run(a.membership.startMember(0, 'd0'));
   const actions = [
     () => forgetEtcdMember(admin, 'c', 0),
@@ -166,7 +167,8 @@ test.each([
 ])('a joining host %s', async (_, isClustered, electionMs, outcome) => {
   const hosts = Object.assign(new VirtualHosts(), { isClustered });
   await hosts.found();
-  const [b, endMs] = [hosts.start('b'), hosts.time.now() + electionMs];
+  const b = hosts.start('b');
+  const endMs = hosts.time.now() + electionMs;
   b.store.fate = ({ verb }) =>
     verb !== 'open' && hosts.time.now() < endMs ? { error: noResponderError() } : undefined;
   expect(await outcomesOf(hosts, [b.join()])).toEqual([outcome]);
@@ -174,7 +176,8 @@ test.each([
 
 test('hosts of the control plane add missing replicas once a minute, and the others never', async () => {
   const hosts = new VirtualHosts();
-  const [a, b] = [await hosts.found(), await hosts.join('b', { request: joinRequest('', 1) })];
+  const a = await hosts.found();
+  const b = await hosts.join('b', { request: joinRequest('', 1) });
   await hosts.time.pass(110_000);
   expect([a.store.calls, b.store.calls]).toEqual([['addMissingReplicas', 'addMissingReplicas'], []]);
 });

@@ -66,7 +66,8 @@ describe.skipIf(!hasNatsServer)('faults over NATS', () => {
   beforeAll(async () => {
     server = await NatsServer.start();
     joined = ['a', 'b'];
-    [a, b] = [await FaultHost.start('a', server), await FaultHost.start('b', server)];
+    a = await FaultHost.start('a', server);
+    b = await FaultHost.start('b', server);
     commander = await connectNats({ servers: [server.url], name: 'commander' });
     hosts = natsFaultClient(commander.nats, 'c', async () => joined, 500);
     await Promise.all([a.host.settle(), b.host.settle()]);
@@ -89,7 +90,8 @@ describe.skipIf(!hasNatsServer)('faults over NATS', () => {
   }
 
   test('both sides keep a cut, their counts are added up, and both heal it', async () => {
-    const [from, to] = [a.host.addExternalActor('from'), b.host.addExternalActor('to')];
+    const from = a.host.addExternalActor('from');
+    const to = b.host.addExternalActor('to');
     const told = await askAllHosts(hosts, { do: 'fault', command: cut });
     expect(told).toMatchObject({
       answers: [

@@ -39,7 +39,8 @@ export function readReachedTime(
 ): Promise<ReachedTime> {
   const request = JSON.stringify({ do: 'read' } satisfies ClockRequest);
   const ask = async (host: string): Promise<ReachedTime> => {
-    const [subject, askedAt] = [hostAddress(document.frame.name, host, 'clock'), clock.wall()];
+    const subject = hostAddress(document.frame.name, host, 'clock');
+    const askedAt = clock.wall();
     const answer = await nats.request(subject, request, { timeout: answerTimeoutMs });
     const { nowMs, wallMs, slowdown } = answer.json<HostTime>();
     if (!Number.isFinite(nowMs + wallMs)) throw new Error(`host ${host} did not tell its time`);

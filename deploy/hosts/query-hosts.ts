@@ -59,7 +59,8 @@ async function queryHost(
 export function relativeClocks(hosts: readonly HostReport[]): Map<string, ClockOffset> {
   const measured = hosts.filter(({ clock }) => clock !== undefined) as (HostReport & { clock: ClockOffset })[];
   const sorted = measured.map(({ clock }) => clock.offsetMs).sort((a, b) => a - b);
-  const [low = 0, high = 0] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];
+  const low = sorted[(sorted.length - 1) >> 1] ?? 0;
+  const high = sorted[sorted.length >> 1] ?? 0;
   const median = (low + high) / 2;
   return new Map(measured.map(({ name, clock }) => [name, { ...clock, offsetMs: clock.offsetMs - median }]));
 }

@@ -7,7 +7,8 @@ import { memoryCopy, takingOver, VirtualHosts } from './testing/virtual-hosts.ts
 const nodes = (count: number) => ({ request: joinRequest('', count) });
 
 test('a host that was down restores the cluster from its copy, without the options that founded it', async () => {
-  const [hosts, copy] = [new VirtualHosts(), memoryCopy()];
+  const hosts = new VirtualHosts();
+  const copy = memoryCopy();
   const a = (await hosts.found('etcd,scheduler', { copy })).membership;
   await hosts.time.run(a.startMember(0, 'd0'));
   await hosts.time.run(a.leave());
@@ -62,7 +63,8 @@ test('a host restores the document when only that is lost', async () => {
 });
 
 test('a host that starts after NATS went back to a backup adds what it knows, and its start has a new number', async () => {
-  const [hosts, copy] = [new VirtualHosts(), memoryCopy()];
+  const hosts = new VirtualHosts();
+  const copy = memoryCopy();
   await hosts.found();
   const backup = hosts.backup();
   const b = (await hosts.join('b', { ...nodes(2), copy })).membership;
@@ -118,7 +120,8 @@ test.each([
 });
 
 test('the data of a lost cluster are not given to a new one of the same name', async () => {
-  const [hosts, copy] = [new VirtualHosts(), memoryCopy()];
+  const hosts = new VirtualHosts();
+  const copy = memoryCopy();
   await hosts.time.run((await hosts.found('scheduler', { copy })).membership.leave());
   hosts.loseStore();
   await hosts.join('b', { initialCluster: { ...initialCluster, foundedAt: initialCluster.foundedAt + 1 } });

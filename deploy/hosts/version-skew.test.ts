@@ -11,13 +11,11 @@ function version(name: string, writes: number, oldest: number, newest: number): 
   return { version: name, fingerprint: name, exchange: { writes, reads: [oldest, newest] } };
 }
 
-/** Four minor versions in a row. Each reads what the next one writes. */
-const [first, second, third, fourth] = [
-  version('0.3.0', 1, 1, 1),
-  version('0.4.2', 1, 1, 2),
-  version('0.5.0', 2, 1, 2),
-  version('0.6.0', 2, 2, 2),
-] as const;
+// Four minor versions in a row. Each reads what the next one writes.
+const first = version('0.3.0', 1, 1, 1);
+const second = version('0.4.2', 1, 1, 2);
+const third = version('0.5.0', 2, 1, 2);
+const fourth = version('0.6.0', 2, 2, 2);
 
 /** Returns a cluster in which host `a` runs a version; without one it runs Troupe 0.1. */
 function clusterOf(code?: HostCode): ClusterDocument {

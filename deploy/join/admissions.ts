@@ -59,8 +59,9 @@ export interface AdmissionRequest {
 
 /** A name becomes the beginning of node names, with room for their numbers. */
 export const machineNameForm = /^[a-z\d](?:[a-z\d-]{0,52}[a-z\d])?$/;
-/** Each machine and each node is a part of the server's configuration, which must stay quick to load. */
-const [machinesMax, nodesMax] = [5_000, 65_533];
+// Each machine and each node is a part of the server's configuration, which must stay quick to load.
+const machinesMax = 5_000;
+const nodesMax = 65_533;
 
 /** The fix for any token that no longer works. */
 export const newTokenFix = 'make a new one on the first host: troupe cluster token';

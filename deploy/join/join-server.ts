@@ -34,8 +34,9 @@ export interface JoinRefusal {
   readonly refusal: { code: HostsErrorCode; subject: string; what: string; fix: string };
 }
 
-/** Timeouts for reaching the server, and for an answer, which includes a reload of the server, in ms. */
-const [connectTimeoutMs, answerTimeoutMs] = [10_000, 30_000];
+const connectTimeoutMs = 10_000;
+/** An answer includes a reload of the server. */
+const answerTimeoutMs = 30_000;
 
 /** Joins with a token, and stores the machine in a folder. @throws HostsError, NatsConnectionError, DataError */
 export async function joinServer(

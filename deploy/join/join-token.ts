@@ -52,7 +52,8 @@ export function fingerprintOf({ raw }: Pick<X509Certificate, 'raw'>): string {
 /** Parses `HOST[:PORT]`, with or without `tls://`; undefined for any other text. */
 export function parseServerAddress(text: string): ServerAddress | undefined {
   const [, ipv6, name, digits] = addressForm.exec(text.replace(/^(?:tls|nats):\/\//, '')) ?? [];
-  const [host, port] = [ipv6 ?? name, Number(digits ?? defaultPort)];
+  const host = ipv6 ?? name;
+  const port = Number(digits ?? defaultPort);
   return host === undefined || port < 1 || port > 65_535 ? undefined : { host: host.toLowerCase(), port };
 }
 

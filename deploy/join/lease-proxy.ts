@@ -9,10 +9,13 @@ import { bucketName, leaseMaxAgeMs } from '../nats/cluster-buckets.ts';
 
 /** A diverted write has this subject, followed by its key: `HOST.PROCESS`. */
 export const leaseProxySubject = 'troupe-join.lease';
-/** What a host may have in the bucket, and the most that JetStream adds to an entry: enough for about 20 processes. */
-const [quotaBytes, overheadBytes] = [4096, 80];
+/** What a host may have in the bucket: enough for about 20 processes. */
+const quotaBytes = 4096;
+/** The most that JetStream adds to an entry. */
+const overheadBytes = 80;
 const timeoutMs = 5_000;
-const [operationHeader, rollupHeader] = ['KV-Operation', 'Nats-Rollup'];
+const operationHeader = 'KV-Operation';
+const rollupHeader = 'Nats-Rollup';
 
 /** Counts the bytes of each host's entries until they expire. */
 export class LeaseQuota {

@@ -150,7 +150,8 @@ export class ServedNats {
   /** Makes a token. Its secret is kept nowhere. @throws HostsError, DataError */
   async makeToken(role: MachineRole, lifetimeMs: number): Promise<JoinToken & { readonly id: string }> {
     const key = nkeys.createUser();
-    const [publicKey, expiresAt] = [key.getPublicKey(), Math.ceil((Date.now() + lifetimeMs) / 1000) * 1000];
+    const publicKey = key.getPublicKey();
+    const expiresAt = Math.ceil((Date.now() + lifetimeMs) / 1000) * 1000;
     const id = tokenIdOf(publicKey);
     await this.#change((before) => ({ admissions: addToken(before, { id, role, publicKey, expiresAt }, Date.now()) }));
     const authority = fingerprintOf(new X509Certificate(this.#authority));

@@ -15,8 +15,11 @@ import { HostsError } from '../nats/hosts-error.ts';
 const programs = ['nats-server', '/usr/sbin/nats-server'];
 const installFix =
   'install version 2.9 or later: apt install nats-server, brew install nats-server, or see https://nats.io/download';
-/** Timeouts for a start, a reload and an orderly stop, and the delay before a restart, in ms. */
-const [startTimeoutMs, reloadTimeoutMs, stopTimeoutMs, restartDelayMs] = [60_000, 15_000, 10_000, 1_000];
+const startTimeoutMs = 60_000;
+const reloadTimeoutMs = 15_000;
+/** The timeout of a graceful stop. */
+const stopTimeoutMs = 10_000;
+const restartDelayMs = 1_000;
 /** A larger log is moved to `server.log.1`. */
 const logBytesMax = 8 * 1024 * 1024;
 
@@ -124,7 +127,8 @@ export class ServerProcess {
       env: { PATH: process.env.PATH },
     });
     const log = new EventEmitter().on('error', () => {});
-    [this.#child, this.#log] = [child, log];
+    this.#child = child;
+    this.#log = log;
     let lastLine = '';
     createInterface(child.stderr).on('line', (line) => {
       lastLine = line;

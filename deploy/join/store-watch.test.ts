@@ -4,7 +4,8 @@ import { expect, test } from 'vitest';
 import { StoreWatch } from './store-watch.ts';
 
 function watchedServer() {
-  const [lines, restarts] = [[] as string[], [] as number[]];
+  const lines = [] as string[];
+  const restarts = [] as number[];
   let now: { check: number; server?: string; disk?: string } = { check: 0 };
   const watch = new StoreWatch({
     findProblem: async () => now.server,

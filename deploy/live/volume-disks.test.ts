@@ -86,7 +86,8 @@ test('the folders of a machine that is removed are gone, also for the next machi
   await run('removed', async ({ write }) => void (await write('node-2', 'node:pv', 'a', 'old')));
   await run('removed', async ({ live, read }) => {
     expect(await read('node-2', 'node:pv')).toEqual({ 'node:pv': { a: 'old' } });
-    const [hypervisor, node] = [clientAddress('c', 'hypervisor'), spec.nodes[1]];
+    const hypervisor = clientAddress('c', 'hypervisor');
+    const node = spec.nodes[1];
     const cloud = live.engine.addExternalActor(clientAddress('c', 'orders'), undefined, { machine: externalMachine });
     cloud.send(hypervisor, 'machine.remove', { name: 'node-2' });
     await read('node-1');

@@ -20,7 +20,8 @@ export interface NamedActor {
 export function nameActor(address: string): NamedActor {
   const [, role, part = '', index = '', inner] = address.split('.');
   if (role === 'master') {
-    const [component, machine] = [components.get(part) ?? part, controlPlaneMachine(Number(index))];
+    const component = components.get(part) ?? part;
+    const machine = controlPlaneMachine(Number(index));
     const within = inner === undefined ? '' : `${unescapeToken(inner)} in `;
     return { name: `${within}${component} ${index} on ${machine}`, component, machine };
   }

@@ -70,7 +70,8 @@ test('debug lines are never limited', () => {
 });
 
 test('a file that was moved is followed by a new one', () => {
-  const [path, old] = [join(folder, 'troupe.log'), join(folder, 'troupe.log.1')];
+  const path = join(folder, 'troupe.log');
+  const old = join(folder, 'troupe.log.1');
   const file = new LogFile(path, expect.fail);
   file.write('before\n');
   expect(file.isMoved()).toBe(false);

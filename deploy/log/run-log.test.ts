@@ -9,7 +9,8 @@ test('an invalid Event of a client reaches the API server, and is not logged', (
   const engine = new Engine({ seed: 1, definitions: [] });
   const lines: string[] = [];
   const log: Log = { ...silentLog, isOn: () => true, write: (_level, line) => void lines.push(line) };
-  const [client, server] = [engine.addExternalActor('c.client.me'), engine.addExternalActor('c.master.apiserver.0')];
+  const client = engine.addExternalActor('c.client.me');
+  const server = engine.addExternalActor('c.master.apiserver.0');
   engine.record(new RunLog(engine, log));
   client.request(server.address, 'object.create', { resource: 'events', object: { type: 'Warning' } });
   engine.runFor(100);

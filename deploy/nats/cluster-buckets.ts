@@ -31,8 +31,9 @@ export const documentKey = 'cluster';
 export const leaseMaxAgeMs = 20_000;
 /** How many versions of the document are kept, for people: nats kv history. */
 const versionsKept = 16;
-/** Reserved bytes. A lack of space shows at once, and other streams with limits cannot take it. */
-const [placementBytes, leasesBytes] = [16 * 1024 * 1024, 1024 * 1024];
+// Reserved bytes. A lack of space shows at once, and other streams with limits cannot take it.
+const placementBytes = 16 * 1024 * 1024;
+const leasesBytes = 1024 * 1024;
 
 /** Returns the name of a cluster's bucket. */
 export function bucketName(cluster: string, content: 'placement' | 'leases' | 'keys'): string {

@@ -19,11 +19,12 @@ import type { Bucket } from './bucket-store.ts';
 const timeoutMs = 5_000;
 /** The number of replicas, where there are enough servers. */
 const replicasWanted = 3;
-/**
- * JetStream's error codes for too few servers: "no suitable peers", and "replicas > 1 not supported" by a single
- * server; and for an account that may not have replicas.
- */
-const [tooFewPeers, notClustered, noReplicasAllowed] = [10005, 10074, 10120];
+/** JetStream's error code for "no suitable peers". */
+const tooFewPeers = 10005;
+/** A single server's code for "replicas > 1 not supported". */
+const notClustered = 10074;
+/** The code for an account that may not have replicas. */
+const noReplicasAllowed = 10120;
 /** The codes for a lack of room in files. */
 const noFileSpaceCodes = [10002, 10023, 10047];
 const notFound = 10059;

@@ -55,7 +55,8 @@ export function leaseSubject(cluster: string, host: string): string {
 
 /** Returns the subjects of a host that lead to JetStream: its recording, its lease and the cluster's document. */
 export function storeSubjects(cluster: string, host: string): string[] {
-  const [placement, leases] = [bucketName(cluster, 'placement'), bucketName(cluster, 'leases')];
+  const placement = bucketName(cluster, 'placement');
+  const leases = bucketName(cluster, 'leases');
   return [
     ...new Set([
       `${escapeToken(cluster)}.host.${escapeToken(host)}.trace.blocks`,
@@ -72,7 +73,8 @@ function commonSubjects(
   cluster: string,
   { name, nodes, addons = [], hasStoreAccount = false }: PermittedHost,
 ): { publish: string[]; subscribe: string[] } {
-  const [c, host] = [escapeToken(cluster), escapeToken(name)];
+  const c = escapeToken(cluster);
+  const host = escapeToken(name);
   const ofAddons = (prefix: string) => addons.flatMap((addon) => [`${prefix}.${addon}`, `${prefix}.${addon}.>`]);
   return {
     publish: [

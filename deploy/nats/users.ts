@@ -68,7 +68,8 @@ export function parseUsers(text: string): NatsUser[] {
   if (typeof cluster !== 'string' || !isName(cluster))
     throw new UsersError('cluster', 'is not a name', 'use the cluster name that troupe up prints');
   const hosts = Object.entries(fieldsOf(file.hosts ?? {}, 'hosts')).map(([name, entry]) => parseHost(name, entry));
-  const [watchers, actors] = [namesOf(file, 'watchers'), namesOf(file, 'actors')];
+  const watchers = namesOf(file, 'watchers');
+  const actors = namesOf(file, 'actors');
   const invalid = actors.find((name) => dns1123Label(name).length > 0);
   if (invalid !== undefined) {
     const fix = 'use at most 63 lower-case letters, digits and dashes';

@@ -29,7 +29,8 @@ export class BlockParts {
   /** Handles a message. Returns its block when that is complete; never for a message that is not from a host. */
   take(headers: MsgHdrs | undefined, data: Uint8Array): PublishedBlock | undefined {
     const text = (name: string) => headers?.get(name) ?? '';
-    const [host, recording] = [text(blockHeaders.host), text(blockHeaders.recording)];
+    const host = text(blockHeaders.host);
+    const recording = text(blockHeaders.recording);
     const bytes = host === '' || recording === '' ? undefined : this.#join(host, text(blockHeaders.part), data);
     if (bytes === undefined) return undefined;
     const number = (name: string) => Number(text(name));

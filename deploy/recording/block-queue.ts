@@ -13,8 +13,10 @@ import { nameOfPart, partsOf } from './block-parts.ts';
 
 /** How many bytes may wait. Beyond that the oldest blocks are dropped, so that a host does not run out of memory. */
 const defaultBytesMax = 64 * 1024 * 1024;
-/** The timeout of an acknowledgement in ms, and the rate in bytes per ms at which a large message gets more time. */
-const [ackTimeoutMs, slowBytesPerMs] = [5_000, 50];
+/** The timeout of an acknowledgement. */
+const ackTimeoutMs = 5_000;
+/** A large message gets the extra time that it would need at this rate. */
+const slowBytesPerMs = 50;
 const retryDelayMs = 250;
 
 /** A block to store. */

@@ -34,15 +34,16 @@ export interface SessionOptions {
   readonly warn: (line: string) => void;
 }
 
-/**
- * How long a host records without a repeated command, and how often the command is repeated, in ms. A new start is
- * expensive, since the states of all actors are written again. A host that is delayed for a while must not need one.
- */
-const [leaseMs, renewEveryMs] = [30_000, 2_500];
+// How long a host records without a repeated command, and how often the command is repeated, in ms. A new start is
+// expensive, since the states of all actors are written again. A host that is delayed for a while must not need one.
+const leaseMs = 30_000;
+const renewEveryMs = 2_500;
 /** Timeout for the answer of a host, in ms. */
 const answerTimeoutMs = 2_000;
-/** How long a host may take to store its last blocks and say so, in ms, and how often it is asked. */
-const [stopTimeoutMs, stopAttempts] = [10_000, 3];
+/** How long a host may take to store its last blocks and say so. */
+const stopTimeoutMs = 10_000;
+/** How many times it is asked. */
+const stopAttempts = 3;
 const retryDelayMs = 1_000;
 
 /** One recording of a cluster. */
@@ -196,7 +197,8 @@ export class RecordingSession {
   ): Promise<RecordingStatus | undefined> {
     const { connection, cluster, warn } = this.#options;
     try {
-      const [askedAt, startedAt] = [this.#clock.wall(), this.#clock.now()];
+      const askedAt = this.#clock.wall();
+      const startedAt = this.#clock.now();
       const answer = await connection.request(traceSubject(cluster, host), encodeCommand(command), { timeout });
       const status = answer.json<RecordingStatus & { readonly error?: string }>();
       if (status.error === undefined) {

@@ -181,7 +181,8 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     const { host } = await hosts.startHost('a');
     await expect(fetched(0)).rejects.toThrow(/has no records of cluster c/);
     const externalActor = host.addExternalActor('here');
-    const [times, traces] = [[] as number[], [] as TraceRecord[][]];
+    const times = [] as number[];
+    const traces = [] as TraceRecord[][];
     for (const n of [0, 1]) {
       const { said, end } = hosts.session('first', 'messages', () => ['a']);
       await until(() => said.includes('host a records'), 'it records');

@@ -40,7 +40,8 @@ const stoppedAfterMs = 5_000;
 export async function fetchRecording(options: FetchOptions, signal: AbortSignal): Promise<FetchedRecording> {
   const { connection, cluster, path, header, sinceMs, untilMs, clusterSpeed, warn } = options;
   const state = await streamState(connection, cluster);
-  const [firstMs, lastMs] = [Date.parse(state?.first_ts ?? ''), Date.parse(state?.last_ts ?? '')];
+  const firstMs = Date.parse(state?.first_ts ?? '');
+  const lastMs = Date.parse(state?.last_ts ?? '');
   const holdsNothing = () => {
     const held = state?.messages ? `; it has some from ${isoOf(firstMs)} to ${isoOf(lastMs)}` : '';
     const fix =
@@ -54,7 +55,10 @@ export async function fetchRecording(options: FetchOptions, signal: AbortSignal)
   const end = () => over.abort();
   const clocks = new Map<string, ClockEstimate>();
   const lastStoredMs = new Map<string, number>();
-  let [trace, fromMs, toMs, isPastEnd] = [undefined as MergedTrace | undefined, 0, 0, false];
+  let trace = undefined as MergedTrace | undefined;
+  let fromMs = 0;
+  let toMs = 0;
+  let isPastEnd = false;
   const onBlock = (block: PublishedBlock, storedMs: number) => {
     if (storedMs > untilMs) isPastEnd = true;
     if (isPastEnd) return end();

@@ -15,10 +15,13 @@ import { traceStreamName } from './trace-stream.ts';
 
 /** How many blocks are fetched in advance. */
 const prefetchMax = 32;
-/** How often the stream is asked, and how often the reader's own position is checked meanwhile, in ms. */
-const [askEveryMs, pollMs] = [1_000, 20];
-/** How long a consumer may deliver nothing though there is more, in ms. It doubles, since the link may only be slow. */
-const [stallMsMin, stallMsMax] = [3_000, 24_000];
+/** How often the stream is asked. */
+const askEveryMs = 1_000;
+/** How often the reader's own position is checked meanwhile. */
+const pollMs = 20;
+// How long a consumer may deliver nothing though there is more, in ms. It doubles, since the link may only be slow.
+const stallMsMin = 3_000;
+const stallMsMax = 24_000;
 /** How long `catchUp` goes on without any progress, in ms. */
 const giveUpMs = 60_000;
 
@@ -68,9 +71,13 @@ export class StreamReader {
   /** Reads what the stream has now. Returns false if NATS does not deliver all of it. @throws the error of `onBlock` */
   async catchUp(signal?: AbortSignal): Promise<boolean> {
     let last = Number.POSITIVE_INFINITY;
-    let [position, progressMs] = [this.#position, this.#clock.now()];
+    let position = this.#position;
+    let progressMs = this.#clock.now();
     while (!this.#hasEnded(signal) && this.#position < last) {
-      if (this.#position !== position) [position, progressMs] = [this.#position, this.#clock.now()];
+      if (this.#position !== position) {
+        position = this.#position;
+        progressMs = this.#clock.now();
+      }
       if (this.#clock.now() - progressMs > giveUpMs) break;
       last = Math.min(last, (await this.#supervise()) ?? last);
       await this.#wait(() => this.#hasEnded(signal) || this.#position >= last);
@@ -149,7 +156,10 @@ export class StreamReader {
 
   #take({ seq, time, headers, data }: JsMsg): void {
     if (seq <= this.#position || this.#failure !== undefined) return;
-    [this.#position, this.#movedMs, this.#stallMs, this.#hasRead] = [seq, this.#clock.now(), stallMsMin, true];
+    this.#position = seq;
+    this.#movedMs = this.#clock.now();
+    this.#stallMs = stallMsMin;
+    this.#hasRead = true;
     try {
       const block = this.#parts.take(headers, data);
       if (block !== undefined) this.#options.onBlock(block, time.getTime());

@@ -41,7 +41,9 @@ export default defineConfig({
     attrs: { disable: true },
     config(markdown) {
       const { rules } = markdown.renderer;
-      const [inlineCode, openLink, block] = [rules.code_inline!, rules.link_open!, rules.fence!];
+      const inlineCode = rules.code_inline!;
+      const openLink = rules.link_open!;
+      const block = rules.fence!;
       rules.code_inline = (...token) => inlineCode(...token).replace('<code', '<code v-pre');
       // A block that the reader is to save shows its file's name in place of its language.
       rules.fence = (tokens, index, ...rest) => {

@@ -44,7 +44,8 @@ export interface ConnectionGuard {
 
 /** Returns the connection between the processes of two addresses. */
 export function connectionOf(core: EngineCore, from: ActorSlot, to: ActorSlot): Connection {
-  const [sender, receiver] = [from.instance?.root, to.instance?.root];
+  const sender = from.instance?.root;
+  const receiver = to.instance?.root;
   const sinceUs = Math.max(
     sender?.startedUs ?? 0,
     receiver?.startedUs ?? 0,

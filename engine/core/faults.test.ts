@@ -161,13 +161,15 @@ test('a message that one function drops does not reach the next', () => {
 });
 
 describe('faults on the same messages', () => {
-  const [slow, twice] = [{ delayMs: 100 }, { duplicateAfterMs: 10 }];
+  const slow = { delayMs: 100 };
+  const twice = { duplicateAfterMs: 10 };
   const refuse = { answer: { type: 'no', body: 'refused' } };
 
   /** Returns the ms after which a request arrives, each time. */
   function arrivalsMs(verdicts: readonly MessageVerdict[], isCountShared = false): number[] {
     const { engine, a } = setUp();
-    const [begun, times] = [engine.now(), [] as number[]];
+    const begun = engine.now();
+    const times = [] as number[];
     engine.addExternalActor('c.p4', () => void times.push(Math.floor(engine.now() - begun)), { machine: 'm1' });
     for (const verdict of verdicts) engine.addMessageFault({ to: 'c.p4', isCountShared }, verdict);
     a.request('c.p4', 'n', 1);
@@ -213,7 +215,8 @@ describe('faults on the same messages', () => {
   test('a held message counts once, and is delivered when all faults end together', () => {
     const { engine, a, b } = setUp();
     engine.addMessageFault({ skip: 1 }, 'drop');
-    const [first] = [engine.hold({}), engine.hold({})];
+    const first = engine.hold({});
+    engine.hold({});
     a.send('c.p2', 'n', 1);
     first.heal();
     engine.addMessageFault({}, slow);

@@ -186,7 +186,10 @@ export class FaultTable {
     installed.state = [matcher, limiter];
     installed.group = match.group;
     installed.isOnArrival = match.isOnArrival === true;
-    if (match.isCountShared) [installed.shared, installed.select] = [new SharedCount(match), select];
+    if (match.isCountShared) {
+      installed.shared = new SharedCount(match);
+      installed.select = select;
+    }
     return installed;
   }
 
@@ -271,7 +274,8 @@ export class FaultTable {
 /** Returns a function that waits for the verdict of a fault with a shared count, unless the message passes at once. */
 function awaitTurn({ select, shared }: InstalledFault, message: Message, path: MessagePath) {
   const affect = select?.(message, path);
-  const [link, isMatch] = [`${message.from} ${path.receiver}`, affect !== undefined];
+  const link = `${message.from} ${path.receiver}`;
+  const isMatch = affect !== undefined;
   if (!shared?.mustWait(link, isMatch)) return 'pass';
   return (decided: (verdict: MessageVerdict) => void) =>
     shared.wait({ link, isMatch, resume: (isAffected) => decided(isAffected && affect ? affect() : 'pass') });

@@ -173,7 +173,8 @@ function makePacketMatcher({
   b,
   isOneWay = false,
 }: PathSelector): (message: Message, receiver: string) => ReturnType<PathMatcher> {
-  const [podsA, podsB] = [podsOf(a), podsOf(b)];
+  const podsA = podsOf(a);
+  const podsB = podsOf(b);
   return (message, receiver) => {
     const pods = podsOfPacket(message, receiver);
     if (pods === undefined) return undefined;

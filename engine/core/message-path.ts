@@ -43,7 +43,8 @@ export interface ProcessTable {
 
 /** Makes the matcher for a path selector. */
 export function makePathMatcher(processes: ProcessTable, { a, b, isOneWay = false }: PathSelector): PathMatcher {
-  const [setA, setB] = [new EndSet(a, processes), new EndSet(b, processes)];
+  const setA = new EndSet(a, processes);
+  const setB = new EndSet(b, processes);
   const isBetween = (x: EndSet, y: EndSet, sender: string, { from, to, receiver }: MessagePath): boolean => {
     const senderMatch = x.matchOf(y, from, sender);
     const receiverMatch = senderMatch && y.matchOf(x, to, receiver);

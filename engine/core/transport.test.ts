@@ -206,7 +206,8 @@ test('a received message for an address of another host is dropped, not forwarde
 test('a reset ends the streams and requests between local actors and a host that has ended', () => {
   const [a, b] = makeHosts();
   const server = b.addExternalActor('server');
-  const [reader, requester] = [a.addExternalActor('reader'), a.addExternalActor('asker')];
+  const reader = a.addExternalActor('reader');
+  const requester = a.addExternalActor('asker');
   reader.self.openStream('c.b.server', 'words.watch', undefined);
   requester.request('c.b.server', 'word.ask', 1);
   runHosts([a, b], 10);

@@ -75,7 +75,8 @@ export class SimulatedDisk implements Disk<unknown> {
     this.observer = observer;
     for (const [name, stored] of contents) {
       const records = stored as unknown[];
-      const [durable, durableLength] = [records, records.length];
+      const durable = records;
+      const durableLength = records.length;
       this.table.set(name, {
         name,
         isDirty: false,

@@ -182,7 +182,8 @@ test('an event is processed up to two ms early, so that the messages of a conver
   engine.addExternalActor('c.a', () => {
     answeredAt = time.now();
   });
-  const [asked, began] = [time.now(), elapsed()];
+  const asked = time.now();
+  const began = elapsed();
   engine.findExternalActor('c.a')?.request('c.b', 'ping', undefined);
   time.pass(0);
   expect(answeredAt).toBe(asked);

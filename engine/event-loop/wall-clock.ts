@@ -152,7 +152,8 @@ export class WallClock {
 
   /** Sets how far other hosts let the run go. What it loses by that is lag, which it makes up later. */
   setLimit(limit: HostsLimit): void {
-    const [core, now] = [this.core, this.time.now()];
+    const core = this.core;
+    const now = this.time.now();
     const fromUs =
       this.isRunning && !this.isBehind ? Math.max(this.#dueUs(now), core.nowUs - leadMs * 1000) : core.nowUs;
     this.limit = new TimeLimit(limit, core.settings.epochMs, fromUs, now);

@@ -103,7 +103,8 @@ test('a value that is no plain data is refused', () => {
 test('a large map has the same hash whether its keys are known or not', () => {
   const parts = [1, 'x', 'x', { a: [1] }, undefined, null];
   const makeMap = () => Object.fromEntries(Array.from({ length: 2_000 }, (_, i) => [`key-${i}`, parts[i % 6]]));
-  const [map, known] = [makeMap(), makeMap()];
+  const map = makeMap();
+  const known = makeMap();
   keysOf(known);
   expect([knownKeys(map), knownKeys(known)]).toEqual([undefined, Object.keys(known)]);
   expect(contentHash(known)).toBe(contentHash(map));

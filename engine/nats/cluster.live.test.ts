@@ -26,7 +26,8 @@ describe.skipIf(!hasNatsServer)('three clustered servers', () => {
     servers.find(({ port }) => host.link.nats.getServer().endsWith(`:${port}`)) as NatsServer;
 
   it('carry requests, streams and large bodies between any two hosts, and continue when one of them is killed', async () => {
-    const [a, b] = [await start('a', 0), await start('b', 1)];
+    const a = await start('a', 0);
+    const b = await start('b', 1);
     b.addExternalActor('server', (message, externalActor) => {
       if (message.request > 0) externalActor.reply(message, 'word.given', message.body);
     }).self.subscribe('c.group', { queue: true });
@@ -55,7 +56,8 @@ describe.skipIf(!hasNatsServer)('three clustered servers', () => {
   });
 
   it('refuse a request to a group without members on any host, and deliver one to a group with a member', async () => {
-    const [a, b] = [await start('a', 0), await start('b', 2)];
+    const a = await start('a', 0);
+    const b = await start('b', 2);
     const requester = a.addExternalActor('asker');
     requester.request('c.group', 'word.ask', 1, { deadlineMs: 60_000 });
     await until(() => requester.receivedCount === 1, 'the refusal');

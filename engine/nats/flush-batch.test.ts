@@ -30,7 +30,9 @@ const batchOf = (...envelopes: WireMessage[]): string[] => {
   return batch.take().map(({ subject, envelopes }) => `${subject} ${envelopes.length}`);
 };
 
-const [one, two, group] = ['c.node.b.one', 'c.node.b.two', 'c.master.apiserver'];
+const one = 'c.node.b.one';
+const two = 'c.node.b.two';
+const group = 'c.master.apiserver';
 
 describe('a batch', () => {
   it('puts all messages to one address into one frame, whatever else is sent meanwhile', () => {

@@ -61,7 +61,8 @@ describe('a large frame', () => {
 
   it('is reassembled from its fragments, even with several sources at once', () => {
     const joining = new FragmentReassembly(100_000);
-    const [here, there] = [fragments(1, 7n), fragments(1, 8n)];
+    const here = fragments(1, 7n);
+    const there = fragments(1, 8n);
     const mixed = here.flatMap((fragment, i) => [fragment, there[i] as FrameFragment]);
     expect(joinAll(joining, mixed)).toEqual({ wholes: [content, content], lost: 0 });
     expect(joining.bytes).toBe(0);

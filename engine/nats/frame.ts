@@ -109,7 +109,8 @@ export function splitIntoFragments(
 export function readFragment(content: Uint8Array): FrameFragment {
   if (content.length <= fragmentHeaderBytes) throw new FrameError('too short to be a fragment');
   const view = new DataView(content.buffer, content.byteOffset, content.length);
-  const [length, offset] = [view.getUint32(12), view.getUint32(16)];
+  const length = view.getUint32(12);
+  const offset = view.getUint32(16);
   const bytes = content.subarray(fragmentHeaderBytes);
   if (offset + bytes.length > length) throw new FrameError('a fragment that extends past the end of its frame');
   return { source: view.getBigUint64(0), number: view.getUint32(8), length, offset, bytes };

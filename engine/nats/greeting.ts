@@ -3,8 +3,10 @@
 import { once } from 'node:events';
 import { createConnection, type Socket } from 'node:net';
 
-/** How long to wait for the first words of a server, and for a refusal after them, in ms. */
-const [greetingTimeoutMs, refusalTimeoutMs] = [1_000, 500];
+/** How long to wait for a server's greeting. */
+const greetingTimeoutMs = 1_000;
+/** How long to wait for a refusal after it. */
+const refusalTimeoutMs = 500;
 
 /** The first words of a server. */
 export interface Greeting {

@@ -3,7 +3,8 @@
 import { expect, test } from 'vitest';
 import { HostRoutes } from './host-routes.ts';
 
-const [kubelet, bundles] = ['c.node.n1.kubelet', 'c.host.b.wire.bundles'];
+const kubelet = 'c.node.n1.kubelet';
+const bundles = 'c.host.b.wire.bundles';
 
 function answered(subject: string, wrongBy = 0): HostRoutes {
   const routes = new HostRoutes('c.host.a.wire');

@@ -18,7 +18,8 @@ export function isTransportInbox(subject: string | undefined, own: string): bool
 
 /** Returns whether a subject is one token below `own`, or below the same subject of another host. */
 export function isOfAnyTransport(subject: string, own: string): boolean {
-  const [tokens, ownTokens] = [subject.split('.'), own.split('.')];
+  const tokens = subject.split('.');
+  const ownTokens = own.split('.');
   const hostIndex = ownTokens.length - 2;
   return (
     tokens.length === ownTokens.length + 1 &&

@@ -89,7 +89,8 @@ describe.skipIf(!hasNatsServer).concurrent('a connection', () => {
   });
 
   it('works with an nkey seed', async () => {
-    const [mine, other] = [nkeys.createUser(), nkeys.createUser()];
+    const mine = nkeys.createUser();
+    const other = nkeys.createUser();
     const server = await serve({ config: `authorization { users: [ { nkey: ${mine.getPublicKey()} } ] }` });
     const seed = (pair: typeof mine) => `${new TextDecoder().decode(pair.getSeed())}\n`;
     await connect(server.url, { nkeyFile: file('mine.nk', seed(mine)) });
@@ -97,7 +98,8 @@ describe.skipIf(!hasNatsServer).concurrent('a connection', () => {
   });
 
   it('works with a creds file', async () => {
-    const [mine, other] = [issueUser(), issueUser()];
+    const mine = issueUser();
+    const other = issueUser();
     const server = await serve({ config: mine.config });
     await connect(server.url, { credsFile: file('mine.creds', mine.creds) });
     expect((await connectionError(server.url, { credsFile: file('other.creds', other.creds) })).kind).toBe(

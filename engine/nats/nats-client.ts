@@ -203,11 +203,10 @@ export async function connectNats(options: ConnectOptions): Promise<NatsClient> 
   }
 }
 
-/**
- * A server that reloads its configuration refuses whoever is connecting at that moment, as if the key were wrong. The
- * served NATS reloads for each machine that joins, so it is asked again this many times, this many ms apart.
- */
-const [doubtedRefusals, doubtMs] = [4, 250];
+// A server that reloads its configuration refuses whoever is connecting at that moment, as if the key were wrong. The
+// served NATS reloads for each machine that joins, so it is asked again this many times, this many ms apart.
+const doubtedRefusals = 4;
+const doubtMs = 250;
 
 async function openConnection(options: ConnectOptions): Promise<NatsClient> {
   const { onEvent = () => {}, signal, clock = systemClock, connectTimeoutMs = defaultConnectTimeoutMs } = options;

@@ -19,7 +19,8 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
   };
   /** Creates two hosts, with an external actor that sends on the first and one that receives on the second. */
   const pair = async (wire: { a?: Partial<NatsTransportOptions>; b?: Partial<NatsTransportOptions> } = {}) => {
-    const [a, b] = [await start('a', wire.a), await start('b', wire.b)];
+    const a = await start('a', wire.a);
+    const b = await start('b', wire.b);
     const reader = b.addExternalActor('reader');
     const writer = a.addExternalActor('writer');
     await b.settle();
@@ -51,7 +52,8 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
 
   it('lets a heartbeat of a large cluster wait, until a packet takes it along in order', async () => {
     const { a, reader } = await pair();
-    const [from, to] = ['c.node.a.writer', 'c.node.b.reader'];
+    const from = 'c.node.a.writer';
+    const to = 'c.node.b.reader';
     const ids = { causeFrom: '', causeSeq: 0, sentAt: 0, request: 0, stream: 0, place: 0, role: 0, note: undefined };
     const framesAfter = async (seq: number, type: string, body: object) => {
       a.wire.send({ ...ids, from, to, seq, type, body, options: undefined });
@@ -98,7 +100,8 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
   it('sends an event once to a host, while each of its links can be cut alone', async () => {
     const { a, readers, tell } = await fanOut();
     a.engine.intercept(({ to }) => (to === 'c.node.b.reader-7' ? 'drop' : 'pass'));
-    const [before, body] = [a.wire.statistics.sent.bytes, { text: 'x'.repeat(100_000) }];
+    const before = a.wire.statistics.sent.bytes;
+    const body = { text: 'x'.repeat(100_000) };
     await tell(body);
     // A busy machine may take more than one turn for 50 messages.
     expect(a.wire.statistics.sent.bytes - before).toBeLessThan(500_000);
@@ -154,7 +157,9 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
   });
 
   it('leaves its groups while its fence is closed, and joins them again', async () => {
-    const [a, b, c] = [await start('a'), await start('b'), await start('c')];
+    const a = await start('a');
+    const b = await start('b');
+    const c = await start('c');
     const members = [b, c].map((host) => {
       const member = host.addExternalActor('member', (message, externalActor) =>
         externalActor.reply(message, 'word.given', host.name),

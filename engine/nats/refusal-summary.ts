@@ -5,8 +5,10 @@
 
 import type { Clock } from '../event-loop/clock.ts';
 
-/** How long refusals of one kind are collected, and how long no more of the kind are reported, in ms. */
-const [collectMs, repeatMs] = [500, 60_000];
+/** How long refusals of one kind are collected. */
+const collectMs = 500;
+/** How long further refusals of that kind are not reported. */
+const repeatMs = 60_000;
 
 interface Refusals {
   count: number;

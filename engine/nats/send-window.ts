@@ -107,7 +107,9 @@ export class SendWindow {
   }
 
   #ping(): void {
-    const [mark, envelopes, connection] = [this.#sent, this.#sentEnvelopes, this.#connection];
+    const mark = this.#sent;
+    const envelopes = this.#sentEnvelopes;
+    const connection = this.#connection;
     const startedAt = this.#options.clock.now();
     this.#bytesAtPing = mark;
     this.#pings++;

@@ -84,11 +84,13 @@ test('all work is done in the end, with neither more nor less processor time tha
   for (let seed = 0; seed < 40; seed++) {
     const run = new RandomRun(seed);
     const { processor } = run;
-    let [sinceMs, usedMs] = [0, 0];
+    let sinceMs = 0;
+    let usedMs = 0;
     const check = () => {
       const used = processor.usageOf('', run.nowMs).usedMs;
       expect(used - usedMs).toBeLessThanOrEqual((run.nowMs - sinceMs) * processor.cores + 0.01);
-      [sinceMs, usedMs] = [run.nowMs, used];
+      sinceMs = run.nowMs;
+      usedMs = used;
     };
     for (let i = 0; i < 60; i++) run.act(check);
     run.advance(1_000_000, check);
@@ -102,7 +104,8 @@ test('a limit holds in every period', () => {
     const run = new RandomRun(seed);
     run.processor.setGroup('a', { parent: 'x', weight: 50, quotaMs: 30 }, 0);
     run.processor.setGroup('x', { weight: 100, quotaMs: 40 }, 0);
-    let [a, x] = [0, 0];
+    let a = 0;
+    let x = 0;
     for (let period = 0; period < 30; period++) {
       for (const name of ['a', 'a', 'b', 'c']) {
         const job = new ProcessorJob(run.processor.groupNamed(name, run.nowMs));
@@ -134,7 +137,8 @@ test('a saved processor goes on as if nothing had happened', () => {
 
 test('a reader of the totals gets the measured ones, and leaves no mark', () => {
   for (let seed = 0; seed < 40; seed++) {
-    const [run, twin] = [new RandomRun(seed), new RandomRun(seed)];
+    const run = new RandomRun(seed);
+    const twin = new RandomRun(seed);
     for (const { processor } of [run, twin]) processor.setLoad('a', seed % 4, 0);
     for (let i = 0; i < 60; i++) {
       run.act(() => readTotals(run.processor, run.nowMs));
@@ -153,7 +157,8 @@ test('a reader of the totals gets the measured ones, and leaves no mark', () => 
 
 test('new weights and loads have the same effect as with a division after each change', () => {
   for (let seed = 0; seed < 40; seed++) {
-    const [run, twin] = [new RandomRun(seed), new RandomRun(seed)];
+    const run = new RandomRun(seed);
+    const twin = new RandomRun(seed);
     for (let i = 0; i < 60; i++) {
       for (const one of [run, twin]) {
         const { processor, random, nowMs } = one;

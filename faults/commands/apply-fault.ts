@@ -78,7 +78,8 @@ function readLink(
       const addresses = ownField(pods, title);
       return { title, target: addresses !== undefined && isPod(target) ? { ...target, addresses } : target };
     });
-  const [from, to] = [readEnd(a, fieldA), readEnd(b, fieldB)];
+  const from = readEnd(a, fieldA);
+  const to = readEnd(b, fieldB);
   return oneWay ? { from, to } : { between: [from, to] };
 }
 

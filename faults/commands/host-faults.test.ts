@@ -340,7 +340,8 @@ describe('faults of single actors', () => {
     container('web', 'a');
     container('log', 'a');
     container('web', 'b');
-    const [whom, match] = ['shop/pod/a', '/live'];
+    const whom = 'shop/pod/a';
+    const match = '/live';
     expect(command({ kind: 'hang', whom, container: 'web' }, { forMs: 5_000 })).toMatchObject({
       did: 'begun',
       met: ['c.node.n1.a.web'],

@@ -4,7 +4,8 @@ import { expect, it } from 'vitest';
 import { RestMapper } from '../kinds/served-kinds.ts';
 import { resourcesIn } from './discovered-resources.ts';
 
-const [group, version] = ['custom.metrics.k8s.io', 'v1beta1'];
+const group = 'custom.metrics.k8s.io';
+const version = 'v1beta1';
 const apiService = {
   apiVersion: 'apiregistration.k8s.io/v1',
   kind: 'APIService',

@@ -114,7 +114,8 @@ describe('the user of a request', () => {
 
 describe('a request for an unknown resource', () => {
   it('is authorized before the resource is looked up', async () => {
-    const [jane, root] = [withToken('t-jane'), admin()];
+    const jane = withToken('t-jane');
+    const root = admin();
     expect((await gateway.request('GET', '/apis/acme.com/v1/namespaces/default/robots', jane)).json.message).toBe(
       'robots.acme.com is forbidden: User "jane" cannot list resource "robots" in API group "acme.com" in the namespace "default"',
     );

@@ -86,7 +86,8 @@ const textElements = new Set('iframe noembed noframes noscript script style text
 function rewriteHtml(html: string, site: ProxiedSite): string {
   const opening = /<(?:!--|([a-z][^\s/>]*))/gi;
   const attribute = /[\s/]*([^\s/>][^\s/>=]*)(?:\s*=\s*(?:"([^"]*)"?|'([^']*)'?|([^\s>]*)))?/dy;
-  let [rewritten, copied] = ['', 0];
+  let rewritten = '';
+  let copied = 0;
   for (let tag = opening.exec(html); tag !== null; tag = opening.exec(html)) {
     const element = tag[1]?.toLowerCase();
     attribute.lastIndex = opening.lastIndex;

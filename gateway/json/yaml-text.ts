@@ -47,7 +47,8 @@ async function tokensOf(text: string): Promise<CST.Token[]> {
 
 /** Returns the number of the line at each offset. The offsets ascend. */
 function linesOf(text: string, offsets: readonly number[]): number[] {
-  let [line, at] = [1, 0];
+  let line = 1;
+  let at = 0;
   return offsets.map((offset) => {
     for (let end = text.indexOf('\n', at); end >= 0 && end < offset; end = text.indexOf('\n', at)) {
       line++;

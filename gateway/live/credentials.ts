@@ -69,7 +69,8 @@ export async function makeCredentials(
 }
 
 async function loadAuthority(nowMs: number, store: KeyStore | undefined): Promise<KeyedCertificate> {
-  const [certificate, key] = [store?.readKey('ca.crt'), store?.readKey('ca.key')];
+  const certificate = store?.readKey('ca.crt');
+  const key = store?.readKey('ca.key');
   if (certificate !== undefined && key !== undefined) return { certificate, key };
   const created = await makeAuthority('kubernetes', lifetimeOf(nowMs, 10));
   store?.storeKey('ca.crt', created.certificate);

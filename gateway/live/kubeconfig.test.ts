@@ -77,7 +77,8 @@ test('stored keys are used again, and the authority issues new certificates', as
     storeKey: (name: string, pem: string) => void storedKeys.set(name, pem),
   };
   const options = { store };
-  const [first, second] = [await makeCredentials(Date.now(), options), await makeCredentials(Date.now(), options)];
+  const first = await makeCredentials(Date.now(), options);
+  const second = await makeCredentials(Date.now(), options);
   expect(second.authority).toEqual(first.authority);
   expect(second.serviceAccountKey).toBe(first.serviceAccountKey);
   expect(second.admin.certificate).not.toBe(first.admin.certificate);

@@ -141,7 +141,8 @@ test('an actor receives messages and answers requests, and a rerun repeats all o
 
 test('a second join replaces the first, and clients can send to each other', async () => {
   const { nats } = await start();
-  const [first, second] = [nats.open('c.actor.me.join', ''), nats.open('c.actor.me.join', '{}')];
+  const first = nats.open('c.actor.me.join', '');
+  const second = nats.open('c.actor.me.join', '{}');
   const sent = await nats.request('c.actor.you.send.c.actor.me', { type: 'custom.hello' });
   await nats.time.pass(100);
   expect(sent).toEqual({ type: 'message.accepted' });

@@ -198,7 +198,8 @@ export class JoinedActor {
       const data = encodePayload({ ...message, place }, format, maxPayload);
       if (data !== undefined) return data;
     } catch {
-      [problem, fix] = ['is not plain data', 'change the actor that sends it'];
+      problem = 'is not plain data';
+      fix = 'change the actor that sends it';
     }
     const body = { field: `the body of ${message.type}`, problem, fix };
     return encode({ type: 'message.refused', body, place }, format);

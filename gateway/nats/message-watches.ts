@@ -123,7 +123,9 @@ class Watch {
 
   setFilter(filter: WatchFilter): void {
     this.filter = filter;
-    const [to, from, type] = [compile(filter.to), compile(filter.from), compile(filter.type)];
+    const to = compile(filter.to);
+    const from = compile(filter.from);
+    const type = compile(filter.type);
     this.#matches = (message) => to.test(message.to) && from.test(message.from) && type.test(message.type);
   }
 

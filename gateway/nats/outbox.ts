@@ -70,7 +70,8 @@ export class Outbox {
   async #sendAll(): Promise<void> {
     const { connection, clock, pauseMs, onLoss, onEmpty } = this.#options;
     while (this.#queue.length > 0) {
-      let [count, bytes] = [0, 0];
+      let count = 0;
+      let bytes = 0;
       while (count < this.#queue.length && bytes < batchBytes)
         bytes += this.#publish(this.#queue[count++] as QueuedMessage);
       this.#queue.splice(0, count);

@@ -71,7 +71,8 @@ describe('headers', () => {
   test('survive compression over a whole connection', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(headers, { maxLength: 5 }), async (blocks) => {
-        const [packer, unpacker] = [new HeaderPacker(), new HeaderUnpacker()];
+        const packer = new HeaderPacker();
+        const unpacker = new HeaderUnpacker();
         for (const block of blocks) expect(await unpacker.unpack(await packer.pack(block))).toEqual(block);
         packer.close();
         unpacker.close();
@@ -82,7 +83,8 @@ describe('headers', () => {
 
   test('may be large, and are refused if they are too large', async () => {
     // Regression: with more than 16 KiB, the connection waited forever.
-    const [packer, unpacker] = [new HeaderPacker(), new HeaderUnpacker()];
+    const packer = new HeaderPacker();
+    const unpacker = new HeaderUnpacker();
     for (const length of [100_000, 10, 200_000]) {
       const large = { name: 'x'.repeat(length) };
       expect(await unpacker.unpack(await packer.pack(large))).toEqual(large);
@@ -98,7 +100,8 @@ describe('headers', () => {
   });
 
   test('use the dictionary of SPDY/3, whose checksum every peer compares', () => {
-    let [a, b] = [1, 0];
+    let a = 1;
+    let b = 0;
     for (const byte of headerDictionary) {
       a = (a + byte) % 65_521;
       b = (b + a) % 65_521;

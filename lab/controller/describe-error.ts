@@ -6,8 +6,10 @@ import type { ControllerError } from './judge.ts';
 /** Returns the command that plays one plan again. */
 export type CommandForPlan = (name: string) => string;
 
-/** Errors that are shown of a run, and after that of a workload that is stuck. */
-const [shownErrors, shownWhenStuck] = [10, 3];
+/** How many errors of a run are shown. */
+const shownErrors = 10;
+/** How many are shown after that for a workload that is stuck. */
+const shownWhenStuck = 3;
 /** Fields that are shown of an object. */
 const shownFields = 5;
 

@@ -6,8 +6,10 @@ import { describeValue } from './differences.ts';
 import { isOfController, isSystemObject } from './observed-objects.ts';
 import { type Workload, writtenObjects } from './workload.ts';
 
-/** How many pods and events are told. */
-const [shownPods, shownEvents] = [5, 5];
+/** How many pods are shown. */
+const shownPods = 5;
+/** How many events are shown. */
+const shownEvents = 5;
 
 /** Returns a line for each thing that may be the cause. */
 export function failureCauses(objects: StoredObjects, workload: Workload): string[] {

@@ -76,7 +76,8 @@ export class ObjectHistory {
    */
   lastMomentOf(key: string, nth: number): PastMoment | undefined {
     const find = (number: number) => this.versions.find((version) => version.key === key && version.nth === number);
-    const [version, next] = [find(nth), find(nth + 1)];
+    const version = find(nth);
+    const next = find(nth + 1);
     return version && next && { revision: next.revision - 1, objectKey: version.objectKey };
   }
 

@@ -53,7 +53,8 @@ function formOf(a: string, b: string): VaryingName[] {
   if (plural !== otherPlural || parts.length !== others.length || place === undefined || places.length > 1) return [];
   const lengths = [parts, others].map((all) => all[place]?.length ?? 0).sort((x, y) => x - y) as [number, number];
   if (lengths[0] < partLengthMin) return [];
-  const [prefix, suffix] = [parts.slice(1, place).join(''), parts.slice(place + 1).join('')];
+  const prefix = parts.slice(1, place).join('');
+  const suffix = parts.slice(place + 1).join('');
   return [{ plural, prefix, suffix, lengths, constants: [] }];
 }
 

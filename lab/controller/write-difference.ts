@@ -102,12 +102,14 @@ function findMissing(
   from: number,
 ): WriteDifference | undefined {
   const numbersOf = (run: readonly NotedWrite[]) => numberWrites(run.map(({ write }) => write)).map(formatNumbered);
-  const [written, known] = [new Set(numbersOf(writes)), others.map((run) => new Set(numbersOf(run)))];
+  const written = new Set(numbersOf(writes));
+  const known = others.map((run) => new Set(numbersOf(run)));
   const numbered = numbersOf(first);
   const place = numbered.findIndex(
     (write, i) => i >= from && !written.has(write) && known.every((run) => run.has(write)),
   );
-  const [missing, write] = [first[place], numbered[place]];
+  const missing = first[place];
+  const write = numbered[place];
   if (missing === undefined || write === undefined) return undefined;
   return { write, object: missing.object, fields: [], isMissing: true, cause: missing.cause };
 }

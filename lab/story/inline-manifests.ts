@@ -9,7 +9,8 @@ export function withInlineManifests<Action extends Step>(
   manifests: Pick<StoryManifests, 'applied' | 'placed' | 'leftOut'>,
   pathOf: (file: string) => string,
 ): Action {
-  const [objects, pod] = [manifests.applied.get(step), manifests.placed.get(step)];
+  const objects = manifests.applied.get(step);
+  const pod = manifests.placed.get(step);
   return {
     ...step,
     ...(objects !== undefined && {

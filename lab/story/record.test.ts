@@ -43,7 +43,8 @@ test('a trace has the files of static pods and of images, so that its story can 
   writeFileSync(join(own, 'images.yaml'), '- { image: example.com/a, workload: { startupMs: 1 } }');
   const place = { node: 'node-1', file: 'a.yaml', manifest: 'pod.yaml' };
   const text = JSON.stringify({ name: 'a', cluster: { nodes: 1, images: ['images.yaml'] }, story: [{ place }] });
-  const [path, where] = [join(own, 'run.troupe'), { file: 'a.yaml', folder: own }];
+  const path = join(own, 'run.troupe');
+  const where = { file: 'a.yaml', folder: own };
   const script = parseStory(text, where);
   playStory(script, silentReporter, new StoryRecorder(script, { path, level: 'inputs' }, 'test'));
   const reader = new TraceReader(path);

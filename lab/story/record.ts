@@ -104,6 +104,7 @@ export function filesOfRecorded({ files }: RecordedStory): Files {
 
 /** Returns what the header of a trace says about the run of a story. */
 export function headerOfStory(script: PreparedStory, { seed, epochMs }: Engine, version: string) {
-  const [cluster, story] = [clusterSpecOf(script.story), recordedStoryOf(script)];
+  const cluster = clusterSpecOf(script.story);
+  const story = recordedStoryOf(script);
   return { version, seed, epochMs, cluster, boots: 0, isSupervised: false, disks: new Map(), story };
 }

@@ -17,7 +17,8 @@ import { parseMs } from './value-formats.ts';
 export function sharedMs(a: PreparedStory, b: PreparedStory, ignoresMeasures = false): number {
   if (!isSame(setUpOf(a), setUpOf(b)) || !canStartLate(a) || !canStartLate(b)) return 0;
   if (!ignoresMeasures && !hasSameMeasures(a.story, b.story)) return 0;
-  const [flows, otherFlows] = [a.story.traffic ?? [], b.story.traffic ?? []];
+  const flows = a.story.traffic ?? [];
+  const otherFlows = b.story.traffic ?? [];
   const ownFlows = [
     ...flows.filter((flow, i) => !isSame(flow, otherFlows[i])),
     ...otherFlows.filter((flow, i) => !isSame(flow, flows[i])),
@@ -66,7 +67,8 @@ function canStartLate({ story, code, trustsPrograms = false }: PreparedStory): b
 /** Returns how many of the first steps are the same. */
 function sharedSteps(a: PreparedStory, b: PreparedStory): number {
   if (hasAlias(a.story) || hasAlias(b.story)) return 0;
-  const [steps, others] = [a.story.story ?? [], b.story.story ?? []];
+  const steps = a.story.story ?? [];
+  const others = b.story.story ?? [];
   const first = steps.findIndex((step, i) => !isSame(withFiles(a, step), others[i] && withFiles(b, others[i])));
   return first < 0 ? steps.length : first;
 }

@@ -79,7 +79,8 @@ export function closestKindName(word: string, kinds: KindLookup): string | undef
   const names = [...kinds.custom, ...resourceKinds].flatMap(({ resource, singular, shortNames, group }) =>
     [resource, singular, ...shortNames].map((own) => ({ own, group })),
   );
-  const [own, group] = [name.slice(0, dot), name.slice(dot + 1)];
+  const own = name.slice(0, dot);
+  const group = name.slice(dot + 1);
   if (group !== '') {
     const closeGroup = closestWord(
       group,

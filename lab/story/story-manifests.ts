@@ -160,7 +160,8 @@ class ManifestCollector {
 
   #take({ manifests, problems }: ManifestsRead): readonly Manifest[] {
     for (const problem of problems) {
-      const [title, mistake] = [problem.ofUnknownGroup, mistakeOfProblem(problem)];
+      const title = problem.ofUnknownGroup;
+      const mistake = mistakeOfProblem(problem);
       if (title === undefined) this.#mistakes.push(mistake);
       else this.leftOut.push({ title, mistake, object: problem.written as KubernetesObject });
     }

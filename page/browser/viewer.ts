@@ -144,8 +144,10 @@ let shownRun = 0;
 let opened: AddressState = { token: '' };
 /** Whether the next `hello` is the first one of a run: then it shows what the address says. */
 let isNew = true;
-/** How often the address follows what is shown, in ms; while the time passes it need not be exact. */
-const [addressEveryMs, movingAddressEveryMs] = [500, 3000];
+/** How often the address is updated to what is shown. */
+const addressEveryMs = 500;
+/** While time passes, it need not be exact. */
+const movingAddressEveryMs = 3000;
 let addressAtMs = 0;
 /** How often the events of a selected actor follow, in ms; and the moment of the last ones. */
 const actorEveryMs = 700;

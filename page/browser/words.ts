@@ -47,8 +47,10 @@ export function formatCount(count: number): string {
   return counts.format(count);
 }
 
-/** The length from which a text is too long for a line of a list, and the items that it must have to be a list. */
-const [listLengthMin, listItemsMin] = [150, 6];
+/** The length from which a text is too long for a line of a list. */
+const listLengthMin = 150;
+/** The items that a text must have to be a list. */
+const listItemsMin = 6;
 
 /** Leaves out the middle of a long enumeration. Any other text stays as it is. */
 export function shortenList(text: string): string {

@@ -122,12 +122,14 @@ function pathOf(
   const path: string[] = [];
   const maps: OuterMap[] = [{ fields: {}, depth: 0 }];
   // A list may stand as far left as the field that it belongs to.
-  let [limit, isItem] = [column, false];
+  let limit = column;
+  let isItem = false;
   const enter = (line: Pick<BlockLine, 'dashes'>) => {
     for (const dash of line.dashes.toReversed()) {
       if (dash >= limit) continue;
       path.unshift('[]');
-      [limit, isItem] = [dash, true];
+      limit = dash;
+      isItem = true;
     }
   };
   enter({ dashes });
@@ -135,7 +137,8 @@ function pathOf(
     if (line === undefined) continue;
     if (line.key !== undefined && (line.column < limit || (isItem && line.column === limit))) {
       path.unshift(line.key);
-      [limit, isItem] = [line.column, false];
+      limit = line.column;
+      isItem = false;
       maps.push({ fields: {}, depth: path.length });
     } else if (line.key !== undefined && line.column === limit) maps.at(-1)!.fields[line.key] ??= line.value;
     enter(line);

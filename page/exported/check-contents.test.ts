@@ -28,7 +28,8 @@ test('the weakest point is the first finding that is not accepted, and like find
 });
 
 test('against a base, what is new comes first', () => {
-  const [old, added] = [findingOf('pod/ui', 9, 40), findingOf('pod/cart', 5, 30)];
+  const old = findingOf('pod/ui', 9, 40);
+  const added = findingOf('pod/cart', 5, 30);
   const report = compareWithBase(reportOf([old, added]), reportOf([old]), { ref: 'main', commit: 'abcdef12' });
   const contents = checkContentsOf(report, options);
   expect(contents.lead?.label).toBe('New in cart');

@@ -158,7 +158,8 @@ const leadInMs = 2000;
 /** Splits the text of a story before its manifests, which are added to `known` unless they are in it. */
 function splitStory(text: string, known: string[]): NonNullable<ShownStory['played']> {
   const cut = Math.max(0, text.search(/^manifests:/m));
-  const [plot, rest] = [text.slice(0, cut), text.slice(cut)];
+  const plot = text.slice(0, cut);
+  const rest = text.slice(cut);
   if (!known.includes(rest)) known.push(rest);
   const [, seed = '1'] = /^seed: (\d+)$/m.exec(plot) ?? [];
   const [, at = '0s'] = /^story:\n {2}- at: (\S+)$/m.exec(plot) ?? [];

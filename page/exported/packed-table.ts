@@ -38,7 +38,8 @@ export class PackedTable {
   /** Returns the text of the remaining rows. */
   flush(): string {
     if (this.#rows === 0) return '';
-    const [rows, width] = [this.#rows, 8 + 4 * this.#columns.length];
+    const rows = this.#rows;
+    const width = 8 + 4 * this.#columns.length;
     const bytes = new Uint8Array(rows * width);
     const columns = [bytesOf(this.#steps), ...this.#columns.map(bytesOf)];
     let at = 0;

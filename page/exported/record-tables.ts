@@ -35,8 +35,10 @@ export const eventRoles = [
   'start or end',
 ] as const;
 
-/** The roles of events that are no messages. */
-export const [timerRole, logRole, lifeRole] = [8, 9, 10];
+// The roles of events that are no messages.
+export const timerRole = 8;
+export const logRole = 9;
+export const lifeRole = 10;
 
 /** The values that the numbers in the tables stand for. */
 export interface EventIndex {

@@ -19,7 +19,9 @@ export const root: Verb = { name: 'kubectl', summary: 'kubectl controls the Kube
 
 /** Finds the verb. Without one it is kubectl itself. @throws CommandError for an unknown one */
 export function findVerb(words: readonly string[], isStrict = true): FoundVerb {
-  let [verb, path, rest] = [root, root.name, [...words]];
+  let verb = root;
+  let path = root.name;
+  const rest = [...words];
   while (verb.verbs !== undefined) {
     const at = firstArgument(rest);
     const name = rest[at];
@@ -30,7 +32,8 @@ export function findVerb(words: readonly string[], isStrict = true): FoundVerb {
       throw unknownVerb(name, verb, path);
     }
     rest.splice(at, 1);
-    [verb, path, rest] = [next, `${path} ${next.name}`, rest];
+    verb = next;
+    path = `${path} ${next.name}`;
   }
   return { verb, path, rest };
 }

@@ -26,8 +26,9 @@ export interface HostsRecordsOptions {
   readonly onRecords: (records: readonly TraceRecord[], reachedMs: number) => void;
 }
 
-/** How long a host records without a repeated command, and how often the command is repeated, in ms. */
-const [leaseMs, renewEveryMs] = [30_000, 2_500];
+// How long a host records without a repeated command, and how often the command is repeated, in ms.
+const leaseMs = 30_000;
+const renewEveryMs = 2_500;
 const answerTimeoutMs = 2_000;
 
 /** Lets all hosts record from `start` to `stop`. If this process dies, they stop by themselves. */
@@ -81,7 +82,8 @@ export class HostsRecords {
   }
 
   async #startOn(host: string): Promise<void> {
-    const [askedAt, startedAt] = [Date.now(), performance.now()];
+    const askedAt = Date.now();
+    const startedAt = performance.now();
     const status = await this.#send(host, { do: 'start', level: 'messages', session: this.#session, leaseMs });
     if (status === undefined) return;
     const clock = this.#clocks.get(host) ?? new ClockEstimate();

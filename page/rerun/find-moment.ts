@@ -44,7 +44,8 @@ function findTransition(
   let state: string | undefined;
   for (const record of reader.records(range)) {
     if (record.what !== 'actor.stepped' || record.address !== address) continue;
-    const [atMs, newState] = [record.clockMs - epochMs, JSON.stringify(record.state)];
+    const atMs = record.clockMs - epochMs;
+    const newState = JSON.stringify(record.state);
     if (isAfter(atMs, afterMs) && newState !== state) return state === undefined && fromMs > 0 ? 'unknown' : atMs;
     state = newState;
   }

@@ -17,7 +17,8 @@ export function movedSentences(before: readonly TrackLine[], after: readonly Tra
     const newTimes = later.get(text) ?? [];
     later.delete(text);
     for (let i = 0; i < Math.max(times.length, newTimes.length); i++) {
-      const [beforeMs, afterMs] = [times[i], newTimes[i]];
+      const beforeMs = times[i];
+      const afterMs = newTimes[i];
       if (beforeMs !== undefined && afterMs !== undefined && Math.abs(beforeMs - afterMs) < sameMs) continue;
       moved.push({ text, ...(beforeMs !== undefined && { beforeMs }), ...(afterMs !== undefined && { afterMs }) });
     }

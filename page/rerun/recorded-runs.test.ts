@@ -17,7 +17,8 @@ import { RecordedRuns } from './recorded-runs.ts';
 import { FileRecordings } from './recordings.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-recorded-'));
-const [quiet, broken] = [join(folder, 'quiet'), join(folder, 'broken')];
+const quiet = join(folder, 'quiet');
+const broken = join(folder, 'broken');
 const crash = '  - at: 20s\n    crash: { node: node-1 }\n';
 let runs: RecordedRuns;
 

@@ -3,8 +3,10 @@
 import type { FailedRequests } from '../../replay/why/failed-requests.ts';
 import type { FailuresAnswer, FailuresRequest } from '../snapshot/recording-requests.ts';
 
-/** The most incidents, and the most requests of each that can be opened. */
-const [groupsMax, requestsMax] = [20, 1000];
+/** The most incidents that are shown. */
+const groupsMax = 20;
+/** The most requests of an incident that can be opened. */
+const requestsMax = 1000;
 
 /** Answers a request of the page. `perGroup` limits the requests of each group. */
 export function answerFailures(

@@ -148,7 +148,8 @@ export class RunSession {
     const { isReadOnly = false, faults = [] } = this.#options;
     const { number, run, history } = this.#shownBy(page);
     const isComplete = number > 0 || this.#isComplete;
-    const [track, chunks] = [history.track.content(), history.places];
+    const track = history.track.content();
+    const chunks = history.places;
     page.send({ is: 'hello', run, track, chunks, isComplete, isReadOnly, faults });
   }
 

@@ -29,7 +29,8 @@ test('the oldest chunks go, and the page knows from when on it can show the run'
     playhead.addChanges([change], undefined);
     most = Math.max(most, history.size);
   }
-  const [oldest, last] = [history.places[0], history.places.at(-1)] as [ChunkPlace, ChunkPlace];
+  const oldest = history.places[0] as ChunkPlace;
+  const last = history.places.at(-1) as ChunkPlace;
   expect(most).toBeLessThan(sizeMax * 1.2);
   expect(oldest.number).toBeGreaterThan(0);
   expect(history.chunk(oldest.number - 1)).toEqual([]);

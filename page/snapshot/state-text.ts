@@ -12,7 +12,8 @@ export function describeState(state: unknown): string {
 
 /** Writes what a transition has changed: `raft: follower → candidate`. */
 export function describeTransition(before: unknown, after: unknown): string {
-  const [old, now] = [activeStates(before), activeStates(after)];
+  const old = activeStates(before);
+  const now = activeStates(after);
   const changes = [...now].filter(([region, name]) => old.get(region) !== name);
   return changes
     .map(([region, name]) => {

@@ -12,8 +12,9 @@ import { PageServer } from '../server/page-server.ts';
 import { busyCluster } from './large-cluster.ts';
 
 const nodes = 5000;
-/** A busy neighbour slows the processor for a while, so the quickest of some rounds counts. */
-const [frames, rounds] = [100, 5];
+const frames = 100;
+/** A busy neighbour slows the processor for a while, so the quickest round counts. */
+const rounds = 5;
 
 /** Plays a minute of the cluster in Chromium, and measures the process that draws it. */
 async function measureFrame(): Promise<number> {

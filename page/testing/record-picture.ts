@@ -13,10 +13,14 @@ import { join } from 'node:path';
 import { Browser } from '../../replay/export/testing/browser.ts';
 import { type AnimationFrame, animatedWebp } from './animated-webp.ts';
 
-const [width, height] = [1280, 760];
-/** The shown part of the run and the step between two pictures, in ms. */
-const [fromMs, toMs, stepMs] = [116_000, 176_000, 1_000];
-const [frameMs, lastFrameMs] = [130, 3_000];
+const width = 1280;
+const height = 760;
+// The shown part of the run and the step between two pictures, in ms.
+const fromMs = 116_000;
+const toMs = 176_000;
+const stepMs = 1_000;
+const frameMs = 130;
+const lastFrameMs = 3_000;
 const story = ['run', 'guestbook', '--seed', '1', '--quiet', '--page'];
 
 /**
@@ -91,7 +95,8 @@ async function takePictures(page: Browser, encoding: Browser): Promise<Animation
 
 const [path = 'docs/pictures/page.webp'] = process.argv.slice(2);
 const { served, url } = await playStory();
-const [page, encoding] = [await Browser.open(width, height, true), await Browser.open(width, height, true)];
+const page = await Browser.open(width, height, true);
+const encoding = await Browser.open(width, height, true);
 try {
   await encoding.evaluate(encoder);
   await page.goTo(`${url}&at=${fromMs}`, 'document.querySelector(".node") !== null');

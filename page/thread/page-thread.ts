@@ -24,8 +24,9 @@ type ServedPage = Omit<PageOptions, 'takesRequests' | 'folder' | 'faults'>;
 
 /** The main module of the thread, in the sources or the build. */
 const workerModule = new URL(import.meta.url.replace(/thread\/page-thread(?=\.\w+$)/, 'server/worker'));
-/** Changes are sent in batches of this number, or after this time in ms. */
-const [batchMax, batchMs] = [500, 100];
+// Changes are sent in batches of this number, or after this time in ms.
+const batchMax = 500;
+const batchMs = 100;
 
 /** The page of a run, served by a thread of its own. */
 export class PageThread {

@@ -19,8 +19,10 @@ interface EarlierReading {
   readonly reading: ProcessorReading;
 }
 
-/** The processor is short if it is used up, and threads waited for it in this part of the time. */
-const [fullShare, leastWaitingShare] = [0.95, 0.1];
+/** From this utilization on, the processor is used up. */
+const fullShare = 0.95;
+/** It is short only if threads also waited for it in this share of the time. */
+const leastWaitingShare = 0.1;
 
 /** Returns a reader for the nodes of a cluster that this engine runs. */
 export function nodeUseReader(engine: Engine, cluster: string): NodeUseReader {

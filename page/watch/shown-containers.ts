@@ -9,8 +9,12 @@ import { unescapeToken } from '../../protocol/subjects.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { ShownContainer } from '../snapshot/page-messages.ts';
 
-/** The most lines of a log, and the most characters of a line and of a state. */
-const [linesMax, lineLengthMax, stateLengthMax] = [100, 1000, 20_000];
+/** The most lines of a log. */
+const linesMax = 100;
+/** The most characters of a line. */
+const lineLengthMax = 1000;
+/** The most characters of a state. */
+const stateLengthMax = 20_000;
 
 export function isContainer(address: string): boolean {
   return /\.pod\.[^.]+\.container\.[^.]+$/.test(address);

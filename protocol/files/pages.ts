@@ -27,7 +27,8 @@ export function splitAtPages(at: number, bytes: string): { at: number; bytes: st
 /** Returns a file after a write. `bytes` has a character for each byte. */
 export function withWrite(file: PagedFile, start: number, all: string): PagedFile {
   const pages = splitAtPages(start, all).map(({ at, bytes }) => {
-    const [page, offset] = [Math.floor(at / pageBytes), at % pageBytes];
+    const page = Math.floor(at / pageBytes);
+    const offset = at % pageBytes;
     const old = pageAt(file, page);
     return [page, old.slice(0, offset).padEnd(offset, '\0') + bytes + old.slice(offset + bytes.length)] as const;
   });
@@ -71,7 +72,8 @@ export function changedPages(one: PagedFile, other: PagedFile): number[] {
 export function readPages(file: PagedFile, start: number, into: Uint8Array): void {
   into.fill(0);
   for (let page = Math.floor(start / pageBytes); page * pageBytes < start + into.length; page++) {
-    const [bytes, shift] = [pageAt(file, page), page * pageBytes - start];
+    const bytes = pageAt(file, page);
+    const shift = page * pageBytes - start;
     const end = Math.min(bytes.length, into.length - shift);
     for (let i = Math.max(0, -shift); i < end; i++) into[shift + i] = bytes.charCodeAt(i);
   }

@@ -41,8 +41,10 @@ export function describeLoss({ path, writes, bytes, undone }: FileLoss): string 
   return `${path}: ${[...data, ...new Set(undone)].join(', ')}`;
 }
 
-/** How long Linux keeps data in its page cache (`vm.dirty_expire_centisecs`), and ext4 a transaction (`commit`). */
-export const [writeBackMs, commitMs] = [30_000, 5000];
+/** How long Linux keeps data in its page cache (`vm.dirty_expire_centisecs`). */
+export const writeBackMs = 30_000;
+/** How long ext4 keeps a transaction open (`commit`). */
+export const commitMs = 5000;
 /** The share of power cuts that lose all that they may. An idle disk writes nothing early. */
 const worstShare = 0.6;
 

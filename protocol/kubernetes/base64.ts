@@ -39,7 +39,8 @@ export function decodeBase64(encoded: string): Uint8Array | undefined {
 /** Decodes base64 of UTF-8 text, as in a Secret's `data`. Invalid bytes become U+FFFD. */
 export function decodeBase64Text(encoded: string): string {
   const bytes: number[] = [];
-  let [bits, count] = [0, 0];
+  let bits = 0;
+  let count = 0;
   for (const character of encoded) {
     const value = alphabet.indexOf(character);
     if (value < 0) continue;

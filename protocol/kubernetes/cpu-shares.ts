@@ -1,7 +1,8 @@
 /** The weights and limits by which Linux shares the processor of a node among pods, as Kubernetes and runc set them. */
 
-/** The shares of a pod or container without a request, and the most that there are. */
-const [sharesMin, sharesMax] = [2, 262_144];
+/** The shares of a pod or container without a request. */
+const sharesMin = 2;
+const sharesMax = 262_144;
 
 /** Returns the CPU shares of a request (`MilliCPUToShares`). */
 export function sharesOfRequest(milli: number): number {

@@ -110,7 +110,8 @@ function isWrittenBinary(nano: bigint): boolean {
 }
 
 function formatBinary(value: bigint): string {
-  let [mantissa, step] = [value, 0];
+  let mantissa = value;
+  let step = 0;
   while (step < binarySuffixes.length - 1 && mantissa % 1024n === 0n) {
     mantissa /= 1024n;
     step++;
@@ -119,7 +120,8 @@ function formatBinary(value: bigint): string {
 }
 
 function formatDecimal(nano: bigint, asExponent: boolean): string {
-  let [mantissa, step] = [nano, 0];
+  let mantissa = nano;
+  let step = 0;
   const lastStep = asExponent ? (largestExponent + 9) / 3 : decimalSuffixes.length - 1;
   while (step < lastStep && mantissa % 1000n === 0n) {
     mantissa /= 1000n;

@@ -37,7 +37,8 @@ function readKind(line: string): ResourceKind {
     return found?.slice(fact.length + 1).split(',');
   };
   const slash = apiVersion.indexOf('/');
-  const [verbs, [storedAs] = []] = [listOf('verbs'), listOf('stored')];
+  const verbs = listOf('verbs');
+  const [storedAs] = listOf('stored') ?? [];
   return {
     resource,
     group: apiVersion.slice(0, Math.max(slash, 0)),

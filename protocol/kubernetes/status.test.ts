@@ -46,7 +46,8 @@ describe('field errors', () => {
   });
 
   it('are formatted together, without duplicates', () => {
-    const [one, other] = [required('a'), required('b')];
+    const one = required('a');
+    const other = required('b');
     expect(formatFieldErrors([one, other, one])).toBe('[a: Required value, b: Required value]');
     expect(formatFieldErrors([one, one])).toBe('a: Required value');
   });

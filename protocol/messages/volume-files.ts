@@ -22,8 +22,10 @@ export interface VolumeFiles {
   early?: Map<string, VolumeWrite>;
 }
 
-/** The files in which the cloud and a node's runtime keep their volumes. A data folder stores these two. */
-export const [cloudVolumesFile, nodeFoldersFile] = ['volumes', 'folders'];
+/** The file in which the cloud keeps its volumes. A data folder stores it. */
+export const cloudVolumesFile = 'volumes';
+/** The file in which a node's runtime keeps its volumes. A data folder stores it too. */
+export const nodeFoldersFile = 'folders';
 
 /** The prefix of volumes that are folders of the node. They exist before and after the pod. */
 const folderPrefix = 'node:';

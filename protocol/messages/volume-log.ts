@@ -14,8 +14,10 @@ import type { MutableVolumes, VolumeFiles } from './volume-files.ts';
 type Keeper = Pick<Self<unknown>, 'disk' | 'boot' | 'monotonic' | 'log' | 'reply'>;
 type LoggedWrite = VolumeWrite['body'] & Partial<CachedRecord>;
 
-/** The fewest writes after which the contents are written again, and the bytes of pages that allow one more. */
-const [rewriteAfterMin, bytesPerWrite] = [100, 1024];
+/** The fewest writes after which the contents are written again. */
+const rewriteAfterMin = 100;
+/** Each so many bytes of pages allow one more write. */
+const bytesPerWrite = 1024;
 
 /** Reads volumes from disk, and logs what a power cut has lost. */
 export function readVolumes(self: Keeper, file: string): VolumeFiles {

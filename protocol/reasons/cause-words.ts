@@ -7,7 +7,8 @@ import type { FailureKind } from '../messages/traffic.ts';
 import { type Bottleneck, bottleneckOf, type Cause, type CauseCode } from './cause.ts';
 
 function causesIn(verb: (present: string, past: string) => string) {
-  const [is, has] = [verb('is', 'was'), verb('has', 'had')];
+  const is = verb('is', 'was');
+  const has = verb('has', 'had');
   const cause = (code: CauseCode, topic: string, text: string): Cause => ({ code, topic, text });
   return {
     bottleneck: (code: Bottleneck, name: string) =>

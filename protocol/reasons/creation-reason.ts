@@ -62,7 +62,8 @@ function webhookInputs(): ReasonInput[] {
 }
 
 function describeQuota([, name, requested = '', used = '', limited = '']: readonly string[]): string {
-  const [usedAmounts, needed] = [parseAmounts(used), parseAmounts(requested)];
+  const usedAmounts = parseAmounts(used);
+  const needed = parseAmounts(requested);
   const parts = [...parseAmounts(limited)].map(([resource, limit]) => {
     const more = resource === 'pods' ? '' : `, and one more pod needs ${needed.get(resource)}`;
     return `${usedAmounts.get(resource) ?? 0} of ${limit} ${resource} in use${more}`;

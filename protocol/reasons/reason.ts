@@ -94,7 +94,8 @@ export function formatAmount(resource: string, amount: number, free: 'free ' | '
 
 /** Writes bytes as Kubernetes does: `64Mi`. */
 export function formatBytes(bytes: number): string {
-  let [value, unit] = [bytes, ''];
+  let value = bytes;
+  let unit = '';
   for (const next of unitNames) {
     if (value < 1024) break;
     value /= 1024;

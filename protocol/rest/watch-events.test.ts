@@ -30,7 +30,8 @@ const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 describe('an encoded event', () => {
   it('is a line of JSON, with the same bytes for every watch', () => {
     const event = added('a');
-    const [one, other] = [eventEncoder(plain, 'json', now), eventEncoder(plain, 'json', now)];
+    const one = eventEncoder(plain, 'json', now);
+    const other = eventEncoder(plain, 'json', now);
     expect(JSON.parse(text(one(event)))).toEqual({ type: 'ADDED', object: event.object });
     expect(text(one(event)).endsWith('}\n')).toBe(true);
     expect(other(event)).toBe(one(event));
@@ -45,13 +46,15 @@ describe('an encoded event', () => {
 
   it('differs between formats', () => {
     const event = added('a');
-    const [line, frame] = [eventEncoder(plain, 'json', now)(event), eventEncoder(plain, 'protobuf', now)(event)];
+    const line = eventEncoder(plain, 'json', now)(event);
+    const frame = eventEncoder(plain, 'protobuf', now)(event);
     expect(frame).not.toEqual(line);
     expect(eventEncoder(plain, 'protobuf', now)(event)).toBe(frame);
   });
 
   it('is not shared between watches if it is a table, since only the first one has columns', () => {
-    const [one, other] = [eventEncoder(table, 'json', now), eventEncoder(table, 'json', now)];
+    const one = eventEncoder(table, 'json', now);
+    const other = eventEncoder(table, 'json', now);
     const columns = (bytes: Uint8Array) => JSON.parse(text(bytes)).object.columnDefinitions?.length ?? 0;
     const event = added('a');
     expect([columns(one(event)), columns(one(event))]).toEqual([expect.any(Number), 0]);
@@ -61,7 +64,9 @@ describe('an encoded event', () => {
 
 describe('a slow watch', () => {
   it('sends all pending events at once, in order, and so does the next one', async () => {
-    const [a, b, c] = [added('a'), added('b'), added('c')];
+    const a = added('a');
+    const b = added('b');
+    const c = added('c');
     const sentEvents = async (events: readonly ObjectChanged['body'][]) => {
       const { body } = await watchResponse(streamOf(events), form, eventEncoder(plain, 'json', now));
       const all: string[] = [];

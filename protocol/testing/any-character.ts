@@ -2,8 +2,9 @@
 
 import * as fc from 'fast-check';
 
-/** Surrogates are halves of characters. */
-const [firstSurrogate, surrogates] = [0xd800, 0x800];
+// Surrogates are halves of characters.
+const firstSurrogate = 0xd800;
+const surrogates = 0x800;
 const lastCodePoint = 0x10ffff;
 
 /**

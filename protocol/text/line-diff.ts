@@ -33,7 +33,8 @@ function compareLines(before: readonly string[], after: readonly string[]): Comp
   let end = 0;
   while (end < before.length - start && end < after.length - start && before.at(-1 - end) === after.at(-1 - end)) end++;
   const same = (text: string): ComparedLine => ({ sign: ' ', text });
-  const [left, right] = [before.slice(start, before.length - end), after.slice(start, after.length - end)];
+  const left = before.slice(start, before.length - end);
+  const right = after.slice(start, after.length - end);
   return [
     ...before.slice(0, start).map(same),
     ...compareMiddle(left, right),
@@ -61,7 +62,8 @@ function compareMiddle(left: readonly string[], right: readonly string[]): Compa
     }
   }
   const lines: ComparedLine[] = [];
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   while (i < left.length || j < right.length) {
     const at = i * width + j;
     if (i < left.length && j < right.length && left[i] === right[j]) {

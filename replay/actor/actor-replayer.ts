@@ -301,10 +301,8 @@ export class ActorReplayer {
   #recordNumber(recorded: OutputRecord, here: ActorOutput): void {
     if (recorded.what !== 'message.sent' || here.what !== 'message.sent') return;
     if (here.role !== REQUEST && here.role !== STREAM_OPEN) return;
-    const [recordedNumber, currentNumber] = [
-      recorded.message.request + recorded.message.stream,
-      here.request + here.stream,
-    ];
+    const recordedNumber = recorded.message.request + recorded.message.stream;
+    const currentNumber = here.request + here.stream;
     if (recordedNumber !== currentNumber) this.#renumbered.set(recordedNumber, currentNumber);
   }
 
@@ -313,7 +311,8 @@ export class ActorReplayer {
     if (this.#renumbered.size === 0) return message;
     const { request, stream, role } = message;
     if (role === REQUEST || role === STREAM_OPEN) return message;
-    const [newRequest, newStream] = [this.#renumbered.get(request), this.#renumbered.get(stream)];
+    const newRequest = this.#renumbered.get(request);
+    const newStream = this.#renumbered.get(stream);
     if (newRequest === undefined && newStream === undefined) return message;
     return { ...message, request: newRequest ?? request, stream: newStream ?? stream };
   }

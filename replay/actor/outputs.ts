@@ -79,7 +79,9 @@ const alignedMax = 1_000;
 /** Pairs the recorded outputs of a step with the present ones. Both keep their order, and as many as possible match. */
 export function alignOutputs(recorded: readonly OutputRecord[], here: readonly ActorOutput[]): OutputPair[] {
   const pairs: OutputPair[] = [];
-  let [from, to, end] = [0, recorded.length, here.length];
+  let from = 0;
+  let to = recorded.length;
+  let end = here.length;
   const pairUp = (i: number, j: number) => pairs.push({ recorded: recorded[i], replayed: here[j] });
   while (from < to && from < end && isSame(recorded[from] as OutputRecord, here[from] as ActorOutput))
     pairUp(from, from++);
@@ -87,7 +89,8 @@ export function alignOutputs(recorded: readonly OutputRecord[], here: readonly A
   while (to > from && end > from && isSame(recorded[to - 1] as OutputRecord, here[end - 1] as ActorOutput)) {
     tail.push({ recorded: recorded[--to], replayed: here[--end] });
   }
-  const [restRecorded, restHere] = [recorded.slice(from, to), here.slice(from, end)];
+  const restRecorded = recorded.slice(from, to);
+  const restHere = here.slice(from, end);
   pairs.push(
     ...(restRecorded.length * restHere.length > alignedMax ** 2
       ? alignByIndex(restRecorded, restHere)

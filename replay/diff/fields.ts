@@ -86,7 +86,8 @@ function differingItems(
     [...one, ...other].every((item) => isJsonObject(item) && field in item),
   );
   if (identity === undefined) {
-    const [rest, others] = [itemsMissingFrom(one, other, rules), itemsMissingFrom(other, one, rules)];
+    const rest = itemsMissingFrom(one, other, rules);
+    const others = itemsMissingFrom(other, one, rules);
     const longer = rest.length > others.length ? rest : others;
     return longer.flatMap((_, i) => differingFields(rest[i], others[i], rules, `${path}[]`));
   }

@@ -32,7 +32,8 @@ const batchGapMs = 2_000;
 function pairGroup(first: readonly ObjectLifetime[], second: readonly ObjectLifetime[]): ObjectPair[] {
   const batches = new Map([...numberBatches(first), ...numberBatches(second)]);
   const pairs: ObjectPair[] = [];
-  let [left, right] = [first, second];
+  let left = first;
+  let right = second;
   const keys: ((life: ObjectLifetime) => string)[] = [
     (instance) => `${batches.get(instance)} ${lastState(instance)}`,
     (instance) => `${batches.get(instance)} ${instance.node}`,

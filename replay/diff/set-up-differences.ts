@@ -27,7 +27,8 @@ export function differingSetUps(a: TraceHeader, b: TraceHeader): SetUpDifference
     { what: 'story', values: [a.story?.file, b.story?.file] },
     { what: 'what if', values: [describeChanges(a), describeChanges(b)] },
   ];
-  const [first, second] = [storyOrClusterOf(a), storyOrClusterOf(b)];
+  const first = storyOrClusterOf(a);
+  const second = storyOrClusterOf(b);
   const rest = differingFields(first, second, exactComparison).map(({ path, one, other }) => ({
     what: path,
     values: [one, other] as const,

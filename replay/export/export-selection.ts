@@ -79,10 +79,12 @@ function existingCauseChain(reader: TraceReader, id: CauseId): readonly TraceRec
 }
 
 function timeSpanOf(records: Iterable<TraceRecord>, isSelected: RecordTest): { fromMs: number; toMs: number } {
-  let [fromMs, toMs] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  let fromMs = Number.POSITIVE_INFINITY;
+  let toMs = Number.NEGATIVE_INFINITY;
   for (const record of records) {
     if (!isSelected(record)) continue;
-    [fromMs, toMs] = [Math.min(fromMs, record.clockMs), Math.max(toMs, record.clockMs)];
+    fromMs = Math.min(fromMs, record.clockMs);
+    toMs = Math.max(toMs, record.clockMs);
   }
   return { fromMs, toMs };
 }

@@ -173,7 +173,8 @@ class Diagram {
    * Returns the requests that have an arrow each for request and reply. The server is drawn as active between the two.
    */
   #answeredRequests(): Set<string> {
-    const [open, answered] = [new Set<string>(), new Set<string>()];
+    const open = new Set<string>();
+    const answered = new Set<string>();
     for (const step of this.#steps) {
       if (!('kind' in step) || step.count > 1 || step.request === '') continue;
       if (step.kind === 'request') open.add(step.request);

@@ -280,7 +280,8 @@ class SpanWriter {
     cause.parentSpanId = this.#spanId(causedBy);
     const atUs = Math.round(timer.clockMs * 1000);
     const attributes = { 'troupe.actor': timer.address, 'troupe.timer': timer.timer };
-    const [name, kind] = [timerNameOf(timer.timer), spanKind.internal];
+    const name = timerNameOf(timer.timer);
+    const kind = spanKind.internal;
     // A timer fires long after its cause, and often repeatedly. So it starts a trace of its own, with a link to its
     // cause.
     const armed = this.#causes.get(causeId(timer));
@@ -302,7 +303,8 @@ class SpanWriter {
 
   *#fault({ what, fromMs, toMs }: ShownFault): Generator<string> {
     const id = `fault ${what} ${fromMs}`;
-    const [fromUs, toUs] = [Math.round(fromMs * 1000), Math.round(toMs * 1000)];
+    const fromUs = Math.round(fromMs * 1000);
+    const toUs = Math.round(toMs * 1000);
     const ids = { traceId: this.#traceId(id), spanId: this.#spanId(id), parentSpanId: '' };
     yield* this.#lines.add(
       { address: 'faults', service: 'faults', attributes: { 'service.name': 'faults' } },

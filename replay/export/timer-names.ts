@@ -13,7 +13,8 @@ const settings: ReadonlyMap<string, string> = new Map([
 
 /** Returns the setting that decides how long a timer waits, or else the name of its delay. */
 export function settingOf(address: string, timer: string): string {
-  const [actor, delay] = [address.slice(address.lastIndexOf('.') + 1), timerNameOf(timer).replace(/^after /, '')];
+  const actor = address.slice(address.lastIndexOf('.') + 1);
+  const delay = timerNameOf(timer).replace(/^after /, '');
   // Work queues have one timer for all their keys.
   return delay === 'untilNextDue' ? (settings.get(actor) ?? actor) : (settings.get(delay) ?? delay);
 }

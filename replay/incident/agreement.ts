@@ -19,7 +19,8 @@ export interface Comparison {
 const toleranceMs = 15_000;
 /** How far two counts may be apart: this share of the larger one, or this many. Failures come in bursts, by connection. */
 const toleranceShare = 0.4;
-const [toleranceRequests, toleranceRestarts] = [10, 1];
+const toleranceRequests = 10;
+const toleranceRestarts = 1;
 
 /** The tolerances, for people. */
 export const tolerances = `times within ${toleranceMs / 1000}s; counts within ${toleranceShare * 100}%, or ${toleranceRequests} requests, or ${toleranceRestarts} restart, but zero only matches zero`;
@@ -89,7 +90,8 @@ function failTogether(a: FlowCourse, b: FlowCourse): boolean {
 function describeFlow(flow: FlowCourse | undefined): string {
   if (flow === undefined) return 'unknown';
   const { requests, failed, failures } = flow;
-  const [first, last] = [failures[0], failures.at(-1)];
+  const first = failures[0];
+  const last = failures.at(-1);
   if (first === undefined || last === undefined) return `none of ${requests} failed`;
   return `${failed} of ${requests} failed, ${timeOf(first[0])} to ${timeOf(last[0] + 1000)}`;
 }

@@ -105,7 +105,8 @@ export class HostLog {
   }
 
   #place(address: string, host: string): void {
-    const [owner, node] = [ownerForm.exec(address)?.[1], nodeOf(address)];
+    const owner = ownerForm.exec(address)?.[1];
+    const node = nodeOf(address);
     if (owner !== undefined) this.#owners.set(owner, host);
     if (node !== undefined) this.#nodes.set(node, host);
   }

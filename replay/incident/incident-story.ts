@@ -66,8 +66,10 @@ interface PlannedStep extends TimedStep {
   readonly fault?: IncidentFault;
 }
 
-/** When the first objects are created, in ms: after the nodes have registered. A large cluster takes longer. */
-const [smallPlayMs, largePlayMs, largeNodes] = [15_000, 65_000, 100];
+// When the first objects are created, in ms: after the nodes have registered. A large cluster takes longer.
+const smallPlayMs = 15_000;
+const largePlayMs = 65_000;
+const largeNodes = 100;
 
 /** Returns the story of an incident. @throws InputError where no valid story can be made of it */
 export function storyOfIncident(incident: Incident, course: RunCourse, target: StoryTarget): IncidentStory {
@@ -208,7 +210,8 @@ function settlingMs({ changes }: Incident): number {
     if (status !== 'True' || !lastTransitionTime || !started) continue;
     // A pod that became ready much later had been ready before.
     const ms = Math.min(fromRfc3339(String(lastTransitionTime)) - fromRfc3339(String(started)), 300_000);
-    const [workload, before] = [workloadOf(pod), byWorkload.get(workloadOf(pod)) ?? 0];
+    const workload = workloadOf(pod);
+    const before = byWorkload.get(workloadOf(pod)) ?? 0;
     byWorkload.set(workload, workload.includes('/statefulset/') ? before + ms : Math.max(before, ms));
   }
   // The controllers make at least ten pods a second.

@@ -57,16 +57,19 @@ interface OpenFlow {
   logged?: Map<number, Pick<TrafficSecond, 'at' | 'ok' | 'failed'>>;
 }
 
-/** A generator that has done nothing for so long has ended with its host. In ms, and in intervals between requests. */
-const [flowIdleMs, flowIdleIntervals] = [3_000, 20];
+// A generator that has done nothing for so long has ended with its host. In ms, and in intervals between requests.
+const flowIdleMs = 3_000;
+const flowIdleIntervals = 20;
 
 /** Reads a trace with messages. Its times count from `beginMs`, in ms since the Unix epoch. */
 export function readIncident(reader: TraceReader, header: RunHeader, beginMs = reader.beginMs): Incident {
   const objects = new ObjectLog(beginMs, clientMatcher([...componentTableOf(header.cluster.addons).values()]));
-  const [hosts, faults] = [new HostLog(), new FaultSpans()];
+  const hosts = new HostLog();
+  const faults = new FaultSpans();
   const nodeConfigs = new Map(header.cluster.nodes.map((node) => [node.name, node]));
   const starts = new Map<string, number[]>();
-  const [flows, running] = [[] as OpenFlow[], new Map<string, OpenFlow>()];
+  const flows = [] as OpenFlow[];
+  const running = new Map<string, OpenFlow>();
   const cursor = new TraceCursor(reader, header);
   const epochs = new Map<string, number>();
   let endMs = 0;

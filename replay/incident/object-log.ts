@@ -144,7 +144,8 @@ export class ObjectLog {
     const write = this.#pending.get(id);
     if (write === undefined) {
       const items = (reply as unknown as Partial<KubernetesList> | undefined)?.items ?? [];
-      const [apiVersion, kind] = [reply?.apiVersion, reply?.kind?.replace(/List$/, '')];
+      const apiVersion = reply?.apiVersion;
+      const kind = reply?.kind?.replace(/List$/, '');
       if (!this.hasStore)
         for (const item of items) this.#addServed({ apiVersion, kind, ...(item as object) }, false, atMs);
       return;

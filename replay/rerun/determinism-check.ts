@@ -54,7 +54,8 @@ export function checkDeterminism(
   run: Pick<RecordedRun, 'header' | 'entries'>,
   options: Pick<RerunOptions, 'definitions'> = {},
 ): { readonly rerun: Rerun; readonly happenings: number } {
-  const [first, second] = [new ObservedRun(run, options), new ObservedRun(run, options)];
+  const first = new ObservedRun(run, options);
+  const second = new ObservedRun(run, options);
   let happenings = 0;
   for (;;) {
     first.stride();
@@ -124,7 +125,8 @@ function messageEvent(what: RunEvent['what'], who: string, message: Message, atM
 function assertSame(first: readonly RunEvent[], second: readonly RunEvent[]): void {
   const longer = Math.max(first.length, second.length);
   for (let i = 0; i < longer; i++) {
-    const [a, b] = [first[i], second[i]];
+    const a = first[i];
+    const b = second[i];
     if (a !== undefined && b !== undefined && isSame(a, b)) continue;
     const who = (a ?? b)?.who;
     const lastInput = first.slice(0, i).findLast((one) => one.who === who && isInput(one));

@@ -14,7 +14,8 @@ export interface FieldDifference {
 /** Returns the first field that differs, in the order of keys; undefined where none does. */
 export function fieldDifference(one: unknown, other: unknown, path = ''): FieldDifference | undefined {
   if (isDeepStrictEqual(one, other)) return undefined;
-  const [oneFields, otherFields] = [fieldsOf(one), fieldsOf(other)];
+  const oneFields = fieldsOf(one);
+  const otherFields = fieldsOf(other);
   if (oneFields === undefined || otherFields === undefined || Array.isArray(one) !== Array.isArray(other))
     return { path, one, other };
   for (const key of new Set([...oneFields.keys(), ...otherFields.keys()])) {

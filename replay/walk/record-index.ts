@@ -78,7 +78,8 @@ export class RecordIndex {
   *before(position: number, isChosen: BlockChoice = () => true): Generator<IndexedRecord> {
     for (let block = this.blockOf(position); block >= 0; block--) {
       if (!this.#isChosen(block, isChosen)) continue;
-      const [first, records] = [this.#firstPositions[block] as number, this.#recordsOf(block)];
+      const first = this.#firstPositions[block] as number;
+      const records = this.#recordsOf(block);
       for (let i = Math.min(records.length, position - first) - 1; i >= 0; i--) {
         yield { position: first + i, record: records[i] as TraceRecord };
       }
@@ -106,7 +107,8 @@ export class RecordIndex {
    */
   positionOfMessage(from: string, seq: number): number | undefined {
     const blocks = this.reader.index.actors.get(from) ?? [];
-    let [low, high] = [0, blocks.length - 1];
+    let low = 0;
+    let high = blocks.length - 1;
     while (low < high) {
       const middle = (low + high + 1) >> 1;
       const next = this.#firstSeqOf(from, blocks.slice(middle, high + 1));
@@ -132,7 +134,8 @@ export class RecordIndex {
 
   /** Returns the index of the block that contains a position. */
   blockOf(position: number): number {
-    let [low, high] = [0, this.#firstPositions.length - 1];
+    let low = 0;
+    let high = this.#firstPositions.length - 1;
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
       if ((this.#firstPositions[middle] as number) <= position) low = middle;

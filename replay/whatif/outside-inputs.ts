@@ -4,8 +4,10 @@ import type { EngineInput } from '../../engine/core/engine-input.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
 import type { WriteBody } from '../../protocol/text/api-writes.ts';
 
-/** The most ms between two writes of one change, such as one `kubectl apply`, and between two tries of an eviction. */
-const [writeGapMs, evictionGapMs] = [250, 10_000];
+/** The longest gap between two writes of one change, such as one `kubectl apply`. */
+const writeGapMs = 250;
+/** The longest gap between two attempts at an eviction. */
+const evictionGapMs = 10_000;
 
 /** Tells which writes of clients belong together. It gets them in their order. */
 export class ChangeStarts {

@@ -52,7 +52,8 @@ function reportedFaults(reports: readonly FaultReport[]): RecordedCause[] {
   const causes = new Map<FaultReport, RecordedCause>();
   const open = new Map<FaultReport, readonly CommandInput[]>();
   const join = (a: FaultReport, b: FaultReport) => {
-    const [kept, joined] = [causes.get(a), causes.get(b)] as [RecordedCause, RecordedCause];
+    const kept = causes.get(a) as RecordedCause;
+    const joined = causes.get(b) as RecordedCause;
     if (kept === joined) return;
     kept.names.push(...joined.names);
     kept.beginsMs.push(...joined.beginsMs);
@@ -103,7 +104,8 @@ function changesIn(inputs: readonly RecordedInput[]): RecordedCause[] {
     if ('say' in deed) {
       if (deed.say !== 'ask' || !isWrite(deed.args[1])) continue;
       const body = deed.args[2] as WriteBody;
-      const [what, startMs] = [describeInput(deed), starts.startOf(deed.by, body, msOf(input))];
+      const what = describeInput(deed);
+      const startMs = starts.startOf(deed.by, body, msOf(input));
       getOrCreate(found, `${startMs} ${what}`, () => causeOf('change', what, startMs, [])).inputs.push(input);
     } else if (deed.do === 'stop') {
       const cause = causeOf('change', describeInput(deed), msOf(input), [input]);

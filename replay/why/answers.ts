@@ -37,7 +37,9 @@ export function nameEvents(events: readonly OutsideEvent[]): NamedEvent {
 
 /** Makes one answer of several explanations. Each adds only the events and the kinds of links that are new. */
 export function answerOf(headline: string, explanations: readonly Explanation[]): WhyAnswer {
-  const [trigger, mechanism, lasted]: [CauseLink[], CauseLink[], CauseLink[]] = [[], [], []];
+  const trigger: CauseLink[] = [];
+  const mechanism: CauseLink[] = [];
+  const lasted: CauseLink[] = [];
   /** The events that are left out, by the link that stands for them. */
   const unnamed = new Map<CauseLink, Set<string>>();
   const add = (part: CauseLink[], isMeant: (link: CauseLink) => boolean) => {
@@ -46,7 +48,8 @@ export function answerOf(headline: string, explanations: readonly Explanation[])
       // One way through the calls is enough.
       if (part === mechanism && part.length > 0) codes.add('call');
       for (const link of links.filter(isMeant)) {
-        const [{ event, code, text }, told] = [link, [...trigger, ...mechanism, ...lasted]];
+        const { event, code, text } = link;
+        const told = [...trigger, ...mechanism, ...lasted];
         const alike = told.filter(
           (one) => gistOf(one) === gistOf(link) || (event && one.event?.momentMs === event.momentMs),
         );
@@ -66,7 +69,8 @@ export function answerOf(headline: string, explanations: readonly Explanation[])
   add(lasted, ({ role }) => role === 'lasted');
   trigger.sort((a, b) => (a.event?.atMs ?? 0) - (b.event?.atMs ?? 0));
   const named = (link: CauseLink) => {
-    const [{ role, event, ...cause }, more] = [link, unnamed.get(link)?.size];
+    const { role, event, ...cause } = link;
+    const more = unnamed.get(link)?.size;
     const text = more ? `${cause.text} And ${more} more.` : cause.text;
     return { ...cause, text, ...(event && { event: nameEvents([event]) }) };
   };

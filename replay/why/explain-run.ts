@@ -24,8 +24,10 @@ import { explainSlowRequests } from './slow-requests.ts';
 
 /** A run with more messages is not repeated unasked, to explain it. */
 export const repeatedMessagesMax = 1_000_000;
-/** The most answers for one run, and the least share of the failed requests for an incident to be one of them. */
-const [answersMax, leastShare] = [3, 0.05];
+/** The most answers for one run. */
+const answersMax = 3;
+/** The share of the failed requests that an incident needs to get an answer. */
+const leastShare = 0.05;
 
 /** Returns what a failed run asks, in the order of its failures. A story that has stopped asks what it was stuck on. */
 export function questionsOf({ verdicts, stop }: RunOutcome): (RunQuestion & { readonly atMs: number })[] {

@@ -99,9 +99,11 @@ export class FailedRequests {
     return [...found.values()]
       .sort((a, b) => b.length - a.length)
       .map((all) => {
-        const [{ client, target, failure, status, last }, isMany] = [all[0] as (typeof all)[number], all.length > 1];
+        const { client, target, failure, status, last } = all[0] as (typeof all)[number];
+        const isMany = all.length > 1;
         const sentMs = all.map((one) => one.sentMs).sort((a, b) => a - b);
-        const [fromMs = 0, toMs = 0] = [sentMs[0], sentMs.at(-1)];
+        const fromMs = sentMs[0] ?? 0;
+        const toMs = sentMs.at(-1) ?? 0;
         const when = isMany
           ? `between ${formatElapsed(fromMs)} and ${formatElapsed(toMs)}`
           : `at ${formatElapsed(fromMs)}`;

@@ -64,7 +64,8 @@ export function isToldBy({ trigger }: WhyAnswer, others: readonly WhyAnswer[]): 
 
 function incidentOf(facts: RunFacts, all: readonly ExplainedRequest[]): RequestIncident {
   const sentMs = all.map((one) => one.sentMs).sort((a, b) => a - b);
-  const [fromMs = 0, toMs = 0] = [sentMs[0], sentMs.at(-1)];
+  const fromMs = sentMs[0] ?? 0;
+  const toMs = sentMs.at(-1) ?? 0;
   const ways = [
     ...groupBy(all, ({ explanation }) =>
       explanation.links.map(({ code, role, event }) => `${code}${role}${event?.what}`).join(),
@@ -78,7 +79,8 @@ function incidentOf(facts: RunFacts, all: readonly ExplainedRequest[]): RequestI
   });
   const recoveries = [...groupBy(all, ({ explanation }) => explanation.missing?.workload)].flatMap(
     ([workload, some]) => {
-      const [firstMs = 0, lastMs = 0] = [some[0]?.endedMs, some.at(-1)?.sentMs];
+      const firstMs = some[0]?.endedMs ?? 0;
+      const lastMs = some.at(-1)?.sentMs ?? 0;
       // While other pods serve, the harm ends when the routes change, and not when the pod is back.
       const isAwaited = some.some(({ explanation }) => explanation.links.some(({ code }) => code === 'no-endpoints'));
       return workload && isAwaited ? explainRecovery(facts, workload, firstMs, Math.max(firstMs, lastMs)) : [];

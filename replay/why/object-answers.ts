@@ -101,7 +101,8 @@ function answerPods(facts: RunFacts, { versions }: VersionList, atMs: number, is
 }
 
 function answerPod(facts: RunFacts, course: PodCourse, atMs: number, isPastWanted: boolean): WhyAnswer[] {
-  const [pod, { goneMs = Infinity, deleted }] = [podAt(course, atMs), course];
+  const pod = podAt(course, atMs);
+  const { goneMs = Infinity, deleted } = course;
   const title = titleOf(pod);
   const is = endOfState(course, atMs) === undefined ? 'is' : 'was';
   const removal = explainRemoval(facts, course, atMs);
@@ -160,14 +161,16 @@ function readinessOf(object: KubernetesObject): { holds: boolean; seen: string }
 }
 
 function answerWorkload(facts: RunFacts, list: VersionList, atMs: number, isPastWanted: boolean): WhyAnswer[] {
-  const [object, title] = [objectAt(list, atMs), titleOf(list.last)];
+  const object = objectAt(list, atMs);
+  const title = titleOf(list.last);
   const edits = editsOf(facts, list).filter((edit) => edit.atMs <= atMs);
   if (object === undefined)
     return isPastWanted
       ? [answer(facts, `${title} does not exist ${at(atMs)}.`, explainEdits(facts, edits.slice(-1)))]
       : [];
   const pods = facts.objects.podsOf(list).filter(({ created }) => created.atMs <= atMs);
-  const [wait, readiness] = [follow(facts, explainWorkloadWait(facts, list, atMs)), readinessOf(object)];
+  const wait = follow(facts, explainWorkloadWait(facts, list, atMs));
+  const readiness = readinessOf(object);
   const ofPods = (some: readonly PodCourse[]) =>
     some
       .slice(-10)
@@ -197,7 +200,9 @@ function answerWorkload(facts: RunFacts, list: VersionList, atMs: number, isPast
 }
 
 function answerService(facts: RunFacts, list: VersionList, atMs: number, isPastWanted: boolean): WhyAnswer[] {
-  const [service, title, { namespace, name }] = [objectAt<Service>(list, atMs), titleOf(list.last), list.last.metadata];
+  const service = objectAt<Service>(list, atMs);
+  const title = titleOf(list.last);
+  const { namespace, name } = list.last.metadata;
   const course = facts.objects.services.get(`${namespace}/${name}`) as ServiceCourse;
   if (service === undefined)
     return isPastWanted
@@ -217,7 +222,8 @@ function answerService(facts: RunFacts, list: VersionList, atMs: number, isPastW
   const gap = endpoints.findLastIndex(({ value }) => value.length === 0);
   const own = pod && isPastWanted ? explainObject(facts, pod.workload, atMs, false) : [];
   if (pod !== undefined && (gap <= 0 || !isPastWanted)) return own;
-  const [fromMs = 0, toMs = atMs] = [endpoints[gap]?.atMs, endpoints[gap + 1]?.atMs];
+  const fromMs = endpoints[gap]?.atMs ?? 0;
+  const toMs = endpoints[gap + 1]?.atMs ?? atMs;
   const why = explainNoEndpoints(facts, course, pod ? fromMs : atMs);
   const recovery = why.missing && gap > 0 ? explainRecovery(facts, why.missing.workload, fromMs, toMs) : [];
   return [
@@ -232,7 +238,9 @@ function answerService(facts: RunFacts, list: VersionList, atMs: number, isPastW
 }
 
 function answerNode(facts: RunFacts, list: VersionList, atMs: number, isPastWanted: boolean): WhyAnswer[] {
-  const [node, title, { name }] = [objectAt<Node>(list, atMs), titleOf(list.last), list.last.metadata];
+  const node = objectAt<Node>(list, atMs);
+  const title = titleOf(list.last);
+  const { name } = list.last.metadata;
   const lost = explainSilentNode(facts, name, atMs) ?? explainDeadNode(facts, name, atMs);
   if (node === undefined)
     return isPastWanted

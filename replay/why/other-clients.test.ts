@@ -50,7 +50,8 @@ export default defineProgram({
 });
 
 test('a trace of hosts that begins in the middle of a run', () => {
-  const [run, path] = [new LiveRun(), join(folder, 'hosts.troupe')];
+  const run = new LiveRun();
+  const path = join(folder, 'hosts.troupe');
   run.deploy('web', 3);
   run.sendTraffic('http://web/', 5);
   run.record(path);

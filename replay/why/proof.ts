@@ -38,8 +38,10 @@ export interface Counterfactual {
   readonly missed?: NamedEvent;
 }
 
-/** The most events that are tested side by side, and the share of a group's failures that must be gone. */
-const [eventsMax, goneShare] = [8, 0.9];
+/** The most events that are tested side by side. */
+const eventsMax = 8;
+/** The share of a group's failures that must be gone. */
+const goneShare = 0.9;
 /** Any change shifts a run a little, and fewer failures than this can come and go with that. */
 const convincingCount = 5;
 
@@ -258,7 +260,8 @@ function collectFailures(calls: FailedCall[], epochMs: number): Recorder {
       if (text !== 'request failed') return;
       const { isLast, serves, failure, status, tookMs } = fields as unknown as RequestNotes[typeof text];
       if (!isLast || serves !== undefined) return;
-      const [client, endedMs] = [workloads.get(address) ?? nameOfClient(address) ?? address, atMs - epochMs];
+      const client = workloads.get(address) ?? nameOfClient(address) ?? address;
+      const endedMs = atMs - epochMs;
       calls.push({ client, failure, status, sentMs: endedMs - tookMs, endedMs });
     },
   };

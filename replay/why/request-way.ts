@@ -29,7 +29,8 @@ export interface WayStep {
 export function wayOf(facts: RunFacts, { client, hops, inner, endedMs, note }: Try, depth = 0): WayStep[] {
   const steps = hops.map((hop) => {
     const what = `${describeHop(hop, note.line)}${describeFate(hop)}`;
-    const [from, to] = [laneOf(facts, hop.from), laneOf(facts, hop.to)];
+    const from = laneOf(facts, hop.from);
+    const to = laneOf(facts, hop.to);
     return { atMs: hop.atMs, depth, from, to, what, isLost: hop.lost !== undefined, id: messageId(hop) };
   });
   const end = {
@@ -74,7 +75,9 @@ export function diagramOf(facts: RunFacts, tries: readonly Try[], { marks = [], 
 
 function stepsOf(facts: RunFacts, { client, hops, inner, endedMs, note }: Try): Step[] {
   const lane = laneOf(facts, client);
-  const [first, last, furthest] = [hops[0], hops.at(-1), hops.findLast(({ isToServer }) => isToServer)];
+  const first = hops[0];
+  const last = hops.at(-1);
+  const furthest = hops.findLast(({ isToServer }) => isToServer);
   const waited = note.failure === 'timeout' && first ? ` after ${formatDuration(roundMs(endedMs - first.atMs))}` : '';
   const end = note.failure === undefined ? [] : [{ atMs: endedMs, lane, text: describeEnd(note, waited) }];
   if (first === undefined || last === undefined || furthest === undefined) return end;

@@ -18,8 +18,9 @@ export interface SlowSelection {
   readonly leastMs: number;
 }
 
-/** A mean is taken over at least this many requests, if they come within this many seconds. */
-const [requestsMin, secondsMax] = [20, 10];
+// A mean is taken over at least this many requests, if they come within this many seconds.
+const requestsMin = 20;
+const secondsMax = 10;
 /** A place with a smaller share of the added time is not named. */
 const leastShare = 0.2;
 

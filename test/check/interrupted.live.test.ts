@@ -19,7 +19,8 @@ const files = [
 
 test('it does not wait for the other targets, and leaves no temporary file', () => {
   inTemporaryFolder(files, (cwd) => {
-    const [TMPDIR, CALLS] = [join(cwd, 'tmp'), join(cwd, 'calls')];
+    const TMPDIR = join(cwd, 'tmp');
+    const CALLS = join(cwd, 'calls');
     mkdirSync(TMPDIR);
     chmodSync(join(cwd, 'bin/helm'), 0o755);
     const env = { ...process.env, TMPDIR, CALLS, PATH: join(cwd, 'bin') + delimiter + process.env.PATH };

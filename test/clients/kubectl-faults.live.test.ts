@@ -17,7 +17,8 @@ const folder = mkdtempSync(join(tmpdir(), 'troupe-faults-'));
 /** ms before a command is repeated: it takes the processor from the cluster. */
 const pollIntervalMs = 200;
 let cluster: LiveCluster;
-let [out, err] = ['', ''];
+let out = '';
+let err = '';
 const stateHome = process.env.XDG_STATE_HOME;
 
 beforeAll(async () => {
@@ -48,7 +49,8 @@ afterEach(async () => {
 
 /** Runs `troupe fault` and returns its exit code and output. */
 async function runFaultCommand(line: string): Promise<{ code: number; out: string; err: string }> {
-  [out, err] = ['', ''];
+  out = '';
+  err = '';
   const code = await runTroupe(['fault', ...line.split(' ')]);
   return { code, out, err };
 }

@@ -84,7 +84,8 @@ export function largestValues({ type }: SchemaNode, isValid: (value: unknown) =>
 
 function largestNumber(isValid: (number: number) => boolean): number | undefined {
   const rung = ladder.findIndex(isValid);
-  let [low, high] = [ladder[rung], Math.min(ladder[rung - 1] ?? 0, 2 ** 32 + 1)];
+  let low = ladder[rung];
+  let high = Math.min(ladder[rung - 1] ?? 0, 2 ** 32 + 1);
   if (low === undefined) return undefined;
   if (!isValid(low + 1)) return low;
   while (high - low > 1) {

@@ -5,7 +5,9 @@ import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 import { webPods, webService } from '../web.ts';
 import { countWork, findGrowth } from './count-work.ts';
 
-const [networking, gateway, rbac] = ['networking.k8s.io', 'gateway.networking.k8s.io', 'rbac.authorization.k8s.io'];
+const networking = 'networking.k8s.io';
+const gateway = 'gateway.networking.k8s.io';
+const rbac = 'rbac.authorization.k8s.io';
 
 /** An object, and its resource. */
 type Creation = readonly [resource: string, object: KubernetesObject];

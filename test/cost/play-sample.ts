@@ -54,7 +54,8 @@ function findChanges(sample: Sample): { fields: string[]; changes: Change[] } {
   const all = numericFieldsOf(object)
     .filter(({ path }) => path.join('.').startsWith(only))
     .sort((a, b) => Number(b.hasParent) - Number(a.hasParent));
-  const [fields, changes] = [new Set<string>(), [] as Change[]];
+  const fields = new Set<string>();
+  const changes = [] as Change[];
   for (const isStatus of [false, true]) {
     const isValid = (one: KubernetesObject) =>
       (isStatus ? writeStatus(cluster, one, true) : create(cluster, one, true)).type === 'request.succeeded';

@@ -105,7 +105,8 @@ function renewLine(shown: string, printed: string): string {
 function align(shown: readonly string[], printed: readonly string[]): Map<number, number> {
   const table = () => Array.from({ length: shown.length + 1 }, () => new Array<number>(printed.length + 1).fill(-1));
   // The best score of all lines from i and j on; and the best one that pairs i with j, or -1.
-  const [best, withPair] = [table(), table()];
+  const best = table();
+  const withPair = table();
   const bestFrom = (i: number, j: number) => Math.max(best[i]?.[j] ?? 0, 0);
   const paired = (i: number, j: number) => withPair[i]?.[j] ?? -1;
   const pairedAsNeighbour = (i: number, j: number) =>
@@ -140,6 +141,7 @@ function likenessOf(shown: string, printed: string): number {
 }
 
 function sharedWords(a: string, b: string): number {
-  const [first, second] = [new Set(a.trim().split(/\s+/)), new Set(b.trim().split(/\s+/))];
+  const first = new Set(a.trim().split(/\s+/));
+  const second = new Set(b.trim().split(/\s+/));
   return (2 * [...first].filter((word) => second.has(word)).length) / (first.size + second.size);
 }

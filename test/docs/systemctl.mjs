@@ -30,7 +30,8 @@ function start(name) {
   const setting = (key) => fill(settings.find(([one]) => one === key)?.[1] ?? '');
   const folder = setting('WorkingDirectory');
   const [, id] = new RegExp(`^${setting('User')}:x:(\\d+):`, 'm').exec(readFileSync('/etc/passwd', 'utf8'));
-  const [uid, gid] = [Number(id), Number(id)];
+  const uid = Number(id);
+  const gid = Number(id);
   mkdirSync(dirname(folder), { recursive: true });
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   chownSync(folder, uid, gid);

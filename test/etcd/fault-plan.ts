@@ -175,7 +175,8 @@ const generators: Record<FaultName, FaultGenerator> = {
   hold: singleFault((draw) => ({ kind: 'hold', member: draw.member })),
   cut: singleFault((draw) => {
     const to = draw.isHeads() ? '*' : draw.machine;
-    const [from, oneWay] = [draw.anyMachine, draw.isHeads()];
+    const from = draw.anyMachine;
+    const oneWay = draw.isHeads();
     return draw.isHeads() ? { kind: 'cut', from, to, oneWay } : { kind: 'cut', from: to, to: from, oneWay };
   }),
   split: singleFault((draw) => ({ kind: 'split', apart: someMachines(draw) })),

@@ -31,7 +31,8 @@ export function raftView(member: string, life: number, memory: unknown, state: S
 /** Returns whether two entries with the same index and term are the same proposal. */
 export function isSameEntry(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  const [one, other] = [a as RaftEntry, b as RaftEntry];
+  const one = a as RaftEntry;
+  const other = b as RaftEntry;
   return one.proposer === other.proposer && one.number === other.number && deepEqual(one.command, other.command);
 }
 

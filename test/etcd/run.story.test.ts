@@ -126,7 +126,8 @@ describe('the checks find a violation in a changed history when', () => {
       return rangeEnd !== undefined && serializable !== true && revision === undefined;
     });
     const byEnd = [...lists].sort((a, b) => a.endMs - b.endMs);
-    const [early, late] = [byEnd[5]!, byEnd.at(-5)!];
+    const early = byEnd[5]!;
+    const late = byEnd.at(-5)!;
     const calls = records.calls.map((call) => (call === late ? { ...late, answered: early.answered } : call));
     expect(verdict({ calls })).toContain('stale');
   });

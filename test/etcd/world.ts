@@ -60,7 +60,8 @@ export function setUp(options: EtcdGroupOptions): EtcdGroup {
   const healMs = epochMs + options.seconds * 1000;
   const members = range(options.members).map((i) => controlPlaneAddress(cluster, 'etcd', i));
   // Half of the runs tear unsynced writes at a power loss. In a quarter of them leaders read by their lease.
-  const [tearsWrites, readsByLease] = [options.seed % 2 === 0, options.seed % 4 === 1];
+  const tearsWrites = options.seed % 2 === 0;
+  const readsByLease = options.seed % 4 === 1;
   const config = parseFlags(flags, {
     'watch-progress-notify-interval': '2s',
     'snapshot-count': 200,

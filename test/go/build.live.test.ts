@@ -90,7 +90,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 describe.skipIf(!hasGo)('Troupe', { timeout: 900_000 }, () => {
   test('builds the same binary in any folder, once, and again after a change', () => {
-    const [root, copy] = [watcherProject('first'), watcherProject('second')];
+    const root = watcherProject('first');
+    const copy = watcherProject('second');
     const before = contentsOf(root);
     const { hash, file } = buildGoPackage(root);
     expect(output).toEqual({ out: '', err: expect.stringMatching(/^Building .*first with go1\S+\n$/) });

@@ -90,7 +90,8 @@ describe.skipIf(!hasGo)('a Go controller', { timeout: 300_000 }, () => {
       const set = [`story=[{ at: ${at}, cut: node-1, for: 15s }]`, 'end=4m'];
       return { script: loadStory([join(guide, 'story.yaml')], { set }), isWatched: true };
     });
-    const [player, shared] = [new TrialPlayer(), withBeginnings(jobs)];
+    const player = new TrialPlayer();
+    const shared = withBeginnings(jobs);
     const fingerprints = shared.map((job) => player.play(job, 1).fingerprint);
     expect(shared.map((job) => player.momentOf(job, 1)?.untilMs)).toEqual([120_000, 120_000]);
     expect(fingerprints).toEqual(jobs.map((job) => runTrial(job.script, job).fingerprint));
@@ -104,7 +105,9 @@ describe.skipIf(!hasGo)('a Go controller', { timeout: 300_000 }, () => {
     // A recording that begins in the middle of a run has the states of its actors.
     const reader = new TraceReader(join(folder, 'run.troupe'));
     onTestFinished(() => reader.close());
-    const [header, records, differences] = [reader.header as TraceHeader, [...reader.records()], [] as unknown[]];
+    const header = reader.header as TraceHeader;
+    const records = [...reader.records()];
+    const differences = [] as unknown[];
     const replay = new TraceReplay(header, (address) => address.endsWith('.container.manager'), {
       onDifference: (difference) => differences.push(difference),
     });

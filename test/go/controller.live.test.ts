@@ -15,7 +15,9 @@ import { builtProgram } from '../built.ts';
 import { hasGo } from './has-go.ts';
 
 const folder = join(import.meta.dirname, '..', '..', 'experiments', 'controller');
-const [go, workload, crds] = [join(folder, 'go'), join(folder, 'resize.yaml'), join(folder, 'boxes.yaml')];
+const go = join(folder, 'go');
+const workload = join(folder, 'resize.yaml');
+const crds = join(folder, 'boxes.yaml');
 const scratch = mkdtempSync(join(tmpdir(), 'troupe-go-controller-'));
 afterAll(() => rmSync(scratch, { recursive: true }));
 

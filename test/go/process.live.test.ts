@@ -227,7 +227,8 @@ describe.skipIf(!hasGo)('a Go program', { timeout: 300_000 }, () => {
   test('serves probes, webhooks and other programs with its own certificate', async () => {
     const cluster = startCluster();
     const lifetime = { notBeforeMs: cluster.engine.now(), notAfterMs: cluster.engine.now() + 86_400_000 };
-    const [authority, other] = [await makeAuthority('ours', lifetime), await makeAuthority('other', lifetime)];
+    const authority = await makeAuthority('ours', lifetime);
+    const other = await makeAuthority('other', lifetime);
     const { certificate, key } = await issueServerCertificate(authority, ['serve.default.svc'], [], lifetime);
     create(cluster, 'Secret', 'tls', { stringData: { 'tls.crt': certificate, 'tls.key': key } });
     const probeWith = (scheme: string) => ({

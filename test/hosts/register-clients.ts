@@ -27,7 +27,8 @@ export class KubeClient {
     const { clusters, users } = parse(kubeconfig);
     const { server, 'certificate-authority-data': ca } = clusters[0].cluster;
     const { 'client-certificate-data': cert, 'client-key-data': key } = users[0].user;
-    const [text, bytes] = [String(server), (base64: string) => Buffer.from(base64, 'base64')];
+    const text = String(server);
+    const bytes = (base64: string) => Buffer.from(base64, 'base64');
     this.#server = new URL(text);
     this.#agent = new Agent({ keepAlive: true, ca: bytes(ca), cert: bytes(cert), key: bytes(key) });
   }

@@ -20,7 +20,8 @@ import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
 
 describeOnEachServer('a served NATS whose write has failed', () => {
   test.skipIf(process.platform !== 'linux')('stores again, and has its data', async () => {
-    const [folder, lines] = [mkdtempSync(join(tmpdir(), 'troupe-failed-write-')), [] as string[]];
+    const folder = mkdtempSync(join(tmpdir(), 'troupe-failed-write-'));
+    const lines = [] as string[];
     const say = (line: string) => void lines.push(line);
     const listen = { host: '127.0.0.1', port: await reservePort() };
     const output = { print: say, advise: say, warn: say, log: silentLog };

@@ -16,7 +16,9 @@ import { loopbackMachines } from './loopback-machines.ts';
 describeOnEachServer('a join line', () => {
   const { root, start, run } = loopbackMachines();
   const serverPid = () => JSON.parse(readFileSync(join(root, 'data', 'nats', 'process.json'), 'utf8')).pid;
-  let [address, up, line] = ['', '', ''];
+  let address = '';
+  let up = '';
+  let line = '';
   let first: ReturnType<typeof start>;
   let second: ReturnType<typeof start>;
 

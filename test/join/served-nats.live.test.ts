@@ -27,7 +27,9 @@ import { eventually } from '../hosts/eventually.ts';
 
 describeOnEachServer('a served NATS', () => {
   const root = mkdtempSync(join(tmpdir(), 'troupe-served-'));
-  const [servers, clients, lines] = [[] as ServedNats[], [] as NatsClient[], [] as string[]];
+  const servers = [] as ServedNats[];
+  const clients = [] as NatsClient[];
+  const lines = [] as string[];
   const say = (line: string) => void lines.push(line);
   let address: ServerAddress;
   let served: ServedNats;
@@ -209,13 +211,15 @@ describeOnEachServer('a served NATS', () => {
   );
 
   test("answers a token only at the token's own inbox", async () => {
-    const [token, other] = [await tokenFor('nodes'), await tokenFor('nodes')];
+    const token = await tokenFor('nodes');
+    const other = await tokenFor('nodes');
     const connectWith = async ({ id, seed }: typeof token) => {
       const options = natsOptionsOf(served.host, 'cluster', 'test');
       clients.push(await connectNats({ ...options, nkeySeed: seed, inboxPrefix: inboxOf(id) }));
       return (clients.at(-1) as NatsClient).nats;
     };
-    const [own, others] = [await connectWith(token), await connectWith(other)];
+    const own = await connectWith(token);
+    const others = await connectWith(other);
     const heard = others.subscribe(`${inboxOf(other.id)}.x`);
     await others.flush();
     own.publish(`troupe-join.admit.${token.id}`, '{"isCheck":true}', { reply: `${inboxOf(other.id)}.x` });

@@ -49,7 +49,8 @@ function write(name: string, text: string): string {
 test.skipIf(!hasNatsServer)(
   'a story has the verdict of virtual time on three hosts, and a trace of all',
   async () => {
-    const [story, trace] = [write('web.yaml', web), join(cluster.folder, 'run.troupe')];
+    const story = write('web.yaml', web);
+    const trace = join(cluster.folder, 'run.troupe');
     server = await NatsServer.start({ jetstream: true });
     await cluster.startHosts(story, 'c', [server.url]);
     const run = cluster.on('run', story, '--json', '--record', trace, '--no-invariants');

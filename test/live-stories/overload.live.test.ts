@@ -12,7 +12,8 @@ import { Codec } from '../../protocol/codec.ts';
 import { StoryCluster } from './story-cluster.ts';
 
 test.skipIf(!hasNatsServer)('a starved host sets the speed of all, and no election follows', async () => {
-  const [cluster, server] = [new StoryCluster(), await NatsServer.start({ jetstream: true })];
+  const cluster = new StoryCluster();
+  const server = await NatsServer.start({ jetstream: true });
   const nats = await connect({ servers: server.url });
   onTestFinished(async () => {
     await nats.close();

@@ -35,7 +35,8 @@ let twin: VirtualGateway;
 const said: WireMessage[] = [];
 
 beforeAll(async () => {
-  [odd, twin] = [new VirtualGateway({ hasControllers: false }), new VirtualGateway({ hasControllers: false })];
+  odd = new VirtualGateway({ hasControllers: false });
+  twin = new VirtualGateway({ hasControllers: false });
   odd.engine.record({ sent: (message) => said.push(message as unknown as WireMessage) });
   await send('POST', '/api/v1/namespaces/default/serviceaccounts', { metadata: { name: 'default' } });
 });
@@ -47,7 +48,8 @@ async function send(method: string, url: string, body?: unknown, type = json, ac
     const encoded = type === protobufType ? writeEnvelope(value) : type.endsWith('/yaml') ? stringify(value) : value;
     return gateway.request(method, adapt(url), { body: encoded, headers: { 'content-type': type, accept } });
   };
-  const [response, expected] = [await sendTo(odd, String), await sendTo(twin, withTwins)];
+  const response = await sendTo(odd, String);
+  const expected = await sendTo(twin, withTwins);
   const textOf = (bytes: Uint8Array) => Buffer.from(bytes).toString('latin1');
   expect(withTwins(textOf(response.bytes)), `${method} ${url} ${JSON.stringify(body)}`).toBe(textOf(expected.bytes));
   return response;

@@ -114,7 +114,8 @@ test('scheduler, kubelet and controllers do with odd words what they do with the
 });
 
 test('client-side apply adds, changes and removes odd keys', () => {
-  const [last, wanted] = ['{"constructor":"a","toString":"a"}', '{"__proto__":"b","toString":"b","valueOf":{}}'];
+  const last = '{"constructor":"a","toString":"a"}';
+  const wanted = '{"__proto__":"b","toString":"b","valueOf":{}}';
   const patch = threeWayPatch(JSON.parse(last), JSON.parse(wanted), JSON.parse(last), undefined);
   expect(JSON.stringify(patch)).toBe('{"__proto__":"b","toString":"b","valueOf":{},"constructor":null}');
 });

@@ -8,7 +8,8 @@ import type { PlayedOutage } from './played-outage.ts';
 
 const partsMax = 80;
 const panelHeight = 58;
-const [marginTop, marginLeft] = [52, 40];
+const marginTop = 52;
+const marginLeft = 40;
 
 /** One quantity over time. `valueIn` is undefined for a part of the time that has none. */
 interface Panel {
@@ -85,7 +86,8 @@ const writesPanel: Panel = {
   title: 'Writes to etcd in the last minute',
   unit: '',
   valueIn: ({ ready }, fromS) => {
-    const [first, last] = [ready[fromS - 60], ready[fromS]];
+    const first = ready[fromS - 60];
+    const last = ready[fromS];
     return first && last && last.writes - first.writes;
   },
 };
@@ -108,7 +110,8 @@ function hasChanges(lines: readonly (readonly (number | undefined)[])[]): boolea
 function stepMarks({ steps }: PlayedOutage, endS: number): { minute: number; text: string }[] {
   const marks: { minute: number; first: number; text: string }[] = [];
   for (const [i, { atMs }] of steps.entries()) {
-    const [last, minute] = [marks.at(-1), atMs / 60_000];
+    const last = marks.at(-1);
+    const minute = atMs / 60_000;
     if (last !== undefined && minute - last.minute < endS / 60 / 20) last.text = `${last.first}-${i + 1}`;
     else marks.push({ minute, first: i + 1, text: String(i + 1) });
   }

@@ -39,7 +39,8 @@ function deployment(name: string, replicas: number, container: object): WrittenO
 }
 
 function customKind(kind: string, short: string, place: { namespace?: string }): Subject {
-  const [singular, plural] = [kind.toLowerCase(), `${kind.toLowerCase()}s`];
+  const singular = kind.toLowerCase();
+  const plural = `${kind.toLowerCase()}s`;
   const version = {
     name: 'v1',
     served: true,

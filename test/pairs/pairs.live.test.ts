@@ -69,11 +69,13 @@ const hasTools =
 
 describe.skipIf(!hasTools)(`with seed ${seed}`, async () => {
   const output = captureOutput();
-  const [start, home] = [process.cwd(), realpathSync(mkdtempSync(join(tmpdir(), 'troupe-pairs-')))];
+  const start = process.cwd();
+  const home = realpathSync(mkdtempSync(join(tmpdir(), 'troupe-pairs-')));
   // A new worker process for each lab would take most of the time, and so would one that compiles the sources.
   const built = await import(pathToFileURL(join(builtProgram(), 'lab', 'runs', 'trial', 'worker-process.js')).href);
   const worker: WorkerProcess = new built.WorkerProcess();
-  const [play, end] = [worker.play.bind(worker), worker.end.bind(worker)];
+  const play = worker.play.bind(worker);
+  const end = worker.end.bind(worker);
 
   beforeAll(async () => {
     writeFileSync(join(home, 'kubeconfig'), 'apiVersion: v1\nkind: Config\n');

@@ -18,7 +18,8 @@ export function simulateApi(scenario: ApiScenario, seed = 1): ApiFigures {
   const { engine } = cluster;
   const secondsSince = (fromMs: number) => Math.round((engine.now() - fromMs) / 100) / 10;
   const index = isElected ? (leads(cluster, 0) ? 0 : 1) : 0;
-  const [manager, server] = [`c.master.controller-manager.${index}`, `c.master.apiserver.${index}`];
+  const manager = `c.master.controller-manager.${index}`;
+  const server = `c.master.apiserver.${index}`;
   const servers = new Set<string>();
   engine.record({
     delivered: ({ from }, receiver) => {

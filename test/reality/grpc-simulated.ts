@@ -18,7 +18,8 @@ export function simulateGrpc(scenario: GrpcScenario): GrpcFigures {
   const { ratePerSecond, deadlineSeconds, keepalive, isRoundRobin, replacedAfterSeconds, seconds } = scenario;
   const extraSeconds = Math.round(tcpTimeoutSeconds(defaultRetries2) - tcpTimeoutSeconds(scenario.tcpRetries2));
   const world = new ServedWorld(2);
-  const [first, second] = [world.startPod('first', {}, 'n2').ip, world.startPod('second').ip];
+  const first = world.startPod('first', {}, 'n2').ip;
+  const second = world.startPod('second').ip;
   world.serve([{ ip: first, port: 80 }]);
   world.addDnsName('headless', first, second);
   const client: ClientSettings = {

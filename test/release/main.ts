@@ -59,7 +59,8 @@ function changesSince(commit: string): string[] | undefined {
 
 /** Prints each objection, and returns the refused parts. Those that have not passed come first. */
 function refusedParts(accepted: readonly string[]): string[] {
-  const [results, sources] = [readResults(), readSources([...Object.keys(mayImport), 'test'])];
+  const results = readResults();
+  const sources = readSources([...Object.keys(mayImport), 'test']);
   const refused: string[] = [];
   for (const [name, part] of Object.entries(parts)) {
     const { what, files } = findObjection(results[name], fileMatcherOf(part, sources), changesSince) ?? {};
@@ -88,7 +89,8 @@ function judge(version: string, accepted: readonly string[], runsParts: boolean)
 }
 
 async function record(version: string): Promise<number> {
-  const [tag, commit] = [git('tag', '--list', `v${version}`).trim(), git('rev-parse', 'HEAD').trim()];
+  const tag = git('tag', '--list', `v${version}`).trim();
+  const commit = git('rev-parse', 'HEAD').trim();
   if (tag !== '' && git('rev-list', '-1', tag).trim() !== commit) throw new Error(`check out ${tag} first`);
   const { recordRelease } = await import('./released-files.ts');
   const { currentInterface } = await import('../../cluster/extensions/go/build/binary.ts');

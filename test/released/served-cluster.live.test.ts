@@ -61,7 +61,8 @@ test.skipIf(!hasNatsServer).each(served)('the cluster of $name keeps its objects
   const config = new KubeConfig();
   config.loadFromFile(join(cwd, 'kubeconfig'));
   expect(atob(config.getCurrentCluster()?.caData ?? '').trim()).toBe(authority.trim());
-  const [api, namespace] = [config.makeApiClient(CoreV1Api), 'default'];
+  const api = config.makeApiClient(CoreV1Api);
+  const namespace = 'default';
   await expect
     .poll(() => api.readNamespacedSecret({ namespace, name: 'token' }))
     .toMatchObject({ data: { a: 'Yg==' } });

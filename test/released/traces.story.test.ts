@@ -19,7 +19,8 @@ const folder = mkdtempSync(join(tmpdir(), 'troupe-released-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const output = captureOutput();
 const trace = (name: string) => join(import.meta.dirname, 'traces', `${name}.troupe`);
-const [copy, more] = [join(folder, 'copy.troupe'), join(folder, 'more.troupe')];
+const copy = join(folder, 'copy.troupe');
+const more = join(folder, 'more.troupe');
 
 async function troupe(...words: string[]): Promise<{ code: number; out: string; err: string }> {
   Object.assign(output, { out: '', err: '' });

@@ -77,7 +77,8 @@ test('the cloud drains a cheap machine before it takes it back, and another take
 
 test('pods that exceed the disks of the nodes get one more node at a time', () => {
   const cluster = startTestCluster({ nodes: 1, nodeGroups: [pool('small', '2')] });
-  const [apiVersion, provisioner] = ['storage.k8s.io/v1', 'ebs.csi.aws.com'];
+  const apiVersion = 'storage.k8s.io/v1';
+  const provisioner = 'ebs.csi.aws.com';
   const metadata = { name: provisioner, annotations: { 'troupe/disks': '{"volumesPerNode": 2}' } };
   cluster.create({ apiVersion, kind: 'CSIDriver', metadata, spec: { attachRequired: true } });
   const volumeBindingMode = 'WaitForFirstConsumer';

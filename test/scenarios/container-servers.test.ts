@@ -26,7 +26,8 @@ beforeAll(() => {
   cluster = startTestCluster({ nodes: 3 });
   const data = { 'plain.sh': 'echo starting\nserver\n', 'exec.sh': 'echo starting\nexec server\n' };
   cluster.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'start' }, data });
-  const [apiVersion, provisioner] = ['storage.k8s.io/v1', 'ebs.csi.aws.com'];
+  const apiVersion = 'storage.k8s.io/v1';
+  const provisioner = 'ebs.csi.aws.com';
   cluster.create({ apiVersion, kind: 'CSIDriver', metadata: { name: provisioner }, spec: { attachRequired: true } });
   for (const name of ['ext4', 'xfs']) {
     const parameters = { 'csi.storage.k8s.io/fstype': name };

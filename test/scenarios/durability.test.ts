@@ -33,7 +33,9 @@ function startWriting({ engine }: TestCluster) {
   return { write, acknowledged };
 }
 
-const [etcd, apiserver, power] = ['c.master.etcd.0', 'c.master.apiserver.0', 'the power'];
+const etcd = 'c.master.etcd.0';
+const apiserver = 'c.master.apiserver.0';
+const power = 'the power';
 
 describe('no acknowledged write is lost', () => {
   test.each([

@@ -13,7 +13,8 @@ import { startTestCluster } from '../test-cluster.ts';
 const quietMs = 20_000;
 /** Long enough for fast-forwarding to begin. */
 const calmMs = 960_000;
-const [early, late] = [probeFailures(quietMs), probeFailures(calmMs)];
+const early = probeFailures(quietMs);
+const late = probeFailures(calmMs);
 
 describe.each(Object.entries(early))('%s', (name, failure) => {
   test('fails a probe, with fastForward at the same tick', () => {

@@ -64,7 +64,8 @@ test('a full volume in memory is still full for the next container', () => {
 const claimed = { persistentVolumeClaim: { claimName: 'data' } };
 
 function claimDisk(cluster: TestCluster): void {
-  const [apiVersion, provisioner] = ['storage.k8s.io/v1', 'ebs.csi.aws.com'];
+  const apiVersion = 'storage.k8s.io/v1';
+  const provisioner = 'ebs.csi.aws.com';
   const spec = { accessModes: ['ReadWriteOnce'], storageClassName: 'gp3', resources: { requests: { storage: '1Gi' } } };
   for (const object of [
     { apiVersion, kind: 'CSIDriver', metadata: { name: provisioner }, spec: { attachRequired: true } },

@@ -29,7 +29,8 @@ function startController(cluster: TestCluster, image: string, hasRights = true):
     { apiVersion: `${rbac}/v1`, kind: 'ClusterRole', metadata: { name: 'ingress' }, rules },
     { apiVersion: `${rbac}/v1`, kind: 'ClusterRoleBinding', metadata: { name: 'ingress' }, roleRef, subjects },
   ];
-  const [apiVersion, controller] = ['networking.k8s.io/v1', 'k8s.io/ingress-nginx'];
+  const apiVersion = 'networking.k8s.io/v1';
+  const controller = 'k8s.io/ingress-nginx';
   cluster.create({ apiVersion, kind: 'IngressClass', metadata: { name: 'nginx' }, spec: { controller } } as never);
   if (hasRights) for (const object of objects) cluster.create(object as KubernetesObject);
   const containers = [{ name: 'controller', image, ports: [{ containerPort: 80 }] }];

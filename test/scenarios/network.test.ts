@@ -182,7 +182,9 @@ describe('a cut', () => {
     cluster.create(webPods(3));
     const pods = untilServing(cluster, 3);
     const on = (node: string) => pods.find((pod) => nodeOf(pod) === node) as Pod;
-    const [a, b, c] = [on('node-1'), on('node-2'), on('node-3')];
+    const a = on('node-1');
+    const b = on('node-2');
+    const c = on('node-3');
 
     cluster.engine.cut('node-1', 'node-2');
 

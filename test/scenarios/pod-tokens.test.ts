@@ -151,7 +151,8 @@ test("the kubelet's port refuses clients without a token, and those without the 
   expect(run('scraper', `curl -sk -H "Authorization: Bearer $(cat ${folder}/token)" ${url}`)).toBe(
     'Forbidden (user=system:serviceaccount:default:scraper, verb=get, resource=nodes, subresource(s)=[metrics])',
   );
-  const [apiVersion, metadata] = ['rbac.authorization.k8s.io/v1', { name: 'scraper' }];
+  const apiVersion = 'rbac.authorization.k8s.io/v1';
+  const metadata = { name: 'scraper' };
   const rules = [{ apiGroups: [''], resources: ['nodes/proxy'], verbs: ['get'] }];
   const subjects = [{ kind: 'ServiceAccount', name: 'scraper', namespace: 'default' }];
   cluster.create({ apiVersion, kind: 'ClusterRole', metadata, rules });

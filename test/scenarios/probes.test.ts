@@ -50,7 +50,8 @@ const programOf = (cluster: TestCluster): string =>
 
 /** Records when the program starts and ends, in s since its first start. */
 function recordStartsAndEnds(cluster: TestCluster): { starts: readonly number[]; ends: readonly number[] } {
-  const [starts, ends]: [number[], number[]] = [[], []];
+  const starts: number[] = [];
+  const ends: number[] = [];
   let first = 0;
   cluster.engine.record({
     spawned: ({ address }, atMs) => {

@@ -80,10 +80,8 @@ test.each([
 
 test('a graceful shutdown saves unsynced writes', () => {
   const world = cluster({ nodes: 1, images, settings: { kubelet: { 'shutdown-grace-period': '5s' } } });
-  const [mounted, volumes] = [
-    { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
-    [{ name: 'data', hostPath: { path: '/mnt' } }],
-  ];
+  const mounted = { volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+  const volumes = [{ name: 'data', hostPath: { path: '/mnt' } }];
   world.apply(podOf('writer', 'writer', mounted, { volumes }));
   world.runFor('10s');
   world.do({ shutdown: { node: 'node-1' }, for: '10s' });

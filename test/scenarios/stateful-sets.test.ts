@@ -39,7 +39,8 @@ const change = (cluster: TestCluster, spec: object) => cluster.patch('statefulse
 
 /** Waits until exactly this number of pods exists and is available, and returns the names of the new ones in order. */
 function untilReady(cluster: TestCluster, count: number): string[] {
-  const [createdNames, knownUids] = [[] as string[], new Set(cluster.pods().map(({ metadata }) => metadata.uid))];
+  const createdNames = [] as string[];
+  const knownUids = new Set(cluster.pods().map(({ metadata }) => metadata.uid));
   cluster.until(
     `${count} are ready`,
     () => {

@@ -16,7 +16,9 @@ const manifest: Pod = {
   metadata: { name: 'web', labels: { app: 'web' } },
   spec: { containers: [{ name: 'server', image: 'httpd:2.4', ports: [{ containerPort: 80 }] }] },
 };
-const [kubelet, apiserver, mirror] = ['c.node.node-1.kubelet', 'c.master.apiserver.0', 'web-node-1'];
+const kubelet = 'c.node.node-1.kubelet';
+const apiserver = 'c.master.apiserver.0';
+const mirror = 'web-node-1';
 
 const placeManifest = ({ engine }: TestCluster) =>
   engine.inject<ManifestPlace>(kubelet, 'manifest.place', { file: 'web.yaml', manifest });

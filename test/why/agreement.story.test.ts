@@ -27,7 +27,8 @@ function observe(steps: readonly object[]) {
     end: '32s',
     expect: [{ traffic: { failed: 0 } }],
   });
-  const [snapshot, track] = [new ClusterSnapshot(), new RunTrack()];
+  const snapshot = new ClusterSnapshot();
+  const track = new RunTrack();
   const begin = ({ epochMs }: Engine) =>
     new RunWatcher({ epochMs, graceMs: 50_000, evictionMs: 300_000 }, (change) => {
       snapshot.apply(change);

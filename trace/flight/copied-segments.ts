@@ -83,7 +83,8 @@ export function openIfTrace(path: string): TraceReader | undefined {
 function openSegment(paths: CopiedSegment['paths']): CopiedSegment | undefined {
   const [states, messages] = segmentParts.map((part) => openIfTrace(paths[part]));
   const header = messages?.header ?? states?.header;
-  const [toMs, isComplete] = [messages?.span?.toMs, messages?.isComplete === true];
+  const toMs = messages?.span?.toMs;
+  const isComplete = messages?.isComplete === true;
   states?.close();
   messages?.close();
   if (header?.segment === undefined) return undefined;

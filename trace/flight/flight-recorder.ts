@@ -46,12 +46,16 @@ const plainShare = 1 / 4096;
 const stateBytesPerRecord = 4;
 /** The shortest segment in ms, unless it is full. Each one costs the states of all actors. */
 const segmentMsMin = 60_000;
-/** The shares of the size limit that the states and the messages of a segment may take, so that two segments fit. */
-const [statesShare, messagesShare] = [1 / 3, 1 / 6];
-/** For how many ms idle actors are saved at a time, and for how many the host then runs undisturbed. */
-const [sliceMs, betweenSlicesMs] = [20, 60];
-/** The delay after the first failure in ms; it doubles with each further one. */
-const [retryMsMin, retryMsMax] = [1_000, 60_000];
+// The shares of the size limit that the states and the messages of a segment may take, so that two segments fit.
+const statesShare = 1 / 3;
+const messagesShare = 1 / 6;
+/** How long idle actors are saved at a time. */
+const sliceMs = 20;
+/** How long the host then runs undisturbed. */
+const betweenSlicesMs = 60;
+/** The delay after the first failure. It doubles with each further one. */
+const retryMsMin = 1_000;
+const retryMsMax = 60_000;
 
 /** The segment that is being written, and when it began: on the process's clock, and on the engine's. */
 interface CurrentSegment {
@@ -172,7 +176,8 @@ export class FlightRecorder {
         if (messages.bytes > this.options.bytesMax * messagesShare) this.#schedule(0, () => this.#beginNext());
       };
       const onFailure = (error: Error) => this.#handleFailure(error, messages.records === 0);
-      const [plainBytesMax, onActivity] = [this.options.bytesMax * plainShare, () => this.#tickSoon()];
+      const plainBytesMax = this.options.bytesMax * plainShare;
+      const onActivity = () => this.#tickSoon();
       const segment = new OpenSegment({
         engine,
         host,
@@ -198,7 +203,8 @@ export class FlightRecorder {
 
   #describeStart() {
     const { engine, host, seed, numbersFrom, version, code } = this.#host;
-    const [atMs, epochMs] = [engine.now(), engine.epochMs];
+    const atMs = engine.now();
+    const epochMs = engine.epochMs;
     const gap = this.#failure && { gap: `its flight recorder had stopped: ${this.#failure.why}` };
     const { foundedAt, hosts, ...cluster } = this.#host.describe();
     const header: TraceHeader = {

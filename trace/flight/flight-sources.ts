@@ -45,8 +45,10 @@ interface FlightStatus {
 
 /** The most bytes in one answer: the messages of the host's actors wait behind it. */
 const chunkBytesMax = 256 * 1024;
-/** The timeout of a request in ms, and how often one is made. */
-const [timeoutMs, attempts] = [5_000, 3];
+/** The timeout of a request. */
+const timeoutMs = 5_000;
+/** How many times a request is made. */
+const attempts = 3;
 
 /** Returns the segments in a folder. @throws Error of the system */
 export function folderSource(folder: string, isRunning: boolean): FlightSource {

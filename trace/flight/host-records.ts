@@ -18,7 +18,8 @@ export interface HostSegments {
 
 /** Returns why records are missing between two segments; undefined where none are, or the host had been stopped. */
 function gapBetween(last: CopiedSegment, next: CopiedSegment): string | undefined {
-  const [before, after] = [last.header.segment, next.header.segment];
+  const before = last.header.segment;
+  const after = next.header.segment;
   if (isSameProcess(last, next))
     return after.gap ?? (last.isComplete && after.index === before.index + 1 ? undefined : damagedFiles);
   if (!last.isComplete) return lossReasons.killed;
@@ -32,7 +33,8 @@ export function* readHost(
   { host, segments, offsetMs, missingBefore, missingAfter }: HostSegments,
   { fromMs, untilMs }: { readonly fromMs: number; readonly untilMs: number },
 ): Generator<readonly TraceRecord[]> {
-  let [lastMs, isOpen] = [Math.min(fromMs, (segments[0]?.fromMs ?? Number.POSITIVE_INFINITY) - offsetMs), false];
+  let lastMs = Math.min(fromMs, (segments[0]?.fromMs ?? Number.POSITIVE_INFINITY) - offsetMs);
+  let isOpen = false;
   const at = (clockMs: number) => ({ host, clockMs, atMs: clockMs + offsetMs });
   const lost = (why: string | undefined): TraceRecord[] =>
     why === undefined ? [] : [{ what: 'records.lost', count: -1, why, ...at(lastMs) }];
@@ -58,7 +60,8 @@ export function* readHost(
         // The number of a damaged block means nothing in the merged file.
         if (record.what === 'records.lost')
           return [{ what: record.what, count: record.count, why: record.why, ...at(lastMs) }];
-        [lastMs, isOpen] = [clockMs, record.what !== 'host.ended'];
+        lastMs = clockMs;
+        isOpen = record.what !== 'host.ended';
         // A checkpoint only says that the host was still alive.
         return record.what === 'run.marked' ? [] : [{ ...record, host, clockMs }];
       });
@@ -71,7 +74,8 @@ export function* readHost(
 
 /** Returns the records of a segment, and in place of missing ones the reason. */
 function* batchesOf({ paths }: CopiedSegment, isContinued: boolean): Generator<readonly TraceRecord[] | string> {
-  const [states, messages] = [openIfTrace(paths.states), openIfTrace(paths.messages)];
+  const states = openIfTrace(paths.states);
+  const messages = openIfTrace(paths.messages);
   try {
     const hasAllStates = states?.isComplete === true && states.verify().length === 0;
     if (!isContinued && !hasAllStates) yield 'its flight recorder does not have the state of every actor';

@@ -117,8 +117,12 @@ export class OpenSegment {
   /** Returns the hooks of the trace, but with the segment's own choice of inputs, messages and states. */
   #hooks(): Recorder {
     const trace = this.#trace as Recorder as Required<Recorder>;
-    const [queue, keepAlives, { engine }] = [this.#queue, this.#keepAlives, this.#options];
-    const [{ pending }, restarted, packets] = [this.#options.states, this.#restarted, this.#packets];
+    const queue = this.#queue;
+    const keepAlives = this.#keepAlives;
+    const { engine } = this.#options;
+    const { pending } = this.#options.states;
+    const restarted = this.#restarted;
+    const packets = this.#packets;
     const rare =
       <Args extends unknown[]>(hook: (...args: Args) => void) =>
       (...args: Args) => {

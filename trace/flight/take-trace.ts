@@ -142,7 +142,8 @@ function selectSegments(
 }
 
 function holdsNothing(copiers: readonly SegmentCopier[]): TraceError {
-  const [subject, held] = ['troupe trace record', copiers.flatMap(({ segments }) => segments)];
+  const subject = 'troupe trace record';
+  const held = copiers.flatMap(({ segments }) => segments);
   if (held.length === 0) return new TraceError(subject, 'the flight recorders are empty', "check the hosts' warnings");
   const times = [Math.min(...held.map(({ fromMs }) => fromMs)), Math.max(...held.map(({ toMs }) => toMs))];
   const [from, to] = times.map((ms) => new Date(ms).toISOString());

@@ -131,7 +131,8 @@ class BlockReader {
         const seq = this.#seq(address);
         state.causeFrom = address;
         state.causeSeq = seq;
-        const [timer, causeFrom] = [this.#values.text(), this.#values.text()];
+        const timer = this.#values.text();
+        const causeFrom = this.#values.text();
         const causeSeq = causeFrom === '' ? 0 : this.#values.uint();
         return { atMs, clockMs, host, what, address, timer, seq, causeFrom, causeSeq };
       }
@@ -210,13 +211,22 @@ class BlockReader {
   #message(host: HostState, atMs: number): RecordedMessage {
     const values = this.#values;
     const bits = values.byte();
-    const [from, to, type] = [values.text(), values.text(), values.text()];
+    const from = values.text();
+    const to = values.text();
+    const type = values.text();
     const seq = this.#seq(from);
     const hasOptions = (bits & messageBits.options) === messageBits.options;
     let { causeFrom, causeSeq } = host;
-    if (hasOptions) [causeFrom, causeSeq] = [values.text(), values.uint()];
-    else if (bits & messageBits.noCause) [causeFrom, causeSeq] = ['', 0];
-    else if (!(bits & messageBits.causeIsLast)) [causeFrom, causeSeq] = [values.text(), values.uint()];
+    if (hasOptions) {
+      causeFrom = values.text();
+      causeSeq = values.uint();
+    } else if (bits & messageBits.noCause) {
+      causeFrom = '';
+      causeSeq = 0;
+    } else if (!(bits & messageBits.causeIsLast)) {
+      causeFrom = values.text();
+      causeSeq = values.uint();
+    }
     const sentAt = bits & messageBits.sentAt ? values.float() : atMs;
     const request = bits & messageBits.request ? values.uint() : 0;
     const [stream, place] = bits & messageBits.stream ? [values.uint(), values.uint()] : [0, 0];

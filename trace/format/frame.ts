@@ -16,11 +16,10 @@ const magic = Buffer.from('TRPB', 'latin1');
 export const headBytes = 56;
 /** The largest block in bytes, packed or not. The largest that are written have the disks of a large cluster. */
 const blockBytesMax = 512 * 1024 * 1024;
-/**
- * How often larger than when packed a block may be, and the size in bytes up to which any is allowed. Real blocks are
- * about ten times larger; much more is possible only for a few repetitive objects.
- */
-const [packedRatioMax, anyRatioMax] = [100, 64 * 1024 * 1024];
+/** The highest compression ratio of a block. Real blocks have about ten. */
+const packedRatioMax = 100;
+/** The size in bytes up to which any ratio is allowed: a few repetitive objects compress much better. */
+const anyRatioMax = 64 * 1024 * 1024;
 /** The level of deflate: 1 takes a third of the time of 6, for a third more bytes (docs/reference/trace-format.md). */
 const deflateLevel = 1;
 
@@ -66,7 +65,8 @@ export function encodeBlock(head: BlockHead, content: Uint8Array, isPlain = fals
 
 /** Returns a deflate stream of one final block that is not compressed (RFC 1951, 3.2.4). */
 function storedOf(content: Uint8Array): Buffer {
-  const [low, high] = [content.length & 0xff, content.length >> 8];
+  const low = content.length & 0xff;
+  const high = content.length >> 8;
   return Buffer.concat([Buffer.of(1, low, high, low ^ 0xff, high ^ 0xff), content]);
 }
 

@@ -10,7 +10,8 @@ test('an object is found among the last few, by how long ago it was added', () =
 
 test('a forgotten object is not found, and still counts', () => {
   const objects = new RecentObjects(4);
-  const [before, after] = [{}, {}];
+  const before = {};
+  const after = {};
   objects.add(before);
   objects.forget();
   expect(objects.add(after)).toBe(1);

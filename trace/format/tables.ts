@@ -46,5 +46,7 @@ export function decodeTables<T>(bytes: Uint8Array, hasForm: TypeGuard<T>): T {
   return tables;
 }
 
-/** The strings and shapes that the values of a block refer to. */
-export const [isTexts, isShapes] = [listOf(isText), listOf(listOf(isNumber))];
+/** Checks the strings that the values of a block refer to. */
+export const isTexts = listOf(isText);
+/** Checks the shapes that they refer to. */
+export const isShapes = listOf(listOf(isNumber));

@@ -54,39 +54,49 @@ function seconds(from: number, to: number): number[] {
 }
 
 test('the records that a host buffered while it was cut off get their place in the order', () => {
-  const [a, b] = [recordingOf('a', 'a1'), recordingOf('b', 'b1')];
+  const a = recordingOf('a', 'a1');
+  const b = recordingOf('b', 'b1');
   const lines = merge([b(1), ...seconds(1, 60).map((ms) => a(ms)), b(1500), b(60_000)]);
   expect(lines.slice(0, 4)).toEqual(['b 1', 'a 1000', 'b 1500', 'a 2000']);
   expect(lines).toHaveLength(62);
 });
 
 test('the end of a host that stays silent is marked where its records stop', () => {
-  const [a, b] = [recordingOf('a', 'a1'), recordingOf('b', 'b1')];
+  const a = recordingOf('a', 'a1');
+  const b = recordingOf('b', 'b1');
   const lines = merge([b(1), ...seconds(1, 100).map((ms) => a(ms))]);
   expect(lines.slice(0, 3)).toEqual(['b 1', `b -1: ${lossReasons.gone}`, 'a 1000']);
 });
 
 test('an outage of NATS makes no host count as gone', () => {
-  const [a, b] = [recordingOf('a', 'a1'), recordingOf('b', 'b1')];
+  const a = recordingOf('a', 'a1');
+  const b = recordingOf('b', 'b1');
   expect(merge([a(1), b(2), a(300_000), b(300_001)])).toEqual(['a 1', 'b 2', 'a 300000', 'b 300001']);
 });
 
 test('a late copy of a block is skipped, also when its host has restarted since', () => {
-  const [first, second] = [recordingOf('a', 'a1'), recordingOf('a', 'a2', 5000)];
+  const first = recordingOf('a', 'a1');
+  const second = recordingOf('a', 'a2', 5000);
   const early = first(1);
   const lines = merge([early, first(2), early, second(5001), early, second(5002)]);
   expect(lines).toEqual(['a 1', 'a 2', `a -1: ${lossReasons.gone}`, 'a 5001', 'a 5002']);
 });
 
 test('a pause between two recordings of one process is marked, and a change of level is not', () => {
-  const [first, second, third] = [recordingOf('a', 'a1'), recordingOf('a', 'a2'), recordingOf('a', 'a3')];
+  const first = recordingOf('a', 'a1');
+  const second = recordingOf('a', 'a2');
+  const third = recordingOf('a', 'a3');
   const lines = merge([first(1, true), second(1), second(2, true), third(9000)]);
   expect(lines).toEqual(['a 1', 'a 1', 'a 2', `a -1: ${lossReasons.paused}`, 'a 9000']);
 });
 
 test('a gap says whether the host or NATS has lost its records', () => {
   const a = recordingOf('a', 'a1');
-  const [first, , third, , fifth] = [a(1), a(2), a(3), a(4), a(5)];
+  const first = a(1);
+  a(2);
+  const third = a(3);
+  a(4);
+  const fifth = a(5);
   const gaps = merge([first, { ...third, dropped: 1 }, { ...fifth, dropped: 1 }]).filter((line) => line.includes(':'));
   expect(gaps).toEqual([`a 1: ${lossReasons.dropped}`, `a 1: ${lossReasons.discarded}`]);
 });

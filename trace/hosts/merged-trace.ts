@@ -23,11 +23,10 @@ export interface MergedCounts {
   readonly uncountedGaps: number;
 }
 
-/**
- * How long the others wait for a host that is silent, and for one that has ended its recording and may begin another,
- * in ms. A host that was only cut off sends what it has buffered, which then still gets its place in the order.
- */
-const [silentMsMax, endedMsMax] = [90_000, 5_000];
+// How long the others wait for a host that is silent, and for one that has ended its recording and may begin another,
+// in ms. A host that was only cut off sends what it has buffered, which then still gets its place in the order.
+const silentMsMax = 90_000;
+const endedMsMax = 5_000;
 /** A longer time between two blocks is an outage of NATS, in which no host counts as silent. In ms. */
 const stepMsMax = 1_000;
 

@@ -43,7 +43,9 @@ function delayOf(state: CloudState, zone: string | undefined, group: string | un
 function nextAddress(state: CloudState): string {
   for (;;) {
     state.lastAddress = (state.lastAddress + 1) % addressesMax;
-    const [subnet, high, low] = [state.lastAddress >> 16, (state.lastAddress >> 8) & 0xff, state.lastAddress & 0xff];
+    const subnet = state.lastAddress >> 16;
+    const high = (state.lastAddress >> 8) & 0xff;
+    const low = state.lastAddress & 0xff;
     const address = `172.${firstSubnet + subnet}.${high}.${low}`;
     if (low > 0 && low < 255 && !state.addresses.has(address)) return address;
   }

@@ -28,7 +28,8 @@ export function saveMachine(self: CloudSelf, name: string): void {
   const { machines, boots, noticed, groups, spent } = self.state;
   const machine = machines.get(name);
   const atOf = (deadline: number) => self.now() + deadline - self.monotonic();
-  const [startsMs, endsMs] = [deadlineOf(boots, name), noticed.get(name)];
+  const startsMs = deadlineOf(boots, name);
+  const endsMs = noticed.get(name);
   if (machine === undefined) self.disk.remove(machinePrefix + name);
   else {
     const saved: SavedMachine = {

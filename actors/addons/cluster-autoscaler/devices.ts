@@ -108,7 +108,8 @@ function completePools(slices: readonly ResourceSlice[]): ResourceSlice[][] {
 /** Returns whether each driver has published as many pools as it has for the template of a group. */
 export function arePoolsReady(slices: readonly ResourceSlice[], expected: readonly ResourceSlice[]): boolean {
   const driversOf = (some: readonly ResourceSlice[]) => completePools(some).map(([first]) => first?.spec.driver);
-  const [has, needs] = [driversOf(slices), driversOf(expected)];
+  const has = driversOf(slices);
+  const needs = driversOf(expected);
   const countOf = (drivers: typeof has, driver: unknown) => drivers.filter((one) => one === driver).length;
   return needs.every((driver) => countOf(has, driver) >= countOf(needs, driver));
 }

@@ -57,7 +57,8 @@ function priceScore({ group, node, count, pods }: ExpansionOption, { nodeCount }
   }, 0);
   const ratio = ((group.price ?? 0) * count + stabilizer) / (worth + stabilizer);
   if (node.status?.capacity?.[gpu] !== undefined) return ratio * 1000;
-  const [own, preferred] = [cpuMilli(node.status?.capacity?.cpu ?? 0), preferredMilliCpu(nodeCount)];
+  const own = cpuMilli(node.status?.capacity?.cpu ?? 0);
+  const preferred = preferredMilliCpu(nodeCount);
   const unfitness = Math.max(preferred / own, own / preferred);
   return ratio * ((unfitness - 1) * (1 - Math.tanh((count - 1) / 15)) + 1);
 }

@@ -146,7 +146,8 @@ function nodesToRemove(
 function minimumLeft({ nodes, input: { config } }: ClusterAutoscalerState) {
   const amounts = ({ status }: Node) =>
     [cpuMilli(status?.capacity?.cpu ?? 0) / 1000, byteCount(status?.capacity?.memory ?? 0) / 2 ** 30] as const;
-  let [cores, memory] = [-config['cores-total'][0], -config['memory-total'][0]];
+  let cores = -config['cores-total'][0];
+  let memory = -config['memory-total'][0];
   for (const node of nodes.objects.values()) {
     const [own, ownMemory] = amounts(node);
     cores += own;

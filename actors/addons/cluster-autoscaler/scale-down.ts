@@ -83,7 +83,8 @@ export function utilizationOf(
     (config['ignore-daemonsets-utilization'] && isDaemonPod(pod)) ||
     (config['ignore-mirror-pods-utilization'] && isMirror(pod));
   const shareOf = (resource: string) => {
-    let [requested, all] = [0, allocatable[resource] ?? 0];
+    let requested = 0;
+    let all = allocatable[resource] ?? 0;
     for (const { pod } of pods.values()) {
       const amount = podRequests(pod)[resource] ?? 0;
       if (leavesOut(pod)) all -= amount;
@@ -104,7 +105,8 @@ export function utilizationOf(
   if (pool !== undefined) return { ...none, ...pool, claimed: pool.share, isOfGpus };
   // A node whose GPUs do not work may go.
   if (isOfGpus) return { ...none, resource: 'nvidia.com/gpu', share: 0, isOfGpus };
-  const [cpu, memory] = [shareOf('cpu'), shareOf('memory')];
+  const cpu = shareOf('cpu');
+  const memory = shareOf('memory');
   return { ...none, resource: cpu > memory ? 'cpu' : 'memory', share: Math.max(cpu, memory), cpu, memory, isOfGpus };
 }
 

@@ -22,9 +22,11 @@ type Amounts = Readonly<Record<string, string | number>>;
 function isWithin(a: Amounts, b: Amounts, shareOf: (name: string) => number): boolean {
   const names = new Set([...Object.keys(a), ...Object.keys(b)]);
   return [...names].every((name) => {
-    const [one, other] = [a[name], b[name]];
+    const one = a[name];
+    const other = b[name];
     if (one === undefined || other === undefined) return false;
-    const [x, y] = [milliValue(parseQuantity(one)), milliValue(parseQuantity(other))];
+    const x = milliValue(parseQuantity(one));
+    const y = milliValue(parseQuantity(other));
     return Math.abs(x - y) <= Math.max(x, y) * shareOf(name);
   });
 }

@@ -67,7 +67,8 @@ export function nodeUsage(
 ): (Omit<PodUsage, 'namespace' | 'name' | 'containers'> & Omit<ContainerUsageSample, 'name'>) | undefined {
   const { last, previous } = readings;
   if (previous === undefined) return undefined;
-  let [cpuNano, memoryBytes] = [0, 0];
+  let cpuNano = 0;
+  let memoryBytes = 0;
   const isSameBoot = last.cpu !== undefined && previous.cpu !== undefined && last.cpu.usedMs >= previous.cpu.usedMs;
   if (isSameBoot) {
     cpuNano = Math.round((((last.cpu?.usedMs ?? 0) - (previous.cpu?.usedMs ?? 0)) / (last.at - previous.at)) * 1e9);

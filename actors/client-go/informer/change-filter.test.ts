@@ -74,7 +74,8 @@ describe('a subscriber to changes of some fields', () => {
 
 test('passes the same changes of a list whether it has one or several', () => {
   const marked = { ...pod({}), status: { conditions: [{ type: 'DisruptionTarget', status: 'True' }] } };
-  const [plain, disrupted] = [{ type: 'ADDED', object: pod({}) } as const, { type: 'ADDED', object: marked } as const];
+  const plain = { type: 'ADDED', object: pod({}) } as const;
+  const disrupted = { type: 'ADDED', object: marked } as const;
   for (const changes of [[plain], [disrupted], [plain, disrupted, plain]])
     expect(passingChanges({ isDisrupted: true }, changes)).toEqual(changes.filter((change) => change === disrupted));
 });

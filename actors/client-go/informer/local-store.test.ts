@@ -14,9 +14,12 @@ const storeWith = (...objects: KubernetesObject[]): LocalStore => {
 };
 
 test('reports a new list as its differences', () => {
-  const [a, b, c] = [object('a', 1), object('b', 2), object('c', 3)];
+  const a = object('a', 1);
+  const b = object('b', 2);
+  const c = object('c', 3);
   const store = storeWith(a, b, c);
-  const [b2, d] = [object('b', 11), object('d', 12)];
+  const b2 = object('b', 11);
+  const d = object('d', 12);
   expect(replaceAll(store, [a, b2, d], 12)).toEqual([
     { type: 'MODIFIED', object: b2, old: b },
     { type: 'ADDED', object: d },
@@ -26,7 +29,8 @@ test('reports a new list as its differences', () => {
 });
 
 test('reports both changes if an object was deleted and created again without a watch', () => {
-  const [old, young] = [object('a', 1, 'u1'), object('a', 11, 'u2')];
+  const old = object('a', 1, 'u1');
+  const young = object('a', 11, 'u2');
   const changes = replaceAll(storeWith(old), [young], 12);
   expect(changes.map((change) => change.type)).toEqual(['DELETED', 'ADDED']);
 });

@@ -21,7 +21,8 @@ export function checkLease(lease: Lease, identity: string, isLapsed: boolean): L
 
 /** Returns whether the election record is unchanged. As client-go, it compares the content and not the version. */
 export function isSameRecord(a: Lease | undefined, b: Lease): boolean {
-  const [x, y] = [a?.spec, b.spec];
+  const x = a?.spec;
+  const y = b.spec;
   return (
     a !== undefined &&
     x?.holderIdentity === y?.holderIdentity &&

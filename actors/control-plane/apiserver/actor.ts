@@ -85,7 +85,8 @@ function runDue(self: ApiServerSelf): void {
   sendDueBookmarks(self);
   for (let key = popExpired(due, self.monotonic()); key !== undefined; key = popExpired(due, self.monotonic())) {
     const blank = key.indexOf(' ');
-    const [deadlineType, id] = [key.slice(0, blank), key.slice(blank + 1)];
+    const deadlineType = key.slice(0, blank);
+    const id = key.slice(blank + 1);
     if (deadlineType === 'pause') {
       endPause(self, Number(id));
       return;

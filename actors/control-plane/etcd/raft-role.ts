@@ -20,7 +20,8 @@ import type { EtcdSelf } from './state.ts';
  */
 export function resetElectionTimer(self: EtcdSelf): void {
   const { raft, flags } = self.state;
-  const [heartbeatMs, electionMs] = [flags['heartbeat-interval'], flags['election-timeout']];
+  const heartbeatMs = flags['heartbeat-interval'];
+  const electionMs = flags['election-timeout'];
   const isFirst = raft.patienceMs === 0;
   if (raft.leader === '') raft.quietSince = self.monotonic();
   // As etcd's `--initial-election-tick-advance`: a member that has just started waits less the first time.

@@ -27,7 +27,9 @@ function put(key: string): StoreCommand {
 /** Creates a log with its store and disk, to be driven step by step. */
 function makeTestLog() {
   const disk = new SimulatedDisk(() => {});
-  const [wal, log, store] = [emptyWal(), emptyRaftLog(), emptyStore()];
+  const wal = emptyWal();
+  const log = emptyRaftLog();
+  const store = emptyStore();
   const add = (key: string, term = 1) => {
     log.entries.push({ term, command: put(key), proposer: '', number: 0 });
     writeEntries(wal, disk, log);

@@ -46,7 +46,8 @@ export function isNodeStateChanged(old: Node, node: Node): boolean {
 /** Returns whether an event is about a known node that was tainted, cordoned, or the reverse. */
 export function areTaintsChanged(event: ClusterEvent): boolean {
   if (event.about !== 'node' || event.old === undefined || event.now === undefined) return false;
-  const [old, now] = [event.old.spec, event.now.spec];
+  const old = event.old.spec;
+  const now = event.now.spec;
   return old?.unschedulable !== now?.unschedulable || dataDiffers(old?.taints, now?.taints);
 }
 
@@ -80,7 +81,8 @@ export function isScaledDown(old: Pod, pod: Pod): boolean {
 export function dataDiffers(a: unknown, b: unknown): boolean {
   if (a === b) return false;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return true;
-  const [x, y] = [a as Record<string, unknown>, b as Record<string, unknown>];
+  const x = a as Record<string, unknown>;
+  const y = b as Record<string, unknown>;
   const keys = Object.keys(x);
   return keys.length !== Object.keys(y).length || keys.some((key) => dataDiffers(x[key], y[key]));
 }

@@ -16,7 +16,8 @@ export type ImageNodes = Map<string, ImageSizes>;
 
 /** Updates the images of a node. Without `node`, it has none any more. */
 export function updateImages(images: ImageNodes, entry: NodeInfo, node: Node | undefined): void {
-  const [before, now] = [entry.node?.status?.images, node?.status?.images];
+  const before = entry.node?.status?.images;
+  const now = node?.status?.images;
   if (before === now) return;
   for (const { names = [] } of before ?? []) for (const name of names) setSize(images, name, entry, undefined);
   for (const { names = [], sizeBytes = 0 } of now ?? []) {

@@ -169,7 +169,8 @@ function pickEviction(found: readonly Eviction[]): Eviction | undefined {
   for (const eviction of found) {
     const rank = rankOf(eviction);
     if (best !== undefined && !isBetter(rank, bestRank)) continue;
-    [best, bestRank] = [eviction, rank];
+    best = eviction;
+    bestRank = rank;
   }
   return best;
 }

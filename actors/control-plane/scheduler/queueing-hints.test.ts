@@ -60,7 +60,8 @@ test('a pod that needs a host port is tried again only when a pod with this port
     cpu: '100m',
     spec: { containers: [{ name: 'main', image: 'nginx', ports: [{ containerPort: 80, hostPort }] }] },
   });
-  const [same, other] = [onNode(pod('same', using(80)), 'n1'), onNode(pod('other', using(81)), 'n1')];
+  const same = onNode(pod('same', using(80)), 'n1');
+  const other = onNode(pod('other', using(81)), 'n1');
   const world = waiting(using(80), node('n1'), same, other);
   world.remove(other);
   expect(isTried(world)).toBe(false);

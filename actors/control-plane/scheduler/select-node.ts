@@ -166,7 +166,9 @@ function selectBest(nodes: readonly NodeInfo[], scores: Float64Array, random: ()
   for (let i = 1; i < nodes.length; i++) {
     const score = scores[i] ?? 0;
     if (score > highest) {
-      [best, highest, ties] = [nodes[i] as NodeInfo, score, 1];
+      best = nodes[i] as NodeInfo;
+      highest = score;
+      ties = 1;
     } else if (score === highest) {
       ties += 1;
       if (Math.floor(random() * ties) === 0) best = nodes[i] as NodeInfo;

@@ -26,7 +26,8 @@ export interface SearchableZone extends DnsZone {
  * of the type.
  */
 export function answerQuestion(zone: SearchableZone, names: readonly string[], type: string): DnsResponse {
-  let [name, found]: [string, DnsRecord[] | EmptyAnswerReason] = ['', 'NXDOMAIN'];
+  let name: string = '';
+  let found: DnsRecord[] | EmptyAnswerReason = 'NXDOMAIN';
   for (name of names) {
     found = findRecords(zone, name, type, 0);
     if (found !== 'NXDOMAIN') break;

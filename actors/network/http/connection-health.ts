@@ -17,8 +17,9 @@ const connectTimeoutMs = 20_000;
 const maxStrikes = 2;
 const probeAfterMs = 1000;
 
-/** The numbers of probes and pings. Those of requests begin at 1. */
-const [probeNumber, pingNumber] = [0, -1];
+// The numbers of probes and pings. Those of requests begin at 1.
+const probeNumber = 0;
+const pingNumber = -1;
 const probe = { kind: 'request', method: 'CONNECT', path: '', host: '', bytes: 0 } as const;
 
 /** Sends something on an open connection: straight to the program, with the addresses that this sees. */

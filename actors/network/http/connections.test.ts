@@ -176,7 +176,8 @@ describe('lost packets', () => {
   ])('of $lost % delay requests as on Linux', ({ lost, measured }) => {
     const world = new ServedWorld();
     world.serve(world.startPods(1, { cpuMsPerRequest: 7 }));
-    const [pod, network] = ['c.node.n1.pod.pod-0.pause', 'c.node.n1.network'];
+    const pod = 'c.node.n1.pod.pod-0.pause';
+    const network = 'c.node.n1.network';
     for (const end of [
       { from: network, to: pod },
       { from: pod, to: network },

@@ -73,7 +73,7 @@ function splitBytes(text: string, count: number): [string, string] | undefined {
 }
 
 function readChunks(text: string): [string, string] | 'invalid' | undefined {
-  for (let [content, rest] = ['', text]; ; ) {
+  for (let content = '', rest = text; ; ) {
     const [line, size = ''] = /^(?:\r?\n)?([^\r\n]+)\r?\n/.exec(rest) ?? [];
     if (line === undefined) return undefined;
     const count = Number.parseInt(size, 16);
@@ -81,7 +81,8 @@ function readChunks(text: string): [string, string] | 'invalid' | undefined {
     const chunk = splitBytes(rest.slice(line.length), count);
     if (chunk === undefined) return undefined;
     if (count === 0) return [content, chunk[1]];
-    [content, rest] = [content + chunk[0], chunk[1]];
+    content = content + chunk[0];
+    rest = chunk[1];
   }
 }
 

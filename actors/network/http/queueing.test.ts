@@ -37,7 +37,8 @@ test.each([
     world.engine.runFor(330_000);
     const { seconds } = world.report('visitors');
     const last = seconds.slice(-60);
-    const [ok, failed] = [last.reduce((sum, one) => sum + one.ok, 0), last.reduce((sum, one) => sum + one.failed, 0)];
+    const ok = last.reduce((sum, one) => sum + one.ok, 0);
+    const failed = last.reduce((sum, one) => sum + one.failed, 0);
     if (recovers) expect(ok / (ok + failed)).toBeGreaterThan(0.9);
     else expect(ok).toBe(0);
   },

@@ -10,8 +10,10 @@ import type { CgroupsList, CgroupsListed } from '../../../protocol/messages/cont
 import type { Container, Pod } from '../../../protocol/objects.ts';
 import type { KubeletSelf } from './state.ts';
 
-/** The cores that the kubelet, the runtime and the system use by themselves, and for each pod. */
-const [systemLoad, loadPerPod] = [0.02, 0.001];
+/** The cores that the kubelet, the runtime and the system use by themselves. */
+const systemLoad = 0.02;
+/** The cores that they use for each pod. */
+const loadPerPod = 0.001;
 
 /** Sets the groups of all pods. */
 export function setNodeGroups(self: KubeletSelf): void {

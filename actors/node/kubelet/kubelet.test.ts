@@ -49,7 +49,8 @@ describe('the kubelet', () => {
 
   test('refuses pods that do not fit, with an event and Kubernetes’s messages', () => {
     const kubeletTest = running();
-    const [first, second] = [sizedPod('first', { cpu: '3' }), sizedPod('second', { cpu: '2' })];
+    const first = sizedPod('first', { cpu: '3' });
+    const second = sizedPod('second', { cpu: '2' });
     kubeletTest.add(first, second);
     const message = "Node didn't have enough resource: cpu, requested: 2000, used: 3000, capacity: 4000";
     expect(kubeletTest.workers.get('second')?.rejection).toEqual({ reason: 'OutOfcpu', message });
@@ -58,7 +59,8 @@ describe('the kubelet', () => {
 
   test('limits events to 25 in a row for each pod, all its containers included', () => {
     const kubeletTest = running();
-    const [noisy, quiet] = [podOf('noisy'), podOf('quiet')];
+    const noisy = podOf('noisy');
+    const quiet = podOf('quiet');
     kubeletTest.add(noisy, quiet);
     const occurs = (pod: typeof noisy, container: string, reason: string) => {
       const regarding = referenceTo(pod, `spec.containers{${container}}`);
@@ -127,7 +129,8 @@ describe('the kubelet', () => {
 
   test('preempts pods for a critical pod', () => {
     const kubeletTest = running();
-    const [small, large] = [sizedPod('small', { cpu: '1' }), sizedPod('large', { cpu: '3' })];
+    const small = sizedPod('small', { cpu: '1' });
+    const large = sizedPod('large', { cpu: '3' });
     kubeletTest.add(small, large);
     kubeletTest.add(sizedPod('critical', { cpu: '2' }, { priority: 2_000_000_000 }));
     expect(kubeletTest.workerMessages).toMatchObject([
@@ -265,7 +268,8 @@ describe('the connection to the runtime', () => {
   test('fails the pull under way when it breaks, and the next pull starts', () => {
     // The pull used to be repeated only after a minute, and all other pulls waited for it.
     const kubeletTest = running();
-    const [first, second] = [podOf('first'), podOf('second')];
+    const first = podOf('first');
+    const second = podOf('second');
     kubeletTest.add(first, second);
     kubeletTest.requestImage(first, 'a:1');
     kubeletTest.requestImage(second, 'b:1');

@@ -34,7 +34,8 @@ function findRefusal(
 ): Pick<PendingResize, 'reason' | 'message'> | undefined {
   const needs = podResourceUseOf(pod);
   for (const name of ['memory', 'cpu']) {
-    const [requested = 0, capacity = 0] = [needs.requests[name], facts.allocatable[name]];
+    const requested = needs.requests[name] ?? 0;
+    const capacity = facts.allocatable[name] ?? 0;
     if (requested <= capacity) continue;
     const amounts = `${name}, requested: ${requested}, capacity: ${capacity}`;
     return { reason: 'Infeasible', message: `Node didn't have enough capacity: ${amounts}` };

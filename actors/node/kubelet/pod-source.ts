@@ -37,7 +37,8 @@ function handlePodDeletion(self: KubeletSelf, pod: Pod): void {
 }
 
 function byCreation(a: ObjectDelta, b: ObjectDelta): number {
-  const [left, right] = [a.object.metadata.creationTimestamp ?? '', b.object.metadata.creationTimestamp ?? ''];
+  const left = a.object.metadata.creationTimestamp ?? '';
+  const right = b.object.metadata.creationTimestamp ?? '';
   if (left !== right) return left < right ? -1 : 1;
   return objectKey(a.object) < objectKey(b.object) ? -1 : 1;
 }

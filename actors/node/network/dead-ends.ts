@@ -32,7 +32,8 @@ export function takeIcmpToken(self: NetworkSelf, { src: { ip } }: Packet): boole
   const { nodeIP, config } = self.state.input;
   if (ip === nodeIP || isLoopback(ip)) return true;
   const { peers } = deadEndsOf(self);
-  const [now, costMs] = [self.monotonic(), config['icmp-ratelimit']];
+  const now = self.monotonic();
+  const costMs = config['icmp-ratelimit'];
   const fullAtMs = Math.max(now, peers.get(ip) ?? now) + costMs;
   if (fullAtMs - now > errorBurst * costMs + toleranceMs) return false;
   peers.delete(ip);
@@ -73,7 +74,8 @@ export function noteGone(self: NetworkSelf, ip: string): void {
  */
 export function sendToNobody(self: NetworkSelf, packet: Packet): void {
   const ends = deadEndsOf(self);
-  const [now, { ip }] = [self.monotonic(), packet.dst];
+  const now = self.monotonic();
+  const { ip } = packet.dst;
   const entry = ends.gone.get(ip);
   if (entry !== undefined) {
     // The entry was at some point of its reachable time, which the kernel draws. It is probed only when it is used.

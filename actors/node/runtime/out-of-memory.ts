@@ -61,7 +61,10 @@ export function killForMemory(self: RuntimeSelf): void {
     const { oomScoreAdj = 0 } = containers.get(id)?.record.config ?? {};
     const score = bytesAt(growth, now) + (oomScoreAdj * memory.podsBytes) / 1000;
     // Of several with the same score, the youngest is killed.
-    if (score >= highest) [victim, highest] = [id, score];
+    if (score >= highest) {
+      victim = id;
+      highest = score;
+    }
   }
   const container = victim === undefined ? undefined : containers.get(victim);
   if (container === undefined) return;

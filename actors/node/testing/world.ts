@@ -91,7 +91,8 @@ export class TestNodes<E extends TestEngine = TestEngine> {
     this.engine.spawn('c.registry', 'registry', { images, config: defaultsOf(registryFlags) });
     for (let i = 1; i <= nodes; i++) {
       const machine = { machine: `n${i}` };
-      const [node, nodeIP] = [`n${i}`, `192.168.0.${i}`];
+      const node = `n${i}`;
+      const nodeIP = `192.168.0.${i}`;
       const config = { ...defaultsOf(runtimeFlags), ...options.runtime };
       const networkInput = { node, nodeIP, apiserver, dns, config: defaultsOf(networkFlags) };
       this.engine.spawn(`c.node.n${i}.network`, 'network', networkInput, machine);

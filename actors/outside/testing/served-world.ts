@@ -66,7 +66,8 @@ export class ServedWorld extends TestNodes<Engine> {
 
 /** Returns the mean of latencies, each taken as the middle of its bucket. */
 function meanOf(latency: Readonly<Record<number, number>>): number {
-  let [sum, count] = [0, 0];
+  let sum = 0;
+  let count = 0;
   for (const [bucket, number] of Object.entries(latency)) {
     sum += number * 0.1 * 1.1 ** (Number(bucket) - 0.5);
     count += number;

@@ -38,11 +38,9 @@ interface Found {
 const linksMax = 40;
 const accessBits = { r: 4, w: 2, x: 1 } as const;
 export const missing = 'No such file or directory';
-const [denied, notPermitted, readOnly] = [
-  'Permission denied',
-  'Operation not permitted',
-  'Read-only file system',
-] as const;
+const denied = 'Permission denied';
+const notPermitted = 'Operation not permitted';
+const readOnly = 'Read-only file system';
 /** The directories in which an image of an operating system has more than is simulated. */
 const systemDirectory = /^\/(s?bin|boot|dev|etc|home|lib|lib64|media|mnt|opt|proc|run|srv|sys|usr|var)(\/|$)/;
 
@@ -159,7 +157,8 @@ export class FileSystem {
 
   /** Moves anything within its mount. */
   rename(from: string, to: string): FileError | undefined {
-    const [source, target] = [this.find(from, true), this.#walk(to, true)];
+    const source = this.find(from, true);
+    const target = this.#walk(to, true);
     if (source.inode !== undefined && source.path === target.path) return undefined;
     if (target.path.startsWith(`${source.path}/`)) return 'Invalid argument';
     const error =
@@ -218,11 +217,16 @@ export class FileSystem {
         const whole = [next, ...names].join('/');
         return { path: whole, error: missing, parent: { path: at, inode, names: [name, ...names] } };
       }
-      if (found.target === undefined || (isLink && names.length === 0)) [at, inode] = [next, found];
-      else if (++links > linksMax) return { path: next, error: 'Too many levels of symbolic links' };
+      if (found.target === undefined || (isLink && names.length === 0)) {
+        at = next;
+        inode = found;
+      } else if (++links > linksMax) return { path: next, error: 'Too many levels of symbolic links' };
       else {
         names.unshift(...found.target.split('/'));
-        if (found.target.startsWith('/')) [at, inode] = ['/', inodeAt(this.store, '/') as Inode];
+        if (found.target.startsWith('/')) {
+          at = '/';
+          inode = inodeAt(this.store, '/') as Inode;
+        }
       }
     }
     return { path: at, inode };

@@ -41,7 +41,8 @@ export interface Inode extends Omit<FileStatus, 'type'> {
   readonly key?: string;
 }
 
-export const [setgidBit, stickyBit] = [0o2000, 0o1000];
+export const setgidBit = 0o2000;
+export const stickyBit = 0o1000;
 /** The attributes of a directory of the image that has been removed. */
 export const removed = '-';
 

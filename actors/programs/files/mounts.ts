@@ -33,7 +33,8 @@ export const mountPointsOf = memoizeByObject((config: ContainerConfig): readonly
   add('/etc/resolv.conf', 'ext4', isRootReadOnly);
   if (config.files?.[`${tokenFolder}/token`] !== undefined) add(tokenFolder, 'tmpfs', true, { kind: 'secret' });
   for (const path of Object.keys({ ...volumes, ...mounts })) {
-    const [volume, mount = {}] = [volumes[path], mounts[path]];
+    const volume = volumes[path];
+    const mount = mounts[path] ?? {};
     const sizeBytes = ownField(config.storage?.memoryVolumes, volume ?? '');
     const type = mount.kind === 'secret' || sizeBytes !== undefined ? 'tmpfs' : 'ext4';
     const more = { ...mount, ...(volume !== undefined && { volume }), ...(sizeBytes !== undefined && { sizeBytes }) };

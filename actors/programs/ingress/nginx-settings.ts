@@ -135,7 +135,8 @@ export function mergeCanaries(routes: readonly ProxyRoute[]): readonly ProxyRout
     const found = canaries.find(
       ({ host, path, type }) => host === route.host && path === route.path && type === route.type,
     );
-    const [main, other] = [route.backends[0], found?.backends[0]];
+    const main = route.backends[0];
+    const other = found?.backends[0];
     if (found?.canary === undefined || main === undefined || other === undefined) return route;
     const split = (share: number): ProxyRoute => ({
       ...route,

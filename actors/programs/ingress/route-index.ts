@@ -152,7 +152,8 @@ export function takeStale(ingress: IngressState, addresses: string): (resource: 
 
 /** Ingresses come before other routes, and the oldest first: it wins where two have the same path. */
 function byPrecedence(a: RouteSource, b: RouteSource): number {
-  const [isRoute, isOtherRoute] = [allRouteResources.includes(a.resource), allRouteResources.includes(b.resource)];
+  const isRoute = allRouteResources.includes(a.resource);
+  const isOtherRoute = allRouteResources.includes(b.resource);
   if (isRoute !== isOtherRoute) return isRoute ? 1 : -1;
   if (a.createdAt !== b.createdAt) return a.createdAt < b.createdAt ? -1 : 1;
   // The Gateway API decides between equally old routes by name.

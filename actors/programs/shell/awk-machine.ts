@@ -266,7 +266,8 @@ export class AwkMachine {
       return isMatch(this.#run, this.#pattern(this.#source(right)), this.#text(left)) === (operator === '~') ? 1 : 0;
     }
     if (!/^[<>=!]/.test(operator)) return calculate(operator, this.#number(left), this.#number(right));
-    const [a, b] = [this.#value(left), this.#value(right)];
+    const a = this.#value(left);
+    const b = this.#value(right);
     // A field that looks like a number is compared as one, but not with a text of the program.
     const areNumbers = left.kind !== 'text' && right.kind !== 'text' && isNumeric(a) && isNumeric(b);
     return compare(operator, areNumbers ? Number(a) : String(a), areNumbers ? Number(b) : String(b)) ? 1 : 0;

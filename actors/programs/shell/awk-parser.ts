@@ -152,10 +152,12 @@ class AwkParser {
     const test = this.#expression();
     this.#expect(')');
     const then = this.#statementAfterLine();
-    const [at, token] = [this.#at, this.#token];
+    const at = this.#at;
+    const token = this.#token;
     this.#skipEnds();
     if (this.#skip('else')) return { kind: 'if', test, then, otherwise: this.#statementAfterLine() };
-    [this.#at, this.#token] = [at, token];
+    this.#at = at;
+    this.#token = token;
     return { kind: 'if', test, then };
   }
 
@@ -177,12 +179,14 @@ class AwkParser {
 
   /** Parses the arguments of `print`. A `>` in them would be a redirection. */
   #printed(): AwkExpression[] {
-    const [at, token] = [this.#at, this.#token];
+    const at = this.#at;
+    const token = this.#token;
     if (this.#skip('(')) {
       const listed = [this.#expression()];
       while (this.#skip(',')) listed.push(this.#expression());
       if (this.#skip(')') && this.#isAtEnd()) return listed;
-      [this.#at, this.#token] = [at, token];
+      this.#at = at;
+      this.#token = token;
     }
     const args: AwkExpression[] = [];
     while (!this.#isAtEnd()) {

@@ -149,7 +149,8 @@ const host: ShellProgram = (run, args) => {
 
 /** Joins fields as `dig` does: with tabs up to the column of each, or a space if it is past that. */
 function alignFields(fields: readonly (string | number)[], columns: readonly number[]): string {
-  let [line, at] = ['', 0];
+  let line = '';
+  let at = 0;
   for (const [i, field] of fields.entries()) {
     const column = i === 0 ? 0 : Math.max(columns[i - 1] ?? 0, at + 1);
     const tabs = (column >> 3) - (at >> 3);
@@ -164,7 +165,9 @@ const digParts = ['cmd', 'comments', 'question', 'answer', 'authority', 'additio
 /** Parses the arguments of `dig`. Its `+` options are the set of those that are on. */
 function readDigArguments(run: CommandRun, args: readonly string[]) {
   const options = new Set(digParts);
-  let [name, type, given]: (string | undefined)[] = [];
+  let name: string | undefined;
+  let type: string | undefined;
+  let given: string | undefined;
   for (const [i, arg] of args.entries()) {
     const [, no, option] = /^\+(no)?(.*)$/s.exec(arg) ?? [];
     if (option !== undefined) {
@@ -173,8 +176,10 @@ function readDigArguments(run: CommandRun, args: readonly string[]) {
       if (![...digParts, 'all', 'short', 'search', 'tcp', 'vc'].includes(option))
         noteNotRun(run, `dig ${arg}`, 'succeeds');
     } else if (arg.startsWith('@')) given = arg.slice(1);
-    else if (args[i - 1] === '-x') [name, type] = [reverseName(arg), type ?? 'PTR'];
-    else if (args[i - 1] === '-t' || recordType.test(arg)) type = arg.toUpperCase();
+    else if (args[i - 1] === '-x') {
+      name = reverseName(arg);
+      type = type ?? 'PTR';
+    } else if (args[i - 1] === '-t' || recordType.test(arg)) type = arg.toUpperCase();
     else if (arg.startsWith('-') || /^-[bcp]$/.test(args[i - 1] ?? '') || /^in$/i.test(arg)) continue;
     else if (name === undefined) name = arg;
     else noteNotRun(run, 'dig with several names', 'succeeds');

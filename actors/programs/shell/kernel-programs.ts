@@ -56,7 +56,8 @@ const free: ShellProgram = (run, args) => {
 
 const uptime: ShellProgram = (run) => {
   const minutes = Math.floor(Number.parseFloat(readValue(run, '/proc/uptime')) / 60);
-  const [days, hours] = [Math.floor(minutes / 1440), Math.floor(minutes / 60) % 24];
+  const days = Math.floor(minutes / 1440);
+  const hours = Math.floor(minutes / 60) % 24;
   const rest = hours === 0 ? `${minutes % 60} min` : `${`${hours}`.padStart(2)}:${`${minutes % 60}`.padStart(2, '0')}`;
   const up = days === 0 ? rest : `${days} day${days > 1 ? 's' : ''}, ${rest}`;
   const loads = readValue(run, '/proc/loadavg').split(' ', 3).join(', ');
@@ -69,7 +70,8 @@ const sysctl: ShellProgram = (run, args) => {
   const all = paths.flatMap((path) => (path.startsWith('/proc/sys/') ? path.slice('/proc/sys/'.length) : []));
   for (const operand of [...all.sort(), ...operands(args)]) {
     const [key = '', given] = operand.split('=', 2);
-    const [name, path] = [dottedSysctl(key), sysctlPath(key)];
+    const name = dottedSysctl(key);
+    const path = sysctlPath(key);
     const value = given ?? readFile(run, path)?.slice(0, -1);
     if (value === undefined) {
       noteMissingFile(run, path);
@@ -121,7 +123,8 @@ const ip: ShellProgram = (run, args) => {
     if (rest.length === 0) writeOutput(run, `${own.replace(/\d{1,3}$/, '0')}/24 dev eth0 scope link  src ${own} \n`);
   } else if (is(object, 'route') && is(verb, 'get')) writeOutput(run, `${rest[0]} ${gateway}  src ${own} \n`);
   else if ((is(object, 'address') || is(object, 'link')) && isShown && rest.length <= (rest[0] === 'dev' ? 2 : 1)) {
-    const [device, isOneLine] = [rest.at(-1), args.includes('-o')];
+    const device = rest.at(-1);
+    const isOneLine = args.includes('-o');
     const texts = interfacesOf(own).flatMap(({ name, head, link, inet }, i) => {
       const address = [`    ${inet}`, '       valid_lft forever preferred_lft forever'];
       let lines = [head, `    ${link}`];

@@ -46,7 +46,8 @@ const ls: ShellProgram = (run, args) => {
     });
     writeLines(run, run.environment.hasTty && !has('1ln') && lines.length > 0 ? [lines.join('  ')] : lines);
   };
-  const [files, directories]: [(readonly [string, Inode])[], string[]] = [[], []];
+  const files: (readonly [string, Inode])[] = [];
+  const directories: string[] = [];
   for (const path of paths.length === 0 ? ['.'] : paths) {
     const isLink = isLong && !has('L') && !path.endsWith('/');
     const inode = statFile(run, path, isLink) ?? statFile(run, path, true);
@@ -89,7 +90,8 @@ const stat: ShellProgram = (run, args) => {
       continue;
     }
     const { type } = run.environment.files.mountOf(resolvePath(run, path));
-    const [seconds, date] = [Math.floor(inode.modifiedMs / 1000), formatDate('%Y-%m-%d %H:%M:%S', inode.modifiedMs)];
+    const seconds = Math.floor(inode.modifiedMs / 1000);
+    const date = formatDate('%Y-%m-%d %H:%M:%S', inode.modifiedMs);
     const fields: Record<string, string | number> = has('f')
       ? { n: path, T: { ext4: 'ext2/ext3', overlay: 'overlayfs', cgroup2: 'cgroup2fs' }[type] ?? type }
       : {
@@ -138,21 +140,27 @@ function passes(run: CommandRun, test: string, value: string, path: string, inod
   if (test === '-type') return value === (inode.type === 'device' ? 'c' : inode.type.charAt(0));
   if (test !== '-mmin' && test !== '-mtime') return undefined;
   const age = (run.environment.dateMs - inode.modifiedMs) / (test === '-mmin' ? 60_000 : 86_400_000);
-  const [whole, bound] = [Math.floor(age), Math.abs(Number(value))];
+  const whole = Math.floor(age);
+  const bound = Math.abs(Number(value));
   return value.startsWith('+') ? whole > bound : value.startsWith('-') ? whole < bound : whole === bound;
 }
 
 /** Evaluates the tests of `find` up to their end or a closing parenthesis, and takes them out of the list. */
 function evaluate(run: CommandRun, tests: string[], path: string, inode: Inode): boolean {
-  let [isAny, isAll, isNegated] = [false, true, false];
+  let isAny = false;
+  let isAll = true;
+  let isNegated = false;
   for (let test = tests.shift(); test !== undefined && test !== ')'; test = tests.shift()) {
-    if (/^-or?$/.test(test)) [isAny, isAll] = [isAny || isAll, true];
-    else if (/^(!|-not)$/.test(test)) isNegated = true;
+    if (/^-or?$/.test(test)) {
+      isAny = isAny || isAll;
+      isAll = true;
+    } else if (/^(!|-not)$/.test(test)) isNegated = true;
     else {
       const value = test === '(' || /^(-[a-z]|\))/.test(tests[0] ?? '') ? '' : (tests.shift() ?? '');
       const result = test === '(' ? evaluate(run, tests, path, inode) : passes(run, test, value, path, inode);
       if (result === undefined) noteNotRun(run, `find ${test}`, 'succeeds');
-      [isAll, isNegated] = [isAll && result !== isNegated, false];
+      isAll = isAll && result !== isNegated;
+      isNegated = false;
     }
   }
   return isAny || isAll;

@@ -116,7 +116,8 @@ function secondsOf(text: string | undefined, otherwiseMs = never): number {
 
 function start(run: CommandRun, { process, session }: SessionSockets, options: Options): Memo {
   const { flags, values, host, isBusyBox } = options;
-  const [port, protocol] = [Number(options.port), flags.includes('u') ? 'udp' : 'tcp'] as const;
+  const port = Number(options.port);
+  const protocol = flags.includes('u') ? 'udp' : 'tcp';
   const note = { session, pid: run.proc.pid };
   run.call.socketEvents = [];
   const memo: Memo = { links: [], isWaiting: true, untilMs: never };

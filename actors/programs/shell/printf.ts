@@ -14,7 +14,8 @@ export function valueCount(format: string): number {
 
 /** Formats values by a format. Missing values are empty. @throws ScriptLimitError */
 export function formatText(format: string, values: readonly string[]): string {
-  let [next, bytes] = [0, 0];
+  let next = 0;
+  let bytes = 0;
   return format.replace(placeholder, (all, flags, width, precision, kind) => {
     if (all === '%%') return '%';
     const text = formatValue(values[next++] ?? '', kind, precision === undefined ? undefined : Number(precision));

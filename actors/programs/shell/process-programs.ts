@@ -178,13 +178,17 @@ const batchBytes = 120_000;
 
 /** Runs a command with the words of the input as its last arguments, or one by one in place of a text (`-I {}`). */
 const xargs: ShellProgram = (run, args) => {
-  let [size, place, at] = [Number.POSITIVE_INFINITY, '', 0];
+  let size = Number.POSITIVE_INFINITY;
+  let place = '';
+  let at = 0;
   for (; args[at]?.startsWith('-') === true; at++) {
     const [, flag = '', value = ''] = /^-([nLIP])(.*)$/.exec(args[at] ?? '') ?? [];
     if (flag === '') continue;
     const given = value || (args[++at] ?? '');
-    if (flag === 'I') [place, size] = [given, 1];
-    else if (flag !== 'P') size = Math.max(1, Number(given) || 1);
+    if (flag === 'I') {
+      place = given;
+      size = 1;
+    } else if (flag !== 'P') size = Math.max(1, Number(given) || 1);
   }
   const options = args.slice(0, at);
   const memo = memoOf(run, () => {

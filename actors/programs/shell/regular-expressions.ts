@@ -58,7 +58,9 @@ export function replaceMatches(
   countMax = Number.POSITIVE_INFINITY,
 ): string {
   if (!isMatch(turn, pattern, text)) return text;
-  let [result, done, lastEnd] = ['', 0, -1];
+  let result = '';
+  let done = 0;
+  let lastEnd = -1;
   for (let from = 0, count = 0; from <= text.length && count < countMax; ) {
     const found = pattern.expression.findGroups(text, from);
     if (found === undefined) break;
@@ -69,7 +71,8 @@ export function replaceMatches(
     if (end === lastEnd) continue;
     result += text.slice(done, found.index) + replace(found.groups);
     checkSize(result.length);
-    [done, lastEnd] = [end, end];
+    done = end;
+    lastEnd = end;
     count++;
   }
   return result + text.slice(done);

@@ -41,7 +41,8 @@ describe('the work of a script', () => {
   const count = (rounds: number) => `i=0; while [ $i -lt ${rounds} ]; do i=$((i+1)); done`;
 
   test('takes the CPU time of a real shell, and grows no faster than the script runs', () => {
-    const [short, long] = [sh(count(2000)), sh(count(20_000))];
+    const short = sh(count(2000));
+    const long = sh(count(20_000));
     // BusyBox takes 3 µs for a round.
     expect(long.cpuMs / 20_000).toBeGreaterThan(0.002);
     expect(long.cpuMs / 20_000).toBeLessThan(0.005);

@@ -103,7 +103,8 @@ function edit({ run, memo }: SedContext, lines: string[], commands: readonly Sed
     spend(run, commands.length / 10);
     memo.number++;
     let line = original;
-    let [isDeleted, isOver] = [false, false];
+    let isDeleted = false;
+    let isOver = false;
     for (const { applies, name, replace, prints } of commands) {
       if (!applies(line, memo.number, !run.isUnfinished && i === lines.length - 1)) continue;
       const before = line;
@@ -150,7 +151,8 @@ const commandStart = /^(?:(\d+|\$|\/(?:\\.|[^\\/])*\/)(?:,(\d+|\$|\/(?:\\.|[^\\/
 
 function lineFilter(from: string | undefined, to: string | undefined, context: SedContext, index: number): LineFilter {
   if (from === undefined) return () => true;
-  const [first, last] = [addressFilter(from, context), to === undefined ? undefined : addressFilter(to, context)];
+  const first = addressFilter(from, context);
+  const last = to === undefined ? undefined : addressFilter(to, context);
   if (last === undefined) return first;
   const { ranges } = context.memo;
   return (...line) => {

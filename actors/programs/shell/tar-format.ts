@@ -63,7 +63,8 @@ export function readTar(bytes: Uint8Array): TarFile[] | undefined {
   for (let at = 0; at + block <= bytes.length; ) {
     const text = (from: number, length: number) =>
       textBefore(decodeBytes(bytes.subarray(at + from, at + from + length)), '\0');
-    const [own, folder] = [text(0, 100), text(345, 155)];
+    const own = text(0, 100);
+    const folder = text(345, 155);
     if (own === '') break;
     if (text(257, 5) !== 'ustar') return undefined;
     const size = Math.max(0, Number.parseInt(text(124, 12), 8) || 0);

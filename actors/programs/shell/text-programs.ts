@@ -30,11 +30,15 @@ const cat: ShellProgram = (run, args) => {
 /** Parses a count of lines (`-n 5`, `-n5`, `-5`) or of bytes (`-c 1k`), by default 10 lines, and the paths. */
 function parseCount(args: readonly string[]): { count: number; isBytes: boolean; isFrom: boolean; paths: string[] } {
   const rest: string[] = [];
-  let [text, isBytes] = ['10', false];
+  let text = '10';
+  let isBytes = false;
   for (let i = 0; i < args.length; i++) {
     const [, letter, joined] = /^-(?=[nc\d])([nc]?)(.*)$/.exec(args[i] ?? '') ?? [];
     if (joined === undefined) rest.push(args[i] ?? '');
-    else [text, isBytes] = [joined || (args[++i] ?? ''), letter === 'c'];
+    else {
+      text = joined || (args[++i] ?? '');
+      isBytes = letter === 'c';
+    }
   }
   return { count: parseSize(text.replace(/^\+/, '')), isBytes, isFrom: text.startsWith('+'), paths: operands(rest) };
 }
@@ -214,11 +218,14 @@ const cut: ShellProgram = (run, args) => {
     const arg = args[at];
     return arg === undefined ? undefined : arg.length > 2 ? arg.slice(2) : args[at + 1];
   };
-  const [delimiter, fields, columns] = [flag('d') ?? '\t', flag('f'), flag('c')];
+  const delimiter = flag('d') ?? '\t';
+  const fields = flag('f');
+  const columns = flag('c');
   const list = fields ?? columns ?? '1';
   if (list.includes(',')) noteNotRun(run, `cut with the list ${list}`, 'succeeds');
   const [from = '', to = from] = list.split('-');
-  const [first, last] = [Number(from) || 1, Number(to) || Number.POSITIVE_INFINITY];
+  const first = Number(from) || 1;
+  const last = Number(to) || Number.POSITIVE_INFINITY;
   const cutLine = (line: string) => {
     spend(run, 0.25 + line.length / 30);
     const parts = fields === undefined ? [...line] : line.split(delimiter);

@@ -6,8 +6,10 @@
 import { defineProgram } from 'troupe/actors';
 import { countingClient, hasBug, load, partsOf, save, urlOf } from './shared.ts';
 
-/** How many parts a snapshot has, and how many changes the leader's log keeps. */
-const [partCount, logLength] = [4, 4];
+/** How many parts a snapshot has. */
+const partCount = 4;
+/** How many changes the leader's log keeps. */
+const logLength = 4;
 
 /** Its version counts the half seconds of a clock that all pods share, so it needs no file. */
 export const leader = defineProgram<{ snapshot: number }>({

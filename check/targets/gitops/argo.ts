@@ -30,11 +30,9 @@ const namespaceOf = ({ spec }: Pointer) => textOf(fieldsOf(spec.destination).nam
 
 function readSource(pointer: Pointer, written: JsonObject): TargetSource | undefined {
   const { overlays, charts } = pointer.repository;
-  const [path, address, revision] = [
-    textOf(written.path) || '.',
-    textOf(written.repoURL),
-    `${written.targetRevision ?? ''}`,
-  ];
+  const path = textOf(written.path) || '.';
+  const address = textOf(written.repoURL);
+  const revision = `${written.targetRevision ?? ''}`;
   pointer.labels.push(path, ...textsOf(fieldsOf(written.helm).valueFiles));
   if (written.chart) {
     // To Argo CD, an address without a scheme is that of an OCI registry.

@@ -83,10 +83,8 @@ test.each<[string, RepositoryTexts, unknown[]]>([
 });
 
 const list = (...elements: object[]) => ({ list: { elements } });
-const [eu, us] = [
-  { name: 'eu', pods: '1' },
-  { name: 'us', pods: '2' },
-];
+const eu = { name: 'eu', pods: '1' };
+const us = { name: 'us', pods: '2' };
 const folders = { git: { repoURL, directories: [{ path: 'sites/*' }, { path: 'sites/old', exclude: true }] } };
 
 test.each<[string, object, string, unknown[]]>([

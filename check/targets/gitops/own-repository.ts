@@ -37,7 +37,8 @@ export class OwnRepository {
   }
 
   ownershipOf(address: string): Ownership {
-    const [name, remotes] = [repositoryOf(address), this.#checkout.remotes.map(repositoryOf)];
+    const name = repositoryOf(address);
+    const remotes = this.#checkout.remotes.map(repositoryOf);
     if (remotes.includes(name)) return 'own';
     this.#uses ??= this.#countUses();
     const own = this.#uses.get(name) ?? 0;

@@ -97,7 +97,8 @@ export class Pointer {
   /** Returns whether the files of a repository can be read from this checkout, and reports any doubt. */
   isHere(written: string, revision: string): boolean {
     const { own } = this.repository;
-    const [address, ownership] = [withoutPassword(written), own.ownershipOf(written)];
+    const address = withoutPassword(written);
+    const ownership = own.ownershipOf(written);
     this.origins.push(address);
     if (ownership === 'other') return false;
     if (ownership === 'assumed') this.assumptions.push(`This checkout has no remote, and is taken for ${address}.`);

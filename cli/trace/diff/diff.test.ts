@@ -48,7 +48,8 @@ describe('troupe diff', () => {
   });
 
   test('exits with 2, not 1, when the traces cannot be compared', async () => {
-    const [inputs, text] = [join(folder, 'inputs'), join(folder, 'text')];
+    const inputs = join(folder, 'inputs');
+    const text = join(folder, 'text');
     recordShortStory(inputs, { level: 'inputs' });
     writeFileSync(text, 'not a trace');
     expect(await runTroupe(['diff', a])).toBe(2);

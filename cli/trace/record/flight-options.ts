@@ -25,7 +25,8 @@ export function parseFlightLimits(
     readonly [Name in keyof typeof flightArgs]?: string | undefined;
   },
 ): FlightLimits | undefined {
-  const [time, size] = [args['flight-recorder'], args['flight-recorder-size']];
+  const time = args['flight-recorder'];
+  const size = args['flight-recorder-size'];
   if (time === undefined && size === undefined) return undefined;
   const bytesMax = parseSizeOption('flight-recorder-size', size ?? '256MB');
   if (bytesMax < bytesMin)

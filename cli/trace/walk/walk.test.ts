@@ -44,11 +44,9 @@ describe('troupe walk until', () => {
 
   test('stops at a time, which can be relative to the present position', async () => {
     expect(lastTime(await walk('until 2s'))).toMatch(/^1\.\d+s$/);
-    const [back, there, away] = [
-      await walk('until 9s', 'until -5s', 'until +5s'),
-      await walk('until 9s'),
-      await walk('until 4s'),
-    ];
+    const back = await walk('until 9s', 'until -5s', 'until +5s');
+    const there = await walk('until 9s');
+    const away = await walk('until 4s');
     expect(lastTime(back)).toBe(lastTime(there));
     expect(lastTime(away)).not.toBe(lastTime(there));
   });

@@ -101,7 +101,8 @@ export function parseChangeAt({ fault, set }: WhatIfOptions, run: RecordedRun, a
 /** Returns the loss of a message, at the time at which it was sent. @throws UsageError, InputError */
 function parseMessageLoss(id: string, { header, path }: RecordedRun, recorded: string): TimedChange {
   const words = `--drop-message ${id}`;
-  const [given, reader] = [new TraceReader(path), new TraceReader(recorded)];
+  const given = new TraceReader(path);
+  const reader = new TraceReader(recorded);
   try {
     if (recorded !== path && given.header?.level !== 'inputs') {
       const what = 'is an id from the run of another version, and may be another message in the run of this one';

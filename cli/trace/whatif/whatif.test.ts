@@ -14,7 +14,8 @@ import { captureOutput } from '../../testing/captured-output.ts';
 import { runTroupe } from '../../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-whatif-cli-'));
-const [story, other] = [join(folder, 'story'), join(folder, 'other')];
+const story = join(folder, 'story');
+const other = join(folder, 'other');
 const output = captureOutput();
 
 beforeAll(() => recordShortStory(story));
@@ -109,7 +110,8 @@ describe('troupe whatif', () => {
         reader.close();
         return { count: records.length, checkpoints: records.filter(({ what }) => what === 'run.marked') };
       };
-      const [shared, fromStart] = [await playedFrom('inputs'), await playedFrom('messages')];
+      const shared = await playedFrom('inputs');
+      const fromStart = await playedFrom('messages');
       expect(shared.checkpoints.length).toBeGreaterThan(1);
       expect(shared).toEqual(fromStart);
     },

@@ -29,7 +29,9 @@ export function renderChartsOf(
     return path;
   };
   const renderOne = (chart: JsonObject): ToolResult => {
-    const [name, repository, version] = [textOf(chart.name), textOf(chart.repo), `${chart.version ?? ''}`];
+    const name = textOf(chart.name);
+    const repository = textOf(chart.repo);
+    const version = `${chart.version ?? ''}`;
     const unknown = Object.keys(chart).find((field) => !knownFields.test(field));
     if (unknown !== undefined) return { error: `Troupe does not apply ${unknown} of the chart ${name}` };
     const home = textOf(fieldsOf(fields.helmGlobals).chartHome) || 'charts';

@@ -21,7 +21,9 @@ let answers: (number | ((response: ServerResponse) => void))[];
 let warnings: string[];
 
 beforeEach(async () => {
-  [taken, answers, warnings] = [[], [], []];
+  taken = [];
+  answers = [];
+  warnings = [];
   server = createServer((request, response) => {
     const parts: Buffer[] = [];
     request.on('data', (part: Buffer) => parts.push(part));

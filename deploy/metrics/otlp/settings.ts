@@ -52,7 +52,8 @@ const samplers: Readonly<Record<string, { followsParent: boolean; ratio: number 
 export function readOtlpSettings(env: Environment, warn: (line: string) => void): OtlpSettings | undefined {
   const reader = new EnvironmentReader(env, warn);
   if (reader.text('OTEL_SDK_DISABLED')?.toLowerCase() === 'true') return undefined;
-  const [metrics, traces] = [readEndpoint(reader, 'metrics'), readEndpoint(reader, 'traces')];
+  const metrics = readEndpoint(reader, 'metrics');
+  const traces = readEndpoint(reader, 'traces');
   if (metrics === undefined && traces === undefined) return undefined;
   const name = reader.text('OTEL_SERVICE_NAME');
   return {

@@ -88,7 +88,8 @@ export class MemoryStore implements BucketStore {
   }
 
   open(cluster: string, options: OpenOptions): Promise<ClusterBuckets> {
-    const [placement, leases] = [bucketName(cluster, 'placement'), bucketName(cluster, 'leases')];
+    const placement = bucketName(cluster, 'placement');
+    const leases = bucketName(cluster, 'leases');
     const open = async () => {
       const found = await this.#openStream(placement, options.isFounding, Number.POSITIVE_INFINITY);
       if (found === undefined) throw clusterNotFound(this.connection, cluster);

@@ -73,7 +73,8 @@ function testMessages(the: () => BusUnderTest): void {
 
   it('keep their order between two actors, 10,000 in each direction', async () => {
     const count = 10_000;
-    const [one, other] = [the().addExternalActor('m1', 'one'), the().addExternalActor('m2', 'other')];
+    const one = the().addExternalActor('m1', 'one');
+    const other = the().addExternalActor('m2', 'other');
     await the().settle();
     for (let i = 0; i < count; i += 100) {
       for (let j = i; j < i + 100; j++) {

@@ -13,7 +13,9 @@ export interface Issued {
 
 /** Creates an operator, an account and a user. */
 export function issueUser(): Issued {
-  const [operator, account, user] = [nkeys.createOperator(), nkeys.createAccount(), nkeys.createUser()];
+  const operator = nkeys.createOperator();
+  const account = nkeys.createAccount();
+  const user = nkeys.createUser();
   const operatorToken = sign(operator, operator, 'operator', {});
   const limits = { subs: -1, data: -1, payload: -1, imports: -1, exports: -1, wildcards: true, conn: -1, leaf: -1 };
   const accountToken = sign(operator, account, 'account', { limits });

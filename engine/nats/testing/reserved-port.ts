@@ -10,8 +10,9 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** Linux chooses ports from 32768 on, macOS and Windows from 49152 on. Node ports begin at 30000. */
-const [firstPort, lastPort] = [20_000, 29_999];
+// Linux chooses ports from 32768 on, macOS and Windows from 49152 on. Node ports begin at 30000.
+const firstPort = 20_000;
+const lastPort = 29_999;
 const loopback = '127.0.0.1';
 
 let nextPort = firstPort;

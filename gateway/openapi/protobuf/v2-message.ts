@@ -20,7 +20,8 @@ export const messagesV2 = readLayout(layoutV2);
 /** Encodes a document. Other requests are served in between. */
 export async function encodeV2(document: DocumentV2): Promise<Uint8Array> {
   const whole = messagesV2.lookupType('Document');
-  const [pathsType, definitionsType] = [messagesV2.lookupType('Paths'), messagesV2.lookupType('Definitions')];
+  const pathsType = messagesV2.lookupType('Paths');
+  const definitionsType = messagesV2.lookupType('Definitions');
   const { swagger, info } = document;
   const paths = await encodeTable(pathsType, 'path', document.paths, pathMessage);
   const definitions = await encodeTable(definitionsType, 'additional_properties', document.definitions, schemaMessage);

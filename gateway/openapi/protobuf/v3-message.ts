@@ -30,7 +30,8 @@ export async function encodeV3({ openapi, info, paths, components }: DocumentV3)
 }
 
 async function encodeComponents({ schemas, securitySchemes }: DocumentV3['components']): Promise<MessageParts> {
-  const [type, schemasType] = [messagesV3.lookupType('Components'), messagesV3.lookupType('SchemasOrReferences')];
+  const type = messagesV3.lookupType('Components');
+  const schemasType = messagesV3.lookupType('SchemasOrReferences');
   const security = {
     security_schemes: { additional_properties: namedPairs(securitySchemes, (one) => ({ security_scheme: one })) },
   };

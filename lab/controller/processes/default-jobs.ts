@@ -2,8 +2,9 @@
 
 import { availableParallelism } from 'node:os';
 
-/** Most runs wait for their controller, so there are always more of them than cores. */
-const [leastForEachCore, mostForEachCore] = [1.5, 4];
+// Most runs wait for their controller, so there are always more of them than cores.
+const leastForEachCore = 1.5;
+const mostForEachCore = 4;
 /** The process of a run and its controller have room in this. */
 const bytesForEachRun = 512 * 2 ** 20;
 

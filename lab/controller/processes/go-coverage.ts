@@ -92,10 +92,12 @@ export class GoCoverage {
   }
 
   async #readWithGo(folders: readonly string[]): Promise<Omit<ProgramCoverage, 'folder'>> {
-    const [workload, ofWorkload] = [this.folderOf('workload'), join(this.#folder, 'workload.txt')];
+    const workload = this.folderOf('workload');
+    const ofWorkload = join(this.#folder, 'workload.txt');
     if (!readdirSync(workload).some((name) => name.startsWith('covcounters.')))
       throw new Error('the program did not exit within 10 seconds of SIGTERM');
-    const [all, profile] = [folders.join(), join(this.#target, 'coverage.txt')];
+    const all = folders.join();
+    const profile = join(this.#target, 'coverage.txt');
     await covdata('merge', all, this.#target);
     await covdata('textfmt', all, profile);
     await covdata('textfmt', workload, ofWorkload);
@@ -113,7 +115,8 @@ async function covdata(command: string, folders: string, output?: string): Promi
 
 /** Counts the statements of a profile. Its lines are as `example.com/web/main.go:12.13,15.16 3 1`: statements, and runs. */
 export function countStatements(profile: string): Omit<StatementCounts, 'byWorkload'> {
-  let [all, covered] = [0, 0];
+  let all = 0;
+  let covered = 0;
   for (const line of profile.split('\n').slice(1)) {
     const [, statements = 0, runs = 0] = line.split(' ').map(Number);
     all += statements;

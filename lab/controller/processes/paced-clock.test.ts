@@ -9,7 +9,8 @@ test.each([
   ['a cluster that catches up', 2_000, 20, 20],
   ['a process that got no processor time', 10_000, 1_000, 60],
 ])('%s', (_, clusterMs, realMs, countedMs) => {
-  let [cluster, real] = [0, 0];
+  let cluster = 0;
+  let real = 0;
   const clock = new PacedClock({ now: () => cluster }, 10, { now: () => real });
   for (const looks of [1, 2, 3]) {
     cluster += clusterMs;

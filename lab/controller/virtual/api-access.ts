@@ -19,7 +19,8 @@ export interface ApiAccess {
 }
 
 /** Objects in kube-system are not compared. */
-const [namespace, name] = ['kube-system', 'controller-under-test'];
+const namespace = 'kube-system';
+const name = 'controller-under-test';
 const kubeconfigPath = '/etc/troupe/kubeconfig';
 const tokenSeconds = 365 * 86_400;
 
@@ -28,7 +29,8 @@ export function createAccess(ask: AskServer, objects: StoredObjects): ApiAccess 
   const token = createToken(ask);
   const host = objects.of<Service>('services').get('default/kubernetes')?.spec?.clusterIP ?? '';
   const authority = objects.of<ConfigMap>('configmaps').get('default/kube-root-ca.crt')?.data?.['ca.crt'] ?? '';
-  const [caPath, tokenFile] = [`${accountFolder}/ca.crt`, `${accountFolder}/token`];
+  const caPath = `${accountFolder}/ca.crt`;
+  const tokenFile = `${accountFolder}/token`;
   const kubeconfig = {
     apiVersion: 'v1',
     kind: 'Config',

@@ -57,7 +57,8 @@ export class ProgramLauncher extends ProgramLog implements Launcher {
   start(cluster: Cluster, replica: number): void {
     const { engine, spec } = cluster;
     const { node, access } = this;
-    const [pod, runtime] = [`controller-${replica}`, node.address];
+    const pod = `controller-${replica}`;
+    const runtime = node.address;
     const pause = childAddress(podAddress(cluster, replica), 'pause');
     const sandbox: PauseInput = { runtime, network: runtime, sandboxId: pod, ip, hostNetwork: false, setupMs: 0 };
     engine.spawn(pause, 'pause', sandbox, { machine: externalMachine });

@@ -25,8 +25,9 @@ interface LoggedLine {
   readonly text: string;
 }
 
-/** How much of the log a finding shows. */
-const [shownLines, shownLength] = [5, 200];
+// How much of the log a finding shows.
+const shownLines = 5;
+const shownLength = 200;
 
 /** The part of a launcher that reads the logs of containers. */
 export class ProgramLog {

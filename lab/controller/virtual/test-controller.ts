@@ -64,8 +64,9 @@ export interface ControllerTestResult {
   readonly warnings: readonly string[];
 }
 
-/** Undisturbed runs at the beginning, and at most. */
-const [firstRuns, runsMax] = [2, 5];
+// Undisturbed runs at the beginning, and at most.
+const firstRuns = 2;
+const runsMax = 5;
 
 /** Tests a controller with crashes, stale caches, hidden changes and errors. @throws InputError */
 export async function testController(

@@ -26,16 +26,20 @@ import type { UserWrite } from '../workload.ts';
 import { type ClusterWatch, stepMs } from './cluster-watch.ts';
 import { listKey, refusal, refusedWatch, type VirtualController } from './virtual-controller.ts';
 
-/** Where the objects are not as expected, a run goes on for so long without a write, or for five times as long as usual. */
-const [leastPatienceMs, patienceFactor] = [60_000, 5];
+/** The shortest idle timeout: a run whose objects are not as expected ends after this long without a write. */
+const leastPatienceMs = 60_000;
+/** The idle timeout is also at least this many times the usual duration. */
+const patienceFactor = 5;
 /** A controller that never stops sending requests counts as idle after this time. */
 const busyMsMax = 30_000;
 /** A controller that has sent no request for so long after its first list has started. */
 const startRestMs = 500;
 /** How long a cache is behind. */
 const lagMs = 30_000;
-/** How long the pods of a controller may take to become Ready, and how often a user tries a write meanwhile. */
-const [podTimeoutMs, retryMs] = [180_000, 1_000];
+/** How long the pods of a controller may take to become Ready. */
+const podTimeoutMs = 180_000;
+/** How often a user retries a write meanwhile. */
+const retryMs = 1_000;
 /** How long an informer needs at most to open its watch again. */
 const reopenMs = 30_000;
 
@@ -190,7 +194,8 @@ export class VirtualDriver implements TrialDriver {
   addReplica(): boolean {
     const controller = this.#controller;
     const { pods } = controller.launcher;
-    const [isFirst, before] = [!controller.isLaunched, controller.listingReplicas];
+    const isFirst = !controller.isLaunched;
+    const before = controller.listingReplicas;
     controller.start();
     if (isFirst && pods !== undefined) {
       for (const write of pods.manifests) this.write(write, '--manifests');

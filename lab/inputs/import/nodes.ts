@@ -124,7 +124,9 @@ export function requiredLabelsOf({ template: { spec } }: Pick<PodChange, 'templa
 }
 
 function peakDemandOf(changes: readonly PodChange[]): Omit<NodeDemand, 'labels'> {
-  const [sum, peak, largest]: [ResourceAmounts, ResourceAmounts, ResourceAmounts] = [{}, {}, {}];
+  const sum: ResourceAmounts = {};
+  const peak: ResourceAmounts = {};
+  const largest: ResourceAmounts = {};
   let apart = 0;
   for (const { change, template } of changes) {
     if (exclusiveTopologyKeys(template).includes(hostKey)) apart = Math.max(apart, change);

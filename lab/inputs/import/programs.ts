@@ -48,7 +48,8 @@ export function withPrograms(
 ): ObjectsWithPrograms {
   const lists: Record<string, readonly ContainerProgram[]> = {};
   const changes = new Map<string, (template: RecordedPodTemplate) => object>();
-  let [ending, lasting] = [0, 0];
+  let ending = 0;
+  let lasting = 0;
   for (const { key, object, kind, namespace, name } of versions) {
     const template = object && templateOf(object);
     if (template === undefined || changes.has(key)) continue;

@@ -77,7 +77,8 @@ test.each([
 });
 
 test('an imported story has each pod ready on its own node, and can drain that by its name', () => {
-  const [first, second] = ['ip-1.ec2.internal', 'ip-2.ec2.internal'] as const;
+  const first = 'ip-1.ec2.internal';
+  const second = 'ip-2.ec2.internal';
   const containers = [{ name: 'main', image: 'postgres', readinessProbe: { exec: { command: ['false'] } } }];
   const snapshot = snapshotOf([
     ...[nodeOf(first, { spec: { unschedulable: true } }), nodeOf(second), nodeOf('other', { cpu: '100m' })],

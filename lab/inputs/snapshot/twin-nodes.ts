@@ -20,7 +20,8 @@ import { templateOf } from '../import/templates.ts';
 import type { ClusterSnapshot } from './cluster-snapshot.ts';
 import { growthOf } from './pool-growth.ts';
 
-const [oldRole, role] = ['node-role.kubernetes.io/master', 'node-role.kubernetes.io/control-plane'];
+const oldRole = 'node-role.kubernetes.io/master';
+const role = 'node-role.kubernetes.io/control-plane';
 const mebibyte = 2 ** 20;
 
 /** Returns the nodes by name. One that only pods name has room for all, and the labels that its pods select. */

@@ -40,7 +40,8 @@ type Made = { twins: [Pod, Pod][]; owners: object[] };
 
 /** Tells the pods of controllers apart whose selectors overlap, or are unknown. */
 const ownerLabel = 'troupe/owner';
-const [hashLabel, revisionLabel] = ['pod-template-hash', 'controller-revision-hash'];
+const hashLabel = 'pod-template-hash';
+const revisionLabel = 'controller-revision-hash';
 const controllerLabels = [
   hashLabel,
   revisionLabel,

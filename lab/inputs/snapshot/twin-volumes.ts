@@ -25,8 +25,10 @@ export interface TwinDisk {
   readonly isGuessed: boolean;
 }
 
-/** The drivers of volumes that have none of their own here: those that are attached, and those that are not. */
-const [diskDriver, fileDriver] = ['disks.troupe.invalid', 'files.troupe.invalid'];
+/** The driver of attached volumes whose own driver is not simulated. */
+const diskDriver = 'disks.troupe.invalid';
+/** The same for volumes that need no attachment. */
+const fileDriver = 'files.troupe.invalid';
 
 /** Returns the claims that a pod mounts, as `namespace/name`. */
 export function claimKeysOf({ metadata, spec }: Pod): string[] {
@@ -39,7 +41,9 @@ export function claimKeysOf({ metadata, spec }: Pod): string[] {
 export function volumesOf(snapshot: ClusterSnapshot, nodes: ReadonlyMap<string, Node>, pods: readonly Pod[]) {
   const users = new Map<string, (Node | undefined)[]>();
   for (const pod of pods) for (const key of claimKeysOf(pod)) appendTo(users, key, nodes.get(pod.spec.nodeName ?? ''));
-  const [objects, disks, drivers] = [[] as object[], new Map<string, TwinDisk>(), new Set<string>()];
+  const objects = [] as object[];
+  const disks = new Map<string, TwinDisk>();
+  const drivers = new Set<string>();
   for (const [key, all] of users) {
     const { namespace, name } = splitKey(key);
     const used = [...new Set(all)].filter((node) => node !== undefined);

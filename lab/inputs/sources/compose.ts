@@ -89,7 +89,8 @@ export class ComposeFiles {
 
   /** Returns a file that another one names. Compose files only add clues, so one that cannot be read is a note. */
   #read(reference: string, { position }: LocatedValue): LocatedValue | undefined {
-    const [folder, path] = [dirname(position.file), withDefaults(reference)];
+    const folder = dirname(position.file);
+    const path = withDefaults(reference);
     const file = isAbsolute(path) ? path : join(folder, path);
     return getOrCreate(this.#documents, this.#keyOf(file), () => {
       try {

@@ -105,7 +105,9 @@ function startTimeOf({ status }: Pod, { name, startupProbe, readinessProbe }: Co
 /** Returns the median start, or else the lowest limit, and the longest launch: that of a node that had to pull the image. */
 function typicalOf(starts: readonly StartTime[]): StartTime {
   const sorted = (field: keyof StartTime) => starts.flatMap((one) => one[field] ?? []).sort((a, b) => a - b);
-  const [measured, [startupMsMax], launchMs] = [sorted('startupMs'), sorted('startupMsMax'), sorted('launchMs').at(-1)];
+  const measured = sorted('startupMs');
+  const [startupMsMax] = sorted('startupMsMax');
+  const launchMs = sorted('launchMs').at(-1);
   const startupMs = measured[Math.floor((measured.length - 1) / 2)];
   return {
     ...(launchMs !== undefined && { launchMs }),

@@ -77,7 +77,8 @@ function usableImage(image: string, gaps: PipelineGaps): string {
   if (image === scaffoldImage) return gaps.standIn(`default image ${image} of helm create`);
   const [named = '', digest] = image.split('@');
   const colon = named.lastIndexOf(':') > named.lastIndexOf('/') ? named.lastIndexOf(':') : named.length;
-  const [name, tag] = [named.slice(0, colon), named.slice(colon + 1)];
+  const name = named.slice(0, colon);
+  const tag = named.slice(colon + 1);
   const parts = name.split('/');
   const isNameValid = parts.every((part, i) => (i === 0 && parts.length > 1 ? /^[\w.:-]+$/ : validPart).test(part));
   const isTagValid = colon === named.length || /^\w[\w.-]{0,127}$/.test(tag);

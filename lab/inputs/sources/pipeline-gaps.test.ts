@@ -75,10 +75,8 @@ test('a placeholder gets the value that a selector in another file has for it', 
 describe('a template with branches', () => {
   const branches = (condition: string, [first, second, end]: string[]) =>
     deployment({ spec: `${first?.replace('C', condition)}\n  replicas: 3\n${second}\n  replicas: 2\n${end}` });
-  const [go, erb] = [
-    ['{{- if C }}', '{{ else }}', '{{ end }}'],
-    ['<% if C %>', '<% else %>', '<% end %>'],
-  ];
+  const go = ['{{- if C }}', '{{ else }}', '{{ end }}'];
+  const erb = ['<% if C %>', '<% else %>', '<% end %>'];
 
   test.each([
     ['a.yaml', 'eq .ENV .PROD_ENV', go, 3],

@@ -65,7 +65,8 @@ export function makePlayable(
     all.filter((one) => !overwritten.some(({ earlier }) => earlier === one)),
     notes,
   );
-  const [manifests, unplayed]: [PlayableManifest[], ReadObject[]] = [[], []];
+  const manifests: PlayableManifest[] = [];
+  const unplayed: ReadObject[] = [];
   for (const one of withoutRepeats(joinDump(written, dump, notes), problems)) {
     const read = readObject({ ...one, value: one.object }, kinds);
     const [manifest] = read.manifests;

@@ -105,7 +105,8 @@ function readPart(paths: readonly string[], files: Files, options: SourceOptions
   const realPath = (path: string) => files.realPath?.(path) ?? path;
   const parts = new Set(found.flatMap((path) => partsOf(path, files)).map(realPath));
   const composeFiles = new ComposeFiles(files, read.problems, read.notes);
-  const [skipped, encrypted]: [string[], string[]] = [[], []];
+  const skipped: string[] = [];
+  const encrypted: string[] = [];
   for (const path of found) {
     if (parts.has(realPath(path)) && !named.has(path)) continue;
     const isProject = files.kindOf(path) === 'folder';

@@ -32,7 +32,8 @@ test('pairs of seeds show a small difference that the spread of the seeds would 
 });
 
 test('the order in which trials ended changes nothing, and seeds that one lab lacks do not count', () => {
-  const [a, b] = [lab('a', hardness, 30), lab('b', (seed) => hardness(seed) + (seed % 7), 50)];
+  const a = lab('a', hardness, 30);
+  const b = lab('b', (seed) => hardness(seed) + (seed % 7), 50);
   const comparison = compareLabs([a, b]);
   expect(comparison.seeds).toHaveLength(30);
   expect(compareLabs([a, { ...b, trials: b.trials.toReversed() }])).toEqual(comparison);

@@ -16,7 +16,8 @@ export interface InputDifference {
 export function inputDifferences(a: LabFileHeader, b: LabFileHeader): InputDifference[] {
   const code = a.code === b.code ? [] : [{ what: 'Troupe', before: describeCode(a), after: describeCode(b) }];
   if (a.story === b.story) return code;
-  const [before, after] = [a.origin?.inputs, b.origin?.inputs];
+  const before = a.origin?.inputs;
+  const after = b.origin?.inputs;
   const fields =
     before === undefined || after === undefined
       ? []

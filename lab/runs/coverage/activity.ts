@@ -144,7 +144,8 @@ export class ActivityObserver implements RunObserver {
   }
 
   #containerAt(address: string): Pick<UserProcess, 'target' | 'workload' | 'node' | 'pod'> | undefined {
-    const [worker, [, , , , , kind, token = '', ...below]] = [podOf(address), address.split('.')];
+    const worker = podOf(address);
+    const [, , , , , kind, token = '', ...below] = address.split('.');
     if (worker === undefined || kind !== 'container' || below.length > 0) return undefined;
     // A container outlives its kubelet, whose worker has the pod.
     if (this.#engine.summarizeActor(worker) === undefined) return undefined;

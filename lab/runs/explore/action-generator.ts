@@ -21,8 +21,9 @@ const faults: readonly string[] = faultKinds.filter((kind) => {
   return kind !== 'shutdown' && !isRepair && !needsRepair && !['GPUs', 'add-ons', 'clients'].includes(aim);
 });
 
-/** Minimum and maximum length of faults, in ms. The control plane gives up a node after 50 s. */
-const [shortestMs, longestMs] = [200, 90_000];
+// Minimum and maximum length of faults, in ms. The control plane gives up a node after 50 s.
+const shortestMs = 200;
+const longestMs = 90_000;
 /** How often a fault of one kind is generated until it is valid. Some affect only pods, or only API servers. */
 const attemptsMax = 60;
 

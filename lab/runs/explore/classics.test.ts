@@ -67,7 +67,8 @@ test('it begins with the classics, just after a reply', () => {
 test('a classic that the story forbids is not run, and one counts only after its run', () => {
   const search = startSearch({ atOnce: 1 });
   expect(new Set(search.classics.flatMap(({ candidate, of }) => (candidate ? of : [])))).toEqual(new Set(['one']));
-  const [first] = [search.next(), search.next()];
+  const first = search.next();
+  search.next();
   search.learn(first, { processes, moments: [] }, true);
   expect(search.classics.filter(({ state }) => state === 'tried')).toMatchObject([{ fault: 'quick restart' }]);
 });

@@ -29,8 +29,10 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
 
 /** How long a disk is slow before its power is cut, in ms. Several syncs begin in that time. */
 const slowMs = 2500;
-/** A pause or a partition outlasts the timers up to this length in ms. That of one replica outlasts longer ones. */
-const [usualTimerMs, longTimerMs] = [10_000, 30_000];
+/** A pause or a partition outlasts the timers up to this length. */
+const usualTimerMs = 10_000;
+/** That of a single replica outlasts the timers up to this length. */
+const longTimerMs = 30_000;
 
 /** Returns the classics of the workloads of some processes. None hits the same replicas as another. */
 export function classicsOf(processes: readonly UserProcess[], writers: ReadonlySet<string>): Classic[] {

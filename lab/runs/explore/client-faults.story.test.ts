@@ -48,7 +48,8 @@ expect:
 test('a write that is applied although it fails shows a retry that is not idempotent', () => {
   writeFileSync(join(folder, 'shop.ts'), program);
   writeFileSync(join(folder, 'story.yaml'), story);
-  const [base, player] = [loadBaseStory([join(folder, 'story.yaml')]), new TrialPlayer()];
+  const base = loadBaseStory([join(folder, 'story.yaml')]);
+  const player = new TrialPlayer();
   const calm = { schedule: [], seed: 1, isWhole: true };
   const explorer = new Explorer(base.preparedStory, { seed: 1 });
   explorer.learn(calm, player.play(jobOf(base, calm), 1));

@@ -46,7 +46,8 @@ export async function shrinkFinding(found: StoredFinding, context: FindingContex
   }
   const smaller = await shrinkSchedule(found, replay);
   folder.report(world, smaller);
-  const [before, after] = [candidate.schedule.length, smaller.candidate.schedule.length];
+  const before = candidate.schedule.length;
+  const after = smaller.candidate.schedule.length;
   failures.noteShrunk(reason, after);
   const loss = after < before ? `${before - after} of ${plural(before, 'fault', 'faults')}` : undefined;
   return { ...smaller, file, loss };

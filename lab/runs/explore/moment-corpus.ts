@@ -52,8 +52,12 @@ interface Point {
   tries: number;
 }
 
-/** The most occurrences that are kept of a point, the most faults before one, and the most draws for a run. */
-const [occurrencesMax, depthMax, drawsMax] = [4, 5, 100];
+/** The most occurrences that are kept of a point. */
+const occurrencesMax = 4;
+/** The most faults before an occurrence. */
+const depthMax = 5;
+/** The most draws for a run. */
+const drawsMax = 100;
 
 /** A message that has come after so many different ones can come after any. */
 const predecessorsMax = 4;

@@ -9,8 +9,9 @@ import { endOf, inOrder, lastMs, type Schedule, type ScheduleCandidate, type Sch
 
 /** Time of the first possible action, in ms since the start. The nodes are not ready by then. */
 const firstMs = 1_000;
-/** Minimum and maximum number of actions in a schedule. */
-const [eventsMin, eventsMax] = [3, 10];
+// Minimum and maximum number of actions in a schedule.
+const eventsMin = 3;
+const eventsMax = 10;
 
 /** Generates schedules. */
 export class ScheduleGenerator {

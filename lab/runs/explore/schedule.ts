@@ -64,8 +64,10 @@ export function stepsOf(schedule: Schedule, workloads?: readonly WorkloadRef[]):
   };
 }
 
-/** How long the API takes to show what a fault has done, and how long clients get to meet workloads that are back. */
-const [noticeMs, afterRecoveryMs] = [5000, 8000];
+/** How long the API takes to show what a fault has done. */
+const noticeMs = 5000;
+/** How long clients get to reach workloads that are back. */
+const afterRecoveryMs = 8000;
 
 /** Returns how long the runs of a search in workloads last at least if they are whole, in ms. */
 export function horizonOf({ end = '1m' }: Story): number {

@@ -29,8 +29,10 @@ export function linkOf(...ends: [UserProcess, UserProcess]): string {
   return String(ends.map(({ workload }) => workload).sort());
 }
 
-/** The lengths of faults, in ms. Most outlast a usual timeout, and some a lease of 15 s. */
-const [shortestMs, timeoutMs, longestMs] = [500, 2000, 25_000];
+// The lengths of faults, in ms. Most outlast a usual timeout, and some a lease of 15 s.
+const shortestMs = 500;
+const timeoutMs = 2000;
+const longestMs = 25_000;
 
 /** Returns the length of a fault within which a timer ends, even one that is set a little after it begins. */
 export function outlast(timerMs: number): number {
@@ -155,10 +157,8 @@ const draws = {
     if (!targets.users.api.has(workload)) return undefined;
     const own = drawClientFault(targets.random, target, targets.aim.requests.get(workload));
     if (own !== undefined && targets.random.chance(0.6)) return lasting(targets, own);
-    const [requests, replies] = [
-      { from: target, to: apiServers },
-      { from: apiServers, to: target },
-    ];
+    const requests = { from: target, to: apiServers };
+    const replies = { from: apiServers, to: target };
     const act = targets.random.oneOf<StoryAction>([
       { cut: { between: [target, apiServers] } },
       { cut: replies },

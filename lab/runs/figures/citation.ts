@@ -27,7 +27,8 @@ function describeRuns({ comparison: { seeds }, labs }: Study): string {
 }
 
 function describeSeeds(seeds: Comparison['seeds']): string {
-  const [first, last] = [seeds[0], seeds.at(-1)];
+  const first = seeds[0];
+  const last = seeds.at(-1);
   const isRange = Number(last) - Number(first) === seeds.length - 1;
   return isRange ? `seeds ${first} to ${last}` : `${seeds.length} seeds from ${first} to ${last}`;
 }

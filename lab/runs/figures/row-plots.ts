@@ -79,7 +79,8 @@ export function differenceFigure(study: Study, measure: ComparedMeasure, name: s
 /** Returns a quantile of sorted values, between the two nearest ones. */
 export function quantileOf(sorted: readonly number[], share: number): number {
   const at = share * (sorted.length - 1);
-  const [below, above] = [sorted[Math.floor(at)] ?? Number.NaN, sorted[Math.ceil(at)] ?? Number.NaN];
+  const below = sorted[Math.floor(at)] ?? Number.NaN;
+  const above = sorted[Math.ceil(at)] ?? Number.NaN;
   return below + (above - below) * (at - Math.floor(at));
 }
 

@@ -62,12 +62,10 @@ export function recordDetails(
     table: () => {},
     end: () => {},
   };
-  const [processes, objects, requests, endObserver] = [
-    new ProcessTracks(),
-    new NodesAndPods(),
-    new FlowRecorder(),
-    new EndObserver(),
-  ];
+  const processes = new ProcessTracks();
+  const objects = new NodesAndPods();
+  const requests = new FlowRecorder();
+  const endObserver = new EndObserver();
   const observers = [processes, objects, requests, endObserver, ...(witness === undefined ? [] : [witness])];
   const attempt = runOnce(story, reporter, { observers, isWatched });
   const reasons = reasonsOf(attempt).map(({ what }) => what);

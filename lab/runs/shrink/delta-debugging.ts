@@ -39,7 +39,8 @@ export async function simplifyMost<Part>(
  * @throws BudgetExhausted
  */
 export async function findSimplest(oracle: Oracle, forms: readonly Story[]): Promise<void> {
-  let [from, to] = [0, forms.length];
+  let from = 0;
+  let to = forms.length;
   while (from < to) {
     const middle = (from + to) >> 1;
     const indexes = middle === from || from > 0 ? [middle] : [from, middle];

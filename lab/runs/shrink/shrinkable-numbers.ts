@@ -58,7 +58,8 @@ export function simplerSpans(ms: number): number[] {
 }
 
 function simplerValues(value: unknown, path: YamlPath): unknown[] {
-  const [above, key] = [String(path.at(-2)), String(path.at(-1))];
+  const above = String(path.at(-2));
+  const key = String(path.at(-1));
   if (typeof value === 'number' && (countFields.test(key) || countParents.test(above)))
     return roundCounts.filter((one) => one < value);
   if (typeof value !== 'string') return [];

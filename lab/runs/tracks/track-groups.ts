@@ -25,7 +25,9 @@ const componentPrograms: Readonly<Record<string, string>> = {
   'metrics-server': 'metrics-server',
   'cluster-autoscaler': 'cluster-autoscaler',
 };
-const [nodeRank, clientRank, otherRank] = [10, 11, 12];
+const nodeRank = 10;
+const clientRank = 11;
+const otherRank = 12;
 /** The number of characters of a uid that are shown for a pod without a known name. */
 const uidLengthShown = 8;
 

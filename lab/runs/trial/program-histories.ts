@@ -101,7 +101,8 @@ export class HistoryObserver implements RunObserver {
   }
 
   #add(address: string, input: ContainerInput, fromMs: number): void {
-    const [{ pod }, node] = [input, nodeOf(address)];
+    const { pod } = input;
+    const node = nodeOf(address);
     const start = () => ({ pod, node, fromMs, isUnready: false, lines: [], losses: [] });
     this.#containers.set(address, {
       history: getOrCreate(this.#histories, `${input.namespace} ${pod} ${node}`, start),

@@ -191,7 +191,8 @@ function shortestWaitOf(trials: readonly Trial[]): Pick<Summary, 'unrecoveredAft
 
 /** Returns the median of sorted values: of an even number, the mean of the two in the middle. */
 export function medianOf(sorted: readonly number[]): number {
-  const [below, above] = [sorted[(sorted.length - 1) >> 1] ?? Number.NaN, sorted[sorted.length >> 1] ?? Number.NaN];
+  const below = sorted[(sorted.length - 1) >> 1] ?? Number.NaN;
+  const above = sorted[sorted.length >> 1] ?? Number.NaN;
   return below === above ? below : (below + above) / 2;
 }
 

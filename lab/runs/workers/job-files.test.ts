@@ -10,7 +10,8 @@ import { parseStory } from '../../story/parse-story.ts';
 import { packJob, unpackJob } from './job-files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-job-'));
-const [here, there] = [join(folder, 'here'), join(folder, 'there')];
+const here = join(folder, 'here');
+const there = join(folder, 'there');
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function write(name: string, text: string): string {

@@ -19,8 +19,10 @@ import { proofOf, type TrialProof } from './trial-proof.ts';
 import { unlessAborted } from './unless-aborted.ts';
 import type { WorkerCounts } from './worker-counts.ts';
 
-/** ms between two reports, before and after the lab has admitted this worker. */
-const [askMs, reportMs] = [250, 2_000];
+/** The interval between reports until the lab has admitted this worker. */
+const askMs = 250;
+/** The interval afterwards. */
+const reportMs = 2_000;
 /** Timeout for a reply of the lab, in ms. */
 const replyMs = 2_000;
 /** ms between two attempts to deliver a result. */

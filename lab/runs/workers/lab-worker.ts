@@ -112,7 +112,8 @@ class LabWorker {
   /** Joins new labs, and ends the part in those that are gone. */
   async #followLabs(): Promise<void> {
     const { signal } = this.#context;
-    let [busyAt, checkedAt] = [performance.now(), performance.now()];
+    let busyAt = performance.now();
+    let checkedAt = performance.now();
     while (!signal.aborted) {
       if (this.#client.isConnected) await this.#updateLabs().catch(() => {});
       const now = performance.now();

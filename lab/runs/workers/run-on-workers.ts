@@ -50,8 +50,9 @@ const tickMs = 1_000;
 const comparisonMs = 15_000;
 /** ms without a worker until people are told how to start one. */
 const noWorkerMs = 3_000;
-/** How many seeds are in the queue: at least this many, or some for each core of the workers. */
-const [queuedMin, queuedPerCore] = [500, 4];
+// How many seeds are in the queue: at least this many, or some for each core of the workers.
+const queuedMin = 500;
+const queuedPerCore = 4;
 
 /**
  * Runs the seeds. The promise resolves when all are done or the signal has come.

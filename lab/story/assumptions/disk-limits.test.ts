@@ -7,7 +7,8 @@ test.each([
   [1, true],
   [2, false],
 ])('two disks on a node with room for %i are an assumption: %s', (volumesPerNode, isNamed) => {
-  const [apiVersion, provisioner] = ['storage.k8s.io/v1', 'ebs.csi.aws.com'];
+  const apiVersion = 'storage.k8s.io/v1';
+  const provisioner = 'ebs.csi.aws.com';
   const annotations = { 'troupe/disks': JSON.stringify({ volumesPerNode }) };
   const spec = {
     accessModes: ['ReadWriteOnce'],

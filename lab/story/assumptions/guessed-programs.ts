@@ -77,7 +77,8 @@ function targetPortsOf(services: ServiceIndex): Map<InventoryContainer, unknown[
 /** Returns whether a container runs a server of which the ports and the pages are known. */
 function isStock({ container, program }: Pick<InventoryContainer, 'container' | 'program'>): boolean {
   const { image = '', env = [], volumeMounts = [] } = container;
-  const [variables, mountPaths] = [env.map(({ name }) => name), volumeMounts.map(({ mountPath }) => mountPath)];
+  const variables = env.map(({ name }) => name);
+  const mountPaths = volumeMounts.map(({ mountPath }) => mountPath);
   return findStockServer(program, { ...container, image, variables, mountPaths }) !== undefined;
 }
 

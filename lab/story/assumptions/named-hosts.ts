@@ -145,15 +145,23 @@ const hostSetting =
  */
 export function addressesIn(text: string): Address[] {
   const found = new Map<string, Address>();
-  let [previous, setting, scheme] = ['', '', undefined as string | undefined];
-  let [isInAddress, endOfLast] = [false, 0];
+  let previous = '';
+  let setting = '';
+  let scheme = undefined as string | undefined;
+  let isInAddress = false;
+  let endOfLast = 0;
   for (const match of text.matchAll(/[\w.-]+/g)) {
-    const [host, index] = [match[0], match.index];
-    const [before, after] = [text.slice(endOfLast, index), text.slice(index + host.length, index + host.length + 8)];
+    const host = match[0];
+    const index = match.index;
+    const before = text.slice(endOfLast, index);
+    const after = text.slice(index + host.length, index + host.length + 8);
     endOfLast = index + host.length;
     // The parts of a URL, and the items of a list, belong to the same setting.
     const isContinued: boolean = before.endsWith('//') || (isInAddress && /^[:@,]$/.test(before));
-    if (!isContinued) [setting, scheme] = [previous, undefined];
+    if (!isContinued) {
+      setting = previous;
+      scheme = undefined;
+    }
     if (before.startsWith('://')) scheme = previous.toLowerCase();
     previous = host;
     // In a URL, the user comes before the host.

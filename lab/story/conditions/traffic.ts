@@ -65,7 +65,8 @@ export const traffic: ConditionDefinition<TrafficCondition> = {
     const add = (comparison: CountComparison | undefined, value: number, seen: string) => {
       if (comparison !== undefined) parts.push({ holds: satisfies(parseComparison(comparison), value), seen });
     };
-    const [median, latest] = [latencyOf(measured, 0.5), latencyOf(measured, 0.99)];
+    const median = latencyOf(measured, 0.5);
+    const latest = latencyOf(measured, 0.99);
     add(success, successOf(measured), `${formatPercent(successOf(measured))} of ${sum} requests answered`);
     add(failed, measured.failed, `${measured.failed} of ${sum} requests failed`);
     add(p50, median, `p50 ${median.toFixed(1)}ms`);

@@ -11,7 +11,8 @@ import { type LiveReporter, playOnHosts } from './runner/play-on-hosts.ts';
 class Interruption extends Error {}
 
 const { story, hosts, partBytes, options, signals, replies } = workerData as WorkerData;
-const [answered, interrupted] = [0, 1];
+const answered = 0;
+const interrupted = 1;
 
 function tell(message: WorkerMessage): void {
   (parentPort as MessagePort).postMessage(message);

@@ -45,7 +45,8 @@ export class ReadinessBaseline {
   hasNewTemplate(): boolean {
     const templateOf = (object: KubernetesObject | undefined) => (object as Deployment | undefined)?.spec?.template;
     return [...this.context.applied].some(([key, name]) => {
-      const [before, now] = [templateOf(this.objects.get(key)?.object), templateOf(this.#find(name))];
+      const before = templateOf(this.objects.get(key)?.object);
+      const now = templateOf(this.#find(name));
       return before !== undefined && now !== undefined && !deepEqual(before, now);
     });
   }

@@ -35,7 +35,8 @@ export function trafficRows(context: RunContext): TrafficRow[] {
 function withStartup(seconds: readonly PlacedSecond[], context: RunContext): TrafficPart[] {
   const { startedAt = 0 } = context.faultPhases;
   const count = seconds.findIndex(({ second, during }) => second.at >= startedAt || during !== undefined);
-  const [first, rest] = [seconds.slice(0, Math.max(0, count)), seconds.slice(Math.max(0, count))];
+  const first = seconds.slice(0, Math.max(0, count));
+  const rest = seconds.slice(Math.max(0, count));
   // Where requests go on failing as much, the startup is not the cause.
   const [early, next] = [first, rest.slice(0, 10)].map((some) => 1 - successOf(sumOf(some))) as [number, number];
   if (!(early > 2 * next)) return partsOf(seconds, context);

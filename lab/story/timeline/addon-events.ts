@@ -31,7 +31,8 @@ export function addonEvents(modules: readonly AddonModule[], startMs: number, te
     },
     delivered({ type, from, request, body }, receiver, atMs) {
       if (isWrite(type)) {
-        const [addon, write] = [addonAt(modules, from), body as WriteBody];
+        const addon = addonAt(modules, from);
+        const write = body as WriteBody;
         if (addon === undefined || isEventResource(write.resource) || String(write.resource).startsWith('leases'))
           return;
         const status = write.subresource === 'status' ? ' (its status)' : '';

@@ -17,8 +17,9 @@ import type { YamlSource } from '../yaml-source.ts';
 
 const maxSteps = 100_000;
 const maxRequestsPerSecond = 100_000;
-/** All times of the longest story can then be written with a year of four digits. */
-const [firstYear, lastYear] = [1970, 9000];
+// All times of the longest story can then be written with a year of four digits.
+const firstYear = 1970;
+const lastYear = 9000;
 
 const withCommas = (number: number) => number.toLocaleString('en-US');
 const stepsFix = `run at most ${withCommas(maxSteps)} steps; each repetition counts`;
@@ -72,7 +73,8 @@ function checkTotals({ cluster = {}, story = [], end }: Story, refuse: Refuse): 
   const checkNodes = limit(maxNodes, (sum) => `brings the cluster to ${withCommas(sum)} nodes`, nodesFix);
   const checkSteps = limit(maxSteps, (sum) => `brings the story to ${withCommas(sum)} steps`, stepsFix);
   const checkTime = limit(maxStoryMs, () => 'makes the story too long', `end it within ${formatMs(maxStoryMs)}`);
-  let [nodes, steps] = [0, 0];
+  let nodes = 0;
+  let steps = 0;
   const addNodes = (path: YamlPath, count: number) => {
     nodes += count;
     checkNodes(path, nodes);

@@ -34,7 +34,8 @@ export function countsOn(
 ): RequestCount[] {
   return (requests.get(to) ?? []).flatMap((count) => {
     const sum = (side: 0 | 1) => callers.reduce((all, caller) => all + (count.callers?.[caller]?.[side] ?? 0), 0);
-    const [answered, failed] = [sum(0), sum(1)];
+    const answered = sum(0);
+    const failed = sum(1);
     return answered + failed === 0 ? [] : { ...count, answered, failed };
   });
 }

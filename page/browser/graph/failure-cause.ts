@@ -91,7 +91,8 @@ function faultOf(id: string, { pods, cluster }: ServiceFacts): Cause | undefined
     cluster.nodes.get(node)?.power === 'no power' ? presentCauses.nodeDown(node) : undefined;
   const stopped = pods.find(({ health, runs }) => health === 'ready' && !runs);
   if (stopped !== undefined) {
-    const [death, stale] = [deathOf(stopped), presentCauses.staleEndpoint(stopped.name)];
+    const death = deathOf(stopped);
+    const stale = presentCauses.staleEndpoint(stopped.name);
     return death ? detailed(death, `, but ${stale.text}`) : detailed(stale, ', although it is not running');
   }
   if (!isDown(id, pods, cluster)) return undefined;

@@ -41,7 +41,8 @@ export function layersOf(ids: readonly string[], links: readonly Link[], nodesMa
     });
   const wayOf = ({ from, to }: Link) => {
     const [first, last] = depths.get(from)! < depths.get(to)! ? [from, to] : [to, from];
-    const [start, end] = [depths.get(first)!, depths.get(last)!];
+    const start = depths.get(first)!;
+    const end = depths.get(last)!;
     return [...Array.from({ length: end - start }, (_, i) => slotOf(first, start + i)), slotOf(last, end)];
   };
   for (const [id, depth] of depths) slotOf(id, depth);

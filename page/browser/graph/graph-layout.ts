@@ -28,13 +28,22 @@ export interface GraphLayout {
 }
 
 export const cardHeight = 46;
-const [cardWidthMin, cardWidthMax] = [112, 240];
-/** The width of a narrow, a usual and a wide letter of a name, and of what is around the name. */
-const [narrowLetter, usualLetter, wideLetter, cardPadding] = [4.8, 7.6, 12, 22];
-/** Between layers: from left to right, and from top to bottom. */
-const [columnGapMin, columnGapMax, rowGap] = [30, 130, 40];
-/** Between the cards of a layer, and beside a lane. */
-const [cardGap, laneGap] = [12, 8];
+const cardWidthMin = 112;
+const cardWidthMax = 240;
+// The width of a narrow, a usual and a wide letter of a name, and of what is around the name.
+const narrowLetter = 4.8;
+const usualLetter = 7.6;
+const wideLetter = 12;
+const cardPadding = 22;
+/** The smallest gap between layers that go from left to right. */
+const columnGapMin = 30;
+const columnGapMax = 130;
+/** The gap between layers that go from top to bottom. */
+const rowGap = 40;
+/** The gap between the cards of a layer. */
+const cardGap = 12;
+/** The gap beside a lane. */
+const laneGap = 8;
 const rounds = 12;
 
 interface NamedNode {

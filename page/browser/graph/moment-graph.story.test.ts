@@ -14,7 +14,8 @@ import { graphAt, type MomentGraph } from './moment-graph.ts';
 
 /** Plays a story. Returns the graph and the headline of each second. */
 function watch(story: object) {
-  const [snapshot, track] = [new ClusterSnapshot(), new RunTrack()];
+  const snapshot = new ClusterSnapshot();
+  const track = new RunTrack();
   const seconds: (MomentGraph & { headline: string })[] = [];
   const observer = {
     begin: (engine: Engine) =>

@@ -13,8 +13,10 @@ import { ServiceGraph } from './service-graph.tsx';
 /** The graph as a part of a page that can load nothing later. */
 export const graphPart: PagePart = { ...graphOffer, load: async () => RunGraph };
 
-/** How fast the dots move, in px for a ms of the viewer; and a length in which all their distances fit. */
-const [dotSpeed, dotPeriod] = [0.03, 96];
+/** How fast the dots move, in px for a ms of the viewer. */
+const dotSpeed = 0.03;
+/** A length that is a multiple of every distance between dots. */
+const dotPeriod = 96;
 /** The places at which failures begin that are named. */
 const startsMax = 2;
 

@@ -86,7 +86,8 @@ function Call({ edge, layout, look, title }: { edge: GraphEdge; layout: GraphLay
   const { state, rate = 0, isWeak = false } = edge;
   const { isDownward } = layout;
   const points = layout.pointsOf(edge);
-  const [[x, y], before] = [points.at(-1)!, points.at(-2)!];
+  const [x, y] = points.at(-1)!;
+  const before = points.at(-2)!;
   const turn = isDownward ? (y > before[1] ? 90 : 270) : x > before[0] ? 0 : 180;
   const path = pathOf(state === 'failing' ? points.toReversed() : points, isDownward);
   const dotGap = rate < 3 ? 96 : rate < 30 ? 48 : 24;
@@ -108,7 +109,8 @@ function pathOf(points: readonly Point[], isDownward: boolean): string {
   const steps = points.map(([x, y], i) => {
     if (i === 0) return `M${x} ${y}`;
     const [fromX, fromY] = points[i - 1]!;
-    const [midX, midY] = [(fromX + x) / 2, (fromY + y) / 2];
+    const midX = (fromX + x) / 2;
+    const midY = (fromY + y) / 2;
     return isDownward ? `C${fromX} ${midY} ${x} ${midY} ${x} ${y}` : `C${midX} ${fromY} ${midX} ${y} ${x} ${y}`;
   });
   return steps.join('');
@@ -193,7 +195,8 @@ function moveFocus(event: KeyboardEvent, { cards }: GraphLayout): void {
   event.preventDefault();
   event.stopPropagation();
   const distanceOf = ({ x, y, width }: PlacedCard) => {
-    const [right, down] = [x + width / 2 - from.x - from.width / 2, y - from.y];
+    const right = x + width / 2 - from.x - from.width / 2;
+    const down = y - from.y;
     const ahead = right * direction[0] + down * direction[1];
     const aside = Math.abs(right * direction[1] + down * direction[0]);
     return ahead < cardHeight / 2 ? Number.POSITIVE_INFINITY : ahead + 3 * aside;

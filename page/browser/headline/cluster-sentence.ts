@@ -188,7 +188,8 @@ function describeSpan(ms: number): string {
 export function formatSpan(ms: number): string {
   const seconds = Math.ceil(ms / 1000);
   if (seconds < 100) return `${seconds} s`;
-  const [minutes, rest] = [Math.floor(seconds / 60), seconds % 60];
+  const minutes = Math.floor(seconds / 60);
+  const rest = seconds % 60;
   return minutes < 60
     ? `${minutes} min${rest === 0 ? '' : ` ${rest} s`}`
     : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;

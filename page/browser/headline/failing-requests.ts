@@ -67,7 +67,8 @@ function isRecent(count: RequestCount, atMs: number): boolean {
 
 /** Sums up counts of requests. */
 export function sumOf(counts: readonly RequestCount[]): RequestSum {
-  let [answered, failed] = [0, 0];
+  let answered = 0;
+  let failed = 0;
   for (const count of counts) {
     answered += count.answered;
     failed += count.failed;

@@ -3,7 +3,8 @@
 /** Writes a time since the start: `8:50.700123`. */
 export function formatExactTime(us: number): string {
   const seconds = Math.floor(us / 1e6);
-  const [minutes, rest] = [Math.floor(seconds / 60), Math.floor(us - seconds * 1e6)];
+  const minutes = Math.floor(seconds / 60);
+  const rest = Math.floor(us - seconds * 1e6);
   const hours = minutes < 60 ? '' : `${Math.floor(minutes / 60)}:`;
   const shown = hours === '' ? `${minutes}` : String(minutes % 60).padStart(2, '0');
   return `${hours}${shown}:${String(seconds % 60).padStart(2, '0')}.${String(rest).padStart(6, '0')}`;

@@ -10,8 +10,9 @@ import { MessageRow } from './message-row.tsx';
 import { readContent } from './packed-table.ts';
 import { type RecordedEvents, unknownEvent } from './recorded-events.ts';
 
-/** The causes and effects that are listed at first. */
-const [causesMax, effectsMax] = [12, 24];
+// The causes and effects that are listed at first.
+const causesMax = 12;
+const effectsMax = 24;
 /** How often a fork is open at first. */
 const openDepth = 2;
 /** The characters of a content that are shown. */

@@ -13,8 +13,9 @@ import { MessageRow } from './message-row.tsx';
 import { openMessage } from './open-message.ts';
 import { noEvent, type RecordedEvents } from './recorded-events.ts';
 
-/** The messages that are listed before and after the shown moment. */
-const [listedBefore, listedAfter] = [40, 40];
+// The messages that are listed before and after the shown moment.
+const listedBefore = 40;
+const listedAfter = 40;
 
 const searchText = signal('');
 

@@ -28,7 +28,8 @@ export function activitiesBefore(
     const ms = times[i]! / 1000;
     if (ms > atMs) break;
     if (columns.actor[i] !== actor) continue;
-    const [number, stage] = [columns.activity[i]!, columns.stage[i]!];
+    const number = columns.activity[i]!;
+    const stage = columns.stage[i]!;
     const known = current.get(number);
     if (stage < 0) {
       current.delete(number);

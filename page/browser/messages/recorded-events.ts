@@ -7,8 +7,10 @@ import type { ActorEvent } from '../../snapshot/page-messages.ts';
 import { type FindRequest, type FoundMoment, lostMessages } from '../../snapshot/recording-requests.ts';
 import { activitiesBefore, type RecordTables } from './recorded-activities.ts';
 
-/** Stand for a missing event: there is none, or it is not in the file. */
-export const [noEvent, unknownEvent] = [-1, -2];
+/** Stands for an event that does not exist. */
+export const noEvent = -1;
+/** Stands for an event that is not in the file. */
+export const unknownEvent = -2;
 
 /** The last transitions, and the last messages, that are returned of an actor. */
 const lastMax = 60;
@@ -162,11 +164,13 @@ export class RecordedEvents {
     // Causes come before their effects.
     const isEffect = new Uint8Array(this.count);
     isEffect[event] = 1;
-    let [count, untilUs] = [0, this.atUs[event]!];
+    let count = 0;
+    let untilUs = this.atUs[event]!;
     for (let i = event + 1; i < this.count; i++) {
       if (isEffect[this.causeOf(i)] !== 1) continue;
       isEffect[i] = 1;
-      [count, untilUs] = [count + 1, this.atUs[i]!];
+      count = count + 1;
+      untilUs = this.atUs[i]!;
     }
     return { count, untilUs };
   }
@@ -220,7 +224,8 @@ export class RecordedEvents {
       if (isAfter(arrivedUs, afterMs) && (next < 0 || arrivedUs < this.arrivedUs[next]!)) next = i;
     }
     if (next < 0) return undefined;
-    const [from, to] = [this.senderOf(next)[0], this.receiverOf(next)?.[0] ?? ''];
+    const from = this.senderOf(next)[0];
+    const to = this.receiverOf(next)?.[0] ?? '';
     const shown = type === lostMessages ? `${this.typeOf(next)}, lost: ${this.lossOf(next)}` : type;
     return { atMs: this.arrivedUs[next]! / 1000, message: { type: shown, from, to } };
   }

@@ -19,7 +19,8 @@ export function CallList({ service, end }: { service: string; end: 'from' | 'to'
         {links
           .sort((a, b) => byName(a[end], b[end]))
           .map((link) => {
-            const [key, counts] = [link[end], countsOn(link, playhead.snapshot.requests)];
+            const key = link[end];
+            const counts = countsOn(link, playhead.snapshot.requests);
             return (
               <tr key={key}>
                 <td>

@@ -169,7 +169,8 @@ interface ArrowProps {
 }
 
 function Arrow({ transition, kind, label }: ArrowProps) {
-  const [labelAt, { guard }] = [transition.label, transition];
+  const labelAt = transition.label;
+  const { guard } = transition;
   const isGuarded = guard !== undefined && (kind !== 'taken' || label === describeEvent(transition.events[0] ?? ''));
   return (
     <g class={`arrow ${kind}`}>

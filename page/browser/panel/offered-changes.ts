@@ -63,7 +63,7 @@ export function offeredChanges(
   ];
   const starts = new Map<number, string[]>();
   for (const { fromMs, text } of faults.values()) {
-    const [atMs] = [Math.floor(fromMs)];
+    const atMs = Math.floor(fromMs);
     starts.set(atMs, [...(starts.get(atMs) ?? []), text]);
   }
   const left = [...starts].map(([atMs, [first = '', ...more]]): OfferedChange => {

@@ -84,8 +84,9 @@ function hasFailures(): boolean {
   return (hasEvents || !hasEmbedded('run')) && track.parts.some(([, failed]) => failed > 0);
 }
 
-/** The sentences that are drawn around the present one. */
-const [shownBefore, shownAfter] = [150, 50];
+// The sentences that are drawn around the present one.
+const shownBefore = 150;
+const shownAfter = 50;
 
 /** Lists the sentences of the run. A click goes to the moment. */
 function HappenedList() {

@@ -13,7 +13,8 @@ type RequestParts = Pick<RunTrack, 'parts' | 'partMs'>;
 
 /** Adds up the requests of a run from a moment on. */
 export function requestsFrom(atMs: number, { parts, partMs }: RequestParts): RequestSum {
-  let [all, failed] = [0, 0];
+  let all = 0;
+  let failed = 0;
   for (const [answered, lost] of parts.slice(Math.floor(atMs / partMs))) {
     all += answered + lost;
     failed += lost;

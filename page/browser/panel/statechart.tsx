@@ -19,7 +19,8 @@ function chartOfActor(): ShownChart | undefined {
   if (address === undefined) return undefined;
   const { kind, name } = describeActor(address);
   const past = events.filter(({ is, atMs }) => is === 'transition' && atMs <= shownMs.value);
-  const [last, before] = [past.at(-1), past.at(-2)];
+  const last = past.at(-1);
+  const before = past.at(-2);
   const addon = addonAt(address);
   const isOfAddon = addon !== undefined && (addon.child === '' || kind === '');
   const drawing = isOfAddon ? drawingOfAddon(addon, events) : drawingOf(kind);

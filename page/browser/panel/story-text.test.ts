@@ -63,7 +63,8 @@ test('a machine of the control plane can crash, and in a story all its processes
 });
 
 test('a fault begins when the cluster says, and is as long as it lasted', () => {
-  const [action, duration] = ['crash: { node: node-1 }', '30s'];
+  const action = 'crash: { node: node-1 }';
+  const duration = '30s';
   const injected = [1000, 5000, 9000].map((atMs) => ({ atMs, action, duration }));
   const seen = [
     { id: 0, text: 'crash node node-1', fromMs: 1400, toMs: 31_400 },

@@ -46,8 +46,10 @@ export function ChangeResult({ change }: { change: ChangedRun }) {
 
 /** A curve has at most so many steps: more of them are noise. */
 const curvePartsMax = 120;
-/** The size of a curve in its own units, and the least height of failures. */
-const [curveWidth, curveHeight, failedMin] = [400, 40, 1.5];
+// The size of a curve in its own units, and the least height of failures.
+const curveWidth = 400;
+const curveHeight = 40;
+const failedMin = 1.5;
 
 interface RequestCurveProps {
   readonly name: string;

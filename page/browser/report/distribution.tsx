@@ -5,7 +5,12 @@ import { countOf, formatValue } from './number-text.ts';
 
 type Measured = Distribution['measured'][number];
 
-const [width, height, top, bottom, left, right] = [360, 150, 30, 34, 34, 10];
+const width = 360;
+const height = 150;
+const top = 30;
+const bottom = 34;
+const left = 34;
+const right = 10;
 const floor = height - bottom;
 const barsMax = 24;
 /** The width of a letter, in px. */
@@ -22,7 +27,8 @@ interface HistogramProps {
 export function DistributionFigure({ distribution, failed }: HistogramProps) {
   const { name, unit, trials, measured } = distribution;
   const values = finiteValues(distribution);
-  const [low = 0, high = 0] = [values[0], values.at(-1)];
+  const low = values[0] ?? 0;
+  const high = values.at(-1) ?? 0;
   const isAlike = values.length === measured.length && formatValue(unit, low) === formatValue(unit, high);
   return (
     <figure>
@@ -60,7 +66,8 @@ interface Scale {
 
 function scaleOf(distribution: Distribution): Scale {
   const values = finiteValues(distribution);
-  const [low = 0, high = 0] = [values[0], values.at(-1)];
+  const low = values[0] ?? 0;
+  const high = values.at(-1) ?? 0;
   const least = Math.max((high - low) / barsMax, 1e-6);
   const round = distribution.unit === 'duration' ? durationSteps.find((one) => one >= least) : undefined;
   const step = round ?? roundedUp(least);

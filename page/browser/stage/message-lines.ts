@@ -84,9 +84,13 @@ export class MessageLines {
   /** Finds the places of all lines anew. */
   #measure(): void {
     const box = this.#canvas.getBoundingClientRect();
-    const [width, height] = [Math.round(box.width * devicePixelRatio), Math.round(box.height * devicePixelRatio)];
+    const width = Math.round(box.width * devicePixelRatio);
+    const height = Math.round(box.height * devicePixelRatio);
     const isResized = this.#canvas.width !== width || this.#canvas.height !== height;
-    if (isResized) [this.#canvas.width, this.#canvas.height] = [width, height];
+    if (isResized) {
+      this.#canvas.width = width;
+      this.#canvas.height = height;
+    }
     const places = new Map<string, DOMRect>();
     for (const element of this.#canvas.parentElement!.querySelectorAll<HTMLElement>('[data-place]')) {
       const { x, y, width, height } = element.getBoundingClientRect();
@@ -168,7 +172,8 @@ function messageLines({ messages }: ClusterSnapshot, places: ReadonlyMap<string,
 
 /** Returns the line between two members of etcd, which hangs below them. */
 function memberLine(places: ReadonlyMap<string, DOMRect>, source: string, target: string, rate: number): Line[] {
-  const [a, b] = [places.get(source), places.get(target)];
+  const a = places.get(source);
+  const b = places.get(target);
   // On a narrow page they may stand one below the other.
   if (a === undefined || b === undefined || a.y !== b.y) return [];
   const side = a.x < b.x ? 1 : -1;
@@ -208,7 +213,9 @@ function isServer(place: string): boolean {
 /** Returns a point on the curve of a line, at a share from 0 to 1. */
 function pointOn({ from, to, sag = 0 }: Line, share: number): Point {
   const rest = 1 - share;
-  const [start, middle, end] = [rest ** 3, 3 * rest * share, share ** 3];
+  const start = rest ** 3;
+  const middle = 3 * rest * share;
+  const end = share ** 3;
   const half = (from.y + to.y) / 2 + sag;
   return {
     x: from.x * (start + middle * rest) + to.x * (end + middle * share),

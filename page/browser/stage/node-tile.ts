@@ -69,7 +69,8 @@ function drawUnwell(context: CanvasRenderingContext2D, pods: readonly ShownPod[]
   const count = bad > 0 ? bad : starting;
   if (count === 0) return;
   const radius = Math.max(2, size * (0.18 + 0.27 * Math.sqrt(count / pods.length)));
-  const [middleX, middleY] = [x + size / 2, y + size / 2];
+  const middleX = x + size / 2;
+  const middleY = y + size / 2;
   context.fillStyle = colourOf(bad > 0 ? 'wrong' : 'waiting-mark');
   context.beginPath();
   if (bad > 0) {
@@ -124,7 +125,8 @@ function drawPods(context: CanvasRenderingContext2D, pods: readonly ShownPod[], 
   const cell = (tile.size - 4) / perRow;
   const radius = Math.min(6, cell * 0.36);
   for (const [i, { health, runs }] of [...pods].sort((a, b) => a.id - b.id).entries()) {
-    const [x, y] = [tile.x + 2 + ((i % perRow) + 0.5) * cell, tile.y + 2 + (Math.floor(i / perRow) + 0.5) * cell];
+    const x = tile.x + 2 + ((i % perRow) + 0.5) * cell;
+    const y = tile.y + 2 + (Math.floor(i / perRow) + 0.5) * cell;
     context.beginPath();
     if (health === 'starting') context.arc(x, y, radius, 0, 2 * Math.PI);
     else if (health === 'not ready') {

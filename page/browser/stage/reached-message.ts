@@ -25,7 +25,8 @@ effect(() => {
 export function drawReachedMessage(context: CanvasRenderingContext2D, places: ReadonlyMap<string, DOMRect>): void {
   const message = reachedMessage.value;
   if (message === undefined || Math.abs(message.atMs - nowMs.value) > 1) return;
-  const [from, to] = [placeOf(message.from, places), placeOf(message.to, places)];
+  const from = placeOf(message.from, places);
+  const to = placeOf(message.to, places);
   if (to === undefined) return;
   const [start, end] = endsOf(from === to ? undefined : from, to);
   const colour = colourOf('fault');

@@ -15,12 +15,15 @@ const escapeSign = '\x1b';
 export function styledParts(text: string): StyledPart[] {
   const [first = '', ...others] = text.split(escapeSign);
   const parts: StyledPart[] = [{ text: first, style: '' }];
-  let [colour, weight] = ['', ''];
+  let colour = '';
+  let weight = '';
   for (const other of others) {
     const [all = '', codes = '', command] = /^\[([\d;]*)([A-Za-z])/.exec(other) ?? [];
     for (const code of command === 'm' ? codes.split(';').map(Number) : []) {
-      if (code === 0) [colour, weight] = ['', ''];
-      else if (code === 1 || code === 22) weight = code === 1 ? 'bold' : '';
+      if (code === 0) {
+        colour = '';
+        weight = '';
+      } else if (code === 1 || code === 22) weight = code === 1 ? 'bold' : '';
       else if (code === 39) colour = '';
       else if ((code >= 30 && code < 38) || (code >= 90 && code < 98)) colour = colours[code % 10]!;
     }

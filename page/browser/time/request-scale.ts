@@ -8,7 +8,8 @@ import type { TrackPart } from '../../snapshot/run-track.ts';
  */
 export function requestScale(parts: readonly TrackPart[], height: number): { line: number; scale: number } {
   const most = (side: 0 | 1) => parts.reduce((largest, part) => Math.max(largest, part[side]), 0);
-  const [answered, failed] = [most(0), most(1)];
+  const answered = most(0);
+  const failed = most(1);
   if (answered + failed === 0) return { line: height, scale: 0 };
   const scale = height / (answered + failed);
   return { line: answered * scale, scale };

@@ -85,7 +85,8 @@ export class TrackDrawing {
     const chapters = lines.filter(({ weight }) => weight === 'chapter');
     if (chapters.length > 0) this.#name('Story', y + 8);
     for (const [i, { atMs, text }] of chapters.entries()) {
-      const [x, end] = [this.#xOf(atMs), this.#xOf(chapters[i + 1]?.atMs ?? endMs)];
+      const x = this.#xOf(atMs);
+      const end = this.#xOf(chapters[i + 1]?.atMs ?? endMs);
       if (end < TrackDrawing.left || x > TrackDrawing.left + this.#width) continue;
       context.fillStyle = colourOf('ink');
       if (x >= TrackDrawing.left) context.fillRect(x, y, 2, 16);
@@ -115,7 +116,8 @@ export class TrackDrawing {
     this.#name('Requests', y + height / 2);
     const rates = [track, ...(before === undefined ? [] : [before])].flatMap(ratesOf);
     const chart = requestScale(rates, height);
-    const [line, scale] = [y + chart.line, chart.scale];
+    const line = y + chart.line;
+    const scale = chart.scale;
     context.fillStyle = colourOf('well');
     context.globalAlpha = 0.6;
     context.fill(this.#bars(track, ([answered], partMs) => [line, (-answered * scale) / partMs]));
@@ -138,7 +140,8 @@ export class TrackDrawing {
   ): Path2D {
     const bars = new Path2D();
     for (const [i, part] of parts.entries()) {
-      const [x, end] = [this.#xOf(i * partMs), this.#xOf((i + 1) * partMs)];
+      const x = this.#xOf(i * partMs);
+      const end = this.#xOf((i + 1) * partMs);
       const [y, height] = placeOf(part, partMs);
       if (height === 0 || x < TrackDrawing.left - 1 || x > TrackDrawing.left + this.#width) continue;
       bars.rect(x, y, Math.max(0.6, end - x - (end - x > 3 ? 0.6 : 0)), height);
@@ -151,7 +154,9 @@ export class TrackDrawing {
     const line = new Path2D();
     let isOpen = false;
     for (const [i, part] of parts.entries()) {
-      const [x, end, y] = [this.#xOf(i * partMs), this.#xOf((i + 1) * partMs), yOf(part, partMs)];
+      const x = this.#xOf(i * partMs);
+      const end = this.#xOf((i + 1) * partMs);
+      const y = yOf(part, partMs);
       const isShown = y !== undefined && x >= TrackDrawing.left - 1 && x <= TrackDrawing.left + this.#width;
       if (isShown && !isOpen) line.moveTo(x, y);
       if (isShown) {

@@ -16,7 +16,8 @@ export function describeAnyObject(object: KubernetesObject): string {
 
 function fieldLines(fields: JsonObject, level: number): string {
   const texts = keysOf(fields).map((key) => {
-    const [title, value] = [`${indentOf(level)}${titleOf(key)}:`, fields[key]];
+    const title = `${indentOf(level)}${titleOf(key)}:`;
+    const value = fields[key];
     if (Array.isArray(value)) return `${title}\n${value.map((item) => itemLines(item, level + 1)).join('')}`;
     if (isJsonObject(value)) return `${title}\n${fieldLines(value, level + 1)}`;
     return `${title}\t${valueText(value)}\n`;

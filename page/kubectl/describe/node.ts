@@ -137,7 +137,8 @@ type Amounts = Readonly<Record<string, Quantity>>;
 function allocationLines({ status = {} }: Node, pods: readonly Pod[], nowMs: number): string {
   const allocatable = status.allocatable ?? status.capacity ?? {};
   const needs = pods.map(({ spec }) => [sumPodResources(spec, 'requests'), sumPodResources(spec, 'limits')] as const);
-  const [requests, limits] = [sumOf(needs.map(([first]) => first)), sumOf(needs.map(([, second]) => second))];
+  const requests = sumOf(needs.map(([first]) => first));
+  const limits = sumOf(needs.map(([, second]) => second));
   const shareOf = (amounts: Amounts, name: string) => shareText(name, amounts[name], allocatable[name]);
   const podRows = pods.map(({ metadata }, i) => [
     metadata.namespace,

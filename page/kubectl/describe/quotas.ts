@@ -91,7 +91,8 @@ export function describeQuota({ metadata, spec, status }: ResourceQuota): string
 
 /** Writes an amount in the format of another: as a whole number if that differs. */
 function inFormatOf(text: string, other: string): string {
-  const [amount, { format }] = [parseQuantity(text), parseQuantity(other)];
+  const amount = parseQuantity(text);
+  const { format } = parseQuantity(other);
   if (amount.format === format) return text;
   const unit = parseQuantity('1').nano;
   return formatQuantity({ nano: ((amount.nano + unit - 1n) / unit) * unit, format });

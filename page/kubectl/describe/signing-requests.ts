@@ -68,7 +68,8 @@ function alternativeLines(names: ReadonlyMap<number, readonly string[]>): string
 
 /** The identifier of the extension with the alternative names, 2.5.29.17, as it stands in DER. */
 const extensionId = '6,3,85,29,17,';
-const [sequence, octets] = [0x30, 0x04];
+const sequence = 0x30;
+const octets = 0x04;
 
 /** Returns the alternative names of a certificate request by their tags. */
 function alternativeNames(bytes: Uint8Array): ReadonlyMap<number, readonly string[]> {

@@ -52,7 +52,8 @@ async function compareLine(two: TwoKubectls, name: string, { line, input, edit }
       two.real(line.replaceAll('{ns}', `real-${name}`).replaceAll('{node}', 'node-2'), input, edit),
       two.ours(line.replaceAll('{ns}', `ours-${name}`).replaceAll('{node}', 'node-3'), input, edit),
     ]);
-    const [expected, actual] = [normalize(real), normalize(ours)];
+    const expected = normalize(real);
+    const actual = normalize(ours);
     if (JSON.stringify(expected) === JSON.stringify(actual)) return undefined;
     difference = { line, expected, actual };
   }

@@ -56,7 +56,8 @@ async function editUntilValid(call: EditCall, originals: readonly SelectedObject
   const format = call.flags.output === 'json' ? (value: JsonFields) => `${formatJson(value)}\n` : writeYaml;
   const shown = originals.length === 1 ? originals[0]!.object : listOf(originals);
   const original = format(shown);
-  let [text, reasons] = [original, ''];
+  let text = original;
+  let reasons = '';
   for (;;) {
     const saved = await call.session.context.edit(nameOf(call, originals), header + reasons + text, call.signal);
     call.throwIfInterrupted();

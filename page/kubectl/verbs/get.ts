@@ -76,7 +76,8 @@ async function select(call: GetCall, options: SelectionOptions) {
 async function printTables(call: GetCall, options: SelectionOptions): Promise<void> {
   const { objects, errors } = await select(call, options);
   const kinds = new Set(objects.map(({ mapping }) => mapping));
-  let [written, separates] = [false, false];
+  let written = false;
+  let separates = false;
   const writer = new TabWriter((text) => {
     call.write(separates ? `\n${text}` : text);
     written = true;

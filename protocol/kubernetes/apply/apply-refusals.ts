@@ -69,7 +69,8 @@ function shownObject({ apiVersion, kind, metadata }: KubernetesObject): string {
 
 /** Formats a kind as Go prints a `GroupVersionKind`. */
 function shownType(writtenVersion: unknown, writtenKind: unknown): string {
-  const [apiVersion, kind] = [textOf(writtenVersion), textOf(writtenKind)];
+  const apiVersion = textOf(writtenVersion);
+  const kind = textOf(writtenKind);
   const groupVersion = apiVersion === '' || apiVersion.includes('/') ? apiVersion : `/${apiVersion}`;
   return `${groupVersion === '' ? '/' : groupVersion}, Kind=${kind}`;
 }

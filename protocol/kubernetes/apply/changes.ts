@@ -56,10 +56,8 @@ export function changesByVersion(scope: WriteScope, before: object, after: objec
   const cache = new Map<string, FieldChanges | undefined>();
   const { apiVersion } = scope;
   const compareIn = (version: string): FieldChanges | undefined => {
-    const [oldObject, newObject] = [
-      isEmptyMap(before as JsonObject) ? before : scope.convert(before, apiVersion, version),
-      scope.convert(after, apiVersion, version),
-    ];
+    const oldObject = isEmptyMap(before as JsonObject) ? before : scope.convert(before, apiVersion, version);
+    const newObject = scope.convert(after, apiVersion, version);
     if (oldObject === undefined || newObject === undefined) return undefined;
     const schema = version === apiVersion ? scope.schema : scope.schemaIn(version);
     return withoutFields(changesBetween(oldObject, newObject, schema), scope.reset);
@@ -102,7 +100,8 @@ function compareAs(type: OwnershipType, before: unknown, after: unknown, node: S
 function combineChanges(a: NodeChanges, b: NodeChanges): NodeChanges {
   const both: NodeChanges = {};
   for (const kind of kinds) {
-    const [left, right] = [a[kind], b[kind]];
+    const left = a[kind];
+    const right = b[kind];
     both[kind] = left === undefined || right === undefined ? (left ?? right) : unionOfNodes(left, right);
   }
   return both;
@@ -116,7 +115,8 @@ function compareLeaves(before: unknown, after: unknown): NodeChanges {
 
 function compareMaps(before: unknown, after: unknown, node: SchemaNode | undefined): NodeChanges {
   const empty = emptyFieldsOf(node);
-  const [old, updated] = [asMap(before), asMap(after)];
+  const old = asMap(before);
+  const updated = asMap(after);
   // An empty map differs from a missing one and from null.
   if (isEmptyMap(old) && isEmptyMap(updated) && isEmptyMap(empty)) return compareLeaves(before, after);
   const children = new ChildChanges();
@@ -134,9 +134,11 @@ function compareMaps(before: unknown, after: unknown, node: SchemaNode | undefin
 }
 
 function compareLists(before: unknown, after: unknown, node: SchemaNode): NodeChanges {
-  const [old, updated] = [asList(before), asList(after)];
+  const old = asList(before);
+  const updated = asList(after);
   if (old.length === 0 && updated.length === 0) return compareLeaves(before, after);
-  const [oldItems, newItems] = [itemsByElement(old, node)?.items, itemsByElement(updated, node)?.items];
+  const oldItems = itemsByElement(old, node)?.items;
+  const newItems = itemsByElement(updated, node)?.items;
   // Items without an identity cannot have separate managers.
   if (oldItems === undefined || newItems === undefined) return compareLeaves(before, after);
   const children = new ChildChanges();

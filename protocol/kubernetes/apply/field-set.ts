@@ -71,7 +71,8 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
 
 /** Returns the union of two nodes: the first one if it contains the other. */
 export function unionOfNodes(a: FieldNode, b: FieldNode): FieldNode {
-  const [isMember, children] = [a.isMember || b.isMember, union(a.children, b.children)];
+  const isMember = a.isMember || b.isMember;
+  const children = union(a.children, b.children);
   return isMember === a.isMember && children === a.children ? a : { isMember, children };
 }
 

@@ -24,7 +24,8 @@ function merge(live: unknown, applied: unknown, node: SchemaNode | undefined): u
 }
 
 function mergeMaps(live: unknown, applied: unknown, node: SchemaNode | undefined): unknown {
-  const [old, updates] = [asMap(live), asMap(applied)];
+  const old = asMap(live);
+  const updates = asMap(applied);
   // If both are empty or null, the applied value counts.
   if (isEmptyMap(updates)) return isEmptyMap(old) ? applied : live;
   let changed: Record<string, unknown> | undefined;
@@ -38,9 +39,11 @@ function mergeMaps(live: unknown, applied: unknown, node: SchemaNode | undefined
 }
 
 function mergeLists(live: unknown, applied: unknown, node: SchemaNode): unknown {
-  const [old, updates] = [asList(live), asList(applied)];
+  const old = asList(live);
+  const updates = asList(applied);
   if (updates.length === 0) return old.length === 0 ? applied : live;
-  const [oldItems, appliedItems] = [itemsByElement(old, node), itemsByElement(updates, node)];
+  const oldItems = itemsByElement(old, node);
+  const appliedItems = itemsByElement(updates, node);
   if (oldItems === undefined || appliedItems === undefined) return applied;
   const merged: unknown[] = [];
   const order = inMergedOrder(old, updates, oldItems, appliedItems);
@@ -75,9 +78,12 @@ function inMergedOrder(
   const shared = applied.elements.filter((element) => items.has(element));
   const order: [string, unknown][] = [];
   const taken = new Set<string>();
-  let [l, r, s] = [0, 0, 0];
+  let l = 0;
+  let r = 0;
+  let s = 0;
   while (l < elements.length || r < applied.elements.length) {
-    const [leftElement, rightElement] = [elements[l], applied.elements[r]];
+    const leftElement = elements[l];
+    const rightElement = applied.elements[r];
     if (leftElement !== undefined && !applied.items.has(leftElement)) {
       order.push([leftElement, old[l]]);
       l++;

@@ -151,7 +151,8 @@ function compareElements(a: SortedElement, b: SortedElement): number {
 
 function compareKeys(a: readonly KeyField[], b: readonly KeyField[]): number {
   for (let i = 0; i < Math.min(a.length, b.length); i++) {
-    const [[leftName, left], [rightName, right]] = [a[i] as KeyField, b[i] as KeyField];
+    const [leftName, left] = a[i] as KeyField;
+    const [rightName, right] = b[i] as KeyField;
     const order = compareTexts(leftName, rightName) || compareValues(left, right);
     if (order !== 0) return order;
   }

@@ -50,7 +50,8 @@ export function scopeOf(
 
 function convertBuiltIn(kindName: string, object: object, from: string, to: string): object | undefined {
   if (from === to) return object;
-  const [source, target] = [findKind(from, kindName), findKind(to, kindName)];
+  const source = findKind(from, kindName);
+  const target = findKind(to, kindName);
   if (source === undefined || target === undefined) return undefined;
   const stored = source.storedAs === undefined ? object : conversionOf(source).toStorage(object as KubernetesObject);
   return target.storedAs === undefined ? stored : convertObject(target, stored as KubernetesObject);

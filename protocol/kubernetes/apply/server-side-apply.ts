@@ -105,7 +105,8 @@ function restoreManaged(
   const others = [...managed.keys()].filter((one) => one !== version);
   let restored = bare;
   for (const other of [version, ...others]) {
-    const [full, reduced] = [scope.convert(before, version, other), scope.convert(restored, version, other)];
+    const full = scope.convert(before, version, other);
+    const reduced = scope.convert(restored, version, other);
     if (full === undefined || reduced === undefined) continue;
     const schema = schemaAt(scope, other);
     const kept = union(allFields(reduced, schema), withNamedFields(managed.get(other) ?? noFields, schema));

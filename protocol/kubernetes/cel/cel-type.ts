@@ -82,7 +82,8 @@ const simpleTypes: readonly string[] = [
 /** Splits types at the commas that are not inside another type. */
 export function splitTypes(text: string): string[] {
   const types: string[] = [];
-  let [from, depth] = [0, 0];
+  let from = 0;
+  let depth = 0;
   for (let at = 0; at < text.length; at++) {
     const letter = text.charAt(at);
     if (letter === '(') depth++;
@@ -177,7 +178,8 @@ export class TypeBindings {
   }
 
   #fits(arg: CelType, param: CelType): boolean {
-    const [from, to] = [this.#boundType(arg), this.#boundType(param)];
+    const from = this.#boundType(arg);
+    const to = this.#boundType(param);
     if (from === to) return true;
     if (!this.#fitsBound(from, to)) return false;
     // Of two types for one parameter, the more general one stays.
@@ -193,7 +195,8 @@ export class TypeBindings {
     if (to.kind === 'null') return isNullable(from);
     if (from.kind !== to.kind) return false;
     if (from.kind === 'object' || from.kind === 'opaque') return from.name === (to as typeof from).name;
-    const [inner, outer] = [partsOf(from), partsOf(to)];
+    const inner = partsOf(from);
+    const outer = partsOf(to);
     return from.kind === 'type' || inner.every((part, i) => this.#fits(part, outer[i] ?? dyn));
   }
 
@@ -215,7 +218,8 @@ export class TypeBindings {
 export function isAtLeastAsGeneral(one: CelType, other: CelType): boolean {
   if (one.kind === 'dyn' || one.kind === 'param') return true;
   if (one.kind !== other.kind) return false;
-  const [inner, outer] = [partsOf(one), partsOf(other)];
+  const inner = partsOf(one);
+  const outer = partsOf(other);
   return inner.length > 0 && inner.every((part, i) => isAtLeastAsGeneral(part, outer[i] ?? dyn));
 }
 
@@ -239,7 +243,8 @@ function mapParts(type: CelType, make: (part: CelType) => CelType): CelType {
     return item === type.item ? type : { ...type, item };
   }
   if (type.kind === 'map') {
-    const [key, value] = [make(type.key), make(type.value)];
+    const key = make(type.key);
+    const value = make(type.value);
     return key === type.key && value === type.value ? type : { ...type, key, value };
   }
   if (type.kind !== 'optional' && type.kind !== 'type') return type;

@@ -222,7 +222,8 @@ class CostEstimator {
       case 'validate':
         return { cost: perSign(b) * 32 };
       case 'slice': {
-        const [start, end] = [integerOf(args[1], 0), integerOf(args[2], a)];
+        const start = integerOf(args[1], 0);
+        const end = integerOf(args[2], a);
         return { cost: end - start + 11, size: end - start };
       }
       case 'range': {

@@ -10,7 +10,8 @@ const elementCost = 0.1;
 export function areEqual(a: Value, b: Value, costs: CostTracker): boolean {
   costs.spend(elementCost);
   if (a === b) return true;
-  const [x, y] = [numericValue(a), numericValue(b)];
+  const x = numericValue(a);
+  const y = numericValue(b);
   // biome-ignore lint/suspicious/noDoubleEquals: bigint and number are compared by their numeric value.
   if (x !== undefined && y !== undefined) return x == y;
   if (a instanceof List && b instanceof List) return equalLists(a, b, costs);
@@ -39,7 +40,8 @@ function equalLists(a: List, b: List, costs: CostTracker): boolean {
 function equalFields(a: CelMap, b: CelMap, costs: CostTracker): boolean {
   if (a.size !== b.size) return false;
   return a.keys().every((key) => {
-    const [one, other] = [a.find(key), b.find(key)];
+    const one = a.find(key);
+    const other = b.find(key);
     return one !== undefined && other !== undefined && areEqual(one, other, costs);
   });
 }
@@ -80,7 +82,8 @@ export function sizeOf(value: Value): number {
 
 /** Compares two values: the result is negative, 0 or positive. @throws EvaluationError if they have no order. */
 export function compareCelValues(a: Value, b: Value): number {
-  const [[kind, x], [otherKind, y]] = [orderKeyOf(a), orderKeyOf(b)];
+  const [kind, x] = orderKeyOf(a);
+  const [otherKind, y] = orderKeyOf(b);
   if (kind !== otherKind) throw noSuchOverloadError();
   if (Number.isNaN(x) || Number.isNaN(y)) throw new EvaluationError('NaN values cannot be ordered');
   return x < y ? -1 : x > y ? 1 : 0;

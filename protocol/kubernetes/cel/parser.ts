@@ -357,7 +357,8 @@ class Parser {
     for (const variable of [first, second]) {
       if (variable?.kind !== 'name') throw new CelSyntaxError(variable?.at ?? at, 'argument must be a simple name');
     }
-    const [variable, valueVariable] = [(first as Identifier).name, (second as Identifier).name];
+    const variable = (first as Identifier).name;
+    const valueVariable = (second as Identifier).name;
     if (variable === valueVariable) throw new CelSyntaxError(second?.at ?? at, `duplicate variable name: ${variable}`);
     const [filter, body] = (rest.length === 2 ? rest : [undefined, rest[0]]) as [Expression | undefined, Expression];
     return this.#make({ kind: 'fold', macro, range, variable, valueVariable, filter, body, at }, [range, filter, body]);

@@ -67,8 +67,9 @@ function divideFloor(nanos: bigint): { seconds: bigint; rest: bigint } {
   return { seconds: (nanos - rest) / second, rest };
 }
 
-/** The years 1 to 9999, in ns since the Unix epoch. */
-const [firstMoment, lastMoment] = [-62_135_596_800n * second, 253_402_300_800n * second];
+// The years 1 to 9999, in ns since the Unix epoch.
+const firstMoment = -62_135_596_800n * second;
+const lastMoment = 253_402_300_800n * second;
 
 /** Returns a timestamp. @throws EvaluationError if it is outside of the years 1 to 9999. */
 export function timestampAt(nanos: bigint): Timestamp {

@@ -25,7 +25,8 @@ function read(version: string): ReadVersion | undefined {
  * (apimachinery's `CompareKubeAwareVersionStrings`, reversed).
  */
 export function byVersionPriority(a: string, b: string): number {
-  const [first, second] = [read(a), read(b)];
+  const first = read(a);
+  const second = read(b);
   if (first === undefined || second === undefined) {
     if (first !== undefined) return -1;
     if (second !== undefined) return 1;

@@ -266,10 +266,8 @@ describe('the validation of storage', () => {
 
   it('names the source of a claim in both fields, and drops one in another namespace', () => {
     const from = (source: object) => created('persistentvolumeclaims', { spec: source }).spec;
-    const [claim, other] = [
-      { kind: 'PersistentVolumeClaim', name: 'old' },
-      { kind: 'Backup', apiGroup: 'x.io', name: 'b' },
-    ];
+    const claim = { kind: 'PersistentVolumeClaim', name: 'old' };
+    const other = { kind: 'Backup', apiGroup: 'x.io', name: 'b' };
     expect(from({ dataSource: claim })).toMatchObject({ dataSource: claim, dataSourceRef: claim });
     expect(from({ dataSourceRef: other })).toMatchObject({ dataSource: other, dataSourceRef: other });
     expect(from({ dataSource: other })).toEqual({ volumeMode: 'Filesystem' });

@@ -88,7 +88,8 @@ function ofDaemonSet(object: JsonFields): Progress {
   if (metadata.generation > (status.observedGeneration ?? 0))
     return ['Waiting for daemon set spec update to be observed...', false];
   const { updatedNumberScheduled = 0, desiredNumberScheduled = 0, numberAvailable = 0 } = status;
-  const [updated, wanted] = [updatedNumberScheduled, desiredNumberScheduled];
+  const updated = updatedNumberScheduled;
+  const wanted = desiredNumberScheduled;
   const waiting = `Waiting for daemon set "${metadata.name}" rollout to finish:`;
   if (updated < wanted) return [`${waiting} ${updated} out of ${wanted} new pods have been updated...`, false];
   if (numberAvailable < wanted)

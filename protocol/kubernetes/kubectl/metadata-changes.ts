@@ -44,7 +44,8 @@ export const labels: MetadataField = {
     throwErrors(errors);
   },
   describe(before, after, overwrites) {
-    const [old, changed] = [JSON.stringify(before), JSON.stringify(after)];
+    const old = JSON.stringify(before);
+    const changed = JSON.stringify(after);
     if (old === changed) return 'not labeled';
     return !overwrites && changed.length < old.length ? 'unlabeled' : 'labeled';
   },

@@ -66,7 +66,8 @@ function replace(draft: Draft, operation: Operation): void {
 }
 
 function move({ root }: Draft, operation: Operation): void {
-  const [from, path] = [pathOf(operation, 'from'), pathOf(operation, 'path')];
+  const from = pathOf(operation, 'from');
+  const path = pathOf(operation, 'path');
   const source = placeAt(root, from, `move operation does not apply: doc is missing from path: ${from}`);
   const value = explain(`error in move for path: '${source.key}'`, () => {
     const moved = valueAt(source);
@@ -78,7 +79,8 @@ function move({ root }: Draft, operation: Operation): void {
 }
 
 function copy(draft: Draft, operation: Operation): void {
-  const [from, path] = [pathOf(operation, 'from'), pathOf(operation, 'path')];
+  const from = pathOf(operation, 'from');
+  const path = pathOf(operation, 'path');
   const source = placeAt(draft.root, from, `copy operation does not apply: doc is missing from path: ${from}`);
   const value = explain(`error in copy for from: '${from}'`, () => valueAt(source));
   const target = placeAt(draft.root, path, `copy operation does not apply: doc is missing destination path: ${path}`);

@@ -136,14 +136,16 @@ function checkOrder(old: List, value: unknown, order: List, key: string | undefi
   if (old.length + all.length === 0) throw new PatchError('no elements in any of the given slices');
   const items = all.filter((item) => !isJsonObject(item) || item[directive] !== 'delete');
   const idOf = (item: unknown) => (key !== undefined && isJsonObject(item) ? item[key] : item);
-  let [at, next] = [0, 0];
+  let at = 0;
+  let next = 0;
   while (at < items.length && next < order.length) {
     const item = items[at];
     if (isJsonObject(item) && item[directive] !== undefined) at++;
     else if (idOf(item) === idOf(order[next++])) at++;
   }
   if (at === items.length || order.length === 0) return;
-  const [found, wanted] = [goPlain(all), goPlain(order)];
+  const found = goPlain(all);
+  const wanted = goPlain(order);
   throw new PatchError(`The order in patch list:\n${found}\n doesn't match $setElementOrder list:\n${wanted}\n`);
 }
 

@@ -9,6 +9,7 @@ export function goSelector({ matchLabels = {}, matchExpressions = [] }: LabelSel
     ({ key = '', operator = '', values = [] }) =>
       `LabelSelectorRequirement{Key:${key},Operator:${operator},Values:[${values.join(' ')}],},`,
   );
-  const [map, list] = [labels.sort().join(''), expressions.join('')];
+  const map = labels.sort().join('');
+  const list = expressions.join('');
   return `&LabelSelector{MatchLabels:map[string]string{${map}},MatchExpressions:[]LabelSelectorRequirement{${list}},}`;
 }

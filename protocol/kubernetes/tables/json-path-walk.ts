@@ -133,7 +133,8 @@ function compare(left: unknown, operator: string, right: unknown): boolean {
   if (operator === '==') return left === right;
   if (operator === '!=') return left !== right;
   if (kind === 'boolean') throw new JsonPathError('invalid type for comparison');
-  const [a, b] = [left as number, right as number];
+  const a = left as number;
+  const b = right as number;
   switch (operator) {
     case '<':
       return a < b;

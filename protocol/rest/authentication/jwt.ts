@@ -9,8 +9,9 @@ import type { PublicKey } from '../discovery/token-issuer.ts';
 /** The claims of a token. */
 export type JwtClaims = Readonly<Record<string, unknown>>;
 
-/** The primes of the key of clusters without a gateway. It is no secret, so no gateway accepts its tokens. */
-const [p, q] = [(3n << 1022n) + 1037n, (7n << 1021n) + 309n];
+// The primes of the key of clusters without a gateway. It is no secret, so no gateway accepts its tokens.
+const p = (3n << 1022n) + 1037n;
+const q = (7n << 1021n) + 309n;
 const exponent = 65_537n;
 
 /** The public key of clusters without a gateway. */

@@ -36,8 +36,13 @@ function parseClean(text: string): unknown {
   return depth <= maxDepth && countFields(value) === fields ? value : undefined;
 }
 
-const [quote, backslash, colon] = [0x22, 0x5c, 0x3a];
-const [openBrace, closeBrace, openBracket, closeBracket] = [0x7b, 0x7d, 0x5b, 0x5d];
+const quote = 0x22;
+const backslash = 0x5c;
+const colon = 0x3a;
+const openBrace = 0x7b;
+const closeBrace = 0x7d;
+const openBracket = 0x5b;
+const closeBracket = 0x5d;
 
 /** Counts the fields of a valid text, and the levels of its objects and lists. */
 function measureJson(text: string): { fields: number; depth: number } {

@@ -66,8 +66,10 @@ interface OpenRequest {
 const followedMs = 60_000;
 /** The spans of a trace on one host. Those beyond are counted. */
 const spansPerTraceMax = 1_000;
-/** How many messages and pods are remembered. */
-const [causesMin, podsMax] = [20_000, 10_000];
+/** How many messages are remembered. */
+const causesMin = 20_000;
+/** How many pods are remembered. */
+const podsMax = 10_000;
 
 /** Traces requests as a recorder of the engine. */
 export class RequestTracer implements Recorder, TracePropagation {

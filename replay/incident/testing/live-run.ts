@@ -41,7 +41,8 @@ export class LiveRun {
 
   /** Creates a Deployment of web servers and its Service, and waits for them. */
   deploy(name: string, replicas: number): void {
-    const [metadata, labels] = [{ name, namespace: 'default' }, { app: name }];
+    const metadata = { name, namespace: 'default' };
+    const labels = { app: name };
     const containers = [{ name: 'web', image: 'nginx', ports: [{ containerPort: 80 }] }];
     const spec = {
       replicas,

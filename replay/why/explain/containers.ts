@@ -61,7 +61,8 @@ export function explainFailedProbe(
     kinds.find((one) => message.toLowerCase().startsWith(`${one} probe `));
   const event = eventsOfRun(facts, run, atMs).findLast((one) => one.reason === 'Unhealthy' && kindOf(one));
   if (event === undefined) return undefined;
-  const [kind, message = ''] = [kindOf(event) as ProbeName, event.message];
+  const kind = kindOf(event) as ProbeName;
+  const message = event.message ?? '';
   const probe = specOfContainer(pod, run.name)?.[`${kind}Probe`] ?? {};
   const fieldsOf = (...names: string[]) => specInputs(...names.map((name) => `containers[${run.name}].${name}`));
   const failed = (field: string, how = describeProbeFailure(message).trim() || 'its command failed') =>
@@ -332,7 +333,8 @@ function explainDeletion(facts: RunFacts, course: PodCourse, deleted: Revision):
   const { pod, workload, created } = course;
   const { by = '', origin } = facts.origins.writeOf(deleted.revision) ?? {};
   if (facts.isClient(by)) return explainEdits(facts, [{ ...deleted, object: pod, verb: 'deleted', fields: [] }]);
-  const [node = '', disruption] = [pod.spec.nodeName, describeDisruption(pod)];
+  const node = pod.spec.nodeName ?? '';
+  const disruption = describeDisruption(pod);
   const text = `${nameOf(course)} was deleted${by && ` by ${facts.writerOf(by)}`} ${at(deleted.atMs)}${disruption ? `, ${disruption}` : ''}.`;
   const said = say(
     ['deleted', by.split('.').at(-1), course],

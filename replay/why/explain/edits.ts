@@ -171,7 +171,8 @@ export function explainEdits(facts: RunFacts, edits: readonly ObjectEdit[]): Exp
 
 function explainEdit(facts: RunFacts, edit: ObjectEdit): Explanation {
   const { object, verb, fields, atMs, revision } = edit;
-  const [event, by = ''] = [eventOf(facts, edit), facts.origins.writeOf(revision)?.by];
+  const event = eventOf(facts, edit);
+  const by = facts.origins.writeOf(revision)?.by ?? '';
   if (verb === 'created' && event === undefined) return noExplanation;
   const isDirect = facts.isClient(by);
   const isCordon = fields.length === 1 && fields[0]?.path === 'spec.unschedulable' && fields[0].other === true;

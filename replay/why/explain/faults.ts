@@ -230,7 +230,8 @@ function explainSilence(facts: RunFacts, node: string, atMs: number, dead?: Expl
   if (dead !== undefined) return chain(inRole('detail', unready), dead);
   const faultOf = (verb: string) =>
     facts.faultsOn(node, silence.value ?? atMs, silence.atMs).findLast(({ command }) => command?.do === verb);
-  const [expired, skewed] = [faultOf('setCertificate'), faultOf('setClock')];
+  const expired = faultOf('setCertificate');
+  const skewed = faultOf('setClock');
   const own = expired ? 'The certificate of its kubelet had expired.' : 'Its clock was wrong.';
   return chain(
     unready,
@@ -248,7 +249,8 @@ export function describeSilence(
 ): { readonly text: string; readonly marks: readonly DiagramEvent[] } | undefined {
   const silence = entryAt(facts.objects.nodes.get(node)?.silences ?? [], atMs);
   if (silence?.value === undefined) return undefined;
-  const [flag, lane] = ['node-monitor-grace-period', 'node-lifecycle-controller'];
+  const flag = 'node-monitor-grace-period';
+  const lane = 'node-lifecycle-controller';
   const graceMs = facts.processes.controllerFlags[flag];
   const wait = typeof graceMs === 'number' ? `waits ${formatDuration(graceMs)} (${flag})` : undefined;
   return {

@@ -92,7 +92,8 @@ export function explainUnserving(facts: RunFacts, course: PodCourse, atMs: numbe
 }
 
 function findUnserving(facts: RunFacts, course: PodCourse, atMs: number): Explanation {
-  const [pod, name] = [podAt(course, atMs), nameOf(course)];
+  const pod = podAt(course, atMs);
+  const name = nameOf(course);
   const node = pod.spec.nodeName ?? '';
   const lost = explainSilentNode(facts, node, atMs) ?? explainDeadNode(facts, node, atMs);
   if (lost !== undefined) return lost;
@@ -144,7 +145,8 @@ export function explainWait(facts: RunFacts, course: PodCourse, atMs: number): E
   const pod = podAt(course, atMs);
   const node = pod.spec.nodeName ?? '';
   const shown = explainPod(pod, clusterAt(facts, atMs));
-  const [state, untilMs] = [stateOf(pod), endOfState(course, atMs)];
+  const state = stateOf(pod);
+  const untilMs = endOfState(course, atMs);
   // A reason speaks of its own moment, so one that is over is quoted.
   const tell = ({ code, text }: Cause) =>
     say(

@@ -22,7 +22,8 @@ export function explainPolicies(
 ): Explanation | undefined {
   const { versions, pods } = facts.objects;
   const caller = pods.get(uidOf(from));
-  const [client, server] = [caller && podAt(caller, atMs), to === 'dns' ? dnsPod : to && podAt(to, atMs)];
+  const client = caller && podAt(caller, atMs);
+  const server = to === 'dns' ? dnsPod : to && podAt(to, atMs);
   const called = { port, protocol: to === 'dns' ? 'UDP' : 'TCP', pod: server };
   const explainSide = (direction: Direction, own: Pod | undefined, other: Pod | undefined) => {
     const { namespace = '', labels = {} } = other?.metadata ?? {};

@@ -35,7 +35,9 @@ export function routed(
 }
 
 function explainRoute(facts: RunFacts, tried: Try, pod: PodCourse, harm: Explanation): Explanation {
-  const [name, uid = '', node = ''] = [nameOf(pod), pod.pod.metadata.uid, pod.pod.spec?.nodeName];
+  const name = nameOf(pod);
+  const uid = pod.pod.metadata.uid ?? '';
+  const node = pod.pod.spec?.nodeName ?? '';
   const [{ kind, atMs }] = tried.hops as [Hop];
   const endpoints = serviceOf(facts, tried, pod)?.endpoints ?? [];
   const left = endpoints.filter((entry, i) => !entry.value.includes(uid) && endpoints[i - 1]?.value.includes(uid));
@@ -60,7 +62,8 @@ function explainRoute(facts: RunFacts, tried: Try, pod: PodCourse, harm: Explana
     );
   }
   const next = left.find((one) => one.atMs > atMs);
-  const [stale, until] = [pastCauses.staleEndpoint(name), next ? ` until ${formatElapsed(next.atMs)}` : ''];
+  const stale = pastCauses.staleEndpoint(name);
+  const until = next ? ` until ${formatElapsed(next.atMs)}` : '';
   const isHung = harm.links.some(({ code }) => code === 'hung');
   const killed = runsAt(facts, pod, atMs).find(
     ({ stoppedMs, ended }) => isHung && stoppedMs && (ended?.atMs ?? facts.endMs) <= (next?.atMs ?? Infinity),

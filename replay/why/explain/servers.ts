@@ -65,7 +65,8 @@ export function describePlace(facts: RunFacts, { place, way, tried }: TimeSpan):
 /** Explains why a part of a request took as long as it did. */
 export function explainSpan(facts: RunFacts, { place, way, atMs, ms, tried }: TimeSpan, depth = 0): Explanation {
   if (tried !== undefined) return { links: [], next: { call: tried } };
-  const [client = '', server = ''] = [way[0], way.at(-1)];
+  const client = way[0] ?? '';
+  const server = way.at(-1) ?? '';
   const course = facts.objects.pods.get(uidOf(server));
   const run = course && runsAt(facts, course, atMs).find(({ address }) => address === server);
   if (place === 'server')
@@ -208,10 +209,8 @@ export function loadFactors(facts: RunFacts, course: PodCourse, run: ContainerRu
   const firstMs = Math.min(...[...facts.events.flows.values()].map((flow) => flow.atMs), all[0]?.atMs ?? atMs);
   const flows = [...facts.events.flows].flatMap(([address, flow]) => {
     const active = all.filter((one) => one.atMs >= onsetMs && one.arrived.has(address));
-    const [total, own] = [
-      sumOf(active, ({ count }) => count),
-      sumOf(active, ({ arrived }) => arrived.get(address) ?? 0),
-    ];
+    const total = sumOf(active, ({ count }) => count);
+    const own = sumOf(active, ({ arrived }) => arrived.get(address) ?? 0);
     return own > 0 && flow.atMs > firstMs + 1000
       ? [{ factor: total / (total - own), why: explainEvent(facts, flow) }]
       : [];

@@ -58,10 +58,12 @@ export function explainLostEndpoint(facts: RunFacts, course: ServiceCourse, atMs
   const lostAt = (index: number) =>
     endpoints[index - 1]?.value.filter((uid) => !endpoints[index]?.value.includes(uid)) ?? [];
   const index = endpoints.findLastIndex((entry, i) => entry.atMs <= atMs && lostAt(i).length > 0);
-  const [entry, pod] = [endpoints[index], facts.objects.pods.get(lostAt(index)[0] ?? '')];
+  const entry = endpoints[index];
+  const pod = facts.objects.pods.get(lostAt(index)[0] ?? '');
   if (entry === undefined || pod === undefined) return undefined;
   return facts.remember(`lost ${service.metadata.uid} ${index}`, () => {
-    const [{ name }, left] = [service.metadata, plural(entry.value.length, 'ready endpoint', 'ready endpoints')];
+    const { name } = service.metadata;
+    const left = plural(entry.value.length, 'ready endpoint', 'ready endpoints');
     const owner = objectAt<Deployment>(pod.workload, entry.atMs);
     const deselected = explainSelector(facts, course, pod, entry.atMs);
     const setting = owner && !deselected ? settingOf(facts, owner, capacityFieldOf(facts, owner, pod)) : '';
@@ -178,7 +180,8 @@ export function explainUnreadyEndpoint(
   pod: PodCourse,
   atMs: number,
 ): Explanation | undefined {
-  const [service, field] = [objectAt<Service>(versionsOf(facts, course), atMs), 'publishNotReadyAddresses' as const];
+  const service = objectAt<Service>(versionsOf(facts, course), atMs);
+  const field = 'publishNotReadyAddresses' as const;
   if (!service?.spec[field] || isReady(podAt(pod, atMs))) return undefined;
   return chain(
     say(
@@ -258,7 +261,8 @@ export function explainPorts(
 ): Explanation | undefined {
   const service = objectAt<Service>(versionsOf(facts, course), atMs);
   if (service === undefined) return undefined;
-  const [{ name }, ports = []] = [service.metadata, service.spec.ports];
+  const { name } = service.metadata;
+  const ports = service.spec.ports ?? [];
   if (called !== undefined && !ports.some(({ port, nodePort }) => port === called || nodePort === called))
     return chain(
       say(

@@ -292,7 +292,8 @@ function explainInServer(facts: RunFacts, tried: Try, pod: PodCourse, hop: Hop, 
       detail(`${pastCauses.closed(`${went}, which`).text}.`),
       explainUnserving(facts, pod, last.atMs),
     );
-  const [workload, status] = [workloadOfPod(nameOf(pod)), last.detail || (tried.note.status ?? 0)];
+  const workload = workloadOfPod(nameOf(pod));
+  const status = last.detail || (tried.note.status ?? 0);
   const outcome = isAnswered ? `answered ${status}` : 'did not answer';
   const server = `${workload} ${outcome}`;
   const called = (call: Try) => `call to ${targetOf(facts, call)} ${describeFailure(call.note)}`;

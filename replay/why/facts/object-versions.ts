@@ -25,7 +25,8 @@ export function entryAt<Entry extends { readonly atMs: number }>(
   entries: readonly Entry[],
   atMs: number,
 ): Entry | undefined {
-  let [low, high] = [0, entries.length];
+  let low = 0;
+  let high = entries.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if ((entries[middle] as Entry).atMs <= atMs) low = middle + 1;

@@ -133,14 +133,16 @@ export class RequestTimes {
       this.#add(receiver, askedMs, [{ place: 'unsent', way: [receiver, from], atMs: askedMs, ms: atMs - askedMs }]);
     const packet = body as Packet;
     if (type !== 'packet.forward' || !packet.exchange) return;
-    const [key, name] = [requestKey(packet), `${packet.origin} ${packet.exchange}`];
+    const key = requestKey(packet);
+    const name = `${packet.origin} ${packet.exchange}`;
     const own = this.#exchanges.get(key);
     if (own === undefined) return;
     const run = this.#serverAt(receiver);
     if (packet.payload.kind === 'request' && run !== undefined && own.arrivedMs === undefined) {
       // A client notes what a call is for after it has sent it.
       const parent = this.#parents.get(name);
-      const [root, second] = [parent?.root ?? own.root, secondOf(run.seconds, atMs)];
+      const root = parent?.root ?? own.root;
+      const second = secondOf(run.seconds, atMs);
       second.arrived.set(root, (second.arrived.get(root) ?? 0) + 1);
       second.count++;
       second.openMax = Math.max(second.openMax, ++run.open);

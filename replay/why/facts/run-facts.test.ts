@@ -10,7 +10,8 @@ test('a node is gone with its host, although only its kubelet was recorded', () 
     ['a', 5_000],
     ['b', 60_000],
   ] as const) {
-    const [address, state] = [`c.node.${host}-1.kubelet`, { kind: 'kubelet', machine: `${host}-1` }];
+    const address = `c.node.${host}-1.kubelet`;
+    const state = { kind: 'kubelet', machine: `${host}-1` };
     facts.handleRecord({ what: 'actor.saved', atMs: clockMs, clockMs, host, address, state } as TraceRecord);
   }
   facts.finish();

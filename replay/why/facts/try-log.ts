@@ -49,8 +49,10 @@ interface ServerWork {
   refusal?: RequestNotes['request not passed on'];
 }
 
-/** Calls can form a ring, and a connection of bytes has any number of packets. */
-const [depthMax, hopsMax] = [20, 24];
+/** Calls can form a ring. */
+const depthMax = 20;
+/** A connection of bytes can have any number of packets. */
+const hopsMax = 24;
 
 /** Failures with this many ms between them have begun anew. */
 const quietMs = 10_000;

@@ -10,8 +10,9 @@ import { entryAt } from './object-versions.ts';
 import { uidOfWorker } from './process-courses.ts';
 
 const workerAddress = /\.pod\.[^.]+(\.worker\.[^.]+)?$/;
-/** The most records that are kept for one pod, and for all. After that, only the status of a pod tells why it waits. */
-const [podRecordsMax, recordsMax] = [20_000, 300_000];
+// The most records that are kept for one pod, and for all. After that, only the status of a pod tells why it waits.
+const podRecordsMax = 20_000;
+const recordsMax = 300_000;
 
 interface WorkerWait {
   readonly atMs: number;

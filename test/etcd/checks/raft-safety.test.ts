@@ -58,7 +58,8 @@ describe('no property is violated', () => {
     ).toEqual([]);
   });
   test('by a log that is compacted or replaced by a snapshot', () => {
-    const [a, b] = [member('a', [1, 1, 1], { commit: 3 }), member('b', [1])];
+    const a = member('a', [1, 1, 1], { commit: 3 });
+    const b = member('b', [1]);
     expect(
       broken(a, b, member('a', [1], { offset: 2, commit: 3 }), member('b', [], { offset: 3, term: 1, commit: 3 })),
     ).toEqual([]);

@@ -168,7 +168,8 @@ export class RaftSafety {
     const byTerm = view.term;
     const from = before === undefined ? firstIndex : Math.max(before.commit + 1, firstIndex);
     for (let index = from; index <= Math.min(commit, view.lastIndex); index++) {
-      const [term, identity] = [view.termAt(index), view.identityAt(index)];
+      const term = view.termAt(index);
+      const identity = view.identityAt(index);
       const known = this.#committed.get(index);
       if (known === undefined) this.#committed.set(index, { term, identity, member, byTerm });
       else if (known.term !== term || !this.#isSame(known.identity, identity)) {

@@ -88,7 +88,8 @@ function deleteUnguarded(self: EtcdLoadSelf): EtcdRequest {
 function putTwo(self: EtcdLoadSelf): EtcdRequest {
   const { keys } = self.state.input;
   const at = Math.floor(self.random() * keys.length);
-  const [one, other] = [keys[at]!, keys[(at + 1) % keys.length]!];
+  const one = keys[at]!;
+  const other = keys[(at + 1) % keys.length]!;
   const value = uniqueValue(self);
   return makeTxn([], [{ op: 'put', key: one, value }, { op: 'put', key: other, value }, readKey(one)]);
 }

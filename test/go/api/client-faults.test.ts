@@ -39,7 +39,9 @@ describe('freeze', () => {
     const early = watch('a');
     inject({ freeze });
     const later = update('a', '2').json.metadata.resourceVersion;
-    const [resumed, fresh, waiting] = [watch('a', resourceVersion), watch('a'), list('a', later)];
+    const resumed = watch('a', resourceVersion);
+    const fresh = watch('a');
+    const waiting = list('a', later);
     expect([list('a', '0'), list('a')].map(({ json }) => json.items[0].data.value)).toEqual(['1', '2']);
     pod.request('DELETE', `${maps}/a`);
     pod.world.runFor('50s');

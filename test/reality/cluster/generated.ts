@@ -111,7 +111,8 @@ function objectsOf(workload: DrawnWorkload): object[] {
     ...(probe !== undefined && { readinessProbe: { ...probe, periodSeconds: workload.probeSeconds } }),
     ...(preStopSeconds > 0 && { lifecycle: { preStop: { sleep: { seconds: preStopSeconds } } } }),
   };
-  const [metadata, labels] = [{ name }, { app: name }];
+  const metadata = { name };
+  const labels = { app: name };
   const selector = { matchLabels: labels };
   const pod = { terminationGracePeriodSeconds: workload.graceSeconds, containers: [container] };
   const spec = {

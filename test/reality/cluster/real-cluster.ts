@@ -19,7 +19,9 @@ export const machineCount = 5;
 export const clientAddresses = ['10.78.0.2', '10.78.0.3'];
 
 const serverAddress = '10.77.0.1';
-const [keyFile, certificateFile, kubeconfig] = ['/run/key.pem', '/run/certificate.pem', '/run/kubeconfig'];
+const keyFile = '/run/key.pem';
+const certificateFile = '/run/certificate.pem';
+const kubeconfig = '/run/kubeconfig';
 const auditLog = '/run/audit.log';
 const auditPolicy = {
   apiVersion: 'audit.k8s.io/v1',
@@ -182,7 +184,8 @@ export class RealCluster implements ObjectSource {
     const subject = ['-subj', '/CN=cluster', '-addext', `subjectAltName=IP:${serverAddress}`];
     await hub.run(['openssl', 'ecparam', '-name', 'prime256v1', '-genkey', '-noout', '-out', keyFile]);
     const certificate = await hub.run(['openssl', 'req', '-x509', '-key', keyFile, ...subject]);
-    const [token, auditedToken] = [randomUUID(), randomUUID()];
+    const token = randomUUID();
+    const auditedToken = randomUUID();
     const cluster = { server: `https://${serverAddress}:6443`, 'certificate-authority-data': btoa(certificate) };
     const config = {
       clusters: [{ name: 'real', cluster }],

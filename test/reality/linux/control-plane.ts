@@ -120,10 +120,12 @@ async function measureLeader(): Promise<ApiFigures> {
   const leader = startManager(0);
   const ended = new Promise<number>((resolve) => leader.on('exit', () => resolve(Date.now())));
   await deploy('first');
-  const [standby] = [startManager(0), startManager(1)] as const;
+  const standby = startManager(0);
+  startManager(1);
   await until('the standby has connected', async () => portsOf(standby).length > 0);
   await pause(10_000);
-  const [connections, standbyPorts] = [portsOf(leader).length, portsOf(standby).join()];
+  const connections = portsOf(leader).length;
+  const standbyPorts = portsOf(standby).join();
   if (scenario.fault === 'forget') {
     standby.kill('SIGKILL');
     forget(leader);

@@ -59,7 +59,8 @@ export async function compareUpdates(seeds: readonly (number | string)[]): Promi
 async function deploy(cluster: RealCluster, seed: number | string): Promise<string> {
   const { tool, base, head } = drawChange(seed);
   const namespace = `update-${seed}`;
-  const [machine, chart] = [cluster.node('node-2'), `/run/${namespace}`];
+  const machine = cluster.node('node-2');
+  const chart = `/run/${namespace}`;
   const run = (...words: string[]) => machine.run([...words, `--namespace=${namespace}`]);
   const apply = async (objects: ShopObjects) => {
     const file = await machine.write(`${chart}/templates/all.yaml`, manifestOf(objects));

@@ -192,7 +192,8 @@ export const decisions = [
     input: run,
     decide: ({ autoscaler, start, steps }) => {
       const limits = limitsOf(autoscaler.spec, 300_000);
-      let [current, nowMs] = [start, 0];
+      let current = start;
+      let nowMs = 0;
       const past: AutoscalerHistory = { proposals: [], growth: [], shrinkage: [] };
       return steps.map(({ afterSeconds, proposed, scaledTo }) => {
         nowMs += afterSeconds * 1000;

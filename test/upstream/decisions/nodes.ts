@@ -49,7 +49,9 @@ const looks = fc
     { minLength: 1, maxLength: 6 },
   )
   .map((list) => {
-    let [seconds, heard, renewed] = [0, 0, 0];
+    let seconds = 0;
+    let heard = 0;
+    let renewed = 0;
     return list.map(({ passed, ready, isHeard, isRenewed, hasPressure }, i) => {
       seconds += i === 0 ? 0 : passed;
       if (isHeard) heard = seconds;

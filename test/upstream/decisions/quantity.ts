@@ -65,7 +65,8 @@ export const decisions = [
     upstream: 'Quantity.Cmp, Add and Sub',
     input: fc.record({ a: quantity, b: quantity }),
     decide: ({ a, b }) => {
-      const [first, second] = [parseQuantity(a), parseQuantity(b)];
+      const first = parseQuantity(a);
+      const second = parseQuantity(b);
       return {
         order: compareQuantities(first, second),
         sum: formatQuantity(addQuantities(first, second)),

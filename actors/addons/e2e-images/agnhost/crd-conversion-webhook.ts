@@ -12,7 +12,8 @@ interface ConversionReview {
   readonly request?: { readonly uid: string; readonly desiredAPIVersion: string; readonly objects?: Convertible[] };
 }
 
-const [v1, v2] = ['stable.example.com/v1', 'stable.example.com/v2'];
+const v1 = 'stable.example.com/v1';
+const v2 = 'stable.example.com/v2';
 
 /** Returns an object in another version, or the reason why it cannot be converted. */
 function convert(object: Convertible, apiVersion: string): Convertible | string {

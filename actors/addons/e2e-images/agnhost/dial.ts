@@ -30,8 +30,11 @@ export function startDial(
   request: HttpRequest,
   value: (name: string) => string,
 ): HttpResponse | undefined {
-  const [host, port, text] = [value('host') || 'localhost', Number(value('port')), value('request')];
-  const [protocol, tries] = [value('protocol').toLowerCase() || 'http', value('tries') || '1'];
+  const host = value('host') || 'localhost';
+  const port = Number(value('port'));
+  const text = value('request');
+  const protocol = value('protocol').toLowerCase() || 'http';
+  const tries = value('tries') || '1';
   if (!/^-?\d+$/.test(tries)) return httpError(`tries parameter is invalid. parsing "${tries}": invalid syntax`, 400);
   if (text === '') return httpError('request parameter not specified. <nil>', 400);
   if (protocol === 'sctp') process.notSimulated('SCTP');

@@ -37,10 +37,8 @@ export const guestbook = defineProgram<State, Note>({
   onRequest(process, request) {
     const { store, replicas } = process.state;
     const { path, query } = urlOf(request);
-    const [key, command] = [
-      query.get('key') ?? '',
-      path === '/guestbook' ? query.get('cmd')?.toLowerCase() : path.slice(1),
-    ];
+    const key = query.get('key') ?? '';
+    const command = path === '/guestbook' ? query.get('cmd')?.toLowerCase() : path.slice(1);
     const answer = (data: unknown) => process.respond(request, { body: JSON.stringify({ data }) });
     if (!/^\/(register|get|set|guestbook)$/.test(path)) return process.respond(request, notFound);
     goLog(process, `GET ${request.path}`);

@@ -74,7 +74,8 @@ function numberOf(text: string): bigint {
 /** Verifies RS256 (RFC 8017, section 8.2.2). */
 function isSignedBy(token: string, { n, e }: { n: string; e: string }): boolean {
   const end = token.lastIndexOf('.');
-  const [signature, modulus] = [numberOf(token.slice(end + 1)), numberOf(n)];
+  const signature = numberOf(token.slice(end + 1));
+  const modulus = numberOf(n);
   let opened = 1n;
   for (const bit of numberOf(e).toString(2)) opened = (opened * opened * (bit === '1' ? signature : 1n)) % modulus;
   const digest = bytesToHex(sha256(utf8ToBytes(token.slice(0, end))));

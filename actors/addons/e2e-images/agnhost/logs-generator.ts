@@ -17,7 +17,8 @@ export const logsGenerator = defineProgram<GeneratorState, undefined>({
     const defaults = { 'log-lines-total': 0, 'run-duration': duration(0) };
     const flags = readFlags(process, defaults, { t: 'log-lines-total', d: 'run-duration' });
     if (flags === undefined) return;
-    const [total, ms] = [flags['log-lines-total'], flags['run-duration']];
+    const total = flags['log-lines-total'];
+    const ms = flags['run-duration'];
     if (total <= 0) return fatal(process, `Invalid total number of lines: ${total}`);
     if (ms <= 0) return fatal(process, 'Invalid duration: 0s');
     Object.assign(process.state, { total, startedMs: process.monotonic(), everyMs: ms / total });

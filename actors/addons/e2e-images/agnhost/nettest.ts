@@ -27,7 +27,9 @@ interface State {
 /** A round, the exit, or the URL of a peer. */
 type Note = 'round' | 'exit' | { url: string };
 
-const [pauseMs, waitMs, rounds] = [5000, 300_000, 15];
+const pauseMs = 5000;
+const waitMs = 300_000;
+const rounds = 15;
 
 export const nettest = defineProgram<State, Note>({
   initialState: () => ({

@@ -35,7 +35,8 @@ export const netProfile: ExampleProfile = {
     const name = `NET_DEVICE_${device.slice(4)}`;
     const variables: Record<string, string> = {};
     for (const way of ['ingress', 'egress'] as const) {
-      const [burst = 0, rate] = [bwBurst[`${way}Burst`], consumedCapacity[`${way}Bandwidth`]];
+      const burst = bwBurst[`${way}Burst`] ?? 0;
+      const rate = consumedCapacity[`${way}Bandwidth`];
       if (burst > 0) variables[`${name}_${way.toUpperCase()}_BURST`] = String(burst);
       if (rate !== undefined) variables[`${name}_${way.toUpperCase()}_RATE`] = String(byteCount(rate));
     }

@@ -94,7 +94,8 @@ function withDefaults(
     return missing.length === 0 ? {} : { [which]: { ...defaults[which], ...resources[which] } };
   };
   // Kubernetes lists them in this order too.
-  const [requests, limits] = [added('requests'), added('limits')];
+  const requests = added('requests');
+  const limits = added('limits');
   if (Object.keys(requests).length + Object.keys(limits).length === 0) return container;
   return copyWith(container, { resources: { ...resources, ...limits, ...requests } });
 }
@@ -160,7 +161,8 @@ function maxProblem(type: string, name: string, most: string, request: Amount, l
 
 function ratioProblem(type: string, name: string, ratio: string, request: Amount, limit: Amount): string | undefined {
   const start = `${name} max limit to request ratio per ${type} is ${canonicalQuantity(ratio)}`;
-  const [requested, allowed] = [parseQuantity(request ?? '0').nano, parseQuantity(limit ?? '0').nano];
+  const requested = parseQuantity(request ?? '0').nano;
+  const allowed = parseQuantity(limit ?? '0').nano;
   if (requested === 0n) return `${start}, but no request is specified or request is 0`;
   if (allowed === 0n) return `${start}, but no limit is specified or limit is 0`;
   const found = Number(allowed) / Number(requested);

@@ -21,9 +21,11 @@ export function resizeRefusal(state: Pick<ApiServerState, 'caches'>, pod: Pod, o
   const os = node.metadata.labels?.['kubernetes.io/os'] ?? 'linux';
   if (os !== 'linux')
     return refuse('UnsupportedPlatform', `pod resize is only supported on linux nodes, node "${nodeName}" is "${os}"`);
-  const [requests, allocatable] = [podRequests(pod), amountsOf(node.status?.allocatable)];
+  const requests = podRequests(pod);
+  const allocatable = amountsOf(node.status?.allocatable);
   const lacking = ['cpu', 'memory'].flatMap((name) => {
-    const [requested = 0, most = 0] = [requests[name], allocatable[name]];
+    const requested = requests[name] ?? 0;
+    const most = allocatable[name] ?? 0;
     return requested > most ? [`${name}, requested: ${requested}, allocatable: ${most}`] : [];
   });
   if (lacking.length === 0) return undefined;

@@ -135,7 +135,8 @@ const probeHosts: Check = (spec) => {
     ),
   );
   if (names.length === 0) return undefined;
-  const [reason, verb] = ['probe or lifecycle host', names.length === 1 ? 'uses' : 'use'];
+  const reason = 'probe or lifecycle host';
+  const verb = names.length === 1 ? 'uses' : 'use';
   return [reason, `${nameAll('container', unique(names))} ${verb} ${nameAll(reason, values)}`];
 };
 

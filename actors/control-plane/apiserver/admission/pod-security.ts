@@ -106,7 +106,8 @@ export function evaluateNamespace(
   if (errors.length > 0 && (old === undefined || !deepEqual(errors, labelErrors(before)))) {
     return { refusal: failure.invalid('Namespace', namespace.metadata.name, errors), warnings: [] };
   }
-  const [now, was] = [enforcedPolicy(labels), enforcedPolicy(before)];
+  const now = enforcedPolicy(labels);
+  const was = enforcedPolicy(before);
   const isRelaxed = now.version === was.version && levels.indexOf(now.level) <= levels.indexOf(was.level);
   if (old === undefined || now.level === 'privileged' || isRelaxed) return noProblem;
   return { warnings: podWarnings(namespace.metadata.name, now, listPods()) };
@@ -117,7 +118,8 @@ const levels: readonly SecurityLevel[] = ['privileged', 'baseline', 'restricted'
 
 function labelErrors(labels: Labels): FieldError[] {
   return ['enforce', 'audit', 'warn'].flatMap((mode) => {
-    const [level, version] = [labels[prefix + mode], labels[`${prefix}${mode}-version`]];
+    const level = labels[prefix + mode];
+    const version = labels[`${prefix}${mode}-version`];
     const refuse = (name: string, value: string, detail: string) => [
       invalid(`metadata.labels[${name}]`, value, detail),
     ];

@@ -92,7 +92,8 @@ describe('sets of fields', () => {
   it('have a union, an intersection and a difference by path', () => {
     fc.assert(
       fc.property(sets, ([a = noFields, b = noFields]) => {
-        const [leftPaths, right] = [new Set(paths(a)), new Set(paths(b))];
+        const leftPaths = new Set(paths(a));
+        const right = new Set(paths(b));
         const of = (set: FieldSet) => [...paths(set)].sort();
         expect(of(union(a, b))).toEqual([...new Set([...leftPaths, ...right])].sort());
         expect(of(intersection(a, b))).toEqual([...leftPaths].filter((path) => right.has(path)).sort());

@@ -74,7 +74,8 @@ export function trackUpdate(
   }
   const scope = scopeFor(request);
   const time = toRfc3339(context.now());
-  const [oldObject, newObject] = [toRequestedKind(request, existing), toRequestedKind(request, updated)];
+  const oldObject = toRequestedKind(request, existing);
+  const newObject = toRequestedKind(request, updated);
   const before = managersBeforeUpdate(request, updated, existing) ?? managersBefore(scope, oldObject, time);
   const name = manager ?? componentName(request.question.from);
   const after = unlessUnconverted(() => managersAfterUpdate(scope, before, name, oldObject, newObject, time));
@@ -153,7 +154,8 @@ export function scopeFor(request: InFlightRequest): WriteScope {
  * (apiserver's `IgnoreManagedFieldsTimestampsTransformer`).
  */
 export function keepTimes(object: KubernetesObject, existing: KubernetesObject): KubernetesObject {
-  const [newEntries, oldEntries] = [object.metadata.managedFields, existing.metadata.managedFields];
+  const newEntries = object.metadata.managedFields;
+  const oldEntries = existing.metadata.managedFields;
   if (
     newEntries === oldEntries ||
     newEntries === undefined ||

@@ -8,8 +8,11 @@ import { TestApiServers } from '../testing/test-api-servers.ts';
 
 it('lets a driver report its own devices on its own node, and allocate none', () => {
   const world = new TestApiServers(new Engine({ seed: 1, definitions: [etcd, apiserver], freezeMessages: true }));
-  const [apiVersion, metadata, apiGroups] = ['rbac.authorization.k8s.io/v1', { name: 'driver' }, ['resource.k8s.io']];
-  const [name, driver] = ['system:serviceaccount:default:driver', 'gpu.example.com'];
+  const apiVersion = 'rbac.authorization.k8s.io/v1';
+  const metadata = { name: 'driver' };
+  const apiGroups = ['resource.k8s.io'];
+  const name = 'system:serviceaccount:default:driver';
+  const driver = 'gpu.example.com';
   const rules = [
     { apiGroups, resources: ['resourceclaims/status'], verbs: ['patch'] },
     { apiGroups, resources: ['resourceclaims/driver'], verbs: ['associated-node:patch'], resourceNames: [driver] },

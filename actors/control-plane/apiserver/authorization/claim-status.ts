@@ -20,7 +20,8 @@ export function claimStatusRefusal(
   claim: Claim,
   old: Claim,
 ): Status | undefined {
-  const [now, before] = [claim.status ?? {}, old.status ?? {}];
+  const now = claim.status ?? {};
+  const before = old.status ?? {};
   const errors: FieldError[] = [];
   /** One of the verbs is enough. */
   const require = (

@@ -24,7 +24,8 @@ export function beginClientFault({ state }: ApiServerSelf, { body: { effect, ...
 export function endClientFault(self: ApiServerSelf, { body: { id } }: ClientFaultEnd): void {
   const { clientFaults, recent } = self.state;
   if (clientFaults === undefined) return;
-  const [freeze, write] = [clientFaults.freezes.get(id), clientFaults.writes.get(id)];
+  const freeze = clientFaults.freezes.get(id);
+  const write = clientFaults.writes.get(id);
   clientFaults.freezes.delete(id);
   clientFaults.writes.delete(id);
   if (freeze !== undefined) thawWatches(self, clientFaults, freeze);

@@ -111,14 +111,16 @@ function checked(
   if (converted.apiVersion !== apiVersion)
     return `invalid groupVersion (expected ${apiVersion}, received ${converted.apiVersion})`;
   if (converted.kind !== original.kind) return `invalid kind (expected ${original.kind}, received ${converted.kind})`;
-  const [before, after] = [metadataOf(original), converted.metadata as ObjectMeta | undefined];
+  const before = metadataOf(original);
+  const after = converted.metadata as ObjectMeta | undefined;
   if (after === undefined) return 'missing metadata in converted object';
   for (const [field, name] of [
     ['name', 'name'],
     ['namespace', 'namespace'],
     ['uid', 'UID'],
   ] as const) {
-    const [expected, found] = [before[field] ?? '', after[field] ?? ''];
+    const expected = before[field] ?? '';
+    const found = after[field] ?? '';
     if (expected !== found) return `must have the same ${name}: ${expected} != ${found}`;
   }
   const { labels: _labels, annotations: _annotations, ...kept } = before;

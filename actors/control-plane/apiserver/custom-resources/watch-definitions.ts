@@ -95,7 +95,8 @@ function updateServedKind(state: ApiServerState, object: KubernetesObject, revis
 
 function isSameResource(before: CustomKind, now: CustomKind | undefined): boolean {
   if (now === undefined) return false;
-  const [old, crd] = [before.crd, now.crd];
+  const old = before.crd;
+  const crd = now.crd;
   return (
     old.metadata.uid === crd.metadata.uid &&
     deepEqual(old.spec, crd.spec) &&
@@ -108,7 +109,8 @@ function endWatchesOf(self: ApiServerSelf, resource: string): void {
 }
 
 function namesChanged({ object, old }: CacheEvent): boolean {
-  const [now, before] = [object, old] as [CustomResourceDefinition, CustomResourceDefinition | undefined];
+  const now = object as CustomResourceDefinition;
+  const before = old as CustomResourceDefinition | undefined;
   return !deepEqual(now.status?.acceptedNames, before?.status?.acceptedNames);
 }
 

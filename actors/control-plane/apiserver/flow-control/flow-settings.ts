@@ -29,7 +29,8 @@ const settingsOfCaches = new WeakMap<WatchCache, CachedSettings>();
 export function flowSettings(state: Pick<ApiServerState, 'caches' | 'config'>): FlowSettings {
   const schemas = cacheOf(state, 'flowschemas.flowcontrol.apiserver.k8s.io');
   const levels = cacheOf(state, 'prioritylevelconfigurations.flowcontrol.apiserver.k8s.io');
-  const [newestSchema, newestLevel] = [newestEvent(schemas.ring), newestEvent(levels.ring)];
+  const newestSchema = newestEvent(schemas.ring);
+  const newestLevel = newestEvent(levels.ring);
   const total = state.config['max-requests-inflight'] + state.config['max-mutating-requests-inflight'];
   const known = settingsOfCaches.get(schemas);
   const isValid =

@@ -9,7 +9,8 @@ const sampleSize = 8;
 export function averageSize(objects: readonly KubernetesObject[]): number {
   if (objects.length === 0) return 0;
   const step = Math.max(1, Math.floor(objects.length / sampleSize));
-  let [sum, count] = [0, 0];
+  let sum = 0;
+  let count = 0;
   for (let i = 0; i < objects.length && count < sampleSize; i += step, count++)
     sum += JSON.stringify(objects[i]).length;
   return sum / count;

@@ -152,7 +152,8 @@ function respond(self: ApiServerSelf, question: PodRequest, response: HttpRespon
   const headers = Object.fromEntries(
     Object.entries(response.headers).map(([name, value]) => [name, [value].flat().join(', ')]),
   );
-  const [{ status }, content] = [response, response.body as string];
+  const { status } = response;
+  const content = response.body as string;
   if (question.type === 'request.route')
     self.reply<RequestRouted>(question, 'request.routed', { response: { status, headers, content } });
   else answerDirectly(self, question, { kind: 'response', status, bytes: 128 + content.length, headers, content });

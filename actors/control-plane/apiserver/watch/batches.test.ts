@@ -36,7 +36,9 @@ function messagesOf(watch: TestWatch): string[] {
 
 test('with many watches the first change comes at once, and the next ones together, for those that accept it', () => {
   const { engine, update, watch } = start(200);
-  const [all, some, plain] = [watch(), watch({ labelSelector: 'app=b' }), watch({ acceptsBatches: false })];
+  const all = watch();
+  const some = watch({ labelSelector: 'app=b' });
+  const plain = watch({ acceptsBatches: false });
   update('a', 'b', 'a', 'b');
   expect(engine.read(`${apiservers}.0`, 'isBatching')).toBe(true);
   expect(messagesOf(all)).toEqual(['MODIFIED a1', 'MODIFIED b2 a3 b4']);
@@ -54,7 +56,8 @@ test('with few watches no change waits', () => {
 
 test('watches share the body of a batch, which is then sent once to each host', () => {
   const { update, watch } = start(200);
-  const [one, other] = [watch(), watch()];
+  const one = watch();
+  const other = watch();
   update('a', 'b', 'a');
   const [, batch] = one.takeEvents();
   expect(batch).toHaveProperty('earlier');

@@ -190,7 +190,8 @@ function resultOf(event: RequestSucceeded | RequestRefused | RequestExpired): Ap
 /** Sets the timer to the first deadline: a delayed key, or a request that waits for the client's rate limit. */
 function updateTimer<Cache>(self: ControllerSelf<Cache>): void {
   const { state } = self;
-  const [key, call] = [nextDueMs(state.queue), nextSendMs(state.client)];
+  const key = nextDueMs(state.queue);
+  const call = nextSendMs(state.client);
   const next = key === undefined ? call : call === undefined ? key : Math.min(key, call);
   if (next === state.armedFor) return;
   state.armedFor = next;

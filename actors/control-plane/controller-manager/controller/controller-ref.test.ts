@@ -70,7 +70,8 @@ function describeCalls(calls: readonly ApiCall[]): unknown[] {
 const released = { metadata: { ownerReferences: [{ $patch: 'delete', uid: 'rc' }], uid: 'b' } };
 
 describe('a claim', () => {
-  const [a, b] = [pod('a'), pod('b')];
+  const a = pod('a');
+  const b = pod('b');
 
   test('without changes needs no calls', () => {
     const claim = claimOf({ owned: [a] });

@@ -23,7 +23,8 @@ function oldestBeyond(limit: number | undefined, jobs: Job[]): Job[] {
 
 /** Compares Jobs by start time, then by name. Jobs that never started come last. */
 function byStart(a: Job, b: Job): number {
-  const [startA, startB] = [a.status?.startTime ?? '~', b.status?.startTime ?? '~'];
+  const startA = a.status?.startTime ?? '~';
+  const startB = b.status?.startTime ?? '~';
   if (startA !== startB) return startA < startB ? -1 : 1;
   return a.metadata.name < b.metadata.name ? -1 : 1;
 }

@@ -172,8 +172,11 @@ function syncNodes(self: DaemonSetSelf, sync: DaemonSetSync, key: string) {
   if (!sync.isDue) return writeStatus(self, sync);
   const { set, lineage } = sync;
   const { nodes } = self.state.known;
-  const [fitOf, podsByNode, nowMs] = [nodeFitFor(set), byNode(lineage.pods.owned, nodeOf), self.now()];
-  const [missing, surplus] = [[] as string[], [] as Pod[]];
+  const fitOf = nodeFitFor(set);
+  const podsByNode = byNode(lineage.pods.owned, nodeOf);
+  const nowMs = self.now();
+  const missing = [] as string[];
+  const surplus = [] as Pod[];
   let { againMs } = sync;
   for (const node of nodes.objects.values()) {
     const { name } = node.metadata;
@@ -267,7 +270,12 @@ function makeStatus(
   hash: string,
   nowMs: number,
 ): DaemonStatus {
-  let [desired, current, misscheduled, ready, updated, available] = [0, 0, 0, 0, 0, 0];
+  let desired = 0;
+  let current = 0;
+  let misscheduled = 0;
+  let ready = 0;
+  let updated = 0;
+  let available = 0;
   for (const node of nodes) {
     const pod = podsByNode.get(node.metadata.name)?.reduce((oldest, one) => (byAge(one, oldest) < 0 ? one : oldest));
     if (!fitOf(node).isDue) {

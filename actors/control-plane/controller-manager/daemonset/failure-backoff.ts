@@ -6,8 +6,9 @@
 /** The current delay and the time of the last failure, in ms, by DaemonSet, generation and node. */
 export type FailureBackoff = Map<string, { pauseMs: number; sinceMs: number }>;
 
-/** The shortest and the longest delay (`failedPodsBackoff`). */
-const [firstMs, longestMs] = [1_000, 15 * 60_000];
+// The shortest and the longest delay (`failedPodsBackoff`).
+const firstMs = 1_000;
+const longestMs = 15 * 60_000;
 
 /** Returns how long the pod must still wait. If that is 0, the next delay begins, which is twice as long. */
 export function untilReplacedMs(failures: FailureBackoff, key: string, nowMs: number): number {

@@ -56,7 +56,8 @@ function surplusInSurge({ spec }: DaemonSet, running: readonly Pod[], hash: stri
 
 /** Compares pods so that those with a node come first, then the older ones, then by name. */
 export function byAge(a: Pod, b: Pod): number {
-  const [first, second] = [ageKey(a), ageKey(b)];
+  const first = ageKey(a);
+  const second = ageKey(b);
   return first < second ? -1 : Number(first > second);
 }
 

@@ -70,7 +70,8 @@ function nextSurgeStep(
   if (lost !== undefined) {
     return { old: [], nodes: [], failure: `couldn't get node for nodeName "${lost}": node "${lost}" not found` };
   }
-  const [due, others] = [rollouts.filter(({ node }) => isDue(node)), rollouts.filter(({ node }) => !isDue(node))];
+  const due = rollouts.filter(({ node }) => isDue(node));
+  const others = rollouts.filter(({ node }) => !isDue(node));
   const namesOf = (is: NodeRollout['is']) => due.flatMap(({ node, standing }) => (standing.is === is ? [node] : []));
   const available = rollouts.filter(({ standing }) => standing.isAvailable).length;
   const free = Math.max(0, surge - countOf(rollouts, 'crowded', 'overlapping'));

@@ -60,7 +60,8 @@ describe('a new template', () => {
 
   test('that was used before gets its old ReplicaSet back with a new revision', () => {
     const now = deployment(2);
-    const [first, other] = [setOf(now, 0, { number: 1 }), setOf(deployment(2, { spec: second }), 2, { number: 2 })];
+    const first = setOf(now, 0, { number: 1 });
+    const other = setOf(deployment(2, { spec: second }), 2, { number: 2 });
     const p = testController(rule, [now, first, withMeta(other, ownedBy(now))]);
     const renew = p.takeOnlyRequest();
     expect(renew.body).toMatchObject({

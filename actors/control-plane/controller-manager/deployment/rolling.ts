@@ -59,7 +59,8 @@ export function scaleUpNew(
   all: readonly ReplicaSet[],
   set: ReplicaSet,
 ): ReplicaSetResize | undefined {
-  const [size, desired] = [sizeOf(set), desiredReplicas(deployment)];
+  const size = sizeOf(set);
+  const desired = desiredReplicas(deployment);
   const to = size > desired ? desired : newSize(deployment, all, size);
   return to === size ? undefined : { set, replicas: to };
 }

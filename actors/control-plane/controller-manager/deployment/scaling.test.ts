@@ -54,7 +54,8 @@ describe('scaling', () => {
 
   test('up grows several ReplicaSets in proportion, and the largest gets the remainder', () => {
     // There were 8 + 5 of at most 13 pods, and now at most 18 are allowed: 11.08 and 6.92.
-    const [fresh, old] = [sized('new', 5, [10, 13]), sized('old', 8, [10, 13])];
+    const fresh = sized('new', 5, [10, 13]);
+    const old = sized('old', 8, [10, 13]);
     expect(told(scaleAll(deployment(15, { spec: surge(3) }), fresh, [old]))).toEqual([
       ['old', 11],
       ['new', 7],
@@ -62,7 +63,8 @@ describe('scaling', () => {
   });
 
   test('down shrinks several ReplicaSets in proportion', () => {
-    const [fresh, old] = [sized('new', 5, [10, 13]), sized('old', 8, [10, 13])];
+    const fresh = sized('new', 5, [10, 13]);
+    const old = sized('old', 8, [10, 13]);
     expect(told(scaleAll(deployment(5, { spec: surge(3) }), fresh, [old]))).toEqual([
       ['old', 5],
       ['new', 3],

@@ -110,19 +110,22 @@ function repack(groups: readonly PortGroup[]): EndpointSubset[] {
 }
 
 function byPort(a: Port, b: Port): number {
-  const [x, y] = [a.name ?? '', b.name ?? ''];
+  const x = a.name ?? '';
+  const y = b.name ?? '';
   if (x !== y) return x < y ? -1 : 1;
   if (a.port !== b.port) return a.port - b.port;
   return (a.protocol ?? '') < (b.protocol ?? '') ? -1 : 1;
 }
 
 function bySubset(a: EndpointSubset, b: EndpointSubset): number {
-  const [x, y] = [a.ports?.[0], b.ports?.[0]];
+  const x = a.ports?.[0];
+  const y = b.ports?.[0];
   return x === undefined || y === undefined ? 0 : byPort(x, y);
 }
 
 function subset(members: readonly Member[], ports: readonly Port[]): EndpointSubset {
-  const [addresses, notReadyAddresses]: [EndpointAddress[], EndpointAddress[]] = [[], []];
+  const addresses: EndpointAddress[] = [];
+  const notReadyAddresses: EndpointAddress[] = [];
   for (const member of members) (member.isReady ? addresses : notReadyAddresses).push(member.address);
   return {
     ...(addresses.length > 0 && { addresses }),

@@ -94,7 +94,8 @@ function transfersOf(
   hintsByZone: HintsByZone,
   allocations: ReadonlyMap<string, ZoneAllocation>,
 ): { giving: HintsByZone; receiving: HintsByZone } {
-  const [giving, receiving]: [HintsByZone, HintsByZone] = [new Map(), new Map()];
+  const giving: HintsByZone = new Map();
+  const receiving: HintsByZone = new Map();
   const surplus = new Map<string, number>();
   for (const [zone, { desired }] of allocations) surplus.set(zone, (hintsByZone.get(zone) ?? 0) - desired);
   for (;;) {

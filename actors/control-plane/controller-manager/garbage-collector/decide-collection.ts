@@ -23,7 +23,9 @@ export function decideCollection(
   dependents: { readonly hasAny: boolean; readonly isOneWaiting: boolean },
 ): CollectionDecision {
   const ownersIn = (state: OwnerState): OwnerReference[] => ownersOf(object).filter((_, i) => states[i] === state);
-  const [solid, absent, waiting] = [ownersIn('solid'), ownersIn('absent'), ownersIn('waiting')];
+  const solid = ownersIn('solid');
+  const absent = ownersIn('absent');
+  const waiting = ownersIn('waiting');
   if (solid.length > 0) {
     const lost = [...absent, ...waiting].map(({ uid }) => uid);
     return lost.length === 0 ? { do: 'keep' } : { do: 'detach', owners: lost };

@@ -80,7 +80,8 @@ function handleObject(
     for (const dependent of dependentsOf(known, uid)) add(queue, dependent.uid);
   }
   if (old === undefined && known.isWhole) checkDependents(self, uid);
-  const [before, now] = [old === undefined ? noOwners : ownersOf(old), ownersOf(object)];
+  const before = old === undefined ? noOwners : ownersOf(old);
+  const now = ownersOf(object);
   if (before === now) return;
   for (const owner of before) {
     const same = now.find((other) => other.uid === owner.uid);

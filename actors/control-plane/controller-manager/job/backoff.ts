@@ -9,11 +9,10 @@ export interface JobFailures {
   readonly lastMs: number;
 }
 
-/**
- * The shortest and the longest delay (`DefaultJobPodFailureBackOff` and `MaxJobPodFailureBackOff`). The documentation
- * still has the limit from before v1.26, which was 6 min.
- */
-const [firstMs, longestMs] = [10_000, 600_000];
+// The shortest and the longest delay (`DefaultJobPodFailureBackOff` and `MaxJobPodFailureBackOff`). The documentation
+// still has the limit from before v1.26, which was 6 min.
+const firstMs = 10_000;
+const longestMs = 600_000;
 
 /** The value without any failure. */
 export const noFailures: JobFailures = { count: 0, lastMs: 0 };

@@ -64,7 +64,8 @@ export function settleCounts(status: JobStatus, tracked: ReadonlySet<string>): J
     succeeded: succeeded.filter((uid) => tracked.has(uid)),
     failed: failed.filter((uid) => tracked.has(uid)),
   };
-  const [more, moreFailed] = [succeeded.length - left.succeeded.length, failed.length - left.failed.length];
+  const more = succeeded.length - left.succeeded.length;
+  const moreFailed = failed.length - left.failed.length;
   if (more + moreFailed === 0) return status;
   return withStatus(status, {
     succeeded: (status.succeeded ?? 0) + more || undefined,

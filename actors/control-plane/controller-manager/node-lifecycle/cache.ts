@@ -55,7 +55,8 @@ export function makeCache(): NodeCache {
 /** The keys of the work queue: the health check of all nodes, the due evictions, one node, or one pod. */
 export const healthKey = 'health';
 export const evictionsKey = 'evictions';
-const [nodePrefix, podPrefix] = ['node:', 'pod:'];
+const nodePrefix = 'node:';
+const podPrefix = 'pod:';
 
 /**
  * Updates the cache with a change, and queues the node or pod. Heartbeats queue nothing, since the health check sees
@@ -71,7 +72,8 @@ export function handleChange({ state }: NodeController, resource: string, change
     else add(queue, nodePrefix + name);
   } else {
     applyChange(known.pods, change, podIndexers);
-    const [pod, old] = [change.object as Pod, change.old as Pod | undefined];
+    const pod = change.object as Pod;
+    const old = change.old as Pod | undefined;
     const isPlaced = Boolean(pod.spec.nodeName) && pod.spec.nodeName !== old?.spec.nodeName;
     if (isPlaced && change.type !== 'DELETED') add(queue, podPrefix + objectKey(pod));
   }

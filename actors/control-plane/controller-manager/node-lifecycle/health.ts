@@ -124,7 +124,8 @@ function markUnknown(node: Node, nowMs: number): Node {
     if (conditionOf(node.status?.conditions, type) !== undefined) continue;
     const { creationTimestamp } = node.metadata;
     const heartbeat = creationTimestamp === undefined ? {} : { lastHeartbeatTime: creationTimestamp };
-    const [reason, message] = ['NodeStatusNeverUpdated', 'Kubelet never posted node status.'];
+    const reason = 'NodeStatusNeverUpdated';
+    const message = 'Kubelet never posted node status.';
     conditions.push({ type, status: 'Unknown', ...heartbeat, lastTransitionTime, reason, message });
   }
   return { ...node, status: { ...node.status, conditions } };

@@ -4,8 +4,10 @@ import { expect, test } from 'vitest';
 import { node } from '../testing/objects.ts';
 import { labelsToSet } from './labels.ts';
 
-const [os, oldOs] = ['kubernetes.io/os', 'beta.kubernetes.io/os'];
-const [arch, oldArch] = ['kubernetes.io/arch', 'beta.kubernetes.io/arch'];
+const os = 'kubernetes.io/os';
+const oldOs = 'beta.kubernetes.io/os';
+const arch = 'kubernetes.io/arch';
+const oldArch = 'beta.kubernetes.io/arch';
 
 test.each([
   ['no label', {}, undefined],

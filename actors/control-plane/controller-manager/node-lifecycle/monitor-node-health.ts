@@ -170,7 +170,8 @@ function checkNodes(self: NodeController, nodes: Iterable<Node>) {
     startupMs: configOf(input, flags)['node-startup-grace-period'],
   };
   const clocks = { nowMs: self.now(), monotonicMs: self.monotonic() };
-  const [findings, open] = [[] as NodeObservation[], [] as SilentNode[]];
+  const findings = [] as NodeObservation[];
+  const open = [] as SilentNode[];
   for (const node of nodes) {
     const { name } = node.metadata;
     const before = known.health.get(name);

@@ -22,7 +22,8 @@ type PartSpan = readonly [first: number, end: number];
 /** Parses a range such as `10.244.0.0/16`. Returns undefined if it is not an IPv4 range. */
 export function parseCidr(text: string): { base: number; prefix: number } | undefined {
   const [, ip = '', bits] = /^([\d.]+)\/(\d{1,2})$/.exec(text) ?? [];
-  const [address, prefix] = [parseAddress(ip), Number(bits)];
+  const address = parseAddress(ip);
+  const prefix = Number(bits);
   if (address === undefined || prefix > 32) return undefined;
   const size = 2 ** (32 - prefix);
   return { base: Math.floor(address / size) * size, prefix };

@@ -36,7 +36,8 @@ test('addresses of Services are not assigned to pods', () => {
 });
 
 test('the range of a deleted node is released', () => {
-  const [first, second] = [withCidr('n1', '10.244.0.0/24'), withCidr('n2', '10.244.1.0/24')];
+  const first = withCidr('n1', '10.244.0.0/24');
+  const second = withCidr('n2', '10.244.1.0/24');
   const p = testController(rule, [first, second], small);
   p.remove(first);
   p.add(node('n3'));
@@ -45,7 +46,8 @@ test('the range of a deleted node is released', () => {
 
 describe('when no range is left', () => {
   test('the node gets an event, and a range as soon as one is released', () => {
-    const [first, second] = [withCidr('n1', '10.244.0.0/24'), withCidr('n2', '10.244.1.0/24')];
+    const first = withCidr('n1', '10.244.0.0/24');
+    const second = withCidr('n2', '10.244.1.0/24');
     const p = testController(rule, [first, second], small);
     p.add(node('n3'));
     expect(p.events()).toEqual(['CIDRNotAvailable: Node n3 status is now: CIDRNotAvailable']);

@@ -99,7 +99,8 @@ export const nodeIpamReconciler: Reconciler<IpamCache, typeof flags> = {
 };
 
 /** The pod addresses by default: nodes can come at any time, so there is room for 32,768 of them. */
-const [defaultCidr, firstCidr] = ['10.128.0.0/9', '10.244.0.0/16'];
+const defaultCidr = '10.128.0.0/9';
+const firstCidr = '10.244.0.0/16';
 
 function cidrsOf(config: ControllerConfig<typeof flags>): CidrSet {
   const cidrs = makeCidrSet(config['cluster-cidr'] || defaultCidr, config['node-cidr-mask-size']);

@@ -21,7 +21,8 @@ export interface Leftover {
   readonly isOrphan: boolean;
 }
 
-const [terminated, unscheduled] = ['terminated', 'unscheduled'];
+const terminated = 'terminated';
+const unscheduled = 'unscheduled';
 
 /** Indexes pods by their node, and by the reasons to delete them, so that a pass only visits candidates. */
 export const podIndexers: Indexers<Pod> = {
@@ -77,10 +78,12 @@ export function choosePodsBeyond(ended: Iterable<Pod>, threshold: number): Pod[]
 }
 
 function byEvictionAndAge(a: Pod, b: Pod): number {
-  const [evictedA, evictedB] = [isEvicted(a), isEvicted(b)];
+  const evictedA = isEvicted(a);
+  const evictedB = isEvicted(b);
   if (evictedA !== evictedB) return evictedA ? -1 : 1;
   // The times are in UTC, so they can be compared as text.
-  const [bornA = '', bornB = ''] = [a.metadata.creationTimestamp, b.metadata.creationTimestamp];
+  const bornA = a.metadata.creationTimestamp ?? '';
+  const bornB = b.metadata.creationTimestamp ?? '';
   if (bornA !== bornB) return bornA < bornB ? -1 : 1;
   return a.metadata.name < b.metadata.name ? -1 : objectKey(a) < objectKey(b) ? -1 : 1;
 }

@@ -147,7 +147,8 @@ function proposalOf(
     return { ...proposal, title };
   }
   const average = milliOf(pods?.target.averageValue ?? '1');
-  const [metrics, measured] = [values.map(podMetricsOf), { resource: '' }];
+  const metrics = values.map(podMetricsOf);
+  const measured = { resource: '' };
   const proposal = proposeReplicas(workload.replicas, workload.pods, metrics, measured, { average }, options, nowMs);
   const current = { averageValue: quantityOf(proposal.average) };
   return { replicas: proposal.replicas, current, title: `pods metric ${pods?.metric.name}` };

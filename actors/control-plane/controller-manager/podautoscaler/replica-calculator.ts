@@ -156,7 +156,9 @@ function ratioOf(
   requests: ReadonlyMap<string, number>,
   target: MetricTarget,
 ): Ratio {
-  let [total, requested, count] = [0, 0, 0];
+  let total = 0;
+  let requested = 0;
+  let count = 0;
   for (const [name, milli] of used) {
     const request = requests.get(name);
     if ('utilization' in target && request === undefined) continue;

@@ -89,9 +89,11 @@ function ageClass(sinceMs: number | undefined, nowMs: number): number | undefine
 }
 
 function compare(a: Rank, b: Rank): number {
-  const [nodeA, nodeB] = [a.pod.spec.nodeName ?? '', b.pod.spec.nodeName ?? ''];
+  const nodeA = a.pod.spec.nodeName ?? '';
+  const nodeB = b.pod.spec.nodeName ?? '';
   if (nodeA !== nodeB && (nodeA === '' || nodeB === '')) return nodeA === '' ? -1 : 1;
-  const [phaseA, phaseB] = [phaseOf(a.pod), phaseOf(b.pod)];
+  const phaseA = phaseOf(a.pod);
+  const phaseB = phaseOf(b.pod);
   if (phaseA !== phaseB) return phaseA - phaseB;
   if (a.isReady !== b.isReady) return a.isReady ? 1 : -1;
   if (a.cost !== b.cost) return a.cost - b.cost;

@@ -26,7 +26,9 @@ export function makeStatus(
   nowMs: number,
 ): ReplicaStatus {
   const minReadySeconds = rc.spec.minReadySeconds ?? 0;
-  let [labelled, ready, available] = [0, 0, 0];
+  let labelled = 0;
+  let ready = 0;
+  let available = 0;
   for (const replica of replicasOf(rc.spec, pods)) {
     if (replica.isLabelled) labelled++;
     if (!replica.isReady) continue;

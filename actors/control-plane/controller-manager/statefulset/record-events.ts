@@ -24,10 +24,8 @@ export function recordClaimEvent<Cache>(
   pod: Pod,
   failure: string | undefined,
 ): void {
-  const [one, other] = [
-    `Create Claim ${claim.metadata.name}`,
-    `Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`,
-  ];
+  const one = `Create Claim ${claim.metadata.name}`;
+  const other = `Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
   const message = failure === undefined ? `${one} ${other} success` : `${one} for ${other} failed error: ${failure}`;
   recordEvent(self, set, 'Create', message, failure);
 }

@@ -41,7 +41,9 @@ type TaintEvictionSelf = ControllerSelf<EvictionCache>;
 const podIndexers: Indexers<Pod> = { node: ({ spec: { nodeName } }) => (nodeName ? [nodeName] : []) };
 const nodeFields = ['spec.taints'];
 const podFields = ['spec.nodeName', 'spec.tolerations'];
-const [nodePrefix, podPrefix, evictPrefix] = ['node:', 'pod:', 'evict:'];
+const nodePrefix = 'node:';
+const podPrefix = 'pod:';
+const evictPrefix = 'evict:';
 
 /** The stages of the eviction of a pod, in their order, and the data of each. The key of the sync names the pod. */
 interface Stages {
@@ -122,7 +124,8 @@ function handleChange({ state: { known, queue } }: TaintEvictionSelf, resource: 
     return;
   }
   applyChange(known.pods, change, podIndexers);
-  const [pod, old] = [change.object as Pod, change.old as Pod | undefined];
+  const pod = change.object as Pod;
+  const old = change.old as Pod | undefined;
   const isSame =
     change.type === 'MODIFIED' &&
     old?.spec.nodeName === pod.spec.nodeName &&
@@ -164,7 +167,8 @@ function planEviction(self: TaintEvictionSelf, key: string, pod: Pod, taints: re
   const isUnderWay = planned !== undefined && !planned.isDone;
   if (stay === 'forever' || (stay === 'none' && isUnderWay)) cancelEviction(self, key);
   if (stay === 'forever' || plans.has(key)) return;
-  const [nowMs, waitMs] = [self.monotonic(), stay === 'none' ? 0 : stay];
+  const nowMs = self.monotonic();
+  const waitMs = stay === 'none' ? 0 : stay;
   plans.set(key, { endMs: nowMs + waitMs, isDone: false });
   addAfter(self.state.queue, evictPrefix + key, waitMs, nowMs);
 }

@@ -12,7 +12,8 @@ const secondsOf = (calls: readonly { body: { patch: { metadata: { annotations: o
 ];
 
 test('the nodes of a small cluster are told to ask for ConfigMaps and Secrets at once', () => {
-  const [first, second] = [node('n1'), withMeta(node('n2'), { annotations: { 'node.alpha.kubernetes.io/ttl': '0' } })];
+  const first = node('n1');
+  const second = withMeta(node('n2'), { annotations: { 'node.alpha.kubernetes.io/ttl': '0' } });
   const { body } = testController(rule, [first, second]).takeOnlyRequest();
   expect(body).toMatchObject({
     name: 'n1',

@@ -46,7 +46,8 @@ const stages: StageTable<StorageCache, Stages> = {
     next: ['making', 'marking the claim', 'growing the volume', 'deleting'],
     after(self, key) {
       const { claims, volumes } = self.state.known;
-      const [claim, volume] = [claims.objects.get(key), volumes.objects.get(key)];
+      const claim = claims.objects.get(key);
+      const volume = volumes.objects.get(key);
       if (claim !== undefined) return wantsToGrow(claim) ? beginGrowth(self, claim) : provision(self, claim);
       return volume !== undefined && isDone(volume) ? enter('deleting', { volume }) : finishSync;
     },

@@ -32,7 +32,8 @@ test('173 heartbeat replies that arrive together get the log once', () => {
   const group = new Group(3);
   const leader = group.elect();
   const [late] = group.others(leader) as [number];
-  const [from, to] = [group.members[leader]!, group.members[late]!];
+  const from = group.members[leader]!;
+  const to = group.members[late]!;
   group.advance(200);
   group.isolate(late);
   for (let i = 0; i < 100; i++) group.written(leader, `/${i}`);

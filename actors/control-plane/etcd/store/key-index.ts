@@ -90,7 +90,8 @@ function insertAfterChunk<T extends IndexEntry>(chunks: T[][], at: number, entry
 
 function mergeAt<T extends IndexEntry>(chunks: T[][], at: number): void {
   const left = at > 0 ? at - 1 : at;
-  const [a, b] = [chunks[left]!, chunks[left + 1]];
+  const a = chunks[left]!;
+  const b = chunks[left + 1];
   if (b === undefined || a.length + b.length > chunkSize / 2) return;
   a.push(...b);
   chunks.splice(left + 1, 1);

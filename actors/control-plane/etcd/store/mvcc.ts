@@ -50,7 +50,8 @@ export const versionOverheadBytes = 256;
 
 /** Creates an empty store. */
 export function emptyMvcc(): Mvcc {
-  const [histories, index] = [new Map<string, KeyHistory>(), emptyIndex<KeyHistory>()];
+  const histories = new Map<string, KeyHistory>();
+  const index = emptyIndex<KeyHistory>();
   return { revision: 1, compactRevision: 0, histories, index, changes: [], bytesInUse: 0, bytesOnDisk: 0 };
 }
 

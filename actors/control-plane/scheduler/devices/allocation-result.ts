@@ -90,6 +90,7 @@ function addNew(known: Requirement[], requirements: readonly Requirement[] = [])
 }
 
 function isSame(a: Requirement, b: Requirement): boolean {
-  const [x, y] = [new Set(a.values), new Set(b.values)];
+  const x = new Set(a.values);
+  const y = new Set(b.values);
   return a.key === b.key && a.operator === b.operator && x.size === y.size && [...x].every((value) => y.has(value));
 }

@@ -76,7 +76,8 @@ function roundUpInRange(amount: Quantity, { min, step }: resourcev1.CapacityRequ
   const least = parseQuantity(min);
   if (compareQuantities(amount, least) < 0) return least;
   if (step === undefined) return amount;
-  const [start, size] = [wholeValue(least), wholeValue(parseQuantity(step))];
+  const start = wholeValue(least);
+  const size = wholeValue(parseQuantity(step));
   const steps = Math.ceil((wholeValue(amount) - start) / size);
   return { nano: BigInt(start + steps * size) * 10n ** 9n, format: 'BinarySI' };
 }

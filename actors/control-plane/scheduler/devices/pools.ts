@@ -54,7 +54,8 @@ export function gatherPools(slices: Store<ResourceSlice>, node: Node): Pool[] {
 
 function compareParts([a = '', ...more]: readonly string[], [b = '', ...others]: readonly string[]): number {
   if (a !== b) return a < b ? -1 : 1;
-  const [x, y] = [more.join('/'), others.join('/')];
+  const x = more.join('/');
+  const y = others.join('/');
   return x === y ? 0 : x < y ? -1 : 1;
 }
 

@@ -32,7 +32,8 @@ export function sendChanges(
   files.unconfirmed ??= new Set();
   files.lastBatches ??= new Map();
   for (const [volume, { changes, isCached }] of batches) {
-    const [last = 0, number] = [files.lastBatches.get(volume), ++files.sendCount];
+    const last = files.lastBatches.get(volume) ?? 0;
+    const number = ++files.sendCount;
     if (last === 0 && isInCloud(volume)) reportLossless(self, volume);
     const batch = { writer: containerId, number, after: files.unconfirmed.has(last) ? last : 0, changes };
     const flags = isCached && { isCached, ...(changes.some(isSync) && { isSynced: true as const }) };

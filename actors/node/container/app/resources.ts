@@ -11,7 +11,8 @@ export function updateResources(kernel: Kernel, event: ContainerUpdate): void {
   const { state } = self;
   const { config } = state.input;
   const { resources, containerId } = event.body;
-  const [before, limit] = [config.resources.memoryLimitBytes, resources.memoryLimitBytes];
+  const before = config.resources.memoryLimitBytes;
+  const limit = resources.memoryLimitBytes;
   const used = Math.round(memoryBytes(kernel));
   if (limit !== undefined && limit < (before ?? Number.POSITIVE_INFINITY) && used >= limit) {
     const attempt = `attempting to set container "${config.name}" memory limit (${limit}) below current usage (${used})`;

@@ -25,7 +25,9 @@ export function pickPreempted(critical: Pod, others: readonly Pod[], lacking: Re
   const missing = stillMissing(lacking, []);
   const candidates = others.filter((pod) => mayPreempt(critical, pod)).map(candidateOf(missing));
   const of = (quality: string) => candidates.filter(({ pod }) => qosClass(pod) === quality);
-  const [bestEffort, burstable, guaranteed] = [of('BestEffort'), of('Burstable'), of('Guaranteed')];
+  const bestEffort = of('BestEffort');
+  const burstable = of('Burstable');
+  const guaranteed = of('Guaranteed');
   const left = stillMissing(missing, candidates);
   if (!isEmpty(left)) return { failure: `no set of running pods found to reclaim resources: ${formatAmounts(left)}` };
   const first = pickNearest(guaranteed, stillMissing(missing, [...bestEffort, ...burstable]));
@@ -37,7 +39,8 @@ export function pickPreempted(critical: Pod, others: readonly Pod[], lacking: Re
 /** A critical pod can preempt any pod that is not critical. Between critical pods the higher priority wins. */
 function mayPreempt(critical: Pod, pod: Pod): boolean {
   if (isCritical(critical) && !isCritical(pod)) return true;
-  const [criticalPriority, podPriority] = [critical.spec.priority, pod.spec.priority];
+  const criticalPriority = critical.spec.priority;
+  const podPriority = pod.spec.priority;
   return criticalPriority !== undefined && podPriority !== undefined && criticalPriority > podPriority;
 }
 
@@ -77,7 +80,8 @@ function pickNearest(candidates: readonly Candidate[], lacking: ResourceAmounts)
 }
 
 function isNearer(one: Candidate, best: Candidate, missing: ResourceAmounts): boolean {
-  const [distance, least] = [distanceOf(one, missing), distanceOf(best, missing)];
+  const distance = distanceOf(one, missing);
+  const least = distanceOf(best, missing);
   return distance < least || (distance === least && requestsLess(one, best));
 }
 

@@ -187,7 +187,9 @@ test('evicts for process IDs by priority, then by the number of processes', () =
   const one = new KubeletTest(
     testActor(kubelet, { address, input: inputOf({}, { 'eviction-hard': { 'pid.available': '1k' } }) }),
   ).start();
-  const [busy, calm, important] = [podOf('busy'), podOf('calm'), podOf('important', { priority: 10 })];
+  const busy = podOf('busy');
+  const calm = podOf('calm');
+  const important = podOf('important', { priority: 10 });
   one.add(busy, calm, important);
   one.usage = [usageOf(calm, 1, 3), usageOf(busy, 1, 9000), usageOf(important, 1, 20_000)];
   one.observations = { 'pid.available': { available: 999, capacity: 32_768 } };

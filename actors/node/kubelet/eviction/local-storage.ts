@@ -12,7 +12,8 @@ const longestIntervalMs = 120_000;
 
 /** Returns the ms until the next measurement, seen from a random moment: longer intervals contain more moments. */
 function msUntilMeasured(self: KubeletSelf): number {
-  const [least, most] = [shortestIntervalMs ** 2, longestIntervalMs ** 2];
+  const least = shortestIntervalMs ** 2;
+  const most = longestIntervalMs ** 2;
   const intervalMs = Math.sqrt(least + self.random() * (most - least));
   return self.random() * intervalMs;
 }

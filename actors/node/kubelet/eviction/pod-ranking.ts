@@ -41,7 +41,8 @@ export function byAmount(amountOf: (usage: PodUsage) => number): Comparison {
 
 /** Compares two pods of which the usage of one is unknown. Returns undefined if both are known. */
 function byKnowledge(a: PodUsage, b: PodUsage): number | undefined {
-  const [isKnown, isOtherKnown] = [a.containers.length > 0, b.containers.length > 0];
+  const isKnown = a.containers.length > 0;
+  const isOtherKnown = b.containers.length > 0;
   return isKnown && isOtherKnown ? undefined : Number(isKnown) - Number(isOtherKnown);
 }
 

@@ -81,7 +81,8 @@ export function checkImageDisk(self: KubeletSelf, observations: SignalObservatio
 /** Formats a size as the kubelet does: `93.1 GiB`. */
 function formatSize(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  let [size, unit] = [bytes, 0];
+  let size = bytes;
+  let unit = 0;
   while (size >= 1024 && unit < units.length - 1) {
     size /= 1024;
     unit += 1;

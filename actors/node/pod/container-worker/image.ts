@@ -149,7 +149,8 @@ export function handleImagePulled(self: ContainerWorkerSelf, event: ImageObtaine
   const waitedMs = self.monotonic() - self.state.pullingSince;
   const { image } = currentImage(self.state);
   if (image === specOf(self.state).image) self.state.imageId = imageId;
-  const [pullDuration, totalDuration] = [formatDuration(Math.round(pullMs)), formatDuration(Math.round(waitedMs))];
+  const pullDuration = formatDuration(Math.round(pullMs));
+  const totalDuration = formatDuration(Math.round(waitedMs));
   recordContainerEvent(
     self,
     'Normal',

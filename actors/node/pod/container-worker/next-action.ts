@@ -65,7 +65,8 @@ function recordEnd(self: ContainerWorkerSelf): void {
 export function showCrashLoop(self: ContainerWorkerSelf): void {
   const { state } = self;
   const { name } = state.input;
-  const [title, seconds] = [podTitle(state.pod), formatDuration(state.crash?.durationMs ?? 0)];
+  const title = podTitle(state.pod);
+  const seconds = formatDuration(state.crash?.durationMs ?? 0);
   recordContainerEvent(self, 'Warning', 'BackOff', `Back-off restarting failed container ${name} in pod ${title}`);
   const message = `back-off ${seconds} restarting failed container=${name} pod=${title}`;
   state.waiting = { reason: 'CrashLoopBackOff', message };

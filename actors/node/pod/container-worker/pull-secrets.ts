@@ -34,7 +34,8 @@ function registriesOf({ type = '', data }: Secret): object {
 function appliesTo(address: string, image: string): boolean {
   const { domain, path } = parseReference(image);
   const [, host = '', prefix = ''] = /^(?:https?:\/\/)?([^/]*)\/?(?:v[12]\/)?(.*)/.exec(address) ?? [];
-  const [labels, wanted] = [host.replace(/^index\.(?=docker\.io$)/, '').split(/[.:]/), domain.split(/[.:]/)];
+  const labels = host.replace(/^index\.(?=docker\.io$)/, '').split(/[.:]/);
+  const wanted = domain.split(/[.:]/);
   return (
     labels.length === wanted.length &&
     labels.every((label, i) => matchesPattern(label, wanted[i] ?? '')) &&

@@ -71,7 +71,8 @@ function addMounts(status: ContainerStatus, container: Container): void {
 export function removedStatus(status: ContainerStatus): ContainerStatus {
   if (status.state?.waiting !== undefined) return status;
   const why = { reason: restartingAll, message: restartingAllMessage };
-  const [state, lastState] = [{ waiting: why }, { terminated: { exitCode: 137, ...why } }];
+  const state = { waiting: why };
+  const lastState = { terminated: { exitCode: 137, ...why } };
   return { ...status, state, lastState, ready: false, started: false, restartCount: status.restartCount + 1 };
 }
 

@@ -52,7 +52,8 @@ function hasBegun(spec: PodSpec, statuses: Statuses): boolean {
 }
 
 function countInitContainers(spec: PodSpec, statuses: Statuses) {
-  let [pending, failedForGood] = [0, 0];
+  let pending = 0;
+  let failedForGood = 0;
   for (const container of spec.initContainers ?? []) {
     if (isSidecar(container)) continue;
     const end = endOf(statuses.get(container.name) ?? unknown);

@@ -92,7 +92,10 @@ export function bestOf<T extends KubernetesObject>(
   let highest = 1;
   for (const object of objectsOf(ingress, resource).values() as Iterable<T>) {
     const rank = rankOf(object);
-    if (rank > highest) [best, highest] = [[], rank];
+    if (rank > highest) {
+      best = [];
+      highest = rank;
+    }
     if (rank === highest) best.push(object);
   }
   const ageOf = ({ metadata }: T) => `${metadata.creationTimestamp} ${metadata.name} ${metadata.namespace}`;

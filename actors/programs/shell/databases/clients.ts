@@ -62,7 +62,8 @@ const mongoShell: DatabaseClient = (run, args) => {
     host: url.host || '127.0.0.1',
     port: url.port ?? last('port') ?? '27017',
   } as const;
-  const [user, password] = [last('u', 'username') ?? url.user, last('p', 'password') ?? url.password];
+  const user = last('u', 'username') ?? url.user;
+  const password = last('p', 'password') ?? url.password;
   if (!reaches(run, { ...target, user, password, timeoutMs: 30_000 })) return undefined;
   const [, field] =
     /^db\.(?:admin|run)Command\((?:'ping'|\{'?ping'?:1\})\)(\.ok|);?$/.exec(

@@ -70,7 +70,8 @@ const chunkBytes = 32 * 1024;
 
 /** Returns the frames with some data of a stream. */
 export function writeSpdy({ streams }: SpdyWire, type: string, data: Uint8Array): Uint8Array {
-  const [stream = 0, all] = [streams.get(type), Buffer.from(data)];
+  const stream = streams.get(type) ?? 0;
+  const all = Buffer.from(data);
   const frames: Uint8Array[] = [];
   for (let at = 0; at < all.length; at += chunkBytes)
     frames.push(writeFrame({ kind: 'data', stream, isLast: false, bytes: all.subarray(at, at + chunkBytes) }));

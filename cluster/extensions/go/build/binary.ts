@@ -43,7 +43,8 @@ export function withMark(binary: Uint8Array, mark: BinaryMark): Buffer {
 
 /** Returns the mark of a file, or undefined if Troupe has not built it. */
 export function readMark(file: string): BinaryMark | undefined {
-  const [descriptor, end] = [openSync(file, 'r'), Buffer.alloc(maxMarkBytes)];
+  const descriptor = openSync(file, 'r');
+  const end = Buffer.alloc(maxMarkBytes);
   try {
     const length = readSync(descriptor, end, { position: Math.max(0, fstatSync(descriptor).size - maxMarkBytes) });
     const mark = JSON.parse(end.toString('utf8', 0, length).split(sectionName).at(-1) ?? '');

@@ -106,7 +106,8 @@ function link(
   scratch: string,
   errors = new Map<string, string>(),
 ): Buffer {
-  const [overlay, linked] = [writeOverlay(go, packages, scratch), join(scratch, 'linked.wasm')];
+  const overlay = writeOverlay(go, packages, scratch);
+  const linked = join(scratch, 'linked.wasm');
   // These lose their assembly in the overlay, and may declare functions of it that they never call.
   const incomplete = packages
     .filter(

@@ -59,7 +59,8 @@ export function listPackages(go: Toolchain): GoPackage[] {
   const added = [...paths].filter((path) => !onWasi.has(path));
   if (added.length > 0) for (const entry of list(go, {}, ['-find', '--', ...added])) onWasi.set(...entry);
   return [...paths, main].map((path) => {
-    const [wasi, linux] = [onWasi.get(path), onLinux.flatMap((listed) => listed.get(path) ?? [])];
+    const wasi = onWasi.get(path);
+    const linux = onLinux.flatMap((listed) => listed.get(path) ?? []);
     const all = [...linux, ...(wasi ? [wasi] : [])];
     const found = all.find(({ Name }) => Name) ?? wasi ?? { ImportPath: path };
     const kept = (files: readonly string[] = []) => files.filter((file) => !isOmitted(path, file));

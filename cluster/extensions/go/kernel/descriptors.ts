@@ -9,8 +9,10 @@ import type { FileTree } from './file-tree.ts';
 import type { Mappings } from './mappings.ts';
 
 export const descriptorsMax = 65_536;
-/** `TroupeSocket` of the overlay, and `AT_FDCWD`. */
-export const [socketDescriptor, workingDirectory] = [2 ** 30, -100];
+/** `TroupeSocket` of the overlay. */
+export const socketDescriptor = 2 ** 30;
+/** `AT_FDCWD`. */
+export const workingDirectory = -100;
 /** WASI has `/` after the three standard streams. */
 export const rootDescriptor = 3;
 

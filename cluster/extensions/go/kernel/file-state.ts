@@ -17,7 +17,9 @@ export const openFlags = {
   noFollow: 0x2_0000,
   temporary: 0x40_0000,
 } as const;
-export const [readOnly, writeOnly, readWrite] = [0, 1, 2];
+export const readOnly = 0;
+export const writeOnly = 1;
+export const readWrite = 2;
 
 /** A file, whatever its name is by now. */
 export interface KnownInode {
@@ -81,7 +83,8 @@ export function initialFiles(directory = '/'): FileState {
     const inode = { number: fd + 1, path, isLinked: false, status, content: emptyFile };
     return [fd, { inode, flags: readWrite, position: 0 }];
   });
-  const [descriptors, inodeCount] = [new Map(streams), streams.length];
+  const descriptors = new Map(streams);
+  const inodeCount = streams.length;
   return {
     descriptors,
     inodes: new Map(),

@@ -54,7 +54,8 @@ export class FileTree {
   /** Returns what is at a path. With `isLink`, a link at its end is not followed. */
   find(given: string, isLink = false): KnownInode {
     const found = this.system.find(given, isLink);
-    const [status, { path, error = missing }] = [found.inode, found];
+    const status = found.inode;
+    const { path, error = missing } = found;
     if (status === undefined)
       return /^\/(proc|sys)\//.test(given) ? this.refuse(`the file ${given}`, error) : fail(error);
     if (given.endsWith('/') && status.type !== 'directory') fail('Not a directory');
@@ -107,7 +108,8 @@ export class FileTree {
   rename(from: string, given: string, mayReplace = true): void {
     this.find(`${parentOf(from.replace(/\/$/, ''))}/`);
     const place = this.#findPlace(given, true);
-    const [to, old] = [place.path, place.inode];
+    const to = place.path;
+    const old = place.inode;
     const { path, status } = this.find(from, true);
     if (this.mountOf(parentOf(path)) !== this.mountOf(parentOf(to))) fail('Invalid cross-device link');
     if (old !== undefined && !mayReplace) fail('File exists');

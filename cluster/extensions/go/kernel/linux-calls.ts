@@ -11,7 +11,9 @@ import { findConflict, takeLock, unlock } from './file-locks.ts';
 import { type KnownInode, type OpenFile, openFlags, readOnly, writeOnly } from './file-state.ts';
 import type { StepKernel, SystemCall } from './step-kernel.ts';
 
-const [noFollow, removesDirectory, emptyPath] = [0x100, 0x200, 0x1000];
+const noFollow = 0x100;
+const removesDirectory = 0x200;
+const emptyPath = 0x1000;
 /** The types of directory entries. A mode has them above its twelve bits. */
 const fileTypes = { device: 2, directory: 4, file: 8, link: 10 } as const;
 const magicNumbers: Readonly<Record<string, number>> = {
@@ -41,7 +43,8 @@ const calls: Readonly<Record<string, SystemCall>> = {
   close: (k, fd) => k.files.close(fd),
   dup: (k, fd) => k.files.add(k.files.get(fd)),
   dup3(k, fd, to) {
-    const [file, { descriptors }] = [k.files.get(fd), k.tree.state];
+    const file = k.files.get(fd);
+    const { descriptors } = k.tree.state;
     if (fd === to) fail('Invalid argument');
     if (descriptors.has(to)) k.files.close(to);
     descriptors.set(to, file);
@@ -71,7 +74,9 @@ const calls: Readonly<Record<string, SystemCall>> = {
   fcntl,
   flock(k, fd, how) {
     const owner = k.files.get(fd);
-    const [isExclusive, mayWait, unlocks] = [(how & 2) !== 0, (how & 4) === 0, (how & 8) !== 0];
+    const isExclusive = (how & 2) !== 0;
+    const mayWait = (how & 4) === 0;
+    const unlocks = (how & 8) !== 0;
     const lock = { kind: 'flock', inode: owner.inode, owner, isExclusive, start: 0, end: 1 } as const;
     return unlocks ? unlock(k.process, lock) : takeLock(k.process, k.goroutine, lock, mayWait);
   },
@@ -134,11 +139,10 @@ const calls: Readonly<Record<string, SystemCall>> = {
   fchown: (k, fd, uid, gid) => k.tree.change(inodeOf(k, fd), ownerOf(uid, gid)),
   fchownat: (k, fd, at, uid, gid, flags) => k.tree.change(inodeAt(k, fd, at, flags), ownerOf(uid, gid)),
   utimensat(k, fd, at, timesAt, flags) {
-    const [now, omit] = [2 ** 30 - 1, 2 ** 30 - 2];
-    const [inode, [seconds = 0, ns = now]] = [
-      inodeAt(k, fd, at, flags),
-      timesAt === 0 ? [] : k.numbers(timesAt + 16, 2),
-    ];
+    const now = 2 ** 30 - 1;
+    const omit = 2 ** 30 - 2;
+    const inode = inodeAt(k, fd, at, flags);
+    const [seconds = 0, ns = now] = timesAt === 0 ? [] : k.numbers(timesAt + 16, 2);
     if (ns !== omit) k.tree.change(inode, { modifiedMs: ns === now ? k.process.now() : seconds * 1000 + ns / 1e6 });
   },
   getcwd: (k, into, size) => k.bytes(into, size).write(`${k.tree.state.directory}\0`),
@@ -181,10 +185,8 @@ const calls: Readonly<Record<string, SystemCall>> = {
   },
   sysinfo(k, into) {
     const { memoryBytes } = k.process.input.machine ?? usualMachine;
-    const [uptime, free] = [
-      Math.floor(k.process.monotonic() / 1000),
-      memoryBytes - Math.ceil(k.process.usedMemoryBytes()),
-    ];
+    const uptime = Math.floor(k.process.monotonic() / 1000);
+    const free = memoryBytes - Math.ceil(k.process.usedMemoryBytes());
     k.setNumbers(into, [uptime, 0, 0, 0, memoryBytes, free, 0, 0, 0, 0, 1, 0, 0, 1]);
   },
   getrlimit: (k, resource, into) => limit(k, 0, resource, 0, into),
@@ -244,7 +246,8 @@ function fcntl(k: StepKernel, fd: number, number: number, value: number): unknow
 function lockRange(k: StepKernel, file: OpenFile, command: string, at: number): unknown {
   const { inode, position, flags } = file;
   const head = k.bytes(at, 4);
-  const [type, [offset = 0, length = 0]] = [['read', 'write', 'none'][head.readInt16LE()], k.numbers(at + 8, 2)];
+  const type = ['read', 'write', 'none'][head.readInt16LE()];
+  const [offset = 0, length = 0] = k.numbers(at + 8, 2);
   const from = offset + ([0, position, inode.content.size][head.readInt16LE(2)] ?? fail('Invalid argument'));
   const [start, end] =
     length < 0 ? [from + length, from] : [from, length === 0 ? Number.MAX_SAFE_INTEGER : from + length];
@@ -285,7 +288,8 @@ function describe(k: StepKernel, { number, path, isLinked, status, content }: Kn
   // Loggers take a device for a terminal.
   const isPipe = /^\/dev\/std(out|err)$/.test(path);
   const links = Number(isLinked || mount.isReadOnly);
-  const [size, blocks] = [type === 'file' ? content.size : status.size, 8 * Math.ceil(content.storedBytes / pageBytes)];
+  const size = type === 'file' ? content.size : status.size;
+  const blocks = 8 * Math.ceil(content.storedBytes / pageBytes);
   const time = [Math.floor(modifiedMs / 1000), Math.floor(modifiedMs % 1000) * 1e6];
   const identity = [device, number, pair(((isPipe ? 1 : fileTypes[type]) << 12) | mode, links), pair(uid, gid), 0, 0];
   k.setNumbers(into, [...identity, size, pageBytes, blocks, ...time, ...time, ...time]);

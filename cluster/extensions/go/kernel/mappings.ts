@@ -11,7 +11,9 @@ const mebibyte = 1024 * 1024;
 const windowBytesMax = 256 * mebibyte;
 /** What a program writes to a shared mapping is found by comparing all of it, after each step. */
 const writtenBytesMax = mebibyte;
-const [mayWrite, shared, fixed] = [2, 1, 0x10];
+const mayWrite = 2;
+const shared = 1;
+const fixed = 0x10;
 
 export class Mappings {
   readonly #tree: FileTree;

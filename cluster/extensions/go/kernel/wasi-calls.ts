@@ -6,7 +6,8 @@ import { type KnownInode, openFlags, readOnly, readWrite, writeOnly } from './fi
 import type { StepKernel, SystemCall } from './step-kernel.ts';
 
 const fileTypes = { device: 2, directory: 3, file: 4, link: 7 } as const;
-const [readRight, writeRight] = [2, 64];
+const readRight = 2;
+const writeRight = 64;
 
 function pathAt(k: StepKernel, fd: number, at: number, size: number): string {
   return k.files.resolve(fd, `${fd === rootDescriptor ? '/' : ''}${k.bytes(at, size)}`);
@@ -74,9 +75,7 @@ export function callWasi(kernel: StepKernel, name: string, args: readonly (numbe
 }
 
 function describe(k: StepKernel, { number, status, content }: KnownInode, into: number): void {
-  const [size, time] = [
-    status.type === 'file' ? content.size : status.size,
-    BigInt(Math.floor(status.modifiedMs)) * 1_000_000n,
-  ];
+  const size = status.type === 'file' ? content.size : status.size;
+  const time = BigInt(Math.floor(status.modifiedMs)) * 1_000_000n;
   k.setNumbers(into, [0, number, fileTypes[status.type], 1, size, time, time, time]);
 }

@@ -31,7 +31,10 @@ export function sendDatagram(process: GoProcess, localPort: number, address: str
 export function datagramFrame(process: GoProcess, socket: Socket, body: string): Frame {
   const head = addressOf(socket);
   const peer = peerOf(process, socket.port, head);
-  if (socket.id !== peer.outgoing?.id) [peer.incoming, peer.heardMs] = [socket, process.monotonic()];
+  if (socket.id !== peer.outgoing?.id) {
+    peer.incoming = socket;
+    peer.heardMs = process.monotonic();
+  }
   return { kind: 'datagram', id: socket.port, head, body };
 }
 
@@ -56,7 +59,8 @@ function addressOf({ peerIp, peerPort }: Socket): string {
 /** Returns a peer, and keeps it as the one that was used last. */
 function peerOf(process: GoProcess, port: number, address: string): UdpPeer {
   process.state.udpPeers ??= new Map();
-  const [peers, key] = [process.state.udpPeers, `${port} ${address}`];
+  const peers = process.state.udpPeers;
+  const key = `${port} ${address}`;
   const peer = peers.get(key) ?? { heardMs: 0 };
   peers.delete(key);
   peers.set(key, peer);

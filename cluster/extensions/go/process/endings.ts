@@ -61,7 +61,8 @@ function logFatal(process: GoProcess, what: string, all: readonly StackFrame[], 
 function parseTraceback(text: string): StackFrame[] {
   const lines = text.split('\n');
   return lines.flatMap((line, i) => {
-    const [call = '', [place = '']] = [lines[i - 1], line.trim().split(' ')];
+    const call = lines[i - 1] ?? '';
+    const [place = ''] = line.trim().split(' ');
     return line.startsWith('\t') && call.endsWith(')') ? { name: call.slice(0, call.lastIndexOf('(')), place } : [];
   });
 }

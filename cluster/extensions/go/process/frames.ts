@@ -66,7 +66,8 @@ export function parseHead(head: string): { first: string[]; headers: Record<stri
   const headers = new Map<string, string>();
   for (const line of lines) {
     const colon = line.indexOf(': ');
-    const [name, value] = [line.slice(0, colon).toLowerCase(), line.slice(colon + 2)];
+    const name = line.slice(0, colon).toLowerCase();
+    const value = line.slice(colon + 2);
     headers.set(name, headers.has(name) ? `${headers.get(name)}, ${value}` : value);
   }
   return { first: first.split(' '), headers: Object.fromEntries(headers) };

@@ -15,7 +15,8 @@ export function jumpDirectly(code: Uint8Array): void {
   if (![codes.get, 0, codes.brTable].every((byte) => code[reader.at++] === byte)) return;
   const table = Array.from({ length: reader.number() + 1 }, () => reader.number());
   // The blocks that are open within the loop, and how many of them lead to a target of the table.
-  let [depth, ahead] = [blockCount, blockCount];
+  let depth = blockCount;
+  let ahead = blockCount;
   while (ahead > 0) {
     const opcode = code[reader.at++] ?? -1;
     if (opcode === codes.const) {

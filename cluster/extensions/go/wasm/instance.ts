@@ -33,8 +33,9 @@ export class Exit extends Error {
 /** Thrown by a system call after which the program cannot be simulated any further. */
 export class Stop extends Error {}
 
-/** The addresses of mappings. They are above the largest heap, and cost nothing until they are written. */
-export const [mappedFrom, mappedUntil] = [2 ** 31, 2 ** 32 - 2 ** 26];
+// The addresses of mappings. They are above the largest heap, and cost nothing until they are written.
+export const mappedFrom = 2 ** 31;
+export const mappedUntil = 2 ** 32 - 2 ** 26;
 
 /** How a run has ended, unless the program is idle. */
 export type ProgramEnd =
@@ -172,7 +173,8 @@ export class GoInstance {
     this.#reserve(end);
     this.bytes.set(bytes, from);
     if (this.#heapEnd > end) this.bytes.fill(0, end, this.#heapEnd);
-    [this.#writableFrom, this.#heapEnd] = [from, end];
+    this.#writableFrom = from;
+    this.#heapEnd = end;
   }
 
   /** Returns to the state before the first run. `unused` is an instance of the same binary that never runs. */

@@ -84,10 +84,8 @@ function withTicks(reader: Reader, tick: number): Uint8Array {
 
 /** `if (rounds === 0) rounds = tick(block, function); rounds -= 1` */
 function tickCode(number: number, tick: number): number[] {
-  const [get, set] = [
-    [0x23, globals.rounds],
-    [0x24, globals.rounds],
-  ];
+  const get = [0x23, globals.rounds];
+  const set = [0x24, globals.rounds];
   const call = [0x20, 0, 0x41, ...encode(number), 0x10, ...encode(tick)];
   return [...get, 0x45, 0x04, 0x40, ...call, ...set, 0x0b, ...get, 0x41, 1, 0x6b, ...set];
 }

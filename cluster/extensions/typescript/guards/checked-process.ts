@@ -42,8 +42,9 @@ export interface WrappedNote {
   readonly timer?: number;
 }
 
-/** Time passes between a handler and the next one that it causes, so that no program stops the clock. Node has 1 ms too. */
-const [timerMsMin, cpuMsMin] = [1, 0.01];
+// Time passes between a handler and the next one that it causes, so that no program stops the clock. Node has 1 ms too.
+const timerMsMin = 1;
+const cpuMsMin = 0.01;
 
 const verbs: readonly ApiRequest['verb'][] = ['get', 'list', 'create', 'replace', 'patch', 'delete'];
 const responseFields: readonly (keyof HttpResponse)[] = ['status', 'headers', 'body'];
@@ -185,7 +186,8 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
       checkApiCall(call);
       // A pod without a token has no rights.
       const { user = { name: anonymous, groups: [unauthenticated] } } = userOf(process);
-      const [copy, wrapped] = [JSON.parse(JSON.stringify(call)) as ApiRequest, wrap(note)];
+      const copy = JSON.parse(JSON.stringify(call)) as ApiRequest;
+      const wrapped = wrap(note);
       perform(() => process.callApi({ ...copy, user }, wrapped));
     },
     setTimer(ms, note) {
@@ -332,7 +334,8 @@ function wrap(note: unknown): WrappedNote {
 
 /** Notes the length of a timer of up to ten minutes, and returns it. */
 function noteTimer(account: { timersMs?: readonly number[] }, ms: number): number {
-  const [{ timersMs = [] }, rounded] = [account, Math.round(ms / 1000) * 1000];
+  const { timersMs = [] } = account;
+  const rounded = Math.round(ms / 1000) * 1000;
   if (rounded > 0 && rounded <= 600_000 && !timersMs.includes(rounded)) account.timersMs = [...timersMs, rounded];
   return ms;
 }

@@ -151,7 +151,8 @@ class ProgramGuard {
   /** The log is a part of the run, so it has no path that differs from machine to machine. */
   #crash(process: GuardedProcess, thrown: unknown): void {
     const blamed = blame(this.#files, thrown);
-    const [{ what, stack = '' }, fix] = [blamed, programFixOf(blamed)];
+    const { what, stack = '' } = blamed;
+    const fix = programFixOf(blamed);
     const folder = `${dirname(this.#files[0] ?? '')}${sep}`;
     const frames = stack.split('\n').filter((line) => /^\s+at /.test(line) && line.includes(folder));
     // The loader keeps the lines of a file, but not its columns.

@@ -76,7 +76,8 @@ function findImpurities(program: SyntaxPath, file: string, isProgram: boolean): 
   program.traverse({
     'ImportSpecifier|ImportDefaultSpecifier|ImportNamespaceSpecifier'({ node, parent }) {
       if (node.importKind === 'type' || parent.importKind === 'type') return;
-      const [from, name] = [String(parent.source?.value), node.imported?.name];
+      const from = String(parent.source?.value);
+      const name = node.imported?.name;
       refuse(node, name === undefined ? from : `${name} of ${from}`, impurityOfImport(from, name ?? ''));
     },
     ReferencedIdentifier({ node, parent, scope }) {
@@ -133,7 +134,9 @@ function addChecks(program: SyntaxPath, { template }: Babel): void {
       // The loop gets a block of its own, with its labels, so that each run of it counts from 0.
       let outer = path;
       while (outer.parent.type === 'LabeledStatement') outer = outer.parentPath;
-      const [loop, whole, counter] = [path.node, outer.node, `__loop${++loops}`];
+      const loop = path.node;
+      const whole = outer.node;
+      const counter = `__loop${++loops}`;
       edits.push(() => {
         const tick = Object.assign(statement(`${counter}.tick();`), { loc: loop.loc });
         loop.body = { type: 'BlockStatement', body: [tick, loop.body], directives: [] };

@@ -54,7 +54,9 @@ export class StoryBuilder {
     );
     const added = story.story?.at(-1) ?? {};
     for (const [, act] of nestedActions([added], [])) {
-      const [objects, pod, file] = [manifests.applied.get(act), manifests.placed.get(act), changes.get(act)];
+      const objects = manifests.applied.get(act);
+      const pod = manifests.placed.get(act);
+      const file = changes.get(act);
       if (objects !== undefined) this.#applied.set(act, objects);
       this.#leftOut.push(...manifests.leftOut.filter(({ action }) => action === act));
       if (pod !== undefined) this.#placed.set(act, pod);

@@ -80,7 +80,8 @@ function stepsOf(actions: readonly PlannedAction[]): Step[] {
 
 /** Returns the step that waits until all faults are over and their effects have had time to show. */
 function lastStepOf(actions: readonly PlannedAction[]): Step {
-  let [lastMs, endMs] = [0, 0];
+  let lastMs = 0;
+  let endMs = 0;
   for (const { atMs, action, everyMs = 0, times = 1, waitFor } of actions) {
     // A repetition that waits for something can come at any time in its last interval.
     const intervals = waitFor === undefined ? times - 1 : times;

@@ -22,7 +22,8 @@ export interface Shape {
 /** Returns a Deployment and its Service. */
 export function workload(name: string, shape: Shape = {}): object[] {
   const { image = `example.com/${name}`, port = 80, type, namespace, env = {}, container, pod } = shape;
-  const [metadata, labels] = [{ name, namespace }, { app: name }];
+  const metadata = { name, namespace };
+  const labels = { app: name };
   const variables = Object.entries(env).map(([name, value]) => ({ name, value }));
   const ports = port === 0 ? [] : [{ containerPort: port }];
   const spec = { containers: [{ name, image, ports, env: variables, ...container }], ...pod };

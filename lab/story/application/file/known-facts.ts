@@ -47,7 +47,8 @@ export const noFacts: KnownFacts = knownFactsOf({}, applicationFileName);
 
 /** Returns the facts of a file that matches its schema. */
 export function knownFactsOf(content: JsonObject, file: string): KnownFacts {
-  const [lines, record] = [linesOf(content), readRecord(content)];
+  const lines = linesOf(content);
+  const record = readRecord(content);
   const keys = [...new Set([...lines.keys(), ...record.keys()])];
   const section = <Fact>(name: string) =>
     new Map(

@@ -43,12 +43,16 @@ export function updateApplicationFile(before: string | undefined, application: A
   const document: Document = parseOnlyDocument(text, yamlOptions);
   if (!isMap(document.contents)) document.contents = document.createNode({});
   const content = document.toJS() as JsonObject;
-  const [lines, record, learnt] = [linesOf(content), readRecord(content), learntLines(application)];
+  const lines = linesOf(content);
+  const record = readRecord(content);
+  const learnt = learntLines(application);
   const editor = new Editor(document);
   // Entries from the command line replace the others for one run, so these have not become stale.
   const keepsEntries = application.entries.some(({ origin }) => origin.detail === givenEntryRule);
   for (const key of new Set([...learnt.keys(), ...record.keys()])) {
-    const [line, written, fresh] = [lines.get(key), record.get(key), learnt.get(key)];
+    const line = lines.get(key);
+    const written = record.get(key);
+    const fresh = learnt.get(key);
     const path = key.split(' ');
     const [section, name] = path;
     const isGiven = section === 'entries' && fresh !== undefined && fresh.origin === undefined;

@@ -24,7 +24,10 @@ export class Corrections {
 
   constructor(sources: ApplicationSources, parts: ApplicationIndex, notes: string[]) {
     const { known = noFacts, compose = [], telemetry = [], manifests } = sources;
-    [this.#known, this.#sources, this.#parts, this.#notes] = [known, sources, parts, notes];
+    this.#known = known;
+    this.#sources = sources;
+    this.#parts = parts;
+    this.#notes = notes;
     this.#workloads = new Map(parts.workloads.map((part) => [part.name, part]));
     this.#services = new Map(parts.services.map((service) => [service.name, service]));
     this.#present = new Set([

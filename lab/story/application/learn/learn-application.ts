@@ -31,7 +31,8 @@ export interface LearntApplication {
 /** Learns an application. The same sources always give the same result. */
 export function learnApplication(sources: ApplicationSources): LearntApplication {
   const { compose = [], telemetry = [], entry = [], unplayed = [] } = sources;
-  const [notes, details]: [string[], string[]] = [[], []];
+  const notes: string[] = [];
+  const details: string[] = [];
   const parts = new ApplicationIndex(sources.manifests);
   const team = new Corrections(sources, parts, notes);
   const ownRoles = team.correctRoles(rolesOf(parts));
@@ -232,7 +233,8 @@ export function describeEntries({ entries }: Application): string[] {
 
 function describeGuesses({ calls, workloads }: Application, closing: ReadonlySet<ServiceCall>): string[] {
   const assumed = calls.filter(({ isAssumed }) => isAssumed);
-  const [callers, callees] = [new Set(assumed.map(({ from }) => from)), new Set(assumed.map(({ to }) => to))];
+  const callers = new Set(assumed.map(({ from }) => from));
+  const callees = new Set(assumed.map(({ to }) => to));
   const cut = [...closing].map(({ from, to }) => `${from} → ${to}`);
   const repeated = workloads.filter(({ name }) => name.includes('/'));
   return [

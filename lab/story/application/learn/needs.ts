@@ -38,7 +38,8 @@ export function refineRoles(
 
 /** Returns what a failure of a call means. */
 export function needOf({ from, to, need }: Clue, roles: Roles): ServiceCall['need'] {
-  const [caller, callee] = [roles.get(from), roles.get(to.parts[0] as IndexedWorkload)];
+  const caller = roles.get(from);
+  const callee = roles.get(to.parts[0] as IndexedWorkload);
   if (caller?.role === 'telemetry' || callee?.role === 'telemetry' || isOnlyMonitored(to)) return 'telemetry';
   // A setting such as METRICS_DB may name a database of the application.
   if (need === 'telemetry' && callee?.role !== 'store') return need;
@@ -122,7 +123,9 @@ export function callsClosingCycles(
   // Surer calls are followed first, so that a cycle is more likely cut at a doubtful one.
   const sorted = calls.filter(isOnWay).sort((a, b) => Number(a.need !== 'required') - Number(b.need !== 'required'));
   const byCaller = groupBy(sorted, ({ from }) => from);
-  const [closing, waiting, done] = [new Set<ServiceCall>(), new Set<string>(), new Set<string>()];
+  const closing = new Set<ServiceCall>();
+  const waiting = new Set<string>();
+  const done = new Set<string>();
   const visit = (workload: string) => {
     if (done.has(workload)) return;
     waiting.add(workload);

@@ -29,10 +29,8 @@ export function composeClues(
   notes: string[],
 ): Clue[] {
   const addressed = known.filter(({ need }) => need !== 'telemetry');
-  const [givers, takers] = [
-    new Set(addressed.flatMap(({ to }) => to.parts)),
-    new Set(addressed.map(({ from }) => from)),
-  ];
+  const givers = new Set(addressed.flatMap(({ to }) => to.parts));
+  const takers = new Set(addressed.map(({ from }) => from));
   // `depends_on` also just orders starts. That is likely if both ends work with addresses, and this one is not given.
   const isOnlyOrder = (from: IndexedWorkload, to: IndexedService) =>
     takers.has(from) && to.parts.some((part) => givers.has(part));
@@ -97,7 +95,8 @@ export function measure(
   const byCaller = groupBy(known, ({ from }) => from);
   for (const call of calls) {
     const { from, to, connection, protocol, rate, format, file } = call;
-    const [caller, callee] = [parts.match(from), parts.match(to)];
+    const caller = parts.match(from);
+    const callee = parts.match(to);
     if (caller === undefined && !outside.test(from.name)) unmatched.add(from.name);
     if (
       connection === 'messaging' &&

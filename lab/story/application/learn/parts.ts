@@ -74,7 +74,8 @@ export class ApplicationIndex {
     const selecting = groupBy(selections, ({ container }) => container);
     const nameOf = uniqueNames(found.map(({ object }) => object));
     this.workloads = found.map((manifest) => {
-      const [all, words] = [containersOf(manifest), wordsIn(manifest.object)];
+      const all = containersOf(manifest);
+      const words = wordsIn(manifest.object);
       const ports = (selecting.get(all[0] as InventoryContainer) ?? []).flatMap(({ service }) => portsOf(service));
       const main = mainContainer(all, ports, manifest.object.metadata.name);
       return { name: nameOf(manifest.object), manifest, words, containers: all, main, services: [] };

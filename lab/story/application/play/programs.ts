@@ -75,7 +75,8 @@ function servedPorts(workload: DeployedWorkload): number[] {
   const { pod, main } = workload;
   const portsOf = (containers: typeof pod.spec.containers) =>
     containers.flatMap((container) => listeningPorts(pod, container).map(({ containerPort }) => containerPort));
-  const [own, others] = [portsOf([main]), portsOf(pod.spec.containers.filter((container) => container !== main))];
+  const own = portsOf([main]);
+  const others = portsOf(pod.spec.containers.filter((container) => container !== main));
   const targets = targetPortsOf(workload);
   const settings = numbersInSettings(main);
   const isPlausible =

@@ -49,7 +49,8 @@ export function keyOfObject({ kind, namespace, name }: ManifestName): string {
 export function findWorkloads(application: Application, manifests: readonly Manifest[]): DeployedWorkload[] {
   const byKey = new Map(manifests.map((manifest) => [keyOfObject(objectNameOf(manifest)), manifest]));
   const ofKind = (kind: string) => manifests.filter((manifest) => manifest.kind.kind === kind);
-  const [budgets, autoscalers] = [ofKind('PodDisruptionBudget'), ofKind('HorizontalPodAutoscaler')];
+  const budgets = ofKind('PodDisruptionBudget');
+  const autoscalers = ofKind('HorizontalPodAutoscaler');
   return application.workloads.flatMap((workload): DeployedWorkload[] => {
     const manifest = byKey.get(keyOfObject(workload.object));
     if (manifest === undefined) return [];

@@ -16,7 +16,8 @@ export const boundOnce: Invariant = {
       wrote: (write) => {
         if (write.resource === 'nodes' && write.now === undefined) deletedAt.set(write.key, now());
         if (write.resource !== 'pods' || write.now === undefined) return;
-        const [is, was] = [(write.now as Pod).spec.nodeName, nodeBefore(write.now as Pod, write.before as Pod)];
+        const is = (write.now as Pod).spec.nodeName;
+        const was = nodeBefore(write.now as Pod, write.before as Pod);
         if (is === was) return;
         checked();
         if (was !== undefined) violated(`pod ${write.key} was bound to ${was}, and is now bound to ${is ?? 'none'}`);

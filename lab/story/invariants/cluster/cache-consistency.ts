@@ -76,7 +76,9 @@ function faultOf(known: KubernetesObject | undefined, { value, modRevision }: Ke
   if (known === undefined) return 'is missing';
   const { resourceVersion } = known.metadata;
   if (resourceVersion !== String(modRevision)) return `has revision ${resourceVersion}, not ${modRevision}, of`;
-  const [is, was] = [known, value] as { spec?: unknown; status?: unknown }[];
+  type Content = { spec?: unknown; status?: unknown } | undefined;
+  const is = known as Content;
+  const was = value as Content;
   const isSame = isEqual(is?.spec, was?.spec) && isEqual(is?.status, was?.status);
   return isSame ? undefined : `has different content at revision ${modRevision} for`;
 }

@@ -61,9 +61,11 @@ export class CommittedLog {
   }
 
   #compareFrom(from: number, until: number, store: Mvcc, differs: (was: KeyValue, is?: KeyValue) => void): void {
-    const [mine, theirs] = [firstChange(this, from), firstChange(store, from)];
+    const mine = firstChange(this, from);
+    const theirs = firstChange(store, from);
     for (let i = 0; ; i++) {
-      const [was, is] = [this.changes[mine + i], store.changes[theirs + i]];
+      const was = this.changes[mine + i];
+      const is = store.changes[theirs + i];
       if (was === undefined || was.modRevision > until) return;
       if (is === was || isSame(was, is)) continue;
       differs(was, is);

@@ -39,7 +39,8 @@ export const endpoints: Invariant = {
     }
 
     function compare(key: string, is: EndpointSlice | undefined, was: EndpointSlice | undefined): void {
-      const [now, before] = [readyEndpoints(is), readyEndpoints(was)];
+      const now = readyEndpoints(is);
+      const before = readyEndpoints(was);
       if (was !== undefined) slicesOfService.get(serviceKeyOf(was) ?? '')?.delete(key);
       if (is !== undefined) addToSet(slicesOfService, serviceKeyOf(is) ?? '', key);
       for (const pod of before.keys()) if (!now.has(pod)) slicesOfPod.get(pod)?.delete(key);

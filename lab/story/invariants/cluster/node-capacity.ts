@@ -50,7 +50,8 @@ export const nodeCapacity: Invariant = {
       const has = amountsOf(objects.of<Node>('nodes').get(node)?.status?.allocatable);
       const sum = requestedOn(node, scheduler);
       for (const name of ['pods', ...Object.keys(podRequests(pod))]) {
-        const [requested, allocatable] = [sum[name] ?? 0, has[name] ?? Number.POSITIVE_INFINITY];
+        const requested = sum[name] ?? 0;
+        const allocatable = has[name] ?? Number.POSITIVE_INFINITY;
         if (requested <= allocatable) continue;
         violated(
           `pod ${key} was bound to ${node}, which brings its ${name} requests to ${requested} with only ${allocatable} allocatable`,
@@ -62,7 +63,8 @@ export const nodeCapacity: Invariant = {
       wrote: (write) => {
         const { resource, key } = write;
         if (resource !== 'pods') return;
-        const [pod, old] = [write.now as Pod | undefined, write.before as Pod | undefined];
+        const pod = write.now as Pod | undefined;
+        const old = write.before as Pod | undefined;
         if (old !== undefined && (pod === undefined || isEnded(pod) || old.metadata.uid !== pod.metadata.uid))
           removePod(old);
         if (pod?.spec.nodeName === undefined || isEnded(pod)) return;

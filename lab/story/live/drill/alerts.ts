@@ -5,8 +5,10 @@ import { elapsed, type RunContext } from '../../play/run-context.ts';
 import { formatMeasure } from '../../report/impact-sentence.ts';
 import type { TimelineLine } from '../../timeline/timeline-grouping.ts';
 
-/** How often the results are read, and after how long an alert that lasts is repeated, in ms. */
-const [intervalMs, repeatMs] = [5_000, 30_000];
+/** How often the results are read. */
+const intervalMs = 5_000;
+/** How often an alert that lasts is repeated. */
+const repeatMs = 30_000;
 
 /** For how many ms no request must have failed before a flow counts as recovered. */
 const quietMs = 10_000;
@@ -46,7 +48,8 @@ export class Alerts {
     this.#flows.set(name, flow);
     if (now.failed > flow.lastFailure.failed) flow.lastFailure = now;
     const { told, lastFailure, isFailing } = flow;
-    const [ok, failed] = [now.ok - told.ok, now.failed - told.failed];
+    const ok = now.ok - told.ok;
+    const failed = now.failed - told.failed;
     if (isFailing && nowMs >= lastFailure.atMs + quietMs && now.ok > lastFailure.ok) {
       this.#tell('good', `${name}: requests succeed again`);
       flow.isFailing = false;

@@ -136,7 +136,10 @@ export class HostFeed {
     let firstMs = Number.POSITIVE_INFINITY;
     for (const host of this.#hosts) {
       const realMs = (host.events[host.next] ?? host.report).realMs - host.offsetMs;
-      if (realMs < firstMs) [first, firstMs] = [host, realMs];
+      if (realMs < firstMs) {
+        first = host;
+        firstMs = realMs;
+      }
     }
     const next = first?.events[first.next];
     if (first === undefined || next === undefined || next.atMs > untilMs || isAccepted?.(next) === false)
@@ -152,7 +155,8 @@ export class HostFeed {
     for (const [key, { usedAt }] of this.#reads) if (this.exchanges - usedAt > keptExchanges) this.#reads.delete(key);
     const reads = [...this.#reads.values()].map(({ read }) => read);
     const calls = new Map(this.#hosts.map((host) => [host.name, callsOf(host)]));
-    const [sentAt, beforeMs] = [realNow(), this.nowMs];
+    const sentAt = realNow();
+    const beforeMs = this.nowMs;
     let reports: HostReport[];
     try {
       reports = this.#link.ask<HostReport>((host) => ({

@@ -48,8 +48,10 @@ export interface LiveReporter extends Pick<RunReporter, 'line' | 'table'> {
   warn(text: string): void;
 }
 
-/** From this lag and this delay of a message on, a run says that its verdict may be wrong. In ms of the cluster's time. */
-const [lagMaxMs, delayMaxMs] = [1_000, 50];
+/** From this lag on, in the cluster's time, a run says that its verdict may be wrong. */
+const lagMaxMs = 1_000;
+/** The same limit for the delay of a message. */
+const delayMaxMs = 50;
 
 /**
  * Plays a story. Its faults and its traffic end with it, however it ends.

@@ -19,10 +19,13 @@ import type { ClusterMirror } from './cluster-mirror.ts';
 import type { HostFeed } from './host-feed.ts';
 import { RemoteActor } from './remote-actor.ts';
 
-/** ms of real time between two polls: while time passes, and while a request of the story waits for its reply. */
-const [pollMs, hurriedPollMs] = [25, 1];
-/** How far the hosts may run between those polls, in ms of the cluster's time. */
-const [aheadMs, hurriedAheadMs] = [300, 20];
+/** The real time between two polls. */
+const pollMs = 25;
+/** The same while a request of the story waits for its reply. */
+const hurriedPollMs = 1;
+// How far the hosts may run between those polls, in ms of the cluster's time.
+const aheadMs = 300;
+const hurriedAheadMs = 20;
 /** For how many polls after a request the runner hurries. */
 const hurriedPolls = 20;
 /** The members of an engine that need no actors. */

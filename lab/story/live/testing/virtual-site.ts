@@ -101,7 +101,8 @@ function makeLive(host: JoinedHost): JoinedHost {
   // It has to know the processes, which have started before it.
   for (const address of engine.actors(`${cluster.spec.name}.master.*.*`)) engine.restart(address);
   Object.defineProperty(engine, 'time', { value: { pace: { speed: 1 } } });
-  let [holds, clockMs] = [0, engine.now()];
+  let holds = 0;
+  let clockMs = engine.now();
   engine.blockAt = () => {
     holds++;
     return { release: () => holds-- };

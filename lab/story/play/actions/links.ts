@@ -22,7 +22,8 @@ export interface ResolvedLink {
  */
 export function resolveLinks(context: TargetContext, { from, to, between, ...target }: LinkSelector): ResolvedLink[] {
   if (between !== undefined) {
-    const [a, b] = [resolveEnd(context, between[0]), resolveEnd(context, between[1])];
+    const a = resolveEnd(context, between[0]);
+    const b = resolveEnd(context, between[1]);
     const title = `the link between ${a.title} and ${b.title}`;
     return [{ title, ends: [...a.ends, ...b.ends], link: { between: [a.targets, b.targets] } }];
   }

@@ -77,7 +77,7 @@ export function* untilPodsAreGone(context: ActionContext, pods: readonly Pod[], 
 
 /** Waits until no pod is starting, ending or about to get a node. */
 export function* untilQuiet(context: ActionContext): Waits<void> {
-  for (let [ms, busyMs] = [0, 0]; ms - busyMs < quietMs && ms < 3 * patienceMs; ms += retryMs) {
+  for (let ms = 0, busyMs = 0; ms - busyMs < quietMs && ms < 3 * patienceMs; ms += retryMs) {
     if (isBusy(context)) busyMs = ms;
     yield retryMs;
   }

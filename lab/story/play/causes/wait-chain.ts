@@ -23,11 +23,10 @@ export interface Hop {
   readonly connection: ClientConnection | undefined;
 }
 
-/**
- * Finding a request takes time in proportion to the requests that its server works on. So what was found stands for those
- * of the next ms: at least `reuseMs`, and longer for a crowded server.
- */
-const [reuseMs, reuseMsPerRequest] = [50, 0.5];
+// Finding a request takes time in proportion to the requests that its server works on. So what was found stands for those
+// of the next ms: at least `reuseMs`, and longer for a crowded server.
+const reuseMs = 50;
+const reuseMsPerRequest = 0.5;
 /** Programs can call each other in a circle. */
 const depthMax = 100;
 
@@ -144,6 +143,7 @@ export function workloadOfPod(pod: string): string {
 
 /** Returns the name of a container, with its workload where it has another one: many are only called `app`. */
 export function containerTitleOf(input: ContainerInput): string {
-  const [workload, { name }] = [workloadOf(input), input.config];
+  const workload = workloadOf(input);
+  const { name } = input.config;
   return workload === name || workload.startsWith(`${name}-`) ? name : `${workload}/${name}`;
 }

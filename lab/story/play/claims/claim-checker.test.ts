@@ -104,6 +104,7 @@ test('each claim is evaluated in its own phases, and a violation has its time an
 });
 
 test('a run is the same whatever its story claims', () => {
-  const [bare, claimed] = [run(story), run(story + claims.slice(0, claims.indexOf('eventually:')))];
+  const bare = run(story);
+  const claimed = run(story + claims.slice(0, claims.indexOf('eventually:')));
   expect(claimed.outcome.fingerprint).toBe(bare.outcome.fingerprint);
 });

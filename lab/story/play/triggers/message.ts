@@ -22,7 +22,8 @@ import { textAt, textOf } from './field.ts';
 export function messageTest(context: ActionContext, point: TriggerPoint): MessageTest {
   const { from, to, about, field, value } = point;
   const types = wildcardTest(point.message ?? '*');
-  const [isSender, isReceiver] = [makeTargetTest(context, from), makeTargetTest(context, to)];
+  const isSender = makeTargetTest(context, from);
+  const isReceiver = makeTargetTest(context, to);
   let mentions: ObjectMentions | undefined;
   const isAbout = (text: string, body: unknown) => {
     // The kind may be defined later in the run.
@@ -50,7 +51,8 @@ function bodiesIn(message: Message): unknown[] {
 /** Returns the sender and the receiver of a message, and between them the hops that a probe or its response has skipped. */
 function wayOf({ from, to, options }: Message, receiver: string): string[] {
   if (!options?.skipsHops || receiver === to) return [from, receiver];
-  const [pod, node] = [podOf(receiver), nodeOf(to) ?? ''];
+  const pod = podOf(receiver);
+  const node = nodeOf(to) ?? '';
   const second = pod === undefined ? nodeAddress(clusterOf(to), node, 'network') : `${pod}.pause`;
   return second === receiver ? [from, to, receiver] : [from, to, second, receiver];
 }

@@ -8,8 +8,11 @@ import { unescapeToken } from '../../../../protocol/subjects.ts';
 import type { CrashLog } from '../../outcome.ts';
 import type { ContainerExit } from '../../timeline/container-exits.ts';
 
-/** How many containers are shown, with how many lines, and how much of each line. */
-const [containersMax, linesMax, lineLengthMax] = [5, 10, 300];
+/** How many containers are shown. */
+const containersMax = 5;
+/** How many lines are shown of each. */
+const linesMax = 10;
+const lineLengthMax = 300;
 
 /** The last lines that Troupe writes for a program, which tell no more than its exit code. */
 const madeUpEnd = /^(exiting|fatal: exit status \d+)$/;

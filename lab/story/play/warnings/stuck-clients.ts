@@ -20,8 +20,9 @@ interface Refusals extends Pick<LoggedRefusal, 'from' | 'verb' | 'resource' | 'i
   lastMs: number;
 }
 
-/** The most different refusals, and errors of one add-on, that are kept. Programs can make up any number. */
-const [refusalsMax, errorsMax] = [100, 5];
+// The most different refusals, and errors of one add-on, that are kept. Programs can make up any number.
+const refusalsMax = 100;
+const errorsMax = 5;
 /** How long an API server may still refuse after a write that allows a request, in ms. */
 const cacheLagMs = 200;
 

@@ -39,7 +39,9 @@ function distinct([list]: readonly Value[], costs: CostTracker): List {
 }
 
 function slice([list, start, end]: readonly Value[], costs: CostTracker): List {
-  const [from, to, { size, at }] = [Number(start), Number(end), list as List];
+  const from = Number(start);
+  const to = Number(end);
+  const { size, at } = list as List;
   const refuse = (problem: string) => new EvaluationError(`cannot slice(${from}, ${to}), ${problem}`);
   if (from < 0 || to < 0) throw refuse('negative indexes not supported');
   if (from > to) throw refuse('start index must be less than or equal to end index');

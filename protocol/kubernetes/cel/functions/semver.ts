@@ -64,7 +64,8 @@ function compareVersions(a: SemanticVersion, b: SemanticVersion): number {
 
 /** Compares two parts of a pre-release. Numbers come before texts. */
 function compareIdentifiers(a: string, b: string): number {
-  const [x, y] = [/^\d+$/.test(a), /^\d+$/.test(b)];
+  const x = /^\d+$/.test(a);
+  const y = /^\d+$/.test(b);
   if (x && y) return order(BigInt(a), BigInt(b));
   return x === y ? order(a, b) : x ? -1 : 1;
 }

@@ -65,7 +65,8 @@ function lastIndexOf([text, part, from]: Args): bigint {
 const space = /[^\S\ufeff]|\u0085/;
 
 function trim(text: string): string {
-  let [from, to] = [0, text.length];
+  let from = 0;
+  let to = text.length;
   while (from < to && space.test(text.charAt(from))) from++;
   while (to > from && space.test(text.charAt(to - 1))) to--;
   return text.slice(from, to);

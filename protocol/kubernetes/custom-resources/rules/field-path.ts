@@ -7,7 +7,9 @@ const escapes: Readonly<Record<string, string>> = { a: '\u0007', b: '\b', f: '\f
 
 /** Returns a path in the form that errors use, or undefined if the schema has no such field. */
 export function normalizeFieldPath(path: string, schema: StructuralSchema): string | undefined {
-  let [at, normal, current]: [number, string, StructuralSchema] = [0, '', schema];
+  let at: number = 0;
+  let normal: string = '';
+  let current: StructuralSchema = schema;
   while (at < path.length) {
     stepPattern.lastIndex = at;
     const found = stepPattern.exec(path);

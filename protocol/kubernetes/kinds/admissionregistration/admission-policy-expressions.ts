@@ -136,7 +136,8 @@ export function validateMatchConditions(
   const variables = policyVariables({ params: hasParams, authorizer: true });
   const errors = conditions.length > maxConditions ? [tooMany(path, conditions.length, maxConditions)] : [];
   conditions.forEach(({ name = '', expression = '' }, i) => {
-    const [here, text] = [`${path}[${i}]`, expression.trim()];
+    const here = `${path}[${i}]`;
+    const text = expression.trim();
     errors.push(
       ...(text === ''
         ? [required(`${here}.expression`)]

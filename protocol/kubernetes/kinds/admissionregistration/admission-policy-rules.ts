@@ -94,7 +94,8 @@ export function validatePolicyRules(name: string | undefined, spec: Spec): Field
     const basic = policyVariables({ params, authorizer });
     return variables.length === 0 ? basic : withOwnVariables(basic, declared.types);
   };
-  const [known, silent] = [knownWith(true), knownWith(false)];
+  const known = knownWith(true);
+  const silent = knownWith(false);
   const nothing = 'validations or auditAnnotations must contain at least one item';
   return [
     ...(paramKind === undefined ? [] : validateParamKind(paramKind, 'spec.paramKind')),

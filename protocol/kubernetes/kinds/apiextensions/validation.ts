@@ -150,7 +150,8 @@ function conversionErrors({ conversion, preserveUnknownFields }: Spec): FieldErr
   const detail = 'must be None if spec.preserveUnknownFields is true';
   const errors = needsNone ? [invalid(`${path}.strategy`, strategy ?? '', detail)] : [];
   const { clientConfig, conversionReviewVersions = [] } = webhook ?? {};
-  const [client, versions] = [`${path}.webhookClientConfig`, `${path}.conversionReviewVersions`];
+  const client = `${path}.webhookClientConfig`;
+  const versions = `${path}.conversionReviewVersions`;
   if (strategy === 'Webhook') {
     return [
       ...errors,
@@ -172,7 +173,8 @@ function conversionErrors({ conversion, preserveUnknownFields }: Spec): FieldErr
 
 /** Validates that the fields on which the stored objects depend have not changed. */
 function immutableFieldErrors(crd: CustomResourceDefinition, old: CustomResourceDefinition): FieldError[] {
-  const [now, before] = [crd.spec, old.spec];
+  const now = crd.spec;
+  const before = old.spec;
   const served = !hasCondition(old, 'Established')
     ? []
     : [

@@ -79,7 +79,8 @@ export const apiServiceKind = defineKind<APIService>('apiservices.apiregistratio
 function availableCell({ status }: ObjectParts): string {
   const available = conditionOf(objectsOf(status.conditions), 'Available');
   if (available === undefined) return 'Unknown';
-  const [availability, reason] = [textOf(available.status), textOf(available.reason)];
+  const availability = textOf(available.status);
+  const reason = textOf(available.reason);
   return availability === 'True' || reason === '' ? availability : `${availability} (${reason})`;
 }
 

@@ -97,7 +97,8 @@ function validateObject(source: Partial<autoscaling.ObjectMetricSource>, path: s
 function validateExternal(source: Partial<autoscaling.ExternalMetricSource>, path: string): FieldError[] {
   const { target = {} as Target } = source;
   const errors = [...validateIdentifier(source.metric, `${path}.metric`), ...validateTarget(target, `${path}.target`)];
-  const [hasValue, hasAverage] = [target.value !== undefined, target.averageValue !== undefined];
+  const hasValue = target.value !== undefined;
+  const hasAverage = target.averageValue !== undefined;
   if (!hasValue && !hasAverage) {
     const detail = 'must set either a target value for metric or a per-pod target';
     errors.push(required(`${path}.target.averageValue`, detail));
@@ -140,7 +141,8 @@ function validateContainerResource(
 
 function validateUtilization(target: Target, path: string): FieldError[] {
   const errors = validateTarget(target, path);
-  const [hasShare, hasValue] = [target.averageUtilization !== undefined, target.averageValue !== undefined];
+  const hasShare = target.averageUtilization !== undefined;
+  const hasValue = target.averageValue !== undefined;
   if (!hasShare && !hasValue) {
     const detail = 'must set either a target raw value or a target utilization';
     errors.push(required(`${path}.averageUtilization`, detail));

@@ -177,7 +177,8 @@ function goRules(rules: autoscaling.HPAScalingRules | undefined): object | null 
 
 /** Reads the behavior that `goBehavior` has written. Returns undefined if nothing in it is usable. */
 function readBehavior(json: unknown): autoscaling.HorizontalPodAutoscalerBehavior | undefined {
-  const [scaleUp, scaleDown] = [readRules(fieldOf(json, 'ScaleUp')), readRules(fieldOf(json, 'ScaleDown'))];
+  const scaleUp = readRules(fieldOf(json, 'ScaleUp'));
+  const scaleDown = readRules(fieldOf(json, 'ScaleDown'));
   if (scaleUp === undefined && scaleDown === undefined) return undefined;
   return { ...(scaleUp && { scaleUp }), ...(scaleDown && { scaleDown }) };
 }

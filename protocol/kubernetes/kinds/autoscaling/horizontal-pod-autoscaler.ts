@@ -40,7 +40,8 @@ export const horizontalPodAutoscalerKind = defineKind<HorizontalPodAutoscaler>('
   validate: validateAutoscaler,
   validateCreate: ({ spec }) => validateTargetVersion(spec.scaleTargetRef),
   validateUpdate: ({ spec }, old) => {
-    const [target, oldTarget] = [spec.scaleTargetRef, old.spec.scaleTargetRef];
+    const target = spec.scaleTargetRef;
+    const oldTarget = old.spec.scaleTargetRef;
     return target?.apiVersion === oldTarget?.apiVersion && target?.kind === oldTarget?.kind
       ? []
       : validateTargetVersion(target);

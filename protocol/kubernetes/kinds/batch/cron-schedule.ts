@@ -129,7 +129,9 @@ function readNumber(text: string, field: Field): number {
   return Number(value);
 }
 
-const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
+const minuteMs = 60_000;
+const hourMs = 3_600_000;
+const dayMs = 86_400_000;
 /** A time that does not come within five years, such as 31 February, never does. */
 const maxYears = 5;
 

@@ -34,7 +34,8 @@ const { zones, rules } = database as unknown as {
   readonly rules: Readonly<Record<string, readonly RuleLine[]>>;
 };
 
-const [minuteMs, dayMs] = [60_000, 86_400_000];
+const minuteMs = 60_000;
+const dayMs = 86_400_000;
 /** The last year for which rules without an end are computed. */
 const lastYear = 2200;
 
@@ -60,7 +61,8 @@ const zoneOf = memoizeByObject((lines: readonly ZoneLine[]): TimeZone => {
 
 /** Returns the index of the last change at or before a time. */
 function indexAt(changes: readonly ClockChange[], ms: number): number {
-  let [low, high] = [0, changes.length - 1];
+  let low = 0;
+  let high = changes.length - 1;
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);
     if ((changes[middle]?.fromMs ?? 0) <= ms) low = middle;

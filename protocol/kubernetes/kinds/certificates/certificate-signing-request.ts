@@ -241,7 +241,8 @@ function validateChange(
   const refuse = (how: string, type: string) =>
     errors.push(forbidden('status.conditions', `updates may not ${how} a condition of type ${JSON.stringify(type)}`));
   for (const type of permanentConditions) {
-    const [now, earlier] = [of(type, status.conditions), of(type, before.conditions)];
+    const now = of(type, status.conditions);
+    const earlier = of(type, before.conditions);
     if (now.length < earlier.length) refuse('remove', type);
     else if (subresource === 'approval' || !decisions.includes(type)) continue;
     else if (now.length > earlier.length) refuse('add', type);

@@ -106,7 +106,8 @@ function validateOrder(limit: core.LimitRangeItem, path: string): FieldError[] {
   const names = new Set(bounds.flatMap((bound) => Object.keys(compared[bound] ?? {})));
   return [...names].flatMap((name) => {
     const errors = boundOrders.flatMap(([low, high, lowName, highName, blamed, shown]) => {
-      const [least, most] = [ownField(compared[low], name), ownField(compared[high], name)];
+      const least = ownField(compared[low], name);
+      const most = ownField(compared[high], name);
       if (least === undefined || most === undefined || isAtMost(least, most)) return [];
       const detail = `${lowName} ${canonicalQuantity(least)} is greater than ${highName} ${canonicalQuantity(most)}`;
       return [invalid(`${path}.${blamed}[${name}]`, compared[shown]?.[name], detail)];
@@ -141,7 +142,8 @@ const milliValueMax = Math.floor((2 ** 63 - 1) / 1000);
 
 /** Of what cannot be shared, such as GPUs and huge pages, a container gets as much as it requests. */
 function validateDefaults(name: string, limit: Bounds, path: string): FieldError[] {
-  const [byDefault, request] = [ownField(limit.default, name), ownField(limit.defaultRequest, name)];
+  const byDefault = ownField(limit.default, name);
+  const request = ownField(limit.defaultRequest, name);
   if (byDefault === undefined || request === undefined || isOvercommitAllowed(name)) return [];
   if (compareQuantities(parseQuantity(byDefault), parseQuantity(request)) === 0) return [];
   const values = `default value ${canonicalQuantity(byDefault)} must equal to defaultRequest value ${canonicalQuantity(request)}`;

@@ -174,7 +174,8 @@ function validateNodeChange(node: Node, old: Node): FieldError[] {
     if (addresses.has(key)) errors.push(duplicate(`status.addresses[${i}]`, address));
     addresses.add(key);
   });
-  const [cidrs, before] = [node.spec?.podCIDRs ?? [], old.spec?.podCIDRs ?? []];
+  const cidrs = node.spec?.podCIDRs ?? [];
+  const before = old.spec?.podCIDRs ?? [];
   if (before.length > 0 && before.join() !== cidrs.join()) {
     errors.push(forbidden('spec.podCIDRs', 'node updates may not change podCIDR except from "" to valid'));
   }

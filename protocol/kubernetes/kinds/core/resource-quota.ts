@@ -51,7 +51,8 @@ export const resourceQuotaKind = defineKind<ResourceQuota>('resourcequotas', {
     ...validateScopeSelector(spec),
   ],
   validateUpdate: ({ spec }, old) => {
-    const [now, before] = [spec?.scopes ?? [], old.spec?.scopes ?? []];
+    const now = spec?.scopes ?? [];
+    const before = old.spec?.scopes ?? [];
     const isSame = now.every((scope) => before.includes(scope)) && before.every((scope) => now.includes(scope));
     return isSame ? [] : [invalid('spec.scopes', now, 'field is immutable')];
   },
@@ -73,8 +74,10 @@ function quotaWarnings({ spec }: { spec?: core.ResourceQuotaSpec }): string[] {
   const hard = spec?.hard ?? {};
   return ['cpu', 'memory', 'storage', 'ephemeral-storage'].flatMap((name) => {
     const isShort = hard[`requests.${name}`] === undefined && (name === 'cpu' || name === 'memory');
-    const [asked, limited] = [isShort ? name : `requests.${name}`, `limits.${name}`];
-    const [request, limit] = [hard[asked], hard[limited]];
+    const asked = isShort ? name : `requests.${name}`;
+    const limited = `limits.${name}`;
+    const request = hard[asked];
+    const limit = hard[limited];
     if (request === undefined || limit === undefined) return [];
     if (compareQuantities(parseQuantity(request), parseQuantity(limit)) <= 0) return [];
     const most = `${limited} (${canonicalQuantity(limit)})`;

@@ -47,7 +47,8 @@ export const flowSchemaKind = defineKind<FlowSchema>('flowschemas.flowcontrol.ap
       }),
     ]),
     order: (a, b) => {
-      const [one, other] = [precedenceOf(a), precedenceOf(b)];
+      const one = precedenceOf(a);
+      const other = precedenceOf(b);
       return one.precedence - other.precedence || (one.name < other.name ? -1 : one.name > other.name ? 1 : 0);
     },
   },

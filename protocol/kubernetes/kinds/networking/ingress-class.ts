@@ -52,7 +52,8 @@ export function validatePrefixedPath(text: string, path: string): FieldError[] {
   if (slash <= 0 || slash === text.length - 1) {
     return [invalid(path, text, 'must be a domain-prefixed path (such as "acme.io/foo")')];
   }
-  const [host, rest] = [text.slice(0, slash), text.slice(slash + 1)];
+  const host = text.slice(0, slash);
+  const rest = text.slice(slash + 1);
   const errors = nameErrors(dns1123Subdomain, host, path);
   const pattern = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
   if (new RegExp(`^${pattern}$`).test(rest)) return errors;

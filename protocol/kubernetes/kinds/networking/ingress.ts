@@ -27,7 +27,8 @@ export const ingressKind = defineKind<Ingress>('ingresses.networking.k8s.io', {
   generationFields: ({ spec }) => spec,
   validate: validateIngress,
   validateCreate: ({ metadata, spec }) => {
-    const [old, name] = [metadata.annotations?.[classAnnotation], spec?.ingressClassName];
+    const old = metadata.annotations?.[classAnnotation];
+    const name = spec?.ingressClassName;
     if (old === undefined || name === undefined || old === name) return [];
     const detail = 'must match `ingressClassName` when both are specified';
     return [invalid(`annotations.${classAnnotation}`, old, detail)];

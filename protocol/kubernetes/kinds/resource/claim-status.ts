@@ -38,7 +38,8 @@ function allocatedDevices({ allocation }: ClaimStatus): Set<string> {
 
 /** Removes what drivers have said about devices that are no longer allocated. */
 export function withoutDeallocated(status: ClaimStatus, old: ClaimStatus): ClaimStatus {
-  const [now, before] = [allocatedDevices(status), allocatedDevices(old)];
+  const now = allocatedDevices(status);
+  const before = allocatedDevices(old);
   const isGone = (device: DeviceStatus) => before.has(deviceKey(device)) && !now.has(deviceKey(device));
   if (status.devices === undefined || !status.devices.some(isGone)) return status;
   const { devices, ...rest } = status;

@@ -34,7 +34,8 @@ export function validateCapacity(
   if (requestPolicy.default === undefined) {
     return [required(`${here}.default`, `required when ${hasValues ? 'validValues' : 'validRange'} is defined`)];
   }
-  const [standard, whole] = [parseQuantity(requestPolicy.default), parseQuantity(value ?? '0')];
+  const standard = parseQuantity(requestPolicy.default);
+  const whole = parseQuantity(value ?? '0');
   if (validRange !== undefined) return validateRange(validRange, standard, whole, `${here}.validRange`);
   return validateValues(validValues.map(parseQuantity), standard, whole, `${here}.validValues`);
 }
@@ -75,7 +76,8 @@ function validateRange(
   };
   const min = parseQuantity(range.min);
   const max = range.max === undefined ? undefined : parseQuantity(range.max);
-  const [least, all] = [formatQuantity(min), formatQuantity(whole)];
+  const least = formatQuantity(min);
+  const all = formatQuantity(whole);
   refuse(isMore(min, whole), 'min', min, `min is larger than capacity value: ${all}`);
   refuse(isMore(min, standard), 'min', standard, `default is less than min: ${least}`);
   if (max !== undefined) {

@@ -70,7 +70,8 @@ export function validateBindingConditions(
   { bindingConditions = [], bindingFailureConditions = [] }: BindingRules,
   path: string,
 ): FieldError[] {
-  const [here, there] = [`${path}.bindingConditions`, `${path}.bindingFailureConditions`];
+  const here = `${path}.bindingConditions`;
+  const there = `${path}.bindingFailureConditions`;
   const validateType = (type: string, place: string) => nameErrors(qualifiedName, type, place);
   const errors = [
     ...validateList(bindingConditions, maxBindingConditions, here, validateType),

@@ -40,7 +40,8 @@ type Part = { readonly text: string; readonly isAction: boolean };
 /** Splits at `{{` and `}}`. A minus removes the blanks beside it. */
 function splitActions(text: string): Part[] {
   const parts: Part[] = [];
-  let [at, trims] = [0, false];
+  let at = 0;
+  let trims = false;
   while (at < text.length) {
     const open = text.indexOf('{{', at);
     const end = open < 0 ? text.length : open;

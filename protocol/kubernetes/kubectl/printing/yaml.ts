@@ -99,7 +99,9 @@ function fold(text: string, indent: string, start: number, isDouble = false): st
   if (start + text.length <= widthMax) return text;
   const first = /^['"]/.test(text) ? 1 : 0;
   const last = text.length - 1 - first;
-  let [folded, column, isAfterBlank] = ['', start, false];
+  let folded = '';
+  let column = start;
+  let isAfterBlank = false;
   for (let i = 0; i < text.length; i++) {
     const character = text[i]!;
     const canBreak = character === ' ' && !isAfterBlank && column > widthMax && i > first && i < last + first;
@@ -154,8 +156,10 @@ function compareKeys(a: string, b: string): number {
   let i = 0;
   while (i < a.length && i < b.length && a[i] === b[i]) i++;
   if (i === a.length || i === b.length) return a.length - b.length;
-  const [left, right] = [a[i]!, b[i]!];
-  const [isLetter, isOtherLetter] = [/\p{L}/u.test(left), /\p{L}/u.test(right)];
+  const left = a[i]!;
+  const right = b[i]!;
+  const isLetter = /\p{L}/u.test(left);
+  const isOtherLetter = /\p{L}/u.test(right);
   if (isLetter && isOtherLetter) return left < right ? -1 : 1;
   if (isLetter || isOtherLetter) return isOtherLetter ? -1 : 1;
   const numbers = [a, b].map((key) => /^\d*/.exec(key.slice(i))![0]);

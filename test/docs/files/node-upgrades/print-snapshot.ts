@@ -2,7 +2,9 @@
 
 import { nodeOf, objectOf, printedList, runningWorkload } from '../../../../lab/inputs/snapshot/made-up-cluster.ts';
 
-const [a, b, c] = ['ip-10-0-1-9', 'ip-10-0-3-7', 'ip-10-0-5-2'] as const;
+const a = 'ip-10-0-1-9';
+const b = 'ip-10-0-3-7';
+const c = 'ip-10-0-5-2';
 
 console.log(
   printedList([

@@ -44,7 +44,8 @@ export function changeByAdmission(
 ): KubernetesObject | Status {
   const first = builtIn(objects.object);
   if (isRefusal(first) || isUntouched(context, request, objects)) return first;
-  const [policies, webhooks] = [new Reinvocation(), new Reinvocation()];
+  const policies = new Reinvocation();
+  const webhooks = new Reinvocation();
   const runPlugins = (object: KubernetesObject): KubernetesObject | Status => {
     const attributes = attributesOf(request, { ...objects, object });
     const changed = applyMutatingPolicies(context, request, attributes, policies);

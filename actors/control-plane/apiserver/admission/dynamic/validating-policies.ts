@@ -54,7 +54,8 @@ function enforce(
   deny: () => void,
 ): void {
   const { validationActions = [] } = binding.spec ?? {};
-  const [policyName, bindingName] = [policy.metadata.name, binding.metadata.name];
+  const policyName = policy.metadata.name;
+  const bindingName = binding.metadata.name;
   if (validationActions.includes('Deny')) deny();
   if (validationActions.includes('Warn')) {
     const warning = `Validation failed for ValidatingAdmissionPolicy '${policyName}' with binding '${bindingName}': ${message}`;

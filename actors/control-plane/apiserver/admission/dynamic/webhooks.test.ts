@@ -120,7 +120,8 @@ describe('a mutating webhook', () => {
       world.client.request('c.master.apiserver', 'object.patch', {
         ...{ resource: 'configmaps', namespace: 'default', name: 'a', patchType: 'merge', patch: { data } },
       });
-    const [first, second] = [patch({ n: '2' }), patch({ m: '3' })];
+    const first = patch({ n: '2' });
+    const second = patch({ m: '3' });
     world.waitForReply(first);
     world.waitForReply(second);
     expect(world.get('configmaps', 'a', 'default').data).toEqual({ n: '2', m: '3', before: '2' });

@@ -33,7 +33,8 @@ export function passRequests(self: AppContainerSelf, socket: OpenSocket): void {
   if (typeof read === 'object') {
     const { first, headers, content, rest } = read;
     const [method = '', path = ''] = first;
-    const [host = '', bytes] = [headers.host, http.text.length - rest.length];
+    const host = headers.host ?? '';
+    const bytes = http.text.length - rest.length;
     http.request = sendOnSocket(self, socket, { kind: 'request', method, path, host, bytes, headers, content });
     http.isLast = read.isLast;
     http.text = rest;
@@ -100,7 +101,8 @@ export function passResponse(self: AppContainerSelf, socket: OpenSocket): void {
   http.request = undefined;
   if (typeof read === 'object') {
     const { first, headers, content, rest } = read;
-    const [status, closes] = [Number(first[0]), hasEnded || read.isLast];
+    const status = Number(first[0]);
+    const closes = hasEnded || read.isLast;
     http.text = rest;
     sendOnSocket(self, socket, { kind: 'response', status, bytes: content.length, headers, content, closes }, request);
   } else {

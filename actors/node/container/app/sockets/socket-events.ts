@@ -44,7 +44,8 @@ export function deliver(kernel: Kernel, socket: OpenSocket, event: SocketEvent):
   const { owner } = socket;
   if (owner === undefined) return;
   const program = ownerOf(kernel, owner);
-  const [process, view] = [kernel.processOf(program), viewOf(socket)];
+  const process = kernel.processOf(program);
+  const view = viewOf(socket);
   if (event.is === 'open') program.onConnection?.(process, view, owner.note);
   else if (event.is === 'data') program.onData?.(process, view, event.text, owner.note);
   else if (event.is === 'close') {

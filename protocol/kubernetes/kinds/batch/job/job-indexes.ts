@@ -7,7 +7,8 @@ type Interval = readonly [first: number, last: number] | string;
 
 /** Counts the indexes in a list. Returns what is wrong with it, if anything is. */
 export function countIndexes(text: string, completions: number): number | string {
-  let [count, previous] = [0, -1];
+  let count = 0;
+  let previous = -1;
   for (const part of text === '' ? [] : text.split(',')) {
     const interval = parseInterval(part, completions);
     if (typeof interval === 'string') return interval;
@@ -27,8 +28,9 @@ export function findOverlap(one: string, other: string, completions: number): nu
       .map((part) => parseInterval(part, completions))
       .filter((interval) => typeof interval !== 'string'),
   );
-  for (let [i, j] = [0, 0]; i < left.length && j < right.length; ) {
-    const [[first, last], [otherFirst, otherLast]] = [left[i] as [number, number], right[j] as [number, number]];
+  for (let i = 0, j = 0; i < left.length && j < right.length; ) {
+    const [first, last] = left[i] as [number, number];
+    const [otherFirst, otherLast] = right[j] as [number, number];
     if (first <= otherLast && otherFirst <= last) return Math.max(first, otherFirst);
     if (first <= otherFirst) i++;
     else j++;

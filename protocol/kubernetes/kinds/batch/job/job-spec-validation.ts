@@ -64,8 +64,10 @@ function validateMode(spec: batch.JobSpec, path: string): FieldError[] {
   return errors;
 }
 
-/** Limits that keep the lists of indexes in the status short. */
-const [maxParallelism, maxIndexes, maxWhenManyIndexes] = [100_000, 100_000, 10_000];
+// Limits that keep the lists of indexes in the status short.
+const maxParallelism = 100_000;
+const maxIndexes = 100_000;
+const maxWhenManyIndexes = 10_000;
 
 function validateIndexed(spec: batch.JobSpec, path: string): FieldError[] {
   const { completions, parallelism = 0, maxFailedIndexes, backoffLimitPerIndex } = spec;
@@ -113,7 +115,9 @@ const operators = ['In', 'NotIn'];
 
 const statuses = ['False', 'True', 'Unknown'];
 
-const [mostRules, mostPatterns, mostExitCodes] = [20, 20, 255];
+const mostRules = 20;
+const mostPatterns = 20;
+const mostExitCodes = 255;
 
 function validatePolicy(spec: batch.JobSpec, path: string): FieldError[] {
   const rules = spec.podFailurePolicy?.rules ?? [];

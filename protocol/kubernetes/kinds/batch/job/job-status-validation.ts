@@ -74,8 +74,10 @@ function validateCounts(status: batch.JobStatus): FieldError[] {
 function validateEnd(job: Job, changed: Changed): FieldError[] {
   const { spec, status = {} } = job;
   const { active = 0, ready, terminating = 0, startTime, completionTime, uncountedTerminatedPods } = status;
-  const [isComplete, hasFailed] = [hasCondition(job, 'Complete'), hasCondition(job, 'Failed')];
-  const [isFailing, isSuccess] = [hasCondition(job, 'FailureTarget'), hasCondition(job, 'SuccessCriteriaMet')];
+  const isComplete = hasCondition(job, 'Complete');
+  const hasFailed = hasCondition(job, 'Failed');
+  const isFailing = hasCondition(job, 'FailureTarget');
+  const isSuccess = hasCondition(job, 'SuccessCriteriaMet');
   const isOver = isComplete || hasFailed;
   const neverRuns = spec.suspend === true && spec.completions === 0;
   const isEarly = Boolean(startTime && completionTime && fromRfc3339(completionTime) < fromRfc3339(startTime));
@@ -148,7 +150,8 @@ function validateEnd(job: Job, changed: Changed): FieldError[] {
 function validateIndexes({ spec, status = {} }: Job, changed: Changed): FieldError[] {
   const { completions, completionMode, backoffLimitPerIndex } = spec;
   const { completedIndexes = '', failedIndexes } = status;
-  const [areCompletedNew, areFailedNew] = [changed('completedIndexes'), changed('failedIndexes')];
+  const areCompletedNew = changed('completedIndexes');
+  const areFailedNew = changed('failedIndexes');
   const errors: FieldError[] = [];
   const checkFormat = (field: 'completedIndexes' | 'failedIndexes', text: string) => {
     const result = countIndexes(text, completions ?? 0);
@@ -185,7 +188,8 @@ function validateTransition(job: Job, old: Job, changed: Changed): FieldError[] 
   const isResuming =
     hasCondition(old, 'Suspended') &&
     status.conditions?.some(({ type, status }) => type === 'Suspended' && status === 'False') === true;
-  const [wasSuccess, isSuccess] = [hasCondition(old, 'SuccessCriteriaMet'), hasCondition(job, 'SuccessCriteriaMet')];
+  const wasSuccess = hasCondition(old, 'SuccessCriteriaMet');
+  const isSuccess = hasCondition(job, 'SuccessCriteriaMet');
   return [
     ...terminalConditions
       .filter((type) => hasCondition(old, type) && !hasCondition(job, type))

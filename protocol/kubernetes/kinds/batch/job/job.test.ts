@@ -223,7 +223,8 @@ describe('an update of a Job', () => {
 });
 
 describe('the status of a Job', () => {
-  const [early, late] = ['2026-01-01T00:00:00Z', '2026-01-01T00:01:00Z'];
+  const early = '2026-01-01T00:00:00Z';
+  const late = '2026-01-01T00:01:00Z';
   const conditions = (...types: string[]) => ({ conditions: types.map((type) => ({ type, status: 'True' })) });
   const complete = {
     ...conditions('SuccessCriteriaMet', 'Complete'),

@@ -126,7 +126,8 @@ function validateJob(job: Job): FieldError[] {
   const errors = [...validateGenerated(job), ...validateJobSpec(spec, 'spec')];
   if (spec.selector === undefined) errors.push(required('spec.selector'));
   else errors.push(...validateLabelSelector(spec.selector, 'spec.selector'));
-  const [selector, labels] = [parseLabelSelector(spec.selector), spec.template?.metadata?.labels];
+  const selector = parseLabelSelector(spec.selector);
+  const labels = spec.template?.metadata?.labels;
   if (selector !== undefined && !matchesLabels(selector, labels)) {
     errors.push(invalid('spec.template.metadata.labels', labels, '`selector` does not match template `labels`'));
   }

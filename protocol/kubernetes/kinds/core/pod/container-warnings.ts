@@ -62,8 +62,10 @@ function hostWarning({ port, here }: DeclaredPort): string[] {
 function overlapWarning({ port, here }: DeclaredPort, earlier: DeclaredPort): string[] {
   const other = earlier.port;
   if (port.containerPort !== other.containerPort || port.protocol !== other.protocol) return [];
-  const [hostPort, otherHostPort] = [port.hostPort ?? 0, other.hostPort ?? 0];
-  const [ip, otherIp] = [port.hostIP ?? '', other.hostIP ?? ''];
+  const hostPort = port.hostPort ?? 0;
+  const otherHostPort = other.hostPort ?? 0;
+  const ip = port.hostIP ?? '';
+  const otherIp = other.hostIP ?? '';
   if (hostPort === otherHostPort && ip === otherIp) return [`${here}: duplicate port definition with ${earlier.here}`];
   if (hostPort === 0 || otherHostPort === 0) return [`${here}: overlapping port definition with ${earlier.here}`];
   const isAmbiguous = hostPort === otherHostPort && (ip === '') !== (otherIp === '');

@@ -43,13 +43,15 @@ export function validateResize(pod: Pod, old: Pod): FieldError[] {
   if (isMirror(old)) return [forbidden('', 'static pods cannot be resized')];
   if (old.spec.os?.name === 'windows') return [forbidden('', 'windows pods cannot be resized')];
   const errors = [...validateMetaUpdate(pod.metadata, old.metadata), ...validatePodSpec(pod.spec, 'spec', true)];
-  const [quality, before] = [qosClass(pod), qosClass(old)];
+  const quality = qosClass(pod);
+  const before = qosClass(old);
   if (quality !== before) {
     errors.push(invalid('spec', quality, 'Pod QOS Class may not change as a result of resizing'));
   }
   errors.push(...validateAmounts(pod.spec, old.spec, 'spec.resources', 'pod-level '));
   for (const list of lists) {
-    const [now, then] = [pod.spec[list] ?? [], old.spec[list] ?? []];
+    const now = pod.spec[list] ?? [];
+    const then = old.spec[list] ?? [];
     const path = `spec.${list}`;
     if (now.length !== then.length)
       return [...errors, forbidden(path, `${list} may not be added or removed on resize`)];
@@ -68,7 +70,8 @@ type Resourced = Pick<core.Container, 'resources'>;
 
 function validateAmounts(owner: Resourced, old: Resourced, path: string, level: '' | 'pod-level '): FieldError[] {
   return (['requests', 'limits'] as const).flatMap((field) => {
-    const [now, before] = [owner.resources?.[field] ?? {}, old.resources?.[field] ?? {}];
+    const now = owner.resources?.[field] ?? {};
+    const before = old.resources?.[field] ?? {};
     const removed = Object.keys(before).some((name) => ownField(now, name) === undefined);
     const errors = removed ? [forbidden(`${path}.${field}`, `${level}resource ${field} cannot be removed`)] : [];
     const others = Object.keys({ ...now, ...before }).filter((name) => name !== 'cpu' && name !== 'memory');

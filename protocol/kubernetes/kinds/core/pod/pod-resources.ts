@@ -122,7 +122,8 @@ function addTo(sum: Record<string, Quantity>, more: ResourceList): void {
 
 function raiseTo(list: Record<string, Quantity>, least: ResourceList): void {
   for (const name in least) {
-    const [old, amount] = [ownField(list, name), least[name] ?? zero];
+    const old = ownField(list, name);
+    const amount = least[name] ?? zero;
     if (old === undefined || compareQuantities(old, amount) < 0) setField(list, name, amount);
   }
 }

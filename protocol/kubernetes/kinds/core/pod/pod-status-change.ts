@@ -39,7 +39,8 @@ const systemConditions = new Set(['PodScheduled', 'Ready', 'Initialized']);
 
 /** Validates what a status update has changed in a pod. */
 export function validatePodStatusChange(pod: Pod, old: Pod): FieldError[] {
-  const [status, before] = [pod.status ?? {}, old.status ?? {}];
+  const status = pod.status ?? {};
+  const before = old.status ?? {};
   const errors = validateMirrorChange(pod, old);
   (status.conditions ?? []).forEach(({ type, observedGeneration }, i) => {
     const here = `status.conditions[${i}]`;

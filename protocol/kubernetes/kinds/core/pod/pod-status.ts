@@ -20,7 +20,8 @@ export interface PodSummary {
 /** Summarizes a pod. */
 export function summarizePod(pod: object): PodSummary {
   const object = pod as JsonObject;
-  const [spec, status] = [fieldsOf(object.spec), fieldsOf(object.status)];
+  const spec = fieldsOf(object.spec);
+  const status = fieldsOf(object.status);
   const sidecars = sidecarsOf(spec);
   const init = sumInitContainers(spec, status, sidecars);
   const isInitialized = !init.isInitializing || isTrue(status, 'Initialized');

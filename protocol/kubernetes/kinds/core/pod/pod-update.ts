@@ -38,7 +38,8 @@ export function validatePodChange(pod: Pod, old: Pod): FieldError[] {
 
 /** Validates that the mark of a mirror pod has not changed. */
 export function validateMirrorChange(pod: Pod, old: Pod): FieldError[] {
-  const [now, before] = [pod.metadata.annotations?.[mirrorKey], old.metadata.annotations?.[mirrorKey]];
+  const now = pod.metadata.annotations?.[mirrorKey];
+  const before = old.metadata.annotations?.[mirrorKey];
   if (now === before) return [];
   const verb = before === undefined ? 'add' : 'remove or update';
   return [forbidden(`metadata.annotations[${mirrorKey}]`, `may not ${verb} mirror pod annotation`)];

@@ -77,7 +77,8 @@ function validateRecursiveReadOnly(mount: core.VolumeMount, path: string): Field
 
 /** Validates the block devices of a container. */
 export function validateVolumeDevices(container: core.Container, spec: PodSpec, path: string): FieldError[] {
-  const [names, paths] = [new Set<string>(), new Set<string>()];
+  const names = new Set<string>();
+  const paths = new Set<string>();
   const mounts = pathsByName(container.volumeMounts, 'mountPath');
   return (container.volumeDevices ?? []).flatMap((device, i) => {
     const here = `${path}[${i}]`;

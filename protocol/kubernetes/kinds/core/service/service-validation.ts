@@ -76,7 +76,8 @@ function validateServicePort(port: ServicePort, needsName: boolean, names: Set<s
 }
 
 function validateUniquePorts(spec: ServiceSpec, ports: readonly ServicePort[]): FieldError[] {
-  const [nodePorts, own] = [new Set<string>(), new Set<string>()];
+  const nodePorts = new Set<string>();
+  const own = new Set<string>();
   const errors: FieldError[] = [];
   ports.forEach(({ nodePort }, i) => {
     if (!nodePort || spec.type !== 'ClusterIP') return;
@@ -228,7 +229,8 @@ function validateTrafficPolicies(spec: ServiceSpec): FieldError[] {
 export function validateServiceChange({ spec }: Service, oldService: Service): FieldError[] {
   const old = oldService.spec;
   if (spec.type === 'ExternalName' || old.type === 'ExternalName') return [];
-  const [ips, before] = [spec.clusterIPs ?? [], old.clusterIPs ?? []];
+  const ips = spec.clusterIPs ?? [];
+  const before = old.clusterIPs ?? [];
   const errors: FieldError[] = [];
   if (!(isHeadless(spec) && isHeadless(old))) {
     if (before.length > 0 && ips.length === 0) {
@@ -237,7 +239,8 @@ export function validateServiceChange({ spec }: Service, oldService: Service): F
       errors.push(invalid('spec.clusterIPs[0]', ips, 'may not change once set'));
     }
   }
-  const [families, oldFamilies] = [spec.ipFamilies ?? [], old.ipFamilies ?? []];
+  const families = spec.ipFamilies ?? [];
+  const oldFamilies = old.ipFamilies ?? [];
   const staysFamily = isHeadless(spec) || isHeadless(old) || families.length === 0 || oldFamilies.length === 0;
   if (!staysFamily && families[0] !== oldFamilies[0]) {
     errors.push(invalid('spec.ipFamilies[0]', families, 'may not change once set'));

@@ -34,7 +34,9 @@ export function productionCluster(count: number): string {
       (_, j) => (placed + (i % 40 === 14 && replicas <= 4 ? 0 : j)) % count,
     );
     const options: MadeUpWorkload = {
-      ...{ namespace: `team-${Math.floor(i / 12)}`, cpu: '250m', startSeconds: 10 + (i % 5) * 8 },
+      namespace: `team-${Math.floor(i / 12)}`,
+      cpu: '250m',
+      startSeconds: 10 + (i % 5) * 8,
       ...(i % 2 === 1 &&
         replicas > 1 && { budget: i % 40 === 21 ? { minAvailable: replicas } : { maxUnavailable: 1 } }),
       ...(isStateful && {

@@ -33,7 +33,9 @@ const cached: NonNullable<TargetsInput['cached']> = (inputs, check) =>
 function check(choice: TargetChoice, more: Partial<TargetsInput> = {}) {
   const user = new AbortController();
   return new TargetsCheck(choice, {
-    ...{ cluster: { nodes: 2 }, cached, signal: user.signal },
+    cluster: { nodes: 2 },
+    cached,
+    signal: user.signal,
     play: (job, seed) => (user.signal.aborted ? Promise.reject(user.signal.reason) : play(job, seed)),
     onFindings: (report) => conclusionOf(report) === 'failed' && user.abort(),
     ...more,

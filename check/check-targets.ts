@@ -113,7 +113,11 @@ export class TargetsCheck {
     const prefix = isOneOfMany ? `target ${number}/${this.#sides.length}, ` : '';
     const input: CheckInput = {
       ...head,
-      ...{ seed, cluster, triesFixes, play, deployer: target?.deployer },
+      seed,
+      cluster,
+      triesFixes,
+      play,
+      deployer: target?.deployer,
       onProgress: (one) => onProgress?.({ ...one, stage: prefix + one.stage }),
       onFindings: (report) => {
         if (this.#checked.has(head)) return;

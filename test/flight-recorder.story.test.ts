@@ -50,7 +50,13 @@ function startRecorded(limits: Partial<FlightOptions> = {}, msPerLook = 0) {
   const recorder = new FlightRecorder(
     { folder, keepMs: 120_000, bytesMax: 2 ** 28, ...limits },
     {
-      ...{ engine: c.engine, host: 'a', seed: 1, numbersFrom: 0, version: '0.3.0', code: '', clock },
+      engine: c.engine,
+      host: 'a',
+      seed: 1,
+      numbersFrom: 0,
+      version: '0.3.0',
+      code: '',
+      clock,
       describe: () => ({ cluster: c.cluster.spec, seed: 1, foundedAt: 0, hosts: ['a'] }),
       warn: (line) => warnings.push(line.replace(/^.*?: /, '')),
     },

@@ -53,7 +53,10 @@ describe.skipIf(!hasNatsServer)('a key', () => {
   async function joinAs(host: string, roles: string, nodes: number) {
     const connection = await connectAs(host);
     return Membership.join(natsStore(connection), {
-      ...{ cluster: 'c', host, code, request: joinRequest(roles, nodes) },
+      cluster: 'c',
+      host,
+      code,
+      request: joinRequest(roles, nodes),
       ...(host === 'first' && { initialCluster }),
       checkClaim: (entry) => checkKeyRights(connection, 'c', host, entry),
     });

@@ -102,8 +102,19 @@ async function playInBrowser(story: string): Promise<FromTabWorker> {
   const { crypto, structuredClone, queueMicrotask, AbortController, Event, EventTarget } = globalThis;
   const last = await new Promise<FromTabWorker>((resolve) => {
     const scope = createContext({
-      ...{ performance, setTimeout, clearTimeout, TextEncoder, TextDecoder, URL, URLSearchParams },
-      ...{ crypto, structuredClone, queueMicrotask, AbortController, Event, EventTarget },
+      performance,
+      setTimeout,
+      clearTimeout,
+      TextEncoder,
+      TextDecoder,
+      URL,
+      URLSearchParams,
+      crypto,
+      structuredClone,
+      queueMicrotask,
+      AbortController,
+      Event,
+      EventTarget,
       MessageChannel: OpenChannel,
       postMessage(message: FromTabWorker) {
         if (['outcome', 'crashed', 'refused'].includes(message.is)) resolve(message);

@@ -160,7 +160,11 @@ function proposeFix(twin: ClusterTwin, problems: readonly ClusterProblem[]): Clu
   const { object, pods, name, namespace } = workload;
   const { code, blocker, pending, places = [] } = problems.find(({ run }) => run.loss === undefined) ?? {};
   const set = (target: KubernetesObject, title: string, path: string, value: unknown): Change => ({
-    ...{ type: 'set', title, object: nameOfObject(target), path: path.split('.'), value },
+    type: 'set',
+    title,
+    object: nameOfObject(target),
+    path: path.split('.'),
+    value,
     position: snapshot.positionOf(nameOfObject(target)),
   });
   const [counts] = blocker?.budgets ?? [];

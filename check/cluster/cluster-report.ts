@@ -110,7 +110,13 @@ export function reportOf(facts: RehearsalFacts, fixes: TriedFixes): CheckReport 
       nodes: twin.nodes.size,
       zones: new Set([...twin.nodes.values()].flatMap((node) => zoneOfNode(node) ?? [])).size || 1,
     },
-    ...{ seed, rehearsal, findings, questions: [], results: resultsOf(facts, findings), obstacles, unread: judged },
+    seed,
+    rehearsal,
+    findings,
+    questions: [],
+    results: resultsOf(facts, findings),
+    obstacles,
+    unread: judged,
     ...remarksOf(facts, notes),
   };
 }
@@ -137,8 +143,14 @@ function findingsOf({ runs, problems, seed, accepted }: RehearsalFacts, fixes: T
       ? `Its pods then fit, and enough of them are outside any one ${run.loss.scenario}.`
       : `That was tried on these nodes.${rest ? ` What remains: ${causeOf(rest)}.` : ''}`;
     return {
-      ...{ key, scenario: scenarioOf(first), workload: nameOf(workload), loss: { kind: seconds, harsh: seconds } },
-      ...{ isLasting: isLasting(first), ...describeProblem(problem), chain: [], isAssumed: false },
+      key,
+      scenario: scenarioOf(first),
+      workload: nameOf(workload),
+      loss: { kind: seconds, harsh: seconds },
+      isLasting: isLasting(first),
+      ...describeProblem(problem),
+      chain: [],
+      isAssumed: false,
       object: { kind: workload.kind, namespace: workload.namespace, name: workload.name },
       position: rehearsal.twin.snapshot.positionOf(workload),
       problem: { code, cause: causeOf(problem), places, ...(fix && { remedy: remedyOf(fix) }) },
@@ -219,7 +231,10 @@ function rehearsalOf({ runs, pools, problems }: RehearsalFacts, { cured, proof }
   ];
   const version = versionOf(snapshot)?.real;
   return {
-    ...{ source: snapshot.source, ...(version && { version }), pods: pods.length, pools },
+    source: snapshot.source,
+    ...(version && { version }),
+    pods: pods.length,
+    pools,
     match: compareWithSnapshot(rotation),
     seconds: secondsOf(rotation),
     blockedNodes: blockedIn(problems),

@@ -138,9 +138,18 @@ export class Rehearsal {
       return { object, kind, resource: groupResource(kind), position };
     });
     const script: PreparedStory = {
-      ...{ file: story.name, text: '', folder: '', story, seed: 1, command: 'troupe check', skipsFingerprint: true },
+      file: story.name,
+      text: '',
+      folder: '',
+      story,
+      seed: 1,
+      command: 'troupe check',
+      skipsFingerprint: true,
       manifests: { first, applied: new Map(), placed: new Map(), leftOut: [] },
-      ...{ changes: new Map(), code: [], set: [], warnings: [] },
+      changes: new Map(),
+      code: [],
+      set: [],
+      warnings: [],
     };
     const beginning = story.end === undefined ? undefined : { key: 'twin', untilMs: this.beginMs };
     return { script, beginning, isWatched: false, hasCoverage: false, hasAssumptions: false, hasHistory: true };

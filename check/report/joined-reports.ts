@@ -14,7 +14,12 @@ export function emptyReport(seed: number, base?: BaseCommit): ComparedReport {
     application: { entries: [], workloads: [], services: [], calls: [] },
     cluster: { nodes: 0, zones: 0 },
     seed,
-    ...{ findings: [], questions: [], results: [], obstacles: [], notTried: [], assumptions: [] },
+    findings: [],
+    questions: [],
+    results: [],
+    obstacles: [],
+    notTried: [],
+    assumptions: [],
     ...(base && { base: { ...base, verdict: 'nothing-found', gone: [] } }),
   };
 }

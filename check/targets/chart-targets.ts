@@ -106,7 +106,10 @@ export class Charts {
     const own = this.#index.identify(folder);
     const ofValues = this.#index.identify(last ?? dirname(folder));
     return {
-      ...{ workloads, hasEntry, hasPointers, inputs: [...inputs, ...values] },
+      workloads,
+      hasEntry,
+      hasPointers,
+      inputs: [...inputs, ...values],
       ...ofValues,
       id: `${own.id} with ${ofValues.id}`,
       place: last === undefined || sampleFolder.test(own.place) ? own.place : ofValues.place,
@@ -184,7 +187,9 @@ export class Charts {
         { ...unknownContents, inputs: this.#index.below(dirname(path)) },
         ...this.#chartsOfHelmfile(path).flatMap((chart) => this.at(chart) ?? []),
       ]),
-      ...{ name: path, kind: 'a Helmfile', environment: production === undefined ? undefined : 'production' },
+      name: path,
+      kind: 'a Helmfile',
+      environment: production === undefined ? undefined : 'production',
       hasPointers: false,
       source: { found: [] },
       obstacle: {

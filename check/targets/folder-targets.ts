@@ -38,7 +38,10 @@ export function folderTargets(files: readonly SeenFile[], index: RepositoryIndex
       ...contents,
       ...identity,
       ...(variant && identity.environment === undefined && { label: `${index.ownPart(variant)}/${identity.label}` }),
-      ...{ name: name ?? folder, kind: 'manifests', hasPointers: false, source: { found } },
+      name: name ?? folder,
+      kind: 'manifests',
+      hasPointers: false,
+      source: { found },
       environment: environment ?? environmentOf(index.ownPart(name ?? folder)),
       ...(isWholeFolder && { words: [folder] }),
     };
@@ -142,7 +145,8 @@ function byApplication(group: FileGroup): FileGroup[] {
   const placeOf = ({ path }: SeenFile) => (withWorkloads.has(dirname(path)) ? dirname(path) : path);
   const folders = [...groupBy(group.files, placeOf)].map(([path, files]) => ({
     ...joinContents(files),
-    ...{ path, files },
+    path,
+    files,
     namespace: files.flatMap(({ objects }) => objects).find(({ namespace }) => namespace !== '')?.namespace ?? '',
   }));
   type Folder = (typeof folders)[number];

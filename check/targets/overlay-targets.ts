@@ -46,7 +46,10 @@ export class Overlays {
       return {
         ...contents,
         ...this.#index.identify(folder),
-        ...{ name: folder, kind: 'a Kustomize folder', source: { found: [folder] }, words: [folder] },
+        name: folder,
+        kind: 'a Kustomize folder',
+        source: { found: [folder] },
+        words: [folder],
         ...(isEmpty && lacks !== undefined && { obstacle }),
       };
     });

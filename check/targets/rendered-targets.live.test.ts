@@ -86,7 +86,9 @@ test('an overlay is rendered with the patches of Flux, and without a Secret that
     'base/kustomization.yaml': 'resources: [ui.yaml]\nsecretGenerator: [{ name: keys, envs: [.env] }]',
     'base/ui.yaml': textOf(workload('ui')).replaceAll('--- ', '---\n'),
     'prod/ui.yaml': textOf({
-      ...{ apiVersion: 'kustomize.toolkit.fluxcd.io/v1', kind: 'Kustomization', metadata: { name: 'ui' } },
+      apiVersion: 'kustomize.toolkit.fluxcd.io/v1',
+      kind: 'Kustomization',
+      metadata: { name: 'ui' },
       spec: { path: './base', patches },
     }),
   });

@@ -295,7 +295,11 @@ export class TargetChoice {
       const command = ['troupe check', ...(words ?? [...this.#paths, `--target=${name}`]).map(shellQuote)].join(' ');
       const problem = obstacle ?? failure;
       return {
-        ...{ name, kind, ...(environment && { environment }), command, isChecked: checked.includes(target) },
+        name,
+        kind,
+        ...(environment && { environment }),
+        command,
+        isChecked: checked.includes(target),
         ...(checked.includes(target) && {
           reason: reason ?? this.#reasonFor(target),
         }),

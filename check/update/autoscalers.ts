@@ -143,7 +143,11 @@ export class AutoscalerCheck {
     if (story === undefined) return [];
     return [
       {
-        ...{ scenario: 'scaling', workload, headline, story, position: manifest.locate('spec.selector') },
+        scenario: 'scaling',
+        workload,
+        headline,
+        story,
+        position: manifest.locate('spec.selector'),
         explanation: `The selector of ${name} also matches the pods of ${rival.name}, so both stop with AmbiguousSelector.`,
         advice:
           'Give each workload a label of its own in its selector. A selector is immutable, so that needs a new name.',

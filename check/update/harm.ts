@@ -46,7 +46,13 @@ export function findingsOfHarms(
     const { loss = { kind: 0, harsh: 0 } } = same.find((one) => one.loss) ?? {};
     const { story } = same.find((one) => one.story) ?? {};
     return {
-      ...{ key, scenario, workload, loss, isLasting: false, chain: [], isAssumed: false },
+      key,
+      scenario,
+      workload,
+      loss,
+      isLasting: false,
+      chain: [],
+      isAssumed: false,
       ...first,
       explanation: [explanation, ...same.slice(1).map(({ headline }) => `Also: ${headline}`)].join(' '),
       object: objectNameOf(subject),

@@ -62,7 +62,11 @@ export async function findLostRequests(
       ? loss.kind === 0 && 'Do the new pods take more than a few seconds to start?'
       : `Do clients need ${flow.service}?`;
     return {
-      ...{ subject, loss, isLasting, headline, chain: chainOf(flow).map(({ service }) => service) },
+      subject,
+      loss,
+      isLasting,
+      headline,
+      chain: chainOf(flow).map(({ service }) => service),
       ...(causeOf(flow, player, harsh) ?? {
         explanation: 'That is far more than a rollout loses before or after the change.',
         advice: 'Watch the story, and split the change into steps.',

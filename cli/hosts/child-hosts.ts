@@ -86,14 +86,24 @@ function optionsOfChild({ options, folder }: ParentHost, share: HostShare, numbe
   const { cluster, modules, metrics, record, flight, logging, reachableHosts = [], acceptsLoss = false } = options;
   const { host, nodes, hasApiServer } = share;
   return {
-    ...{ cluster, host, nodes, modules, flight, logging, reachableHosts, acceptsLoss },
+    cluster,
+    host,
+    nodes,
+    modules,
+    flight,
+    logging,
+    reachableHosts,
+    acceptsLoss,
     parent: options.host,
     roles: hasApiServer ? [{ component: 'apiserver' }] : [],
     releasesAtEnd: options.releasesAtEnd,
     dataDir: folder && join(folder, childrenFolderName, host),
     metrics: metrics && { ...metrics, port: metrics.port === 0 ? 0 : metrics.port + number },
     record: record && { ...record, path: withName(record.path, host) },
-    ...{ port: 0, takeOver: [], manifests: [], waitsForNodes: false },
+    port: 0,
+    takeOver: [],
+    manifests: [],
+    waitsForNodes: false,
   };
 }
 

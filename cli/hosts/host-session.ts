@@ -316,12 +316,10 @@ export class HostSession extends LiveSession<HostOptions> {
       tracer && ((request, handle) => tracer.traceRequest(request, handle));
     const kubeconfig = this.#kubeconfigPath(folder);
     const gateway = await openHostGateway(client, liveCluster.cluster, {
-      ...{
-        port,
-        ...address,
-        kubeconfig,
-        gatewayOptions: { ...files, traceRequest, reachableHosts, clientFaults },
-      },
+      port,
+      ...address,
+      kubeconfig,
+      gatewayOptions: { ...files, traceRequest, reachableHosts, clientFaults },
       copies: folder?.keys,
     });
     this.atEnd(() => gateway.gateway.close());

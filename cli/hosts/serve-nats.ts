@@ -63,7 +63,11 @@ export class FirstHostServer {
     this.#output = output;
     this.served = new ServedNats({
       program: findServerProgram(),
-      ...{ listen, cluster, host, print: output.print, warn: output.warn },
+      listen,
+      cluster,
+      host,
+      print: output.print,
+      warn: output.warn,
       folder: join(dataFolder, 'nats'),
       addons: modules.flatMap(({ names }) => names),
       makeAuthority: () => makeAuthority('troupe-nats-ca', lifetime),

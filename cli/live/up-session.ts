@@ -147,7 +147,9 @@ export class UpSession extends LiveSession<UpOptions> {
     const tracer = await monitor.openTracer(live.cluster.hostActorAddress('gateway'));
     tracer?.attach(live.engine);
     const front = new LiveGateway(live.cluster, credentials, {
-      ...{ ...frontOptions, clientFaults, reachableHosts },
+      ...frontOptions,
+      clientFaults,
+      reachableHosts,
       traceRequest: async (request, handle) => {
         const response = await (tracer ? tracer.traceRequest(request, handle) : handle());
         drill?.noteRequest(request, response);
@@ -202,7 +204,11 @@ export class UpSession extends LiveSession<UpOptions> {
     // Without a data folder, every start creates another cluster.
     const foundedAt = this.options.dataDir === undefined ? engine.epochMs : 0;
     const recorder = new FlightRecorder(options, {
-      ...{ engine, host: localHost, seed, version: version(), code: currentCode(version()).fingerprint },
+      engine,
+      host: localHost,
+      seed,
+      version: version(),
+      code: currentCode(version()).fingerprint,
       describe: () => ({
         cluster: cluster.spec,
         seed: firstSeed,

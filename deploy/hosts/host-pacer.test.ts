@@ -21,7 +21,11 @@ async function startHosts({ speed = 1, latencyMs = 1, hasPackets = false } = {})
     const engine = new Engine({ seed: 1, epochMs: 0, definitions: [], wall: { speed, time: real } });
     const state = { bytes: 0, hasPackets, isGone: false };
     const pacer = new HostPacer({
-      ...{ host, clock, engine, sent: () => state, setResting: () => {} },
+      host,
+      clock,
+      engine,
+      sent: () => state,
+      setResting: () => {},
       send: (to, report) => hosts.get(to)?.clock.wait(latencyMs, () => hosts.get(to)?.pacer.handleReport(report)),
       isGone: async (name) => hosts.get(name)?.state.isGone === true,
     });

@@ -65,7 +65,10 @@ class TwoHosts {
       const { host } = part;
       const warn = (line: string) => void this.warnings.push(line);
       return new HostFaults({
-        ...{ engine, host, inventory: () => this.inventory, time: new TestTime() },
+        engine,
+        host,
+        inventory: () => this.inventory,
+        time: new TestTime(),
         acrossHosts: acrossHosts(host, new SharedCounters({ engine, host, request: this.#client.request, warn })),
         clientFaults: this.gateways[i] as ClientFaults,
       });

@@ -255,7 +255,7 @@ describe('a malformed message', async () => {
     const odd = [{}, { metadata: null }, { metadata: [] }, { metadata: { name: {} }, spec: 5, target: [] }];
     const targets = [{ resource: 'events' }, { resource: 'nope' }, { resource: '__proto__' }, { resource: 'bindings' }];
     for (const subresource of ['', 'binding', 'eviction', 'status', 'constructor'])
-      targets.push({ resource: 'pods', ...{ subresource } });
+      targets.push({ resource: 'pods', subresource });
     const inboxes = targets.flatMap((target) =>
       odd.flatMap((object) => {
         const named = { ...target, namespace: 'default', name: 'x' };

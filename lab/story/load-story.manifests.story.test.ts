@@ -23,9 +23,12 @@ function judge(...items: object[]): string {
 
 const script = (text: string) => ({ image: 'busybox', command: ['sh', '-c', text] });
 const job = (text: string) => ({
-  ...{ apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'setup' } },
+  apiVersion: 'batch/v1',
+  kind: 'Job',
+  metadata: { name: 'setup' },
   spec: {
-    ...{ ttlSecondsAfterFinished: 0, backoffLimit: 0 },
+    ttlSecondsAfterFinished: 0,
+    backoffLimit: 0,
     template: { spec: { restartPolicy: 'Never', containers: [{ name: 'a', ...script(text) }] } },
   },
 });

@@ -68,13 +68,11 @@ function cloudGroupsOf({ nodeGroups = [], zones }: StoryCluster): CloudNodeGroup
     const { labels, taints, capacity, gpus } = nodeOfGroup(withTextCapacity({ ...group, count: 1 }), name, 0, 0);
     const ownZones = group.zones ?? zones;
     return {
-      ...{
-        name,
-        minSize: min,
-        maxSize: max,
-        node: { labels, taints, capacity, ...(gpus !== undefined && { gpus }) },
-        bootMs: parseMs(boot),
-      },
+      name,
+      minSize: min,
+      maxSize: max,
+      node: { labels, taints, capacity, ...(gpus !== undefined && { gpus }) },
+      bootMs: parseMs(boot),
       ...(ownZones !== undefined && { zones: ownZones }),
       ...(price !== undefined && { price }),
       ...(available !== undefined && { available }),

@@ -140,7 +140,12 @@ export function checkContentsOf(report: ComparedReport, options: CheckPageOption
 function shownFindingOf(finding: ComparedFinding, story: ShownStory): ShownFinding {
   const { key, scenario, workload, headline, question, chain, loss, fix, advice = '', position } = finding;
   return {
-    ...{ key, scenario, workload, headline, chain, story },
+    key,
+    scenario,
+    workload,
+    headline,
+    chain,
+    story,
     ...(question !== undefined && { question: describeQuestion(finding) }),
     cost: costOf(finding),
     failsRequests: loss.harsh > 0 || loss.kind > 0,

@@ -60,7 +60,7 @@ function storyWithOverrides({ file, text, set }: RecordedStory, cluster?: Cluste
     ({ field, value }) => [field, value] as const,
   );
   const story = source.value as { readonly cluster?: object };
-  return ofObjects.length === 0 ? story : { ...story, ...{ set: Object.fromEntries(ofObjects) } };
+  return ofObjects.length === 0 ? story : { ...story, set: Object.fromEntries(ofObjects) };
 }
 
 /** Compares the modules of add-ons by their hashes, so one that was only moved or renamed is the same. */

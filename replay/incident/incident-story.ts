@@ -134,7 +134,10 @@ export function storyOfIncident(incident: Incident, course: RunCourse, target: S
     try {
       const script = prepare(steps);
       return {
-        ...{ script, lines, leadMs, caveats },
+        script,
+        lines,
+        leadMs,
+        caveats,
         objects: versions.filter(({ atMs, isByCluster, kind }) => atMs < 0 && !isByCluster && kind.kind !== 'Node'),
         faults: faults.filter((fault) => steps.some((step) => step.fault === fault)),
         omitsFaults:

@@ -82,7 +82,11 @@ export function addonsOf({ addons = [] }: ClusterSpec): AddonModule[] {
 function cloudGroupOf(group: CloudNodeGroup): StoryNodeGroup {
   const { name, minSize, maxSize, node, zones, bootMs, price, interruptions, available, repairMs } = group;
   return {
-    ...{ name, min: minSize, max: maxSize, ...machineFieldsOf(node), boot: formatMs(bootMs) },
+    name,
+    min: minSize,
+    max: maxSize,
+    ...machineFieldsOf(node),
+    boot: formatMs(bootMs),
     ...(zones !== undefined && { zones }),
     ...(price !== undefined && { price }),
     ...(available !== undefined && { available }),

@@ -44,7 +44,9 @@ function importPlayed(steps: readonly string[], spans?: FaultSpans) {
       },
       block: (block) => trace?.add(block, 0),
       end: ({ stop }) => expect(stop).toBeUndefined(),
-      ...{ line: () => {}, table: () => {}, warn: () => {} },
+      line: () => {},
+      table: () => {},
+      warn: () => {},
     },
     { isWatched: false, keepsObjects: true, isOnNats: true, level: 'messages' },
   );

@@ -123,7 +123,9 @@ const webhook = (kind: string) =>
         name: 'a.b.test',
         clientConfig: { service: { namespace: 'default', name: 'web' } },
         rules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['configmaps'] }],
-        ...{ sideEffects: 'None', admissionReviewVersions: ['v1'], failurePolicy: 'Ignore' },
+        sideEffects: 'None',
+        admissionReviewVersions: ['v1'],
+        failurePolicy: 'Ignore',
       },
     ],
   });
@@ -159,7 +161,11 @@ export const samples: Readonly<Record<string, Sample>> = {
   'Indexed Job': {
     object: make('batch/v1 Job', {
       spec: jobSpec('exit $JOB_COMPLETION_INDEX', {
-        ...{ completionMode: 'Indexed', completions: 3, parallelism: 3, backoffLimitPerIndex: 1, maxFailedIndexes: 3 },
+        completionMode: 'Indexed',
+        completions: 3,
+        parallelism: 3,
+        backoffLimitPerIndex: 1,
+        maxFailedIndexes: 3,
         podFailurePolicy: { rules: [{ action: 'FailIndex', onExitCodes: { operator: 'In', values: [2] } }] },
         successPolicy: { rules: [{ succeededCount: 2 }] },
       }),
@@ -169,7 +175,8 @@ export const samples: Readonly<Record<string, Sample>> = {
   'Job that succeeds by a range of indexes': {
     object: make('batch/v1 Job', {
       spec: jobSpec('true', {
-        ...{ completionMode: 'Indexed', completions: 2 ** 31 - 1 },
+        completionMode: 'Indexed',
+        completions: 2 ** 31 - 1,
         successPolicy: { rules: [{ succeededIndexes: `0-${2 ** 31 - 2}` }] },
       }),
     }),
@@ -195,16 +202,12 @@ export const samples: Readonly<Record<string, Sample>> = {
   },
   'Pod with probes and hooks': {
     object: podWith({
-      ...{
-        startupProbe: probe,
-        readinessProbe: { tcpSocket: { port: 80 } },
-        livenessProbe: { grpc: { port: 81 }, periodSeconds: 1 },
-      },
+      startupProbe: probe,
+      readinessProbe: { tcpSocket: { port: 80 } },
+      livenessProbe: { grpc: { port: 81 }, periodSeconds: 1 },
       lifecycle: { postStart: { httpGet: { port: 80 } }, preStop: { sleep: { seconds: 1 } } },
-      ...{
-        restartPolicy: 'Always',
-        restartPolicyRules: [{ action: 'Restart', exitCodes: { operator: 'In', values: [1] } }],
-      },
+      restartPolicy: 'Always',
+      restartPolicyRules: [{ action: 'Restart', exitCodes: { operator: 'In', values: [1] } }],
       env: [{ name: 'A', valueFrom: { resourceFieldRef: { resource: 'requests.cpu' } } }],
     }),
     only: 'spec.containers',
@@ -240,7 +243,7 @@ export const samples: Readonly<Record<string, Sample>> = {
           podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm: term }] },
         },
       }),
-      ...{ status: { conditions, containerStatuses: [{ name: 'web' }] } },
+      status: { conditions, containerStatuses: [{ name: 'web' }] },
     },
   },
   Node: { object: make('v1 Node', { status: { capacity: { cpu: '1', memory: '1Gi', pods: '1' } } }), users: [pod()] },
@@ -341,10 +344,14 @@ export const samples: Readonly<Record<string, Sample>> = {
       'apiextensions.k8s.io/v1 CustomResourceDefinition',
       {
         spec: {
-          ...{ group: 'a.test', scope: 'Namespaced', names: { plural: 'boxes', kind: 'Box' } },
+          group: 'a.test',
+          scope: 'Namespaced',
+          names: { plural: 'boxes', kind: 'Box' },
           versions: [
             {
-              ...{ name: 'v1', served: true, storage: true },
+              name: 'v1',
+              served: true,
+              storage: true,
               additionalPrinterColumns: [{ name: 'A', type: 'string', jsonPath: '.a' }],
               schema: { openAPIV3Schema: { type: 'object', properties: { a: checked('string', {}) } } },
             },

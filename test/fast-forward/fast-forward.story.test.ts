@@ -106,8 +106,11 @@ test('so it does if a webhook may be called for Leases', () => {
     metadata: { name: 'policy' },
     webhooks: [
       {
-        ...{ name: 'policy.example.com', admissionReviewVersions: ['v1'], sideEffects: 'None' },
-        ...{ failurePolicy: 'Ignore', clientConfig: { service: { namespace: 'default', name: 'policy' } } },
+        name: 'policy.example.com',
+        admissionReviewVersions: ['v1'],
+        sideEffects: 'None',
+        failurePolicy: 'Ignore',
+        clientConfig: { service: { namespace: 'default', name: 'policy' } },
         rules: [{ apiGroups: ['*'], apiVersions: ['*'], operations: ['UPDATE'], resources }],
       },
     ],

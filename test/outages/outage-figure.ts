@@ -48,7 +48,11 @@ export function outageFigure(name: string, story: Story, published: PlayedOutage
     about: `${panels.map(({ title }) => title).join(', ')}: without and with the fix`,
     data: [],
     plot: {
-      ...{ width: figureWidth, marginTop, marginLeft, marginBottom, marginRight: 8 },
+      width: figureWidth,
+      marginTop,
+      marginLeft,
+      marginBottom,
+      marginRight: 8,
       height: marginTop + marginBottom + panelHeight * panels.length - lineHeight,
       fy: { axis: null, padding: 0.36, paddingOuter: 0 },
       x: { ...x, domain: [0, endS / 60], nice: false, ticks: 5, inset: 2 },

@@ -10,7 +10,10 @@ const minutes = 60_000;
 const capacity = { cpu: '32', memory: '128Gi', pods: '110', 'ephemeral-storage': '20Gi' };
 
 const group = (name: string, gpus?: CloudNodeGroup['node']['gpus']): CloudNodeGroup => ({
-  ...{ name, minSize: 0, maxSize: 8, bootMs: 40_000 },
+  name,
+  minSize: 0,
+  maxSize: 8,
+  bootMs: 40_000,
   node: { labels: {}, taints: [], capacity, ...(gpus !== undefined && { gpus }) },
 });
 

@@ -17,7 +17,9 @@ const plain = { 'sidecar.istio.io/nativeSidecar': 'false' };
 const holding = { ...plain, 'proxy.istio.io/config': 'holdApplicationUntilProxyStarts: true' };
 const podWith = (metadata: object, container: object = {}) =>
   ({
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a', ...metadata } },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'a', ...metadata },
     spec: { containers: [{ name: 'app', image: 'registry.example/app', ...container }] },
   }) as Pod;
 

@@ -58,14 +58,19 @@ export function makePod(name: string, state: PodState, age: number, metadata: ob
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: {
-      ...{ name, namespace: 'default', uid: name, creationTimestamp: timeBefore(age), labels: { app: 'web' } },
+      name,
+      namespace: 'default',
+      uid: name,
+      creationTimestamp: timeBefore(age),
+      labels: { app: 'web' },
       ...(cost !== undefined && { annotations: { 'controller.kubernetes.io/pod-deletion-cost': cost } }),
       ...(isDeleting && { deletionTimestamp: timeBefore(5), finalizers: ['example.com/wait'] }),
       ...metadata,
     },
     spec: { ...(node !== '' && { nodeName: node }), containers: [container], ...spec },
     status: {
-      ...{ phase, conditions },
+      phase,
+      conditions,
       containerStatuses: [{ ...container, imageID: '', ready: isReady, restartCount: restarts }],
     },
   };

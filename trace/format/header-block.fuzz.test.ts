@@ -6,7 +6,13 @@ import { decodeHeader, encodeHeader } from './header-block.ts';
 import { MalformedError } from './value-reader.ts';
 
 const header = {
-  ...{ level: 'full', version: '1', code: '', source: 'run', epochMs: 0, boots: 0, disks: new Map() },
+  level: 'full',
+  version: '1',
+  code: '',
+  source: 'run',
+  epochMs: 0,
+  boots: 0,
+  disks: new Map(),
   cluster: { name: 'c', nodes: [], controlPlane: {}, settings: {}, images: [] },
 };
 

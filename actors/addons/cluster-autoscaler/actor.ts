@@ -316,7 +316,10 @@ function handleNoGrowth(
 function removeNode(self: ClusterAutoscalerSelf, node: Node, isEmpty: boolean): void {
   const { apiserver, cloud, config } = self.state.input;
   const input: NodeRemovalInput = {
-    ...{ apiserver, cloud, node, isEmpty },
+    apiserver,
+    cloud,
+    node,
+    isEmpty,
     cordons: config['cordon-node-before-terminating'],
     settleMs: config['node-delete-delay-after-taint'],
     evictionMs: config['max-pod-eviction-time'],

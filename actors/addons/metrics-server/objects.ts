@@ -18,7 +18,9 @@ export function nodeMetrics(
     apiVersion,
     kind: 'NodeMetrics',
     metadata: metadataOf(node, now),
-    ...{ timestamp: toRfc3339(at), [windowField]: goDuration(windowMs), usage: amounts(usage) },
+    timestamp: toRfc3339(at),
+    [windowField]: goDuration(windowMs),
+    usage: amounts(usage),
   };
 }
 
@@ -28,11 +30,9 @@ export function podMetrics(pod: Pod, { at, windowMs, containers }: PodUsage, now
     apiVersion,
     kind: 'PodMetrics',
     metadata: metadataOf(pod, now),
-    ...{
-      timestamp: toRfc3339(at),
-      [windowField]: goDuration(windowMs),
-      containers: containers.map((one) => ({ name: one.name, usage: amounts(one) })),
-    },
+    timestamp: toRfc3339(at),
+    [windowField]: goDuration(windowMs),
+    containers: containers.map((one) => ({ name: one.name, usage: amounts(one) })),
   };
 }
 

@@ -23,7 +23,10 @@ export function plainLists(files: readonly SeenFile[], index: RepositoryIndex): 
       .map((file) => ({
         ...joinContents([file, ...beside]),
         ...index.identify(file.path),
-        ...{ id: `list ${index.ownPart(file.path)}`, name: file.path, kind: 'manifests', workloads: [] },
+        id: `list ${index.ownPart(file.path)}`,
+        name: file.path,
+        kind: 'manifests',
+        workloads: [],
         source: { found: [file, ...beside].map(({ path }) => path) },
         isInSharedFolder: all.length > beside.length + 1,
       }));

@@ -6,8 +6,13 @@ import { compileGoRegExp } from '../../../protocol/kubernetes/custom-resources/s
 export function matchesGlob(pattern: string, path: string, crossesFolders = false): boolean {
   const one = crossesFolders ? '.' : '[^/]';
   const signs: Record<string, string> = {
-    ...{ '**/': crossesFolders ? '.*/' : '(?:.*/)?', '**': '.*', '*': `${one}*`, '?': one },
-    ...{ '{': '(?:', '}': ')', ',': pattern.includes('{') ? '|' : ',' },
+    '**/': crossesFolders ? '.*/' : '(?:.*/)?',
+    '**': '.*',
+    '*': `${one}*`,
+    '?': one,
+    '{': '(?:',
+    '}': ')',
+    ',': pattern.includes('{') ? '|' : ',',
   };
   const source = pattern.replace(
     /\*\*\/?|\[[^[\]]{1,99}\]|\\\W|[*?{},.+^$()|]/g,

@@ -110,7 +110,12 @@ function targetOf(
     first.found.length === 1 && index.files.kindOf(first.found[0] ?? '') === 'folder' ? first.found[0] : undefined;
   return {
     ...(obstacle ? { ...unknownContents, obstacle } : contents),
-    ...{ id, name, label, environment: environmentOf(label), place: parent.place, isDeployed: true },
+    id,
+    name,
+    label,
+    environment: environmentOf(label),
+    place: parent.place,
+    isDeployed: true,
     kind: `${title} in ${position.file}${folder === undefined ? '' : `, for ${pointer.fetched?.title ?? folder}`}`,
     source: {
       ...first,

@@ -121,8 +121,12 @@ test('a webhook behind it decides, and its certificate is checked', async () => 
 test('an aggregated API behind it is discovered and served', async () => {
   const apiServices = '/apis/apiregistration.k8s.io/v1/apiservices';
   const spec = {
-    ...{ group: 'test.dev', version: 'v1', groupPriorityMinimum: 100, versionPriority: 10 },
-    ...{ service: { namespace: 'default', name: 'hook' }, insecureSkipTLSVerify: true },
+    group: 'test.dev',
+    version: 'v1',
+    groupPriorityMinimum: 100,
+    versionPriority: 10,
+    service: { namespace: 'default', name: 'hook' },
+    insecureSkipTLSVerify: true,
   };
   await client.create(apiServices, { metadata: { name: 'v1.test.dev' }, spec });
   const conditions = async () =>

@@ -46,7 +46,11 @@ export function renderChartsOf(
     if (chart.valuesInline && chart.additionalValuesFiles)
       return { error: `Troupe does not apply both valuesInline and additionalValuesFiles of the chart ${name}` };
     return render(found.folder, files, {
-      ...{ gaps, isOffline, onNote, onFetch, deployer },
+      gaps,
+      isOffline,
+      onNote,
+      onFetch,
+      deployer,
       release: textOf(chart.releaseName) || 'release-name',
       namespace: textOf(chart.namespace) || textOf(fields.namespace) || undefined,
       values: [...pathsOf(chart.valuesFile), ...pathsOf(chart.additionalValuesFiles)],

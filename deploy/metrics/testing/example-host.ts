@@ -37,7 +37,11 @@ export function makeExampleHost(): HostView {
   new Cluster(engine, { ...spec, settings: {}, images: [] }).start();
   engine.runFor(10_000);
   return {
-    ...{ cluster: 'c', host: 'machine-1', version: '1.0.0', engine, network },
+    cluster: 'c',
+    host: 'machine-1',
+    version: '1.0.0',
+    engine,
+    network,
     unwritableFolders: () => ['/data/etcd/0'],
     nodesByState: () => new Map([['Ready', 1]]),
   };

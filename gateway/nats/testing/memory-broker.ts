@@ -41,8 +41,15 @@ export class MemoryBroker {
   async addHost(engine: Engine, host: string, options: Partial<BridgeOptions> = {}): Promise<Bridge> {
     every(this.time, 10, () => engine.runFor(10));
     const bridge = new Bridge({
-      ...{ cluster: 'c', host, engine, clock: this.time, connection: this.#connect(), hasApiServer: true },
-      ...{ isValid: () => true, olderHosts: () => [], warn: (line: string) => void this.warnings.push(line) },
+      cluster: 'c',
+      host,
+      engine,
+      clock: this.time,
+      connection: this.#connect(),
+      hasApiServer: true,
+      isValid: () => true,
+      olderHosts: () => [],
+      warn: (line: string) => void this.warnings.push(line),
       ...options,
     });
     await this.time.run(bridge.start());

@@ -100,8 +100,14 @@ export function importSnapshot(snapshot: ClusterSnapshot, options: ImportOptions
   return {
     story: formatStory(recording, options, nodes, facts),
     lines: linesOf({ versions: standings, podCounts: [], programLists: {}, fromMs: 0, speed: 1 }),
-    ...{ objects, placeholders: added, differences, programs, nodes },
-    ...{ measuredPods: measured.size, peakPods: real.length, kindsWithoutController: [] },
+    objects,
+    placeholders: added,
+    differences,
+    programs,
+    nodes,
+    measuredPods: measured.size,
+    peakPods: real.length,
+    kindsWithoutController: [],
   };
 }
 

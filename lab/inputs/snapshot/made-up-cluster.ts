@@ -77,7 +77,8 @@ export function runningWorkload(
   const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
   const spec = {
     ...(kind !== 'DaemonSet' && { replicas: nodes.length }),
-    ...{ selector, template: { metadata: { labels }, spec: { containers } } },
+    selector,
+    template: { metadata: { labels }, spec: { containers } },
     ...(disks.length > 0 && { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] }),
   };
   const isBuiltIn = /^(Deployment|StatefulSet|DaemonSet)$/.test(kind);

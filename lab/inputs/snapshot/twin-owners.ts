@@ -276,7 +276,7 @@ function hashOf(template: PodTemplate): string {
     apiVersion: 'v1',
     kind: 'PodTemplate',
     metadata: { name: '' },
-    ...{ template },
+    template,
   }).object;
   return templateHash(defaultTemplate(stored.template), 0);
 }

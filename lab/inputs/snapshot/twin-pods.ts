@@ -113,7 +113,10 @@ export const leanPod: PodMaker = (real, { health, readyMs = probeDelayMsOf(real)
   };
   const spec = edited({ containers: [container] } as PodSpec, {
     ...placementOf(real.spec),
-    ...{ restartPolicy, terminationGracePeriodSeconds, automountServiceAccountToken: false, enableServiceLinks: false },
+    restartPolicy,
+    terminationGracePeriodSeconds,
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
     volumes: volumes.length > 0 ? volumes : undefined,
   });
   const shutdownMs = 1000 * Math.max(0, ...containers.map(preStopSecondsOf));

@@ -55,7 +55,9 @@ export function volumesOf(snapshot: ClusterSnapshot, nodes: ReadonlyMap<string, 
     const capacity = { storage: resources?.requests?.storage ?? '1Gi' };
     const common = { accessModes: isShared ? ['ReadWriteMany'] : accessModes, storageClassName: '' };
     const claimWith = (more: object) => ({
-      ...{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name, namespace } },
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name, namespace },
       spec: { ...common, resources: { requests: capacity }, ...more },
     });
     if (used.length === 0 && !claim?.spec?.volumeName && storageClass?.volumeBindingMode !== 'WaitForFirstConsumer') {

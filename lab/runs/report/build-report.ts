@@ -63,7 +63,10 @@ async function findSmallest(
   if (signal.aborted) return undefined;
   const { seed, command } = story;
   const found = await shrink(story, {
-    ...{ budget, jobs, isWatched, signal },
+    budget,
+    jobs,
+    isWatched,
+    signal,
     onProgress: ({ trials }) => onProgress(`shrinking seed ${seed}: ${trials} runs, at most ${budget}`),
   });
   if (found === undefined) return undefined;

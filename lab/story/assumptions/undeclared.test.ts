@@ -10,8 +10,10 @@ const ingress = (name: string, metadata: object = {}, spec: object = {}) => ({
   spec: { ingressClassName: 'nginx', defaultBackend: { service: { name: 'web', port: { number: 80 } } }, ...spec },
 });
 const ingressClass = (name: string, controller: string) => ({
-  ...{ apiVersion: 'networking.k8s.io/v1', kind: 'IngressClass' },
-  ...{ metadata: { name }, spec: { controller } },
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'IngressClass',
+  metadata: { name },
+  spec: { controller },
 });
 const nginx = [
   deployment('proxy', { image: 'registry.k8s.io/ingress-nginx/controller:v1.13.0' }),

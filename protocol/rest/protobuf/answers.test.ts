@@ -10,8 +10,16 @@ import { readPlain, wireType } from './wire-reader.ts';
 const protobuf = 'application/vnd.kubernetes.protobuf';
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const customKind = {
-  ...{ resource: 'crontabs', kind: 'CronTab', singular: 'crontab', shortNames: [], categories: [] },
-  ...{ group: 'stable.example.com', version: 'v1', namespaced: true, subresources: [], columns: [] },
+  resource: 'crontabs',
+  kind: 'CronTab',
+  singular: 'crontab',
+  shortNames: [],
+  categories: [],
+  group: 'stable.example.com',
+  version: 'v1',
+  namespaced: true,
+  subresources: [],
+  columns: [],
 };
 
 let gateway: VirtualGateway;

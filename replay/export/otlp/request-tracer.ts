@@ -172,8 +172,12 @@ export class RequestTracer implements Recorder, TracePropagation {
     const key = `${from} ${request}`;
     // A request that is sent again, or passed on by its receiver, is still the same one.
     const open = this.#sentRequests.get(key) ?? {
-      ...{ trace, spanId: randomId(8), parentSpanId: spanId },
-      ...{ message, receiver: to, fromMs: atMs },
+      trace,
+      spanId: randomId(8),
+      parentSpanId: spanId,
+      message,
+      receiver: to,
+      fromMs: atMs,
     };
     this.#sentRequests.set(key, open);
     this.#causes.set(id, { trace, spanId: open.spanId });
@@ -278,7 +282,10 @@ export class RequestTracer implements Recorder, TracePropagation {
   ): void {
     const attributes = rpcAttributes(message, this.#resource(receiver).service);
     this.#add(actor, trace, {
-      ...{ spanId, parentSpanId, kind, failure },
+      spanId,
+      parentSpanId,
+      kind,
+      failure,
       name: spanNameOf(message),
       ...timesOf(fromMs, atMs),
       attributes: { ...attributes, 'troupe.actor': actor, 'error.type': problem?.type },

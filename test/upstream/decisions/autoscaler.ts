@@ -83,7 +83,10 @@ const usage = fc
     replicas: fc.nat(8),
   })
   .map(({ pods, resource, container, target, isOfPod, ...input }) => ({
-    ...{ ...input, ...target, resource, container },
+    ...input,
+    ...target,
+    resource,
+    container,
     pods: pods.map(({ state, age, request }, i) => {
       const resources = { requests: { [resource]: `${request}m` } };
       const name = `web-${i}`;
@@ -150,23 +153,32 @@ const scaled = fc
       scaleDown: { ...rule, stabilizationWindowSeconds: 300 },
     };
     const autoscaler = {
-      ...{ apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler' },
+      apiVersion: 'autoscaling/v2',
+      kind: 'HorizontalPodAutoscaler',
       metadata: { name: 'web', namespace: 'default', uid: 'autoscaler', resourceVersion: '1' },
       spec: {
         scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' },
-        ...{ ...input.limits, metrics: [{ type: 'Resource', resource: { name: resource, target } }] },
+        ...input.limits,
+        metrics: [{ type: 'Resource', resource: { name: resource, target } }],
         ...(input.hasBehavior && { behavior }),
       },
       status: {
-        ...{ ...input.status, conditions: input.conditions, currentMetrics: null },
+        ...input.status,
+        conditions: input.conditions,
+        currentMetrics: null,
         ...(input.lastScaleTime !== undefined && { lastScaleTime: input.lastScaleTime }),
       },
     };
     return {
-      ...{ objects: [autoscaler, ...pods], usages, resource },
+      objects: [autoscaler, ...pods],
+      usages,
+      resource,
       scale: {
-        ...{ apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'web', namespace: 'default' } },
-        ...{ spec: { replicas: input.replicas }, status: { replicas: input.replicas, selector: input.selector } },
+        apiVersion: 'autoscaling/v1',
+        kind: 'Scale',
+        metadata: { name: 'web', namespace: 'default' },
+        spec: { replicas: input.replicas },
+        status: { replicas: input.replicas, selector: input.selector },
       },
     };
   });

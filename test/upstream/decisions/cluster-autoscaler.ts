@@ -121,12 +121,19 @@ function podOf(name: string, app: string, one: Workload, node?: string): Pod {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: {
-      ...{ name, namespace, uid: name, labels: { app }, creationTimestamp: created },
+      name,
+      namespace,
+      uid: name,
+      labels: { app },
+      creationTimestamp: created,
       ...(annotation !== '' && { annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': annotation } }),
       ...(kind !== '' && { ownerReferences: [owner] }),
     },
     spec: {
-      ...{ schedulerName: 'default-scheduler', restartPolicy: 'Always', terminationGracePeriodSeconds: 30, priority },
+      schedulerName: 'default-scheduler',
+      restartPolicy: 'Always',
+      terminationGracePeriodSeconds: 30,
+      priority,
       ...(node !== undefined && { nodeName: node }),
       containers: [{ name: 'main', image: 'main', resources: { requests } }],
       nodeSelector: selector,
@@ -177,7 +184,10 @@ const cluster = fc
       expander,
       balance,
       groups: groups.map(({ machine, min, more, size, price }, g) => ({
-        ...{ name: `g${g}`, min, max: Math.max(min, size) + more, price: price / 20 },
+        name: `g${g}`,
+        min,
+        max: Math.max(min, size) + more,
+        price: price / 20,
         template: nodeOf(`template-g${g}`, `g${g}`, machine),
       })),
       nodes,
@@ -192,11 +202,9 @@ const cluster = fc
       budgets: budgets.map(
         ({ app, allowed }, i) =>
           ({
-            ...{
-              apiVersion: 'policy/v1',
-              kind: 'PodDisruptionBudget',
-              metadata: { name: `b${i}`, namespace: 'default' },
-            },
+            apiVersion: 'policy/v1',
+            kind: 'PodDisruptionBudget',
+            metadata: { name: `b${i}`, namespace: 'default' },
             spec: { selector: { matchLabels: { app: `w${app}` } } },
             status: { disruptionsAllowed: allowed, currentHealthy: 0, desiredHealthy: 0, expectedPods: 0 },
           }) as PodDisruptionBudget,
@@ -223,7 +231,13 @@ function statusOf(
   const own = nodes.filter(({ metadata }) => metadata.labels?.[groupLabel] === name);
   const { [zoneLabel]: zone = '', ...labels } = template.metadata.labels ?? {};
   return {
-    ...{ name, minSize: min, maxSize: max, price, size: own.length, bootMs: 0, zones: [zone] },
+    name,
+    minSize: min,
+    maxSize: max,
+    price,
+    size: own.length,
+    bootMs: 0,
+    zones: [zone],
     machines: own.map(({ metadata }) => ({ name: metadata.name, state: 'running', orderedAt: 0 })),
     node: { labels, taints: template.spec?.taints ?? [], capacity: template.status?.capacity as never },
   };

@@ -121,9 +121,13 @@ const clusters = fc
       .filter(({ isListed, end }) => isListed && end !== 'Failed')
       .map(({ minutes }) => reference(nameOf(minutes)));
     const cronJob = {
-      ...{ apiVersion: 'batch/v1', kind: 'CronJob' },
+      apiVersion: 'batch/v1',
+      kind: 'CronJob',
       metadata: {
-        ...{ name: 'web', namespace: 'default', uid: 'CronJob-web', creationTimestamp: timeBefore(400 * 60) },
+        name: 'web',
+        namespace: 'default',
+        uid: 'CronJob-web',
+        creationTimestamp: timeBefore(400 * 60),
         ...(isDeleting && { deletionTimestamp: timeBefore(5), finalizers: ['example.com/wait'] }),
       },
       spec: { ...spec, ...limits, jobTemplate: { metadata: { labels: { app: 'web' } }, spec: { template: {} } } },
@@ -135,9 +139,12 @@ const clusters = fc
     return [
       cronJob,
       ...jobs.map(({ minutes, end, startedMinutes }) => ({
-        ...{ apiVersion: 'batch/v1', kind: 'Job' },
+        apiVersion: 'batch/v1',
+        kind: 'Job',
         metadata: {
-          ...{ name: nameOf(minutes), namespace: 'default', uid: nameOf(minutes) },
+          name: nameOf(minutes),
+          namespace: 'default',
+          uid: nameOf(minutes),
           ownerReferences: [controlledBy('batch/v1', 'CronJob')],
         },
         status: {

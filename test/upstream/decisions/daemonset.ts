@@ -65,20 +65,29 @@ function makeDaemonSet(input: DaemonSetInput, version = input.version): DaemonSe
   const updateStrategy =
     strategy === undefined ? { type: 'OnDelete' } : { type: 'RollingUpdate', rollingUpdate: limitsOf(strategy) };
   return {
-    ...{ apiVersion: 'apps/v1', kind: 'DaemonSet' },
+    apiVersion: 'apps/v1',
+    kind: 'DaemonSet',
     metadata: {
-      ...{ name: 'web', namespace: 'default', uid: 'DaemonSet-web', resourceVersion: '1', generation: 2 },
-      ...{ creationTimestamp: timeBefore(5000), annotations: { 'deprecated.daemonset.template.generation': '2' } },
+      name: 'web',
+      namespace: 'default',
+      uid: 'DaemonSet-web',
+      resourceVersion: '1',
+      generation: 2,
+      creationTimestamp: timeBefore(5000),
+      annotations: { 'deprecated.daemonset.template.generation': '2' },
       ...(input.isDeleting && { deletionTimestamp: timeBefore(5), finalizers: ['example.com/wait'] }),
     },
     spec: {
-      ...{ selector: { matchLabels: { app: 'web' } }, minReadySeconds: input.minReadySeconds, updateStrategy },
+      selector: { matchLabels: { app: 'web' } },
+      minReadySeconds: input.minReadySeconds,
+      updateStrategy,
       revisionHistoryLimit: input.revisionHistoryLimit,
       template: {
         metadata: { labels: { app: 'web' } },
         spec: {
           containers: [{ name: 'web', image: `web:${version}`, resources: {} }],
-          ...{ ...(tolerations.length > 0 && { tolerations: tolerations }), ...(nodeSelector && { nodeSelector }) },
+          ...(tolerations.length > 0 && { tolerations: tolerations }),
+          ...(nodeSelector && { nodeSelector }),
           ...(hostNetwork && { hostNetwork }),
         },
       },
@@ -111,7 +120,8 @@ type DaemonPod = DaemonSetInput['pods'][number];
 
 function makeCluster(input: DaemonSetInput): KubernetesObject[] {
   const nodes = input.nodes.map(({ taints, disk }, i) => ({
-    ...{ apiVersion: 'v1', kind: 'Node' },
+    apiVersion: 'v1',
+    kind: 'Node',
     metadata: { name: nodeNames[i] ?? '', uid: `node-${i}`, labels: { disk } },
     spec: { ...(taints.length > 0 && { taints }) },
   }));
@@ -143,7 +153,8 @@ const settled = fc
     ...input,
     version: 2,
     pods: pods.slice(0, input.nodes.length).map(({ state, ...pod }, i) => ({
-      ...{ ...pod, isPlaced: true },
+      ...pod,
+      isPlaced: true,
       state: { ...state, phase: 'Running', node: nodeNames[i] ?? '' },
     })),
   }));

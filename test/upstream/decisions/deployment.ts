@@ -74,17 +74,26 @@ function makeReplicaSet(set: ReplicaSetInput, i: number): object {
     apiVersion: 'apps/v1',
     kind: 'ReplicaSet',
     metadata: {
-      ...{ name: `web-${i}`, namespace: 'default', uid: `set-${i}`, resourceVersion: '1', generation: 2 },
-      ...{ labels: { app: 'web', ...labels }, annotations, creationTimestamp: set.created },
+      name: `web-${i}`,
+      namespace: 'default',
+      uid: `set-${i}`,
+      resourceVersion: '1',
+      generation: 2,
+      labels: { app: 'web', ...labels },
+      annotations,
+      creationTimestamp: set.created,
       ...(set.isDeleting && { deletionTimestamp: timeBefore(5), finalizers: ['example.com/wait'] }),
       ownerReferences: [controlledBy('apps/v1', 'Deployment')],
     },
     spec: {
-      ...{ replicas: set.replicas, minReadySeconds: set.minReadySeconds },
-      ...{ selector: { matchLabels: { app: 'web', ...labels } }, template: template(set.version, labels) },
+      replicas: set.replicas,
+      minReadySeconds: set.minReadySeconds,
+      selector: { matchLabels: { app: 'web', ...labels } },
+      template: template(set.version, labels),
     },
     status: {
-      ...{ ...set.status, observedGeneration: set.isSeen ? 2 : 1 },
+      ...set.status,
+      observedGeneration: set.isSeen ? 2 : 1,
       ...(set.failure !== undefined && { conditions: [failure] }),
     },
   };
@@ -112,7 +121,10 @@ const rollout = fc
 function makePod(phase: string, i: number): object {
   const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web-0', uid: 'set-0', controller: true };
   return {
-    ...{ apiVersion: 'v1', kind: 'Pod', spec: { containers: [{ name: 'web', image: 'web:0' }] }, status: { phase } },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    spec: { containers: [{ name: 'web', image: 'web:0' }] },
+    status: { phase },
     metadata: { name: `pod-${i}`, namespace: 'default', uid: `pod-${i}`, ownerReferences: [owner] },
   };
 }
@@ -137,14 +149,23 @@ function makeDeployment(input: {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
     metadata: {
-      ...{ name: 'web', namespace: 'default', uid: 'Deployment-web', resourceVersion: '1', generation: 3 },
+      name: 'web',
+      namespace: 'default',
+      uid: 'Deployment-web',
+      resourceVersion: '1',
+      generation: 3,
       creationTimestamp: timeBefore(2000),
       ...(input.note !== undefined && { annotations: { note: input.note } }),
       ...(input.isDeleting && { deletionTimestamp: timeBefore(5), finalizers: ['example.com/wait'] }),
     },
     spec: {
-      ...{ replicas, selector: { matchLabels: { app: 'web' } }, template: template(input.version), minReadySeconds },
-      ...{ progressDeadlineSeconds, revisionHistoryLimit, ...(paused && { paused }) },
+      replicas,
+      selector: { matchLabels: { app: 'web' } },
+      template: template(input.version),
+      minReadySeconds,
+      progressDeadlineSeconds,
+      revisionHistoryLimit,
+      ...(paused && { paused }),
       strategy: strategy === undefined ? { type: 'Recreate' } : { type: 'RollingUpdate', rollingUpdate: strategy },
     },
     status: { ...status, observedGeneration: 2, conditions, ...(collisionCount !== undefined && { collisionCount }) },

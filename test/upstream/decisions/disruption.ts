@@ -34,7 +34,9 @@ const groups = { ReplicaSet: 'apps/v1', Deployment: 'apps/v1', StatefulSet: 'app
 
 function makeOwner(kind: keyof typeof groups, replicas: number): KubernetesObject {
   const metadata = {
-    ...{ name: 'web', namespace: 'default', uid: `${kind}-web` },
+    name: 'web',
+    namespace: 'default',
+    uid: `${kind}-web`,
     ...(kind === 'ReplicaSet' && { ownerReferences: [controlledBy('apps/v1', 'Deployment')] }),
   };
   return { apiVersion: groups[kind], kind, metadata, spec: { replicas } } as KubernetesObject;
@@ -43,15 +45,21 @@ function makeOwner(kind: keyof typeof groups, replicas: number): KubernetesObjec
 function makeBudget({ rule, limit, pods, status, isObserved, hasCondition }: Input): KubernetesObject {
   const disrupted = pods.flatMap(({ evicted }, i) => (evicted === undefined ? [] : [[`pod-${i}`, evicted]]));
   const condition = {
-    ...{ type: 'DisruptionAllowed', status: 'True', reason: 'SufficientPods', message: '' },
-    ...{ observedGeneration: 2, lastTransitionTime: timeBefore(505) },
+    type: 'DisruptionAllowed',
+    status: 'True',
+    reason: 'SufficientPods',
+    message: '',
+    observedGeneration: 2,
+    lastTransitionTime: timeBefore(505),
   };
   return {
-    ...{ apiVersion: 'policy/v1', kind: 'PodDisruptionBudget' },
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
     metadata: { name: 'web', namespace: 'default', uid: 'budget', resourceVersion: '1', generation: 2 },
     spec: { [rule]: limit, selector: { matchLabels: { app: 'web' } } },
     status: {
-      ...{ ...status, observedGeneration: isObserved ? 2 : 1 },
+      ...status,
+      observedGeneration: isObserved ? 2 : 1,
       ...(disrupted.length > 0 && { disruptedPods: Object.fromEntries(disrupted) }),
       ...(hasCondition && { conditions: [condition] }),
     },

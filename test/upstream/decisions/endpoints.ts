@@ -69,17 +69,27 @@ function makeService(input: ServiceInput): object {
   const { topology, families, isHeadless, distribution, labels } = input;
   const clusterIP = isHeadless ? 'None' : families[0] === 'IPv6' ? 'fd01::1' : '10.96.0.1';
   return {
-    ...{ apiVersion: 'v1', kind: 'Service' },
+    apiVersion: 'v1',
+    kind: 'Service',
     metadata: {
-      ...{ name: 'web', namespace: 'default', uid: 'Service-web', creationTimestamp: timeBefore(500), labels },
+      name: 'web',
+      namespace: 'default',
+      uid: 'Service-web',
+      creationTimestamp: timeBefore(500),
+      labels,
       ...(topology && { annotations: { 'service.kubernetes.io/topology-mode': topology } }),
       // Of a deleted Service, Kubernetes changes any of the old slices.
       ...(input.isDeleting &&
         input.slices.length === 0 && { deletionTimestamp: timeBefore(5), finalizers: ['example.com/wait'] }),
     },
     spec: {
-      ...{ type: 'ClusterIP', ports: input.ports, selector: { app: 'web' }, ipFamilies: families, clusterIP },
-      ...{ publishNotReadyAddresses: input.publishes, trafficDistribution: distribution },
+      type: 'ClusterIP',
+      ports: input.ports,
+      selector: { app: 'web' },
+      ipFamilies: families,
+      clusterIP,
+      publishNotReadyAddresses: input.publishes,
+      trafficDistribution: distribution,
     },
   };
 }
@@ -88,14 +98,13 @@ function makePod(pod: ServiceInput['pods'][number]): object {
   const { number, phase, isReady, isDeleting, isV6, node, hostname } = pod;
   const ips = isV6 ? [address('IPv6', number), address('IPv4', number)] : [address('IPv4', number)];
   return {
-    ...{ apiVersion: 'v1', kind: 'Pod' },
+    apiVersion: 'v1',
+    kind: 'Pod',
     metadata: {
-      ...{
-        name: `pod-${number}`,
-        namespace: 'default',
-        uid: `pod-${number}`,
-        creationTimestamp: timeBefore(number * 10),
-      },
+      name: `pod-${number}`,
+      namespace: 'default',
+      uid: `pod-${number}`,
+      creationTimestamp: timeBefore(number * 10),
       labels: { app: pod.isSelected ? 'web' : 'other' },
       ...(isDeleting && { deletionTimestamp: timeBefore(5), finalizers: ['example.com/wait'] }),
     },
@@ -121,20 +130,24 @@ function makePod(pod: ServiceInput['pods'][number]): object {
 function makeSlice(slice: ServiceInput['slices'][number], i: number, labels: object, owner: object): object {
   const manager = slice.isOurs ? 'endpointslice-controller.k8s.io' : 'example.com/other';
   return {
-    ...{ apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', addressType: slice.type },
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    addressType: slice.type,
     metadata: {
-      ...{ name: `web-old${i}`, namespace: 'default', uid: `slice-${i}`, resourceVersion: '1', generation: 1 },
+      name: `web-old${i}`,
+      namespace: 'default',
+      uid: `slice-${i}`,
+      resourceVersion: '1',
+      generation: 1,
       labels: { ...labels, 'kubernetes.io/service-name': 'web', 'endpointslice.kubernetes.io/managed-by': manager },
       ownerReferences: [owner],
     },
     endpoints: slice.numbers.map((number) => ({
       addresses: [address(slice.type, number)],
       conditions: { ready: true, serving: true, terminating: false },
-      ...{
-        nodeName: 'a',
-        zone: 'x',
-        targetRef: { kind: 'Pod', namespace: 'default', name: `pod-${number}`, uid: `pod-${number}` },
-      },
+      nodeName: 'a',
+      zone: 'x',
+      targetRef: { kind: 'Pod', namespace: 'default', name: `pod-${number}`, uid: `pod-${number}` },
     })),
     ports: [{ name: 'http', port: slice.isSamePort ? 8080 : 9090, protocol: 'TCP' }],
   };
@@ -142,7 +155,8 @@ function makeSlice(slice: ServiceInput['slices'][number], i: number, labels: obj
 
 function makeNodes({ zones, cpus, unready }: ServiceInput): object[] {
   return ['a', 'b', 'c', 'd'].map((name, i) => ({
-    ...{ apiVersion: 'v1', kind: 'Node' },
+    apiVersion: 'v1',
+    kind: 'Node',
     metadata: { name, uid: name, labels: zones[i] === '' ? {} : { 'topology.kubernetes.io/zone': zones[i] } },
     status: {
       allocatable: { cpu: `${cpus[i]}` },
@@ -180,11 +194,14 @@ const manual = fc
   })
   .map(({ subsets, slices, hasSelector, labels, annotations }) => [
     {
-      ...{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'web', namespace: 'default', uid: 'Service-web' } },
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { name: 'web', namespace: 'default', uid: 'Service-web' },
       spec: { ...(hasSelector && { selector: { app: 'web' } }) },
     },
     {
-      ...{ apiVersion: 'v1', kind: 'Endpoints' },
+      apiVersion: 'v1',
+      kind: 'Endpoints',
       metadata: { name: 'web', namespace: 'default', uid: 'Endpoints-web', labels, annotations },
       subsets: subsets.map(({ ready, notReady, port, type }) => ({
         addresses: ready.map((number) => ({ ip: address(type, number) })),

@@ -40,18 +40,20 @@ const families = fc
   )
   .map((list) =>
     list.map(({ owners, deletion, finalizer }, i) => ({
-      ...{ apiVersion: 'v1', kind: 'ConfigMap' },
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
       metadata: {
-        ...{ name: names[i] ?? '', namespace: 'default', uid: `uid-${names[i]}`, resourceVersion: '1' },
+        name: names[i] ?? '',
+        namespace: 'default',
+        uid: `uid-${names[i]}`,
+        resourceVersion: '1',
         ownerReferences: owners
           .filter(({ name }) => name !== names[i])
           .map(({ name, blocks, isOld, isNode }) => ({
-            ...{
-              apiVersion: 'v1',
-              kind: isNode ? 'Node' : 'ConfigMap',
-              name,
-              uid: isOld ? `old-${name}` : `uid-${name}`,
-            },
+            apiVersion: 'v1',
+            kind: isNode ? 'Node' : 'ConfigMap',
+            name,
+            uid: isOld ? `old-${name}` : `uid-${name}`,
             blockOwnerDeletion: blocks,
           })),
         ...(deletion !== undefined

@@ -41,12 +41,16 @@ const template = fc
   .map(({ cpu, image, disk, label }) => ({
     metadata: {
       labels: {
-        ...{ team: label, 'controller-uid': 'u1', 'job-name': 'web' },
-        ...{ 'batch.kubernetes.io/controller-uid': 'u1', 'batch.kubernetes.io/job-name': 'web' },
+        team: label,
+        'controller-uid': 'u1',
+        'job-name': 'web',
+        'batch.kubernetes.io/controller-uid': 'u1',
+        'batch.kubernetes.io/job-name': 'web',
       },
     },
     spec: {
-      ...{ restartPolicy: 'Never', nodeSelector: { disk } },
+      restartPolicy: 'Never',
+      nodeSelector: { disk },
       containers: [{ name: 'web', image, resources: { requests: { cpu } } }],
     },
   }));

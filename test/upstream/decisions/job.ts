@@ -83,14 +83,21 @@ function makeJob(input: JobInput): object {
     input.pods.flatMap((pod, i) => (pod.isUncounted && pod.phase === phase ? [`pod-${i}`] : []));
   const uncounted = { succeeded: isIndexed ? [] : uidsOf('Succeeded'), failed: uidsOf('Failed') };
   return {
-    ...{ apiVersion: 'batch/v1', kind: 'Job' },
+    apiVersion: 'batch/v1',
+    kind: 'Job',
     metadata: {
-      ...{ name: 'web', namespace: 'default', uid: 'Job-web', resourceVersion: '1', generation: 1 },
+      name: 'web',
+      namespace: 'default',
+      uid: 'Job-web',
+      resourceVersion: '1',
+      generation: 1,
       creationTimestamp: timeBefore(1000),
       ...(input.isDeleting && { deletionTimestamp: timeBefore(5), finalizers: ['example.com/wait'] }),
     },
     spec: {
-      ...{ parallelism: input.parallelism, suspend: input.isSuspended, manualSelector: false },
+      parallelism: input.parallelism,
+      suspend: input.isSuspended,
+      manualSelector: false,
       completions: isIndexed ? (input.completions ?? 3) : input.completions,
       completionMode: isIndexed ? 'Indexed' : 'NonIndexed',
       backoffLimit: isPerIndex ? 2 ** 31 - 1 : input.backoffLimit,
@@ -129,12 +136,18 @@ function makePod(pod: JobInput['pods'][number], i: number, { isIndexed }: JobInp
   const exitCode = pod.phase === 'Failed' ? pod.exitCode : 0;
   const terminated = { exitCode, finishedAt: timeBefore(pod.endedTens * 10 + 5) };
   const condition = (type: string, isTrue: boolean) => ({
-    ...{ type, status: isTrue ? 'True' : 'False', lastTransitionTime: timeBefore(pod.endedTens * 10 + 5) },
+    type,
+    status: isTrue ? 'True' : 'False',
+    lastTransitionTime: timeBefore(pod.endedTens * 10 + 5),
   });
   return {
-    ...{ apiVersion: 'v1', kind: 'Pod' },
+    apiVersion: 'v1',
+    kind: 'Pod',
     metadata: {
-      ...{ name: `pod-${i}`, namespace: 'default', uid: `pod-${i}`, labels: { app: 'web' } },
+      name: `pod-${i}`,
+      namespace: 'default',
+      uid: `pod-${i}`,
+      labels: { app: 'web' },
       creationTimestamp: timeBefore(pod.age * 10 + 5),
       ownerReferences: [controlledBy('batch/v1', 'Job')],
       annotations: {
@@ -157,7 +170,11 @@ function makePod(pod: JobInput['pods'][number], i: number, { isIndexed }: JobInp
       ],
       containerStatuses: [
         {
-          ...{ name: 'web', image: 'web:1', imageID: '', ready: pod.isReady, restartCount: pod.restarts },
+          name: 'web',
+          image: 'web:1',
+          imageID: '',
+          ready: pod.isReady,
+          restartCount: pod.restarts,
           state: hasEnded ? { terminated } : { running: { startedAt: timeBefore(pod.age * 10) } },
         },
       ],

@@ -34,12 +34,17 @@ const namespaces = fc
     const named = (name: string, list: readonly string[]) => ({ name, namespace: 'shop', uid: name, finalizers: list });
     return [
       {
-        ...{ apiVersion: 'v1', kind: 'Namespace', spec: { finalizers: own } },
+        apiVersion: 'v1',
+        kind: 'Namespace',
+        spec: { finalizers: own },
         metadata: { name: 'shop', uid: 'shop', deletionTimestamp: timeBefore(deletedTens * 10 + 5) },
         status: { phase: 'Terminating', conditions: hadTrouble ? [trouble] : [] },
       },
       ...pods.map(({ finalizers, grace, phase }, i) => ({
-        ...{ apiVersion: 'v1', kind: 'Pod', metadata: named(`pod-${i}`, finalizers), status: { phase } },
+        apiVersion: 'v1',
+        kind: 'Pod',
+        metadata: named(`pod-${i}`, finalizers),
+        status: { phase },
         spec: { terminationGracePeriodSeconds: grace, containers: [] },
       })),
       ...configMaps.map((list, i) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: named(`config-${i}`, list) })),

@@ -88,9 +88,12 @@ const endedJob = fc
   })
   .map(({ ttl, end, endedTens, isDeleting }) => [
     {
-      ...{ apiVersion: 'batch/v1', kind: 'Job' },
+      apiVersion: 'batch/v1',
+      kind: 'Job',
       metadata: {
-        ...{ name: 'web', namespace: 'default', uid: 'Job-web' },
+        name: 'web',
+        namespace: 'default',
+        uid: 'Job-web',
         ...(isDeleting && { deletionTimestamp: timeBefore(5), finalizers: ['example.com/wait'] }),
       },
       spec: { ttlSecondsAfterFinished: ttl },

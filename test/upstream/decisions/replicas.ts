@@ -39,15 +39,21 @@ function clusterOf(kind: 'ReplicaSet' | 'ReplicationController') {
   const isSet = kind === 'ReplicaSet';
   const apiVersion = isSet ? 'apps/v1' : 'v1';
   const make = (name: string, input: Replicas) => ({
-    ...{ apiVersion, kind },
+    apiVersion,
+    kind,
     metadata: {
-      ...{ name, namespace: 'default', uid: `${kind}-${name}`, resourceVersion: '1', generation: 2 },
+      name,
+      namespace: 'default',
+      uid: `${kind}-${name}`,
+      resourceVersion: '1',
+      generation: 2,
       creationTimestamp: input.created,
       ...(isSet && { ownerReferences: [controlledBy('apps/v1', 'Deployment')] }),
       ...(input.isDeleting && { deletionTimestamp: timeBefore(5), finalizers: ['example.com/wait'] }),
     },
     spec: {
-      ...{ replicas: input.replicas, minReadySeconds: input.minReadySeconds },
+      replicas: input.replicas,
+      minReadySeconds: input.minReadySeconds,
       selector: isSet ? { matchLabels: { app: name } } : { app: name },
       template: {
         metadata: { labels: { app: name, version: '1' } },
@@ -55,7 +61,8 @@ function clusterOf(kind: 'ReplicaSet' | 'ReplicationController') {
       },
     },
     status: {
-      ...{ ...input.status, observedGeneration: input.observed },
+      ...input.status,
+      observedGeneration: input.observed,
       ...(isSet && input.terminatingReplicas !== undefined && { terminatingReplicas: input.terminatingReplicas }),
       ...(input.failure !== undefined && {
         conditions: [{ type: 'ReplicaFailure', status: 'True', reason: 'FailedCreate', message: input.failure }],

@@ -46,15 +46,23 @@ function makeStatefulSet(input: Input, version: number): StatefulSet {
   const rollingUpdate = { ...(partition !== undefined && { partition }) };
   const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
   return {
-    ...{ apiVersion: 'apps/v1', kind: 'StatefulSet' },
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
     metadata: {
-      ...{ name: 'web', namespace: 'default', uid: 'StatefulSet-web', resourceVersion: '1', generation: 2 },
+      name: 'web',
+      namespace: 'default',
+      uid: 'StatefulSet-web',
+      resourceVersion: '1',
+      generation: 2,
       creationTimestamp: timeBefore(9000),
       ...(input.isDeleting && { deletionTimestamp: timeBefore(5), finalizers: ['example.com/wait'] }),
     },
     spec: {
-      ...{ replicas: input.replicas, serviceName: 'web', selector: { matchLabels: { app: 'web' } } },
-      ...{ minReadySeconds: input.minReadySeconds, revisionHistoryLimit: input.revisionHistoryLimit },
+      replicas: input.replicas,
+      serviceName: 'web',
+      selector: { matchLabels: { app: 'web' } },
+      minReadySeconds: input.minReadySeconds,
+      revisionHistoryLimit: input.revisionHistoryLimit,
       ...(start > 0 && { ordinals: { start } }),
       podManagementPolicy: isParallel ? 'Parallel' : 'OrderedReady',
       updateStrategy: isOnDelete
@@ -72,8 +80,11 @@ function makeStatefulSet(input: Input, version: number): StatefulSet {
       }),
     },
     status: {
-      ...{ ...input.status, observedGeneration: 1, collisionCount: 0 },
-      ...{ currentRevision: `web-${input.current}`, updateRevision: 'web-2' },
+      ...input.status,
+      observedGeneration: 1,
+      collisionCount: 0,
+      currentRevision: `web-${input.current}`,
+      updateRevision: 'web-2',
     },
   } as unknown as StatefulSet;
 }
@@ -90,8 +101,10 @@ function makeMember(
 ): KubernetesObject[] {
   const name = `web-${ordinal}`;
   const labels = {
-    ...{ app: 'web', [revisionLabel]: `web-${version}` },
-    ...{ 'statefulset.kubernetes.io/pod-name': name, 'apps.kubernetes.io/pod-index': `${ordinal}` },
+    app: 'web',
+    [revisionLabel]: `web-${version}`,
+    'statefulset.kubernetes.io/pod-name': name,
+    'apps.kubernetes.io/pod-index': `${ordinal}`,
   };
   const well = isWell ? { ...state, phase: 'Running', isReady: true, isDeleting: false } : state;
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: `data-${name}` } }];
@@ -105,13 +118,11 @@ function makeMember(
     'of its predecessor': [{ apiVersion: 'v1', kind: 'Pod', name, uid: 'earlier' }],
   }[claim];
   const metadata = {
-    ...{
-      name: `data-${name}`,
-      namespace: 'default',
-      uid: `data-${name}`,
-      resourceVersion: '1',
-      labels: { app: 'web' },
-    },
+    name: `data-${name}`,
+    namespace: 'default',
+    uid: `data-${name}`,
+    resourceVersion: '1',
+    labels: { app: 'web' },
     ...(owners.length > 0 && { ownerReferences: owners }),
   };
   return [pod, { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata }];

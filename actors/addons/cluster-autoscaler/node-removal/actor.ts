@@ -43,8 +43,15 @@ export const nodeRemoval = defineActor({
   kind: 'node-removal',
   machine,
   initialState: (input: NodeRemovalInput): NodeRemovalState => ({
-    ...{ input, node: input.node, leaving: new Set(), left: new Map(), daemons: new Set(), asked: 0, sinceMs: 0 },
-    ...{ error: undefined, events: makeEventRecorder('cluster-autoscaler') },
+    input,
+    node: input.node,
+    leaving: new Set(),
+    left: new Map(),
+    daemons: new Set(),
+    asked: 0,
+    sinceMs: 0,
+    error: undefined,
+    events: makeEventRecorder('cluster-autoscaler'),
   }),
   implementations: {
     actions: {

@@ -38,7 +38,12 @@ it('lets a driver report its own devices on its own node, and allocate none', ()
   const nodeSelectorTerms = [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['node-1'] }] }];
   const allocation = { devices: { results: [{ request: 'gpu', ...device }] }, nodeSelector: { nodeSelectorTerms } };
   const patch = (status: object, node?: string) => ({
-    ...{ resource, namespace: 'default', name: 'a', subresource: 'status', patchType: 'merge', patch: { status } },
+    resource,
+    namespace: 'default',
+    name: 'a',
+    subresource: 'status',
+    patchType: 'merge',
+    patch: { status },
     ...(node && { user: { name, extra: { 'authentication.kubernetes.io/node-name': [node] } } }),
   });
   expect(world.expectRefusal('object.patch', patch({ allocation }, 'node-1')).message).toContain(

@@ -138,7 +138,11 @@ it('refuses a version while the webhook fails', () => {
 
 it('compares the fields of managers in their own versions', () => {
   const apply = (manager: string, version: string, spec: object) => ({
-    ...{ resource: boxes, name: 'a', version, patchType: 'apply', fieldManager: manager },
+    resource: boxes,
+    name: 'a',
+    version,
+    patchType: 'apply',
+    fieldManager: manager,
     patch: box(version, 'a', spec),
   });
   world.expectSuccess('object.patch', apply('one', 'v2', { width: 3 }));

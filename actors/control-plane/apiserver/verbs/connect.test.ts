@@ -9,7 +9,11 @@ const open = () => new TestApiServers(new Engine({ seed: 1, definitions: [apiser
 
 const ask = (resource: string, name: string, subresource: string, options: object = {}) => ({
   ...(resource !== 'nodes' && { namespace: 'default' }),
-  ...{ resource, name, subresource, verb: 'get', options },
+  resource,
+  name,
+  subresource,
+  verb: 'get',
+  options,
 });
 const connected = (...about: Parameters<typeof ask>) => world.expectSuccess('object.connect', ask(...about)) as unknown;
 const refused = (...about: Parameters<typeof ask>) => {
@@ -101,8 +105,12 @@ describe('a proxy', () => {
 
   test('to a pod or a node leads to its address', () => {
     world.expectSuccess('object.patch', {
-      ...{ resource: 'pods', namespace: 'default', name: 'web', subresource: 'status' },
-      ...{ patchType: 'merge', patch: { status: { podIP: '10.244.1.5' } } },
+      resource: 'pods',
+      namespace: 'default',
+      name: 'web',
+      subresource: 'status',
+      patchType: 'merge',
+      patch: { status: { podIP: '10.244.1.5' } },
     });
     expect(connected('pods', 'web:9090', 'proxy')).toMatchObject({ node: 'n1', ip: '10.244.1.5', port: 9090 });
     expect(refused('pods', 'two', 'proxy')).toBe('400 BadRequest: address not allowed');

@@ -10,7 +10,10 @@ import { TestApiServers } from '../testing/test-api-servers.ts';
 const group = 'external.metrics.k8s.io';
 const labelSelector = 'queue=a b';
 const read = {
-  ...{ resource: `orders.new.${group}`, group, versions: ['v1beta2', 'v1beta1'], namespace: 'default' },
+  resource: `orders.new.${group}`,
+  group,
+  versions: ['v1beta2', 'v1beta1'],
+  namespace: 'default',
   query: { labelSelector },
 };
 
@@ -36,8 +39,12 @@ function register(): void {
     kind: 'APIService',
     metadata: { name: `v1beta1.${group}` },
     spec: {
-      ...{ group, version: 'v1beta1', groupPriorityMinimum: 100, versionPriority: 100 },
-      ...{ service: { namespace: 'default', name: 'adapter' }, insecureSkipTLSVerify: true },
+      group,
+      version: 'v1beta1',
+      groupPriorityMinimum: 100,
+      versionPriority: 100,
+      service: { namespace: 'default', name: 'adapter' },
+      insecureSkipTLSVerify: true,
     },
   });
 }

@@ -129,15 +129,22 @@ test.each([
 test('the server of a metric gets its name and selectors', () => {
   const target = { type: 'AverageValue', averageValue: '1' };
   expect(scaledBy('External', { metric: orders, target }).read.body).toEqual({
-    ...{ resource: 'orders.external.metrics.k8s.io', group: 'external.metrics.k8s.io', versions: ['v1beta1'] },
-    ...{ namespace: 'default', query: { labelSelector: 'queue=new' } },
+    resource: 'orders.external.metrics.k8s.io',
+    group: 'external.metrics.k8s.io',
+    versions: ['v1beta1'],
+    namespace: 'default',
+    query: { labelSelector: 'queue=new' },
   });
   expect(scaledBy('Pods', { metric: orders, target }).read.body).toMatchObject({
-    ...{ resource: 'pods.custom.metrics.k8s.io', name: '*', subresource: 'orders' },
+    resource: 'pods.custom.metrics.k8s.io',
+    name: '*',
+    subresource: 'orders',
     query: { labelSelector: 'app=web', metricLabelSelector: 'queue=new' },
   });
   expect(scaledBy('Object', { metric: orders, target, describedObject: service }).read.body).toMatchObject({
-    ...{ resource: 'services.custom.metrics.k8s.io', name: 'shop', subresource: 'orders' },
+    resource: 'services.custom.metrics.k8s.io',
+    name: 'shop',
+    subresource: 'orders',
     query: { metricLabelSelector: 'queue=new' },
   });
 });
@@ -191,8 +198,10 @@ test('pods with two autoscalers are scaled by none', () => {
   p.ok(second, scale);
   const message = 'pods by selector app=web are controlled by multiple HPAs: [default/a default/b]';
   expect(p.takeOnlyRequest().body.object.status.conditions[1]).toMatchObject({
-    ...{ type: 'ScalingActive', status: 'False' },
-    ...{ reason: 'AmbiguousSelector', message },
+    type: 'ScalingActive',
+    status: 'False',
+    reason: 'AmbiguousSelector',
+    message,
   });
   expect(p.events()).toContain(`AmbiguousSelector: ${message}`);
 });

@@ -16,8 +16,12 @@ function proposedFor(utilization: number, usages: readonly (number | undefined)[
       ? []
       : [
           {
-            ...{ apiVersion: 'metrics.k8s.io/v1beta1', kind: 'PodMetrics', metadata: { name: `web-${i}` } },
-            ...{ timestamp: epoch, [windowField]: '15s', containers: [{ name: 'web', usage: { memory: `${usage}` } }] },
+            apiVersion: 'metrics.k8s.io/v1beta1',
+            kind: 'PodMetrics',
+            metadata: { name: `web-${i}` },
+            timestamp: epoch,
+            [windowField]: '15s',
+            containers: [{ name: 'web', usage: { memory: `${usage}` } }],
           },
         ],
   );

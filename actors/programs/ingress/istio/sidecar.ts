@@ -22,7 +22,10 @@ export function findSidecarRoute(process: ProxyProcess, asked: ServedRequest): P
   const address = asked.packet.dst;
   const { ip, port } = address;
   const routeTo = (backend: object, policy: Partial<RoutePolicy>): ProxyRoute => ({
-    ...{ host: '', path: '/', type: 'rest', policy },
+    host: '',
+    path: '/',
+    type: 'rest',
+    policy,
     // The name of a plain address only shows in the causes of failed requests.
     backends: [{ namespace: '', service: asked.host, port, weight: 1, ...backend }],
   });

@@ -68,7 +68,10 @@ export function matchRoute(
     const backends = backendsOf(ingress, rule, metadata.namespace, port);
     const { uri } = rule.rewrite ?? {};
     return {
-      ...{ host: '', path, type: isCatchAll ? 'rest' : 'prefix', backends },
+      host: '',
+      path,
+      type: isCatchAll ? 'rest' : 'prefix',
+      backends,
       ...(uri && { rewrite: uri + asked.path.slice(path.length), rewritesAll: true }),
       policy: policyOf(rule, protocolOf(ingress, backends[0]) === 'grpc'),
     };

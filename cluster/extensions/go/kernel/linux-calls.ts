@@ -231,7 +231,10 @@ function gather(k: StepKernel, at: number, count: number): Buffer {
 
 const fcntlCommands: Readonly<Record<number, string>> = {
   ...['DUPFD', 'GETFD', 'SETFD', 'GETFL', 'SETFL', 'GETLK', 'SETLK', 'SETLKW'],
-  ...{ 36: 'OFD_GETLK', 37: 'OFD_SETLK', 38: 'OFD_SETLKW', 1030: 'DUPFD' },
+  36: 'OFD_GETLK',
+  37: 'OFD_SETLK',
+  38: 'OFD_SETLKW',
+  1030: 'DUPFD',
 };
 
 function fcntl(k: StepKernel, fd: number, number: number, value: number): unknown {

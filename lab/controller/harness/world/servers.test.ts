@@ -81,8 +81,12 @@ test('an autoscaler follows the length of a queue, which a function returns', ()
       kind: 'APIService',
       metadata: { name: `v1beta1.${group}` },
       spec: {
-        ...{ group, version: 'v1beta1', groupPriorityMinimum: 100, versionPriority: 100 },
-        ...{ service: { namespace: 'default', name: 'queue' }, insecureSkipTLSVerify: true },
+        group,
+        version: 'v1beta1',
+        groupPriorityMinimum: 100,
+        versionPriority: 100,
+        service: { namespace: 'default', name: 'queue' },
+        insecureSkipTLSVerify: true,
       },
     },
     {

@@ -107,7 +107,11 @@ function valuesOf(line: FactLine): object {
   const { need, port, protocol, role, container, rate, client, shutdown, keepsConnections } = line;
   const ms = (text: string | undefined) => (text === undefined ? undefined : parseDuration(text));
   const values = {
-    ...{ need, port, protocol, role, container },
+    need,
+    port,
+    protocol,
+    role,
+    container,
     rate: rate && Number.parseFloat(rate) / (rate.endsWith('h') ? 3600 : rate.endsWith('m') ? 60 : 1),
     client: typeof client === 'string' ? { like: client } : client,
     isJava: line.java,

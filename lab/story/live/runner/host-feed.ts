@@ -54,9 +54,15 @@ export class HostFeed {
     const reports = link.ask<HostReport>(() => ({ do: 'begin', ...plan }));
     this.#blocks.push(...reports.flatMap(({ blocks }) => blocks));
     this.#hosts = reports.map((report, i) => ({
-      ...{ name: link.transport.hosts[i] as string, report, events: [...report.events], next: 0 },
-      ...{ nodes: report.nodes ?? [], values: new Map(), isReleased: false },
-      ...{ offsetMs: 0, fastestMs: Number.POSITIVE_INFINITY },
+      name: link.transport.hosts[i] as string,
+      report,
+      events: [...report.events],
+      next: 0,
+      nodes: report.nodes ?? [],
+      values: new Map(),
+      isReleased: false,
+      offsetMs: 0,
+      fastestMs: Number.POSITIVE_INFINITY,
     }));
   }
 

@@ -128,7 +128,9 @@ export class LiveSite implements RunSite {
     };
     return {
       active: {
-        ...{ targets, affectedCount: count, end },
+        targets,
+        affectedCount: count,
+        end,
         ...(detail !== undefined && { detail }),
         ...(results.some(({ endsWithProcess }) => endsWithProcess) && { endsWithProcess: true }),
       },

@@ -43,7 +43,9 @@ const deployment = (replicas: number, labels: object = {}) => ({
 });
 const create = (replicas: number, labels?: object) =>
   world.request('object.create', {
-    ...{ resource: 'deployments.apps', namespace: 'default', object: deployment(replicas, labels) },
+    resource: 'deployments.apps',
+    namespace: 'default',
+    object: deployment(replicas, labels),
   }) as { status?: { message: string; code: number; reason: string }; warnings?: readonly string[]; object?: object };
 
 describe('a ValidatingAdmissionPolicy', () => {

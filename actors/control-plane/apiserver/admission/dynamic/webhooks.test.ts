@@ -118,7 +118,11 @@ describe('a mutating webhook', () => {
     world.create('configmaps', map({ n: '1' }));
     const patch = (data: object) =>
       world.client.request('c.master.apiserver', 'object.patch', {
-        ...{ resource: 'configmaps', namespace: 'default', name: 'a', patchType: 'merge', patch: { data } },
+        resource: 'configmaps',
+        namespace: 'default',
+        name: 'a',
+        patchType: 'merge',
+        patch: { data },
       });
     const first = patch({ n: '2' });
     const second = patch({ m: '3' });

@@ -42,6 +42,7 @@ export default defineConfig({
     execArgv: ['--max-semi-space-size=64', '--single-threaded-gc'],
     sequence: { sequencer: RankedSequencer },
     maxConcurrency: 2,
+    coverage: { provider: 'v8', reporter: [['text', { maxCols: 160 }], 'html'], reportOnFailure: true },
     projects: [
       tier('unit', 0, {
         include: [filesOf('test.ts')],

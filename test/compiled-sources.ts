@@ -62,18 +62,18 @@ function compileSource(source: string): void {
   renameSync(unfinished, target);
 }
 
-/** A plugin that gives test files the compiled sources. Vitest in watch mode needs the sources themselves. */
+/** A plugin that gives test files the compiled sources. Watch mode and coverage need the sources themselves. */
 export function compiledSources(): Vite.Plugin {
-  let isWatching = false;
+  let needsSources = false;
   return {
     name: 'compiled-sources',
     enforce: 'pre',
     configureVitest({ vitest }) {
-      isWatching = vitest.config.watch;
-      if (!isWatching) compileSources();
+      needsSources = vitest.config.watch || vitest.config.coverage.enabled;
+      if (!needsSources) compileSources();
     },
     resolveId(imported, importer) {
-      if (isWatching || importer === undefined || !imported.startsWith('.') || !isSource.test(imported)) return null;
+      if (needsSources || importer === undefined || !imported.startsWith('.') || !isSource.test(imported)) return null;
       return compiledPath(resolve(dirname(importer), imported));
     },
   };

@@ -253,7 +253,12 @@ describe('a malformed message', async () => {
 
   test('with any object or patch does not crash the API server', async () => {
     const odd = [{}, { metadata: null }, { metadata: [] }, { metadata: { name: {} }, spec: 5, target: [] }];
-    const targets = [{ resource: 'events' }, { resource: 'nope' }, { resource: '__proto__' }, { resource: 'bindings' }];
+    const targets: { resource: string; subresource?: string }[] = [
+      { resource: 'events' },
+      { resource: 'nope' },
+      { resource: '__proto__' },
+      { resource: 'bindings' },
+    ];
     for (const subresource of ['', 'binding', 'eviction', 'status', 'constructor'])
       targets.push({ resource: 'pods', subresource });
     const inboxes = targets.flatMap((target) =>

@@ -54,7 +54,10 @@ function storyOrClusterOf(header: TraceHeader): object {
   };
 }
 
-function storyWithOverrides({ file, text, set }: RecordedStory, cluster?: ClusterSpec): { readonly cluster?: object } {
+function storyWithOverrides(
+  { file, text, set }: RecordedStory,
+  cluster?: ClusterSpec,
+): { readonly cluster?: object; readonly set?: object } {
   const source = new YamlSource(file, text);
   const ofObjects = applyOverrides(source, set, () => componentsIn(cluster)).map(
     ({ field, value }) => [field, value] as const,

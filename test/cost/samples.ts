@@ -244,7 +244,7 @@ export const samples: Readonly<Record<string, Sample>> = {
         },
       }),
       status: { conditions, containerStatuses: [{ name: 'web' }] },
-    },
+    } as KubernetesObject,
   },
   Node: { object: make('v1 Node', { status: { capacity: { cpu: '1', memory: '1Gi', pods: '1' } } }), users: [pod()] },
   'Node with a machine': {

@@ -112,6 +112,26 @@ function privateMembers(source: Source): Refusal[] {
   });
 }
 
+/** Forms that save a line at the reader's cost. */
+const squeezed: readonly { form: RegExp; message: string }[] = [
+  {
+    form: /\.\.\.\{/,
+    message: 'spreads an object literal, which hides its fields from the type checker: write the fields themselves',
+  },
+  {
+    form: /\b(const|let) \[[^=]*\] = \[(?!.*(\.\.\.|\]\.)).*\];$/,
+    message: 'declares several values as a tuple: write one declaration a line',
+  },
+];
+
+function squeezedForms(source: Source): Refusal[] {
+  return source.code
+    .split('\n')
+    .flatMap((line, index) =>
+      squeezed.filter(({ form }) => form.test(line)).map(({ message }) => refuse(source, index + 1, message)),
+    );
+}
+
 /** Checks the forms that every file has in common. */
 function checkForm(source: Source): Refusal[] {
   const modules = new Set<string>();
@@ -127,6 +147,7 @@ function checkForm(source: Source): Refusal[] {
       refuse(source, line, `imports from ${from} twice: write import { value, type Type } from '${from}'`),
     ),
     ...members,
+    ...squeezedForms(source),
   ];
 }
 

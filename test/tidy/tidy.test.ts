@@ -73,6 +73,8 @@ describe('the rules refuse', () => {
     ['protocol/a.ts', '/** A. */\nasync function f() {}', 'uses async: use a request'],
     ['lab/a.test.ts', "import { a } from './a.ts';\nimport type { A } from './a.ts';", 'imports from ./a.ts twice'],
     ['gateway/a.ts', '/** A. */\nclass A {\n  private readonly b = 1;\n}', 'name it #b'],
+    ['cli/a.ts', '/** A. */\nconst [a, b] = [1, 2];', 'one declaration a line'],
+    ['cli/a.ts', '/** A. */\nconst c = { ...{ a, b } };', 'write the fields themselves'],
     ['actors/a.ts', 'const a = 1;', 'does not open with one sentence'],
     ['actors/utils.ts', '/** A. */', 'has a name that says nothing'],
     ['actors/KubeThing.ts', '/** A. */', 'is not named as a kebab-case noun'],

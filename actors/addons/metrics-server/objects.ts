@@ -1,5 +1,6 @@
 /** NodeMetrics and PodMetrics of metrics.k8s.io/v1beta1. */
 
+import type { JsonObject } from '../../../protocol/json-object.ts';
 import { windowField } from '../../../protocol/messages/streaming.ts';
 import type { KubernetesObject, Node, Pod } from '../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../protocol/time.ts';
@@ -12,7 +13,7 @@ export function nodeMetrics(
   node: Node,
   usage: NonNullable<ReturnType<typeof nodeUsage>>,
   now: number,
-): KubernetesObject {
+): KubernetesObject & JsonObject {
   const { at, windowMs } = usage;
   return {
     apiVersion,
@@ -25,7 +26,11 @@ export function nodeMetrics(
 }
 
 /** Makes the metrics of a pod. */
-export function podMetrics(pod: Pod, { at, windowMs, containers }: PodUsage, now: number): KubernetesObject {
+export function podMetrics(
+  pod: Pod,
+  { at, windowMs, containers }: PodUsage,
+  now: number,
+): KubernetesObject & JsonObject {
   return {
     apiVersion,
     kind: 'PodMetrics',

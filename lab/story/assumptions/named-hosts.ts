@@ -168,8 +168,8 @@ export function addressesIn(text: string): Address[] {
     const isUser = /^(:\d*)?@/.test(after) || (before.endsWith('//') && /^:[^\d$]/.test(after));
     const port = /^:(\d{1,5})\b/.exec(after)?.[1];
     const isInUrl = before.endsWith('@') || before.endsWith('://') || before.endsWith(':///');
-    const isValue = (isContinued ? before === ',' : !after.startsWith(':/')) && hostSetting.test(setting);
-    const isHost =
+    const isValue: boolean = (isContinued ? before === ',' : !after.startsWith(':/')) && hostSetting.test(setting);
+    const isHost: boolean =
       !isUser && !after.startsWith('(') && (isInUrl || port !== undefined || host.includes('.svc') || isValue);
     isInAddress = isHost || isContinued;
     const key = `${host}:${port}`;

@@ -5,7 +5,7 @@ import { findBuiltInKind } from '../../protocol/kubernetes/kinds/registry.ts';
 import { isDeleting } from '../../protocol/kubernetes/meta.ts';
 import { findKind, groupResource } from '../../protocol/kubernetes/resources.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
-import type { KubernetesObject, Node, PodDisruptionBudget, Service } from '../../protocol/objects.ts';
+import type { KubernetesObject, Node, Pod, PodDisruptionBudget, Service } from '../../protocol/objects.ts';
 import { detailed, presentCauses } from '../../protocol/reasons/cause-words.ts';
 import { specInputs } from '../../protocol/reasons/reason.ts';
 import { plural } from '../../protocol/text/counts.ts';
@@ -102,57 +102,66 @@ function answerPods(facts: RunFacts, { versions }: VersionList, atMs: number, is
 
 function answerPod(facts: RunFacts, course: PodCourse, atMs: number, isPastWanted: boolean): WhyAnswer[] {
   const pod = podAt(course, atMs);
-  const { goneMs = Infinity, deleted } = course;
-  const title = titleOf(pod);
-  const is = endOfState(course, atMs) === undefined ? 'is' : 'was';
   const removal = explainRemoval(facts, course, atMs);
   if (removal !== undefined) {
-    const isEnding = isDeleting(pod) && goneMs > atMs;
-    const state = isEnding
-      ? `${is} terminating ${at(atMs)}`
-      : goneMs <= atMs
-        ? `has been gone since ${formatElapsed(goneMs)}`
-        : pod.status?.phase === 'Failed'
-          ? 'has failed'
-          : 'was terminated';
-    const isSlow = deleted !== undefined && deleted.atMs <= atMs && (isEnding || goneMs - deleted.atMs > 2 * promptMs);
-    const wait = isSlow ? explainWait(facts, course, isEnding ? atMs : (deleted.atMs + goneMs) / 2) : noExplanation;
-    return isPastWanted || goneMs > atMs ? [answer(facts, `${title} ${state}.`, removal, inRole('lasted', wait))] : [];
+    const isGone = (course.goneMs ?? Infinity) <= atMs;
+    return isGone && !isPastWanted ? [] : [answerRemovedPod(facts, course, removal, atMs)];
   }
-  const ends = endedRuns(facts, course, atMs);
-  const restarts = sumOf(
-    [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])],
-    ({ restartCount }) => restartCount,
-  );
+  if (!isReady(pod) && pod.status?.phase !== 'Succeeded') return [answerUnreadyPod(facts, course, atMs)];
+  const stall = runsAt(facts, course, atMs)
+    .map((run) => explainStall(facts, run, atMs, atMs))
+    .find(Boolean);
+  const hidden = explainDeadNode(facts, pod.spec.nodeName ?? '', atMs) ?? stall;
+  if (hidden !== undefined && isReady(pod))
+    return [answer(facts, `${titleOf(pod)} counts as ready ${at(atMs)}, but does not serve.`, hidden)];
+  return isPastWanted ? answerRecoveredPod(facts, course, atMs) : [];
+}
+
+/** Returns `is` for a state that lasts until the end of the trace, and otherwise `was`. */
+function tenseOf(course: PodCourse, atMs: number): string {
+  return endOfState(course, atMs) === undefined ? 'is' : 'was';
+}
+
+function answerRemovedPod(facts: RunFacts, course: PodCourse, removal: Explanation, atMs: number): WhyAnswer {
+  const pod = podAt(course, atMs);
+  const { goneMs = Infinity, deleted } = course;
+  const isEnding = isDeleting(pod) && goneMs > atMs;
+  const isSlow = deleted !== undefined && deleted.atMs <= atMs && (isEnding || goneMs - deleted.atMs > 2 * promptMs);
+  const wait = isSlow ? explainWait(facts, course, isEnding ? atMs : (deleted.atMs + goneMs) / 2) : noExplanation;
+  return answer(facts, `${titleOf(pod)} ${describeRemoval(course, atMs)}.`, removal, inRole('lasted', wait));
+}
+
+function describeRemoval(course: PodCourse, atMs: number): string {
+  const pod = podAt(course, atMs);
+  const { goneMs = Infinity } = course;
+  if (goneMs <= atMs) return `has been gone since ${formatElapsed(goneMs)}`;
+  if (isDeleting(pod)) return `${tenseOf(course, atMs)} terminating ${at(atMs)}`;
+  return pod.status?.phase === 'Failed' ? 'has failed' : 'was terminated';
+}
+
+function answerUnreadyPod(facts: RunFacts, course: PodCourse, atMs: number): WhyAnswer {
+  const pod = podAt(course, atMs);
+  const statuses = [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])];
+  const restarts = sumOf(statuses, ({ restartCount }) => restartCount);
   const restarted = restarts > 0 ? `, after ${plural(restarts, 'restart', 'restarts')}` : '';
-  if (isReady(pod) || pod.status?.phase === 'Succeeded') {
-    const stall = runsAt(facts, course, atMs)
-      .map((run) => explainStall(facts, run, atMs, atMs))
-      .find(Boolean);
-    const hidden = explainDeadNode(facts, pod.spec.nodeName ?? '', atMs) ?? stall;
-    if (hidden !== undefined && isReady(pod))
-      return [answer(facts, `${title} counts as ready ${at(atMs)}, but does not serve.`, hidden)];
-    const downMs = lastUnreadyMs(course, atMs);
-    if (!isPastWanted) return [];
-    if (ends.length > 0)
-      return ends
-        .slice(-3)
-        .map((run) =>
-          answer(
-            facts,
-            `${title} was restarted ${ends.length === 1 ? 'once' : `${ends.length} times`}.`,
-            explainExit(facts, course, run),
-          ),
-        );
-    return downMs === undefined || !isReady(pod)
-      ? []
-      : [answer(facts, `${title} was not ready ${at(downMs)}.`, explainUnserving(facts, course, downMs))];
-  }
   const state = pod.status?.phase === 'Running' ? 'not ready' : pod.status?.phase;
-  const wait = ends.length > 0 ? inRole('lasted', follow(facts, explainWait(facts, course, atMs))) : noExplanation;
-  return [
-    answer(facts, `${title} ${is} ${state} ${at(atMs)}${restarted}.`, explainUnserving(facts, course, atMs), wait),
-  ];
+  const headline = `${titleOf(pod)} ${tenseOf(course, atMs)} ${state} ${at(atMs)}${restarted}.`;
+  const hasEnded = endedRuns(facts, course, atMs).length > 0;
+  const wait = hasEnded ? inRole('lasted', follow(facts, explainWait(facts, course, atMs))) : noExplanation;
+  return answer(facts, headline, explainUnserving(facts, course, atMs), wait);
+}
+
+/** Returns what was wrong with a pod that is fine now: its last restarts, or the last time that it was not ready. */
+function answerRecoveredPod(facts: RunFacts, course: PodCourse, atMs: number): WhyAnswer[] {
+  const pod = podAt(course, atMs);
+  const ends = endedRuns(facts, course, atMs);
+  if (ends.length > 0) {
+    const headline = `${titleOf(pod)} was restarted ${ends.length === 1 ? 'once' : `${ends.length} times`}.`;
+    return ends.slice(-3).map((run) => answer(facts, headline, explainExit(facts, course, run)));
+  }
+  const downMs = lastUnreadyMs(course, atMs);
+  if (downMs === undefined || !isReady(pod)) return [];
+  return [answer(facts, `${titleOf(pod)} was not ready ${at(downMs)}.`, explainUnserving(facts, course, downMs))];
 }
 
 function readinessOf(object: KubernetesObject): { holds: boolean; seen: string } | undefined {
@@ -242,46 +251,16 @@ function answerNode(facts: RunFacts, list: VersionList, atMs: number, isPastWant
   const title = titleOf(list.last);
   const { name } = list.last.metadata;
   const lost = explainSilentNode(facts, name, atMs) ?? explainDeadNode(facts, name, atMs);
-  if (node === undefined)
-    return isPastWanted
-      ? [
-          answer(
-            facts,
-            `${title} does not exist ${at(atMs)}.`,
-            chain(explainEdits(facts, lastEdits(facts, list, [{}], atMs)), lost),
-          ),
-        ]
-      : [];
-  const cordon = explainEdits(facts, lastEdits(facts, list, specInputs('unschedulable'), atMs));
-
+  if (node === undefined) {
+    const deletion = explainEdits(facts, lastEdits(facts, list, [{}], atMs));
+    return isPastWanted ? [answer(facts, `${title} does not exist ${at(atMs)}.`, chain(deletion, lost))] : [];
+  }
+  const now = [...answerUnreadyNode(facts, node, lost, atMs), ...answerDrain(facts, list, atMs)];
   const pressure = explainNodePressure(facts, name, atMs);
-  const now = [
-    ...(lost
-      ? [
-          answer(
-            facts,
-            `${title} ${isReady(node) ? 'is down, but still counts as Ready' : 'is NotReady'} ${at(atMs)}.`,
-            lost,
-          ),
-        ]
-      : []),
-    ...(!lost && !isReady(node)
-      ? [
-          answer(
-            facts,
-            `${title} is NotReady ${at(atMs)}.`,
-            chain(
-              say('node-unready', `Its kubelet reports: ${conditionOf(node.status?.conditions, 'Ready')?.message}.`),
-              explainOutage(facts, 'runtime', atMs, name),
-            ),
-          ),
-        ]
-      : []),
-    ...answerDrain(facts, list, atMs),
-    ...(pressure ? [answer(facts, `${title} takes no new pods ${at(atMs)}.`, pressure)] : []),
-  ];
+  if (pressure) now.push(answer(facts, `${title} takes no new pods ${at(atMs)}.`, pressure));
   if (now.length > 0 || !isPastWanted) return now;
-  if (node.spec?.unschedulable) return [answer(facts, `${title} is cordoned ${at(atMs)}.`, cordon)];
+  if (node.spec?.unschedulable)
+    return [answer(facts, `${title} is cordoned ${at(atMs)}.`, explainCordon(facts, list, atMs))];
   const silence = facts.objects.nodes
     .get(name)
     ?.silences.findLast((one) => one.atMs <= atMs && one.value !== undefined);
@@ -290,19 +269,32 @@ function answerNode(facts: RunFacts, list: VersionList, atMs: number, isPastWant
     : [];
 }
 
+/** Returns the answer for a node that is lost, or whose kubelet reports that it is not ready. */
+function answerUnreadyNode(facts: RunFacts, node: Node, lost: Explanation | undefined, atMs: number): WhyAnswer[] {
+  const state = isReady(node) ? 'is down, but still counts as Ready' : 'is NotReady';
+  const headline = `${titleOf(node)} ${state} ${at(atMs)}.`;
+  if (lost !== undefined) return [answer(facts, headline, lost)];
+  if (isReady(node)) return [];
+  const report = say('node-unready', `Its kubelet reports: ${conditionOf(node.status?.conditions, 'Ready')?.message}.`);
+  return [answer(facts, headline, chain(report, explainOutage(facts, 'runtime', atMs, node.metadata.name)))];
+}
+
+function explainCordon(facts: RunFacts, list: VersionList, atMs: number): Explanation {
+  return explainEdits(facts, lastEdits(facts, list, specInputs('unschedulable'), atMs));
+}
+
 function answerDrain(facts: RunFacts, list: VersionList, atMs: number): WhyAnswer[] {
   if (!objectAt<Node>(list, atMs)?.spec?.unschedulable) return [];
-  const cordon = explainEdits(facts, lastEdits(facts, list, specInputs('unschedulable'), atMs));
+  const cordon = explainCordon(facts, list, atMs);
   const headline = `The drain of ${titleOf(list.last)} has not finished ${at(atMs)}.`;
   return explainDrain(facts, list.last.metadata.name, atMs).map((why) => answer(facts, headline, chain(cordon, why)));
 }
 
 /** Explains each pod that a client has tried to evict from a node, and that is still there. */
 function explainDrain(facts: RunFacts, node: string, atMs: number): Explanation[] {
-  const { pods, versions } = facts.objects;
-  return [...pods.values()].flatMap((course) => {
+  return [...facts.objects.pods.values()].flatMap((course) => {
     const pod = podAt(course, atMs);
-    const { namespace, name, labels } = pod.metadata;
+    const { namespace, name } = pod.metadata;
     if (pod.spec.nodeName !== node || (course.goneMs ?? Infinity) <= atMs) return [];
     const tried = facts.events.all.findLast(
       ({ write, ...one }) =>
@@ -311,35 +303,41 @@ function explainDrain(facts: RunFacts, node: string, atMs: number): Explanation[
     if (tried === undefined) return [];
     if (isDeleting(pod)) return explainWait(facts, course, atMs);
     const triedMs = atMs - tried.atMs < drainGapMs ? atMs : tried.atMs;
-    const budgets = versions
-      .allAt<PodDisruptionBudget>('PodDisruptionBudget', triedMs)
-      .filter(
-        ({ metadata, spec }) =>
-          metadata.namespace === namespace &&
-          spec?.selector &&
-          matchesLabels(selectorFromLabelSelector(spec.selector), labels),
-      );
-    const [budget, other] = budgets;
-    if (budget === undefined) return explainOutage(facts, 'apiserver', triedMs) ?? [];
-    const names = budgets.map(({ metadata }) => metadata.name);
-    const { currentHealthy, expectedPods } = budget.status ?? {};
-    const rule = settingOf(facts, budget, 'minAvailable') || settingOf(facts, budget, 'maxUnavailable');
-    const why = other
-      ? presentCauses.overlappingBudgets(joinNames(names))
-      : detailed(
-          presentCauses.strictBudget(budget.metadata.name),
-          `${rule}, with ${currentHealthy} of ${expectedPods} pods healthy`,
-        );
-    const edits = editsOfObjects(
-      facts,
-      namespace,
-      names.map((one) => ({ kind: 'PodDisruptionBudget', name: one })),
-      triedMs,
-    );
-    return chain(
-      sayCause(why, course, `, so ${name} cannot leave`),
-      explainEdits(facts, edits),
-      inRole('lasted', follow(facts, explainWorkloadWait(facts, course.workload, triedMs))),
-    );
+    return explainBudgets(facts, course, pod, triedMs) ?? explainOutage(facts, 'apiserver', triedMs) ?? [];
   });
+}
+
+/** Explains the budgets that refuse the eviction of a pod; undefined if it has none. */
+function explainBudgets(facts: RunFacts, course: PodCourse, pod: Pod, triedMs: number): Explanation | undefined {
+  const { namespace, name, labels } = pod.metadata;
+  const budgets = facts.objects.versions
+    .allAt<PodDisruptionBudget>('PodDisruptionBudget', triedMs)
+    .filter(
+      ({ metadata, spec }) =>
+        metadata.namespace === namespace &&
+        spec?.selector &&
+        matchesLabels(selectorFromLabelSelector(spec.selector), labels),
+    );
+  const [budget, other] = budgets;
+  if (budget === undefined) return undefined;
+  const names = budgets.map(({ metadata }) => metadata.name);
+  const { currentHealthy, expectedPods } = budget.status ?? {};
+  const rule = settingOf(facts, budget, 'minAvailable') || settingOf(facts, budget, 'maxUnavailable');
+  const why = other
+    ? presentCauses.overlappingBudgets(joinNames(names))
+    : detailed(
+        presentCauses.strictBudget(budget.metadata.name),
+        `${rule}, with ${currentHealthy} of ${expectedPods} pods healthy`,
+      );
+  const edits = editsOfObjects(
+    facts,
+    namespace,
+    names.map((one) => ({ kind: 'PodDisruptionBudget', name: one })),
+    triedMs,
+  );
+  return chain(
+    sayCause(why, course, `, so ${name} cannot leave`),
+    explainEdits(facts, edits),
+    inRole('lasted', follow(facts, explainWorkloadWait(facts, course.workload, triedMs))),
+  );
 }

@@ -15,6 +15,7 @@ import { type NamedEvent, nameEvents } from './answers.ts';
 import type { OutsideEvent } from './facts/outside-events.ts';
 import { nameOfClient } from './facts/run-facts.ts';
 import type { FailedCall, FailedRequests, FailureGroup } from './failed-requests.ts';
+import { convincingCount, isSufficient, judgeRerun } from './rerun-verdict.ts';
 
 /** The run without one fault or change, beside the recorded one. */
 export interface Counterfactual {
@@ -40,10 +41,6 @@ export interface Counterfactual {
 
 /** The most events that are tested side by side. */
 const eventsMax = 8;
-/** The share of a group's failures that must be gone. */
-const goneShare = 0.9;
-/** Any change shifts a run a little, and fewer failures than this can come and go with that. */
-const convincingCount = 5;
 
 /** What is left out as one: all of a moment, or a part of it. */
 type Candidate = readonly RecordedCause[];
@@ -163,7 +160,7 @@ export class Prover {
     const all = this.#compare(joint.flat(), part) as Counterfactual;
     return {
       ...result,
-      role: alone.failedWith - alone.failedWithout <= (1 - goneShare) * part.count ? 'sufficient' : 'partial',
+      role: isSufficient(alone, part.count) ? 'sufficient' : 'partial',
       among: { all: all.event, failedAlone: alone.failedWithout, failedWithNone: all.failedWithout },
     };
   }
@@ -197,25 +194,22 @@ export class Prover {
       .join();
     const played = getOrCreate(this.#played, key, () => this.#playWithout(left));
     if (played === undefined) return undefined;
-    const { client, fromMs, failure, status } = group;
+    const { client, fromMs } = group;
     // What the trace shows to have failed for another cause goes with that one, and says nothing about this group.
     const isForeign = group.cause !== undefined && !this.#includes(left, group.cause);
     const foreign = this.#callsOf(({ cause }) => isForeign && this.#includes(left, cause));
     // A rerun cannot tell the groups of one cause apart, so half of theirs must not count as all of this one's.
     const related = this.#callsOf(({ cause }) => cause !== undefined && cause.atMs === group.cause?.atMs);
-    const [before, after, others, own] = [this.#recorded, played.calls, foreign, related].map((calls) =>
-      calls.filter(
-        (call) =>
-          call.client === client && call.sentMs >= fromMs - 1 && call.sentMs <= toMs + 1 && call.endedMs <= endedMs + 1,
-      ),
-    ) as [FailedCall[], FailedCall[], FailedCall[], FailedCall[]];
-    const alike = (calls: readonly FailedCall[]) =>
-      calls.filter((call) => call.failure === failure && call.status === status).length;
-    // Requests that fail in another way instead are still lost.
-    const gone = Math.min(before.length - others.length - after.length, alike(before) - alike(others) - alike(after));
-    // A count of random failures varies by about its square root.
-    const isFewer = gone >= Math.max(convincingCount, 2 * Math.sqrt(before.length), (1 - goneShare) * count);
-    const role = gone >= goneShare * Math.max(count, alike(own)) ? 'needed' : isFewer ? 'partial' : 'none';
+    const isCompared = (call: FailedCall) =>
+      call.client === client && call.sentMs >= fromMs - 1 && call.sentMs <= toMs + 1 && call.endedMs <= endedMs + 1;
+    const before = this.#recorded.filter(isCompared);
+    const after = played.calls.filter(isCompared);
+    const role = judgeRerun(group, count, {
+      before,
+      after,
+      foreign: foreign.filter(isCompared),
+      related: related.filter(isCompared),
+    });
     const counts = { event: this.#nameOf(left), fromMs, toMs, failedWith: before.length, failedWithout: after.length };
     const missed = this.#eventsIn(played.missed).filter(({ atMs }) => atMs <= endedMs);
     if (role === 'none' || missed.length === 0) return { ...counts, isCause: role === 'needed', role };

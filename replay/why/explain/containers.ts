@@ -2,16 +2,14 @@
 
 import { programOf } from '../../../actors/programs/process-plan.ts';
 import type { HorizontalPodAutoscaler } from '../../../protocol/kubernetes/kinds/autoscaling/autoscaling-v1.ts';
-import type { KubernetesEvent } from '../../../protocol/objects.ts';
 import { describeEnd, killingProbeOf } from '../../../protocol/reasons/container-reason.ts';
 import { describeDisruption, explainFailure } from '../../../protocol/reasons/pod-reason.ts';
-import { describeProbeFailure, isProbeTimeout } from '../../../protocol/reasons/probe-reason.ts';
 import { lastEvent, specInputs } from '../../../protocol/reasons/reason.ts';
 import { nodeAddress, nodeOf } from '../../../protocol/subjects.ts';
 import { type PodCourse, podAt } from '../facts/object-courses.ts';
 import { entryAt, type Revision } from '../facts/object-versions.ts';
 import type { OutsideEvent } from '../facts/outside-events.ts';
-import { type ContainerRun, uidOf } from '../facts/process-courses.ts';
+import type { ContainerRun } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { behaviourInputs, blame, specOfContainer } from './blame.ts';
 import {
@@ -25,102 +23,10 @@ import {
   type ObjectEdit,
   settingOf,
 } from './edits.ts';
-import {
-  at,
-  chain,
-  type Explanation,
-  formatRough,
-  inRole,
-  leadsOn,
-  nameOf,
-  noExplanation,
-  say,
-} from './explanation.ts';
-import {
-  explainDeadNode,
-  explainDeletedNode,
-  explainMessageFaults,
-  explainSilentNode,
-  explainStall,
-  faultsIn,
-} from './faults.ts';
+import { at, chain, type Explanation, inRole, leadsOn, nameOf, noExplanation, say } from './explanation.ts';
+import { explainDeadNode, explainDeletedNode, explainSilentNode, faultsIn } from './faults.ts';
+import { eventsOfRun, explainFailedProbe, type ProbeName } from './probes.ts';
 import { explainCreation, explainSlowServer, loadFactors, loweredBy, runsAt, sumOf } from './servers.ts';
-
-type ProbeName = 'startup' | 'liveness' | 'readiness';
-
-/** Explains the last failure of a probe; undefined if it has had none. */
-export function explainFailedProbe(
-  facts: RunFacts,
-  course: PodCourse,
-  run: ContainerRun,
-  kinds: readonly ProbeName[],
-  atMs: number,
-): Explanation | undefined {
-  const pod = podAt(course, atMs);
-  const kindOf = ({ message = '' }: KubernetesEvent) =>
-    kinds.find((one) => message.toLowerCase().startsWith(`${one} probe `));
-  const event = eventsOfRun(facts, run, atMs).findLast((one) => one.reason === 'Unhealthy' && kindOf(one));
-  if (event === undefined) return undefined;
-  const kind = kindOf(event) as ProbeName;
-  const message = event.message ?? '';
-  const probe = specOfContainer(pod, run.name)?.[`${kind}Probe`] ?? {};
-  const fieldsOf = (...names: string[]) => specInputs(...names.map((name) => `containers[${run.name}].${name}`));
-  const failed = (field: string, how = describeProbeFailure(message).trim() || 'its command failed') =>
-    say(
-      ['probe', kind, field, course],
-      `The ${kind} probe of ${nameOf(course)} failed: ${how}${settingOf(facts, pod, `${kind}Probe.${field}`, ['containers', run.name])}.`,
-    );
-  const handler = probe.httpGet
-    ? `httpGet.${message.includes('statuscode') ? 'path' : 'port'}`
-    : probe.grpc
-      ? 'grpc.port'
-      : 'tcpSocket.port';
-  const fromMs = atMs - 1000 * ((probe.timeoutSeconds ?? 1) + (probe.periodSeconds ?? 10));
-  const said = failed(isProbeTimeout(message) ? 'timeoutSeconds' : handler);
-  const injected = facts
-    .faultsOn(run.address, fromMs, atMs, run.atMs)
-    .findLast(({ command }) => command?.args[1] === 'probe.fail');
-  const fault =
-    injected && !isProbeTimeout(message) ? explainEvent(facts, injected) : explainStall(facts, run, fromMs, atMs);
-  if (fault !== undefined) return chain(said, fault);
-  const call = entryAt(
-    facts.tries.probeCalls.get(run.address) ?? [],
-    atMs + (isProbeTimeout(message) ? atMs - fromMs : 0),
-  );
-  if (call !== undefined && call.atMs >= fromMs)
-    return chain(said, say(['call', course], `The probe depends on a call to ${call.call.note.host}, which failed.`), {
-      links: [],
-      next: call,
-    });
-  const behaviour = behaviourInputs(pod, run.name);
-  if ((run.listenedMs ?? Infinity) > atMs && kind !== 'readiness') {
-    const early = failed(
-      kind === 'startup' ? 'failureThreshold' : 'initialDelaySeconds',
-      `its program was still starting after ${formatRough(atMs - run.atMs)}`,
-    );
-    return chain(
-      early,
-      blame(facts, course, [...fieldsOf(`${kind}Probe`, 'startupProbe', 'resources.limits.cpu'), ...behaviour], atMs),
-    );
-  }
-  if (!isProbeTimeout(message)) {
-    const own = blame(facts, course, fieldsOf(`${kind}Probe`), atMs);
-    return chain(said, leadsOn(own) ? own : blame(facts, course, behaviour, atMs, (one) => one === run));
-  }
-  const way = [
-    ...['kubelet', 'network'].map((one) => nodeAddress(facts.cluster, pod.spec.nodeName ?? '', one)),
-    run.input.pause,
-    run.address,
-  ];
-  const slow = explainMessageFaults(facts, { way, fromMs, toMs: atMs, delayMs: (probe.timeoutSeconds ?? 1) * 100 });
-  const stricter = blame(facts, course, fieldsOf(`${kind}Probe.timeoutSeconds`, `${kind}Probe.failureThreshold`), atMs);
-  return chain(said, leadsOn(slow) ? slow : explainSlowServer(facts, course, run, fromMs, atMs), stricter);
-}
-
-function eventsOfRun(facts: RunFacts, run: ContainerRun, atMs: number): KubernetesEvent[] {
-  const events = facts.objects.versions.eventsOf(uidOf(run.address), atMs, run.atMs);
-  return events.filter(({ involvedObject }) => involvedObject.fieldPath?.endsWith(`{${run.name}}`));
-}
 
 /** Explains a container that has ended, or is being stopped. */
 export function explainExit(facts: RunFacts, course: PodCourse, run: ContainerRun): Explanation {
@@ -203,24 +109,16 @@ function explainOwnEnd(facts: RunFacts, course: PodCourse, run: ContainerRun, at
       say(['oom', 'node', course], `${own} was OOMKilled ${at(atMs)}: ${pod.spec.nodeName} ran out of memory.`),
       explainPressure(facts, pod.spec.nodeName, 'memory', atMs),
     );
-  const inputs = behaviourInputs(pod, run.name);
-  // A program that ends after some time has that flaw also in a pod that is replaced before.
-  const flawOf = ({ input }: ContainerRun) =>
-    programOf(input.config, input.workload)[code === 'oom' ? 'memoryGrowthBytesPerSecond' : 'exitAfterMs'];
-  const edits = blame(facts, course, inputs, atMs, (one) => flawOf(run) !== undefined && flawOf(one) === flawOf(run));
+  const edits = blameFlaw(facts, course, run, code === 'oom' ? 'memoryGrowthBytesPerSecond' : 'exitAfterMs', atMs);
   const leastBytes = code === 'oom' ? (run.input.config.resources.memoryLimitBytes ?? 0) / 20 : Infinity;
   const injected = faults.findLast(
     (one) => one.command?.args[1] === 'process.exit' || leakedBytes(one, atMs) > leastBytes,
   );
   if (code === 'oom') {
     const limit = settingOf(facts, pod, 'resources.limits.memory', ['containers', run.name]);
-    const lowered = loweredBy(facts, course, `containers[${run.name}].resources.limits.memory`, atMs);
-    const load = programOf(run.input.config, run.input.workload).memoryBytesPerRequest
-      ? loadFactors(facts, course, run, atMs).filter(({ factor }) => factor >= 2)
-      : [];
     const causes = [
       explainEvent(facts, injected),
-      chain(...[...load, ...lowered].map(({ why }) => why)),
+      explainTightMemory(facts, course, run, atMs),
       edits,
       explainSlowServer(facts, course, run, atMs, atMs),
     ];
@@ -233,6 +131,28 @@ function explainOwnEnd(facts: RunFacts, course: PodCourse, run: ContainerRun, at
     exited,
     leadsOn(edited) ? edited : (explainOwnCall(facts, run, atMs) ?? explainFullDisk(facts, run, atMs)),
   );
+}
+
+/** Finds the edits that gave a program the flaw that ended it. A pod that was replaced in time can have had it too. */
+function blameFlaw(
+  facts: RunFacts,
+  course: PodCourse,
+  run: ContainerRun,
+  flaw: 'memoryGrowthBytesPerSecond' | 'exitAfterMs',
+  atMs: number,
+): Explanation {
+  const inputs = behaviourInputs(podAt(course, atMs), run.name);
+  const flawOf = ({ input }: ContainerRun) => programOf(input.config, input.workload)[flaw];
+  return blame(facts, course, inputs, atMs, (one) => flawOf(run) !== undefined && flawOf(one) === flawOf(run));
+}
+
+/** Explains a memory limit that was enough before: the load has grown, or the limit was lowered. */
+function explainTightMemory(facts: RunFacts, course: PodCourse, run: ContainerRun, atMs: number): Explanation {
+  const lowered = loweredBy(facts, course, `containers[${run.name}].resources.limits.memory`, atMs);
+  const load = programOf(run.input.config, run.input.workload).memoryBytesPerRequest
+    ? loadFactors(facts, course, run, atMs).filter(({ factor }) => factor >= 2)
+    : [];
+  return chain(...[...load, ...lowered].map(({ why }) => why));
 }
 
 /** A smaller leak does not exhaust a node. */

@@ -6,12 +6,12 @@ import { groupBy } from '../../../protocol/multimap.ts';
 import type { Deployment, KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import type { ReasonInput } from '../../../protocol/reasons/reason.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
-import { differingFields, exactComparison } from '../../diff/fields.ts';
 import type { FieldDifference } from '../../rerun/field-difference.ts';
 import type { PodCourse } from '../facts/object-courses.ts';
 import { objectAt, type Revision, titleOf, type VersionList } from '../facts/object-versions.ts';
 import type { OutsideEvent } from '../facts/outside-events.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
+import { type ChangedField, changedFields, changedSpecFields, describeFields, isMeant } from './changed-fields.ts';
 import { at, chain, type DiagramEvent, type Explanation, noExplanation, say } from './explanation.ts';
 
 /** A write that has created or deleted an object, or changed some of its fields. */
@@ -21,17 +21,6 @@ export interface ObjectEdit extends Revision {
   readonly fields: readonly ChangedField[];
 }
 
-interface ChangedField extends FieldDifference {
-  /** The larger part with which it was added or removed. */
-  readonly part?: string;
-}
-
-const comparison = {
-  ...exactComparison,
-  ignoredFields: new Set(['kubectl.kubernetes.io/last-applied-configuration', 'deployment.kubernetes.io/revision']),
-};
-/** The most fields that a sentence names. */
-const fieldsMax = 3;
 /** The lane of all writes to the API. */
 export const apiLane = 'kube-apiserver';
 
@@ -43,43 +32,10 @@ export function editsOf(facts: RunFacts, { last, versions }: VersionList): reado
       if (before === undefined) return [{ ...when, object: value ?? last, verb: 'created', fields: [] }];
       if (value === undefined || isDeleting(value))
         return isDeleting(before) ? [] : [{ ...when, object: before, verb: 'deleted', fields: [] }];
-      const fields = differingFields(contentOf(before), contentOf(value), comparison).flatMap(leavesOf);
+      const fields = changedFields(before, value);
       return fields.length === 0 ? [] : [{ ...when, object: value, verb: 'changed', fields }];
     }),
   );
-}
-
-/** Returns what users write of an object, with each command as one value. */
-function contentOf({ metadata: { labels, annotations }, ...rest }: KubernetesObject): unknown {
-  const isCommand = (key: string, value: unknown): value is string[] =>
-    (key === 'command' || key === 'args') && Array.isArray(value);
-  const content = { ...rest, status: undefined, metadata: { labels, annotations } };
-  return JSON.parse(JSON.stringify(content, (key, value) => (isCommand(key, value) ? value.join(' ') : value)));
-}
-
-/** Splits a part that was added or removed into its fields. */
-function leavesOf(field: FieldDifference): ChangedField[] {
-  const { path, one, other } = field;
-  const part = one ?? other;
-  if (typeof part !== 'object' || part === null || (one !== undefined && other !== undefined)) return [field];
-  const empty = Array.isArray(part) ? [] : {};
-  const inner = differingFields(one ?? empty, other ?? empty, comparison, path).flatMap(leavesOf);
-  // The path already has the name of an item.
-  const own = inner.filter(
-    (leaf) => !path.endsWith(`[${leaf.one ?? leaf.other}]`) || !/\]\.(name|key)$/.test(leaf.path),
-  );
-  if (own.length > fieldsMax) return own.map((leaf) => ({ ...leaf, part: path }));
-  return own.length > 0 ? own : [field];
-}
-
-/** Returns whether a changed field of an object, or of its pod template, is one that an input names. */
-function isMeant({ field = '' }: ReasonInput, { path }: FieldDifference): boolean {
-  if (field === '') return !path.startsWith('metadata.');
-  const own = path.replace(/^spec\.template\./, '').replace('initContainers', 'containers');
-  const general = field.includes('containers[]')
-    ? own.replace(/^spec\.containers\[[^\]]*\]/, 'spec.containers[]')
-    : own;
-  return [path, general].some((one) => one.startsWith(field) && !/\w/.test(one.charAt(field.length)));
 }
 
 /** Returns the edits that have made some fields of an object what they are at a time, each with only those fields. */
@@ -143,7 +99,7 @@ export function editsOfPod(
   // A LimitRange fills in the resources that the template lacks.
   const template = objectAt<Deployment>(workload, created.atMs)?.spec?.template;
   const defaults = pod.metadata.annotations?.['kubernetes.io/limit-ranger']
-    ? differingFields(template?.spec, pod.spec, comparison, 'spec').flatMap(leavesOf)
+    ? changedSpecFields(template?.spec, pod.spec)
     : [];
   const isDefaulted = defaults.some(
     (field) => field.path.includes('.resources.') && own.some((one) => isMeant(one, field)),
@@ -177,12 +133,8 @@ function explainEdit(facts: RunFacts, edit: ObjectEdit): Explanation {
   const isDirect = facts.isClient(by);
   const isCordon = fields.length === 1 && fields[0]?.path === 'spec.unschedulable' && fields[0].other === true;
   const named = isCordon ? '' : describeFields(object, fields);
-  const how =
-    event?.write?.isEviction && object.kind === 'Pod'
-      ? `evicted from ${(object as Pod).spec.nodeName}`
-      : isCordon
-        ? 'cordoned'
-        : verb;
+  let how: string = isCordon ? 'cordoned' : verb;
+  if (event?.write?.isEviction && object.kind === 'Pod') how = `evicted from ${(object as Pod).spec.nodeName}`;
   const writer = isDirect || by === '' ? '' : ` by ${facts.writerOf(by)}`;
   const text = `${titleOf(object)} was ${how}${writer} ${at(atMs)}${named && `: ${named}`}.`;
   const mark = markWrite(facts, `${verb.slice(0, -1)}s ${titleOf(object)}`, edit);
@@ -194,26 +146,6 @@ function explainEdit(facts: RunFacts, edit: ObjectEdit): Explanation {
   ].join(' ');
   if (isDirect) return { links: [{ code: 'change', topic, text, event }], marks: [mark], cause: event };
   return chain(say([verb === 'deleted' ? 'deleted' : 'change', topic], text, mark), explainEvent(facts, event));
-}
-
-function describeFields({ kind }: KubernetesObject, fields: readonly ChangedField[]): string {
-  const show = (value: unknown) => {
-    const text = typeof value === 'string' && /^\S+$/.test(value) ? value : JSON.stringify(value);
-    return text.length > 60 ? `${text.slice(0, 59)}…` : text;
-  };
-  const named = fields.map(({ path, part, one, other }) => {
-    const name = (part ?? path)
-      .replace(/^(spec\.template\.)?(spec\.|metadata\.)(containers\[[^\]]*\]\.)?/, '')
-      .replaceAll('[]', '');
-    if (other === undefined) return `${name} removed`;
-    if (part !== undefined) return `${name} added`;
-    if (kind === 'Secret' || String(other).includes('\n')) return name;
-    return one === undefined ? `${name} set to ${show(other)}` : `${name} from ${show(one)} to ${show(other)}`;
-  });
-  const all = [...new Set(named)];
-  return [...all.slice(0, fieldsMax), ...(all.length > fieldsMax ? [`and ${all.length - fieldsMax} more`] : [])].join(
-    ', ',
-  );
 }
 
 /** Names a fault or change as a cause, unless it belongs to the set-up. */

@@ -83,6 +83,11 @@ export function inRole(role: NonNullable<CauseLink['role']>, { links, marks = []
   return { links: links.map((link) => ({ role, ...link })), marks };
 }
 
+/** Says where one request went. An incident leaves that out. */
+export function detail(text: string): Explanation {
+  return inRole('detail', say('route', text));
+}
+
 /** Returns an explanation whose link to the failure the trace does not show: its cause is only a suspect. */
 export function asSuspect({ cause, suspect, links, marks = [] }: Explanation, other?: OutsideEvent): Explanation {
   return { links: links.filter(({ event }) => event === undefined), marks, suspect: later(cause ?? suspect, other) };

@@ -141,37 +141,14 @@ export function explainOutage(
   clients: readonly string[] = [],
 ): Explanation | undefined {
   const [name, needs] = components[component];
-  const { lives, machines } = facts.processes;
+  const { lives } = facts.processes;
   const onNode = nodeAddress(facts.cluster, node, component);
   const replicas = lives.has(onNode)
     ? [onNode]
     : facts.remember(`replicas ${component}`, () =>
         [...lives.keys()].filter((one) => nodeOf(one) === undefined && one.split('.').slice(1).includes(component)),
       );
-  const troubles = replicas.flatMap((address) => {
-    const life = entryAt(lives.get(address) ?? [], atMs);
-    const onDisk =
-      component === 'etcd'
-        ? facts.faultsOn(machines.get(address) ?? '', atMs, atMs).findLast(({ command }) => command?.do === 'setDisk')
-        : undefined;
-    const own = explainEvent(
-      facts,
-      life?.isUp === false ? life.origin?.command && life.origin : (faultsIn(facts, address, atMs).at(-1) ?? onDisk),
-    );
-    const cuts = clients.map((client) =>
-      explainMessageFaults(facts, {
-        way: [client, address],
-        fromMs: atMs,
-        toMs: atMs,
-        delayMs: stoppingDelayMs,
-        isControl: true,
-      }),
-    );
-    const why = [own, ...cuts].find(({ cause }) => cause !== undefined);
-    return why === undefined
-      ? []
-      : [{ why, state: why === own && !life?.isUp ? 'was down' : describeTrouble(why.cause?.command) }];
-  });
+  const troubles = replicas.flatMap((address) => troubleOf(facts, component, address, clients, atMs) ?? []);
   // The others elect a leader, whose loss alone holds them up.
   const least = component === 'apiserver' ? replicas.length : component === 'etcd' ? replicas.length / 2 : 1;
   const [first] = troubles;
@@ -180,6 +157,38 @@ export function explainOutage(
     say(['component', component], `${name}${lives.has(onNode) ? ` of ${node}` : ''} ${first.state}.`),
     ...troubles.map(({ why }) => why),
   );
+}
+
+/** Finds what holds up one replica of a component: a fault of its own, or one between it and its clients. */
+function troubleOf(
+  facts: RunFacts,
+  component: keyof typeof components,
+  address: string,
+  clients: readonly string[],
+  atMs: number,
+): { why: Explanation; state: string } | undefined {
+  const { lives, machines } = facts.processes;
+  const life = entryAt(lives.get(address) ?? [], atMs);
+  const onDisk =
+    component === 'etcd'
+      ? facts.faultsOn(machines.get(address) ?? '', atMs, atMs).findLast(({ command }) => command?.do === 'setDisk')
+      : undefined;
+  const own = explainEvent(
+    facts,
+    life?.isUp === false ? life.origin?.command && life.origin : (faultsIn(facts, address, atMs).at(-1) ?? onDisk),
+  );
+  const cuts = clients.map((client) =>
+    explainMessageFaults(facts, {
+      way: [client, address],
+      fromMs: atMs,
+      toMs: atMs,
+      delayMs: stoppingDelayMs,
+      isControl: true,
+    }),
+  );
+  const why = [own, ...cuts].find(({ cause }) => cause !== undefined);
+  if (why === undefined) return undefined;
+  return { why, state: why === own && !life?.isUp ? 'was down' : describeTrouble(why.cause?.command) };
 }
 
 /** Says what a fault has done to a component that runs. */

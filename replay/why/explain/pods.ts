@@ -19,7 +19,7 @@ import { later } from '../facts/origins.ts';
 import type { ContainerRun } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { blame, specOfContainer } from './blame.ts';
-import { explainExit, explainFailedProbe, explainOwnCall, explainPressure, explainRemoval } from './containers.ts';
+import { explainExit, explainOwnCall, explainPressure, explainRemoval } from './containers.ts';
 import { editsOfObjects, editsOfPod, explainEdits, lastEdits, markWrite, settingOf } from './edits.ts';
 import {
   asSuspect,
@@ -34,6 +34,7 @@ import {
   sayCause,
 } from './explanation.ts';
 import { describeSilence, explainDeadNode, explainOutage, explainSilentNode } from './faults.ts';
+import { explainFailedProbe } from './probes.ts';
 import { explainCreation, runsAt } from './servers.ts';
 
 /** What is not done within this time, in ms, is held up by something. */
@@ -145,14 +146,7 @@ export function explainWait(facts: RunFacts, course: PodCourse, atMs: number): E
   const pod = podAt(course, atMs);
   const node = pod.spec.nodeName ?? '';
   const shown = explainPod(pod, clusterAt(facts, atMs));
-  const state = stateOf(pod);
-  const untilMs = endOfState(course, atMs);
-  // A reason speaks of its own moment, so one that is over is quoted.
-  const tell = ({ code, text }: Cause) =>
-    say(
-      [code, 'wait', course],
-      `${nameOf(course)} ${untilMs === undefined ? `is ${state}. ${text}.` : `was ${state} until ${formatElapsed(untilMs)}: "${text}."`}`,
-    );
+  const tell = (cause: Cause) => describeWait(course, cause, atMs);
   const lost = explainSilentNode(facts, node, atMs) ?? explainDeadNode(facts, node, atMs);
   if (lost !== undefined) return chain(isDeleting(pod) && tell(shown), lost);
   const wait = facts.waits.waitAt(pod.metadata.uid ?? '', atMs);
@@ -168,44 +162,17 @@ export function explainWait(facts: RunFacts, course: PodCourse, atMs: number): E
   const runs = runsAt(facts, course, atMs).filter((run) => endOf(run) > atMs);
   const isUnready = (run: ContainerRun) =>
     !pod.status?.containerStatuses?.some(({ name, ready }) => ready && name === run.name);
-  const wasReady = (run: ContainerRun) =>
-    course.versions.some((one) => one.atMs > run.atMs && one.atMs <= atMs && isReady(one.value));
   for (const run of isDeleting(pod) || wait?.reason ? [] : runs.filter(isUnready)) {
     if (ended !== undefined && run.listenedMs === undefined && ended.listenedMs === undefined)
       return explainExit(facts, course, ended);
-    const readyMs = course.versions.find((one) => one.atMs > atMs && one.atMs < endOf(run) && isReady(one.value))?.atMs;
-    const { listenedMs = -Infinity } = run;
-    // Until the next probe after its port has opened, the failures are those of its start.
-    if (listenedMs > atMs || (!wasReady(run) && (readyMs ?? Infinity) - listenedMs < 6 * promptMs))
-      return say(
-        ['starting', 'slow', course],
-        `${nameOf(course)} took ${formatRough((readyMs ?? listenedMs) - run.atMs)} to start.`,
-      );
-    const probe =
-      (shown.code === 'probe' || wasReady(run)) &&
-      explainFailedProbe(facts, course, run, ['startup', 'readiness'], atMs);
-    if (probe) return probe;
-    const field = 'readinessProbe.initialDelaySeconds';
-    if (atMs - run.atMs < 1000 * (specOfContainer(pod, run.name)?.readinessProbe?.initialDelaySeconds ?? 0))
-      return chain(
-        say(
-          ['probe', 'delay', course],
-          `${nameOf(course)} waited for its first probe${settingOf(facts, pod, field, ['containers', run.name])}.`,
-        ),
-        explainEdits(facts, editsOfPod(facts, course, specInputs(`containers[${run.name}].${field}`), atMs)),
-      );
+    const unready = explainUnreadyContainer(facts, course, run, shown, atMs);
+    if (unready !== undefined) return unready;
   }
   // The status has the details of a failure, but only the worker knows what it waits for in silence.
   const isSilent = shown.isUsual || ['terminating', 'exit', 'oom', 'probe', 'starting'].includes(shown.code);
   const reason = (isSilent && !pod.metadata.finalizers?.length && wait?.reason) || shown;
-  const { awaits = 'kubelet', inputs = [] } = reason;
-  const clients = node === '' ? [] : [nodeAddress(facts.cluster, node, awaits === 'registry' ? 'runtime' : 'kubelet')];
-  const outage =
-    reason.code === 'unschedulable'
-      ? undefined
-      : (explainOutage(facts, awaits, atMs, node, clients) ??
-        (isSilent && node ? explainOutage(facts, 'kubelet', atMs, node) : undefined));
-  const edits = outage ?? blame(facts, course, inputs, atMs);
+  const outage = explainAwaitedComponent(facts, reason, node, isSilent, atMs);
+  const edits = outage ?? blame(facts, course, reason.inputs ?? [], atMs);
   const call = leadsOn(edits) ? undefined : runs.map((run) => explainOwnCall(facts, run, atMs)).find(Boolean);
   return chain(
     tell(reason),
@@ -213,6 +180,63 @@ export function explainWait(facts: RunFacts, course: PodCourse, atMs: number): E
     call,
     reason.code === 'unschedulable' && explainLackOfNodes(facts, course, reason, edits, atMs),
   );
+}
+
+/** Says a pod's state and the reason for it. A reason speaks of its own moment, so one that is over is quoted. */
+function describeWait(course: PodCourse, { code, text }: Cause, atMs: number): Explanation {
+  const state = stateOf(podAt(course, atMs));
+  const untilMs = endOfState(course, atMs);
+  const wait =
+    untilMs === undefined ? `is ${state}. ${text}.` : `was ${state} until ${formatElapsed(untilMs)}: "${text}."`;
+  return say([code, 'wait', course], `${nameOf(course)} ${wait}`);
+}
+
+/** Explains a container that runs but is not ready: a slow start, a failed probe, or the delay of its first probe. */
+function explainUnreadyContainer(
+  facts: RunFacts,
+  course: PodCourse,
+  run: ContainerRun,
+  shown: Reason,
+  atMs: number,
+): Explanation | undefined {
+  const pod = podAt(course, atMs);
+  const wasReady = course.versions.some((one) => one.atMs > run.atMs && one.atMs <= atMs && isReady(one.value));
+  const readyMs = course.versions.find((one) => one.atMs > atMs && one.atMs < endOf(run) && isReady(one.value))?.atMs;
+  const { listenedMs = -Infinity } = run;
+  // Until the next probe after its port has opened, the failures are those of its start.
+  if (listenedMs > atMs || (!wasReady && (readyMs ?? Infinity) - listenedMs < 6 * promptMs))
+    return say(
+      ['starting', 'slow', course],
+      `${nameOf(course)} took ${formatRough((readyMs ?? listenedMs) - run.atMs)} to start.`,
+    );
+  const probe =
+    (shown.code === 'probe' || wasReady) && explainFailedProbe(facts, course, run, ['startup', 'readiness'], atMs);
+  if (probe) return probe;
+  const field = 'readinessProbe.initialDelaySeconds';
+  if (atMs - run.atMs < 1000 * (specOfContainer(pod, run.name)?.readinessProbe?.initialDelaySeconds ?? 0))
+    return chain(
+      say(
+        ['probe', 'delay', course],
+        `${nameOf(course)} waited for its first probe${settingOf(facts, pod, field, ['containers', run.name])}.`,
+      ),
+      explainEdits(facts, editsOfPod(facts, course, specInputs(`containers[${run.name}].${field}`), atMs)),
+    );
+  return undefined;
+}
+
+/** Explains the outage of the component that a pod waits for. If its status gives no reason, that may be the kubelet. */
+function explainAwaitedComponent(
+  facts: RunFacts,
+  { code, awaits = 'kubelet' }: Reason,
+  node: string,
+  isSilent: boolean,
+  atMs: number,
+): Explanation | undefined {
+  if (code === 'unschedulable') return undefined;
+  const clients = node === '' ? [] : [nodeAddress(facts.cluster, node, awaits === 'registry' ? 'runtime' : 'kubelet')];
+  const outage = explainOutage(facts, awaits, atMs, node, clients);
+  if (outage !== undefined) return outage;
+  return isSilent && node ? explainOutage(facts, 'kubelet', atMs, node) : undefined;
 }
 
 /** Explains a node that reports a lack of memory or disk space at a time. */
@@ -287,24 +311,7 @@ export function explainWorkloadWait(facts: RunFacts, workload: VersionList, atMs
     .filter(({ created, goneMs = Infinity }) => created.atMs <= atMs && goneMs > atMs);
   const active = pods.filter((pod) => isActiveAt(pod, atMs));
   const refusal = explainWorkload(object, clusterAt(facts, atMs), () => undefined);
-  if (refusal?.code === 'admission') {
-    const { inputs = [], text } = refusal;
-    const others = editsOfObjects(facts, object.metadata.namespace, inputs, atMs);
-    // What the API server has admitted in an earlier pod is not what it refuses now.
-    const lastMs = facts.objects.podsOf(workload).findLast(({ created }) => created.atMs <= atMs)?.created.atMs ?? 0;
-    const own = lastEdits(
-      facts,
-      workload,
-      inputs.filter(({ kind }) => !kind),
-      atMs,
-    ).filter((edit) => edit.atMs > lastMs);
-    const isOver = facts.objects.podsOf(workload).some(({ created }) => created.atMs > atMs);
-    const said = isOver
-      ? sayCause(pastCauses.notAdmitted(title), title, `: "${text}"`)
-      : sayCause(presentCauses.notAdmitted(title), title, `. ${text}`);
-    const outage = refusal.awaits && explainOutage(facts, 'controller-manager', atMs);
-    return chain(said, outage ?? explainEdits(facts, [...others, ...own]));
-  }
+  if (refusal?.code === 'admission') return explainRefusedPod(facts, workload, refusal, atMs);
   const unready = active.findLast((pod) => !isReady(podAt(pod, atMs)));
   if (unready !== undefined) return chain(explainWait(facts, unready, atMs), explainToleration(facts, unready, atMs));
   const ending = pods.find((pod) => isDeleting(podAt(pod, atMs)));
@@ -327,6 +334,27 @@ export function explainWorkloadWait(facts: RunFacts, workload: VersionList, atMs
     object.status?.observedGeneration !== object.metadata.generation;
   const outage = isBehind ? explainOutage(facts, 'controller-manager', atMs) : undefined;
   return chain(outage && say(['replicas', 'controller', title], `${title} waited for its controller.`), outage);
+}
+
+/** Explains why the API server does not admit a workload's next pod. */
+function explainRefusedPod(facts: RunFacts, workload: VersionList, refusal: Reason, atMs: number): Explanation {
+  const title = titleOf(workload.last);
+  const { inputs = [], text } = refusal;
+  const others = editsOfObjects(facts, workload.last.metadata.namespace, inputs, atMs);
+  // What the API server has admitted in an earlier pod is not what it refuses now.
+  const lastMs = facts.objects.podsOf(workload).findLast(({ created }) => created.atMs <= atMs)?.created.atMs ?? 0;
+  const own = lastEdits(
+    facts,
+    workload,
+    inputs.filter(({ kind }) => !kind),
+    atMs,
+  ).filter((edit) => edit.atMs > lastMs);
+  const isOver = facts.objects.podsOf(workload).some(({ created }) => created.atMs > atMs);
+  const said = isOver
+    ? sayCause(pastCauses.notAdmitted(title), title, `: "${text}"`)
+    : sayCause(presentCauses.notAdmitted(title), title, `. ${text}`);
+  const outage = refusal.awaits && explainOutage(facts, 'controller-manager', atMs);
+  return chain(said, outage ?? explainEdits(facts, [...others, ...own]));
 }
 
 /** Says for how long a pod stays on a node that is NotReady. */

@@ -32,28 +32,13 @@ export function explainPolicies(
       pod: other && { namespace, labels },
       namespaceLabels: objectAt(versions.find('Namespace', '', namespace), atMs)?.metadata.labels,
     };
-    const judge = (ms: number) => {
-      const isolating = versions.allAt<NetworkPolicy>('NetworkPolicy', ms).filter((policy) => {
-        const rules = rulesOfPolicy(policy);
-        return (
-          policy.metadata.namespace === own?.metadata.namespace &&
-          rules[direction] &&
-          matchesLabels(rules.pods, own?.metadata.labels)
-        );
-      });
-      const isAllowed = isolating.some((policy) =>
-        rulesOfPolicy(policy)[direction]?.some((rule) => admits(rule, policy.metadata.namespace ?? '', peer, called)),
+    const denyingAt = (ms: number) =>
+      denyingPolicies(versions.allAt<NetworkPolicy>('NetworkPolicy', ms), direction, own, (rule, namespace) =>
+        admits(rule, namespace, peer, called),
       );
-      return isAllowed ? [] : isolating;
-    };
-    const names = judge(atMs).map(({ metadata }) => metadata.name);
+    const names = denyingAt(atMs).map(({ metadata }) => metadata.name);
     if (names.length === 0) return undefined;
-    const edits = versions
-      .ofKind('NetworkPolicy')
-      .flatMap((list) => editsOf(facts, list))
-      .sort((a, b) => a.atMs - b.atMs);
-    const closing = edits.findLast((edit) => edit.atMs <= atMs && judge(edit.atMs - 0.001).length === 0);
-    const edited = explainEdits(facts, closing ? [closing] : []);
+    const edited = explainClosingEdit(facts, (ms) => denyingAt(ms).length === 0, atMs);
     const relabelled = [caller, to].flatMap((pod) =>
       typeof pod === 'object' ? editsOfPod(facts, pod, [{ field: 'metadata.labels' }], atMs) : [],
     );
@@ -66,4 +51,35 @@ export function explainPolicies(
     );
   };
   return explainSide('egress', client, server) ?? explainSide('ingress', server, client);
+}
+
+/** Returns the policies that isolate a pod in a direction, unless a rule of one of them admits the connection. */
+function denyingPolicies(
+  policies: readonly NetworkPolicy[],
+  direction: Direction,
+  pod: Pod | undefined,
+  isAdmittedBy: (rule: Parameters<typeof admits>[0], namespace: string) => boolean,
+): NetworkPolicy[] {
+  const isolating = policies.filter((policy) => {
+    const rules = rulesOfPolicy(policy);
+    return (
+      policy.metadata.namespace === pod?.metadata.namespace &&
+      rules[direction] &&
+      matchesLabels(rules.pods, pod?.metadata.labels)
+    );
+  });
+  const isAllowed = isolating.some((policy) =>
+    rulesOfPolicy(policy)[direction]?.some((rule) => isAdmittedBy(rule, policy.metadata.namespace ?? '')),
+  );
+  return isAllowed ? [] : isolating;
+}
+
+/** Names the last edit of a policy before which the connection was still allowed. */
+function explainClosingEdit(facts: RunFacts, isAllowedAt: (ms: number) => boolean, atMs: number): Explanation {
+  const edits = facts.objects.versions
+    .ofKind('NetworkPolicy')
+    .flatMap((list) => editsOf(facts, list))
+    .sort((a, b) => a.atMs - b.atMs);
+  const closing = edits.findLast((edit) => edit.atMs <= atMs && isAllowedAt(edit.atMs - 0.001));
+  return explainEdits(facts, closing ? [closing] : []);
 }

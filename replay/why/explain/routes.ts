@@ -2,18 +2,30 @@
 
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
+import type { CauseCode } from '../../../protocol/reasons/cause.ts';
 import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import { nodeOf } from '../../../protocol/subjects.ts';
 import { plural } from '../../../protocol/text/counts.ts';
 import { listNames } from '../../../protocol/text/lists.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { type PodCourse, podAt, type ServiceCourse } from '../facts/object-courses.ts';
-import { entryAt } from '../facts/object-versions.ts';
+import { entryAt, type Revision } from '../facts/object-versions.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Hop, Try } from '../facts/try-log.ts';
 import { explainExit } from './containers.ts';
 import { editsOfObjects, explainEdits, explainEvent, markWrite, settingOf } from './edits.ts';
-import { asSuspect, at, chain, type Explanation, inRole, nameOf, noExplanation, say, sayCause } from './explanation.ts';
+import {
+  asSuspect,
+  at,
+  chain,
+  type DiagramEvent,
+  type Explanation,
+  inRole,
+  nameOf,
+  noExplanation,
+  say,
+  sayCause,
+} from './explanation.ts';
 import { describeSilence, explainOutage } from './faults.ts';
 import { explainUnserving, promptMs } from './pods.ts';
 import { runsAt } from './servers.ts';
@@ -30,71 +42,86 @@ export function routed(
   const service = serviceOf(facts, tried, pod);
   const unready = service && explainUnreadyEndpoint(facts, service, pod, (tried.hops[0] as Hop).atMs);
   if (unready !== undefined) return chain(harm, unready);
-  const isStarting = harm.links.some(({ code }) => code === 'starting');
+  const isStarting = hasCause(harm, 'starting');
   return isStarting ? harm : chain(harm, explainRoute(facts, tried, pod, harm));
 }
 
 function explainRoute(facts: RunFacts, tried: Try, pod: PodCourse, harm: Explanation): Explanation {
-  const name = nameOf(pod);
   const uid = pod.pod.metadata.uid ?? '';
-  const node = pod.pod.spec?.nodeName ?? '';
   const [{ kind, atMs }] = tried.hops as [Hop];
   const endpoints = serviceOf(facts, tried, pod)?.endpoints ?? [];
-  const left = endpoints.filter((entry, i) => !entry.value.includes(uid) && endpoints[i - 1]?.value.includes(uid));
-  const removal = `removes ${name} from the endpoints`;
-  if (!entryAt(endpoints, atMs)?.value.includes(uid)) {
-    if (kind === 'request' || kind === 'data')
-      return inRole('lasted', sayCause(pastCauses.keptConnection('The client', name), pod));
-    const before = left.findLast((one) => one.atMs <= atMs);
-    if (before === undefined) return noExplanation;
-    const router = nodeOf(tried.hops.find(({ entry }) => entry !== undefined)?.to ?? '');
-    const late = `${name} had left the endpoints ${at(before.atMs)}, but ${describeRouter(facts, tried)}`;
-    const mark = markWrite(facts, removal, before);
-    const said = harm.links.some(({ code }) => code === 'terminating')
-      ? sayCause(pastCauses.lateRequests, pod, `: ${late}`, mark)
-      : say(['route', 'late', pod], `${late}.`, mark);
-    return inRole(
-      'lasted',
-      chain(
-        said,
-        router !== undefined && atMs - before.atMs > promptMs && explainOutage(facts, 'kube-proxy', atMs, router),
-      ),
-    );
+  const removals = endpoints.filter((entry, i) => !entry.value.includes(uid) && endpoints[i - 1]?.value.includes(uid));
+  if (entryAt(endpoints, atMs)?.value.includes(uid)) {
+    const next = removals.find((one) => one.atMs > atMs);
+    return explainStaleEndpoint(facts, pod, harm, next, atMs);
   }
-  const next = left.find((one) => one.atMs > atMs);
-  const stale = pastCauses.staleEndpoint(name);
-  const until = next ? ` until ${formatElapsed(next.atMs)}` : '';
-  const isHung = harm.links.some(({ code }) => code === 'hung');
+  if (kind === 'request' || kind === 'data')
+    return inRole('lasted', sayCause(pastCauses.keptConnection('The client', nameOf(pod)), pod));
+  const last = removals.findLast((one) => one.atMs <= atMs);
+  return last === undefined ? noExplanation : explainLateRouter(facts, tried, pod, harm, last);
+}
+
+function hasCause({ links }: Explanation, ...codes: readonly CauseCode[]): boolean {
+  return links.some(({ code }) => codes.includes(code));
+}
+
+function markRemoval(facts: RunFacts, pod: PodCourse, removal: Revision): DiagramEvent {
+  return markWrite(facts, `removes ${nameOf(pod)} from the endpoints`, removal);
+}
+
+/** Explains a new connection to a pod that had already been removed from the endpoints. */
+function explainLateRouter(
+  facts: RunFacts,
+  tried: Try,
+  pod: PodCourse,
+  harm: Explanation,
+  removal: Revision,
+): Explanation {
+  const [{ atMs }] = tried.hops as [Hop];
+  const router = nodeOf(tried.hops.find(({ entry }) => entry !== undefined)?.to ?? '');
+  const late = `${nameOf(pod)} had left the endpoints ${at(removal.atMs)}, but ${describeRouter(facts, tried)}`;
+  const mark = markRemoval(facts, pod, removal);
+  const said = hasCause(harm, 'terminating')
+    ? sayCause(pastCauses.lateRequests, pod, `: ${late}`, mark)
+    : say(['route', 'late', pod], `${late}.`, mark);
+  const isSlow = router !== undefined && atMs - removal.atMs > promptMs;
+  return inRole('lasted', chain(said, isSlow && explainOutage(facts, 'kube-proxy', atMs, router)));
+}
+
+/** Explains why a pod that could not serve was still an endpoint, until its removal if that came. */
+function explainStaleEndpoint(
+  facts: RunFacts,
+  pod: PodCourse,
+  harm: Explanation,
+  removal: Revision | undefined,
+  atMs: number,
+): Explanation {
+  const node = pod.pod.spec?.nodeName ?? '';
+  const stale = pastCauses.staleEndpoint(nameOf(pod));
+  const until = removal ? ` until ${formatElapsed(removal.atMs)}` : '';
+  const isHung = hasCause(harm, 'hung');
   const killed = runsAt(facts, pod, atMs).find(
-    ({ stoppedMs, ended }) => isHung && stoppedMs && (ended?.atMs ?? facts.endMs) <= (next?.atMs ?? Infinity),
+    ({ stoppedMs, ended }) => isHung && stoppedMs && (ended?.atMs ?? facts.endMs) <= (removal?.atMs ?? Infinity),
   );
   if (killed !== undefined)
     return inRole('lasted', chain(sayCause(stale, pod, until), explainExit(facts, pod, killed)));
-  const { text, marks = [] } = (next && describeSilence(facts, node, next.atMs)) ?? {};
-  const isDown = harm.links.some(({ code }) => code === 'node-down');
-  const why =
-    text ??
-    (isDown
-      ? `${node} still counted as Ready (node-monitor-grace-period)`
-      : isHung
-        ? describeReadiness(facts, pod, next?.atMs)
-        : '');
-  const said = sayCause(
-    stale,
-    pod,
-    `${until}${why && `: ${why}`}`,
-    ...marks,
-    ...(next ? [markWrite(facts, removal, next)] : []),
-  );
-  // The kubelet reports what its probes find, and the controller acts on that.
-  const now = podAt(pod, atMs);
-  const isReported = isDown || isDeleting(now) || !isReady(now);
-  const hasEnded = harm.links.some(({ code }) => code === 'exit' || code === 'oom' || code === 'hung');
-  const outage =
-    isReported || hasEnded
-      ? explainOutage(facts, isReported ? 'controller-manager' : 'kubelet', atMs, node)
-      : undefined;
+  const silence = removal && describeSilence(facts, node, removal.atMs);
+  let why = silence?.text;
+  if (hasCause(harm, 'node-down')) why ??= `${node} still counted as Ready (node-monitor-grace-period)`;
+  if (isHung) why ??= describeReadiness(facts, pod, removal?.atMs);
+  const marks = removal ? [...(silence?.marks ?? []), markRemoval(facts, pod, removal)] : [];
+  const said = sayCause(stale, pod, why ? `${until}: ${why}` : until, ...marks);
+  const outage = explainHeldRemoval(facts, pod, harm, atMs);
   return inRole(why || outage ? 'lasted' : 'detail', chain(said, outage));
+}
+
+/** Finds an outage that holds up a removal. The kubelet reports what its probes find, and the controller acts on that. */
+function explainHeldRemoval(facts: RunFacts, pod: PodCourse, harm: Explanation, atMs: number): Explanation | undefined {
+  const node = pod.pod.spec?.nodeName ?? '';
+  const now = podAt(pod, atMs);
+  const isReported = hasCause(harm, 'node-down') || isDeleting(now) || !isReady(now);
+  if (isReported) return explainOutage(facts, 'controller-manager', atMs, node);
+  return hasCause(harm, 'exit', 'oom', 'hung') ? explainOutage(facts, 'kubelet', atMs, node) : undefined;
 }
 
 /** Says why the probes of a pod that hangs were slow to take it out of service, or did not. */
@@ -161,4 +188,10 @@ export function explainBalancer(facts: RunFacts, course: ServiceCourse, atMs: nu
 export function serviceOf(facts: RunFacts, { hops }: Try, { pod }: PodCourse): ServiceCourse | undefined {
   const key = hops.find(({ entry }) => entry !== undefined)?.entry?.rule.key.split(':')[0];
   return facts.objects.services.get(key ?? '') ?? facts.objects.servicesOfPods.get(pod.metadata.uid ?? '');
+}
+
+/** Names what a try has called. A proxy calls the address of a pod, and visitors that of a load balancer. */
+export function targetOf(facts: RunFacts, { note: { host }, endedMs }: Try): string {
+  const pod = facts.objects.podAt(host, endedMs);
+  return pod === undefined ? (facts.objects.servicesOfAddresses.get(host)?.service.metadata.name ?? host) : nameOf(pod);
 }

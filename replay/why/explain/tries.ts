@@ -2,19 +2,17 @@
 
 import { workloadOfPod } from '../../../lab/story/play/causes/wait-chain.ts';
 import { describeFailureKind, pastCauses } from '../../../protocol/reasons/cause-words.ts';
-import { controlPlaneAddress, nodeAddress, nodeOf } from '../../../protocol/subjects.ts';
-import { decodeDrop } from '../../../protocol/trace/drop-reasons.ts';
+import { nodeOf } from '../../../protocol/subjects.ts';
 import type { PodCourse } from '../facts/object-courses.ts';
 import { entryAt } from '../facts/object-versions.ts';
-import { later } from '../facts/origins.ts';
-import { uidOf } from '../facts/process-courses.ts';
+import { type ContainerRun, uidOf } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Hop, Try } from '../facts/try-log.ts';
 import { explainExit } from './containers.ts';
-import { explainEvent } from './edits.ts';
 import {
   asSuspect,
   chain,
+  detail,
   type Explanation,
   formatRough,
   inRole,
@@ -24,33 +22,20 @@ import {
   say,
   sayCause,
 } from './explanation.ts';
-import {
-  explainDeadNode,
-  explainDeletedNode,
-  explainMessageFaults,
-  explainOutage,
-  explainStall,
-  faultsIn,
-} from './faults.ts';
+import { explainOutage, explainStall } from './faults.ts';
 import { blameOnset } from './onsets.ts';
+import { explainInNetwork, explainLoss } from './packets.ts';
 import { explainUnserving, promptMs, suspectAt } from './pods.ts';
-import { explainPolicies } from './policies.ts';
-import { explainBalancer, routed, serviceOf } from './routes.ts';
+import { routed, serviceOf, targetOf } from './routes.ts';
 import { explainSlowServer, runsAt, sumOf } from './servers.ts';
-import { explainLostEndpoint, explainNoEndpoints, explainPorts, explainWrongPort } from './services.ts';
-import { blameCaller, blameRoutes, explainDnsError, explainErrors, suspectDns } from './wrong-answers.ts';
+import { explainLostEndpoint, explainNoEndpoints, explainWrongPort } from './services.ts';
+import { blameRoutes, explainDnsError, explainErrors } from './wrong-answers.ts';
 
 /** Says how a try ended, in words that complete "the request". */
 export function describeFailure({ failure, status }: Try['note'], isPlural = false): string {
   if (status) return `got HTTP ${status}`;
   if (failure === undefined) return 'had no answer yet';
   return describeFailureKind(failure, isPlural);
-}
-
-/** Names what a try has called. A proxy calls the address of a pod, and visitors that of a load balancer. */
-export function targetOf(facts: RunFacts, { note: { host }, endedMs }: Try): string {
-  const pod = facts.objects.podAt(host, endedMs);
-  return pod === undefined ? (facts.objects.servicesOfAddresses.get(host)?.service.metadata.name ?? host) : nameOf(pod);
 }
 
 /** The most calls and Services that one chain goes through. */
@@ -72,11 +57,6 @@ export function follow(facts: RunFacts, start: Explanation): Explanation {
 /** Explains a try. `subject` is what its first sentence calls it. */
 export function explainTry(facts: RunFacts, tried: Try, subject: string): Explanation {
   return follow(facts, explainWay(facts, tried, subject));
-}
-
-/** Says where one request went. An incident leaves that out. */
-function detail(text: string): Explanation {
-  return inRole('detail', say('route', text));
 }
 
 function explainWay(facts: RunFacts, tried: Try, subject: string): Explanation {
@@ -145,141 +125,12 @@ function explainUnsent(facts: RunFacts, tried: Try, subject: string): Explanatio
   );
 }
 
-/** Explains a packet that was lost, or has not arrived in time. */
-function explainLoss(facts: RunFacts, tried: Try, hop: Hop, furthest: Hop, subject: string): Explanation {
-  const { from, to, via, lost, atMs, arrivedMs = tried.endedMs } = hop;
-  const pod = facts.objects.pods.get(uidOf(furthest.to)) ?? facts.objects.podAt(furthest.ip, atMs);
-  const drop = decodeDrop(lost ?? '');
-  const place = drop.hop ?? to;
-  const node = nodeOf(place) ?? '';
-  const isAtPod = pod !== undefined && pod.pod.spec?.nodeName === node;
-  const went = `${subject} went to ${pod === undefined ? node || facts.nameOf(place) : `${nameOf(pod)} on ${pod.pod.spec?.nodeName}`}`;
-  // A packet needs a moment to arrive.
-  const deadMs = drop.code === 'fault' ? atMs : Math.min(atMs + 1000, tried.endedMs);
-  const dead = explainDeadNode(facts, node, deadMs) ?? explainDeadNode(facts, node, atMs);
-  if (dead !== undefined && !isAtPod)
-    return chain(say(['route', 'entry'], `${subject} entered the cluster by ${node}.`), dead);
-  if (dead !== undefined && pod !== undefined) return routed(facts, tried, pod, say('route', `${went}.`), dead);
-  if (drop.code === 'gone' && isAtPod)
-    return routed(facts, tried, pod, detail(`${went}, which was gone.`), explainUnserving(facts, pod, atMs));
-  const runs = pod === undefined ? [] : runsAt(facts, pod, atMs);
-  const stall = runs.map((run) => explainStall(facts, run, atMs, tried.endedMs)).find(Boolean);
-  const isDns = hop.kind === 'lookup' || hop.kind === 'answer';
-  const isBuiltInDns = isDns && pod === undefined;
-  const ends = [
-    tried.client,
-    ...runs.map(({ address }) => address),
-    ...(isBuiltInDns ? [controlPlaneAddress(facts.cluster, 'dns', 0)] : []),
-  ];
-  const harm = { fromMs: atMs, toMs: arrivedMs, delayMs: drop.code === 'fault' ? Infinity : (arrivedMs - atMs) / 8 };
-  const why = [
-    explainMessageFaults(facts, { ...harm, way: [from, ...via, to] }),
-    explainMessageFaults(facts, { ...harm, way: [from, to, ...ends] }),
-    (isBuiltInDns && explainOutage(facts, 'dns', atMs)) || noExplanation,
-    explainEvent(
-      facts,
-      [place, ...via]
-        .flatMap((one) => facts.faultsOn(one, atMs, arrivedMs))
-        .findLast(({ command }) => command?.do === 'pause'),
-    ),
-  ].find(leadsOn);
-  const between = `between ${facts.nameOf(tried.client)} and ${pod ? nameOf(pod) : isDns ? 'DNS' : targetOf(facts, tried)}`;
-  const lag = !why && facts.processes.lastRecordsMs.size > 1 ? '; the hosts themselves may have lagged' : '';
-  const fate = lost === undefined ? `held up for longer than the timeout allows${lag}` : 'lost';
-  const said =
-    stall?.cause !== why?.cause || !stall
-      ? say([isDns ? 'dns' : 'network', lost === undefined ? 'late' : 'lost', pod], `Packets ${between} were ${fate}.`)
-      : undefined;
-  const explained = chain(
-    detail(`${went}.`),
-    said,
-    why ?? asSuspect(noExplanation, facts.lastToReach(place, atMs)),
-    stall,
-  );
-  return pod === undefined ? explained : routed(facts, tried, pod, explained);
-}
-
-/** Explains a packet that a node's network has refused or dropped. */
-function explainInNetwork(facts: RunFacts, tried: Try, hop: Hop, subject: string): Explanation {
-  const { to, ip, port, entry, atMs } = hop;
-  const node = nodeOf(to) ?? '';
-  const service =
-    entry === undefined
-      ? facts.objects.servicesOfAddresses.get(ip)
-      : facts.objects.services.get(entry.rule.key.split(':')[0] ?? '');
-  const name = service?.service.metadata.name;
-  const refusal =
-    entry?.refusal !== undefined &&
-    say(['route', 'table'], `kube-proxy on ${node} could not change the table: ${entry.refusal}.`);
-  if (service !== undefined && !entry?.rule.endpoints.length) {
-    const ports = explainPorts(facts, service, atMs, port);
-    const why = ports
-      ? chain(ports, !leadsOn(ports) && blameCaller(facts, tried))
-      : explainNoEndpoints(facts, service, atMs, node);
-    return chain(detail(`${subject} reached ${node}, which had no endpoint for ${name}.`), why, refusal);
-  }
-  if (service !== undefined && entry?.rule.localEndpoints?.length === 0) {
-    const said = say(
-      ['route', 'local', name],
-      `${subject} entered by ${node}, which has no pod of ${name}, and its traffic policy is Local.`,
-    );
-    return chain(said, explainBalancer(facts, service, atMs));
-  }
-  const targets = (entry?.rule.endpoints ?? [{ ip, port }]).map((one) => ({
-    ...one,
-    atMs,
-    pod: facts.objects.podAt(one.ip, atMs),
-  }));
-  const pods = targets.flatMap(({ pod }) => pod ?? []);
-  const gone = pods.find((pod) =>
-    runsAt(facts, pod, atMs).every(
-      ({ ended, input }) => (ended?.atMs ?? Infinity) <= atMs || !targets.some((one) => one.ip === input.ip),
-    ),
-  );
-  const fault = [to, ...tried.hops.map((one) => one.to)].flatMap((one) => faultsIn(facts, one, atMs))[0];
-  if (gone !== undefined && (entry === undefined || gone.pod.spec?.nodeName === node || fault === undefined)) {
-    const said = detail(`${subject} went to the address of ${nameOf(gone)}, which was gone.`);
-    return chain(routed(facts, tried, gone, said, explainUnserving(facts, gone, atMs)), refusal);
-  }
-  if (!to.endsWith('.network'))
-    return chain(
-      say('component', `${subject} went to ${facts.nameOf(to)}, which did not answer in time.`),
-      explainEvent(facts, fault),
-    );
-  const how = tried.hops.at(-1)?.kind === 'reset' ? 'refused' : 'dropped';
-  const isLookup = hop.kind === 'lookup';
-  const denied = targets
-    .map((one) => how === 'dropped' && explainPolicies(facts, tried.client, isLookup ? 'dns' : one.pod, one))
-    .find(Boolean);
-  if (denied) return denied;
-  const target = name ?? (pods[0] === undefined ? ip || 'DNS' : nameOf(pods[0]));
-  const said = chain(
-    say([isLookup ? 'dns' : 'network', how, pods[0] ?? target], `The network of ${node} ${how} packets for ${target}.`),
-    refusal,
-  );
-  if (fault !== undefined) return chain(said, explainEvent(facts, fault));
-  const deleted = pods.map(({ pod }) => explainDeletedNode(facts, pod.spec.nodeName ?? '', atMs)).find(Boolean);
-  if (deleted !== undefined) return chain(said, deleted);
-  const way = [to, controlPlaneAddress(facts.cluster, 'dns', 0)];
-  const dns =
-    isLookup &&
-    (explainOutage(facts, 'dns', atMs) ??
-      explainMessageFaults(facts, { way, fromMs: atMs, toMs: tried.endedMs, delayMs: (tried.endedMs - atMs) / 8 }));
-  if (dns && leadsOn(dns)) return chain(say('dns', `DNS did not answer for ${tried.note.host}.`), dns);
-  const suspect = [to, `${to}.routes`, nodeAddress(facts.cluster, node, 'kube-proxy')]
-    .map((one) => facts.lastToReach(one, atMs))
-    .reduce(later);
-  return chain(said, asSuspect(isLookup ? suspectDns(facts, atMs) : noExplanation, suspect));
-}
-
 /** Explains a request that has reached a pod. */
 function explainInServer(facts: RunFacts, tried: Try, pod: PodCourse, hop: Hop, went: string): Explanation {
-  const { inner, refusal, endedMs, hops } = tried;
+  const { endedMs, hops } = tried;
   const last = hops.at(-1) as Hop;
   const run = runsAt(facts, pod, hop.atMs).find(({ address }) => address === hop.to);
-  const isAnswered =
-    (last.kind === 'response' || (last.kind === 'data' && !last.isToServer)) &&
-    Boolean(tried.note.status || Number(last.detail) >= 400);
+  const isAnswered = hasErrorResponse(tried);
   const stall = run && !isAnswered ? explainStall(facts, run, hop.atMs, endedMs) : undefined;
   if (stall !== undefined) return routed(facts, tried, pod, detail(`${went}.`), stall);
   if (!isAnswered && run?.ended !== undefined && run.ended.atMs <= endedMs)
@@ -292,6 +143,27 @@ function explainInServer(facts: RunFacts, tried: Try, pod: PodCourse, hop: Hop, 
       detail(`${pastCauses.closed(`${went}, which`).text}.`),
       explainUnserving(facts, pod, last.atMs),
     );
+  return explainInProgram(facts, tried, pod, run, hop, went);
+}
+
+function hasErrorResponse({ hops, note }: Try): boolean {
+  const last = hops.at(-1) as Hop;
+  const isResponse = last.kind === 'response' || (last.kind === 'data' && !last.isToServer);
+  return isResponse && Boolean(note.status || Number(last.detail) >= 400);
+}
+
+/** Explains a request that a running program has failed: through a call of its own, as a proxy, by being slow, or by itself. */
+function explainInProgram(
+  facts: RunFacts,
+  tried: Try,
+  pod: PodCourse,
+  run: ContainerRun | undefined,
+  hop: Hop,
+  went: string,
+): Explanation {
+  const { inner, refusal, endedMs, hops } = tried;
+  const last = hops.at(-1) as Hop;
+  const isAnswered = hasErrorResponse(tried);
   const workload = workloadOfPod(nameOf(pod));
   const status = last.detail || (tried.note.status ?? 0);
   const outcome = isAnswered ? `answered ${status}` : 'did not answer';

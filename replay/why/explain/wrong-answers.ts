@@ -2,7 +2,7 @@
 
 import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import { specInputs } from '../../../protocol/reasons/reason.ts';
-import type { PodCourse } from '../facts/object-courses.ts';
+import type { PodCourse, ServiceCourse } from '../facts/object-courses.ts';
 import { entryAt } from '../facts/object-versions.ts';
 import { type ContainerRun, uidOf } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
@@ -23,14 +23,8 @@ export function explainDnsError(
   subject: string,
 ): Explanation {
   const { host } = tried.note;
-  if (detail === 'UNREACHABLE') {
-    const dns = facts.objects.services.get(dnsService);
-    const isEmpty = dns !== undefined && dns.endpoints.length > 0 && !entryAt(dns.endpoints, atMs)?.value.length;
-    const why = isEmpty
-      ? explainNoEndpoints(facts, dns, atMs)
-      : (explainOutage(facts, 'dns', atMs) ?? suspectDns(facts, atMs));
-    return chain(say('dns', `${subject} needed DNS, and the query was refused.`), why);
-  }
+  if (detail === 'UNREACHABLE')
+    return chain(say('dns', `${subject} needed DNS, and the query was refused.`), explainUnreachableDns(facts, atMs));
   const said = sayCause(pastCauses.unresolved(host), host, `: DNS answered ${detail || 'too late'}`);
   const caller = facts.objects.pods.get(uidOf(tried.client));
   // The name of a pod comes before that of its Service.
@@ -39,33 +33,42 @@ export function explainDnsError(
     (i) =>
       facts.objects.services.get(`${labels[i + 1] ?? caller?.pod.metadata.namespace ?? 'default'}/${labels[i]}`) ?? [],
   );
-  const isHeadless = service?.service.spec?.clusterIP === 'None';
   const why =
-    service &&
-    (explainDeletedService(facts, service, atMs) ??
-      (!isHeadless
-        ? undefined
-        : entryAt(service.endpoints, atMs)?.value.length
-          ? explainLostEndpoint(facts, service, atMs)
-          : explainNoEndpoints(facts, service, atMs)));
+    service && (explainMissingRecord(facts, service, atMs) ?? (caller && explainDnsPolicy(facts, caller, atMs)));
   if (why !== undefined) return chain(said, why);
-  const { dnsPolicy, hostNetwork } = caller?.pod.spec ?? {};
-  if (
-    caller &&
-    service &&
-    (dnsPolicy === 'Default' || dnsPolicy === 'None' || (hostNetwork && dnsPolicy === 'ClusterFirst'))
-  ) {
-    const setting = settingOf(facts, caller.pod, dnsPolicy === 'ClusterFirst' ? 'hostNetwork' : 'dnsPolicy');
-    const edits = editsOfPod(facts, caller, specInputs('dnsPolicy', 'dnsConfig', 'hostNetwork'), atMs);
-    return chain(
-      said,
-      say(['config', 'dns', caller], `${nameOf(caller)} does not get the cluster's DNS settings${setting}.`),
-      explainEdits(facts, edits),
-    );
-  }
   if (detail !== 'NXDOMAIN' || (service !== undefined && entryAt(service.deletions, atMs) !== undefined))
     return chain(said, asSuspect(noExplanation, facts.lastToReach(from, atMs)));
   return chain(said, say(['config', host], 'No Service has that name.'), blameCaller(facts, tried));
+}
+
+function explainUnreachableDns(facts: RunFacts, atMs: number): Explanation {
+  const dns = facts.objects.services.get(dnsService);
+  const isEmpty = dns !== undefined && dns.endpoints.length > 0 && !entryAt(dns.endpoints, atMs)?.value.length;
+  if (isEmpty) return explainNoEndpoints(facts, dns, atMs);
+  return explainOutage(facts, 'dns', atMs) ?? suspectDns(facts, atMs);
+}
+
+/** Explains a name that DNS lacks because its Service was deleted, or is headless and has lost the pod. */
+function explainMissingRecord(facts: RunFacts, course: ServiceCourse, atMs: number): Explanation | undefined {
+  const deleted = explainDeletedService(facts, course, atMs);
+  if (deleted !== undefined) return deleted;
+  if (course.service.spec?.clusterIP !== 'None') return undefined;
+  return entryAt(course.endpoints, atMs)?.value.length
+    ? explainLostEndpoint(facts, course, atMs)
+    : explainNoEndpoints(facts, course, atMs);
+}
+
+/** Explains a pod that does not ask the cluster's DNS; undefined if it does. */
+function explainDnsPolicy(facts: RunFacts, caller: PodCourse, atMs: number): Explanation | undefined {
+  const { dnsPolicy, hostNetwork } = caller.pod.spec;
+  const isOutside = dnsPolicy === 'Default' || dnsPolicy === 'None' || (hostNetwork && dnsPolicy === 'ClusterFirst');
+  if (!isOutside) return undefined;
+  const setting = settingOf(facts, caller.pod, dnsPolicy === 'ClusterFirst' ? 'hostNetwork' : 'dnsPolicy');
+  const edits = editsOfPod(facts, caller, specInputs('dnsPolicy', 'dnsConfig', 'hostNetwork'), atMs);
+  return chain(
+    say(['config', 'dns', caller], `${nameOf(caller)} does not get the cluster's DNS settings${setting}.`),
+    explainEdits(facts, edits),
+  );
 }
 
 /** Names the edit since which a program has called a host or a port that does not exist. */

@@ -61,23 +61,9 @@ export class OutsideEvents {
       return undefined;
     }
     const atMs = record.clockMs - this.#beginMs;
-    if (deed.do === 'spawn' && deed.args[1] === 'traffic') {
-      const { name, ratePerSecond, target, endAt = Number.POSITIVE_INFINITY } = deed.args[2] as TrafficInput;
-      const what = `traffic ${name} (${Number(ratePerSecond.toPrecision(3))}/s to ${target})`;
-      this.flows.set(deed.args[0], {
-        kind: 'traffic',
-        atMs,
-        momentMs: atMs,
-        what,
-        untilMs: endAt - this.#beginMs,
-        input,
-      });
-    }
     if (deed.do === 'spawn') {
-      const stop = this.#stopped.get(deed.args[0]);
-      this.#stopped.delete(deed.args[0]);
-      if (stop !== undefined) stop.what = `restart with new settings of ${deed.args[0].split('.').slice(1).join('.')}`;
-      return stop;
+      if (deed.args[1] === 'traffic') this.#addFlow(deed.args[0], deed.args[2] as TrafficInput, atMs, input);
+      return this.#completeRestart(deed.args[0]);
     }
     if (deed.do !== 'stop' && !isFaultCommand(deed)) return undefined;
     if (deed.do === 'inject' && deed.args[1] === 'registry.recover')
@@ -100,6 +86,20 @@ export class OutsideEvents {
       this.#stopped.set(deed.args[0], event);
     } else this.#faultInputs.set(event, record.input as RecordedInput);
     return event;
+  }
+
+  #addFlow(address: string, flow: TrafficInput, atMs: number, input: number): void {
+    const { name, ratePerSecond, target, endAt = Number.POSITIVE_INFINITY } = flow;
+    const what = `traffic ${name} (${Number(ratePerSecond.toPrecision(3))}/s to ${target})`;
+    this.flows.set(address, { kind: 'traffic', atMs, momentMs: atMs, what, untilMs: endAt - this.#beginMs, input });
+  }
+
+  /** Turns the stop of a component into a restart, now that it starts again. Returns that event, if there is one. */
+  #completeRestart(address: string): OutsideEvent | undefined {
+    const stop = this.#stopped.get(address);
+    this.#stopped.delete(address);
+    if (stop !== undefined) stop.what = `restart with new settings of ${address.split('.').slice(1).join('.')}`;
+    return stop;
   }
 
   /** Adds a client's write to the API. */

@@ -1,0 +1,43 @@
+/** Decides from counts of failed requests whether a rerun without an event proves that event to be their cause. */
+
+import type { FailedCall } from './failed-requests.ts';
+
+/** The share of a group's failures that must be gone. */
+const goneShare = 0.9;
+/** Any change shifts a run a little, and fewer failures than this can come and go with that. */
+export const convincingCount = 5;
+
+type FailureKind = Pick<FailedCall, 'failure' | 'status'>;
+
+/** The failed requests of one client in the period that is compared. */
+export interface ComparedFailures {
+  /** Those of the recorded run. */
+  readonly before: readonly FailureKind[];
+  /** Those of the rerun. */
+  readonly after: readonly FailureKind[];
+  /** The recorded ones of other groups, which the event is known to have caused. */
+  readonly foreign: readonly FailureKind[];
+  /** The recorded ones that have the same cause as the group. */
+  readonly related: readonly FailureKind[];
+}
+
+/** Returns whether a group of `count` failures is gone in a rerun (`needed`), or some of it, or none. */
+export function judgeRerun(
+  { failure, status }: FailureKind,
+  count: number,
+  { before, after, foreign, related }: ComparedFailures,
+): 'needed' | 'partial' | 'none' {
+  const alike = (calls: readonly FailureKind[]) =>
+    calls.filter((call) => call.failure === failure && call.status === status).length;
+  // Requests that fail in another way instead are still lost.
+  const gone = Math.min(before.length - foreign.length - after.length, alike(before) - alike(foreign) - alike(after));
+  if (gone >= goneShare * Math.max(count, alike(related))) return 'needed';
+  // A count of random failures varies by about its square root.
+  const noise = Math.max(convincingCount, 2 * Math.sqrt(before.length), (1 - goneShare) * count);
+  return gone >= noise ? 'partial' : 'none';
+}
+
+/** Returns whether a group of `count` failures has stayed in a rerun without all causes but one. */
+export function isSufficient(alone: { failedWith: number; failedWithout: number }, count: number): boolean {
+  return alone.failedWith - alone.failedWithout <= (1 - goneShare) * count;
+}

@@ -10,9 +10,10 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { createJiti } from 'jiti';
 
-const { draw, filesLeftOut, sampleSeed, shardsOfNewestNode, soakMinutes } = await createJiti(import.meta.url).import(
-  './sample.ts',
-);
+const jiti = createJiti(import.meta.url);
+const { draw, filesLeftOut, sampleSeed, shardsOfNewestNode, soakMinutes } = await jiti.import('./sample.ts');
+const { readChange } = await jiti.import('./gate/changed-files.ts');
+const { affectedBy } = await jiti.import('./gate/long-tests.ts');
 
 // On Debian, servers are in a folder that is only in root's PATH.
 process.env.PATH += ':/usr/sbin';
@@ -181,9 +182,26 @@ async function runOnNewestNode() {
   await runTests(['--project=unit', ...(sampleSeed === undefined ? [] : [shard])], process.env.OTHER_NODE);
 }
 
+/** Returns the long tests that the change can break, and says which change that is. */
+function findAffectedTests() {
+  try {
+    const change = readChange(process.cwd(), process.env.TROUPE_BASE);
+    if (change === undefined) console.log('This copy has no history, so the long tests are only sampled.');
+    else
+      console.log(`${change.files.length} files have changed since ${change.base.slice(0, 8)}. Their long tests run.`);
+    return affectedBy(change?.files ?? []);
+  } catch (error) {
+    console.error(error.message);
+    process.exit(2);
+  }
+}
+
 /** Returns the options that exclude the long files outside the sample. They do not count as skipped. */
 function withoutUndrawn(ending) {
-  const files = filesLeftOut().filter((file) => file.endsWith(ending));
+  if (sampleSeed === undefined) return [];
+  const affected = findAffectedTests();
+  process.env.TROUPE_AFFECTED = affected.join();
+  const files = filesLeftOut(affected).filter((file) => file.endsWith(ending));
   if (files.length > 0) console.log(`Not in this sample: ${files.join(', ')}`);
   return files.map((file) => `--exclude=${file}`);
 }
@@ -210,7 +228,8 @@ if (process.env.CI && counts.skipped > 0) count(`nothing is skipped in CI (${cou
 // The first tier is always played whole.
 if (sampleSeed !== undefined && words.some((word) => ['stories', 'live', 'soak', 'newest-node'].includes(word))) {
   const command = `node test/run.mjs ${words.join(' ')}`;
-  console.log(`\nThis was a sample.\nrepeat:   TROUPE_SAMPLE=${sampleSeed} ${command}\nplay all: ${command}`);
+  const base = process.env.TROUPE_BASE ? `TROUPE_BASE=${process.env.TROUPE_BASE} ` : '';
+  console.log(`\nThis was a sample.\nrepeat:   ${base}TROUPE_SAMPLE=${sampleSeed} ${command}\nplay all: ${command}`);
 }
 
 if (failures.length > 0) console.log(`\nFailures:\n${failures.map((failure) => `✗ ${failure}`).join('\n')}`);

@@ -23,7 +23,7 @@ export function withoutSecrets(versions: readonly ObjectVersion[], skipped: Skip
 }
 
 /** Returns a story, or a part of one, with blank Secrets at any depth, also in the steps that change them. */
-export function withoutNestedSecrets<Value>(value: Value, skipped: SkippedObjects): Value {
+export function withoutNestedSecrets<Value>(value: Value, skipped?: SkippedObjects): Value {
   const mapFields = (object: JsonObject, change: (inner: unknown, field: string) => unknown) =>
     Object.fromEntries(Object.entries(object).map(([field, inner]) => [field, change(inner, field)]));
   function blank(part: unknown, field = ''): unknown {

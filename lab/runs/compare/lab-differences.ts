@@ -2,6 +2,7 @@
 
 import { compareObjects } from '../../controller/differences.ts';
 import type { JsonValue, StableObjects } from '../../controller/stable-objects.ts';
+import { withoutNestedSecrets } from '../../inputs/import/secrets.ts';
 import type { LabFileHeader } from '../trial/results-file.ts';
 
 /** One difference, in words; a dash stands for what is absent. */
@@ -16,8 +17,9 @@ export interface InputDifference {
 export function inputDifferences(a: LabFileHeader, b: LabFileHeader): InputDifference[] {
   const code = a.code === b.code ? [] : [{ what: 'Troupe', before: describeCode(a), after: describeCode(b) }];
   if (a.story === b.story) return code;
-  const before = a.origin?.inputs;
-  const after = b.origin?.inputs;
+  // The results of earlier releases may have values of Secrets.
+  const before = withoutNestedSecrets(a.origin?.inputs);
+  const after = withoutNestedSecrets(b.origin?.inputs);
   const fields =
     before === undefined || after === undefined
       ? []

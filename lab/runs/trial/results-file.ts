@@ -7,6 +7,7 @@ import { currentFingerprint } from '../../../engine/process/code-version.ts';
 import { version } from '../../../engine/process/version.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
+import { withoutNestedSecrets } from '../../inputs/import/secrets.ts';
 import type { Story } from '../../story/format/story.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import type { Trial } from './run-trial.ts';
@@ -69,7 +70,8 @@ export class ResultsFile {
   }
 }
 
-function headerOf({ script, isWatched }: TrialJob): LabFileHeader {
+/** Returns the first line of a results file: what was played. */
+export function headerOf({ script, isWatched }: TrialJob): LabFileHeader {
   const { file, manifests, changes, code } = script;
   const story = withAddonHashes(script.story);
   const { first, applied, placed } = manifests;
@@ -132,8 +134,9 @@ const inputsMax = 1_000_000;
 function originOf({ story, command, set }: PreparedStory, objects: readonly KubernetesObject[]): LabOrigin {
   // The objects are listed by themselves, and the lab does not use the seed in the story.
   const { manifests, seed, ...rest } = withAddonHashes(story);
-  const named = objects.map((object) => [nameOf(object), withoutSecrets(object)] as const);
-  const inputs = { story: rest, ...Object.fromEntries(named) };
+  const named = objects.map((object) => [nameOf(object), withoutSecretKeys(object)] as const);
+  // Results are passed on, and what a Secret contains must not be.
+  const inputs = withoutNestedSecrets({ story: rest, ...Object.fromEntries(named) });
   const isShort = JSON.stringify(inputs).length <= inputsMax;
   return { version: version(), name: story.name, command, set, ...(isShort && { inputs }) };
 }
@@ -142,9 +145,7 @@ function nameOf({ kind, metadata: { namespace, name } }: KubernetesObject): stri
   return `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
 }
 
-/** Results are passed on, and what a Secret contains must not be. */
-function withoutSecrets(object: KubernetesObject): object {
-  if (object.kind !== 'Secret') return object;
-  const { data, stringData, ...rest } = object as KubernetesObject & Record<string, unknown>;
-  return rest;
+/** No release lists the keys of a Secret, so its results can be compared with those of any other. */
+function withoutSecretKeys(object: KubernetesObject): object {
+  return object.kind === 'Secret' ? { ...object, data: {}, stringData: {} } : object;
 }

@@ -53,6 +53,10 @@ export function withStandIns(manifests: readonly PlayableManifest[], notes: stri
   return [...standIns, ...manifests];
 }
 
+/** The annotations of a Secret that the API server or a deployer acts on. Tools copy its values into any of the others. */
+const keptAnnotation =
+  /^(kubernetes\.io\/service-account\.name$|((meta\.)?helm\.sh|argocd\.argoproj\.io|kustomize\.toolkit\.fluxcd\.io|troupe)\/)/;
+
 /** Returns a manifest without the values of its Secret, so that they get into no story and no report. */
 export function withoutSecretValues<Kept extends Manifest>(manifest: Kept): Kept {
   if (manifest.resource !== 'secrets') return manifest;
@@ -62,10 +66,7 @@ export function withoutSecretValues<Kept extends Manifest>(manifest: Kept): Kept
     key,
     /^\.docker|^ssh-privatekey$/.test(key) ? 'e30=' : '',
   ]);
-  // Tools copy the values into annotations of any name.
-  const kept = Object.entries(manifest.object.metadata.annotations ?? {}).filter(([key]) =>
-    /^(kubernetes\.io\/service-account\.name$|(meta\.)?helm\.sh\/|troupe\/)/.test(key),
-  );
+  const kept = Object.entries(manifest.object.metadata.annotations ?? {}).filter(([key]) => keptAnnotation.test(key));
   const object = withMeta(manifest.object, { annotations: Object.fromEntries(kept) });
   return { ...manifest, object: withFields(object, { data: Object.fromEntries(blank), stringData: undefined }) };
 }

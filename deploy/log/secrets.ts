@@ -21,7 +21,9 @@ const lengthMin = 8;
 export function secretFilter(known: readonly string[]): (json: string) => string {
   const forms = known
     .filter(({ length }) => length >= lengthMin)
-    .flatMap((secret) => [secret, encodeURIComponent(secret)]);
+    .flatMap((secret) => [secret, encodeURIComponent(secret)])
+    // One secret may contain another.
+    .sort((a, b) => b.length - a.length);
   const escaped = new Set(forms.map((secret) => JSON.stringify(secret).slice(1, -1)));
   return (json) => {
     let text = json;

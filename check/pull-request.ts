@@ -4,15 +4,9 @@ import { describeProblem, ManifestError } from '../cluster/manifests/problem.ts'
 import type { Trial } from '../lab/runs/trial/run-trial.ts';
 import { type CheckInput, checkApplication } from './check-application.ts';
 import { findLostServices } from './lost-services.ts';
-import {
-  type BaseCommit,
-  type ComparedFinding,
-  type ComparedReport,
-  compareWithBase,
-  failingFindings,
-  withCallsOf,
-} from './report/base.ts';
+import { type BaseCommit, type ComparedReport, compareWithBase, failingFindings, withCallsOf } from './report/base.ts';
 import type { CheckReport } from './report/check-report.ts';
+import { comparisonWithoutLuck } from './report/luck.ts';
 import { checkUpdate } from './update/check-update.ts';
 import { withDeployment } from './update/harm.ts';
 
@@ -27,11 +21,6 @@ export interface PullRequestBase {
   /** Checks the base, or returns the report of an earlier check with the same input. */
   readonly check: (input: CheckInput) => Promise<CheckReport>;
 }
-
-/** The further seeds with which the base is played before a small loss counts as new. */
-const furtherSeeds = 2;
-/** A loss that the base did not have at all can be luck up to this many seconds. */
-const luckSeconds = 3;
 
 /**
  * Returns the report of the head, compared with that of the base. Fixes are only searched for if something is new or
@@ -65,34 +54,13 @@ export async function checkPullRequest(
     if (!(error instanceof ManifestError)) throw error;
     return compareWithBase(report, { obstacle: error.problems.slice(0, 1).map(describeProblem).join() }, commit);
   }
-  // Any change of a pod renames it, and so changes its luck. What the base loses with another seed is not new.
-  const lucky = new Set<string>();
-  const withoutLuck = (one: ComparedFinding) =>
-    lucky.has(one.key) ? { ...one, sinceBase: 'unchanged' as const } : one;
-  const compare = (own: CheckReport): ComparedReport => {
-    const compared = compareWithBase(own, base, commit);
-    return {
-      ...compared,
-      findings: compared.findings.map(withoutLuck),
-      questions: compared.questions.map(withoutLuck),
-    };
-  };
-  for (let i = 1; i <= furtherSeeds && failingFindings(compare(report)).some(mayBeLuck); i++) {
-    const { findings, questions } = compareWithBase(report, await checkBase(report.seed + i), commit);
-    for (const one of [...findings, ...questions]) if (one.sinceBase === 'unchanged') lucky.add(one.key);
-  }
+  const compare = await comparisonWithoutLuck(report, base, commit, checkBase);
   const update = await checkUpdate(head, former, { head: report, base });
   const found = withDeployment(compare(report), update);
   const needsFixes = input.triesFixes && failingFindings(compare(report)).length > 0;
   if (!needsFixes) return found;
   input.onFindings?.(found);
   return withDeployment(compare(await checkApplication({ ...head, onFindings: undefined })), update);
-}
-
-function mayBeLuck({ baseLoss, loss, isLasting }: ComparedFinding): boolean {
-  return (
-    baseLoss !== undefined && !isLasting && loss.harsh > 0 && loss.harsh <= Math.max(luckSeconds, 3 * baseLoss.harsh)
-  );
 }
 
 /** The search for fixes begins with the runs of the first pass, and two sides without a difference have the same runs. */

@@ -1,9 +1,10 @@
 /** `troupe check`: finds the weakest point of an application, and a fix that was tried. */
 
 import { TrialPool } from '../lab/runs/trial/pool.ts';
+import { notJudgedExitCode } from './check/exit-code.ts';
 import { checkArgs, parseCheckOptions } from './check/options.ts';
 import { ServedReport } from './check/page.ts';
-import { notJudgedExitCode, runCheck } from './check/session.ts';
+import { runCheck } from './check/session.ts';
 import { interruptedExitCode, untilSignal } from './live/until-signal.ts';
 import { defineCommand } from './shared/cli-command.ts';
 import { describeError } from './shared/describe-error.ts';

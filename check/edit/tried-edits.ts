@@ -12,6 +12,7 @@ import type { TargetChoice, TargetRead } from '../targets/target-choice.ts';
 import { isEdited } from '../targets/target-documents.ts';
 import { candidateEdits, type NewTexts } from './candidate-edits.ts';
 import { sideEffectsOf } from './made-changes.ts';
+import { mayRevealSecret } from './quoted-secrets.ts';
 
 /** An edit that gives the objects with which a fix was simulated. */
 export interface TriedEdit {
@@ -117,19 +118,4 @@ export class TriedEdits {
     }
     return others;
   }
-}
-
-/** A longer line may hold whole objects, as in JSON without line breaks. */
-const quotedLineMax = 300;
-
-/** Returns whether a hunk quotes a long line, or one of a document with a Secret. Its fix is then shown as fields. */
-function mayRevealSecret(text: string, { line, lines }: ReturnType<typeof shortHunks>[number]): boolean {
-  const quoted = lines.filter(({ sign }) => sign !== '+');
-  if (quoted.some((one) => one.text.length > quotedLineMax)) return true;
-  let first = 1;
-  return text.split(/\n(?=---)/).some((document) => {
-    const from = first + Number(/^---\s*\n/.test(document));
-    first += document.split('\n').length;
-    return from < line + quoted.length && line < first && /\bkind["']?:\s*["']?Secret\b/.test(document);
-  });
 }

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { TargetsCheck, type TargetsInput } from '../../check/check-targets.ts';
 import type { FixPlan } from '../../check/edit/fix-plan.ts';
-import { type ComparedReport, conclusionOf, failingFindings, isPartial } from '../../check/report/base.ts';
+import { type ComparedReport, failingFindings } from '../../check/report/base.ts';
 import { leadingFindings } from '../../check/report/certainty.ts';
 import { planAllFixes } from '../../check/target-fixes.ts';
 import { renderedFolderOf } from '../../check/targets/target.ts';
@@ -14,10 +14,10 @@ import { InputError } from '../../protocol/text/input-error.ts';
 import { explainStoryFile } from '../../replay/why/explain-run.ts';
 import { stderrStatus } from '../lab/status-line.ts';
 import { explainError } from '../live/expected-errors.ts';
-import { interruptedExitCode } from '../live/until-signal.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
 import { printNote, printWarning } from '../shared/terminal.ts';
 import { checkSnapshot, readCluster } from './cluster-session.ts';
+import { exitCodeOfCheck, notJudgedExitCode } from './exit-code.ts';
 import { interruptible } from './interruptible.ts';
 import { type CheckCommandOptions, filesOfCheck, standardInput } from './options.ts';
 import type { ServedReport } from './page.ts';
@@ -29,10 +29,6 @@ import { workFolder, writeStories } from './work-folder.ts';
 import { writeEdits } from './write-fixes.ts';
 import { type CheckEffects, printResult, reportBadInput, writeReports } from './write-outputs.ts';
 
-/** The exit code where nothing could be judged, also for bad input: a CI can tell it from a finding. */
-export const notJudgedExitCode = 3;
-const exitCodes = { passed: 0, failed: 1, 'not-judged': notJudgedExitCode } as const;
-
 type Runner = Pick<TargetsInput, 'play' | 'signal'>;
 
 /** Runs a check and reports it. Returns the exit code. */
@@ -43,11 +39,7 @@ export async function runCheck(options: CheckCommandOptions, runner: Runner, pag
     if (snapshot === undefined) return await checkAndReport(options, runner, page);
     const { report, plan } = await checkSnapshot(snapshot, options, runner);
     const isWritten = publish(report, { wroteApplication: false, isRendered: true, plan }, options, page);
-    return runner.signal?.aborted
-      ? interruptedExitCode
-      : isWritten
-        ? exitCodes[conclusionOf(report)]
-        : notJudgedExitCode;
+    return exitCodeOfCheck(report, { isInterrupted: runner.signal?.aborted === true, isWritten });
   } catch (thrown) {
     const error = explainError(thrown);
     if (!(error instanceof InputError)) throw error;
@@ -114,15 +106,8 @@ async function checkAndReport(options: CheckCommandOptions, runner: Runner, page
     page,
     fixes instanceof FileError ? [fixes] : [],
   );
-  if (isInterrupted) return interruptedExitCode;
-  if (!isWritten) return notJudgedExitCode;
-  const isAllFixed =
-    report.obstacles.length === 0 &&
-    report.verdict !== 'not-judged' &&
-    !isPartial(report) &&
-    failing.length > 0 &&
-    plan?.fixed.length === failing.length;
-  return isAllFixed ? 0 : exitCodes[conclusionOf(report)];
+  const fixed = plan && { count: plan.fixed.length, of: failing.length };
+  return exitCodeOfCheck(report, { isInterrupted, isWritten, fixed });
 }
 
 /** Prints a report, and writes its stories and files. Returns whether there was no problem with a file. */

@@ -22,8 +22,7 @@ import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
 import { printWarnings } from '../../lab/story/report/warning-lines.ts';
 import { renderReport, WatchedRun } from '../../page/exported/report-file.ts';
-import type { TextOutput } from '../../protocol/text/text-output.ts';
-import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
+import { untilSignal } from '../live/until-signal.ts';
 import { secretsOf } from '../nats/options.ts';
 import { badValue, conflictOf, isTurnedOff, parseWholeNumber } from '../shared/arguments.ts';
 import { defineCommand, flag, input, option, positional, under } from '../shared/cli-command.ts';
@@ -41,6 +40,7 @@ import { formatSeedRange, jobsArg, parseJobs, parseSeedRange, type SeedRange, se
 import { StatusLine, stderrStatus } from './status-line.ts';
 import { checkSingleStudy, writeSingleStudy } from './study-files.ts';
 import { parseStudyOptions, type StudyOptions, studyArgs } from './study-options.ts';
+import { describeResult, exitCodeOfLab } from './verdict.ts';
 import { parseWorkers, workersArgs } from './workers-options.ts';
 
 /** The parsed options of the command. */
@@ -194,9 +194,9 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   if (suffix !== '') print('');
   printAssumptions(output, linesOf(assumptions));
   printWarnings(output, summary.warnings);
-  print(describeResult(colours, { failed, played: trials.length, missing, unseen, suffix }));
-  if (summary.failed > 0 || unseen.length > 0) return 1;
-  return missing > 0 ? interruptedExitCode : 0;
+  const result = { failed, played: trials.length, missing, unseen, suffix };
+  print(describeResult(colours, result));
+  return exitCodeOfLab(result);
 }
 
 /** Returns whether anybody reads the fingerprints of the trials. The terminal does not show them. */
@@ -240,28 +240,6 @@ async function playRemaining(
     await runSeedsOnWorkers(job, remaining, { ...workers, signal, onTrial: take, onNotice });
   });
   progress.end();
-}
-
-interface LabResult {
-  readonly failed: number;
-  readonly played: number;
-  readonly missing: number;
-  /** What is to be so sometimes, and was not so with any seed. */
-  readonly unseen: readonly string[];
-  /** What a pass adds about warnings and assumptions. */
-  readonly suffix: string;
-}
-
-function describeResult(
-  colours: TextOutput['colours'],
-  { failed, played, missing, unseen, suffix }: LabResult,
-): string {
-  const rest = missing === 0 ? '' : `; ${missing} were not run`;
-  if (failed > 0) return `${colours.bold(colours.red('FAILED'))}   ${failed} of ${played} seeds${rest}`;
-  if (missing > 0) return `${colours.bold(colours.yellow('STOPPED'))}   none of ${played} seeds failed${rest}`;
-  if (unseen.length > 0)
-    return `${colours.bold(colours.red('FAILED'))}   no seed failed, but these "sometimes" expectations never held: ${unseen.join(', ')}`;
-  return `${colours.bold(colours.green('PASSED'))}   ${played === 1 ? 'the seed' : `all ${played} seeds`}${suffix}`;
 }
 
 const writers: Readonly<Record<string, (report: Report, runs: readonly WatchedRun[]) => string>> = {

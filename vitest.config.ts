@@ -2,7 +2,6 @@ import { availableParallelism } from 'node:os';
 import { defineConfig, type TestProjectInlineConfiguration, type TestUserConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { compiledSources, showSource } from './test/compiled-sources.ts';
-import { decidingCode } from './test/deciding-code.ts';
 import { mayImport } from './test/tidy/sources.ts';
 
 const filesOf = (ending: string) => `{${[...Object.keys(mayImport), 'test'].join(',')}}/**/*.${ending}`;
@@ -43,13 +42,6 @@ export default defineConfig({
     execArgv: ['--max-semi-space-size=64', '--single-threaded-gc'],
     sequence: { sequencer: RankedSequencer },
     maxConcurrency: 2,
-    coverage: {
-      provider: 'v8',
-      include: decidingCode,
-      exclude: ['**/testing/**'],
-      reporter: [['text', { maxCols: 160 }], 'html'],
-      reportOnFailure: true,
-    },
     projects: [
       tier('unit', 0, {
         include: [filesOf('test.ts')],

@@ -6,6 +6,7 @@ import { filesInMemory } from '../cluster/files/files.ts';
 import { withField } from '../cluster/manifests/field-values.ts';
 import { readApplication } from '../lab/inputs/sources/read-application.ts';
 import { findLostServices } from './lost-services.ts';
+import { shopOf } from './testing/small-shop.ts';
 
 const read = (objects: unknown) =>
   readApplication(['a.yaml'], { files: filesInMemory({ 'a.yaml': manifestOf(objects as ShopObjects) }) });
@@ -19,6 +20,8 @@ test.each<[Record<string, unknown>, string[]]>([
   [{ 'service/stock.metadata.name': 'store' }, ['the Service stock is gone, but api still has its address']],
   [{ 'service/stock.metadata.name': 'store', [address]: 'http://store' }, []],
   [{ 'deployment/stock': null, [address]: '' }, []],
+  [{ 'deployment/stock': null, 'service/stock': null, [address]: '' }, []],
+  [{ 'service/stock': null, [address]: '' }, []],
   [{ 'deployment/stock': null, 'service/stock.spec': { type: 'ExternalName', externalName: 'example.com' } }, []],
 ])('after %j, the obstacles are %j', (fields, expected) => {
   const pathOf = (field: string) => field.split('.').map((step) => (step === '0' ? 0 : step));
@@ -27,4 +30,17 @@ test.each<[Record<string, unknown>, string[]]>([
   );
   expect(head.mistakes).toEqual([]);
   expect(findLostServices(head, base).map(({ what }) => what)).toEqual(expected);
+});
+
+test.each([
+  ['is deleted', [], ['the Service ui is gone, and clients have no other way to its pods']],
+  ['has a successor', ['front'], []],
+])('the Service by which clients enter %s', (_, successors, expected) => {
+  const before = shopOf([{ name: 'ui' }, { name: 'cart' }]);
+  const services = before.application.services.flatMap((one) =>
+    one.name === 'ui' ? successors.map((name) => ({ ...one, name, object: { ...one.object, name } })) : one,
+  );
+  const manifests = before.manifests.filter(({ object }) => object.kind !== 'Service');
+  const after = { manifests, application: { ...before.application, services } };
+  expect(findLostServices(after, before).map(({ what }) => what)).toEqual(expected);
 });

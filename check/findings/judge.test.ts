@@ -2,9 +2,10 @@
 
 import { expect, test } from 'vitest';
 import type { CheckInput } from '../check-application.ts';
+import type { WiringMistake } from '../mistakes/mistake.ts';
 import { bedOf, lossesOf, type MadeUpLosses, onePodLosses } from '../testing/made-up-losses.ts';
 import { claimOf, ingressTo, learntShopOf, objectOf, type ShopPart, shopOf, withDisk } from '../testing/small-shop.ts';
-import { judge } from './judge.ts';
+import { judge, judgeMistakes } from './judge.ts';
 
 function judged(shop: Pick<CheckInput, 'manifests' | 'application'>, harsh: MadeUpLosses = {}, kind = harsh) {
   const bed = bedOf(shop);
@@ -19,7 +20,12 @@ function judged(shop: Pick<CheckInput, 'manifests' | 'application'>, harsh: Made
     flows: bed.checked.flows,
   };
   const { findings, questions } = judge({ bed, losses, ...rest });
-  return { findings, keys: findings.map(({ key }) => key), asked: questions.map(({ question }) => question) };
+  return {
+    findings,
+    questions,
+    keys: findings.map(({ key }) => key),
+    asked: questions.map(({ question }) => question),
+  };
 }
 
 const single = (set: object = {}, more: object[] = []) =>
@@ -127,4 +133,90 @@ test('an eviction is part of the finding on rollouts, unless those stop all pods
     keys: ['pod/ui'],
     asked: ['Can an old and a new pod of ui run at once?'],
   });
+});
+
+const pair = shopOf([{ name: 'ui' }, { name: 'cart' }]);
+const empty = { seconds: 9, wasEmpty: true };
+const hung = { isUnfinished: true };
+
+test.each<[string, string, MadeUpLosses[string], boolean]>([
+  ['one failed request may be luck', 'rollout/ui', 0.2, false],
+  ['two at the entry are not', 'rollout/ui', 0.4, true],
+  ['a caller may cover 1.5 s with retries', 'rollout/cart', 1.5, false],
+  ['but no more', 'rollout/cart', 1.6, true],
+  ['nor a rollout that hangs', 'rollout/cart', hung, true],
+])('under the kind guesses, %s', (_, key, kind, isFinding) => {
+  expect(judged(pair, { [key]: 9 }, { [key]: kind }).keys).toEqual(isFinding ? [key] : []);
+});
+
+test.each<[string, MadeUpLosses[string], MadeUpLosses[string], object]>([
+  ['ends', 4.04, 2, { isLasting: false, loss: { kind: 2, harsh: 4 }, weight: 302, chain: ['ui'], isAssumed: false }],
+  ['never finishes', hung, hung, { isLasting: true, weight: 500 }],
+  [
+    'keeps failing requests',
+    { seconds: 9, isStuck: true },
+    { seconds: 9, isStuck: true },
+    { isLasting: true, weight: 90_000 },
+  ],
+  ['hangs only under the harsh guesses', hung, 2, { isLasting: false }],
+])('a rollout that %s', (_, harsh, kind, finding) => {
+  expect(judged(pair, { 'rollout/ui': harsh }, { 'rollout/ui': kind }).findings).toMatchObject([finding]);
+});
+
+test.each<[string, number, MadeUpLosses, string[]]>([
+  ['a blocked drain of a single pod', 1, { ...onePodLosses, 'drain/ui': hung }, ['drain/ui', 'node/ui']],
+  [
+    'a single pod that is never replaced',
+    1,
+    { ...onePodLosses, 'node/ui': { ...empty, ...hung } },
+    ['node/ui', 'pod/ui'],
+  ],
+  ['a single pod whose node was not lost', 1, { 'pod/ui': empty, 'drain/ui': empty }, ['drain/ui', 'pod/ui']],
+  ['two pods that go together', 2, onePodLosses, ['drain/ui', 'node/ui', 'pod/ui']],
+  ['a drain that loses what an eviction does', 2, { 'drain/ui': 2, 'pod/ui': 2 }, ['pod/ui']],
+  ['an eviction beside a rollout that hangs', 2, { 'rollout/ui': hung, 'pod/ui': 2 }, ['pod/ui', 'rollout/ui']],
+  ['an eviction and a rollout that both leave no pod', 2, { 'rollout/ui': empty, 'pod/ui': empty }, ['rollout/ui']],
+])('the findings of %s', (_, replicas, losses, keys) => {
+  expect(judged(shopOf([{ name: 'ui', set: { 'spec.replicas': replicas } }]), losses).keys.sort()).toEqual(keys);
+});
+
+test('a question about rollouts does not absorb a finding about evictions', () => {
+  const harsh = { 'rollout/ui': 9, 'pod/ui': 9 };
+  expect(judged(pair, harsh, { 'pod/ui': 9 })).toMatchObject({ keys: ['pod/ui'], questions: [{ key: 'rollout/ui' }] });
+  expect(judged(pair, harsh, {})).toMatchObject({ keys: [], questions: [{ key: 'rollout/ui' }] });
+});
+
+function judgedMistakes(given: [workload: string, Partial<WiringMistake>][], accepted = {}) {
+  const bed = bedOf(pair);
+  const mistakes = given.map(([name, fields]) => {
+    const workload = bed.workloads.find((one) => one.name === name);
+    return { workload, scenario: 'start', headline: 'Wrong.', explanation: 'Why.', ...fields } as WiringMistake;
+  });
+  return judgeMistakes({ mistakes, flows: bed.checked.flows, accepted });
+}
+
+test('what is broken from the start comes first, beginning at the entry', () => {
+  const { findings } = judgedMistakes(
+    [
+      ['ui', { scenario: 'budget' }],
+      ['cart', {}],
+      ['ui', {}],
+    ],
+    { 'start/cart': 'known' },
+  );
+  expect(findings).toMatchObject([
+    { key: 'start/ui', isLasting: true, chain: ['ui'], isAssumed: false },
+    { key: 'start/cart', isLasting: true, chain: ['ui', 'cart'], accepted: 'known' },
+    { key: 'budget/ui', isLasting: false, weight: 60 },
+  ]);
+  expect(findings[0]).not.toHaveProperty('accepted');
+});
+
+test('of several mistakes with one key, a finding stays and names the other findings', () => {
+  const judged = judgedMistakes([
+    ['ui', { headline: 'Maybe.', question: '?' }],
+    ['ui', {}],
+    ['ui', { headline: 'Worse.' }],
+  ]);
+  expect(judged).toMatchObject({ findings: [{ headline: 'Wrong.', explanation: 'Why. Also: Worse.' }], questions: [] });
 });

@@ -15,6 +15,7 @@ const quiet = (kind: number, harsh: number) => reportOf([], { results: [pod(kind
 const broken = reportOf([], { verdict: 'not-judged', obstacles: [{ what: 'no pods', fix: '' }] });
 const stopped = reportOf([findingOf('start/ui', 0, 0, { isLasting: true })]);
 const leftOut = { ...quiet(0, 0), leftOut: [{ name: 'ui', what: 'no pods', fix: '' }] };
+const unread = [{ name: 'api', what: 'it is a template', fix: '' }];
 
 test.each<[string, CheckReport | undefined, CheckReport, string]>([
   ['a new finding', quiet(0, 0), found(2, 9), 'failed'],
@@ -37,6 +38,15 @@ test.each<[string, CheckReport | undefined, CheckReport, string]>([
   ['findings beside a base that did not work', broken, found(2, 9), 'not-judged'],
   ['no findings beside a base that did not work', broken, quiet(0, 0), 'passed'],
   ['a finding in new manifests', undefined, found(2, 9), 'failed'],
+  ['accepted findings beside a base that did not work', broken, found(2, 9, { accepted: 'why not' }), 'passed'],
+  ['a clean application that no longer works', quiet(0, 0), broken, 'failed'],
+  ['new manifests that do not work', undefined, broken, 'not-judged'],
+  ['a new part that does not work', reportOf([]), leftOut, 'passed'],
+  ['a loss that has always been lasting', found(9, 9, { isLasting: true }), found(9, 9, { isLasting: true }), 'passed'],
+  ['a known question that grows a little', asked(0, 1), asked(0, 3), 'passed'],
+  ['an old finding beside an unread part', found(2, 9), { ...found(2, 9), unread }, 'not-judged'],
+  ['a new finding beside an unread part', quiet(0, 0), { ...found(2, 9), unread }, 'failed'],
+  ['an unread part, in an application that no longer works', quiet(0, 0), { ...broken, unread }, 'failed'],
   ['a question in new manifests', undefined, asked(0, 9), 'passed'],
 ])('%s', (_, base, head, conclusion) => {
   expect(conclusionOf(compareWithBase(head, base, main))).toBe(conclusion);
@@ -88,4 +98,38 @@ test('a side gets the calls of the other in place of assumed ones, unless it lac
   const own = withCalls(call('ui', 'api'), call('ui', 'db', { isAssumed: true }));
   const other = withCalls(call('api', 'db'), call('api', 'ui'), call('ui', 'db', { port: 81 }), call('gone', 'db'));
   expect(withCallsOf(own, manifests, other).calls).toEqual([call('ui', 'api'), call('api', 'db')]);
+});
+
+const mistake = (key: string, isLasting = true) => findingOf(key, 0, 0, { isLasting });
+
+test.each<[string, CheckFinding, CheckFinding, string]>([
+  ['a loss of the same workload', { ...mistake('start/db'), chain: [] }, findingOf('pod/db', 2, 9), 'unchanged'],
+  ['a loss behind it', mistake('start/ui'), findingOf('pod/db', 2, 9), 'unchanged'],
+  ['a drain that hangs behind it', mistake('start/ui'), mistake('drain/db'), 'unchanged'],
+  ['no loss on another way', mistake('start/ads'), findingOf('pod/db', 2, 9), 'new'],
+  ['no loss of a new workload', mistake('start/ui'), findingOf('pod/cache', 2, 9), 'new'],
+  ['no other mistake', mistake('start/ui'), mistake('start/db'), 'new'],
+  ['nothing that is seen without a run', mistake('start/ui'), findingOf('data/db', 0, 0), 'new'],
+  ['nothing if the workload still started', mistake('start/ui', false), findingOf('pod/db', 2, 9), 'new'],
+  ['nothing if it only blocked drains', mistake('drain/ui'), findingOf('pod/db', 2, 9), 'new'],
+])('a mistake at the base hides %s', (_, before, now, sinceBase) => {
+  const base = reportOf([before, findingOf('zone/db', 2, 9)]);
+  const { application } = reportOf([...base.findings, now]);
+  expect(compareWithBase(reportOf([now], { application }), base, main).findings).toMatchObject([{ sinceBase }]);
+});
+
+test.each([
+  [broken, 'no pods'],
+  [{ obstacle: 'bad YAML' }, 'bad YAML'],
+])('a base that cannot be judged says why', (base, obstacle) => {
+  expect(compareWithBase(found(2, 9), base, main).base).toEqual({ ...main, verdict: 'not-judged', obstacle, gone: [] });
+});
+
+test.each([broken, leftOut])('nothing is gone if the application does not work', (head) => {
+  expect(compareWithBase(head, found(2, 9), main).base?.gone).toEqual([]);
+});
+
+test('an update that fails is a failure, even if neither side could be judged', () => {
+  const findings = ['update/ui', 'pod/ui'].map((key) => ({ ...mistake(key), sinceBase: 'new' as const }));
+  expect(conclusionOf({ ...compareWithBase(broken, broken, main), findings })).toBe('failed');
 });

@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import { findingOf, reportOf } from '../output/testing/made-up-reports.ts';
 import { withDeployment } from '../update/harm.ts';
-import { compareWithBase, conclusionOf } from './base.ts';
-import { joinReports } from './joined-reports.ts';
+import { type ComparedReport, compareWithBase, conclusionOf } from './base.ts';
+import { emptyReport, joinReports } from './joined-reports.ts';
 
 const main = { ref: 'main', commit: 'abcdef0123' };
 const sides = {
@@ -38,3 +38,46 @@ test.each([{ sinceBase: 'unchanged' }, { sinceBase: 'new', accepted: 'planned' }
     expect(conclusionOf(withDeployment(report, { found }))).toBe('failed');
   },
 );
+
+const join = (reports: Record<string, ComparedReport>) => joinReports(new Map(Object.entries(reports)));
+
+test('one report stays as it is, and none gives none', () => {
+  expect(join({ eu: sides.weak })).toBe(sides.weak);
+  expect(join({})).toBeUndefined();
+});
+
+test('a change that touches no target passes', () => {
+  expect(emptyReport(1, main).base).toEqual({ ...main, verdict: 'nothing-found', gone: [] });
+  expect(emptyReport(1).base).toBeUndefined();
+  expect(conclusionOf(emptyReport(1, main))).toBe('passed');
+});
+
+test('the target with the largest loss leads, and only namesakes name their target', () => {
+  const weighing = (key: string, weight: number) => ({ ...findingOf(key, 5, 9), headline: 'It fails.', weight });
+  const eu = reportOf([weighing('pod/ui', 1)], { cluster: { nodes: 1, zones: 1 } });
+  const us = reportOf([weighing('pod/ui', 3), weighing('pod/db', 2)]);
+  const joined = join({ eu, us });
+  expect(joined?.cluster).toEqual(us.cluster);
+  expect(joined?.updates).toBeUndefined();
+  expect(joined?.findings).toMatchObject([
+    { key: 'pod/ui in us', headline: 'In us: It fails.' },
+    { key: 'pod/db', headline: 'It fails.', target: 'us' },
+    { key: 'pod/ui in eu', headline: 'In eu: It fails.' },
+  ]);
+});
+
+test('in a pull request, all findings and updates name their target', () => {
+  const eu = compareWithBase({ ...sides.clean, updates: [{ deployer: 'Helm', end: 'completes' }] }, sides.weak, main);
+  expect(join({ eu, us: emptyReport(1, main) })).toMatchObject({
+    updates: [{ target: 'eu' }],
+    base: { gone: [{ key: 'pod/ui in eu' }] },
+  });
+});
+
+test('an assumption names its target unless all have it', () => {
+  const joined = join({
+    eu: reportOf([], { assumptions: ['Both.', 'One.'] }),
+    us: reportOf([], { assumptions: ['Both.'] }),
+  });
+  expect(joined?.assumptions).toEqual(['Both.', 'In eu: One.']);
+});

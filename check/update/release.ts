@@ -5,8 +5,8 @@ import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts
 import { podDependenciesOf } from '../../lab/inputs/import/placeholder-objects.ts';
 import { hasRightTypes } from '../../lab/inputs/import/recording.ts';
 import { templateOf } from '../../lab/inputs/import/templates.ts';
+import { withoutSecretValues } from '../../lab/inputs/sources/blank-secrets.ts';
 import { isHook } from '../../lab/inputs/sources/deployed-objects.ts';
-import { withoutSecretValues } from '../../lab/inputs/sources/placeholder-manifests.ts';
 import type { ReleaseParts } from '../../lab/inputs/sources/read-application.ts';
 import type { ReadObject } from '../../lab/inputs/sources/rollouts.ts';
 import type { SourceManifest } from '../../lab/story/application/learn/sources.ts';

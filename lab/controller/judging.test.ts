@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { describeErrors } from './describe-error.ts';
 import { maskOf } from './differences.ts';
-import { judgeRun } from './judge.ts';
+import { judgeRun, missingWrite, restlessWrites } from './judge.ts';
 import { learnReference, unfinishedFields } from './learn.ts';
 import { connectionError } from './logged-error.ts';
 import { ObjectChanges } from './object-changes.ts';
@@ -321,4 +321,31 @@ test.each([
       planned,
     ),
   ).toBe(word);
+});
+
+const stuck = { step: 'wait for web', seen: 'no pod' };
+const claim = { claim: 'one leader', seen: 'two' };
+
+test.each<[string, Partial<RecordedRun>, object[]]>([
+  ['keeps writing', { isSettled: false }, [{ is: 'restless', key: 'patch pods/web-0' }]],
+  ['keeps crashing', { isSettled: false, isBroken: true }, [{ is: 'broken', key: 'patch pods/web-0' }]],
+  ['leaves a step waiting', { isSettled: false, stuck }, [{ is: 'stuck', key: stuck.step, seen: stuck.seen }]],
+  ['breaks a claim', { brokenClaims: [claim] }, [{ is: 'not so', key: claim.claim, seen: claim.seen }]],
+])('the errors of a controller that %s', (_, fields, errors) => {
+  expect(judgeRun(reference, runWith(web(1, '1Gi'), fields))).toEqual(errors);
+});
+
+test('a claim that is broken without any fault is no error of a run with one', () => {
+  const run = runWith({}, { brokenClaims: [claim] });
+  expect(judgeRun(learnReference([run, run]), run)).toEqual([]);
+});
+
+test('a controller is restless after five times its usual writes, and a hundred more', () => {
+  expect(restlessWrites(reference)).toBe(115);
+});
+
+test('the missing write is the first after the disturbed one that a run lacks', () => {
+  const created = reference.writes[0] ?? expect.unreachable();
+  expect(missingWrite(reference, runWith({}, { writes: [] }), created)).toMatch(/^patch pods\/web-0/);
+  expect(missingWrite(reference, plainRun, created)).toBeUndefined();
 });

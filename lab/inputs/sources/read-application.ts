@@ -17,9 +17,9 @@ import {
 import { readApplicationFile } from '../../story/application-file.ts';
 import { mistakeOfProblem } from '../../story/story-manifests.ts';
 import { templateOf } from '../import/templates.ts';
+import { withoutSecretValues } from './blank-secrets.ts';
 import type { OverwrittenObject } from './joined-objects.ts';
 import { PipelineGaps } from './pipeline-gaps.ts';
-import { withoutSecretValues } from './placeholder-manifests.ts';
 import { makePlayable } from './playable.ts';
 import type { ReadObject } from './rollouts.ts';
 import { readSourceFiles, type SourceOptions } from './source-files.ts';

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { readManifestText } from '../../../cluster/manifests/manifests.ts';
-import { withoutSecretValues } from './placeholder-manifests.ts';
+import { withoutSecretValues } from './blank-secrets.ts';
 
 function blanked(fields: object) {
   const text = JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'db' }, ...fields });

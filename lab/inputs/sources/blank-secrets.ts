@@ -1,0 +1,23 @@
+/** Removes the values from the Secrets of a checked application. */
+
+import type { Manifest } from '../../../cluster/manifests/manifests.ts';
+import { withFields } from '../../../protocol/copy-object.ts';
+import { withMeta } from '../../../protocol/kubernetes/meta.ts';
+
+/** The annotations of a Secret that the API server or a deployer acts on. Tools copy its values into any of the others. */
+const keptAnnotation =
+  /^(kubernetes\.io\/service-account\.name$|((meta\.)?helm\.sh|argocd\.argoproj\.io|kustomize\.toolkit\.fluxcd\.io|troupe)\/)/;
+
+/** Returns a manifest without the values of its Secret, so that they get into no story and no report. */
+export function withoutSecretValues<Kept extends Manifest>(manifest: Kept): Kept {
+  if (manifest.resource !== 'secrets') return manifest;
+  const { data, stringData } = manifest.object as { data?: object; stringData?: object };
+  // The API server checks these values. `e30=` is `{}`.
+  const blank = Object.keys({ ...data, ...stringData }).map((key) => [
+    key,
+    /^\.docker|^ssh-privatekey$/.test(key) ? 'e30=' : '',
+  ]);
+  const kept = Object.entries(manifest.object.metadata.annotations ?? {}).filter(([key]) => keptAnnotation.test(key));
+  const object = withMeta(manifest.object, { annotations: Object.fromEntries(kept) });
+  return { ...manifest, object: withFields(object, { data: Object.fromEntries(blank), stringData: undefined }) };
+}

@@ -1,0 +1,47 @@
+/** `npm run coverage`: which branches of the deciding code the first-tier tests beside it take. */
+
+import { posix } from 'node:path';
+import { defineConfig } from 'vitest/config';
+
+/** The code that decides a verdict, an exit code, or what is kept secret. */
+const decidingCode = [
+  // Verdicts.
+  'check/{cluster,update}/**/*.ts',
+  'check/findings/judge.ts',
+  'check/lost-services.ts',
+  'check/report/{base,certainty,joined-reports,luck,reading-gaps}.ts',
+  'lab/controller/{differences,judge}.ts',
+  'lab/story/play/claims/{claim-checker,watched-claim}.ts',
+  'lab/story/play/run-outcome.ts',
+  'replay/why/rerun-verdict.ts',
+  // Exit codes.
+  'cli/check/exit-code.ts',
+  'cli/lab/verdict.ts',
+  // Secrets.
+  'check/edit/quoted-secrets.ts',
+  'deploy/log/secrets.ts',
+  'lab/inputs/import/secrets.ts',
+  'lab/inputs/sources/blank-secrets.ts',
+  'replay/why/explain/changed-fields.ts',
+];
+
+export default defineConfig({
+  test: {
+    include: decidingCode.map((files) => `${posix.dirname(files)}/*.test.ts`),
+    exclude: ['**/*.{story,live}.test.ts'],
+    isolate: false,
+    setupFiles: ['test/seeded.ts'],
+    env: { NO_COLOR: '1' },
+    // Counting branches slows the tests down.
+    testTimeout: 0,
+    hookTimeout: 0,
+    coverage: {
+      enabled: true,
+      provider: 'v8',
+      include: decidingCode,
+      exclude: ['**/testing/**', '**/*.test.ts'],
+      reporter: [['text', { maxCols: 120 }], 'html'],
+      reportOnFailure: true,
+    },
+  },
+});

@@ -7,22 +7,28 @@ import { bedOf, lossesOf, type MadeUpLosses, onePodLosses } from '../testing/mad
 import { claimOf, ingressTo, learntShopOf, objectOf, type ShopPart, shopOf, withDisk } from '../testing/small-shop.ts';
 import { judge, judgeMistakes } from './judge.ts';
 
-function judged(shop: Pick<CheckInput, 'manifests' | 'application'>, harsh: MadeUpLosses = {}, kind = harsh) {
+function judged(
+  shop: Pick<CheckInput, 'manifests' | 'application'>,
+  harsh: MadeUpLosses = {},
+  kind = harsh,
+  abrupt: string[] = [],
+) {
   const bed = bedOf(shop);
   const losses = { kind: lossesOf(bed, kind), harsh: lossesOf(bed, harsh) };
   const rest = {
     pods: [],
     fixes: new Map(),
-    abrupt: new Set<string>(),
+    abrupt: new Set(abrupt),
     seed: 1,
     accepted: {},
     mistakes: [],
     flows: bed.checked.flows,
   };
-  const { findings, questions } = judge({ bed, losses, ...rest });
+  const { findings, questions, results } = judge({ bed, losses, ...rest });
   return {
     findings,
     questions,
+    results,
     keys: findings.map(({ key }) => key),
     asked: questions.map(({ question }) => question),
   };
@@ -219,4 +225,55 @@ test('of several mistakes with one key, a finding stays and names the other find
     ['ui', { headline: 'Worse.' }],
   ]);
   expect(judged).toMatchObject({ findings: [{ headline: 'Wrong.', explanation: 'Why. Also: Worse.' }], questions: [] });
+});
+
+test('each scenario that was played has a result, also without a loss', () => {
+  expect(judged(pair, { 'pod/ui': 0, 'rollout/cart': 9 }).results.map(({ key }) => key)).toEqual([
+    'pod/ui',
+    'rollout/cart',
+  ]);
+});
+
+test.each<[ShopPart['facts'], string[], object[]]>([
+  [{ onSigterm: 'exit' }, ['ui'], [{ key: 'rollout/ui', isLasting: false, weight: 30, headline: expect.any(String) }]],
+  [{ onSigterm: 'exit' }, [], []],
+  [{}, ['ui'], []],
+])(
+  'requests in flight count if the server is known to drop them (%j) and a run has lost some (%j)',
+  (facts = {}, abrupt, found) => {
+    const { findings, questions } = judged(shopOf([{ name: 'ui', facts }]), {}, {}, abrupt);
+    expect([...findings, ...questions]).toMatchObject(found);
+  },
+);
+
+test.each<[MadeUpLosses[string], string[]]>([
+  [hung, ['drain/ads']],
+  [{ ...hung, seconds: 9 }, []],
+])('a blocked drain behind an unsure call is certain unless it is about lost requests: %j', (loss, keys) => {
+  const shop = shopOf([{ name: 'ui' }, { name: 'ads', call: { need: 'unsure' } }]);
+  expect(judged(shop, { 'drain/ads': loss }).keys).toEqual(keys);
+});
+
+test('a blocked drain is a finding for a workload that no client needs', () => {
+  expect(judged(pair, { 'drain/cart': { ...hung, flow: undefined } }).findings).toMatchObject([
+    { chain: [], isAssumed: false, weight: 60 },
+  ]);
+});
+
+test('a loss behind an assumed call weighs half', () => {
+  const shop = shopOf([{ name: 'ui' }, { name: 'ads', call: { isAssumed: true } }]);
+  expect(judged(shop, { 'rollout/ads': 2 }).questions).toMatchObject([{ isAssumed: true, weight: 100 }]);
+});
+
+test('the finding on a single pod weighs its evictions and its node together', () => {
+  const shop = shopOf([{ name: 'ui', set: { 'spec.replicas': 1 } }]);
+  expect(judged(shop, { ...onePodLosses, 'rollout/ui': 1 }).findings).toMatchObject([
+    { key: 'node/ui', weight: 0.5 * 360 + 12 * 9 },
+    { key: 'rollout/ui', weight: 100, story: expect.stringContaining('no request fails') },
+  ]);
+});
+
+test('the rollout of a store with two replicas counts', () => {
+  const { findings, questions } = judged(shopOf([{ name: 'ui', facts: { role: 'store' } }]), { 'rollout/ui': 5 });
+  expect([...findings, ...questions].map(({ key }) => key)).toContain('rollout/ui');
 });

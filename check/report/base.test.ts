@@ -1,10 +1,10 @@
 /** Tests the comparison of a check with that of its base. */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { readManifestText } from '../../cluster/manifests/manifests.ts';
 import type { Application, ServiceCall } from '../../lab/story/application/application.ts';
 import { findingOf, reportOf } from '../output/testing/made-up-reports.ts';
-import { compareWithBase, conclusionOf, withCallsOf } from './base.ts';
+import { compareWithBase, conclusionOf, formerNamesOf, withCallsOf } from './base.ts';
 import type { CheckFinding, CheckReport } from './check-report.ts';
 
 const main = { ref: 'main', commit: 'abcdef0' };
@@ -78,10 +78,11 @@ test('a renamed workload keeps its findings', () => {
   });
 });
 
-test('a side gets the calls of the other in place of assumed ones, unless it lacks their port or they close a ring', () => {
+describe('a side of a comparison', () => {
   const names = ['ui', 'api', 'db'];
   const text = names.map(
-    (name) => `{ apiVersion: v1, kind: Service, metadata: { name: ${name} }, spec: { ports: [{ port: 80 }] } }`,
+    (name) =>
+      `{ apiVersion: v1, kind: Service, metadata: { name: ${name} }, spec: { ports: [{ port: 80 }, { name: other, port: ${name === 'db' ? 5432 : 443} }] } }`,
   );
   const { manifests } = readManifestText(text.join('\n---\n'), { file: '' });
   const call = (from: string, to: string, rest: Partial<ServiceCall> = {}) =>
@@ -95,9 +96,29 @@ test('a side gets the calls of the other in place of assumed ones, unless it lac
     })),
     calls,
   });
-  const own = withCalls(call('ui', 'api'), call('ui', 'db', { isAssumed: true }));
-  const other = withCalls(call('api', 'db'), call('api', 'ui'), call('ui', 'db', { port: 81 }), call('gone', 'db'));
-  expect(withCallsOf(own, manifests, other).calls).toEqual([call('ui', 'api'), call('api', 'db')]);
+  const toApi = call('ui', 'api');
+  const toDb = call('api', 'db', { port: 5432 });
+  const direct = call('ui', 'db');
+  const assumed = (one: ServiceCall) => ({ ...one, isAssumed: true });
+
+  test.each<[string, own: ServiceCall[], other: ServiceCall, ServiceCall[]]>([
+    [
+      "gets the other side's call in place of an assumed one",
+      [assumed(toApi), assumed(direct)],
+      toDb,
+      [assumed(toApi), toDb],
+    ],
+    ['gets a call that it had only assumed', [assumed(direct)], direct, [direct]],
+    ['keeps its other calls from and to the same workloads', [toApi, toDb], direct, [toApi, toDb, direct]],
+    ['gets no call twice', [toApi, toDb], toDb, [toApi, toDb]],
+    ['gets no assumed call', [], assumed(toDb), []],
+    ['gets no call to a port that it lacks', [], call('ui', 'db', { port: 443 }), []],
+    ['gets no call to a Service that it lacks', [], call('ui', 'gone'), []],
+    ['gets no call of a workload that it lacks', [], call('gone', 'db'), []],
+    ['gets no call that closes a ring', [toApi, toDb], call('db', 'ui'), [toApi, toDb]],
+  ])('%s', (_, own, other, calls) => {
+    expect(withCallsOf(withCalls(...own), manifests, withCalls(other)).calls).toEqual(calls);
+  });
 });
 
 const mistake = (key: string, isLasting = true) => findingOf(key, 0, 0, { isLasting });
@@ -132,4 +153,30 @@ test.each([broken, leftOut])('nothing is gone if the application does not work',
 test('an update that fails is a failure, even if neither side could be judged', () => {
   const findings = ['update/ui', 'pod/ui'].map((key) => ({ ...mistake(key), sinceBase: 'new' as const }));
   expect(conclusionOf({ ...compareWithBase(broken, broken, main), findings })).toBe('failed');
+});
+
+test('a workload without a Service counts as renamed if it has the container of one that is gone', () => {
+  const applicationOf = (...names: string[]): Application => {
+    const { application } = reportOf(names.map((name) => mistake(`pod/${name}`)));
+    const workloads = application.workloads.map((one) => ({ ...one, container: one.name.replace('-v2', '') }));
+    return { ...application, workloads };
+  };
+  const names = formerNamesOf(applicationOf('ui', 'search', 'worker-v2'), applicationOf('ui', 'ads', 'worker'));
+  expect([...names]).toEqual([['worker-v2', 'worker']]);
+});
+
+test.each<[string, string[], string, string[]]>([
+  ['another scenario', ['rollout/ui'], 'node/ui', ['unchanged']],
+  ['another workload', ['pod/ui'], 'node/db', ['unchanged']],
+  ['a pod whose node has a finding of its own', ['pod/ui', 'node/ui'], 'node/ui', ['unchanged', 'worse']],
+])('a dead node that costs more does not worsen the finding on %s', (_, keys, grown, expected) => {
+  const sideOf = (seconds: number) => {
+    const resultOf = (key: string) => (key === grown ? findingOf(key, seconds, seconds) : findingOf(key, 2, 9));
+    return reportOf(keys.map(resultOf), { results: [...keys, grown].map(resultOf) });
+  };
+  expect(compareWithBase(sideOf(900), sideOf(350), main).findings.map(({ sinceBase }) => sinceBase)).toEqual(expected);
+});
+
+test('a finding that has only become smaller is not gone', () => {
+  expect(compareWithBase(found(2, 9), found(20, 90), main).base?.gone).toEqual([]);
 });

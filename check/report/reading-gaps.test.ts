@@ -32,17 +32,19 @@ test('what depends on an open value is a question', () => {
   const all = ['node/ui', 'rollout/ui', 'node/db'].map((key) => findingOf(key, 5, 9));
   const { findings, questions } = withGaps(reportOf(all), { gaps, accepted: {} });
   expect(findings.map(({ key }) => key)).toEqual(['rollout/ui', 'node/db']);
-  expect(questions).toMatchObject([{ key: 'node/ui', question: expect.stringContaining('${PODS}') }]);
+  expect(questions).toMatchObject([
+    { key: 'node/ui', question: expect.stringContaining('${PODS}? This was simulated with 1 for') },
+  ]);
 });
 
 test('a fix has the placeholders of the files, not their stand-ins', () => {
   const gaps = new PipelineGaps();
-  const changes = [changeOf('ui', 'a label', 'spec.selector', { app: `${gaps.standIn('${APP}')}-web` })];
+  const changes = [changeOf('ui', 'a label', 'spec.selector', { app: `${gaps.standIn('${APP}')}-web`, ports: [80] })];
   const report = withGaps(reportOf([findingOf('pod/ui', 5, 9, { fix: { changes, result: '' } })]), {
     gaps,
     accepted: {},
   });
-  expect(report.findings[0]?.fix?.changes[0]?.value).toEqual({ app: '${APP}-web' });
+  expect(report.findings[0]?.fix?.changes[0]?.value).toEqual({ app: '${APP}-web', ports: [80] });
 });
 
 test('the reports of several targets end as the worst of them', () => {

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { describeErrors } from './describe-error.ts';
 import { maskOf } from './differences.ts';
-import { judgeRun, missingWrite, restlessWrites } from './judge.ts';
+import { type ControllerError, commonErrors, errorSignature, judgeRun, missingWrite, restlessWrites } from './judge.ts';
 import { learnReference, unfinishedFields } from './learn.ts';
 import { connectionError } from './logged-error.ts';
 import { ObjectChanges } from './object-changes.ts';
@@ -348,4 +348,26 @@ test('the missing write is the first after the disturbed one that a run lacks', 
   const created = reference.writes[0] ?? expect.unreachable();
   expect(missingWrite(reference, runWith({}, { writes: [] }), created)).toMatch(/^patch pods\/web-0/);
   expect(missingWrite(reference, plainRun, created)).toBeUndefined();
+});
+
+test('pods may be created more often than without the fault', () => {
+  const runOf = (times: number) => runWith({ 'pods default/web': {} }, { creations: { 'pods default/web': times } });
+  expect(judgeRun(learnReference([runOf(1), runOf(1)]), runOf(2))).toEqual([]);
+});
+
+test('an error repeats only if the same happens to the same object', () => {
+  const error: ControllerError = { is: 'missing', key: 'a' };
+  const others: ControllerError[] = [
+    { is: 'missing', key: 'b' },
+    { is: 'left behind', key: 'a' },
+  ];
+  expect(commonErrors([[error], others])).toEqual([]);
+  expect(commonErrors([[error], [...others, error]])).toEqual([error]);
+});
+
+test('differences in other fields are other errors, whatever their values', () => {
+  const signatureOf = (path: string, actual: number) =>
+    errorSignature([{ is: 'different', key: 'a', fields: [{ path, expected: 1, actual }] }]);
+  expect(signatureOf('size', 2)).toBe(signatureOf('size', 3));
+  expect(signatureOf('size', 2)).not.toBe(signatureOf('port', 2));
 });

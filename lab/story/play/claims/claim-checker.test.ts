@@ -108,3 +108,46 @@ test('a run is the same whatever its story claims', () => {
   const claimed = run(story + claims.slice(0, claims.indexOf('eventually:')));
   expect(claimed.outcome.fingerprint).toBe(bare.outcome.fingerprint);
 });
+
+const small = `
+name: a
+cluster: { nodes: 1 }
+story:
+  - { at: 5s, apply: { apiVersion: v1, kind: ConfigMap, metadata: { name: flag } } }
+  - { at: 10s, delete: configmap/flag }
+`;
+const hasFlag = "configmaps.exists(c, c.metadata.name == 'flag')";
+
+test('a claim is timed by the first moment at which it held, and the first at which it broke', () => {
+  const { outcome, lines } =
+    run(`${small}  - { at: 15s, apply: { apiVersion: v1, kind: ConfigMap, metadata: { name: other } } }
+always: [{ cel: "${hasFlag}" }, { cel: "nodes.size() == 1" }]
+sometimes: [{ cel: "${hasFlag}" }]
+eventually: [{ cel: "!${hasFlag}", within: 1s }]
+`);
+  const near = (ms: number) => expect.closeTo(ms, -3);
+  expect(outcome.sometimes).toMatchObject([{ atMs: near(5000) }]);
+  expect(outcome.verdicts).toMatchObject([
+    { holds: false, atMs: near(10_000) },
+    { holds: true, atMs: near(70_000) },
+    { holds: true, atMs: near(10_000) },
+  ]);
+  expect(lines.filter((line) => line.startsWith('no longer true'))).toHaveLength(1);
+});
+
+const timeout = '  - { when: { pods: { count: 1 } }, within: 1s }';
+
+test.each([
+  ['all of whose claims hold', 'always: [{ cel: "nodes.size() == 1" }]', true, [true]],
+  ['that stops early', timeout, false, []],
+  [
+    'that stops early reports only violations',
+    `${timeout}\nalways: [{ cel: "${hasFlag}" }, { cel: "pods.size() == 1" }, { cel: "nodes.size() == 1" }]`,
+    false,
+    [false],
+  ],
+])('a story %s', (_, rest, passed, verdicts) => {
+  const { outcome } = run(small + rest);
+  expect(outcome.passed).toBe(passed);
+  expect(outcome.verdicts.map(({ holds }) => holds)).toEqual(verdicts);
+});

@@ -5,51 +5,25 @@
 
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
+import { innerEntries } from './inner-entries.mjs';
 import { licencesOf } from './licences.mjs';
+import { isPackageImport, linkToOutputFolder, relocateImportMeta, withSlashes } from './module-paths.mjs';
 import { bundleSite } from './site.mjs';
 import { bundleStandIns } from './stand-ins.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
-/** The modules of a build that are started or imported by their path. */
-const innerEntries = [
-  'actors/addons/e2e-images/addon',
-  'bench/nats/peer',
-  'bench/soak/clock',
-  'cli/hosts/child-main',
-  'cli/troupe',
-  'engine/process/code-version',
-  'cluster/extensions/go/program',
-  'engine/process/running-build',
-  'lab/story/live/worker',
-  'lab/runs/trial/worker',
-  'lab/runs/trial/worker-process',
-  'page/server/worker',
-  'page/statecharts/lay-out',
-  'lab/controller/harness/cluster/test-cluster-process',
-  'lab/controller/processes/trial-process',
-];
-
-/** Stands for the relative path from a bundle to the output folder, until that is known. */
-const outputMark = '__OUTPUT_FOLDER__';
 
 /** Keeps `import.meta` of each module as if it lay in the output folder by itself. */
 const ownPlaces = {
   name: 'own-places',
   transform(code, id) {
     if (!code.includes('import.meta.') || id.includes('node_modules')) return null;
-    const path = relative(root, id).replace(/\.ts$/, '.js');
-    const urlOf = (place) => `new URL('${outputMark}/${place}', import.meta.url)`;
-    const url = `process.getBuiltinModule('node:url')`;
-    return code
-      .replaceAll('import.meta.url', `${urlOf(path)}.href`)
-      .replaceAll('import.meta.dirname', `${url}.fileURLToPath(${urlOf(dirname(path))})`);
+    return relocateImportMeta(code, relative(root, id));
   },
-  renderChunk(code, { fileName }) {
-    return code.includes(outputMark) ? code.replaceAll(outputMark, relative(dirname(fileName), '.') || '.') : null;
-  },
+  renderChunk: (code, { fileName }) => linkToOutputFolder(code, fileName),
 };
 
 /** Keeps what runs Go programs out of the modules that every run loads. */
@@ -67,7 +41,7 @@ async function bundleProgram(folder, entries) {
     cwd: root,
     input: Object.fromEntries([...entries, ...innerEntries].map((entry) => [entry, `./${entry}.ts`])),
     platform: 'node',
-    external: (id) => !/^[./]/.test(id),
+    external: (id) => isPackageImport(id),
     plugins: [ownPlaces, lazyGo],
   });
   const written = await build.write({
@@ -153,16 +127,27 @@ const frameStyles = ['top-line', 'stage', 'panel', 'time-bar', 'narrow', 'statec
 /** Returns the parts of the style sheets of the page and of reports. The file with the name of a sheet comes first. */
 function pageStyles() {
   const folder = join(root, 'page/browser');
-  const names = readdirSync(folder, { recursive: true }).filter((name) => name.endsWith('.css'));
+  // With slashes, the names sort in the same order on every platform.
+  const names = readdirSync(folder, { recursive: true })
+    .map((name) => withSlashes(name))
+    .filter((name) => name.endsWith('.css'));
   const sheetOf = (name) => (name.startsWith('report') ? 'report.css' : 'app.css');
   const partsOf = (sheet, first) =>
     [...first, ...names.filter((name) => sheetOf(name) === sheet && !first.includes(name)).sort()].map((name) =>
       join(folder, name),
     );
   return {
-    'app.css': partsOf('app.css', ['app.css', ...frameStyles.map((name) => join('styles', `${name}.css`))]),
-    'report.css': partsOf('report.css', [join('report', 'report.css')]),
+    'app.css': partsOf('app.css', ['app.css', ...frameStyles.map((name) => `styles/${name}.css`)]),
+    'report.css': partsOf('report.css', ['report/report.css']),
   };
+}
+
+/** Writes the type declarations. Node runs the compiler's script itself: on Windows, `.bin/tsc` needs a shell. */
+function writeTypes(folder) {
+  const tsc = join(root, 'node_modules/typescript/bin/tsc');
+  const options = ['-p', join(root, 'tsconfig.build.json'), '--outDir', folder];
+  const { status, error } = spawnSync(process.execPath, [tsc, ...options], { stdio: 'inherit' });
+  if (status !== 0) throw new Error('the types cannot be written', { cause: error });
 }
 
 /** Lays out the built-in statecharts for the page. Nothing else needs the entry that does it. */
@@ -182,9 +167,7 @@ async function layOutCharts(folder) {
  * @param entries the modules that users start or import
  */
 export async function buildInto(folder, entries) {
-  const tsc = join(root, 'node_modules', '.bin', 'tsc');
-  const options = ['-p', join(root, 'tsconfig.build.json'), '--outDir', folder];
-  if (spawnSync(tsc, options, { stdio: 'inherit' }).status !== 0) throw new Error('the types cannot be written');
+  writeTypes(folder);
   const pages = await bundlePages(folder);
   const modules = [...(await bundleProgram(folder, entries)), ...pages, ...(await bundleSite(folder, pages))];
   const { sourceFingerprints } = await import(pathToFileURL(join(folder, 'engine/process/code-version.js')).href);

@@ -9,7 +9,7 @@
 
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import { ownBuild } from './version.ts';
 
 /** The version of the code that a host runs. */
@@ -71,9 +71,12 @@ function fingerprintsOfBuild(): typeof known {
 export function codeFingerprint(folder: string, layers: readonly string[] = coveredLayers.actors): string {
   const hash = createHash('sha256');
   hash.update(JSON.stringify(packagesOf(folder)));
-  for (const file of layers.flatMap((layer) => filesIn(join(folder, layer))).sort()) {
-    hash.update(`\n${relative(folder, file)}\n`);
-    hash.update(readFileSync(file));
+  const files = layers.flatMap((layer) => filesIn(join(folder, layer)));
+  // With slashes, the names and their order are the same on every platform.
+  const names = files.map((file) => relative(folder, file).split(sep).join('/'));
+  for (const name of names.sort()) {
+    hash.update(`\n${name}\n`);
+    hash.update(readFileSync(join(folder, name)));
   }
   return hash.digest('hex').slice(0, fingerprintLength);
 }

@@ -1,0 +1,3 @@
+/** The types of `inner-entries.mjs`. */
+
+export const innerEntries: readonly string[];

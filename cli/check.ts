@@ -25,6 +25,7 @@ export const command = defineCommand({
   troupe check chart/ --values prod.yaml      a Helm chart
   troupe check manifests/ --base origin/main  fails only for what is new or clearly worse
 `,
+  commonOptions: ['base', 'fix', 'target', 'context', 'all', 'json'],
   args: checkArgs,
   run(line) {
     const options = parseCheckOptions(line);

@@ -56,6 +56,7 @@ export const command = defineCommand({
                                                   on a cluster of several hosts
   troupe run manifests/ extra.yaml --quiet        do these become ready and keep running?
 `,
+  commonOptions: ['seed', 'set', 'variant', 'page', 'record', 'quiet', 'json'],
   args: {
     story: input(
       positional('A story file, the name of a shipped experiment, or files and folders with manifests', {
@@ -67,12 +68,6 @@ export const command = defineCommand({
       ...storyArgs,
       check: flag('Validates the story and its manifests without running it'),
     }),
-    ...under('live cluster', {
-      live: flag('Runs the story on a running cluster, not in virtual time; implied by the options that select one'),
-      keep: flag('Leaves the objects that the story has created in that cluster'),
-      ...runArgs,
-    }),
-    ...natsArgs,
     ...pageArgs,
     ...under('output', {
       json: flag('Prints JSON, one object per line; the last one is the outcome'),
@@ -81,6 +76,12 @@ export const command = defineCommand({
     ...recordingArgs,
     ...inspectArgs,
     ...logArgs,
+    ...under('live cluster', {
+      live: flag('Runs the story on a running cluster, not in virtual time; implied by the options that select one'),
+      keep: flag('Leaves the objects that the story has created in that cluster'),
+      ...runArgs,
+    }),
+    ...natsArgs,
   },
   async run({ args, rawArgs }) {
     const script = loadStory(args._, {

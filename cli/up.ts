@@ -65,6 +65,7 @@ export const command = defineCommand({
   troupe up --serve-nats 10.0.0.1         prints the line with which other machines join
   troupe up --nats nats://10.0.0.1:4222   on several machines, with your own NATS
 `,
+  commonOptions: ['nodes', 'apply', 'speed', 'page', 'port', 'kubeconfig', 'data-dir'],
   args: {
     ...under('cluster', {
       config: input(option('FILE', 'A file with a "cluster:" section, as in a story')),

@@ -51,8 +51,16 @@ describe('the help', () => {
     expect(unsorted.map(({ path }) => path).filter((path) => !path.startsWith('fault '))).toEqual([]);
     const up = all.filter(({ path }) => path === 'up').flatMap(sectionsOf);
     expect(up.map(([heading]) => heading.replace(' options', '')).join(' ')).toBe(
-      'cluster drill storage access NATS page output',
+      'common cluster drill storage access page output NATS',
     );
+  });
+
+  test('of troupe run begins with the common options, ends with those for NATS, and repeats none', () => {
+    const sections = all.filter(({ path }) => path === 'run').flatMap(sectionsOf);
+    const typed = sections.flatMap(([, rows]) => rows.map(([form]) => form));
+    expect(typed.slice(0, 5)).toEqual(['STORY', '--seed N', '--set PATH=VALUE', '--variant NAME', '--page']);
+    expect(typed.at(-1)).toMatch(/^--nats/);
+    expect(typed).toEqual([...new Set(typed)]);
   });
 
   test('has only examples that parse, in the present spelling', async () => {

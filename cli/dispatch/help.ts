@@ -1,7 +1,7 @@
 /** Writes the help of `troupe`, of its groups and of its commands. */
 
 import { wrap } from '../../protocol/text/text-output.ts';
-import type { Argument, Arguments } from '../shared/cli-command.ts';
+import type { Argument, CliCommand } from '../shared/cli-command.ts';
 import type { CommandTable, FoundCommand } from './command-tree.ts';
 
 const width = 100;
@@ -50,7 +50,7 @@ export function usageOf({ path, command }: FoundCommand): string {
 
 /** Returns the commands of a group, or the arguments and options of a command. */
 export function sectionsOf({ command }: FoundCommand): HelpSection[] {
-  return 'table' in command ? [['commands', commandRows(command.table)]] : argumentSections(command.args);
+  return 'table' in command ? [['commands', commandRows(command.table)]] : argumentSections(command);
 }
 
 function commandRows(table: CommandTable): HelpRow[] {
@@ -60,15 +60,27 @@ function commandRows(table: CommandTable): HelpRow[] {
   ]);
 }
 
-function argumentSections(args: Arguments): HelpSection[] {
+function argumentSections({ args, commonOptions = [] }: CliCommand): HelpSection[] {
   const hasHeadings = Object.values(args).filter(({ type }) => type !== 'positional').length > plainOptionsMax;
+  const headingOf = (name: string, { type, heading }: Argument) => {
+    if (type === 'positional') return 'arguments';
+    if (commonOptions.includes(name)) return 'common options';
+    return hasHeadings && heading !== undefined ? `${heading} options` : 'options';
+  };
   const sections = new Map<string, HelpRow[]>();
-  for (const [name, argument] of Object.entries(args)) {
-    const options = hasHeadings && argument.heading !== undefined ? `${argument.heading} options` : 'options';
-    const heading = argument.type === 'positional' ? 'arguments' : options;
+  for (const name of new Set([...commonOptions, ...Object.keys(args)])) {
+    const argument = args[name];
+    if (argument === undefined) continue;
+    const heading = headingOf(name, argument);
     sections.set(heading, [...(sections.get(heading) ?? []), [typedForm(name, argument), argument.description ?? '']]);
   }
-  return [...sections];
+  return [...sections].sort(([one], [other]) => rankOf(one) - rankOf(other));
+}
+
+/** Arguments come first, and the many options for connecting to NATS last. The other sections keep their order. */
+function rankOf(heading: string): number {
+  if (heading === 'arguments') return -1;
+  return heading === 'NATS options' ? 1 : 0;
 }
 
 function typedForm(name: string, argument: Argument): string {

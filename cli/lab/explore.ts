@@ -65,7 +65,6 @@ export const command = defineCommand({
       set: storyArgs.set,
       'no-guidance': flag('Draws each run independently, for comparison'),
     }),
-    ...workersArgs('search'),
     ...under('output', {
       output: option('DIR', 'The folder for the stories; the search resumes from those it has (default: explored)', {
         alias: 'o',
@@ -75,6 +74,7 @@ export const command = defineCommand({
     }),
     ...coverageArgs,
     ...logArgs,
+    ...workersArgs('search'),
   },
   async run({ args, rawArgs }) {
     const options = {

@@ -78,6 +78,7 @@ export const command = defineCommand({
   troupe lab run guestbook --fail-fast --junit report.xml  for CI
   troupe lab run shop.yaml --vary cluster.nodes=5,50       which is better, and by how much?
 `,
+  commonOptions: ['seeds', 'set', 'vary', 'report', 'output'],
   args: {
     story: input(positional('A story file, an experiment or manifests, as for troupe run', { isList: true })),
     ...under('seed', {
@@ -91,7 +92,6 @@ export const command = defineCommand({
       vary: option('PATH=A,B', 'Runs each of these values with the same seeds, and compares them; may be repeated'),
       ...studyArgs,
     }),
-    ...workersArgs('seeds'),
     ...under('output', {
       output: option('FILE', 'Appends each result to this JSONL file, and skips the seeds it already has', {
         alias: 'o',
@@ -105,6 +105,7 @@ export const command = defineCommand({
     }),
     ...coverageArgs,
     ...logArgs,
+    ...workersArgs('seeds'),
   },
   async run({ args, rawArgs }) {
     const options = {

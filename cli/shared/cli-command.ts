@@ -24,6 +24,8 @@ export interface CliCommand {
   /** The end of its help text. */
   readonly examples: string;
   readonly args: Arguments;
+  /** The options that most people need, if it has many. Its help begins with them, in this order. */
+  readonly commonOptions?: readonly string[];
   /** Runs it. Returns the exit code. */
   readonly run: (line: CommandLine) => number | Promise<number>;
 }
@@ -38,8 +40,9 @@ export type CommandLine<Args extends Arguments = Arguments> = Pick<CommandContex
 
 /** Defines a command. */
 export function defineCommand<const Args extends Arguments>(
-  command: Omit<CliCommand, 'args' | 'run'> & {
+  command: Omit<CliCommand, 'args' | 'commonOptions' | 'run'> & {
     readonly args: Args;
+    readonly commonOptions?: readonly (keyof NoInfer<Args>)[];
     readonly run: (line: CommandLine<Args>) => number | Promise<number>;
   },
 ): CliCommand {

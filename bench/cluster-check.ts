@@ -1,4 +1,4 @@
-/** The row of `troupe check` on the snapshot of a large cluster: `npm run bench cluster-check [NODES] [OTHER/dist]`. */
+/** The row of `troupe check` on the dump of a large cluster: `npm run bench cluster-check [NODES] [OTHER/dist]`. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -34,7 +34,8 @@ export async function readCluster(options: CheckCommandOptions): Promise<Cluster
   const snapshot = context === undefined ? await readIfSnapshot(options) : await readContext(context);
   if (snapshot?.hasPlacedPods) return snapshot;
   if (own === undefined) return undefined;
-  const fix = context === undefined ? 'pass a snapshot with nodes and pods, or --context NAME' : 'name another context';
+  const fix =
+    context === undefined ? 'pass a cluster dump with nodes and pods, or --context NAME' : 'name another context';
   throw new InputError([{ file: paths.join(' '), what: 'has no pods that run on nodes', fix }]);
 }
 

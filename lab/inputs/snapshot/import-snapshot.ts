@@ -84,7 +84,7 @@ export function importSnapshot(snapshot: ClusterSnapshot, options: ImportOptions
   ];
   const { standings, added } = withPlaceholders(objects, recording.priorities);
   const differences = [...assumptionsOfTwin(twin), ...describePlaceholders(added)];
-  if (lacksRoles) differences.push('Service accounts may do anything: the snapshot has no roles.');
+  if (lacksRoles) differences.push('Service accounts may do anything: the dump has no roles.');
   const steps = twin.cordoned.map((cordon) => ({ at: cordonTime, cordon }));
   const nodes = { groups: twin.cluster.nodes, steps, areRecorded: true };
   const pending = real.filter(({ spec }) => !spec.nodeName).length;

@@ -161,7 +161,7 @@ export function printedList(items: readonly KubernetesObject[]): string {
 
 /** Returns the snapshot of some objects. */
 export function snapshotOf(objects: readonly KubernetesObject[]): ClusterSnapshot {
-  const recording = new ImportedRecording('snapshot of API objects', { isDated: false });
+  const recording = new ImportedRecording('dump of API objects', { isDated: false });
   for (const object of objects) recording.recordVersion(0, object);
   return new ClusterSnapshot('cluster.json', recording);
 }

@@ -69,7 +69,7 @@ export type KubectlRunner = (words: readonly string[]) => Promise<{ output: Buff
 
 /** Reads the cluster of a context. @throws InputError */
 export async function readContext(context: string, kubectl: KubectlRunner = runKubectl): Promise<ClusterSnapshot> {
-  const recording = new ImportedRecording('snapshot of API objects', { isDated: false });
+  const recording = new ImportedRecording('dump of API objects', { isDated: false });
   recording.extendTo(0);
   const source = `context ${context}`;
   for (const [kind, { resource, open, only = ['--all-namespaces'] }] of Object.entries(askedKinds)) {
@@ -104,7 +104,7 @@ async function runKubectl(words: readonly string[]): ReturnType<KubectlRunner> {
     throw importError(
       '--context',
       `cannot run kubectl: ${(error as Error).message}`,
-      'install kubectl, or pass a snapshot as a file',
+      'install kubectl, or pass a cluster dump as a file',
     );
   }
 }

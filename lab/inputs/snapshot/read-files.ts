@@ -49,7 +49,7 @@ export async function isSnapshotPath(path: string, open = openSource): Promise<b
 
 /** Reads files, folders and archives. @throws InputError */
 export async function readSnapshotFiles(paths: readonly string[], open = openSource): Promise<ClusterSnapshot> {
-  const recording = new ImportedRecording('snapshot of API objects', { isDated: false });
+  const recording = new ImportedRecording('dump of API objects', { isDated: false });
   recording.extendTo(0);
   for (const path of paths) {
     const source = isFolder(path) ? undefined : await open(path);

@@ -131,7 +131,7 @@ export function assumptionsOfTwin({ snapshot, nodes, workloads, disks, cluster }
     ),
     ...about(
       [...disks].flatMap(([key, { isGuessed }]) => (isGuessed ? key : [])),
-      (names) => `The volumes of ${names} are not in the snapshot. Where they can move is a guess.`,
+      (names) => `The volumes of ${names} are not in the dump. Where they can move is a guess.`,
     ),
     ...about(
       having(({ spec }) => (spec.schedulerName ?? 'default-scheduler') !== 'default-scheduler'),
@@ -143,7 +143,7 @@ export function assumptionsOfTwin({ snapshot, nodes, workloads, disks, cluster }
     ),
     ...(growth > 0 ? [`Autoscaling can add ${plural(growth, 'node', 'nodes')} like the present ones.`] : []),
     ...(hasUnknownAutoscaler(snapshot)
-      ? ['The cluster autoscaler adds no node: the snapshot lacks the ConfigMap cluster-autoscaler-status.']
+      ? ['The cluster autoscaler adds no node: the dump lacks the ConfigMap cluster-autoscaler-status.']
       : []),
     ...(version?.real !== version?.simulated
       ? [`Kubernetes ${version?.real} is simulated as ${version?.simulated}.`]

@@ -140,7 +140,7 @@ export async function readKwok(source: RecordingFile, others: readonly string[] 
   await readObjectFile(recording, source);
   // One at a time: a folder may have more files than can be open.
   for (const path of others) await readObjectFile(recording, await openSource(path));
-  if (recording.toMs === 0) recording.format = 'snapshot of API objects';
+  if (recording.toMs === 0) recording.format = 'dump of API objects';
   return recording;
 }
 

@@ -32,7 +32,7 @@ export function randomOf(core: EngineCore, slot: ActorSlot, link: AddressLink): 
 export function drawLatency(core: EngineCore, slot: ActorSlot, link: AddressLink, envelope: Envelope): number {
   if (link.to.isRemote) return 0;
   const { jitter } = core.settings.latency;
-  const base = wayOf(core, slot, link, envelope)?.baseUs ?? straightUs(core, slot, link);
+  const base = routeOf(core, slot, link, envelope)?.baseUs ?? straightUs(core, slot, link);
   return jitter <= 0 ? base : base + jitterUs(base, jitter, randomOf(core, slot, link));
 }
 
@@ -58,10 +58,10 @@ function wayUs(core: EngineCore, slot: ActorSlot, hops: readonly ActorSlot[], to
 }
 
 /**
- * Returns the way of a message; undefined if it goes straight. A message from another host has no hops here, since that
+ * Returns the route of a message; undefined if it is direct. A message from another host has no hops here, since that
  * host has judged them.
  */
-export function wayOf(
+export function routeOf(
   core: EngineCore,
   slot: ActorSlot,
   link: AddressLink,

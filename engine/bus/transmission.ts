@@ -12,14 +12,14 @@ import { type Envelope, SEND } from '../core/envelope.ts';
 import type { FakeAnswer, Judgement, MessageDelay } from '../core/faults.ts';
 import type { ScheduledTask } from '../core/queued-event.ts';
 import { judgePart } from './judged-parts.ts';
-import { drawLatency, isGone, linkTo, queueInOrder, queueOutOfOrder, wayOf } from './links.ts';
+import { drawLatency, isGone, linkTo, queueInOrder, queueOutOfOrder, routeOf } from './links.ts';
 import { logDropped } from './message-log.ts';
 import { endStall, handleDelay, handleLoss, isInTurn } from './tcp.ts';
 
 /** Returns whether every actor on a message's way is alive and awake, and no lost message of its connection is before it. */
 export function isWayFree(core: EngineCore, slot: ActorSlot, link: AddressLink, envelope: Envelope): boolean {
   if (core.hasPaused || link.stalled !== undefined) return false;
-  return wayOf(core, slot, link, envelope)?.isWhole ?? true;
+  return routeOf(core, slot, link, envelope)?.isWhole ?? true;
 }
 
 /** Loses a message where it would have arrived. If TCP carries it, it is sent again. */
@@ -76,7 +76,7 @@ export class Transmission implements ScheduledTask {
 
   #travel(start: number, arrival: Arrival, answer: AnswerSender | undefined): void {
     const core = this.core;
-    const hops = wayOf(core, this.slot, this.link, this.envelope)?.hops ?? [];
+    const hops = routeOf(core, this.slot, this.link, this.envelope)?.hops ?? [];
     for (let place = start; place <= hops.length; place++) {
       const from = place === 0 ? this.slot : (hops[place - 1] as ActorSlot);
       if (place > 0 && this.#isKeptBy(from, place, arrival.atUs)) return;

@@ -10,7 +10,7 @@ import {
   stopLeaderElection,
 } from '../../client-go/leader-election/start-leader-election.ts';
 import { informerAddress } from './controller/informer-address.ts';
-import type { ControllersNeeded, LatePurpose } from './controller/late-controllers.ts';
+import type { ControllersNeeded, OnDemandPurpose } from './controller/on-demand-controllers.ts';
 import type { ControllerInput } from './controller/reconciler.ts';
 import type { ControllerManagerConfig } from './flags.ts';
 import { machine } from './machine.ts';
@@ -44,7 +44,7 @@ export function defineControllerManager(known: typeof reconcilers): ActorDefinit
       actions: {
         standForElection: (self) => startLeaderElection(self, { component: kind, reporter: kind, ...self.state.input }),
         startControllers: (self) => startControllers(self, known),
-        startLateControllers: (self, { body }: ControllersNeeded) => startControllers(self, known, body ?? 'disks'),
+        startOnDemand: (self, { body }: ControllersNeeded) => startControllers(self, known, body ?? 'disks'),
         stopChildren,
         reportHealth: (self, event: HealthCheck) => self.reply<HealthReported>(event, 'health.reported', undefined),
       },
@@ -56,11 +56,11 @@ export function defineControllerManager(known: typeof reconcilers): ActorDefinit
 
 /**
  * Starts one informer for each resource that any controller watches, then the controllers, which subscribe to them. The
- * late ones start only once.
+ * on-demand ones start only once.
  */
-function startControllers(self: ControllerManagerSelf, known: typeof reconcilers, purpose?: LatePurpose): void {
+function startControllers(self: ControllerManagerSelf, known: typeof reconcilers, purpose?: OnDemandPurpose): void {
   const { apiserver, config } = self.state.input;
-  const enabled = enabledReconcilers(config, known).filter(({ lateFor }) => lateFor === purpose);
+  const enabled = enabledReconcilers(config, known).filter(({ onDemandFor }) => onDemandFor === purpose);
   const startsFromCache = config['old-behaviours'].includes('kubernetes#59848');
   for (const resource of new Set(
     enabled.flatMap(({ watched, optionalResources = [] }) => [...watched, ...optionalResources]),

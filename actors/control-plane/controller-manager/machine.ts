@@ -13,11 +13,11 @@ import { actions, delays, guards } from '../../../protocol/declare-names.ts';
 import type { HealthCheck } from '../../../protocol/messages/health.ts';
 import type { LeadershipAcquired, LeadershipLost } from '../../../protocol/messages/informer.ts';
 import { setup } from '../../../protocol/setup.ts';
-import type { ControllersNeeded } from './controller/late-controllers.ts';
+import type { ControllersNeeded } from './controller/on-demand-controllers.ts';
 
 export const machine = setup({
   types: { events: {} as HealthCheck | LeadershipAcquired | LeadershipLost | ControllersNeeded },
-  actions: actions('standForElection', 'startControllers', 'startLateControllers', 'stopChildren', 'reportHealth'),
+  actions: actions('standForElection', 'startControllers', 'startOnDemand', 'stopChildren', 'reportHealth'),
   guards: guards('leadsAlone'),
   delays: delays('restartDelay'),
 }).createMachine({
@@ -33,7 +33,7 @@ export const machine = setup({
     leading: {
       entry: 'startControllers',
       exit: 'stopChildren',
-      on: { 'leadership.lost': 'exited', 'controllers.needed': { actions: 'startLateControllers' } },
+      on: { 'leadership.lost': 'exited', 'controllers.needed': { actions: 'startOnDemand' } },
     },
     /** A process that has ended answers nothing. */
     exited: { on: { 'health.check': {} }, after: { restartDelay: 'standby' } },

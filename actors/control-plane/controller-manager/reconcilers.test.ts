@@ -74,13 +74,13 @@ describe('a controller-manager', () => {
     expect(new Set(informed).size).toBe(informed.length);
     expect(informed).toEqual(expect.arrayContaining(['pods', 'nodes', 'leases.coordination.k8s.io']));
     const started = () => s.spawned.map(({ kind }) => kind);
-    const late = reconcilers.filter(({ lateFor }) => lateFor).map(({ kind }) => kind);
-    expect(started()).toEqual(expect.arrayContaining(all.filter((kind) => !late.includes(kind))));
-    expect(started()).not.toEqual(expect.arrayContaining(late));
+    const onDemand = reconcilers.filter(({ onDemandFor }) => onDemandFor).map(({ kind }) => kind);
+    expect(started()).toEqual(expect.arrayContaining(all.filter((kind) => !onDemand.includes(kind))));
+    expect(started()).not.toEqual(expect.arrayContaining(onDemand));
     expect(s.spawned.every(({ isDetached }) => !isDetached)).toBe(true);
     for (const purpose of [undefined, undefined, 'load balancers', 'pods behind load balancers', 'devices'])
       s.send('controllers.needed', purpose);
-    expect(started().filter((kind) => late.includes(kind))).toEqual(late);
+    expect(started().filter((kind) => onDemand.includes(kind))).toEqual(onDemand);
   });
 
   test('watches only the resources that its controllers need', () => {

@@ -73,7 +73,7 @@ const stages: StageTable<DriverCache, Stages> = {
 export const csiDriversReconciler: Reconciler<DriverCache> = {
   kind: 'csi-drivers',
   component: 'csi-drivers',
-  lateFor: 'disks',
+  onDemandFor: 'disks',
   watched: Object.keys(makeCache().objects),
   // As `--worker-threads` of the sidecars.
   workers: () => 100,

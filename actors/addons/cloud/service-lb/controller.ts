@@ -22,7 +22,7 @@ import { cloudSubject, clusterOf } from '../../../../protocol/subjects.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
 import { add, addAfter } from '../../../client-go/work-queue.ts';
 import { configOf } from '../../../control-plane/controller-manager/controller/config.ts';
-import type { ControllersNeeded } from '../../../control-plane/controller-manager/controller/late-controllers.ts';
+import type { ControllersNeeded } from '../../../control-plane/controller-manager/controller/on-demand-controllers.ts';
 import { patchCall } from '../../../control-plane/controller-manager/controller/patches.ts';
 import {
   type ControllerSelf,
@@ -186,7 +186,7 @@ export const serviceBalancerReconciler: Reconciler<BalancerCache, typeof flags> 
   olderName: 'service',
   component: 'service-controller',
   flags,
-  lateFor: 'load balancers',
+  onDemandFor: 'load balancers',
   watched: ['services', 'nodes'],
   workers: (config) => config['concurrent-service-syncs'],
   retryMsMin,

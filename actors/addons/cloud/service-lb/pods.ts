@@ -57,7 +57,7 @@ export const balancedPodsReconciler: Reconciler<BalancedPodsCache> = {
   partOf: 'service-lb-controller',
   olderName: 'service',
   component: 'service-controller',
-  lateFor: 'pods behind load balancers',
+  onDemandFor: 'pods behind load balancers',
   watched: ['services', 'endpointslices.discovery.k8s.io', 'pods'],
   workers: () => 1,
   initialCache: () => ({ services: makeStore(), slices: makeStore(), pods: makeStore(), told: new Map() }),

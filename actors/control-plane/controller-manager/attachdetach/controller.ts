@@ -111,7 +111,7 @@ export const attachDetachReconciler: Reconciler<AttachDetachCache> = {
   kind: 'persistentvolume-attach-detach-controller',
   olderName: 'attachdetach',
   component: 'attachdetach-controller',
-  lateFor: 'disks',
+  onDemandFor: 'disks',
   watched: Object.keys(watched),
   changeFilter: (resource) => (resource === 'pods' ? { hasClaims: true } : undefined),
   // The real one has no limit.

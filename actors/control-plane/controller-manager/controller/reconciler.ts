@@ -9,7 +9,7 @@ import { type EventDetails, type EventRecorder, referenceTo } from '../../../cli
 import type { WorkQueue } from '../../../client-go/work-queue.ts';
 import { type CallNote, type RateLimit, type RateLimitedClient, writeEvent } from './client.ts';
 import type { ControllerConfig } from './config.ts';
-import type { LatePurpose } from './late-controllers.ts';
+import type { OnDemandPurpose } from './on-demand-controllers.ts';
 import type { ActiveSync, ApiCall, ApiResult, SyncEnd } from './sync.ts';
 
 /** The input of a controller. Its informers are its siblings. */
@@ -51,9 +51,9 @@ export interface Reconciler<Cache, OwnFlags extends Flags = Record<never, never>
   readonly flags?: OwnFlags;
   /**
    * What it is for, if only some clusters need it. It starts with its informers when another controller asks for it
-   * (`late-controllers.ts`).
+   * (`on-demand-controllers.ts`).
    */
-  readonly lateFor?: LatePurpose;
+  readonly onDemandFor?: OnDemandPurpose;
   /** Returns whether it runs, if a flag can turn it off. */
   isEnabled?(config: ControllerConfig<OwnFlags>): boolean;
   /** The `source.component` of its events. */

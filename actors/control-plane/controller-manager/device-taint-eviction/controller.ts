@@ -112,7 +112,7 @@ const stages: StageTable<DeviceTaintCache, Stages> = {
 export const deviceTaintEvictionReconciler: Reconciler<DeviceTaintCache> = {
   kind: 'device-taint-eviction-controller',
   component: 'device-taint-eviction-controller',
-  lateFor: 'devices',
+  onDemandFor: 'devices',
   watched: [resources.pods, resources.claims, resourceSliceResource],
   changeFilter: (resource) => (resource === resources.pods ? { usesDevices: true } : undefined),
   workers: () => 8,

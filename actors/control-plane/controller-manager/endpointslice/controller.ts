@@ -9,7 +9,7 @@ import { referenceTo } from '../../../client-go/event-recorder.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
 import { add, addAfter } from '../../../client-go/work-queue.ts';
 import { configOf } from '../controller/config.ts';
-import type { ControllersNeeded } from '../controller/late-controllers.ts';
+import type { ControllersNeeded } from '../controller/on-demand-controllers.ts';
 import {
   type ControllerSelf,
   type Reconciler,

@@ -9,7 +9,7 @@ import { type PodConditionContent, podCondition } from '../../../client-go/pod-c
 import { applyChange, makeStore } from '../../../client-go/store.ts';
 import { add } from '../../../client-go/work-queue.ts';
 import { configOf } from '../controller/config.ts';
-import type { ControllersNeeded } from '../controller/late-controllers.ts';
+import type { ControllersNeeded } from '../controller/on-demand-controllers.ts';
 import { patchCall } from '../controller/patches.ts';
 import type { ControllerSelf, Reconciler } from '../controller/reconciler.ts';
 import { type StageTable, stagesOf } from '../controller/stages.ts';

@@ -24,7 +24,7 @@ import { applyChange, makeStore, type Store } from '../../../client-go/store.ts'
 import { add } from '../../../client-go/work-queue.ts';
 import { configOf } from '../controller/config.ts';
 import { informerAddress } from '../controller/informer-address.ts';
-import type { ControllersNeeded } from '../controller/late-controllers.ts';
+import type { ControllersNeeded } from '../controller/on-demand-controllers.ts';
 import { listCall, replaceCall } from '../controller/patches.ts';
 import type { ControllerSelf, Reconciler } from '../controller/reconciler.ts';
 import { type StageTable, stagesOf } from '../controller/stages.ts';

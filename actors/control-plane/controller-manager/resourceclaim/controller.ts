@@ -57,7 +57,7 @@ export const resourceClaimReconciler: Reconciler<ClaimCache> = {
   kind: 'resourceclaim-controller',
   olderName: 'resource-claim-controller',
   component: 'resource_claim',
-  lateFor: 'devices',
+  onDemandFor: 'devices',
   watched: Object.values(resources),
   changeFilter: (resource) => (resource === resources.pods ? { usesDevices: true } : undefined),
   workers: () => 10,

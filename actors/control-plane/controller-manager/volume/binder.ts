@@ -19,7 +19,7 @@ import { keyOf, objectKey, withMeta } from '../../../../protocol/kubernetes/meta
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../protocol/objects.ts';
 import { add } from '../../../client-go/work-queue.ts';
-import type { ControllersNeeded } from '../controller/late-controllers.ts';
+import type { ControllersNeeded } from '../controller/on-demand-controllers.ts';
 import { replaceCall } from '../controller/patches.ts';
 import { type ControllerSelf, type Reconciler, recordObjectEvent } from '../controller/reconciler.ts';
 import { type StageTable, stagesOf } from '../controller/stages.ts';

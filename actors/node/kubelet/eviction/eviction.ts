@@ -37,7 +37,7 @@ export function rememberShortage({ state }: KubeletSelf): void {
   state.eviction.isCalled = true;
 }
 
-/** Draws the conclusions from a look. At most one pod is evicted, except for what pods have on disk. */
+/** Applies the eviction thresholds to the measured usage. Evicts one pod at most, or all that exceed their storage limits. */
 export function manageEvictions(self: KubeletSelf, { body }: RuntimeUsage): void {
   const { eviction, input } = self.state;
   const { observations = {}, containers } = body;

@@ -8,12 +8,13 @@ import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
 import { measureGoController } from './go-controller.ts';
 import { printManyHosts } from './nats/many-hosts.ts';
 import { printScaleOut } from './nats/scale-out.ts';
-import { printComparison } from './other-version.ts';
+import { printComparison, printCost } from './other-version.ts';
 import { printPeer } from './peer/main.ts';
 import { judgePullRequests } from './pull-requests/main.ts';
 import { measureQuietDay } from './quiet-day.ts';
 import { printSearches } from './search/main.ts';
 import { printServerSearches } from './search/servers.ts';
+import { handOverFigures } from './shared/hand-over.ts';
 import { describeMachine, type Figures, measure } from './shared/measure.ts';
 import { soak } from './soak/main.ts';
 import { furtherLines, printLines, type RowName, tableLines } from './table.ts';
@@ -104,7 +105,9 @@ if (requestedRow === 'growth') {
   if (requestedSize === '') printGrowth();
   else process.stdout.write(JSON.stringify(measureGrowth(Number(requestedSize))));
 } else if (requestedRow === 'alone' && requestedSize in benchmarks) {
-  console.log(JSON.stringify(runAlone(requestedSize as RowName)));
+  const figures = runAlone(requestedSize as RowName);
+  console.log(JSON.stringify(figures));
+  handOverFigures(figures);
 } else if (requestedRow === 'scale-out') {
   await printScaleOut(requestedSize || undefined);
 } else if (requestedRow === 'many-hosts') {
@@ -119,6 +122,8 @@ if (requestedRow === 'growth') {
   console.log(JSON.stringify(measureGoController()));
 } else if (requestedRow === 'against') {
   process.exitCode = await printComparison(process.argv.slice(3));
+} else if (requestedRow === 'cost') {
+  process.exitCode = await printCost(process.argv.slice(3));
 } else if (requestedRow === 'pull-requests') {
   process.exitCode = await judgePullRequests(requestedSize);
 } else if (requestedRow === 'peer') {

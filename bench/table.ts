@@ -17,7 +17,7 @@ export const tableLines: readonly TableLine<RowName>[] = [
   ['1,000 nodes and 30,000 pods, from empty until all are Ready', 'large', '{wallSeconds} s, {peakMiB} MiB'],
   ['a quiet day of 100 nodes with `fastForward`', 'fast-forward', '{daySeconds} s of CPU'],
   ['one seed of the guestbook in a lab, on one core', 'trials', '{guestbookSeconds} s, {guestbookSpeed} × real time'],
-  ['speedup of five variants by their shared beginning', 'variants', '{speedup} ×'],
+  ['speedup of a study whose five variants share their beginning', 'variants', '{speedup} ×'],
   ['`troupe check` of 100 workloads, with fixes', 'check', '{wallSeconds} s, {peakMiB} MiB'],
   [
     'the guestbook, recorded at level `messages`',
@@ -28,6 +28,21 @@ export const tableLines: readonly TableLine<RowName>[] = [
   ['one HTTPS client', 'requests', '{createsPerSecond} creates or {getsPerSecond} gets a second'],
   ['two actors in two processes, over NATS', 'wire', '{perSecond} messages a second, {answerMs} ms for a round trip'],
 ];
+
+/** The rows of `npm run bench against`, as the docs describe them. */
+export const comparedRows = {
+  lab: '`troupe lab run` with ten seeds of the guestbook',
+  trials: 'seeds of the guestbook and of 100 idle nodes, in one process',
+  small: 'starting 3,000 pods on 100 nodes',
+  serving: 'serving requests with 3,000 pods',
+  go: 'three Go programs that talk to each other',
+  check: '`troupe check` of 12 workloads, with fixes',
+  peer: '`troupe up`, while a client creates and deletes 1,000 nodes and pods',
+  'quiet-day': 'six quiet hours of 100 nodes with `fastForward`',
+  variants: 'a study of five variants that share their beginning',
+};
+
+export type ComparedRow = keyof typeof comparedRows;
 
 /** For those who work on Troupe's speed. */
 export const furtherLines: readonly TableLine<RowName>[] = [

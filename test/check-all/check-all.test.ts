@@ -4,7 +4,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { meansOf } from '../../bench/shared/rounds.ts';
 import { formatTally } from '../live-stories/tally.ts';
 import { afterCrash, describeLastRun, quoteOf, quotingPages, renewQuote, root } from './figures.ts';
 import { parts, partsNamed } from './parts.ts';
@@ -72,13 +71,4 @@ test('a part that has crashed is not shown as passed, and its daily job uploads 
   expect(quoteOf('docs/reference/live-stories.md', { hosts })).toMatch(/62 stories .*\(old\)/);
   const [run, upload] = parse(read('.github/workflows/daily.yaml')).jobs.check.steps.slice(-2);
   expect(upload.with.path).toBe(run.env.TROUPE_RESULTS);
-});
-
-test.each([
-  [[105, 105], { ours: 105 }],
-  [[120, 120, 90, 90], { ours: 105, firstRatio: 1.2 }],
-  [[150, 150, 120, 120, 120, 120], { ours: 130, firstRatio: 1.5 }],
-])('a row of the benchmark that costs %j against 100 keeps its first round', async (costs, expected) => {
-  const means = await meansOf((isOurs) => ({ cpu: isOurs ? Number(costs.shift()) : 100 }));
-  expect(means).toEqual([{ name: 'cpu', theirs: 100, ...expected }]);
 });

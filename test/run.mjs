@@ -15,6 +15,8 @@ const { draw, filesLeftOut, sampleSeed, shardsOfNewestNode, soakMinutes } = awai
 const { readChange } = await jiti.import('./gate/changed-files.ts');
 const { affectedBy } = await jiti.import('./gate/long-tests.ts');
 
+const { handOverFigures } = await createJiti(import.meta.url).import('../bench/shared/hand-over.ts');
+
 // On Debian, servers are in a folder that is only in root's PATH.
 process.env.PATH += ':/usr/sbin';
 
@@ -218,6 +220,8 @@ const tiers = {
   live: () => runTests(['--project=live', ...withoutUndrawn('.live.test.ts'), ...withoutAbsent()]),
   soak: runSoak,
   'newest-node': runOnNewestNode,
+  // For `check:all`, which builds the last release and names it in TROUPE_UPGRADE_FROM.
+  'from-last-release': () => runTests(['--project=live', 'test/rolling-upgrade']),
 };
 const words = process.argv.slice(2);
 /** Such as words in the paths of test files. */
@@ -236,4 +240,5 @@ if (failures.length > 0) console.log(`\nFailures:\n${failures.map((failure) => `
 
 const skipped = counts.skipped > 0 ? `, ${counts.skipped} skipped` : '';
 console.log(`\n${counts.passed} passed, ${counts.failed} failed${skipped}`);
+handOverFigures(counts);
 process.exitCode = counts.failed > 0 ? 1 : 0;

@@ -5,17 +5,18 @@
  */
 
 import { conclusionOf, failingFindings } from '../../check/report/base.ts';
+import { handOverFigures } from '../shared/hand-over.ts';
 import { judgePullRequest } from './judge-pull-request.ts';
 import { harmless, weakening, withWeakPoints } from './pull-requests.ts';
 import { type ShopObjects, shop } from './well-built-shop.ts';
 
-/** Returns the share of some pull requests that end as expected. */
-async function shareOf(
+/** Judges some pull requests, and counts those that end as expected. */
+async function countRight(
   pullRequests: typeof weakening,
   base: ShopObjects,
   expected: 'passed' | 'failed',
   pattern: string,
-): Promise<number> {
+): Promise<{ right: number; all: number }> {
   const chosen = Object.entries(pullRequests).filter(([title]) => new RegExp(pattern).test(title));
   let right = 0;
   for (const [title, change] of chosen) {
@@ -27,13 +28,21 @@ async function shareOf(
     console.log(`${isRight ? 'right' : 'WRONG'}  ${[title, ...reasons].join('; ')}`);
   }
   console.log(`${right} of ${chosen.length} ${expected}, as they should\n`);
-  return chosen.length === 0 ? 1 : right / chosen.length;
+  return { right, all: chosen.length };
 }
 
 /** Judges the pull requests whose title matches a pattern. Returns the exit code. */
 export async function judgePullRequests(pattern: string): Promise<number> {
-  const caught = await shareOf(weakening, shop, 'failed', pattern);
-  const passed = await shareOf(harmless, shop, 'passed', pattern);
-  const passedBesideWeakPoints = await shareOf(harmless, withWeakPoints(shop), 'passed', pattern);
-  return caught >= 0.9 && passed === 1 && passedBesideWeakPoints === 1 ? 0 : 1;
+  const caught = await countRight(weakening, shop, 'failed', pattern);
+  const passed = await countRight(harmless, shop, 'passed', pattern);
+  const besideWeakPoints = await countRight(harmless, withWeakPoints(shop), 'passed', pattern);
+  handOverFigures({
+    caught: caught.right,
+    weakening: caught.all,
+    passed: passed.right,
+    harmless: passed.all,
+    passedBesideWeakPoints: besideWeakPoints.right,
+  });
+  const hasFalseAlarm = [passed, besideWeakPoints].some(({ right, all }) => right < all);
+  return caught.right >= 0.9 * caught.all && !hasFalseAlarm ? 0 : 1;
 }

@@ -33,17 +33,23 @@ export const command = defineCommand({
     'page-port': pageArgs['page-port'],
     seeds: option('FIRST..LAST', 'Checks the outage, or all of them, with these seeds'),
     jobs: jobsArg,
-    json: flag('Prints the list as JSON'),
+    json: flag('Prints the list as JSON, or with --seeds the number of outages that match their story'),
   },
   async run({ args }) {
     const name = args.outage;
     refuseExtra(args._, 1);
-    if (args.json && (name ?? args.seeds) !== undefined)
-      throw new UsageError('--json is only for the list', 'for a run as JSON, write troupe run NAME --json');
+    if (args.json && name !== undefined && args.seeds === undefined)
+      throw new UsageError(
+        '--json is only for the list and for --seeds',
+        'for a run as JSON, write troupe run NAME --json',
+      );
     const jobs = parseJobs(args.jobs);
-    if (args.seeds !== undefined)
-      return checkOutages(name === undefined ? shippedOutages() : [findOutage(name)], parseSeedRange(args.seeds), jobs);
-    if (name === undefined) return listOutages(shippedOutages(), { asJson: args.json === true });
+    const asJson = args.json === true;
+    if (args.seeds !== undefined) {
+      const outages = name === undefined ? shippedOutages() : [findOutage(name)];
+      return checkOutages(outages, parseSeedRange(args.seeds), { jobs, asJson });
+    }
+    if (name === undefined) return listOutages(shippedOutages(), { asJson });
     const port = isTurnedOff(args, 'page') ? undefined : parsePort(args['page-port'] ?? '0', 'page-port');
     return showOutage(findOutage(name), { port, jobs });
   },

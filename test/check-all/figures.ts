@@ -33,11 +33,6 @@ export function keepResult(name: string, result: PartResult): void {
   for (const page of quotingPages) writeFileSync(join(root, page), renewQuote(page, results));
 }
 
-/** Returns what is kept after a run without figures: the docs still quote the earlier ones, but the part has failed. */
-export function afterCrash(before: PartResult, commit: string): PartResult {
-  return { ...before, isPassed: false, crashedAt: commit };
-}
-
 const asOf = ({ commit, date }: PartResult) => (date === undefined ? commit : `${date}, \`${commit}\``);
 
 /** Describes how a part ended last, and when. */

@@ -2,10 +2,13 @@
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describeMachine } from '../../bench/shared/measure.ts';
-import { afterCrash, describeLastRun, keepResult, readResults, root } from './figures.ts';
+import { describeLastRun, keepResult, type PartResult, quotingPages, readResults, root } from './figures.ts';
 import { type Part, parts, partsNamed } from './parts.ts';
+import { judgeAll, judgeRun, type PartRun, resultToKeep } from './verdict.ts';
 
 const usage = `npm run check:all -- [PART…]
 
@@ -20,51 +23,60 @@ ${Object.entries(parts)
 /** Returns the commit, with `+` if more has changed than what this command writes. */
 function describeCommit(): string {
   const git = (...words: string[]) => spawnSync('git', words, { cwd: root, encoding: 'utf8' }).stdout?.trim() ?? '';
-  const changes = git('status', '--porcelain', '--', '.', ':!*.md', ':!test/check-all/figures.json');
+  const written = [...quotingPages, 'test/check-all/figures.json'];
+  const changes = git('status', '--porcelain', '--', '.', ...written.map((file) => `:!${file}`));
   return `${git('rev-parse', '--short=8', 'HEAD') || 'unknown'}${changes === '' ? '' : '+'}`;
 }
 
-/** Plays a part, and returns whether it has passed. One that ends without its figures keeps those of its last run. */
-async function play(name: string, { command, figuresIn = () => ({}) }: Part): Promise<boolean> {
-  console.log(`\n${name}: ${command}\n`);
+/** Runs the command of a part, with a new file for its figures. */
+async function runPart({ command }: Part): Promise<PartRun> {
   const commit = describeCommit();
-  // With CI, a test that is skipped fails its tier.
-  const env = { ...process.env, TROUPE_SAMPLE: '', CI: 'true', NO_COLOR: '1' };
-  const child = spawn('sh', ['-c', command], { cwd: root, env, stdio: ['ignore', 'pipe', 'inherit'] });
-  let output = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    output += text;
-    process.stdout.write(text);
-  });
-  const [code] = await once(child, 'close');
-  const figures = figuresIn(output);
-  const date = new Date().toISOString().slice(0, 10);
-  const isPassed = code === 0 && figures !== undefined;
-  const result = { isPassed, commit, date, machine: describeMachine(), figures: figures ?? {} };
+  const folder = mkdtempSync(join(tmpdir(), 'troupe-check-all-'));
+  const file = join(folder, 'figures.jsonl');
+  try {
+    writeFileSync(file, '');
+    // With CI, a test that is skipped fails its tier.
+    const env = { ...process.env, TROUPE_FIGURES: file, TROUPE_SAMPLE: '', CI: 'true', NO_COLOR: '1' };
+    const child = spawn('sh', ['-c', command], { cwd: root, env, stdio: ['ignore', 'inherit', 'inherit'] });
+    const [exitCode] = await once(child, 'close');
+    return {
+      exitCode,
+      handedOver: readFileSync(file, 'utf8'),
+      commit,
+      commitAtEnd: describeCommit(),
+      date: new Date().toISOString().slice(0, 10),
+      machine: describeMachine(),
+    };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** Plays a part, and records its result. */
+async function play(name: string, part: Part): Promise<PartResult> {
+  console.log(`\n${name}: ${part.command}\n`);
+  const result = judgeRun(await runPart(part));
+  if (result.crashedAt !== undefined) console.log(`\n${name} has not handed over valid figures`);
   const { TROUPE_RESULTS } = process.env;
   if (TROUPE_RESULTS) appendFileSync(TROUPE_RESULTS, `${JSON.stringify({ part: name, ...result })}\n`);
-  if (figures !== undefined) keepResult(name, result);
-  else {
-    console.log(`\n${name} has not printed its figures`);
-    const before = readResults()[name];
-    if (before !== undefined) keepResult(name, afterCrash(before, commit));
-  }
-  return isPassed;
+  const kept = resultToKeep(result, readResults()[name]);
+  if (kept !== undefined) keepResult(name, kept);
+  return result;
 }
 
 async function playAll(names: readonly string[]): Promise<number> {
+  const results: PartResult[] = [];
   const lines: string[] = [];
-  let failed = 0;
   for (const name of names) {
     const startMs = performance.now();
-    const isPassed = await play(name, parts[name] as Part);
-    if (!isPassed) failed++;
-    lines.push(
-      `${isPassed ? '✓' : '✗'} ${name.padEnd(20)}${((performance.now() - startMs) / 60_000).toFixed(1).padStart(6)} min`,
-    );
+    const result = await play(name, parts[name] as Part);
+    const minutes = (performance.now() - startMs) / 60_000;
+    results.push(result);
+    lines.push(`${result.isPassed ? '✓' : '✗'} ${name.padEnd(20)}${minutes.toFixed(1).padStart(6)} min`);
   }
-  console.log(`\n${lines.join('\n')}\n\n${names.length - failed} passed, ${failed} failed`);
-  return failed === 0 ? 0 : 1;
+  const { passed, failed, exitCode } = judgeAll(results);
+  console.log(`\n${lines.join('\n')}\n\n${passed} passed, ${failed} failed`);
+  return exitCode;
 }
 
 const words = process.argv.slice(2);

@@ -5,6 +5,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writ
 import { networkInterfaces, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { handOverFigures } from '../../bench/shared/hand-over.ts';
 import { builtProgram } from '../built.ts';
 import { jiti } from '../reality/linux/typescript.ts';
 import { readKnownFailures, reasonOf, type SpecResult, surprises } from './verdict.ts';
@@ -144,6 +145,7 @@ async function runSuite(e2e: string, troupe: string): Promise<number> {
   for (const line of unexpected) console.log(line);
   if (count('skipped') > 0) console.log(`${count('skipped')} skipped themselves`);
   console.log(`${count('passed')} passed, ${count('failed')} failed; ${unexpected.length} not as failing.md says`);
+  handOverFigures({ passed: count('passed'), failed: count('failed'), skipped: count('skipped') });
   return unexpected.length === 0 ? 0 : 1;
 }
 

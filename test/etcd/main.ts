@@ -1,6 +1,7 @@
 /** The command `npm run check:etcd`: it runs one seed after the other, and stops at the first violation. */
 
 import { parseArgs } from 'node:util';
+import { handOverFigures } from '../../bench/shared/hand-over.ts';
 import { describePlanned, type FaultName, faultNames } from './fault-plan.ts';
 import { type CheckOptions, type CheckResult, checkSeed } from './run.ts';
 
@@ -77,6 +78,8 @@ function runAll({ seeds, from, keepGoing, ...options }: CommandOptions): number 
     `${verdict}: ${total.seeds} seeds, ${total.calls} calls (${total.unknown} of unknown outcome), ` +
       `${total.faults} faults, ${total.compared} stores compared, ${perMinute(total.seeds, startedAt)} seeds a minute`,
   );
+  // `check:all` runs this command for groups of several sizes.
+  handOverFigures({ [`seedsInGroupOf${members}`]: total.seeds, [`wrongInGroupOf${members}`]: total.wrong });
   return total.wrong;
 }
 

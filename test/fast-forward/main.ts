@@ -1,6 +1,7 @@
 /** The command `npm run check:fast-forward`: plays all shipped stories, and random ones, with and without `fastForward`. */
 
 import { parseArgs } from 'node:util';
+import { handOverFigures } from '../../bench/shared/hand-over.ts';
 import { tuneV8 } from '../../engine/process/heap-limit.ts';
 import { whyNoFastForward } from '../../lab/story/fast-forward.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
@@ -51,4 +52,5 @@ console.log(
     .map(([result, count]) => `${count} ${result}`)
     .join(', '),
 );
+handOverFigures({ same: counts.same, differ: counts.differs, neverFastForwarded: counts['never fast-forwarded'] });
 process.exitCode = counts.differs > 0 ? 1 : 0;

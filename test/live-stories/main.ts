@@ -6,13 +6,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { handOverFigures } from '../../bench/shared/hand-over.ts';
 import { startServerCluster, waitUntilHealthy } from '../../engine/nats/testing/server.ts';
 import { loadStory } from '../../lab/story/load-story.ts';
 import type { RunOutcome } from '../../lab/story/outcome.ts';
 import { experimentNames, findStory } from '../../lab/story/shipped-experiments.ts';
 import { controlPlaneOf } from '../../lab/story/story-cluster.ts';
 import { StoryCluster } from './story-cluster.ts';
-import { formatTally, type StoryComparison } from './tally.ts';
+import { formatTally, type StoryComparison, tallyOf } from './tally.ts';
 
 // npm run check:hosts -- [NAME…] [--speed 5] [--rate 1500] [--minutes 30] [--parallel 3] [--output FOLDER]
 const { values, positionals } = parseArgs({
@@ -113,4 +114,5 @@ const work = async () => {
 await Promise.all(Array.from({ length: Number(values.parallel) }, work));
 await Promise.all(servers.map((server) => server.dispose()));
 process.stdout.write(`${formatTally(results)}\n`);
+handOverFigures(tallyOf(results));
 process.exitCode = results.some(([list]) => list === 'differs') ? 1 : 0;

@@ -70,6 +70,12 @@ test('outages are checked with several seeds', () => {
   expect(printed).toMatch(/^✓ priorities .*\n\nseeds 2\.\.3: 1 outage fails only without the fix$/m);
 });
 
+test('with --json, standard output has only the totals of the seeds', () => {
+  const args = [main, 'lab', 'outages', 'priorities', '--seeds', '2..2', '--jobs', '1', '--json'];
+  const { stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
+  expect(JSON.parse(stdout)).toEqual({ seeds: 1, right: 1, wrong: 0 });
+});
+
 test('a story of your own is played like a published one, also before it has a fix', () => {
   const times = ['--began', '2026-03-14 14:05', '--mended', '14:06'];
   expect(troupe('init', 'outage', '--trigger', 'deletion', ...times).status).toBe(0);

@@ -53,7 +53,11 @@ export interface ScenarioComparison {
 }
 
 /** Sums up a measurement. It passes if all was measured and each difference is known; a real run may lack a known one. */
-export function judgeComparisons(all: readonly ScenarioComparison[]): { isPassed: boolean; summary: string } {
+export function judgeComparisons(all: readonly ScenarioComparison[]): {
+  isPassed: boolean;
+  summary: string;
+  counts: Record<string, number>;
+} {
   const isKnown = (name: string, difference: string) =>
     [knownDifferences, onSlowerMachines].some((known) => known[name]?.includes(difference));
   const missing = all.filter(({ differences }) => differences === undefined);
@@ -64,9 +68,17 @@ export function judgeComparisons(all: readonly ScenarioComparison[]): { isPassed
     const listed = differences.map((one) => `${one} (${isKnown(name, one) ? 'known' : 'NOT KNOWN'})`).join(', ');
     return `${name}: ${listed || `${firstDifferences?.join(', ')}, only in the first run`}`;
   });
-  const counts = `${all.length - missing.length} measured, ${missing.length} not measured; ${atFirst.length} differ in the first run, ${differing.length} in the end, ${unknown.length} not known`;
+  const counts = {
+    measured: all.length - missing.length,
+    notMeasured: missing.length,
+    differAtFirst: atFirst.length,
+    differ: differing.length,
+    unknown: unknown.length,
+  };
+  const totals = `${counts.measured} measured, ${counts.notMeasured} not measured; ${counts.differAtFirst} differ in the first run, ${counts.differ} in the end, ${counts.unknown} not known`;
   return {
     isPassed: all.length > 0 && missing.length === 0 && unknown.length === 0,
-    summary: [counts, ...details, ...missing.map(({ name }) => `${name}: NOT MEASURED`)].join('\n  '),
+    counts,
+    summary: [totals, ...details, ...missing.map(({ name }) => `${name}: NOT MEASURED`)].join('\n  '),
   };
 }

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { handOverFigures } from '../../bench/shared/hand-over.ts';
 import { parseSeedRange, seedsOf } from '../../cli/lab/seeds.ts';
 import { type ApiFigures, apiScenarios } from './api-scenario.ts';
 import { simulateApi } from './api-simulated.ts';
@@ -213,7 +214,8 @@ else {
     if (missing.length > 0) leaveOut(name, missing);
     else comparisons.push({ name, differences: await compareForecasts(values.seeds ? seeds : seeds.slice(0, 30)) });
   }
-  const { isPassed, summary } = judgeComparisons(comparisons);
+  const { isPassed, summary, counts } = judgeComparisons(comparisons);
   console.log(summary);
+  handOverFigures(counts);
   process.exitCode = isPassed ? 0 : 1;
 }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
+import { handOverFigures } from '../../bench/shared/hand-over.ts';
 import { root } from '../../protocol/kubernetes/schema/generate/generated-files.ts';
 import { allDecisions } from './all-decisions.ts';
 import { type Comparison, compare } from './comparison.ts';
@@ -85,6 +86,7 @@ function samplesOf(decision: Decision, { equal }: Comparison): Sample[] {
 
 async function run(): Promise<number> {
   buildFunctions();
+  let equal = 0;
   let differences = 0;
   for (const [file, decisions] of await allDecisions((name) => import(`./decisions/${name}.ts`))) {
     const isChosen = ({ name, isSampled }: Decision) =>
@@ -93,12 +95,14 @@ async function run(): Promise<number> {
     const samples = readSamples(file).filter(({ decision }) => decisions.some(({ name }) => name === decision));
     for (const decision of decisions.filter(isChosen)) {
       const comparison = await check(decision);
+      equal += comparison.equal.length;
       differences += comparison.differences.length;
       const others = samples.filter((sample) => sample.decision !== decision.name);
       samples.splice(0, samples.length, ...others, ...samplesOf(decision, comparison));
     }
     if (values.keep) writeSamples(file, samples);
   }
+  handOverFigures({ equal, differences });
   return differences;
 }
 

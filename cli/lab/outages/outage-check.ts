@@ -6,19 +6,29 @@ import { plural } from '../../../protocol/text/counts.ts';
 import type { TextOutput } from '../../../protocol/text/text-output.ts';
 import { interruptedExitCode, untilSignal } from '../../live/until-signal.ts';
 import { UsageError } from '../../shared/arguments.ts';
-import { terminalOutput } from '../../shared/terminal.ts';
+import { printJson, terminalOutput } from '../../shared/terminal.ts';
 import { formatSeedRange, type SeedRange, seedsOf } from '../seeds.ts';
 
 /** More seeds are the job of a lab, which can be stopped and continued. */
 const seedsMax = 1000;
 
+interface OutageCheckOptions {
+  readonly jobs: number;
+  /** Prints the totals as JSON, and all else to standard error. */
+  readonly asJson: boolean;
+}
+
 /** Plays all outages with all seeds. Returns the exit code. @throws UsageError */
-export function checkOutages(outages: readonly OutageStory[], range: SeedRange, jobs: number): Promise<number> {
+export function checkOutages(
+  outages: readonly OutageStory[],
+  range: SeedRange,
+  { jobs, asJson }: OutageCheckOptions,
+): Promise<number> {
   const count = range.to - range.from + 1;
   if (count > seedsMax)
     throw new UsageError(`--seeds has more than ${seedsMax} seeds`, 'write troupe lab run NAME --vary variants');
   const seeds = [...seedsOf(range)];
-  const output = terminalOutput();
+  const output = terminalOutput(asJson ? process.stderr : process.stdout);
   const { print, colours } = output;
   const width = Math.max(...outages.map(({ name }) => name.length));
   return untilSignal(async (signal) => {
@@ -34,6 +44,7 @@ export function checkOutages(outages: readonly OutageStory[], range: SeedRange, 
     const right = plural(outages.length - wrong, 'outage fails', 'outages fail');
     const others = wrong === 0 ? '' : `; ${plural(wrong, 'other does', 'others do')} not`;
     print(`\n${formatSeedRange(range)}: ${right} only without the fix${others}`);
+    if (asJson) printJson(JSON.stringify({ seeds: count, right: outages.length - wrong, wrong }));
     return wrong === 0 ? 0 : 1;
   });
 }

@@ -1,23 +1,14 @@
 /** The command `npm run release`: does the next step toward a release. It never commits, tags or publishes. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { figuresBlock, quotingPages, readResults, root } from '../check-all/figures.ts';
-import { parts, partsNamed } from '../check-all/parts.ts';
-import { mayImport, readSources } from '../tidy/sources.ts';
-import { fileMatcherOf, findObjection } from './outdated-parts.ts';
+import { parts } from '../check-all/parts.ts';
+import { decideStep, type ReleaseCheckout } from './next-step.ts';
+import { fileMatcherOf, readImportGraph } from './part-files.ts';
+import { type CommitHistory, decideRelease, judgePart, type PartVerdict } from './verdict.ts';
 import { checkChangelog, releasedEdits, type TextEdits, versionEdits } from './version-texts.ts';
-
-const usage = `npm run release -- VERSION [--run] [--accept PART]… [--record]
-
-Sets the version if it is new. Otherwise it accepts the commit if each part of check:all has passed, and nothing that
-the part runs has changed since. Exit code: 0 accepted or recorded, 1 not yet, 2 bad usage.
-
-  --run          runs the parts that it would refuse; needs an idle machine
-  --accept PART  accepts a part that has passed, although it is outdated, and lists the commits since
-  --record       after the release: keeps what it writes, so that later versions are tested against it`;
 
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
 const git = (...words: string[]) => execFileSync('git', words, { cwd: root, encoding: 'utf8', stdio: 'pipe' });
@@ -35,63 +26,76 @@ function edit(edits: TextEdits): void {
   for (const [path, text] of texts) writeFileSync(join(root, path), text);
 }
 
-function setVersion(before: string, version: string): number {
-  if (version.localeCompare(before, 'en', { numeric: true }) < 0) throw new Error(`${version} is older than ${before}`);
+function setVersion(before: string, version: string): void {
   edit(versionEdits(before, version));
   run('npm', 'version', '--no-git-tag-version', version);
   run('npm', 'run', 'update');
-  console.log(
-    `\nThe version is now ${version}. Read the diff, commit it, and run: npm run release -- ${version} --run`,
-  );
-  return 1;
+  console.log(`\nThe version is now ${version}. Read the diff, freeze it on a branch of its own, and check it:\n`);
+  console.log(`  git switch -c release-${version}\n  git commit -a\n  npm run release -- ${version} --run`);
+}
+
+/** Returns the text of a file at a commit; empty if either is missing. */
+function textAt(commit: string, file: string): string {
+  return spawnSync('git', ['show', `${commit}:${file}`], { cwd: root, encoding: 'utf8' }).stdout;
 }
 
 /** The figures that `check:all` writes do not count: each part would outdate those before it. */
-function changesSince(commit: string): string[] | undefined {
-  if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).status !== 0) return undefined;
-  const textAt = (at: string, page: string) =>
-    String(spawnSync('git', ['show', `${at}:${page}`], { cwd: root }).stdout).replace(figuresBlock, '');
+function changesSince(commit: string): string[] {
+  const proseAt = (at: string, page: string) => textAt(at, page).replace(figuresBlock, '');
   return git('diff', '--name-only', '--no-renames', '-z', commit, 'HEAD')
     .split('\0')
     .filter((file) => file !== '' && file !== 'test/check-all/figures.json')
-    .filter((file) => !quotingPages.includes(file) || textAt(commit, file) !== textAt('HEAD', file));
+    .filter((file) => !quotingPages.includes(file) || proseAt(commit, file) !== proseAt('HEAD', file));
 }
 
-/** Prints each objection, and returns the refused parts. Those that have not passed come first. */
-function refusedParts(accepted: readonly string[]): string[] {
+function historyOf(commit: string, version: string): CommitHistory | undefined {
+  const manifest = textAt(commit, 'package.json');
+  if (manifest === '') return undefined;
+  return { isOfRelease: JSON.parse(manifest).version === version, changedFiles: changesSince(commit) };
+}
+
+function judgeParts(version: string, accepted: readonly string[]): PartVerdict[] {
   const results = readResults();
-  const sources = readSources([...Object.keys(mayImport), 'test']);
-  const refused: string[] = [];
-  for (const [name, part] of Object.entries(parts)) {
-    const { what, files } = findObjection(results[name], fileMatcherOf(part, sources), changesSince) ?? {};
-    if (what === undefined) continue;
-    const isAccepted = files !== undefined && accepted.includes(name);
-    console.log(`${isAccepted ? '!' : '✗'} ${name.padEnd(20)}${what}`);
-    if (!isAccepted) refused.push(name);
-    else process.stdout.write(git('log', '--format=    %h %s', `${results[name]?.commit}..HEAD`, '--', ...files));
-  }
-  return refused.sort((a, b) => Number(results[a]?.isPassed === true) - Number(results[b]?.isPassed === true));
+  const graph = readImportGraph(git('ls-files', '-z').split('\0'));
+  return Object.entries(parts).map(([name, part]) => {
+    const result = results[name];
+    const history = result && historyOf(result.commit, version);
+    return judgePart({ name, result, history, runs: fileMatcherOf(part, graph) }, accepted);
+  });
 }
 
-function judge(version: string, accepted: readonly string[], runsParts: boolean): number {
-  const refused = refusedParts(accepted);
-  if (refused.length === 0) {
+/** Prints what is wrong with a part. For an accepted one it adds the commits that the release notes must name. */
+function printVerdict(verdict: PartVerdict): void {
+  if (verdict.status === 'current') return;
+  console.log(`${verdict.status === 'accepted' ? '!' : '✗'} ${verdict.name.padEnd(20)}${verdict.why}`);
+  if (verdict.status === 'accepted')
+    process.stdout.write(git('log', '--format=    %h %s', `${verdict.commit}..HEAD`, '--', ...verdict.files));
+}
+
+function judge(version: string, accepted: readonly string[], mayRunParts: boolean): number {
+  checkChangelog(read('CHANGELOG.md'), version);
+  const verdicts = judgeParts(version, accepted);
+  for (const verdict of verdicts) printVerdict(verdict);
+  const { action, refused, exitCode } = decideRelease(verdicts, mayRunParts);
+  if (action === 'release') {
     console.log(`${version} is ready, at ${git('rev-parse', '--short=8', 'HEAD').trim()}. To release it:\n`);
     console.log(`  git tag v${version}\n  npm publish\n  npm run release -- ${version} --record`);
-    return 0;
+  } else {
+    const minutes = refused.reduce((sum, name) => sum + (parts[name]?.minutes ?? 0), 0);
+    console.log(
+      `\n${version} is not ready. With --run, this command runs the parts marked ✗, in about ${minutes} min.`,
+    );
   }
-  const minutes = refused.reduce((sum, name) => sum + (parts[name]?.minutes ?? 0), 0);
-  console.log(`\n${version} is not ready. With --run, this command runs the parts marked ✗, in about ${minutes} min.`);
-  if (!runsParts) return 1;
-  run('npm', 'run', 'check:all', '--', ...refused);
-  console.log('\nCommit the figures, and run this command again.');
-  return 1;
+  if (action === 'run parts') {
+    run('npm', 'run', 'check:all', '--', ...refused);
+    console.log('\nCommit the figures, and run this command again.');
+  }
+  return exitCode;
 }
 
-async function record(version: string): Promise<number> {
-  const tag = git('tag', '--list', `v${version}`).trim();
+async function record(version: string): Promise<void> {
+  checkChangelog(read('CHANGELOG.md'), version);
   const commit = git('rev-parse', 'HEAD').trim();
-  if (tag !== '' && git('rev-list', '-1', tag).trim() !== commit) throw new Error(`check out ${tag} first`);
   const { recordRelease } = await import('./released-files.ts');
   const { currentInterface } = await import('../../cluster/extensions/go/build/binary.ts');
   const flightMessages = await recordRelease(version, join(root, 'test/released'));
@@ -100,34 +104,39 @@ async function record(version: string): Promise<number> {
   const edits = releasedEdits(commit, currentInterface(), flightMessages);
   edit(edits);
   run('npx', 'biome', 'check', '--write', 'test/released', ...Object.keys(edits));
-  console.log(`\nRecorded ${version}. Run npx vitest run test/released, and commit.`);
-  return 0;
+  console.log(`\nRecorded ${version}. Run npx vitest run test/released, commit, and merge this branch into main.`);
+}
+
+function readCheckout(): ReleaseCheckout {
+  const ownTags = git('tag', '--points-at', 'HEAD').split('\n');
+  const tags = git('tag', '--list').split('\n');
+  return {
+    version: JSON.parse(read('package.json')).version,
+    changes: git('status', '--short'),
+    recordedVersions: readdirSync(join(root, 'test/released/spellings')).map((file) => basename(file, '.txt')),
+    otherTags: tags.filter((tag) => !ownTags.includes(tag)),
+  };
 }
 
 async function main(): Promise<number> {
-  const flag = { type: 'boolean' } as const;
-  const options = { run: flag, record: flag, help: flag, accept: { type: 'string', multiple: true } } as const;
-  const { values, positionals } = parseArgs({ options, allowPositionals: true });
-  const [version = '', extra] = positionals;
-  if (values.help || extra !== undefined || !/^\d+\.\d+\.\d+$/.test(version)) {
-    console.log(usage);
-    return values.help ? 0 : 2;
+  const checkout = readCheckout();
+  const step = decideStep(process.argv.slice(2), checkout);
+  switch (step.action) {
+    case 'stop':
+      (step.exitCode === 0 ? process.stdout : process.stderr).write(`${step.message}\n`);
+      return step.exitCode;
+    case 'set version':
+      setVersion(checkout.version, step.version);
+      return step.exitCode;
+    case 'judge':
+      return judge(step.version, step.accepted, step.mayRunParts);
+    case 'record':
+      await record(step.version);
+      return step.exitCode;
   }
-  const { accept = [] } = values;
-  const unknown = accept.find((word) => partsNamed(word).length === 0);
-  if (unknown !== undefined) throw new Error(`there is no part "${unknown}": npm run check:all -- --help lists them`);
-  if (existsSync(join(root, `test/released/spellings/${version}.txt`)))
-    throw new Error(`${version} is already released`);
-  const changes = git('status', '--short');
-  if (changes !== '') throw new Error(`a release is one commit, so commit these changes first:\n${changes}`);
-  const present = JSON.parse(read('package.json')).version;
-  if (present !== version && values.record) throw new Error(`this commit has the version ${present}`);
-  if (present !== version) return setVersion(present, version);
-  checkChangelog(read('CHANGELOG.md'), version);
-  return values.record ? record(version) : judge(version, accept.flatMap(partsNamed), values.run === true);
 }
 
-process.exitCode = await main().catch(({ message, code }: NodeJS.ErrnoException) => {
+process.exitCode = await main().catch(({ message }: Error) => {
   console.error(message);
-  return String(code).startsWith('ERR_PARSE_ARGS') ? 2 : 1;
+  return 1;
 });

@@ -6,6 +6,7 @@ on:
 permissions: { contents: read }
 jobs:
   check:
+    name: ${{ matrix.part }}${{ matrix.part == 'real-cluster' && !vars.CGROUP_V1_RUNNER && ' (skipped)' || '' }}
     strategy:
       fail-fast: false
       matrix:
@@ -28,7 +29,9 @@ jobs:
           - real-cluster
           - bench
     timeout-minutes: 350
-    # The real cluster needs cgroup v1, which GitHub's own runners lack. There that part fails as not measured.
+    # The real cluster needs cgroup v1, which GitHub's own runners lack. Without another runner, it is skipped.
+    env:
+      HAS_RUNNER: ${{ matrix.part != 'real-cluster' || vars.CGROUP_V1_RUNNER != '' }}
     runs-on: ${{ matrix.part == 'real-cluster' && vars.CGROUP_V1_RUNNER || 'ubuntu-latest' }}
     # .ci/run installs packages of Debian, starts a Docker daemon and makes network namespaces.
     container:
@@ -36,13 +39,21 @@ jobs:
       options: --privileged --init
       volumes: [/var/lib/docker]
     steps:
-      - uses: actions/checkout@v7
+      - if: env.HAS_RUNNER == 'false'
+        run: |
+          note='real-cluster was skipped: it needs a runner with cgroup v1. Set the variable CGROUP_V1_RUNNER to its label.'
+          echo "::warning::$note"
+          echo "$note" >> "$GITHUB_STEP_SUMMARY"
+      - if: env.HAS_RUNNER == 'true'
+        uses: actions/checkout@v7
         # The upgrade builds the last release.
         with: { fetch-depth: 0 }
-      - uses: mamba-org/setup-micromamba@v2
+      - if: env.HAS_RUNNER == 'true'
+        uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none }
-      - run: git config --global --add safe.directory "$PWD" && .ci/run all "$PART"
+      - if: env.HAS_RUNNER == 'true'
+        run: git config --global --add safe.directory "$PWD" && .ci/run all "$PART"
         env: { PART: "${{ matrix.part }}", TROUPE_RESULTS: /tmp/figures.jsonl }
-      - if: always()
+      - if: always() && env.HAS_RUNNER == 'true'
         uses: actions/upload-artifact@v7
         with: { name: "figures-${{ matrix.part }}", path: /tmp/figures.jsonl, if-no-files-found: error }

@@ -47,3 +47,9 @@ test('a part that has crashed is not shown as passed, and its daily job uploads 
   const [run, upload] = parse(read('.github/workflows/daily.yaml')).jobs.check.steps.slice(-2);
   expect(upload.with.path).toBe(run.env.TROUPE_RESULTS);
 });
+
+test('a daily job without its runner only says that it was skipped', () => {
+  const [note, ...others] = parse(read('.github/workflows/daily.yaml')).jobs.check.steps;
+  expect(note).toEqual({ if: "env.HAS_RUNNER == 'false'", run: expect.stringContaining('was skipped') });
+  for (const step of others) expect(step.if).toContain("env.HAS_RUNNER == 'true'");
+});

@@ -35,9 +35,19 @@ test.each([
 test('a page quotes two digits of a benchmark, and nothing of a part that has not run', () => {
   const result = { isPassed: true, commit: 'abc', date: '2030-01-02', figures: { requestsPerSecond: 18_518 } };
   const text = quoteOf('docs/reference/performance.md', { 'bench:serving': result });
-  expect(text).toMatch(/\| 19,000 requests a second +\| `serving` \| 2030-01-02, `abc` \|/);
+  expect(text).toMatch(/\| 19,000 requests a second +\| `serving` \|/);
+  expect(text).toContain('(2030-01-02, `abc`)');
   expect(text).not.toContain('`start`');
   expect(quoteOf('docs/reference/live-stories.md', {})).toBe('<!-- figures -->\n\n<!-- end of figures -->');
+});
+
+test('the comparison with the last release is in words, without the keys of its figures', () => {
+  const figures = { check: 1.074, 'check-memory': 0.96, 'check-first-round': 1.13 };
+  const text = quoteOf('docs/reference/performance.md', {
+    'bench:release': { isPassed: true, commit: 'abc', figures },
+  });
+  expect(text).toMatch(/12 workloads, with fixes \| 1\.07 × +\| 0\.96 ×/);
+  expect(text).not.toMatch(/check-|guestbook/);
 });
 
 test('a part that has crashed is not shown as passed, and its daily job uploads only what it has written', () => {

@@ -2,7 +2,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatFigures, tableLines } from '../../bench/table.ts';
+import { comparedRows, formatFigures, tableLines } from '../../bench/table.ts';
 
 export const root = join(import.meta.dirname, '..', '..');
 const file = join(import.meta.dirname, 'figures.json');
@@ -55,25 +55,34 @@ function performanceTable(results: Results): string {
     const result = results[`bench:${row}`];
     return result === undefined ? [] : [{ what, row, text, result }];
   });
-  const rows = lines.map(({ what, row, text, result }) => [
-    what,
-    formatFigures(text, result.figures),
-    `\`${row}\``,
-    asOf(result),
-  ]);
-  const machines = new Set(lines.map(({ result }) => result.machine));
+  const rows = lines.map(({ what, row, text, result }) => [what, formatFigures(text, result.figures), `\`${row}\``]);
   const paragraphs = [
-    table([['what', 'measured', 'row', 'as of'], ...rows]),
-    `Measured on: ${[...machines].join('; ')}.`,
-    releaseRatios(results['bench:release']),
+    table([['what', 'measured', 'benchmark'], ...rows]),
+    describeOrigin(lines.map(({ result }) => result)),
+    ...comparisonWithRelease(results['bench:release']),
   ];
-  return paragraphs.filter(Boolean).join('\n\n');
+  return paragraphs.join('\n\n');
 }
 
-function releaseRatios(result: PartResult | undefined): string {
-  if (result === undefined) return '';
-  const ratios = Object.entries(result.figures).map(([row, ratio]) => `\`${row}\` ${ratio.toFixed(2)}`);
-  return `The cost divided by that of the release before: ${ratios.join(', ')} (${asOf(result)}).`;
+/** Says where and when some results were measured. */
+function describeOrigin(results: readonly PartResult[]): string {
+  const origins = new Set(results.map((result) => `${result.machine} (${asOf(result)})`));
+  return `Measured on ${[...origins].join(', and on ')}.`;
+}
+
+/** Returns the paragraphs on the cost relative to the previous release. */
+function comparisonWithRelease(result: PartResult | undefined): string[] {
+  if (result === undefined) return [];
+  const ratioOf = (key: string) => result.figures[key]?.toFixed(2).concat(' ×') ?? '';
+  const rows = Object.entries(comparedRows)
+    .filter(([row]) => row in result.figures)
+    .map(([row, what]) => [what, ratioOf(row), ratioOf(`${row}-memory`)]);
+  return [
+    '## Cost relative to the previous release',
+    'A figure below 1 means that this release needs less. A case that seems over 10% more costly is measured again, and the table has the mean of all its runs.',
+    table([['what', 'CPU time', 'peak memory'], ...rows]),
+    describeOrigin([result]),
+  ];
 }
 
 function specTable(results: Results): string {

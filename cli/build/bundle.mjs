@@ -8,13 +8,14 @@ import { copyFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync 
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
-import { innerEntries } from './inner-entries.mjs';
 import { licencesOf } from './licences.mjs';
 import { isPackageImport, linkToOutputFolder, relocateImportMeta, withSlashes } from './module-paths.mjs';
 import { bundleSite } from './site.mjs';
 import { bundleStandIns } from './stand-ins.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
+/** The modules of a build that are started or loaded by their path. `npm run release` reads this list too. */
+const innerEntries = JSON.parse(readFileSync(join(root, 'cli/build/inner-entries.json'), 'utf8'));
 
 /** Keeps `import.meta` of each module as if it lay in the output folder by itself. */
 const ownPlaces = {

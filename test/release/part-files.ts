@@ -2,7 +2,6 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { innerEntries } from '../../cli/build/inner-entries.mjs';
 import type { Part } from '../check-all/parts.ts';
 import { isTest, layerOf, root } from '../tidy/sources.ts';
 
@@ -12,6 +11,8 @@ export interface ImportGraph {
   importsOf(path: string): readonly string[];
 }
 
+/** The modules that are started or loaded by their path, so that no import leads to them. */
+const innerEntries: string[] = JSON.parse(readFileSync(join(root, 'cli/build/inner-entries.json'), 'utf8'));
 /** It names every command, but loads only the one that is run. */
 const commandTable = 'cli/commands.ts';
 

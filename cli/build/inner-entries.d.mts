@@ -1,3 +1,0 @@
-/** The types of `inner-entries.mjs`. */
-
-export const innerEntries: readonly string[];

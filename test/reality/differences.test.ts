@@ -1,7 +1,6 @@
 /** `npm run check:linux` can fail. It used to pass whatever differed, and whatever it had left out. */
 
 import { expect, test } from 'vitest';
-import { parts } from '../check-all/parts.ts';
 import { apiDifferences, judgeComparisons, type ScenarioComparison } from './differences.ts';
 
 const same = { name: 'same', differences: [] };
@@ -19,8 +18,14 @@ test.each<[string, boolean, ScenarioComparison[]]>([
 });
 
 test('the figures have the first result too, and each difference is named', () => {
-  const { summary } = judgeComparisons([same, known, repeated, { name: 'new', differences: ['p99'] }, { name: 'out' }]);
-  expect(parts.linux?.figuresIn?.(summary)).toEqual({
+  const { summary, counts } = judgeComparisons([
+    same,
+    known,
+    repeated,
+    { name: 'new', differences: ['p99'] },
+    { name: 'out' },
+  ]);
+  expect(counts).toEqual({
     measured: 4,
     notMeasured: 1,
     differAtFirst: 3,

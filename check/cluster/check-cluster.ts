@@ -11,11 +11,12 @@ import { appendTo, groupBy } from '../../protocol/multimap.ts';
 import type { CheckReport } from '../report/check-report.ts';
 import { emptyReport } from '../report/joined-reports.ts';
 import type { CheckProgress } from '../scenarios/scenario-player.ts';
-import { disksOf, storeOf, tryFixes } from './cluster-fixes.ts';
+import { tryFixes } from './cluster-fixes.ts';
 import { acceptanceOf, reportOf } from './cluster-report.ts';
 import { needsOf, type ReadyNeed, readyPodsOf, vitalPlaces } from './needs.ts';
 import { type MachineLoss, planPools, Rehearsal } from './rehearsal.ts';
 import { type ClusterProblem, TwinRun } from './twin-run.ts';
+import { disksOf, storeOf } from './workload-facts.ts';
 
 /** What is checked, and who runs the stories. */
 export interface ClusterCheckInput {

@@ -1,42 +1,27 @@
-/** Proposes a fix for each problem of a cluster, and keeps those that work on its own nodes. */
+/** Tries the fixes for a cluster's problems, and keeps those that work on its own nodes. */
 
-import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { withField } from '../../cluster/manifests/field-values.ts';
-import { poolOf } from '../../lab/inputs/import/node-pools.ts';
 import { sourceKeyOf } from '../../lab/inputs/import/recording.ts';
 import { type ClusterSnapshot, nameOfObject } from '../../lab/inputs/snapshot/cluster-snapshot.ts';
-import { type ClusterTwin, isUncountable } from '../../lab/inputs/snapshot/twin.ts';
+import type { ClusterTwin } from '../../lab/inputs/snapshot/twin.ts';
 import { zoneOfNode } from '../../lab/inputs/snapshot/twin-nodes.ts';
 import type { TwinWorkload } from '../../lab/inputs/snapshot/twin-owners.ts';
-import { claimKeysOf, type TwinDisk } from '../../lab/inputs/snapshot/twin-volumes.ts';
-import { wasPodReady } from '../../lab/inputs/snapshot/workloads.ts';
-import { isSingleton, storeNamed, wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
-import { amountsOf, podRequests } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
-import { zoneLabel } from '../../protocol/kubernetes/kinds/storage/csi-drivers.ts';
-import { controllerOf } from '../../protocol/kubernetes/meta.ts';
-import type { ResourceQuota } from '../../protocol/kubernetes/quota/scopes.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
-import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
-import { type Change, clusterProblems } from '../report/check-report.ts';
-import { budgetsFor, needsOf, vitalPlaces } from './needs.ts';
+import type { KubernetesObject, Node } from '../../protocol/objects.ts';
+import { clusterProblems } from '../report/check-report.ts';
+import { needsOf, type ReadyNeed, vitalPlaces } from './needs.ts';
+import type { MachineLoss } from './rehearsal.ts';
+import { type ClusterFix, describeNewNode, proposeFix } from './remedies.ts';
 import type { ClusterProblem, TwinRun } from './twin-run.ts';
 
-/** What is to be changed for one workload. */
-export interface ClusterFix {
-  readonly workload: TwinWorkload;
-  readonly changes: readonly Change[];
-  /** The node like which one more is needed. */
-  readonly like?: Node;
-  /** Whether it needs room for a pod. */
-  readonly addsPod?: boolean;
-}
+type FixFailure = 'no-room' | 'no-help';
 
 /** The fixes that work together. */
 export interface TriedFixes {
   readonly cured: ReadonlyMap<ClusterProblem, ClusterFix>;
   /** The workloads whose fixes did not work, and whether that was for lack of room. */
-  readonly failed: ReadonlyMap<TwinWorkload, 'no-room' | 'no-help'>;
+  readonly failed: ReadonlyMap<TwinWorkload, FixFailure>;
   /** The run with all of them, and what is left in it. */
   readonly proof?: { readonly run: TwinRun; readonly left: readonly ClusterProblem[] };
 }
@@ -49,207 +34,99 @@ export async function tryFixes(
   problems: readonly ClusterProblem[],
   rehearse: (snapshot: ClusterSnapshot) => Promise<TwinRun>,
 ): Promise<TriedFixes> {
-  const byWorkload = groupBy(problems, ({ workload }) => sourceKeyOf(workload));
-  const failed = new Map<TwinWorkload, 'no-room' | 'no-help'>();
+  const byWorkload = groupBy(problems, keyOf);
+  const failed = new Map<TwinWorkload, FixFailure>();
   let fixes = [...byWorkload.values()].flatMap((own) => proposeFix(twin, own) ?? []);
   for (let round = 0; round < roundsMax && fixes.length > 0; round++) {
     const run = await rehearse(withFixes(twin.snapshot, fixes));
-    const { workloads, nodes } = run.rehearsal.twin;
-    const needs = needsOf(run.rehearsal.twin);
-    const left = run.problems(needs);
-    const fixed = new Map(workloads.map((one) => [sourceKeyOf(one), one]));
-    const isCured = ({ code, workload, run: { loss } }: ClusterProblem) => {
-      const now = fixed.get(sourceKeyOf(workload)) as TwinWorkload;
-      const rest = left.find((one) => one.workload === now);
-      if (loss === undefined)
-        return (
-          rest === undefined ||
-          (isStuck({ code }) && clusterProblems.indexOf(rest.code) > clusterProblems.indexOf(code))
-        );
-      return needs
-        .filter((need) => need.workloads.includes(now))
-        .every((need) => {
-          const pods = need.workloads.flatMap((one) => run.podsAtFirst(one)).filter(({ isReady }) => isReady);
-          return (
-            vitalPlaces(
-              need,
-              pods.map(({ node = '' }) => (loss.scenario === 'node' ? node : zoneOfNode(nodes.get(node)))),
-            ).length === 0
-          );
-        });
-    };
-    const harmed = left.filter((one) => isStuck(one) && !byWorkload.get(sourceKeyOf(one.workload))?.some(isStuck));
-    const isFixed = (workload: TwinWorkload) =>
-      fixes.some((fix) => sourceKeyOf(fix.workload) === sourceKeyOf(workload));
-    const takesOthersRoom = harmed.some(({ workload }) => !isFixed(workload));
+    const outcome = new FixOutcome(run, problems, fixes);
     const cured = new Map<ClusterProblem, ClusterFix>();
     for (const fix of fixes) {
-      const key = sourceKeyOf(fix.workload);
-      const pending = run.podsAtFirst(fixed.get(key) as TwinWorkload).filter(({ node }) => !node).length;
-      const own = byWorkload.get(key)?.filter(isCured) ?? [];
-      const isHarmed = harmed.some(({ workload }) => sourceKeyOf(workload) === key);
-      if (
-        pending > fix.workload.pods.filter(({ spec }) => !spec.nodeName).length ||
-        (fix.addsPod && (takesOthersRoom || isHarmed))
-      )
-        failed.set(fix.workload, 'no-room');
-      else if (own.length === 0 || isHarmed) failed.set(fix.workload, 'no-help');
-      for (const one of own) cured.set(one, fix);
+      const failure = outcome.failureOf(fix);
+      if (failure !== undefined) failed.set(fix.workload, failure);
+      for (const problem of outcome.curedBy(fix)) cured.set(problem, fix);
     }
-    if (!fixes.some(({ workload }) => failed.has(workload))) return { cured, failed, proof: { run, left } };
-    fixes = fixes.filter(({ workload }) => !failed.has(workload));
+    const working = fixes.filter(({ workload }) => !failed.has(workload));
+    if (working.length === fixes.length) return { cured, failed, proof: { run, left: outcome.left } };
+    fixes = working;
   }
   return { cured: new Map(), failed };
 }
 
-function isStuck({ code }: Pick<ClusterProblem, 'code'>): boolean {
-  return code === 'blocked' || code === 'no-room';
-}
+/** Compares a run with fixes to the problems without them. Its twin is a new one, so workloads are matched by key. */
+class FixOutcome {
+  /** The problems of the run. */
+  readonly left: readonly ClusterProblem[];
+  readonly #run: TwinRun;
+  readonly #needs: readonly ReadyNeed[];
+  readonly #before: ReadonlyMap<string, readonly ClusterProblem[]>;
+  readonly #workloads: ReadonlyMap<string, TwinWorkload>;
+  /** The workloads that are stuck only with the fixes. */
+  readonly #harmed: readonly string[];
+  readonly #harmsOthers: boolean;
 
-/** Returns the disks of a workload's pods. */
-export function disksOf({ disks }: ClusterTwin, { pods }: TwinWorkload): TwinDisk[] {
-  return pods.flatMap(claimKeysOf).flatMap((key) => disks.get(key) ?? []);
-}
-
-/** Returns the kind of database, cache or queue that a workload runs, by its images. */
-export function storeOf({ pods }: TwinWorkload) {
-  const names = (pods[0] as Pod).spec.containers.map(
-    ({ image = '' }) => image.split('/').at(-1)?.split(/[:@]/)[0] ?? '',
-  );
-  return names
-    .filter((name) => !/operator|exporter|proxy/.test(name))
-    .flatMap((name) => storeNamed(wordsOf(name))?.kind ?? [])[0];
-}
-
-/** Returns whether nothing speaks against more pods of a workload. */
-export function canScale(twin: ClusterTwin, workload: TwinWorkload): boolean {
-  const { kind, name, object, pods } = workload;
-  const isAlone =
-    valueAt(object, 'spec.strategy.type') === 'Recreate' || isSingleton(wordsOf(name)) || storeOf(workload);
-  return (
-    kind === 'Deployment' &&
-    object !== undefined &&
-    !controllerOf(object) &&
-    !isAlone &&
-    pods.every(wasPodReady) &&
-    disksOf(twin, workload).every(({ isShared }) => isShared)
-  );
-}
-
-/** Returns whether the quotas of its namespace allow one more pod like this. */
-export function fitsQuotas({ snapshot }: ClusterTwin, pod: Pod): boolean {
-  const needed: Record<string, number> = { ...podRequests(pod), pods: 1 };
-  const limitOf = (resource: string) =>
-    pod.spec.containers.reduce((sum, { resources }) => sum + (amountsOf(resources?.limits ?? {})[resource] ?? 0), 0);
-  return snapshot
-    .all<ResourceQuota>('ResourceQuota')
-    .filter(({ metadata }) => metadata.namespace === pod.metadata.namespace)
-    .every(({ status }) =>
-      Object.entries(status?.hard ?? {}).every(([key, hard]) => {
-        const resource = key.replace(/^(requests\.|limits\.|count\/)/, '');
-        const amountOf = (amount: string = '0') => amountsOf({ [resource]: amount })[resource] ?? 0;
-        const more = key.startsWith('limits.') ? limitOf(resource) : needed[resource];
-        return !more || amountOf(status?.used?.[key]) + more <= amountOf(hard);
-      }),
-    );
-}
-
-function proposeFix(twin: ClusterTwin, problems: readonly ClusterProblem[]): ClusterFix | undefined {
-  const { snapshot } = twin;
-  const { workload } = problems[0] as ClusterProblem;
-  const { object, pods, name, namespace } = workload;
-  const { code, blocker, pending, places = [] } = problems.find(({ run }) => run.loss === undefined) ?? {};
-  const set = (target: KubernetesObject, title: string, path: string, value: unknown): Change => ({
-    type: 'set',
-    title,
-    object: nameOfObject(target),
-    path: path.split('.'),
-    value,
-    position: snapshot.positionOf(nameOfObject(target)),
-  });
-  const [counts] = blocker?.budgets ?? [];
-  const isStrict = blocker?.cause === 'budget' && counts !== undefined && counts.desired >= counts.expected;
-  if (pending !== undefined && !isStrict && (code === 'no-room' || blocker?.cause === 'budget')) {
-    const typeOf = (node?: Node) =>
-      JSON.stringify([
-        { ...node?.metadata.labels, [hostnameLabel]: '' },
-        node?.spec?.taints,
-        node?.status?.capacity?.cpu,
-      ]);
-    const type = typeOf(snapshot.find<Node>('Node', '', places[0]));
-    const like = snapshot.all<Node>('Node').find((node) => typeOf(node) === type);
-    return like && disksOf(twin, workload).every(({ reach }) => reach !== 'node')
-      ? { workload, changes: [], like }
-      : undefined;
+  constructor(run: TwinRun, problems: readonly ClusterProblem[], fixes: readonly ClusterFix[]) {
+    const { twin } = run.rehearsal;
+    this.#run = run;
+    this.#needs = needsOf(twin);
+    this.#before = groupBy(problems, keyOf);
+    this.#workloads = new Map(twin.workloads.map((one) => [sourceKeyOf(one), one]));
+    this.left = run.problems(this.#needs);
+    this.#harmed = this.left
+      .filter(isStuck)
+      .map(keyOf)
+      .filter((key) => !this.#before.get(key)?.some(isStuck));
+    const fixed = new Set(fixes.map(keyOf));
+    this.#harmsOthers = this.#harmed.some((key) => !fixed.has(key));
   }
-  const [budget, other] = budgetsFor(twin, workload);
-  // An operator would undo the change.
-  if (other || (budget && (controllerOf(budget) || isUncountable(budget))) || workload.kind === 'Pod') return undefined;
-  if (blocker !== undefined && !isStrict) {
-    const title = 'unhealthyPodEvictionPolicy: AlwaysAllow in its budget';
-    return budget && !pods.some(wasPodReady)
-      ? { workload, changes: [set(budget, title, 'spec.unhealthyPodEvictionPolicy', 'AlwaysAllow')] }
-      : undefined;
-  }
-  const changes: Change[] = [];
-  const selector = valueAt(object, 'spec.selector');
-  const addsPod =
-    pods.length === 1 && twin.nodes.size > 1 && canScale(twin, workload) && fitsQuotas(twin, pods[0] as Pod);
-  if (object && addsPod) {
-    const title = 'a second replica';
-    changes.push(set(object, title, 'spec.replicas', 2));
-    for (const one of snapshot.all('HorizontalPodAutoscaler')) {
-      if (one.metadata.namespace !== namespace || valueAt(one, 'spec.scaleTargetRef.name') !== name) continue;
-      for (const field of ['spec.minReplicas', 'spec.maxReplicas'])
-        if (Number(valueAt(one, field) ?? 1) < 2) changes.push(set(one, title, field, 2));
-    }
-  }
-  const hasSeveral = addsPod || pods.length > 1;
-  const isRight = budget?.spec?.maxUnavailable === 1 || (addsPod && budget?.spec?.minAvailable === 1);
-  if (budget && code && !isRight && (hasSeveral || isStrict)) {
-    const title = 'maxUnavailable: 1 in its budget';
-    if (budget.spec?.minAvailable !== undefined) changes.push(set(budget, title, 'spec.minAvailable', null));
-    changes.push(set(budget, title, 'spec.maxUnavailable', 1));
-  } else if (!budget && code && hasSeveral && object && /^(Deployment|StatefulSet)$/.test(object.kind)) {
-    const metadata = { name: snapshot.find('PodDisruptionBudget', namespace, name) ? `${name}-pods` : name, namespace };
-    const value = {
-      apiVersion: 'policy/v1',
-      kind: 'PodDisruptionBudget',
-      metadata,
-      spec: { maxUnavailable: 1, selector },
-    };
-    changes.push({
-      type: 'add',
-      title: 'a disruption budget',
-      object: nameOfObject(object),
-      position: snapshot.positionOf(workload),
-      value,
+
+  curedBy(fix: ClusterFix): ClusterProblem[] {
+    const workload = this.#workloadOf(fix);
+    return (this.#before.get(keyOf(fix)) ?? []).filter((problem) => {
+      const { loss } = problem.run;
+      return loss === undefined ? this.#drainsBetter(workload, problem) : this.#survives(workload, loss);
     });
   }
-  const losses = problems.flatMap(({ run }) => run.loss?.scenario ?? []);
-  if (object && losses.length > 0 && hasSeveral && canScale(twin, workload)) {
-    const [topologyKey, title] = losses.includes('zone')
-      ? [zoneLabel, 'a spread over zones']
-      : [hostnameLabel, 'a spread over nodes'];
-    const others = pods[0]?.spec.topologySpreadConstraints?.filter((one) => one.topologyKey !== topologyKey) ?? [];
-    const spread = {
-      maxSkew: 1,
-      topologyKey,
-      whenUnsatisfiable: 'DoNotSchedule',
-      nodeTaintsPolicy: 'Honor',
-      labelSelector: selector,
-    };
-    changes.push(set(object, title, 'spec.template.spec.topologySpreadConstraints', [...others, spread]));
+
+  failureOf(fix: ClusterFix): FixFailure | undefined {
+    const pendingBefore = fix.workload.pods.filter(({ spec }) => !spec.nodeName).length;
+    const pendingNow = this.#run.podsAtFirst(this.#workloadOf(fix)).filter(({ node }) => !node).length;
+    const isHarmed = this.#harmed.includes(keyOf(fix));
+    if (pendingNow > pendingBefore) return 'no-room';
+    if (fix.addsPod && (isHarmed || this.#harmsOthers)) return 'no-room';
+    return isHarmed || this.curedBy(fix).length === 0 ? 'no-help' : undefined;
   }
-  return changes.length === 0 ? undefined : { workload, changes, addsPod };
+
+  #workloadOf(fix: ClusterFix): TwinWorkload {
+    return this.#workloads.get(keyOf(fix)) as TwinWorkload;
+  }
+
+  /** For a workload that was stuck, a milder problem counts as a cure. */
+  #drainsBetter(workload: TwinWorkload, before: ClusterProblem): boolean {
+    const now = this.left.find((one) => one.workload === workload);
+    if (now === undefined) return true;
+    return isStuck(before) && clusterProblems.indexOf(now.code) > clusterProblems.indexOf(before.code);
+  }
+
+  /** The loss is not played again: it is enough to see where the pods run. */
+  #survives(workload: TwinWorkload, { scenario }: MachineLoss): boolean {
+    const { nodes } = this.#run.rehearsal.twin;
+    return this.#needs
+      .filter((need) => need.workloads.includes(workload))
+      .every((need) => {
+        const ready = need.workloads.flatMap((one) => this.#run.podsAtFirst(one)).filter(({ isReady }) => isReady);
+        const places = ready.map(({ node = '' }) => (scenario === 'node' ? node : zoneOfNode(nodes.get(node))));
+        return vitalPlaces(need, places).length === 0;
+      });
+  }
 }
 
-/** Says where a node like this one is added. Fixes that say the same share it. */
-export function describeNewNode(node: Node): string {
-  const pool = poolOf({ node });
-  const zone = zoneOfNode(node);
-  if (pool === '') return `one more node like ${node.metadata.name}`;
-  return `one more node in ${pool}${zone === undefined ? '' : `, in zone ${zone}`}`;
+function keyOf({ workload }: ClusterProblem | ClusterFix): string {
+  return sourceKeyOf(workload);
+}
+
+function isStuck({ code }: ClusterProblem): boolean {
+  return code === 'blocked' || code === 'no-room';
 }
 
 /** A workload whose template changes has its pods scheduled anew. */

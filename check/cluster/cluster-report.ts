@@ -21,12 +21,14 @@ import {
   type ScenarioName,
   type ScenarioResult,
 } from '../report/check-report.ts';
-import { type ClusterFix, describeNewNode, disksOf, storeOf, type TriedFixes } from './cluster-fixes.ts';
+import type { TriedFixes } from './cluster-fixes.ts';
 import { compareWithSnapshot, gapsOf } from './comparison.ts';
 import { type ReadyNeed, readyPodsOf, vitalPlaces } from './needs.ts';
 import type { PlannedPool } from './rehearsal.ts';
+import { type ClusterFix, describeNewNode } from './remedies.ts';
 import type { ClusterProblem, TwinRun } from './twin-run.ts';
 import { adviceFor, causeOf, describeProblem } from './wording.ts';
+import { disksOf, storeOf } from './workload-facts.ts';
 
 /** What a check has found out before it tries fixes. */
 export interface RehearsalFacts {

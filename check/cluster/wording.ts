@@ -8,9 +8,10 @@ import type { DrainBlocker } from '../../lab/story/play/pod-history.ts';
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { formatAbout } from '../output/cluster-sentences.ts';
-import { canScale, disksOf, fitsQuotas, type TriedFixes } from './cluster-fixes.ts';
+import type { TriedFixes } from './cluster-fixes.ts';
 import { budgetsFor, readyPodsOf } from './needs.ts';
 import type { ClusterProblem, ReadyGap } from './twin-run.ts';
+import { canScale, disksOf, fitsQuotas } from './workload-facts.ts';
 
 /** Returns the cause in a few words: `its budget needs 3 of 3 pods`. */
 export function causeOf(problem: ClusterProblem): string {

@@ -1,0 +1,161 @@
+/** Proposes a fix for the problems of one workload of a cluster. */
+
+import { valueAt } from '../../cluster/manifests/field-path.ts';
+import { poolOf } from '../../lab/inputs/import/node-pools.ts';
+import { nameOfObject } from '../../lab/inputs/snapshot/cluster-snapshot.ts';
+import { type ClusterTwin, isUncountable } from '../../lab/inputs/snapshot/twin.ts';
+import { zoneOfNode } from '../../lab/inputs/snapshot/twin-nodes.ts';
+import type { TwinWorkload } from '../../lab/inputs/snapshot/twin-owners.ts';
+import { wasPodReady } from '../../lab/inputs/snapshot/workloads.ts';
+import { zoneLabel } from '../../protocol/kubernetes/kinds/storage/csi-drivers.ts';
+import { controllerOf } from '../../protocol/kubernetes/meta.ts';
+import { hostnameLabel } from '../../protocol/node-config.ts';
+import type { KubernetesObject, Node, Pod, PodDisruptionBudget } from '../../protocol/objects.ts';
+import type { Change } from '../report/check-report.ts';
+import { budgetsFor } from './needs.ts';
+import type { ClusterProblem } from './twin-run.ts';
+import { canScale, disksOf, fitsQuotas } from './workload-facts.ts';
+
+/** What is to be changed for one workload. */
+export interface ClusterFix {
+  readonly workload: TwinWorkload;
+  readonly changes: readonly Change[];
+  /** The node like which one more is needed. */
+  readonly like?: Node;
+  /** Whether it needs room for a pod. */
+  readonly addsPod?: boolean;
+}
+
+/** Returns what may cure the problems of a workload. It has not been tried yet. */
+export function proposeFix(twin: ClusterTwin, problems: readonly ClusterProblem[]): ClusterFix | undefined {
+  const { workload } = problems[0] as ClusterProblem;
+  const ofDrain = problems.find(({ run }) => run.loss === undefined);
+  if (ofDrain && lacksRoom(ofDrain)) return addNode(twin, ofDrain);
+  const budgets = budgetsFor(twin, workload);
+  if (workload.kind === 'Pod' || budgets.length > 1 || !budgets.every(canChange)) return undefined;
+  const [budget] = budgets;
+  if (ofDrain?.blocker && !hasStrictBudget(ofDrain)) return budget && allowUnhealthyEvictions(twin, workload, budget);
+
+  const changes = addReplica(twin, workload);
+  const addsPod = changes.length > 0;
+  const hasSeveral = addsPod || workload.pods.length > 1;
+  if (ofDrain && budget && (hasSeveral || hasStrictBudget(ofDrain)))
+    changes.push(...allowOneEviction(twin, budget, addsPod));
+  if (ofDrain && !budget && hasSeveral) changes.push(...addBudget(twin, workload));
+  if (hasSeveral) changes.push(...spreadPods(twin, workload, problems));
+  return changes.length === 0 ? undefined : { workload, changes, addsPod };
+}
+
+/** Says where a node like this one is added. Fixes that say the same share it. */
+export function describeNewNode(node: Node): string {
+  const pool = poolOf({ node });
+  const zone = zoneOfNode(node);
+  if (pool === '') return `one more node like ${node.metadata.name}`;
+  return `one more node in ${pool}${zone === undefined ? '' : `, in zone ${zone}`}`;
+}
+
+/** A strict budget allows no eviction even when all its pods are ready. */
+function hasStrictBudget({ blocker }: ClusterProblem): boolean {
+  const counts = blocker?.budgets[0];
+  return blocker?.cause === 'budget' && counts !== undefined && counts.desired >= counts.expected;
+}
+
+function lacksRoom(problem: ClusterProblem): boolean {
+  const { code, blocker, pending } = problem;
+  if (pending === undefined || hasStrictBudget(problem)) return false;
+  return code === 'no-room' || blocker?.cause === 'budget';
+}
+
+/** An operator would undo a change of its budget, and maxUnavailable needs pods that can be counted. */
+function canChange(budget: PodDisruptionBudget): boolean {
+  return !controllerOf(budget) && !isUncountable(budget);
+}
+
+/** The first node of its type is the model, so that the fixes of several workloads can share the new one. */
+function addNode(twin: ClusterTwin, { workload, places }: ClusterProblem): ClusterFix | undefined {
+  if (disksOf(twin, workload).some(({ reach }) => reach === 'node')) return undefined;
+  const type = typeOfNode(twin.snapshot.find<Node>('Node', '', places[0]));
+  const like = twin.snapshot.all<Node>('Node').find((node) => typeOfNode(node) === type);
+  return like && { workload, changes: [], like };
+}
+
+function typeOfNode(node: Node | undefined): string {
+  const labels = { ...node?.metadata.labels, [hostnameLabel]: '' };
+  return JSON.stringify([labels, node?.spec?.taints, node?.status?.capacity?.cpu]);
+}
+
+function allowUnhealthyEvictions(
+  twin: ClusterTwin,
+  workload: TwinWorkload,
+  budget: PodDisruptionBudget,
+): ClusterFix | undefined {
+  if (workload.pods.some(wasPodReady)) return undefined;
+  const title = 'unhealthyPodEvictionPolicy: AlwaysAllow in its budget';
+  return { workload, changes: [setField(twin, budget, title, 'spec.unhealthyPodEvictionPolicy', 'AlwaysAllow')] };
+}
+
+function addReplica(twin: ClusterTwin, workload: TwinWorkload): Change[] {
+  const { object, pods, name, namespace } = workload;
+  if (object === undefined || pods.length > 1 || twin.nodes.size <= 1) return [];
+  if (!canScale(twin, workload) || !fitsQuotas(twin, pods[0] as Pod)) return [];
+  const title = 'a second replica';
+  const changes = [setField(twin, object, title, 'spec.replicas', 2)];
+  const autoscalers = twin.snapshot
+    .all('HorizontalPodAutoscaler')
+    .filter((one) => one.metadata.namespace === namespace && valueAt(one, 'spec.scaleTargetRef.name') === name);
+  for (const autoscaler of autoscalers)
+    for (const field of ['spec.minReplicas', 'spec.maxReplicas'])
+      if (Number(valueAt(autoscaler, field) ?? 1) < 2) changes.push(setField(twin, autoscaler, title, field, 2));
+  return changes;
+}
+
+function allowOneEviction(twin: ClusterTwin, budget: PodDisruptionBudget, addsPod: boolean): Change[] {
+  const { minAvailable, maxUnavailable } = budget.spec ?? {};
+  if (maxUnavailable === 1 || (addsPod && minAvailable === 1)) return [];
+  const title = 'maxUnavailable: 1 in its budget';
+  const change = setField(twin, budget, title, 'spec.maxUnavailable', 1);
+  return minAvailable === undefined ? [change] : [setField(twin, budget, title, 'spec.minAvailable', null), change];
+}
+
+function addBudget({ snapshot }: ClusterTwin, workload: TwinWorkload): Change[] {
+  const { object, name, namespace } = workload;
+  if (object?.kind !== 'Deployment' && object?.kind !== 'StatefulSet') return [];
+  const isNameTaken = snapshot.find('PodDisruptionBudget', namespace, name) !== undefined;
+  const value = {
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata: { name: isNameTaken ? `${name}-pods` : name, namespace },
+    spec: { maxUnavailable: 1, selector: valueAt(object, 'spec.selector') },
+  };
+  const position = snapshot.positionOf(workload);
+  return [{ type: 'add', title: 'a disruption budget', object: nameOfObject(object), position, value }];
+}
+
+function spreadPods(twin: ClusterTwin, workload: TwinWorkload, problems: readonly ClusterProblem[]): Change[] {
+  const { object, pods } = workload;
+  const losses = problems.flatMap(({ run }) => run.loss?.scenario ?? []);
+  if (object === undefined || losses.length === 0 || !canScale(twin, workload)) return [];
+  const isOverZones = losses.includes('zone');
+  const topologyKey = isOverZones ? zoneLabel : hostnameLabel;
+  const title = isOverZones ? 'a spread over zones' : 'a spread over nodes';
+  const others = pods[0]?.spec.topologySpreadConstraints?.filter((one) => one.topologyKey !== topologyKey) ?? [];
+  const spread = {
+    maxSkew: 1,
+    topologyKey,
+    whenUnsatisfiable: 'DoNotSchedule',
+    nodeTaintsPolicy: 'Honor',
+    labelSelector: valueAt(object, 'spec.selector'),
+  };
+  return [setField(twin, object, title, 'spec.template.spec.topologySpreadConstraints', [...others, spread])];
+}
+
+function setField(
+  { snapshot }: ClusterTwin,
+  target: KubernetesObject,
+  title: string,
+  path: string,
+  value: unknown,
+): Change {
+  const object = nameOfObject(target);
+  return { type: 'set', title, object, path: path.split('.'), value, position: snapshot.positionOf(object) };
+}

@@ -13,9 +13,9 @@ import { emptyReport } from '../report/joined-reports.ts';
 import type { CheckProgress } from '../scenarios/scenario-player.ts';
 import { tryFixes } from './cluster-fixes.ts';
 import { acceptanceOf, reportOf } from './cluster-report.ts';
-import { needsOf, type ReadyNeed, readyPodsOf, vitalPlaces } from './needs.ts';
-import { type MachineLoss, planPools, Rehearsal } from './rehearsal.ts';
-import { type ClusterProblem, TwinRun } from './twin-run.ts';
+import { needsOf, type ReadyNeed, readyPodsOf, vitalNodes } from './needs.ts';
+import { type MachineLoss, type PlannedPool, planPools, Rehearsal } from './rehearsal.ts';
+import { type ClusterProblem, type RehearsalFacts, TwinRun } from './twin-run.ts';
 import { disksOf, storeOf } from './workload-facts.ts';
 
 /** What is checked, and who runs the stories. */
@@ -41,83 +41,92 @@ class BrokenRehearsal extends Error {
 
 /** Checks a cluster. @throws InputError where `drained` matches no node */
 export async function checkCluster(input: ClusterCheckInput): Promise<CheckReport> {
-  const { snapshot, drained = [], accepted = {}, seed = 1, play, onProgress = () => {} } = input;
+  try {
+    return await reportWithFixes(input, await rehearse(input));
+  } catch (error) {
+    if (!(error instanceof BrokenRehearsal)) throw error;
+    const obstacle = { what: error.message, fix: 'run the story to see why', story: error.story };
+    return { ...emptyReport(input.seed ?? 1), verdict: 'not-judged', obstacles: [obstacle] };
+  }
+}
+
+/** Plays the rotation and the losses side by side. @throws BrokenRehearsal */
+async function rehearse(input: ClusterCheckInput): Promise<RehearsalFacts> {
+  const { snapshot, drained = [], accepted = {}, seed = 1, onProgress } = input;
   const twin = twinOf(snapshot, leanPod);
   const pools = planPools(twin, drained);
   const needs = needsOf(twin);
-
-  async function run(rehearsal: Rehearsal, story: Story, loss?: MachineLoss, onRotated?: (nodes: number) => void) {
-    const { history, virtualMs, passed, reasons } = await play({ ...rehearsal.jobOf(story), onRotated }, seed);
-    if (history !== undefined && (passed || history.finishedMs !== undefined))
-      return new TwinRun(rehearsal, story, history, virtualMs, loss);
-    const error = new BrokenRehearsal(`${story.name} could not be simulated: ${reasons[0]?.what.slice(0, 600)}`);
-    error.story = rehearsal.write(story, seed);
-    throw error;
-  }
-
-  function rotate(rehearsal: Rehearsal, stage: string) {
-    const own = drained.length > 0 ? pools : planPools(rehearsal.twin, []);
-    const total = own.flatMap(({ nodes }) => nodes).length;
-    onProgress({ stage, done: 0, total });
-    return run(rehearsal, rehearsal.rotation(own), undefined, (done) =>
-      onProgress({ stage, done: Math.min(done, total), total }),
-    );
-  }
-
   const rehearsal = new Rehearsal(twin);
   const { losses, untried } = drained.length > 0 ? { losses: [], untried: [] } : planLosses(twin, needs);
-  let found: CheckReport | undefined;
+  let done = 0;
+  let isRotating = true;
+  const countLoss = () => {
+    done++;
+    if (!isRotating) onProgress?.({ stage: 'taking zones and nodes away', done, total: losses.length });
+  };
+  const runs = await Promise.all([
+    rotate(input, rehearsal, pools, 'draining nodes').finally(() => {
+      isRotating = false;
+    }),
+    ...losses.map((loss) => run(input, rehearsal, rehearsal.loss(loss), { loss }).finally(countLoss)),
+  ]);
+  const problems = [...runs.flatMap((one) => one.problems(needs)), ...lostData(runs[0])];
+  return { runs, pools, needs, problems, untried, seed, accepted };
+}
+
+/** The findings stand even if the run with their fixes breaks off. */
+async function reportWithFixes(input: ClusterCheckInput, facts: RehearsalFacts): Promise<CheckReport> {
+  const { twin } = facts.runs[0].rehearsal;
+  const found = reportOf(facts, { cured: new Map(), failed: new Map() });
+  const reasonFor = acceptanceOf(twin, facts.accepted);
+  const open = facts.problems.filter((one) => one.code !== 'data' && reasonFor(one) === undefined);
+  if (!input.triesFixes || open.length === 0) return found;
+  input.onFindings?.(found);
+  const rehearseFixed = (snapshot: ClusterSnapshot) => {
+    const fixed = twinOf(snapshot, leanPod);
+    const pools = input.drained?.length ? facts.pools : planPools(fixed, []);
+    return rotate(input, new Rehearsal(fixed, true), pools, 'draining nodes with fixes');
+  };
   try {
-    let done = 0;
-    let isRotating = true;
-    const tell = () => isRotating || onProgress({ stage: 'taking zones and nodes away', done, total: losses.length });
-    const runs = await Promise.all([
-      rotate(rehearsal, 'draining nodes').finally(() => {
-        isRotating = false;
-      }),
-      ...losses.map((loss) => run(rehearsal, rehearsal.loss(loss), loss).finally(() => ++done && tell())),
-    ]);
-    const problems = [...runs.flatMap((one) => one.problems(needs)), ...lostData(runs[0])];
-    const facts = { runs, pools, needs, problems, untried, seed, accepted };
-    found = reportOf(facts, { cured: new Map(), failed: new Map() });
-    const isAccepted = acceptanceOf(twin, accepted);
-    const open = problems.filter((one) => one.code !== 'data' && isAccepted(one) === undefined);
-    if (!input.triesFixes || open.length === 0) return found;
-    input.onFindings?.(found);
-    return reportOf(
-      facts,
-      await tryFixes(twin, open, (fixed) =>
-        rotate(new Rehearsal(twinOf(fixed, leanPod), true), 'draining nodes with fixes'),
-      ),
-    );
+    return reportOf(facts, await tryFixes(twin, open, rehearseFixed));
   } catch (error) {
     if (!(error instanceof BrokenRehearsal)) throw error;
-    const { message, story } = error;
-    if (found !== undefined) return { ...found, notTried: [`Fixes: with them, ${message}.`, ...found.notTried] };
-    return {
-      ...emptyReport(seed),
-      verdict: 'not-judged',
-      obstacles: [{ what: message, fix: 'run the story to see why', story }],
-    };
+    return { ...found, notTried: [`Fixes: with them, ${error.message}.`, ...found.notTried] };
   }
+}
+
+function rotate(input: ClusterCheckInput, rehearsal: Rehearsal, pools: readonly PlannedPool[], stage: string) {
+  const total = pools.flatMap(({ nodes }) => nodes).length;
+  const onRotated = (done: number) => input.onProgress?.({ stage, done: Math.min(done, total), total });
+  onRotated(0);
+  return run(input, rehearsal, rehearsal.rotation(pools), { onRotated });
+}
+
+async function run(
+  { play, seed = 1 }: ClusterCheckInput,
+  rehearsal: Rehearsal,
+  story: Story,
+  { loss, onRotated }: { loss?: MachineLoss; onRotated?: (nodes: number) => void },
+): Promise<TwinRun> {
+  const { history, virtualMs, passed, reasons } = await play({ ...rehearsal.jobOf(story), onRotated }, seed);
+  if (history !== undefined && (passed || history.finishedMs !== undefined))
+    return new TwinRun(rehearsal, story, history, virtualMs, loss);
+  const error = new BrokenRehearsal(`${story.name} could not be simulated: ${reasons[0]?.what.slice(0, 600)}`);
+  error.story = rehearsal.write(story, seed);
+  throw error;
 }
 
 /** A loss costs more the larger the cluster is, so this number ÷ its pods limits how many nodes are taken away. */
 const podLossesMax = 15_000;
 
 /** Plans the loss of each zone, and of the nodes that a need depends on: first those where replicas do not help. */
-function planLosses({ nodes, pods }: ClusterTwin, needs: readonly ReadyNeed[]) {
+export function planLosses({ nodes, pods }: ClusterTwin, needs: readonly ReadyNeed[]) {
   const zones = [...groupBy([...nodes.keys()], (name) => zoneOfNode(nodes.get(name)))].flatMap(
     ([name, own]): MachineLoss[] =>
       name === undefined || own.length === nodes.size ? [] : [{ scenario: 'zone', name, nodes: own }],
   );
   const vital = new Map<string, ReadyNeed[]>();
-  for (const need of nodes.size > 1 ? needs : [])
-    for (const node of vitalPlaces(
-      need,
-      readyPodsOf(need).map(({ spec }) => spec.nodeName),
-    ))
-      appendTo(vital, node, need);
+  for (const need of nodes.size > 1 ? needs : []) for (const node of vitalNodes(need)) appendTo(vital, node, need);
   const weightOf = (some: readonly ReadyNeed[]) =>
     some.reduce((sum, one) => sum + (readyPodsOf(one).length > 1 ? 1000 : 1), 0);
   const ranked = [...vital].sort(([, a], [, b]) => weightOf(b) - weightOf(a)).map(([name]) => name);

@@ -1,12 +1,9 @@
 /** Makes the report of a cluster's check from its runs. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import { assumptionsOfTwin, type ClusterTwin, nameSome, titleOf } from '../../lab/inputs/snapshot/twin.ts';
+import { type ClusterTwin, titleOf } from '../../lab/inputs/snapshot/twin.ts';
 import { versionOf, zoneOfNode } from '../../lab/inputs/snapshot/twin-nodes.ts';
 import type { TwinWorkload } from '../../lab/inputs/snapshot/twin-owners.ts';
-import { guessedStartMs } from '../../lab/inputs/snapshot/twin-pods.ts';
-import { wasPodReady } from '../../lab/inputs/snapshot/workloads.ts';
-import { addsNodes, nodeBootMs } from '../../lab/story/actions/rotate.ts';
 import { formatSelector, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { groupBy } from '../../protocol/multimap.ts';
@@ -22,26 +19,13 @@ import {
   type ScenarioResult,
 } from '../report/check-report.ts';
 import type { TriedFixes } from './cluster-fixes.ts';
-import { compareWithSnapshot, gapsOf } from './comparison.ts';
-import { type ReadyNeed, readyPodsOf, vitalPlaces } from './needs.ts';
-import type { PlannedPool } from './rehearsal.ts';
+import { compareWithSnapshot, gapOfDifferences, gapsOf } from './comparison.ts';
+import { type ReadyNeed, vitalNodes } from './needs.ts';
+import { remarksOf } from './remarks.ts';
 import { type ClusterFix, describeNewNode } from './remedies.ts';
-import type { ClusterProblem, TwinRun } from './twin-run.ts';
+import type { ClusterProblem, RehearsalFacts, TwinRun } from './twin-run.ts';
 import { adviceFor, causeOf, describeProblem } from './wording.ts';
-import { disksOf, storeOf } from './workload-facts.ts';
-
-/** What a check has found out before it tries fixes. */
-export interface RehearsalFacts {
-  /** The rotation, and then the losses. */
-  readonly runs: readonly [TwinRun, ...TwinRun[]];
-  readonly pools: readonly PlannedPool[];
-  readonly needs: readonly ReadyNeed[];
-  readonly problems: readonly ClusterProblem[];
-  /** The nodes whose loss would matter, and was not simulated. */
-  readonly untried: readonly string[];
-  readonly seed: number;
-  readonly accepted: Readonly<Record<string, string>>;
-}
+import { storeOf } from './workload-facts.ts';
 
 const scenarioOf = ({ code, run }: ClusterProblem): ScenarioName =>
   run.loss?.scenario ?? (code === 'data' ? 'data' : 'drain');
@@ -52,12 +36,11 @@ const isLasting = ({ code, gap, pending }: ClusterProblem) =>
 function namingOf({ workloads }: ClusterTwin): (workload: TwinWorkload) => string {
   const byName = groupBy(workloads, ({ name }) => name);
   const byTitle = groupBy(workloads, titleOf);
-  return (one) =>
-    byName.get(one.name)?.length === 1
-      ? one.name
-      : byTitle.get(titleOf(one))?.length === 1
-        ? titleOf(one)
-        : `${one.namespace}/${one.kind.toLowerCase()}/${one.name}`;
+  return (one) => {
+    if (byName.get(one.name)?.length === 1) return one.name;
+    if (byTitle.get(titleOf(one))?.length === 1) return titleOf(one);
+    return `${one.namespace}/${one.kind.toLowerCase()}/${one.name}`;
+  };
 }
 
 /** Returns a function that finds the reason for which a problem is accepted, in the file or in an annotation. */
@@ -77,27 +60,16 @@ export function acceptanceOf(twin: ClusterTwin, accepted: RehearsalFacts['accept
 
 /** Makes the report. */
 export function reportOf(facts: RehearsalFacts, fixes: TriedFixes): CheckReport {
-  const {
-    runs: [rotation],
-    seed,
-  } = facts;
-  const { twin } = rotation.rehearsal;
+  const { twin } = facts.runs[0].rehearsal;
   const nameOf = namingOf(twin);
   const findings = findingsOf(facts, fixes);
   const rehearsal = rehearsalOf(facts, fixes);
-  const { unread, notes } = gapsOf(
-    twin,
-    facts.pools.flatMap(({ nodes }) => nodes),
-  );
-  const { differences } = rehearsal.match;
-  if (differences.length > 0) {
-    const what = `the simulated cluster differs from the snapshot: ${differences.slice(0, 2).join('; ')}${differences.length > 2 ? `; and ${differences.length - 2} more` : ''}`;
-    unread.push({ name: 'differences', wasRead: true, what, fix: 'if the cluster was changing, check it again' });
-  }
-  const judged = unread.map((one) => ({
-    ...one,
-    ...(facts.accepted[`unread/${one.name}`] && { accepted: facts.accepted[`unread/${one.name}`] as string }),
-  }));
+  const drained = facts.pools.flatMap(({ nodes }) => nodes);
+  const { unread, notes } = gapsOf(twin, drained);
+  const judged = [...unread, ...gapOfDifferences(rehearsal.match.differences)].map((one) => {
+    const accepted = facts.accepted[`unread/${one.name}`];
+    return accepted ? { ...one, accepted } : one;
+  });
   const obstacles = judged.filter((one) => one.accepted === undefined).map(({ what, fix }) => ({ what, fix }));
   const workloads = twin.workloads.map((one) => ({
     name: nameOf(one),
@@ -106,13 +78,13 @@ export function reportOf(facts: RehearsalFacts, fixes: TriedFixes): CheckReport 
     role: storeOf(one) ? ('store' as const) : ('server' as const),
   }));
   return {
-    verdict: findings.length > 0 ? 'found' : obstacles.length > 0 ? 'not-judged' : 'nothing-found',
+    verdict: verdictOf(findings, obstacles),
     application: { entries: [], workloads, services: [], calls: [] },
     cluster: {
       nodes: twin.nodes.size,
       zones: new Set([...twin.nodes.values()].flatMap((node) => zoneOfNode(node) ?? [])).size || 1,
     },
-    seed,
+    seed: facts.seed,
     rehearsal,
     findings,
     questions: [],
@@ -123,14 +95,21 @@ export function reportOf(facts: RehearsalFacts, fixes: TriedFixes): CheckReport 
   };
 }
 
+function verdictOf(findings: CheckReport['findings'], obstacles: CheckReport['obstacles']): CheckReport['verdict'] {
+  if (findings.length > 0) return 'found';
+  return obstacles.length > 0 ? 'not-judged' : 'nothing-found';
+}
+
+/** Orders problems by their run, then by their code, and then puts those first that last. */
+function rankOf(problem: ClusterProblem): number {
+  const ofRun = [undefined, 'node', 'zone'].indexOf(problem.run.loss?.scenario);
+  return ofRun * 100 + clusterProblems.indexOf(problem.code) * 2 + Number(!isLasting(problem));
+}
+
 function findingsOf({ runs, problems, seed, accepted }: RehearsalFacts, fixes: TriedFixes): CheckFinding[] {
   const { rehearsal } = runs[0];
   const nameOf = namingOf(rehearsal.twin);
   const reasonFor = acceptanceOf(rehearsal.twin, accepted);
-  const rankOf = (one: ClusterProblem) =>
-    [undefined, 'node', 'zone'].indexOf(one.run.loss?.scenario) * 100 +
-    clusterProblems.indexOf(one.code) * 2 +
-    Number(!isLasting(one));
   const ranked = problems.toSorted((a, b) => rankOf(a) - rankOf(b) || (b.gap?.ms ?? 0) - (a.gap?.ms ?? 0));
   const stories = new Map<TwinRun, string>();
   return [...groupBy(ranked, (one) => `${scenarioOf(one)}/${nameOf(one.workload)}`)].map(([key, all]) => {
@@ -140,10 +119,6 @@ function findingsOf({ runs, problems, seed, accepted }: RehearsalFacts, fixes: T
     const seconds = Math.ceil((gap?.ms ?? 0) / 1000);
     const fix = fixes.cured.get(first);
     const reason = reasonFor(first);
-    const rest = run.loss ? undefined : fixes.proof?.left.find((one) => titleOf(one.workload) === titleOf(workload));
-    const result = run.loss
-      ? `Its pods then fit, and enough of them are outside any one ${run.loss.scenario}.`
-      : `That was tried on these nodes.${rest ? ` What remains: ${causeOf(rest)}.` : ''}`;
     return {
       key,
       scenario: scenarioOf(first),
@@ -156,17 +131,26 @@ function findingsOf({ runs, problems, seed, accepted }: RehearsalFacts, fixes: T
       object: { kind: workload.kind, namespace: workload.namespace, name: workload.name },
       position: rehearsal.twin.snapshot.positionOf(workload),
       problem: { code, cause: causeOf(problem), places, ...(fix && { remedy: remedyOf(fix) }) },
-      ...(fix === undefined
-        ? { advice: adviceFor(first, fixes) }
-        : fix.like
-          ? { advice: `Add ${remedyOf(fix)}. ${result}` }
-          : { fix: { changes: fix.changes, result } }),
+      ...fixOrAdviceFor(first, fixes),
       ...(reason !== undefined && { accepted: reason }),
       story: getOrCreate(stories, run, () =>
         rehearsal.write({ ...run.story, ...claimsOf(ranked.filter((one) => one.run === run)) }, seed),
       ),
     };
   });
+}
+
+function fixOrAdviceFor(problem: ClusterProblem, fixes: TriedFixes): Pick<CheckFinding, 'fix' | 'advice'> {
+  const fix = fixes.cured.get(problem);
+  if (fix === undefined) return { advice: adviceFor(problem, fixes) };
+  const result = describeProof(problem, fixes);
+  return fix.like ? { advice: `Add ${remedyOf(fix)}. ${result}` } : { fix: { changes: fix.changes, result } };
+}
+
+function describeProof({ run, workload }: ClusterProblem, { proof }: TriedFixes): string {
+  if (run.loss) return `Its pods then fit, and enough of them are outside any one ${run.loss.scenario}.`;
+  const rest = proof?.left.find((one) => titleOf(one.workload) === titleOf(workload));
+  return `That was tried on these nodes.${rest ? ` What remains: ${causeOf(rest)}.` : ''}`;
 }
 
 function remedyOf({ like, changes }: ClusterFix): string {
@@ -204,11 +188,7 @@ function resultsOf(
   const results = new Map(
     findings.map(({ key, scenario, workload, loss, isLasting }) => [key, { key, scenario, workload, loss, isLasting }]),
   );
-  const isOpen = (need: ReadyNeed) =>
-    vitalPlaces(
-      need,
-      readyPodsOf(need).map(({ spec }) => spec.nodeName),
-    ).some((node) => untried.includes(node));
+  const isOpen = (need: ReadyNeed) => vitalNodes(need).some((node) => untried.includes(node));
   const open = new Set(needs.filter(isOpen).flatMap(({ workloads }) => workloads));
   for (const { loss } of runs) {
     const scenario = loss?.scenario ?? ('drain' as const);
@@ -252,99 +232,5 @@ function rehearsalOf({ runs, pools, problems }: RehearsalFacts, { cured, proof }
         left: proof.left.map(({ workload }) => titleOf(workload)),
       },
     }),
-  };
-}
-
-function remarksOf({ runs, pools, needs, problems, untried }: RehearsalFacts, notes: readonly string[]) {
-  const [rotation, ...losses] = runs;
-  const { twin } = rotation.rehearsal;
-  const about = (some: readonly TwinWorkload[], sentence: (names: string) => string) =>
-    some.length === 0 ? [] : [sentence(nameSome([...new Set(some.map(titleOf))]))];
-  const drained = new Set(pools.flatMap(({ nodes }) => nodes));
-  const moved = twin.workloads.filter(
-    ({ kind, pods }) => kind !== 'DaemonSet' && pods.some(({ spec }) => drained.has(spec.nodeName ?? '')),
-  );
-  const unreported = (run: TwinRun) => {
-    const reported = new Set(problems.filter((one) => one.run === run).map(({ workload }) => workload));
-    return run.waiting.filter((one) => !reported.has(one));
-  };
-  const providers = [
-    ...new Set(
-      pools.filter(addsNodes).map(({ strategy }) => (strategy === 'karpenter' ? 'Karpenter' : strategy.toUpperCase())),
-    ),
-  ];
-  const replaced = new Set(pools.filter(addsNodes).flatMap(({ nodes }) => nodes));
-  const hasLocalData = (one: TwinWorkload) =>
-    one.pods.some(({ spec }) => replaced.has(spec.nodeName ?? '')) &&
-    (disksOf(twin, one).some(({ reach }) => reach === 'node') ||
-      (storeOf(one) && one.pods[0]?.spec.volumes?.some(({ hostPath }) => hostPath)));
-  const boot = `${nodeBootMs / 1000} s`;
-  const routine = [
-    'A Service counts as up while it has a ready pod. No requests are sent.',
-    'Programs exit at SIGTERM, after the sleep of their preStop hook.',
-    'Webhooks, quotas and pod autoscalers do not act, and the control plane stays up.',
-    ...(losses.length > 0 ? ['Nobody deletes or replaces a dead node.'] : []),
-  ];
-  const unmeasured = problems.filter(
-    ({ gap, workload, run }) => gap && !gap.isLasting && !run.loss && workload.readyMs === undefined,
-  );
-  return {
-    warnings: [
-      ...(providers.includes('GKE') && problems.some(({ code }) => code === 'blocked')
-        ? ['GKE waits for an hour at each blocked node, and then deletes its pods.']
-        : []),
-      ...about(moved.filter(hasLocalData), (names) => `The local volumes of ${names} are lost with the machines.`),
-      ...about(
-        rotation.withEmptyDir.map(({ workload }) => workload),
-        (names) => `The emptyDir data of ${names} is deleted; kubectl needs --delete-emptydir-data.`,
-      ),
-      ...about(
-        moved.filter(({ kind }) => kind === 'Job'),
-        (names) => `Running Jobs lose their work: ${names}.`,
-      ),
-      ...about(unreported(rotation), (names) => `Pods of ${names} are Pending until a node is back.`),
-      ...about(
-        losses.filter(({ loss }) => loss?.scenario === 'zone').flatMap(unreported),
-        (names) => `Without a zone, some pods of ${names} stay Pending.`,
-      ),
-      ...about(
-        twin.workloads.filter(({ pods }) => !pods.every(wasPodReady)),
-        (names) => `Already not ready: pods of ${names}.`,
-      ),
-    ],
-    notTried:
-      untried.length === 0
-        ? []
-        : [
-            `The loss of ${plural(untried.length, 'more node', 'more nodes')} that a Service or a majority depends on: ${nameSome(untried, 1)}.`,
-          ],
-    assumptions: [
-      ...(providers.length > 0
-        ? [
-            `The upgrade follows the documented defaults of ${nameSome(providers, 4)}, and was not compared with a real one. A node boots in ${boot}.`,
-          ]
-        : []),
-      ...(pools.some(({ strategy }) => strategy === 'in-place')
-        ? [
-            `Nodes${providers.length > 0 ? ' of no known provider' : ''} are drained in place, one at a time, and are back after ${boot}.`,
-          ]
-        : []),
-      ...notes,
-      ...(twin.cluster.nodeGroups === undefined && problems.some(({ pending }) => pending)
-        ? ['No pool grows, since no autoscaler shows that it can.']
-        : []),
-      ...assumptionsOfTwin(twin),
-      ...about(
-        needs.filter(({ isPartial }) => isPartial).flatMap(({ workloads }) => workloads),
-        (names) => `Any ready pod of ${names} can take over at once, although a Service selects only some.`,
-      ),
-      ...about(
-        unmeasured.map(({ workload }) => workload),
-        (names) =>
-          `Pods of ${names} start in ${guessedStartMs / 1000} s plus their probes' delay: the snapshot does not show it.`,
-      ),
-      ...routine,
-    ],
-    routine,
   };
 }

@@ -1,5 +1,6 @@
 /** Compares a twin with its snapshot before any fault, and says what the snapshot leaves open. */
 
+import type { ClusterSnapshot } from '../../lab/inputs/snapshot/cluster-snapshot.ts';
 import { askedKinds } from '../../lab/inputs/snapshot/read-context.ts';
 import { type ClusterTwin, nameSome, titleOf } from '../../lab/inputs/snapshot/twin.ts';
 import { wasPodReady } from '../../lab/inputs/snapshot/workloads.ts';
@@ -9,6 +10,14 @@ import type { CheckReport, ClusterRehearsal } from '../report/check-report.ts';
 import type { TwinRun } from './twin-run.ts';
 
 type Unread = NonNullable<CheckReport['unread']>[number];
+
+/** What was not read: `unread` keeps the check from passing, and `notes` do not. */
+interface Gaps {
+  readonly unread: Unread[];
+  readonly notes: string[];
+}
+
+const readTheCluster = 'read the cluster itself, with --context NAME';
 
 /** Returns how many ready pods are ready on their own nodes, and a sentence for each workload or budget that differs. */
 export function compareWithSnapshot(run: TwinRun): ClusterRehearsal['match'] {
@@ -24,14 +33,12 @@ export function compareWithSnapshot(run: TwinRun): ClusterRehearsal['match'] {
     );
     readyPods += ready.length;
     samePods += same.length;
-    const placed = [
-      [...here.values()].filter(({ node }) => node).length,
-      workload.pods.filter(({ spec }) => spec.nodeName).length,
-    ];
+    const placedHere = [...here.values()].filter(({ node }) => node).length;
+    const placedThere = workload.pods.filter(({ spec }) => spec.nodeName).length;
     if (same.length < ready.length)
       differences.push(`${titleOf(workload)} has ${same.length} of its ${ready.length} ready pods here`);
-    else if (placed[0] !== placed[1])
-      differences.push(`${titleOf(workload)} has ${placed[0]} scheduled pods here, and ${placed[1]} there`);
+    else if (placedHere !== placedThere)
+      differences.push(`${titleOf(workload)} has ${placedHere} scheduled pods here, and ${placedThere} there`);
   }
   for (const budget of snapshot.all<PodDisruptionBudget>('PodDisruptionBudget')) {
     const here = run.history.allowed?.get(objectKey(budget));
@@ -42,20 +49,34 @@ export function compareWithSnapshot(run: TwinRun): ClusterRehearsal['match'] {
   return { readyPods, samePods, differences };
 }
 
-/** Returns what was not read: `unread` keeps the check from passing, and `notes` do not. */
-export function gapsOf(
-  { snapshot, workloads, disks }: ClusterTwin,
-  drained: readonly string[],
-): { unread: Unread[]; notes: string[] } {
+/** Returns what keeps a check from passing if its twin differs from the snapshot. */
+export function gapOfDifferences(differences: readonly string[]): Unread[] {
+  if (differences.length === 0) return [];
+  const shown = differences.slice(0, 2);
+  if (differences.length > 2) shown.push(`and ${differences.length - 2} more`);
+  const what = `the simulated cluster differs from the snapshot: ${shown.join('; ')}`;
+  return [{ name: 'differences', wasRead: true, what, fix: 'if the cluster was changing, check it again' }];
+}
+
+/** Returns what the snapshot leaves open about a drain of some nodes. */
+export function gapsOf(twin: ClusterTwin, drained: readonly string[]): Gaps {
+  const kinds = findMissingKinds(twin);
+  const pods = findMissingPods(twin);
+  return {
+    unread: [...kinds.unread, ...findFinalizers(twin.snapshot, drained), ...pods.unread],
+    notes: [...kinds.notes, ...pods.notes, ...noteMissingNamespaces(twin.snapshot)],
+  };
+}
+
+function findMissingKinds({ snapshot, disks }: ClusterTwin): Gaps {
   const { forbiddenKinds, listedKinds, damagedKinds } = snapshot.recording;
   const unread: Unread[] = [];
   const notes: string[] = [];
-  const fix = 'read the cluster itself, with --context NAME';
   for (const [kind, { resource, open, isDecisive }] of Object.entries(askedKinds)) {
     const name = resource.split('.')[0] as string;
     const isOfDisks = kind.startsWith('Persistent');
     if (damagedKinds.has(kind))
-      unread.push({ name, what: `some ${name} have fields of the wrong type, and were left out`, fix });
+      unread.push({ name, what: `some ${name} have fields of the wrong type, and were left out`, fix: readTheCluster });
     else if (forbiddenKinds.has(kind)) {
       const what = `${name} is forbidden, so ${open}`;
       if (isDecisive && (!isOfDisks || disks.size > 0))
@@ -64,33 +85,43 @@ export function gapsOf(
     } else if (isDecisive && !isOfDisks && !snapshot.has(kind)) {
       // kubectl's List does not say which kinds were asked for, but every cluster has nodes.
       if (listedKinds.size > 0 || kind === 'Node')
-        unread.push({ name, what: `the snapshot has no ${name}, so ${open}`, fix });
+        unread.push({ name, what: `the snapshot has no ${name}, so ${open}`, fix: readTheCluster });
       else notes.push(`The snapshot has no ${name}. If the cluster has some, ${open}.`);
     }
   }
   if (!snapshot.has('Service') && !forbiddenKinds.has('Service'))
     notes.push(`The snapshot has no Services, so ${askedKinds.Service?.open}.`);
+  return { unread, notes };
+}
+
+function findFinalizers(snapshot: ClusterSnapshot, drained: readonly string[]): Unread[] {
   const held = snapshot
     .all<Pod>('Pod')
-    .filter(
-      ({ metadata, spec }) =>
-        drained.includes(spec?.nodeName ?? '') && metadata.deletionTimestamp && metadata.finalizers?.length,
-    );
-  if (held.length > 0) {
-    const what = `a drain waits for the finalizers of terminating pods, which are not simulated: ${nameSome(held.map(objectKey))}`;
-    unread.push({ name: 'finalizers', wasRead: true, what, fix: 'check again when they are gone' });
-  }
+    .filter(({ spec }) => drained.includes(spec?.nodeName ?? ''))
+    .filter(({ metadata }) => metadata.deletionTimestamp && metadata.finalizers?.length);
+  if (held.length === 0) return [];
+  const what = `a drain waits for the finalizers of terminating pods, which are not simulated: ${nameSome(held.map(objectKey))}`;
+  return [{ name: 'finalizers', wasRead: true, what, fix: 'check again when they are gone' }];
+}
+
+function findMissingPods({ snapshot, workloads }: ClusterTwin): Gaps {
   const owners = new Set(workloads.map(({ object }) => object));
   const missing = ['Deployment', 'StatefulSet']
     .flatMap((kind) => snapshot.all<Deployment>(kind))
     .filter((one) => !owners.has(one) && one.spec?.replicas !== 0);
-  const [unseen, idle] = [true, false].map((hasPods) =>
-    missing.filter(({ status }) => (status === undefined || Boolean(status.replicas)) === hasPods).map(objectKey),
-  );
-  if (unseen?.length) unread.push({ name: 'pods', what: `the snapshot lacks the pods of ${nameSome(unseen)}`, fix });
-  if (idle?.length) notes.push(`Left out, as they have no pods: ${nameSome(idle)}.`);
+  const isIdle = ({ status }: Deployment) => status !== undefined && !status.replicas;
+  const idle = missing.filter(isIdle).map(objectKey);
+  const unseen = missing.filter((one) => !isIdle(one)).map(objectKey);
+  const what = `the snapshot lacks the pods of ${nameSome(unseen)}`;
+  return {
+    unread: unseen.length > 0 ? [{ name: 'pods', what, fix: readTheCluster }] : [],
+    notes: idle.length > 0 ? [`Left out, as they have no pods: ${nameSome(idle)}.`] : [],
+  };
+}
+
+function noteMissingNamespaces(snapshot: ClusterSnapshot): string[] {
   const namespaces = [...new Set(snapshot.all('Pod').map(({ metadata }) => metadata.namespace ?? ''))];
-  if (!snapshot.has('Namespace') && (namespaces.length <= 2 || !namespaces.includes('kube-system')))
-    notes.push(`Only the pods of ${nameSome(namespaces)} take room: the snapshot has no other namespace.`);
-  return { unread, notes };
+  const looksComplete = namespaces.length > 2 && namespaces.includes('kube-system');
+  if (snapshot.has('Namespace') || looksComplete) return [];
+  return [`Only the pods of ${nameSome(namespaces)} take room: the snapshot has no other namespace.`];
 }

@@ -40,7 +40,20 @@ interface Webhook {
 }
 
 /** Returns the needs that were met in the snapshot. A DaemonSet serves its own node, and has none. */
-export function needsOf({ snapshot, workloads }: ClusterTwin): ReadyNeed[] {
+export function needsOf(twin: ClusterTwin): ReadyNeed[] {
+  const { snapshot, workloads } = twin;
+  const ofServices = needsOfServices(twin);
+  const majorities = workloads
+    .filter(mayNeedQuorum)
+    .map((one): ReadyNeed => ({ code: 'majority', workloads: [one], least: Math.floor(one.pods.length / 2) + 1 }));
+  const served = new Set(ofServices.flatMap((need) => need.workloads));
+  const others = workloads
+    .filter((one) => !served.has(one) && !/^(DaemonSet|Job|Pod)$/.test(one.kind))
+    .map((one): ReadyNeed => ({ code: 'down', workloads: [one], least: 1, mayRestart: snapshot.has('Service') }));
+  return [...ofServices, ...others, ...majorities].filter((need) => readyPodsOf(need).length >= need.least);
+}
+
+function needsOfServices({ snapshot, workloads }: ClusterTwin): ReadyNeed[] {
   const byNamespace = groupBy(
     workloads.filter(({ kind }) => kind !== 'DaemonSet'),
     ({ namespace }) => namespace,
@@ -49,7 +62,7 @@ export function needsOf({ snapshot, workloads }: ClusterTwin): ReadyNeed[] {
     .flatMap((type) => snapshot.all(`${type}WebhookConfiguration`))
     .flatMap((one) => (valueAt(one, 'webhooks') ?? []) as Webhook[])
     .filter(({ failurePolicy }) => failurePolicy !== 'Ignore');
-  const ofServices = snapshot.all<Service>('Service').flatMap((service): ReadyNeed[] => {
+  return snapshot.all<Service>('Service').flatMap((service): ReadyNeed[] => {
     const { namespace = '', name } = service.metadata;
     if (Object.keys(service.spec?.selector ?? {}).length === 0) return [];
     const selector = selectorFromLabels(service.spec?.selector);
@@ -72,17 +85,12 @@ export function needsOf({ snapshot, workloads }: ClusterTwin): ReadyNeed[] {
         : { ...need, code: 'down' },
     ];
   });
-  const majorities = workloads
-    .filter(
-      ({ kind, isAssumed, pods }) =>
-        pods.length >= 3 && (kind === 'StatefulSet' || (isAssumed && pods.every((pod) => claimKeysOf(pod).length > 0))),
-    )
-    .map((one): ReadyNeed => ({ code: 'majority', workloads: [one], least: (one.pods.length >> 1) + 1 }));
-  const served = new Set(ofServices.flatMap((need) => need.workloads));
-  const others = workloads
-    .filter((one) => !served.has(one) && !/^(DaemonSet|Job|Pod)$/.test(one.kind))
-    .map((one): ReadyNeed => ({ code: 'down', workloads: [one], least: 1, mayRestart: snapshot.has('Service') }));
-  return [...ofServices, ...others, ...majorities].filter((need) => readyPodsOf(need).length >= need.least);
+}
+
+/** An operator's pods count like those of a StatefulSet if each has a disk. */
+function mayNeedQuorum({ kind, isAssumed, pods }: TwinWorkload): boolean {
+  if (pods.length < 3) return false;
+  return kind === 'StatefulSet' || (isAssumed && pods.every((pod) => claimKeysOf(pod).length > 0));
 }
 
 /** Returns the pods that were ready in the snapshot. */
@@ -96,6 +104,12 @@ export function vitalPlaces({ least, mayRestart }: ReadyNeed, places: readonly (
   return [...groupBy(places, (place) => place)].flatMap(([place, some]) =>
     place !== undefined && places.length - some.length < least ? place : [],
   );
+}
+
+/** Returns the nodes of the snapshot without which a need is not met. */
+export function vitalNodes(need: ReadyNeed): string[] {
+  const nodes = readyPodsOf(need).map(({ spec }) => spec.nodeName);
+  return vitalPlaces(need, nodes);
 }
 
 /** Returns the budgets that select pods of a workload. */

@@ -7,7 +7,7 @@ import { objectKey, splitKey } from '../../protocol/kubernetes/meta.ts';
 import { appendTo, groupBy } from '../../protocol/multimap.ts';
 import { type ClusterProblemCode, clusterProblems } from '../report/check-report.ts';
 import type { ReadyNeed } from './needs.ts';
-import type { MachineLoss, Rehearsal } from './rehearsal.ts';
+import type { MachineLoss, PlannedPool, Rehearsal } from './rehearsal.ts';
 
 /** The worst that happened to a workload in a run. */
 export interface ClusterProblem {
@@ -22,6 +22,8 @@ export interface ClusterProblem {
   readonly gap?: ReadyGap | undefined;
 }
 
+type Observed = Pick<ClusterProblem, 'workload' | 'run' | 'gap' | 'pending'>;
+
 /** The longest time in which a need was not met. */
 export interface ReadyGap {
   readonly need: ReadyNeed;
@@ -29,6 +31,19 @@ export interface ReadyGap {
   readonly last: PodTimeline;
   readonly ms: number;
   readonly isLasting: boolean;
+}
+
+/** What a check has found out before it tries fixes. */
+export interface RehearsalFacts {
+  /** The rotation, and then the losses. */
+  readonly runs: readonly [TwinRun, ...TwinRun[]];
+  readonly pools: readonly PlannedPool[];
+  readonly needs: readonly ReadyNeed[];
+  readonly problems: readonly ClusterProblem[];
+  /** The nodes whose loss would matter, and was not simulated. */
+  readonly untried: readonly string[];
+  readonly seed: number;
+  readonly accepted: Readonly<Record<string, string>>;
 }
 
 /** A pod that gets a node sooner has only waited for another to terminate, in ms. */
@@ -96,36 +111,10 @@ export class TwinRun {
       if (workload.kind === 'DaemonSet') return [];
       const pending = this.#pendingOf(workload);
       const gap = gaps.get(workload)?.find(({ need }) => !need.mayRestart || (pending && !this.loss));
-      const found = (code: ClusterProblemCode, places: readonly (string | undefined)[], more = {}) => [
-        {
-          code,
-          workload,
-          run: this,
-          places: [...new Set(places)].filter((one) => one !== undefined),
-          gap,
-          pending,
-          ...more,
-        },
-      ];
-      if (this.loss !== undefined) return gap ? found(gap.need.code, [this.loss.name]) : [];
-      const blocked = blockers.get(workload) ?? [];
-      // A pod that was forced out can block again, on a node that it would never have reached.
-      const atHome = blocked.filter(({ node }) => workload.pods.some(({ spec }) => spec.nodeName === node));
-      const own = atHome.length > 0 ? atHome : blocked;
-      if (own.length > 0)
-        return found(
-          'blocked',
-          own.map(({ node }) => node),
-          { blocker: own[0]?.blocker, gap: undefined },
-        );
-      const gone = this.#livesOf(workload).filter(
-        ({ deletedMs = Number.POSITIVE_INFINITY }) => deletedMs <= (pending?.createdMs ?? this.#endMs),
-      );
-      const left = gone.sort((a, b) => Number(a.deletedMs) - Number(b.deletedMs)).at(-1)?.node;
-      if (workload.kind === 'Pod' && left !== undefined) return found('lost', [left]);
-      if (pending && gap?.need.code !== 'webhook' && (gap || pending.node === undefined))
-        return found('no-room', [left]);
-      return gap ? found(gap.need.code, [gap.last.node]) : [];
+      const observed = { workload, run: this, gap, pending };
+      if (this.loss !== undefined) return gap ? [{ ...observed, code: gap.need.code, places: [this.loss.name] }] : [];
+      const blocked = blockers.get(workload);
+      return blocked ? [problemOfBlockers(observed, blocked)] : this.#problemOfEvictions(observed);
     });
   }
 
@@ -143,6 +132,24 @@ export class TwinRun {
       );
       return workload.kind === 'DaemonSet' || nodes.length === 0 ? [] : { workload, nodes: [...new Set(nodes)] };
     });
+  }
+
+  #problemOfEvictions(observed: Observed): ClusterProblem[] {
+    const { workload, gap, pending } = observed;
+    const found = (code: ClusterProblemCode, node: string | undefined) => [
+      { ...observed, code, places: node === undefined ? [] : [node] },
+    ];
+    const left = this.#lastNodeLeft(workload, pending?.createdMs ?? this.#endMs);
+    if (workload.kind === 'Pod' && left !== undefined) return found('lost', left);
+    const lacksRoom = pending !== undefined && (gap !== undefined || pending.node === undefined);
+    if (lacksRoom && gap?.need.code !== 'webhook') return found('no-room', left);
+    return gap ? found(gap.need.code, gap.last.node) : [];
+  }
+
+  /** Returns the node of the last pod that was deleted until some time. */
+  #lastNodeLeft(workload: TwinWorkload, untilMs: number): string | undefined {
+    const gone = this.#livesOf(workload).filter(({ deletedMs = Number.POSITIVE_INFINITY }) => deletedMs <= untilMs);
+    return gone.sort((a, b) => Number(a.deletedMs) - Number(b.deletedMs)).at(-1)?.node;
   }
 
   #livesOf(workload: TwinWorkload): PodTimeline[] {
@@ -193,4 +200,15 @@ export class TwinRun {
     }
     return open === undefined ? longest : { need, last: open.life, ms: this.#endMs - open.ms, isLasting: true };
   }
+}
+
+function problemOfBlockers(
+  observed: Observed,
+  blocked: readonly { node: string; blocker: DrainBlocker }[],
+): ClusterProblem {
+  // A pod that was forced out can block again, on a node that it would never have reached.
+  const atHome = blocked.filter(({ node }) => observed.workload.pods.some(({ spec }) => spec.nodeName === node));
+  const own = atHome.length > 0 ? atHome : blocked;
+  const places = [...new Set(own.map(({ node }) => node))];
+  return { ...observed, code: 'blocked', places, blocker: own[0]?.blocker, gap: undefined };
 }

@@ -20,11 +20,9 @@ export function causeOf(problem: ClusterProblem): string {
   if (code === 'lost') return 'a bare pod, which nothing replaces';
   if (code === 'data') return 'its data is in an emptyDir';
   if (code !== 'no-room') return describeGap(problem, gap as ReadyGap);
-  const effect =
-    gap === undefined
-      ? 'a pod stays Pending'
-      : `${gap.need.code === 'majority' ? 'no majority' : 'down'} ${describeLength(problem, gap)}`;
-  return `${describeLack(problem)}; ${gap && !gap.isLasting && !pending?.node ? 'a pod stays Pending' : effect}`;
+  const lack = describeLack(problem);
+  if (gap === undefined || (!gap.isLasting && !pending?.node)) return `${lack}; a pod stays Pending`;
+  return `${lack}; ${gap.need.code === 'majority' ? 'no majority' : 'down'} ${describeLength(problem, gap)}`;
 }
 
 function describeBlocker(problem: ClusterProblem, { cause, budgets }: DrainBlocker): string {
@@ -49,8 +47,8 @@ function describeGap(problem: ClusterProblem, gap: ReadyGap): string {
   const length = describeLength(problem, gap);
   if (webhook) return `its webhook fails closed, ${webhook.locksItself ? 'and refuses its own new pods' : length}`;
   if (code === 'majority') return `fewer than ${least} of ${problem.workload.pods.length} pods ready, ${length}`;
-  const only = problem.workload.pods.length > 1 ? 'its only ready pod' : 'its only pod';
-  return `${count === 1 ? only : count === 2 ? 'both its pods' : `all its ${count} pods`}, ${length}`;
+  if (count === 1) return `${problem.workload.pods.length > 1 ? 'its only ready pod' : 'its only pod'}, ${length}`;
+  return count === 2 ? `both its pods, ${length}` : `all its ${count} pods, ${length}`;
 }
 
 function describeLength({ run, pending }: ClusterProblem, { ms, isLasting }: ReadyGap): string {
@@ -78,6 +76,8 @@ function describeLack({ run, workload, pending, places }: ClusterProblem): strin
   return message.includes('free ports') ? 'its host port is taken everywhere' : 'no other node matches it';
 }
 
+const events = { drain: 'Draining', node: 'Losing', zone: 'Losing the zone' } as const;
+
 const verbs = {
   blocked: 'is blocked by',
   'no-room': 'leaves no room for',
@@ -91,7 +91,7 @@ const verbs = {
 /** Returns the headline and the explanation of a finding. */
 export function describeProblem(problem: ClusterProblem): { headline: string; explanation: string } {
   const { code, workload, run, places, gap, pending, blocker } = problem;
-  const event = `${run.loss === undefined ? 'Draining' : run.loss.scenario === 'zone' ? 'Losing the zone' : 'Losing'} ${nameSome(places)}`;
+  const event = `${events[run.loss?.scenario ?? 'drain']} ${nameSome(places)}`;
   const sentences = [
     blocker?.budgets[0] &&
       `The pod ${blocker.pod} has the budget ${nameSome(blocker.budgets.map(({ name }) => name))}.`,

@@ -13,7 +13,7 @@ import { BrokenRun, hasOnlyTimedOut, type ScenarioPlayer } from '../scenarios/sc
 import { type Deployer, settingsFor } from '../setup/deployer.ts';
 import { TestBed } from '../setup/test-bed.ts';
 import { stuckIndexOf } from './deployment-steps.ts';
-import type { DeploymentProblem } from './harm.ts';
+import type { Harm } from './harm.ts';
 import { idOf } from './release.ts';
 
 const isScaled = ({ autoscaler, scaledObject }: DeployedWorkload) => (autoscaler ?? scaledObject) !== undefined;
@@ -39,8 +39,8 @@ export class AutoscalerCheck {
   }
 
   /** Returns the harms of lowering or removing replicas, and a warning where the autoscaler is new. */
-  async findHarmsOf(head: TestBed): Promise<{ harms: DeploymentProblem[]; warnings: string[] }> {
-    const harms: DeploymentProblem[] = [];
+  async findHarmsOf(head: TestBed): Promise<{ harms: Harm[]; warnings: string[] }> {
+    const harms: Harm[] = [];
     const warnings: string[] = [];
     for (const workload of head.workloads.filter(isScaled)) {
       const { name } = workload;

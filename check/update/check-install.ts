@@ -7,7 +7,7 @@ import { TestBed } from '../setup/test-bed.ts';
 import type { CheckInput } from '../start/check-input.ts';
 import { repairApplication } from '../start/repaired-application.ts';
 import { describeHang, findMissing, stepsOfWaves, stuckIndexOf } from './deployment-steps.ts';
-import { type DeploymentProblem, type DeploymentReport, findingsOfHarms, notSimulated } from './harm.ts';
+import { type DeploymentReport, findingsOfHarms, type Harm, notSimulated } from './harm.ts';
 import { mention, type Release, readRelease } from './release.ts';
 import { SimulatedRelease } from './simulated-release.ts';
 import { wavesOf } from './waves.ts';
@@ -24,7 +24,7 @@ export async function checkInstall(input: CheckInput): Promise<DeploymentReport>
 }
 
 /** Helm creates each object, so the API server refuses the second. Argo CD applies only the last. */
-function findRepeatedNames({ release }: CheckInput, { deployer: { tool } }: Release): DeploymentProblem[] {
+function findRepeatedNames({ release }: CheckInput, { deployer: { tool } }: Release): Harm[] {
   return [...groupBy(release?.overwritten ?? [], ({ last }) => last)].flatMap(([last, same]) => {
     if (tool !== 'Helm' && same.every(({ earlier }) => deepEqual(earlier.object, last.object))) return [];
     const times = same.length === 1 ? 'twice' : `${same.length + 1} times`;
@@ -38,7 +38,7 @@ function findRepeatedNames({ release }: CheckInput, { deployer: { tool } }: Rele
 }
 
 /** Runs only if something seems to wait for a later object. @throws BrokenRun */
-async function findHang(input: CheckInput, release: Release): Promise<DeploymentProblem[]> {
+async function findHang(input: CheckInput, release: Release): Promise<Harm[]> {
   if (release.hooks.length === 0 && release.deployer.tool !== 'Argo CD') return [];
   const { seed = 1, play } = input;
   const { checked } = repairApplication(input);

@@ -9,7 +9,7 @@ import { repairApplication } from '../start/repaired-application.ts';
 import { findWorkingPart } from '../start/working-part.ts';
 import { AutoscalerCheck } from './autoscalers.ts';
 import { describeHang, findMissing } from './deployment-steps.ts';
-import { type DeploymentProblem, type DeploymentReport, findingsOfHarms, notSimulated } from './harm.ts';
+import { type DeploymentReport, findingsOfHarms, type Harm, notSimulated } from './harm.ts';
 import { findLostRequests } from './lost-requests.ts';
 import { findNewNeeds } from './new-needs.ts';
 import { findPruned } from './pruned-objects.ts';
@@ -54,7 +54,7 @@ export async function checkUpdate(
 
 /** Collects the harms of an update: first those that need no pods, so that they are known whatever else fails. */
 class UpdateCheck {
-  readonly harms: DeploymentProblem[] = [];
+  readonly harms: Harm[] = [];
   readonly warnings: string[] = [];
   readonly #head: CheckInput;
   readonly #base: ReleaseInput;
@@ -137,7 +137,7 @@ class UpdateCheck {
     };
   }
 
-  #add({ harms, warnings = [] }: { harms: readonly DeploymentProblem[]; warnings?: readonly string[] }): void {
+  #add({ harms, warnings = [] }: { harms: readonly Harm[]; warnings?: readonly string[] }): void {
     this.harms.push(...harms);
     this.warnings.push(...warnings);
   }

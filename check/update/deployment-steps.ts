@@ -7,7 +7,7 @@ import { formatMs } from '../../lab/story/value-formats.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { settingsFor } from '../setup/deployer.ts';
-import type { DeploymentProblem } from './harm.ts';
+import type { Harm } from './harm.ts';
 import { dataKeysOf, idOf, isTask, mention, needsOf } from './release.ts';
 import type { SimulatedRelease } from './simulated-release.ts';
 import type { Wave } from './waves.ts';
@@ -98,7 +98,7 @@ export function findMissing({ subject, live }: DeployerWait, to: SimulatedReleas
 }
 
 /** Says why a deployment hangs. `what` is `This update` or `A first installation`. */
-export function describeHang(what: string, wait: DeployerWait, to: SimulatedRelease, trial: Trial): DeploymentProblem {
+export function describeHang(what: string, wait: DeployerWait, to: SimulatedRelease, trial: Trial): Harm {
   const { subject, live } = wait;
   const { deployer, objects, hooks } = to.release;
   const missing = findMissing(wait, to);

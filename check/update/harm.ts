@@ -11,7 +11,7 @@ import { BrokenRun } from '../scenarios/scenario-player.ts';
 import type { CheckInput } from '../start/check-input.ts';
 
 /** One thing that goes wrong. */
-export interface DeploymentProblem
+export interface Harm
   extends Pick<RankedFinding, 'headline' | 'explanation' | 'advice' | 'question' | 'story'>,
     Partial<Pick<RankedFinding, 'loss' | 'isLasting' | 'chain'>> {
   /** The object of the head that it is about. */
@@ -33,15 +33,15 @@ export interface DeploymentReport
 /** Returns one finding for each workload or object. The first harm leads, and the others are named. */
 export function findingsOfHarms(
   scenario: 'install' | 'update',
-  harms: readonly DeploymentProblem[],
+  harms: readonly Harm[],
   { application, accepted = {} }: CheckInput,
 ): RankedFinding[] {
-  const nameOf = ({ subject }: DeploymentProblem) =>
+  const nameOf = ({ subject }: Harm) =>
     application.workloads.find(({ object }) => keyOfObject(object) === keyOfObject(objectNameOf(subject)))?.name ??
     subject.object.metadata.name;
   const sorted = harms.toSorted((a, b) => Number(a.isOld ?? false) - Number(b.isOld ?? false));
   return [...groupBy(sorted, nameOf)].map(([workload, same]) => {
-    const { subject, field, isOld, stopsAll, explanation, ...first } = same[0] as DeploymentProblem;
+    const { subject, field, isOld, stopsAll, explanation, ...first } = same[0] as Harm;
     const key = `${scenario}/${workload}`;
     const { loss = { kind: 0, harsh: 0 } } = same.find((one) => one.loss) ?? {};
     const { story } = same.find((one) => one.story) ?? {};

@@ -7,7 +7,7 @@ import type { Service } from '../../protocol/objects.ts';
 import { formatLabels } from '../mistakes/mistake.ts';
 import type { ScenarioResult } from '../report/check-report.ts';
 import { chainOf, type Flow, isNeeded } from '../setup/flows.ts';
-import type { DeploymentProblem } from './harm.ts';
+import type { Harm } from './harm.ts';
 import { idOf, mention } from './release.ts';
 import { isRolled } from './simulated-release.ts';
 import { serviceAt } from './transition.ts';
@@ -22,7 +22,7 @@ export async function findLostRequests(
   harsh: UpdateRun,
   usual: readonly ScenarioResult[],
   playKindly: () => Promise<UpdateRun | undefined>,
-): Promise<DeploymentProblem[]> {
+): Promise<Harm[]> {
   const { from, to } = player;
   const usualSeconds = ({ workloads }: Flow, guesses: Guesses) =>
     from.bed.workloads
@@ -81,7 +81,7 @@ function causeOf(
   flow: Flow,
   { from, to }: UpdatePlayer,
   { plot, live }: UpdateRun,
-): Pick<DeploymentProblem, 'explanation' | 'advice'> | undefined {
+): Pick<Harm, 'explanation' | 'advice'> | undefined {
   const deleted = plot.story.flatMap<unknown>((step) => step.delete ?? []);
   const old = from.bed.workloads.filter(({ name }) => flow.workloads.includes(name));
   const before = serviceAt(flow, from.bed.checked);

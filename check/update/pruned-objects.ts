@@ -4,7 +4,7 @@ import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { findWorkloads } from '../../lab/story/application/play/workloads.ts';
 import { formerNamesOf } from '../report/base.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
-import type { DeploymentProblem } from './harm.ts';
+import type { Harm } from './harm.ts';
 import { idOf, mention, needsOf, type Release, type ReleaseInput } from './release.ts';
 import { wavesOf } from './waves.ts';
 
@@ -23,7 +23,7 @@ export function findPruned(
   }
   const formerNames = formerNamesOf(head.application, base.application);
   const formers = findWorkloads(base.application, base.manifests);
-  const harms: DeploymentProblem[] = [];
+  const harms: Harm[] = [];
   const warnings: string[] = [];
   for (const workload of findWorkloads(head.application, head.manifests).filter(({ replicas }) => replicas !== 0)) {
     const { name } = workload;

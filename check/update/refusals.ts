@@ -10,13 +10,13 @@ import { deepEqual } from '../../protocol/deep-equal.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { PersistentVolumeClaim } from '../../protocol/objects.ts';
 import { settingsFor } from '../setup/deployer.ts';
-import type { DeploymentProblem } from './harm.ts';
+import type { Harm } from './harm.ts';
 import { idOf, isTask, mention, type Release } from './release.ts';
 import { isTransient } from './waves.ts';
 
 /** What stops a deployment, and the objects that the deployer deletes and creates instead. */
 export interface Refusals {
-  readonly harms: readonly DeploymentProblem[];
+  readonly harms: readonly Harm[];
   readonly recreated: ReadonlySet<string>;
 }
 
@@ -43,7 +43,7 @@ export function findRefusals(from: Release, to: Release, all: readonly Manifest[
   const problems =
     changed.length === 0 ? [] : dryRunEach([...shared, ...live, ...changed], deployer).slice(-changed.length);
   const recreated = new Set<string>();
-  const harms = changed.flatMap((subject, i): DeploymentProblem[] => {
+  const harms = changed.flatMap((subject, i): Harm[] => {
     const [problem] = problems[i] ?? [];
     if (problem === undefined) return findForeign(subject, from, to);
     if (settingsFor(deployer, subject.object).recreates && from.objects.has(idOf(subject))) {
@@ -105,7 +105,7 @@ function asLive(before: Manifest, next: Manifest): Manifest[] {
 }
 
 /** Helm does not own what its hooks have left behind. */
-function findForeign(subject: Manifest, from: Release, { deployer }: Release): DeploymentProblem[] {
+function findForeign(subject: Manifest, from: Release, { deployer }: Release): Harm[] {
   const hook = from.hooks.find(
     (one) => idOf(one) === idOf(subject) && hookEventsOf(one.object).length > 0 && !isTransient(one),
   );

@@ -114,13 +114,16 @@ export class AutoscalerCheck {
       headline,
       story,
       explanation: `${tool} ${cause}. That stopped ${busy - left} of ${busy} pods, which are missing until the autoscaler reacts.`,
-      advice:
-        replicas === undefined
-          ? 'This happens only once: deploy at a quiet time. With kubectl, first remove the field with kubectl apply edit-last-applied.'
-          : settingsFor(this.#deployer, manifest.object).replaces
-            ? `Let ${tool} patch this object instead of replacing it, and leave replicas to the autoscaler.`
-            : 'Leave replicas to the autoscaler. Remove the field at a quiet time, since that can scale to 1 once.',
+      advice: this.#adviceOnReset(workload, replicas),
     };
+  }
+
+  #adviceOnReset({ manifest }: DeployedWorkload, replicas: number | undefined): string {
+    if (replicas === undefined)
+      return 'This happens only once: deploy at a quiet time. With kubectl, first remove the field with kubectl apply edit-last-applied.';
+    if (settingsFor(this.#deployer, manifest.object).replaces)
+      return `Let ${this.#deployer.tool} patch this object instead of replacing it, and leave replicas to the autoscaler.`;
+    return 'Leave replicas to the autoscaler. Remove the field at a quiet time, since that can scale to 1 once.';
   }
 
   /** An autoscaler counts all pods that its workload's selector matches, including those of other workloads. */

@@ -1,9 +1,12 @@
 /** Checks the way from the base of a pull request to its head, and back. */
 
+import type { Guesses } from '../../lab/story/application/application.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import type { WiringMistake } from '../mistakes/mistake.ts';
 import type { CheckReport, DeployOutcome } from '../report/check-report.ts';
 import { ScenarioPlayer } from '../scenarios/scenario-player.ts';
+import type { Flow } from '../setup/flows.ts';
 import type { CheckInput } from '../start/check-input.ts';
 import { repairApplication } from '../start/repaired-application.ts';
 import { findWorkingPart } from '../start/working-part.ts';
@@ -15,7 +18,7 @@ import { findNewNeeds } from './new-needs.ts';
 import { findPruned } from './pruned-objects.ts';
 import { findRefusals, type Refusals } from './refusals.ts';
 import { idOf, mention, type Release, type ReleaseInput, readRelease } from './release.ts';
-import { transitionOf } from './transition.ts';
+import { type Transition, transitionOf } from './transition.ts';
 import { lostSecondsOf, UpdatePlayer, type UpdateRun } from './update-player.ts';
 
 /** What the checks of both sides have shown. */
@@ -80,60 +83,37 @@ class UpdateCheck {
 
   /** @throws BrokenRun */
   async simulate(): Promise<DeploymentReport> {
-    const sides = Object.values(this.#reports);
-    const { cluster, seed, findings } = this.#reports.head;
+    const { cluster, seed } = this.#reports.head;
     const skipped = { notTried: ['The update under traffic: the application has to work before and after it.'] };
-    const isBroken = findings.some(
-      ({ scenario, isLasting, key }) =>
-        scenario === 'start' && isLasting && !this.#reports.base.findings.some((one) => one.key === key),
-    );
     const base = repairApplication({ ...this.#base, cluster });
     const head = repairApplication({ ...this.#head, cluster });
-    // The repair of a new mistake would be deployed as a part of the change.
-    const isRepaired = head.seen.some(
-      ({ repairs, workload }) =>
-        repairs && !base.seen.some((one) => one.repairs && one.workload.name === workload.name),
-    );
-    if (isBroken || isRepaired || sides.some(({ verdict }) => verdict === 'not-judged')) return skipped;
+    if (!bothSidesWork(this.#reports) || hasNewRepair(base.seen, head.seen)) return skipped;
     const runner = new ScenarioPlayer(this.#head.play, this.#head.onProgress ?? (() => {}));
     runner.beginStage('applying the change');
     const { playable, broken } = await findWorkingPart(base.checked, runner, seed);
     if (playable === undefined) return skipped;
-    const leftOut = [...broken.filter(({ flow }) => !flow), ...sides.flatMap((one) => one.leftOut ?? [])].map(
-      ({ name }) => name,
-    );
-    const transition = transitionOf(playable.bed.checked, head.checked, leftOut);
-    const player = new UpdatePlayer(transition, this.#releases, 'harsh', runner, seed);
+    const sides = Object.values(this.#reports);
+    const leftOut = [...broken.filter(({ flow }) => !flow), ...sides.flatMap((one) => one.leftOut ?? [])];
+    const leftOutNames = leftOut.map(({ name }) => name);
+    const transition = transitionOf(playable.bed.checked, head.checked, leftOutNames);
+    const playerWith = (guesses: Guesses) => new UpdatePlayer(transition, this.#releases, guesses, runner, seed);
+    const player = playerWith('harsh');
     const run = await player.update(this.#refusals);
     if (run !== undefined) {
       this.#addHang(player, run);
-      const playKindly = () =>
-        new UpdatePlayer(transition, this.#releases, 'kind', runner, seed).update(this.#refusals);
-      const harms = await findLostRequests(
-        player,
-        run,
-        sides.flatMap(({ results }) => results),
-        playKindly,
-      );
-      this.#add({ harms });
+      const usual = sides.flatMap(({ results }) => results);
+      const playKindly = () => playerWith('kind').update(this.#refusals);
+      this.#add({ harms: await findLostRequests(player, run, usual, playKindly) });
     }
     const autoscalers = new AutoscalerCheck(player.from.bed, player.to.release.deployer, runner, seed);
     if (!this.isRefused) this.#add(await autoscalers.findHarmsOf(player.to.bed));
     const back = this.#refusalsOfRollback();
     if (run === undefined) return {};
-    const outcomeOf = (own: UpdateRun, { harms }: Refusals, sinceMs = 0): DeployOutcome => ({
-      end: harms.length > 0 && !own.stuck?.holdsUpWaves ? 'refused' : own.stuck ? 'hangs' : 'completes',
-      ...(transition.flows.length > 0 && {
-        lostSeconds: Math.max(...transition.flows.map((flow) => lostSecondsOf(own, flow, sinceMs))),
-      }),
-    });
-    const rollback = outcomeOf(await player.rollBack(run, back), back, run.trial.virtualMs);
-    const dropped = playable.bed.checked.flows.filter((one) => !one.parent && !transition.flows.includes(one));
+    const update = outcomeOf(run, this.#refusals, transition);
+    const rollback = outcomeOf(await player.rollBack(run, back), back, transition, run.trial.virtualMs);
     return {
-      updates: [{ deployer: player.to.release.deployer.tool, ...outcomeOf(run, this.#refusals), rollback }],
-      notTried: dropped.map(
-        ({ service }) => `Requests to ${service} during the update: clients no longer enter there.`,
-      ),
+      updates: [{ deployer: player.to.release.deployer.tool, ...update, rollback }],
+      notTried: describeDroppedEntries(playable.bed.checked.flows, transition),
     };
   }
 
@@ -168,4 +148,35 @@ class UpdateCheck {
     );
     return back;
   }
+}
+
+/** What already failed to start in the base is left out, and does not count here. */
+function bothSidesWork({ base, head }: SideReports): boolean {
+  if (base.verdict === 'not-judged' || head.verdict === 'not-judged') return false;
+  const failedStarts = head.findings.filter(({ scenario, isLasting }) => scenario === 'start' && isLasting);
+  return failedStarts.every(({ key }) => base.findings.some((one) => one.key === key));
+}
+
+/** The repair of a new mistake would be deployed as a part of the change. */
+function hasNewRepair(base: readonly WiringMistake[], head: readonly WiringMistake[]): boolean {
+  const repairedIn = (mistakes: readonly WiringMistake[]) =>
+    mistakes.filter(({ repairs }) => repairs).map(({ workload }) => workload.name);
+  return repairedIn(head).some((name) => !repairedIn(base).includes(name));
+}
+
+function outcomeOf(run: UpdateRun, refusals: Refusals, { flows }: Transition, sinceMs = 0): DeployOutcome {
+  const end = endOf(run, refusals);
+  if (flows.length === 0) return { end };
+  return { end, lostSeconds: Math.max(...flows.map((flow) => lostSecondsOf(run, flow, sinceMs))) };
+}
+
+function endOf({ stuck }: UpdateRun, { harms }: Refusals): DeployOutcome['end'] {
+  if (harms.length > 0 && !stuck?.holdsUpWaves) return 'refused';
+  return stuck ? 'hangs' : 'completes';
+}
+
+function describeDroppedEntries(before: readonly Flow[], { flows }: Transition): string[] {
+  return before
+    .filter((flow) => !flow.parent && !flows.includes(flow))
+    .map(({ service }) => `Requests to ${service} during the update: clients no longer enter there.`);
 }

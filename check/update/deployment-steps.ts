@@ -8,7 +8,7 @@ import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { settingsFor } from '../setup/deployer.ts';
 import type { Harm } from './harm.ts';
-import { dataKeysOf, idOf, isTask, mention, needsOf } from './release.ts';
+import { dataKeysOf, type Holder, idOf, isTask, mention, needsOf } from './release.ts';
 import type { SimulatedRelease } from './simulated-release.ts';
 import type { Wave } from './waves.ts';
 
@@ -37,50 +37,60 @@ export function stepsOfWaves(
   before: LiveObjects,
   recreated: ReadonlySet<string> = new Set(),
 ): DeploymentSteps {
-  const { deployer } = to.release;
-  const steps: Step[] = [];
-  const waits = new Map<Step, DeployerWait>();
-  const live = new Map(before);
-  const touched = new Set<string>();
-  const remove = (ids: readonly string[]) => {
-    const existing = ids.filter((id) => live.delete(id));
-    if (existing.length > 0) steps.push({ delete: existing });
-  };
-  const apply = (all: readonly KubernetesObject[]) => {
-    const objects = all.filter((object) => !deepEqual(object, live.get(idOf({ object }))));
-    for (const object of objects) {
-      live.set(idOf({ object }), object);
-      touched.add(idOf({ object }));
-    }
-    if (objects.length > 0) steps.push({ apply: objects });
-  };
-  apply(
-    to.surroundings
-      .filter((one) => one.object.kind !== 'PersistentVolumeClaim' || !live.has(idOf(one)))
-      .map(({ object }) => object),
-  );
+  const plan = new StepPlan(to, before);
+  plan.apply(to.surroundings.filter((one) => !isClaim(one) || !before.has(idOf(one))));
   for (const [i, { applied = [], deleted = [], awaited = [] }] of waves.entries()) {
-    const due = applied.filter((one) =>
-      isTask(one) ? awaited.includes(one) : !(live.has(idOf(one)) && settingsFor(deployer, one.object).onlyCreates),
-    );
+    const due = applied.filter((one) => (isTask(one) ? awaited.includes(one) : !plan.leavesAlone(one)));
     const objects = due.flatMap((one) => to.objectOf(one) ?? []).map((object) => ({ object }));
-    remove(
-      objects
-        .filter((one) => isTask(one) || (recreated.has(idOf(one)) && one.object.kind !== 'PersistentVolumeClaim'))
-        .map(idOf),
-    );
-    apply(objects.map(({ object }) => object));
-    remove(deleted.map(idOf));
-    for (const subject of awaited) {
-      const object = to.objectOf(subject);
-      const withinMs = to.patienceMs(subject);
-      if (object === undefined || withinMs === undefined || !touched.has(idOf({ object }))) continue;
-      const step = { after: '1s', when: { ready: idOf({ object }) }, within: formatMs(withinMs) };
-      steps.push(step);
-      waits.set(step, { subject, holdsUpWaves: i < waves.length - 1, live: new Map(live) });
-    }
+    plan.remove(objects.filter((one) => isTask(one) || (recreated.has(idOf(one)) && !isClaim(one))));
+    plan.apply(objects);
+    plan.remove(deleted);
+    for (const subject of awaited) plan.waitFor(subject, i < waves.length - 1);
   }
-  return { steps, waits, live };
+  return plan;
+}
+
+const isClaim = ({ object }: Holder) => object.kind === 'PersistentVolumeClaim';
+
+/** Collects steps, and leaves out those that would change nothing. */
+class StepPlan implements DeploymentSteps {
+  readonly steps: Step[] = [];
+  readonly waits = new Map<Step, DeployerWait>();
+  readonly live: Map<string, KubernetesObject>;
+  readonly #to: SimulatedRelease;
+  readonly #touched = new Set<string>();
+
+  constructor(to: SimulatedRelease, before: LiveObjects) {
+    this.#to = to;
+    this.live = new Map(before);
+  }
+
+  leavesAlone(one: Holder): boolean {
+    return this.live.has(idOf(one)) && settingsFor(this.#to.release.deployer, one.object).onlyCreates === true;
+  }
+
+  apply(all: readonly Holder[]): void {
+    const changed = all.filter((one) => !deepEqual(one.object, this.live.get(idOf(one))));
+    for (const one of changed) {
+      this.live.set(idOf(one), one.object);
+      this.#touched.add(idOf(one));
+    }
+    if (changed.length > 0) this.steps.push({ apply: changed.map(({ object }) => object) });
+  }
+
+  remove(all: readonly Holder[]): void {
+    const existing = all.map(idOf).filter((id) => this.live.delete(id));
+    if (existing.length > 0) this.steps.push({ delete: existing });
+  }
+
+  waitFor(subject: Manifest, holdsUpWaves: boolean): void {
+    const object = this.#to.objectOf(subject);
+    const withinMs = this.#to.patienceMs(subject);
+    if (object === undefined || withinMs === undefined || !this.#touched.has(idOf({ object }))) return;
+    const step = { after: '1s', when: { ready: idOf({ object }) }, within: formatMs(withinMs) };
+    this.steps.push(step);
+    this.waits.set(step, { subject, holdsUpWaves, live: new Map(this.live) });
+  }
 }
 
 /** Returns the index of the step at which a run gave up; NaN if it did not. */
@@ -88,8 +98,20 @@ export function stuckIndexOf({ reasons }: Trial): number {
   return Number(reasons[0]?.timedOut?.step) - 1;
 }
 
+interface MissingObject extends Holder {
+  /** Set if the object exists, but lacks this key. */
+  readonly key: string | undefined;
+}
+
+interface HangCause {
+  /** What the headline says about the object that hangs. */
+  readonly symptom: string;
+  readonly explanation: string;
+  readonly advice: string;
+}
+
 /** Returns an object of the files that pods wait for, since the cluster lacks it or one of its keys. */
-export function findMissing({ subject, live }: DeployerWait, to: SimulatedRelease) {
+export function findMissing({ subject, live }: DeployerWait, to: SimulatedRelease): MissingObject | undefined {
   return needsOf({ object: to.objectOf(subject) ?? subject.object }).flatMap((need) => {
     const object = live.get(idOf(need));
     const key = object && dataKeysOf(need).find((one) => !dataKeysOf({ object }).includes(one));
@@ -99,52 +121,60 @@ export function findMissing({ subject, live }: DeployerWait, to: SimulatedReleas
 
 /** Says why a deployment hangs. `what` is `This update` or `A first installation`. */
 export function describeHang(what: string, wait: DeployerWait, to: SimulatedRelease, trial: Trial): Harm {
-  const { subject, live } = wait;
-  const { deployer, objects, hooks } = to.release;
+  const { subject } = wait;
   const missing = findMissing(wait, to);
-  const hang = { subject, isLasting: true };
-  if (missing !== undefined && to.missing.has(idOf(missing)))
+  const { symptom, explanation, advice } = missing ? explainMissing(subject, missing, to) : explainPods(wait, trial);
+  return { subject, isLasting: true, headline: `${what} hangs: ${mention(subject)} ${symptom}.`, explanation, advice };
+}
+
+function explainMissing(subject: Manifest, missing: MissingObject, to: SimulatedRelease): HangCause {
+  const { deployer, objects, hooks } = to.release;
+  const id = idOf(missing);
+  if (to.missing.has(id))
     return {
-      ...hang,
-      headline: `${what} hangs: ${mention(subject)} needs ${mention(missing)}, which neither commit has.`,
+      symptom: `needs ${mention(missing)}, which neither commit has`,
       explanation: 'The old pods used a ConfigMap from these manifests. No new pod starts without this one.',
       advice: 'Correct its name, or add it. If something else creates it, accept the finding.',
     };
-  if (missing !== undefined) {
-    const isLater = objects.has(idOf(missing)) || (isTask(subject) && hooks.some((one) => idOf(one) === idOf(missing)));
+  const needed = missing.key ? `the key ${missing.key} of ${mention(missing)}` : mention(missing);
+  const isLater = objects.has(id) || (isTask(subject) && hooks.some((one) => idOf(one) === id));
+  if (!isLater)
     return {
-      ...hang,
-      headline: `${what} hangs: ${mention(subject)} needs ${missing.key ? `the key ${missing.key} of ` : ''}${mention(missing)}, which ${isLater ? 'comes after it' : 'is not there'}.`,
-      explanation: isLater
-        ? `${deployer.tool} waits for this ${subject.object.kind} before it applies that, so its pod never starts.`
-        : `${deployer.tool} does not keep that object, so the new pods never start.`,
-      advice: !isLater
-        ? 'Keep it as an ordinary object for as long as pods refer to it.'
-        : hooks.includes(subject)
-          ? 'Give the hook its own copy, under another name, as a hook that runs earlier.'
-          : 'Move that object to an earlier sync wave.',
+      symptom: `needs ${needed}, which is not there`,
+      explanation: `${deployer.tool} does not keep that object, so the new pods never start.`,
+      advice: 'Keep it as an ordinary object for as long as pods refer to it.',
+    };
+  return {
+    symptom: `needs ${needed}, which comes after it`,
+    explanation: `${deployer.tool} waits for this ${subject.object.kind} before it applies that, so its pod never starts.`,
+    advice: hooks.includes(subject)
+      ? 'Give the hook its own copy, under another name, as a hook that runs earlier.'
+      : 'Move that object to an earlier sync wave.',
+  };
+}
+
+function explainPods({ subject, live }: DeployerWait, trial: Trial): HangCause {
+  const pod = trial.pods?.find(({ owner, isReady }) => owner === idOf(subject) && !isReady);
+  if (pod !== undefined) {
+    const reason = pod.message ? `: ${pod.message.replace(/\.$/, '')}` : '';
+    return {
+      symptom: 'never gets its new pods ready',
+      explanation: `A pod stays in ${pod.status}${reason}.`,
+      advice: 'If the old pods hold a disk, a port or a node that the new ones need, let them stop first.',
     };
   }
-  const pod = trial.pods?.find(({ owner, isReady }) => owner === idOf(subject) && !isReady);
   const quota = [...live.values()].find(
     ({ kind, metadata }) => kind === 'ResourceQuota' && metadata.namespace === subject.object.metadata.namespace,
   );
-  const headline = `${what} hangs: ${mention(subject)} never gets its new pods${pod ? ' ready' : ''}.`;
-  if (pod !== undefined)
+  if (quota !== undefined)
     return {
-      ...hang,
-      headline,
-      explanation: `A pod stays in ${pod.status}${pod.message ? `: ${pod.message.replace(/\.$/, '')}` : ''}.`,
-      advice: 'If the old pods hold a disk, a port or a node that the new ones need, let them stop first.',
+      symptom: 'never gets its new pods',
+      explanation: `The API server does not admit them beside the running pods; the namespace has the ResourceQuota ${quota.metadata.name}.`,
+      advice: 'Leave room for them in the quota, or roll out with maxSurge: 0 and maxUnavailable: 1.',
     };
   return {
-    ...hang,
-    headline,
-    explanation: quota
-      ? `The API server does not admit them beside the running pods; the namespace has the ResourceQuota ${quota.metadata.name}.`
-      : 'The API server does not admit them.',
-    advice: quota
-      ? 'Leave room for them in the quota, or roll out with maxSurge: 0 and maxUnavailable: 1.'
-      : 'Check the LimitRange and the pod security level; the story shows the refusal.',
+    symptom: 'never gets its new pods',
+    explanation: 'The API server does not admit them.',
+    advice: 'Check the LimitRange and the pod security level; the story shows the refusal.',
   };
 }

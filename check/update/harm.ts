@@ -45,6 +45,7 @@ export function findingsOfHarms(
     const key = `${scenario}/${workload}`;
     const { loss = { kind: 0, harsh: 0 } } = same.find((one) => one.loss) ?? {};
     const { story } = same.find((one) => one.story) ?? {};
+    const urgency = first.isLasting ? 2e9 : 1e9;
     return {
       key,
       scenario,
@@ -58,7 +59,7 @@ export function findingsOfHarms(
       object: objectNameOf(subject),
       position: field ? subject.locate(field) : subject.position,
       // An update is about to happen, and an installation is rare.
-      weight: scenario === 'install' || isOld ? 900 : (first.isLasting ? 2e9 : 1e9) + loss.harsh,
+      weight: scenario === 'install' || isOld ? 900 : urgency + loss.harsh,
       ...(story && { story }),
       ...(scenario === 'update' && { sinceBase: isOld ? 'unchanged' : 'new' }),
       ...(Object.hasOwn(accepted, key) && { accepted: accepted[key] as string }),

@@ -4,7 +4,7 @@ import { dryRunEach } from '../../cluster/manifests/dry-run.ts';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { withField } from '../../cluster/manifests/field-values.ts';
 import { hookEventsOf, ownerAnnotation } from '../../cluster/manifests/helm-release.ts';
-import type { Manifest } from '../../cluster/manifests/manifests.ts';
+import type { Manifest, ManifestProblem } from '../../cluster/manifests/manifests.ts';
 import type { SourceManifest } from '../../lab/story/application/learn/sources.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
@@ -30,18 +30,10 @@ export function findRefusals(from: Release, to: Release, all: readonly Manifest[
       // A Rollout is only simulated as a Deployment.
       (one as SourceManifest).written === undefined,
   );
-  const live = [...from.objects].flatMap(([id, one]) => {
-    const next = changed.find((other) => idOf(other) === id);
-    // Services compete for node ports.
-    return next ? asLive(one, next) : one.object.kind === 'Service' ? one : [];
-  });
-  const shared = all.filter(
-    (one) =>
-      /^(Namespace|CustomResourceDefinition|PriorityClass|RuntimeClass)$/.test(one.object.kind) &&
-      (one.object.kind === 'Namespace' || !changed.some((other) => idOf(other) === idOf(one))),
-  );
   const problems =
-    changed.length === 0 ? [] : dryRunEach([...shared, ...live, ...changed], deployer).slice(-changed.length);
+    changed.length === 0
+      ? []
+      : dryRunEach([...existingBefore(changed, from, all), ...changed], deployer).slice(-changed.length);
   const recreated = new Set<string>();
   const harms = changed.flatMap((subject, i): Harm[] => {
     const [problem] = problems[i] ?? [];
@@ -50,24 +42,41 @@ export function findRefusals(from: Release, to: Release, all: readonly Manifest[
       recreated.add(idOf(subject));
       return [];
     }
-    const { field, what } = problem;
-    // The value can be a whole pod template, with its passwords.
-    const reason = what
-      .split('\n', 1)[0]
-      ?.replace(/^Invalid value: .*[}\]"]: /, '')
-      .replace(/\.$/, '');
-    return [
-      {
-        subject,
-        field,
-        isLasting: true,
-        headline: `The API server refuses this change of ${mention(subject)}.`,
-        explanation: `${[field, reason].filter(Boolean).join(': ')}.`,
-        advice: adviceOn(subject, field),
-      },
-    ];
+    return [describeRefusal(subject, problem)];
   });
   return { harms, recreated };
+}
+
+/** Returns the objects that the API server must have in order to judge the changed ones. */
+function existingBefore(changed: readonly Manifest[], from: Release, all: readonly Manifest[]): Manifest[] {
+  const live = [...from.objects].flatMap(([id, one]) => {
+    const next = changed.find((other) => idOf(other) === id);
+    if (next !== undefined) return asLive(one, next);
+    // Services compete for node ports.
+    return one.object.kind === 'Service' ? one : [];
+  });
+  const shared = all.filter(
+    (one) =>
+      /^(Namespace|CustomResourceDefinition|PriorityClass|RuntimeClass)$/.test(one.object.kind) &&
+      (one.object.kind === 'Namespace' || !changed.some((other) => idOf(other) === idOf(one))),
+  );
+  return [...shared, ...live];
+}
+
+function describeRefusal(subject: Manifest, { field, what }: ManifestProblem): Harm {
+  // The value can be a whole pod template, with its passwords.
+  const reason = what
+    .split('\n', 1)[0]
+    ?.replace(/^Invalid value: .*[}\]"]: /, '')
+    .replace(/\.$/, '');
+  return {
+    subject,
+    field,
+    isLasting: true,
+    headline: `The API server refuses this change of ${mention(subject)}.`,
+    explanation: `${[field, reason].filter(Boolean).join(': ')}.`,
+    advice: adviceOn(subject, field),
+  };
 }
 
 function adviceOn({ object: { kind } }: Manifest, field: string): string {

@@ -30,7 +30,8 @@ export interface Release {
   readonly generated: ReadonlySet<string>;
 }
 
-type Holder = { readonly object: KubernetesObject };
+/** A manifest, or anything else that holds an object. */
+export type Holder = { readonly object: KubernetesObject };
 
 /** Returns the name of an object in a story: `shop/deployment/web`. */
 export function idOf({ object: { kind, metadata } }: Holder): string {

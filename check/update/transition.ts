@@ -35,6 +35,31 @@ export function transitionOf(
   head: CheckedApplication,
   leftOut: readonly string[],
 ): Transition {
+  const { flows, continued, routes } = matchFlows(base, head, leftOut);
+  const nodes = nodeGroupsFor(
+    base.cluster,
+    [base, head].flatMap(({ application, manifests }) => findWorkloads(application, manifests)),
+  );
+  // The labels that hide bystanders could differ between the sides.
+  const plain = ({ workloads, services, ...rest }: Application) => ({
+    ...rest,
+    workloads: workloads.filter(({ name }) => !leftOut.includes(name)),
+    services: services.map(({ bystanders, ...service }) => service),
+  });
+  return {
+    base: { ...base, nodes, flows, application: plain(base.application) },
+    head: {
+      ...head,
+      application: plain(head.application),
+      flows: [...continued].map(([{ name, path }, next]) => ({ ...next, name, path })),
+    },
+    flows,
+    routes,
+  };
+}
+
+/** Finds the flows of the base that go on during the update, and the flow of the head that continues each. */
+function matchFlows(base: CheckedApplication, head: CheckedApplication, leftOut: readonly string[]) {
   const formerNames = formerNamesOf(head.application, base.application);
   const continued = new Map<Flow, Flow>();
   const flows: Flow[] = [];
@@ -60,26 +85,7 @@ export function transitionOf(
     if (next) continued.set(flow, next);
     flows.push(flow);
   }
-  const nodes = nodeGroupsFor(
-    base.cluster,
-    [base, head].flatMap(({ application, manifests }) => findWorkloads(application, manifests)),
-  );
-  // The labels that hide bystanders could differ between the sides.
-  const plain = ({ workloads, services, ...rest }: Application) => ({
-    ...rest,
-    workloads: workloads.filter(({ name }) => !leftOut.includes(name)),
-    services: services.map(({ bystanders, ...service }) => service),
-  });
-  return {
-    base: { ...base, nodes, flows, application: plain(base.application) },
-    head: {
-      ...head,
-      application: plain(head.application),
-      flows: [...continued].map(([{ name, path }, next]) => ({ ...next, name, path })),
-    },
-    flows,
-    routes,
-  };
+  return { flows, continued, routes };
 }
 
 function routeTo(service: Manifest, flow: Flow, index: number): Manifest {

@@ -1,0 +1,186 @@
+/** Which nodes are drained, and the stories that are written for a twin. */
+
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { nodeOf, runningWorkload } from '../../lab/inputs/snapshot/made-up-cluster.ts';
+import type { KubernetesObject } from '../../protocol/objects.ts';
+import { planPools, Rehearsal } from './rehearsal.ts';
+import {
+  budgetOf,
+  edited,
+  growingPool,
+  nodeLoss,
+  type Objects,
+  twinWith,
+  web,
+  zonalDisk,
+  zoneLoss,
+} from './testing/made-up-runs.ts';
+
+test.each([
+  ['karpenter.sh/nodepool', 'karpenter'],
+  ['cloud.google.com/gke-nodepool', 'gke'],
+  ['eks.amazonaws.com/nodegroup', 'eks'],
+  ['kubernetes.azure.com/agentpool', 'aks'],
+])('the ready nodes with the label %s are upgraded as by %s, and others in place', (label, strategy) => {
+  const labels = { [label]: 'general' };
+  const pools = planPools(
+    twinWith([nodeOf('n1', { labels }), nodeOf('n2', { labels, ready: 'False' }), nodeOf('n3')]),
+    [],
+  );
+  expect(new Set(pools)).toEqual(
+    new Set([
+      { name: 'general', strategy, nodes: ['n1'] },
+      { name: '', strategy: 'in-place', nodes: ['n3'] },
+    ]),
+  );
+});
+
+describe('--drain', () => {
+  const labels = { disk: 'fast' };
+  const twin = twinWith([
+    nodeOf('alpha', { labels }),
+    nodeOf('beta.internal', { labels }),
+    nodeOf('dead', { ready: 'False' }),
+  ]);
+
+  test.each([
+    [['beta.internal'], ['beta.internal']],
+    [['beta'], ['beta.internal']],
+    [['disk=fast'], ['alpha', 'beta.internal']],
+    [
+      ['beta', 'disk=fast'],
+      ['beta.internal', 'alpha'],
+    ],
+  ])('%j drains %j', (drained, nodes) => {
+    expect(planPools(twin, drained)).toEqual([{ name: '', strategy: 'drain', nodes }]);
+  });
+
+  test.each([
+    ['alpah', 'did you mean "alpha"?'],
+    ['disk=spinning', 'name one such as alpha'],
+    ['disk in (', 'is neither a node nor a label selector'],
+    ['dead', 'dead is NotReady'],
+  ])('%s is refused: %s', (text, message) => {
+    expect(() => planPools(twin, [text])).toThrow(message);
+  });
+});
+
+const rehearsalOf = (objects: Objects) => new Rehearsal(twinWith(objects));
+const unmeasured = edited(web(), 'Pod', {
+  'status.conditions': [{ type: 'Ready', status: 'True' }],
+  'spec.containers': [{ name: 'a', image: 'a', readinessProbe: { tcpSocket: { port: 80 }, initialDelaySeconds: 30 } }],
+});
+
+test.each<[string, Objects, number]>([
+  ['the slowest workload', [web(), runningWorkload('api', ['n1'], { startSeconds: 50 })], 50],
+  ['the delay of a probe and a guess, where no pod shows its start', unmeasured, 40],
+  ['a new node too, where a pool can grow', [growingPool, web()], 200],
+])('with new pods, the first fault waits for %s', (_, objects, seconds) => {
+  expect(rehearsalOf(objects).beginMs).toBe(61_000);
+  expect(new Rehearsal(twinWith(objects), true).beginMs).toBe(61_000 + seconds * 1000);
+});
+
+test.each([
+  ['drain', 'the drain'],
+  ['gke', 'the upgrade'],
+] as const)('a rotation with the strategy %s is called %s', (strategy, name) => {
+  const story = rehearsalOf(web()).rotation([{ name: 'general', strategy, nodes: ['n1'] }]);
+  expect(story).toEqual({
+    name,
+    cluster: expect.anything(),
+    story: [{ at: '1m1s', rotate: [{ strategy, nodes: ['n1'] }] }],
+  });
+});
+
+test('budgets count their pods again before a rotation', () => {
+  expect(rehearsalOf([web(), budgetOf('web', 'web')]).rotation([]).story).toEqual([
+    { at: '41s', label: { 'shop/pdb/web': { 'troupe/counted': 'true' } } },
+    { at: '1m1s', rotate: [] },
+  ]);
+});
+
+test.each([
+  ['a node lasts until its pods are replaced', web(), nodeLoss, { crash: { node: 'n1' } }, '8m11s'],
+  ['a zone takes 10 seconds more for each node', web(), zoneLoss, { outage: { zone: 'a' } }, '8m21s'],
+  [
+    'a node with a disk takes 6 minutes more',
+    web(['n1', 'n2'], { disks: [zonalDisk] }),
+    nodeLoss,
+    { crash: { node: 'n1' } },
+    '14m11s',
+  ],
+  [
+    'a node does not wait for the disks of others',
+    web(['n2'], { disks: [zonalDisk] }),
+    nodeLoss,
+    { crash: { node: 'n1' } },
+    '8m11s',
+  ],
+])('the loss of %s', (_, objects, loss, fault, end) => {
+  expect(rehearsalOf(objects).loss(loss)).toMatchObject({ story: [{ at: '1m1s', ...fault }], end });
+});
+
+test('only the controllers that a twin needs run, without elections, and no autoscaler removes a node', () => {
+  expect(rehearsalOf([growingPool, web(['n1'], { kind: 'Job' })]).rotation([]).cluster).toMatchObject({
+    settings: {
+      'kube-controller-manager': {
+        'leader-elect': false,
+        controllers: [
+          '*',
+          '-endpoints-controller',
+          '-endpointslice-controller',
+          '-deployment-controller',
+          '-replicationcontroller-controller',
+        ],
+      },
+      'kube-scheduler': { 'leader-elect': false },
+      'cluster-autoscaler': { 'scale-down-enabled': false },
+    },
+  });
+  expect(rehearsalOf(web()).rotation([]).cluster).not.toHaveProperty('settings.cluster-autoscaler');
+});
+
+const nextRevision: KubernetesObject[] = JSON.parse(JSON.stringify(web()).replaceAll('5d8f6c9b7d', '77c9d5'));
+
+test.each<[string, Objects, string[]]>([
+  ['leaves out a Deployment at rest', web(), ['Namespace', 'Pod', 'ReplicaSet']],
+  [
+    'keeps a Deployment in a rollout',
+    [web(), nextRevision],
+    ['Namespace', 'Pod', 'Pod', 'ReplicaSet', 'ReplicaSet', 'Deployment'],
+  ],
+  [
+    "keeps both stand-ins for an operator's two pods",
+    web(['n1', 'n2'], { kind: 'Kafka' }),
+    ['Namespace', 'Pod', 'Pod', 'StatefulSet', 'StatefulSet'],
+  ],
+])('a story %s', (_, objects, kinds) => {
+  const rehearsal = rehearsalOf(objects);
+  expect(rehearsal.jobOf(rehearsal.rotation([]))).toMatchObject({
+    script: { manifests: { first: kinds.map((kind) => ({ object: { kind } })) } },
+  });
+});
+
+test('a job records only the history, and only losses share their beginning', () => {
+  const rehearsal = rehearsalOf(web());
+  expect(rehearsal.jobOf(rehearsal.rotation([])).beginning).toBeUndefined();
+  expect(rehearsal.jobOf(rehearsal.loss(nodeLoss))).toMatchObject({
+    script: { skipsFingerprint: true },
+    beginning: { key: 'twin', untilMs: 61_000 },
+    isWatched: false,
+    hasCoverage: false,
+    hasAssumptions: false,
+    hasHistory: true,
+  });
+});
+
+test('a written story has its seed and its cordons, and no YAML aliases', () => {
+  const step = { at: '1s' };
+  const text = rehearsalOf([nodeOf('n1', { spec: { unschedulable: true } })]).write(
+    { name: 'a', story: [step, step] },
+    7,
+  );
+  const cordon = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n1' }, spec: { unschedulable: true } };
+  expect(parse(text, { maxAliasCount: 0 })).toEqual({ name: 'a', seed: 7, story: [step, step], manifests: [cordon] });
+});

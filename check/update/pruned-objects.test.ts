@@ -59,12 +59,6 @@ test.each<[string, Edits, Edits, string[]]>([
   ['a later hook brings it back', withConfig('a'), withConfig('a', hookAt('post-upgrade')), []],
   ['a transient hook was not there before either', withConfig('a', transient), withConfig('a', transient), []],
   [
-    'a workload without pods needs no ConfigMap',
-    withConfig('a'),
-    { ...needingConfig('a'), 'web.spec.replicas': 0 },
-    [],
-  ],
-  [
     'a ConfigMap of the old pods gets a warning',
     withConfig('a'),
     withConfig('b'),

@@ -10,6 +10,7 @@ import { checkSmallUpdate, inputOfObjects, withEdits } from '../../test/check/sm
 import { checkApplication } from '../check-application.ts';
 import { type Deployer, deployerOf, helmDeployer, kubectlDeployer } from '../setup/deployer.ts';
 import { checkInstall } from './check-install.ts';
+import { withProvider } from './testing/small-releases.ts';
 
 type Edits = Record<string, unknown>;
 
@@ -148,6 +149,22 @@ test.each<[string, Deployer, Edits, Edits, string, RegExp]>([
     { ...image, config: null },
     'hangs, completes',
     /^new: .*deletes the ConfigMap a/,
+  ],
+  [
+    'a pruned SecretProviderClass',
+    flux(),
+    withProvider('a'),
+    { ...image, provider: null },
+    'hangs, completes',
+    /^new: .*deletes the SecretProviderClass a.*needs the SecretProviderClass a, which is not there/,
+  ],
+  [
+    'a renamed SecretProviderClass',
+    flux(),
+    withProvider('a'),
+    withProvider('b'),
+    clean,
+    /^Flux deletes the SecretProviderClass a, which the old pods/,
   ],
   ['a ConfigMap with a hash', flux(), config('a'), config('b'), clean, /^Flux deletes .* the old pods/],
   [

@@ -9,6 +9,7 @@ import type { KubernetesObject } from '../../protocol/objects.ts';
 import { settingsFor } from '../setup/deployer.ts';
 import type { Harm } from './harm.ts';
 import { dataKeysOf, type Holder, idOf, isTask, mention, needsOf } from './release.ts';
+import { standInFor } from './secret-providers.ts';
 import type { SimulatedRelease } from './simulated-release.ts';
 import type { Wave } from './waves.ts';
 
@@ -44,7 +45,7 @@ export function stepsOfWaves(
     const objects = due.flatMap((one) => to.objectOf(one) ?? []).map((object) => ({ object }));
     plan.remove(objects.filter((one) => isTask(one) || (recreated.has(idOf(one)) && !isClaim(one))));
     plan.apply(objects);
-    plan.remove(deleted);
+    plan.remove(deleted.map(standInFor));
     for (const subject of awaited) plan.waitFor(subject, i < waves.length - 1);
   }
   return plan;
@@ -100,7 +101,7 @@ export function stuckIndexOf({ reasons }: Trial): number {
 
 interface MissingObject extends Holder {
   /** Set if the object exists, but lacks this key. */
-  readonly key: string | undefined;
+  readonly key?: string;
 }
 
 interface HangCause {
@@ -112,11 +113,15 @@ interface HangCause {
 
 /** Returns an object of the files that pods wait for, since the cluster lacks it or one of its keys. */
 export function findMissing({ subject, live }: DeployerWait, to: SimulatedRelease): MissingObject | undefined {
-  return needsOf({ object: to.objectOf(subject) ?? subject.object }).flatMap((need) => {
+  const simulated = needsOf({ object: to.objectOf(subject) ?? subject.object }).map(standInFor);
+  for (const need of simulated) {
+    if (need.object.metadata.name === 'kube-root-ca.crt') continue;
     const object = live.get(idOf(need));
-    const key = object && dataKeysOf(need).find((one) => !dataKeysOf({ object }).includes(one));
-    return (object && !key) || need.object.metadata.name === 'kube-root-ca.crt' ? [] : { ...need, key };
-  })[0];
+    if (object === undefined) return needsOf(subject).find((one) => idOf(standInFor(one)) === idOf(need)) ?? need;
+    const key = dataKeysOf(need).find((one) => !dataKeysOf({ object }).includes(one));
+    if (key !== undefined) return { ...need, key };
+  }
+  return undefined;
 }
 
 /** Says why a deployment hangs. `what` is `This update` or `A first installation`. */

@@ -9,9 +9,10 @@ import type { SourceManifest } from '../../lab/story/application/learn/sources.t
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { PersistentVolumeClaim } from '../../protocol/objects.ts';
-import { settingsFor } from '../setup/deployer.ts';
+import { type Deployer, settingsFor } from '../setup/deployer.ts';
 import type { Harm } from './harm.ts';
 import { idOf, isTask, mention, type Release } from './release.ts';
+import { isProvider } from './secret-providers.ts';
 import { isTransient } from './waves.ts';
 
 /** What stops a deployment, and the objects that the deployer deletes and creates instead. */
@@ -30,13 +31,11 @@ export function findRefusals(from: Release, to: Release, all: readonly Manifest[
       // A Rollout is only simulated as a Deployment.
       (one as SourceManifest).written === undefined,
   );
-  const problems =
-    changed.length === 0
-      ? []
-      : dryRunEach([...existingBefore(changed, from, all), ...changed], deployer).slice(-changed.length);
+  const served = changed.filter((one) => !isProvider(one));
+  const problems = dryRun(served, existingBefore(served, from, all), deployer);
   const recreated = new Set<string>();
-  const harms = changed.flatMap((subject, i): Harm[] => {
-    const [problem] = problems[i] ?? [];
+  const harms = changed.flatMap((subject): Harm[] => {
+    const problem = problems.get(subject);
     if (problem === undefined) return findForeign(subject, from, to);
     if (settingsFor(deployer, subject.object).recreates && from.objects.has(idOf(subject))) {
       recreated.add(idOf(subject));
@@ -45,6 +44,12 @@ export function findRefusals(from: Release, to: Release, all: readonly Manifest[
     return [describeRefusal(subject, problem)];
   });
   return { harms, recreated };
+}
+
+/** Returns the first problem of each changed object. */
+function dryRun(changed: readonly Manifest[], existing: readonly Manifest[], deployer: Deployer) {
+  const problems = changed.length === 0 ? [] : dryRunEach([...existing, ...changed], deployer).slice(existing.length);
+  return new Map(changed.map((one, i) => [one, problems[i]?.[0]]));
 }
 
 /** Returns the objects that the API server must have in order to judge the changed ones. */

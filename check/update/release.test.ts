@@ -19,6 +19,7 @@ import {
   shortIdOf,
   withCertificate,
   withConfig,
+  withProvider,
 } from './testing/small-releases.ts';
 
 test.each<[string, Deployer, string[], string[]]>([
@@ -124,4 +125,12 @@ test('the keys of a ConfigMap include the binary ones', () => {
     'A',
     'B',
   ]);
+});
+
+test('a SecretProviderClass is part of a release under its own kind and name', () => {
+  const { objects } = releaseOf({ ...withProvider('a'), 'provider.metadata.namespace': 'shop' });
+  expect(objects.get('shop/secretproviderclass/a')?.kind).toMatchObject({
+    kind: 'SecretProviderClass',
+    namespaced: true,
+  });
 });

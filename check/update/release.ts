@@ -14,6 +14,7 @@ import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { type Deployer, helmDeployer, kubectlDeployer } from '../setup/deployer.ts';
 import type { CheckInput } from '../start/check-input.ts';
+import { isProvider, providerOf, readProvider } from './secret-providers.ts';
 
 /** One commit of an application. */
 export type ReleaseInput = Pick<CheckInput, 'manifests' | 'application' | 'release' | 'deployer'>;
@@ -38,29 +39,17 @@ export function idOf({ object: { kind, metadata } }: Holder): string {
   return [metadata.namespace, kind.toLowerCase(), metadata.name].filter(Boolean).join('/');
 }
 
-/** A pod waits for its SecretProviderClass as for a ConfigMap, so one with this prefix stands for it. */
-const providerPrefix = 'secretproviderclass.';
-
 /** `the Deployment web` */
 export function mention({ object: { kind, metadata } }: Holder): string {
-  return `the ${kind} ${metadata.name}`.replace(`ConfigMap ${providerPrefix}`, 'SecretProviderClass ');
+  return `the ${kind} ${metadata.name}`;
 }
 
 /** Returns whether an object runs to its end. */
 export const isTask = ({ object }: Holder) => object.kind === 'Job' || (object.kind === 'Pod' && isHook(object));
 
-const isProvider = ({ object }: Holder) => object.kind === 'SecretProviderClass';
-
-function asConfigMap(metadata: KubernetesObject['metadata']): KubernetesObject {
-  return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...metadata, name: providerPrefix + metadata.name } };
-}
-
 function manifestsOf(objects: readonly ReadObject[]): Manifest[] {
   return objects
-    .flatMap(
-      (one) =>
-        readLocated([{ ...one, value: isProvider(one) ? asConfigMap(one.object.metadata) : one.object }]).manifests,
-    )
+    .flatMap((one) => (isProvider(one) ? readProvider(one) : readLocated([{ ...one, value: one.object }]).manifests))
     .filter(({ object }) => hasRightTypes(object))
     .map(withoutSecretValues);
 }
@@ -108,7 +97,7 @@ export function needsOf({ object }: Holder): Holder[] {
   const providers = volumes.flatMap((one) => valueAt(one, 'csi.volumeAttributes.secretProviderClass') ?? []);
   return [
     ...podDependenciesOf({ ...spec, volumes }, namespace).filter(({ kind }) => kind !== 'CSIDriver'),
-    ...providers.map((name) => asConfigMap({ name: String(name), namespace })),
+    ...providers.map((name) => providerOf({ name: String(name), namespace })),
   ].map((needed) => ({ object: needed }));
 }
 

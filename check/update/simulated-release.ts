@@ -11,6 +11,7 @@ import { withoutValues } from '../setup/played-objects.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import { findNewNeeds } from './new-needs.ts';
 import { dataKeysOf, idOf, isTask, needsOf, type Release } from './release.ts';
+import { isProvider, standInFor } from './secret-providers.ts';
 
 const isConfiguration = ({ object }: Pick<Manifest, 'object'>) => /^(ConfigMap|Secret)$/.test(object.kind);
 
@@ -64,6 +65,7 @@ export class SimulatedRelease {
     const id = idOf(written);
     const { object } = this.#ofBed.get(id) ?? {};
     if (isTask(written)) return this.#taskOf(written);
+    if (isProvider(written)) return standInFor(written).object;
     if (isConfiguration(written))
       return object && this.#written.get(id) === written ? object : withoutValues(written.object, '');
     const former = this.#before?.release.objects.get(id);
@@ -115,7 +117,7 @@ export class SimulatedRelease {
   }
 
   #references(written: Manifest) {
-    const needs = this.#needsOf(written).filter(isConfiguration);
+    const needs = this.#needsOf(written).map(standInFor).filter(isConfiguration);
     const prefixOf = ({ kind }: KubernetesObject) => (kind === 'Secret' ? 'secret' : 'configMap');
     const keys = needs.flatMap((need) =>
       dataKeysOf(need)

@@ -23,6 +23,7 @@ import {
   noRefusals,
   updateOf,
   withConfig,
+  withProvider,
 } from './testing/small-releases.ts';
 import { lostSecondsOf, type UpdateRun } from './update-player.ts';
 
@@ -147,4 +148,13 @@ test.each<[string, Edits, object[] | undefined]>([
 ])('%s', async (_, base, claims) => {
   const { player, run } = await deploy(base, { ...base, ...newImage });
   expect(parse(player.storyOf(run, 'It fails.')).expect).toEqual(claims);
+});
+
+test('a ConfigMap stands in for a SecretProviderClass from the start, and is pruned with it', async () => {
+  const { run } = await deploy(withProvider('a'), withProvider('b'));
+  expect(actionsOf(run.plot.story)).toEqual([
+    'apply deployment/web,configmap/secretproviderclass.b',
+    'delete configmap/secretproviderclass.a',
+    'await deployment/web',
+  ]);
 });

@@ -1,6 +1,6 @@
 /** Runs the base under traffic, deploys the head over it, and rolls back. */
 
-import type { Manifest } from '../../cluster/manifests/manifests.ts';
+import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { Guesses } from '../../lab/story/application/application.ts';
 import { programOf } from '../../lab/story/application/play/programs.ts';
@@ -20,6 +20,7 @@ import {
 } from './deployment-steps.ts';
 import type { Refusals } from './refusals.ts';
 import { idOf, isTask, type Release } from './release.ts';
+import { isProvider } from './secret-providers.ts';
 import { isRolled, SimulatedRelease } from './simulated-release.ts';
 import type { Transition } from './transition.ts';
 import { untilRefusal, wavesOf } from './waves.ts';
@@ -84,7 +85,9 @@ export class UpdatePlayer {
     this.to = simulated('head', to, this.from);
     const running = [...from.hooks, ...this.from.release.objects.values()].flatMap((one): Manifest[] => {
       const object = isTask(one) ? undefined : this.from.objectOf(one);
-      return object ? [{ ...one, object }] : [];
+      if (object === undefined) return [];
+      // A stand-in has another kind than the manifest that it is made from.
+      return isProvider(one) ? [...readLocated([{ ...one, value: object }]).manifests] : [{ ...one, object }];
     });
     const first = new Map([...this.from.surroundings, ...running].map((one) => [idOf(one), one]));
     this.#bed = new TestBed(base, guesses, [], undefined, () => [...first.values()]);

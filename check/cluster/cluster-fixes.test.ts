@@ -116,3 +116,13 @@ describe('the snapshot with fixes', () => {
     ]);
   });
 });
+
+test('a workload that stays stuck is not harmed by the fixes of others', async () => {
+  const objects = [web(), runningWorkload('db', ['n1'], { kind: 'StatefulSet' })];
+  const blocks = { db: ['n1'] };
+  const { runs, problems } = factsOf(objects, { ...evict(0), blocks }, { loss: nodeLoss });
+  const { failed } = await tryFixes(runs[0].rehearsal.twin, problems, async (snapshot) =>
+    runOf(twinOf(snapshot, leanPod), { ...placed('n1', 'n2'), blocks }),
+  );
+  expect(failed.size).toBe(0);
+});

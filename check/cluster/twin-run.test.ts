@@ -54,6 +54,12 @@ test.each<[string, Objects, Eviction[], string[]]>([
     ['down at n1 for 30 s'],
   ],
   ['a majority survives one pod in three', trio, [moved], []],
+  [
+    'a majority is lost with the first pod too many',
+    web(['n1', 'n1', 'n2', 'n2'], { kind: 'StatefulSet' }),
+    [moved, { ...moved, pod: 1, at: 5 }, { ...moved, pod: 2, at: 10 }],
+    ['majority at n1 for 20 s'],
+  ],
   ['it does not survive two', trio, [moved, { ...moved, pod: 2, at: 5 }], ['majority at n3 for 15 s']],
   [
     'an outage ranks above a longer loss of the majority',

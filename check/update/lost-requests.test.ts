@@ -143,6 +143,19 @@ test.each<[string, Edits, Edits, string, string]>([
     'api',
     'deletes the Service api',
   ],
+  [
+    'a Service that new pods no longer call',
+    callingApi,
+    {
+      'container.env.0.value': 'http://backend:80',
+      backend: objectOf('Service', 'backend', {
+        spec: { selector: { app: 'api' }, ports: [{ port: 80, targetPort: 8080 }] },
+      }),
+      'service/api.spec.selector.app': 'gone',
+    },
+    'api',
+    'selects app=gone at once',
+  ],
   ['a renamed entry', {}, { 'service/web.metadata.name': 'site' }, 'web', unknown],
   [
     'a renamed entry with a narrower selector',

@@ -110,7 +110,8 @@ const urgentPod = objectOf('Pod', 'urgent', {
 test.each<[string, Edits, Edits, Deployer?]>([
   ['an unchanged release', withJob, {}],
   ['a new image in an existing Namespace', inShop, newImage],
-  ['a pod of an existing PriorityClass', priority(1), { urgentPod }],
+  ['a pod of an existing PriorityClass', priority(1), { urgentPod, ...newImage }],
+  ['a new image in a Namespace that changes too', inShop, { ...newImage, 'shop.metadata.labels.team': 'sales' }],
   ['Recreate with a patch', defaultStrategy, recreate],
   ['a larger claim', withClaim('a'), withClaim('a', '3Gi')],
   ['writing down the default storage class', withClaim('a'), { 'claim.spec.storageClassName': 'standard' }],

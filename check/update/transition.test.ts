@@ -24,6 +24,14 @@ const otherWorkload = { ...workload('stock'), 'service/stock': null, 'service/we
 
 test.each<[string, Edits, Edits, ServiceCall['need'], Record<string, string | null>, string[]]>([
   ['unchanged flows go on', callingApi, callingApi, 'required', { web: 'web', api: 'api' }, []],
+  [
+    'a call does not continue as that of another caller',
+    callingApi,
+    { ...workload('web', 'stock'), ...workload('stock', 'api'), ...workload('api') },
+    'required',
+    { web: 'web', api: null },
+    [],
+  ],
   ['an optional call is not made', callingApi, callingApi, 'optional', { web: 'web' }, []],
   ['an unsure call goes on if it stays', callingApi, callingApi, 'unsure', { web: 'web', api: 'api' }, []],
   ['an unsure call ends if the head drops it', callingApi, {}, 'unsure', { web: 'web' }, []],

@@ -132,6 +132,11 @@ test.each<[string, Objects, string[]]>([
     [twoReplicas, 'HorizontalPodAutoscaler spec.minReplicas: 2', 'HorizontalPodAutoscaler spec.maxReplicas: 2'],
   ],
   ['the autoscaler of another workload stays', [lone, autoscaler({}, 'api')], [twoReplicas]],
+  [
+    'the autoscaler of a StatefulSet with the same name stays',
+    [lone, autoscaler({ scaleTargetRef: { kind: 'StatefulSet', name: 'web' } })],
+    [twoReplicas],
+  ],
   ['the autoscaler of another namespace stays', [lone, autoscaler({}, 'web', 'other')], [twoReplicas]],
 ])('%s', (_, objects, fields) => {
   const changes = fixFor(objects, {})?.changes;

@@ -102,7 +102,8 @@ function addReplica(twin: ClusterTwin, workload: TwinWorkload): Change[] {
   const changes = [setField(twin, object, title, 'spec.replicas', 2)];
   const autoscalers = twin.snapshot
     .all('HorizontalPodAutoscaler')
-    .filter((one) => one.metadata.namespace === namespace && valueAt(one, 'spec.scaleTargetRef.name') === name);
+    .filter((one) => one.metadata.namespace === namespace && valueAt(one, 'spec.scaleTargetRef.name') === name)
+    .filter((one) => valueAt(one, 'spec.scaleTargetRef.kind') === object.kind);
   for (const autoscaler of autoscalers)
     for (const field of ['spec.minReplicas', 'spec.maxReplicas'])
       if (Number(valueAt(autoscaler, field) ?? 1) < 2) changes.push(setField(twin, autoscaler, title, field, 2));

@@ -156,6 +156,18 @@ test.each<[string, Edits, Edits, string, string]>([
     'api',
     'selects app=gone at once',
   ],
+  [
+    'a Service that goes with one of its workloads',
+    {
+      ...callingApi,
+      ...withCanary,
+      'deployment/canary.spec.selector.matchLabels.app': 'api',
+      'deployment/canary.spec.template.metadata.labels.app': 'api',
+    },
+    { 'deployment/api': null, 'service/api': null, 'container.env': [] },
+    'api',
+    'deletes the Service api',
+  ],
   ['a renamed entry', {}, { 'service/web.metadata.name': 'site' }, 'web', unknown],
   [
     'a renamed entry with a narrower selector',

@@ -112,9 +112,11 @@ function findDeletion(flow: Flow, { from, to }: UpdatePlayer, { plot }: UpdateRu
   const isDeleted = (one: Holder) => deleted.includes(idOf(one));
   const old = workloadsAt(flow, from);
   const service = flow.call && serviceAt(flow, from.bed.checked);
-  const gone = [...old.map(({ manifest }) => manifest), ...(service ? [service] : [])].find(isDeleted);
   const hasPodsLeft = old.some(({ manifest, replicas }) => replicas !== 0 && !isDeleted(manifest));
-  if (gone === undefined || (gone !== service && hasPodsLeft)) return undefined;
+  const suspects = hasPodsLeft ? [] : old.map(({ manifest }) => manifest);
+  if (service !== undefined) suspects.push(service);
+  const gone = suspects.find(isDeleted);
+  if (gone === undefined) return undefined;
   return {
     explanation: `${to.release.deployer.tool} deletes ${mention(gone)} while it still gets requests.`,
     advice: 'Add what replaces it first, and remove it in a later change.',

@@ -85,7 +85,11 @@ describe('a webhook', () => {
   test.each<[string, boolean, object]>([
     ['new pods', true, { rules }],
     ['everything', true, { rules: [{ apiGroups: ['*'], operations: ['*'], resources: ['*/*'] }] }],
-    ['new pods among other things', true, { rules: [{}, { ...newPodsRule, resources: ['secrets', 'pods'] }] }],
+    [
+      'new pods among other things',
+      true,
+      { rules: [{ resources: ['services'] }, { ...newPodsRule, resources: ['secrets', 'pods'] }] },
+    ],
     ['nothing', false, {}],
     ['another group', false, { rules: [{ ...newPodsRule, apiGroups: ['apps'] }] }],
     ['only updates', false, { rules: [{ ...newPodsRule, operations: ['UPDATE'] }] }],

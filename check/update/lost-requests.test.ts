@@ -151,10 +151,10 @@ test.each<[string, Edits, Edits, string, string]>([
       backend: objectOf('Service', 'backend', {
         spec: { selector: { app: 'api' }, ports: [{ port: 80, targetPort: 8080 }] },
       }),
-      'service/api.spec.selector.app': 'gone',
+      'service/api.spec.selector.app': 'web',
     },
     'api',
-    'selects app=gone at once',
+    'selects app=web at once',
   ],
   [
     'a Service that goes with one of its workloads',

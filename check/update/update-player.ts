@@ -83,14 +83,7 @@ export class UpdatePlayer {
     };
     this.from = simulated('base', from);
     this.to = simulated('head', to, this.from);
-    const running = [...from.hooks, ...this.from.release.objects.values()].flatMap((one): Manifest[] => {
-      const object = isTask(one) ? undefined : this.from.objectOf(one);
-      if (object === undefined) return [];
-      // A stand-in has another kind than the manifest that it is made from.
-      return isProvider(one) ? [...readLocated([{ ...one, value: object }]).manifests] : [{ ...one, object }];
-    });
-    const first = new Map([...this.from.surroundings, ...running].map((one) => [idOf(one), one]));
-    this.#bed = new TestBed(base, guesses, [], undefined, () => [...first.values()]);
+    this.#bed = new TestBed(base, guesses, [], undefined, () => objectsAtStart(this.from));
   }
 
   /** Deploys the head. Returns undefined if that changes nothing that is simulated. @throws BrokenRun */
@@ -153,6 +146,18 @@ export class UpdatePlayer {
     if (!hasOnlyTimedOut(trial)) throw new BrokenRun({ bed: this.#bed, plot }, trial);
     return trial;
   }
+}
+
+/** Returns what the cluster has before the update. The tasks of the base have ended by then. */
+function objectsAtStart(from: SimulatedRelease): Manifest[] {
+  const running = [...from.release.hooks, ...from.release.objects.values()].flatMap((one): Manifest[] => {
+    const object = isTask(one) ? undefined : from.objectOf(one);
+    if (object === undefined) return [];
+    // A stand-in has another kind than the manifest that it is made from.
+    return isProvider(one) ? [...readLocated([{ ...one, value: object }]).manifests] : [{ ...one, object }];
+  });
+  const byId = new Map([...from.surroundings, ...running].map((one) => [idOf(one), one]));
+  return [...byId.values()];
 }
 
 function plan(

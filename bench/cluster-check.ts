@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { CheckReport } from '../check/report/check-report.ts';
-import { type MadeUpWorkload, nodeOf, printedList, runningWorkload } from '../lab/inputs/snapshot/made-up-cluster.ts';
+import { type MadeUpWorkload, nodeOf, printedList, runningWorkload } from '../lab/inputs/dump/made-up-cluster.ts';
 import { zoneLabel } from '../protocol/kubernetes/kinds/storage/csi-drivers.ts';
 import type { Figures } from './shared/measure.ts';
 import { runWithExitCode, secondsOfProgram } from './shared/program-time.ts';

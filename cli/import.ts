@@ -2,14 +2,14 @@
 
 import { existsSync } from 'node:fs';
 import { basename, join, parse, resolve } from 'node:path';
+import { ClusterDump } from '../lab/inputs/dump/cluster-dump.ts';
+import { importDump } from '../lab/inputs/dump/import-dump.ts';
+import { readContext } from '../lab/inputs/dump/read-context.ts';
+import { isBundle, readDumpFiles } from '../lab/inputs/dump/read-files.ts';
 import { hasExperiments } from '../lab/inputs/import/chaos/read-experiments.ts';
 import { experimentsFormat, formatNames, isTrace, readRecording } from '../lab/inputs/import/formats/formats.ts';
 import { importRecording } from '../lab/inputs/import/import.ts';
 import { filesAt, importError, openSource, type RecordingFile, sourceOf } from '../lab/inputs/import/source.ts';
-import { ClusterSnapshot } from '../lab/inputs/snapshot/cluster-snapshot.ts';
-import { importSnapshot } from '../lab/inputs/snapshot/import-snapshot.ts';
-import { readContext } from '../lab/inputs/snapshot/read-context.ts';
-import { isBundle, readSnapshotFiles } from '../lab/inputs/snapshot/read-files.ts';
 import { parseNodeGroup } from './hosts/node-group.ts';
 import { importExperiments } from './import/experiments.ts';
 import { importReport } from './import/report.ts';
@@ -39,7 +39,7 @@ FORMATS
 
   simkube               a SimKube trace, version 2
   audit                 a kube-apiserver audit log, at level Request or RequestResponse
-  kwok                  the output of kwokctl snapshot record, or of kubectl get -o yaml
+  kwok                  the output of kwokctl dump record, or of kubectl get -o yaml
   scheduler-simulator   a kube-scheduler-simulator recording
   experiments           Chaos Mesh objects, or Litmus ChaosEngines
 `,
@@ -75,15 +75,15 @@ FORMATS
     const { count, capacity } = parseNodeGroup({ ...args, nodes: args.nodes ?? '1' });
     const story = storyPath(context === undefined ? args._ : ['-'], args.output);
     const { dir, name } = parse(story);
-    const snapshot =
+    const dump =
       context !== undefined
         ? await readContext(context)
         : (await isBundle(path))
-          ? await readSnapshotFiles(args._)
+          ? await readDumpFiles(args._)
           : undefined;
-    const { files, unread } = filesAt(snapshot ? [] : args._);
+    const { files, unread } = filesAt(dump ? [] : args._);
     const [first = path, ...more] = files;
-    const source = snapshot ? sourceOf(path, Buffer.alloc(0)) : await openSource(first);
+    const source = dump ? sourceOf(path, Buffer.alloc(0)) : await openSource(first);
     if (isTrace(source)) {
       checkTraceOptions(args, source, more);
       for (const line of writeTraceStory(first, story, rawArgs)) printLine(line);
@@ -102,14 +102,14 @@ FORMATS
     }
     if (args.manifests !== undefined) throw new UsageError('--manifests is only for experiments', 'omit it');
     const changes = `${name}.changes.jsonl`;
-    const recording = snapshot?.recording ?? (await readRecording(source, args.format, more));
+    const recording = dump?.recording ?? (await readRecording(source, args.format, more));
     for (const file of unread)
       recording.skipped.add('as only YAML and JSON files of a folder are read', `file ${file}`);
     const options = { name: name.replace(/\.story$/, ''), source: path, changes, speed, nodes };
-    const cluster = snapshot ?? new ClusterSnapshot(path, recording);
+    const cluster = dump ?? new ClusterDump(path, recording);
     // On other nodes, the pods are scheduled anew.
     const isTwin = cluster.hasPlacedPods && Object.keys(nodes).length === 0;
-    const imported = isTwin ? importSnapshot(cluster, options) : importRecording(recording, options);
+    const imported = isTwin ? importDump(cluster, options) : importRecording(recording, options);
     if (imported.objects.length === 0) {
       const leftOut = recording.skipped.lines.map((text) => `\n    left out: ${text}`);
       throw importError(path, `has nothing to import${leftOut.join('')}`, 'record again, including what is missing');

@@ -1,7 +1,7 @@
 /** Checks of small running clusters: what the rehearsal names, and which fixes it keeps. */
 
 import { expect, test } from 'vitest';
-import { nodeOf, objectOf, runningWorkload, snapshotOf } from '../../lab/inputs/snapshot/made-up-cluster.ts';
+import { dumpOf, nodeOf, objectOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
 import { parseStory } from '../../lab/story/parse-story.ts';
@@ -15,7 +15,7 @@ import { type ClusterCheckInput, checkCluster } from './check-cluster.ts';
 async function check(objects: (KubernetesObject | KubernetesObject[])[], more: Partial<ClusterCheckInput> = {}) {
   const player = new TrialPlayer();
   const play: ClusterCheckInput['play'] = async (job, seed) => player.play(job, seed);
-  const report = await checkCluster({ snapshot: snapshotOf(objects.flat()), triesFixes: false, play, ...more });
+  const report = await checkCluster({ dump: dumpOf(objects.flat()), triesFixes: false, play, ...more });
   const rows = Object.fromEntries(
     report.findings.map(({ key, problem }) => [key, `${problem?.code}: ${problem?.cause}`]),
   );
@@ -120,7 +120,7 @@ test('takes each zone away', async () => {
   expect(rows).toEqual({ 'zone/web': 'down: both its pods, for about 6 minutes' });
 });
 
-test('does not pass where its cluster differs from the snapshot', async () => {
+test('does not pass where its cluster differs from the dump', async () => {
   const report = await check([twoNodes(), runningWorkload('web', ['n2', 'n2', ''])], { drained: ['n1'] });
   expect(report.rehearsal?.match.differences).toEqual(['shop/web has 3 scheduled pods here, and 2 there']);
   expect(conclusionOf(report)).toBe('not-judged');

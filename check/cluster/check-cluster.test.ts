@@ -2,7 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { type MadeUpWorkload, nodeOf, runningWorkload } from '../../lab/inputs/snapshot/made-up-cluster.ts';
+import { type MadeUpWorkload, nodeOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { TrialJob } from '../../lab/runs/trial/trial-job.ts';
 import { trialOf } from '../update/testing/made-up-trials.ts';
@@ -28,7 +28,7 @@ async function check(objects: Objects, answers: readonly Answer[] = [], input: P
   const log: string[] = [];
   const left = [...answers];
   const report = await checkCluster({
-    snapshot: twinWith(objects).snapshot,
+    dump: twinWith(objects).dump,
     drained: ['n1'],
     triesFixes: true,
     play: async (job) => trialOf({ history: historyOf(objects), virtualMs: 661_000, ...(await left.shift()?.(job)) }),

@@ -1,9 +1,9 @@
-/** Checks a running cluster from its snapshot: rehearses the upgrade of its nodes, takes some away, and tries fixes. */
+/** Checks a running cluster from its dump: rehearses the upgrade of its nodes, takes some away, and tries fixes. */
 
-import type { ClusterSnapshot } from '../../lab/inputs/snapshot/cluster-snapshot.ts';
-import { type ClusterTwin, twinOf } from '../../lab/inputs/snapshot/twin.ts';
-import { zoneOfNode } from '../../lab/inputs/snapshot/twin-nodes.ts';
-import { leanPod } from '../../lab/inputs/snapshot/twin-pods.ts';
+import type { ClusterDump } from '../../lab/inputs/dump/cluster-dump.ts';
+import { type ClusterTwin, twinOf } from '../../lab/inputs/dump/twin.ts';
+import { zoneOfNode } from '../../lab/inputs/dump/twin-nodes.ts';
+import { leanPod } from '../../lab/inputs/dump/twin-pods.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { TrialJob } from '../../lab/runs/trial/trial-job.ts';
 import type { Story } from '../../lab/story/format/story.ts';
@@ -20,7 +20,7 @@ import { disksOf, storeOf } from './workload-facts.ts';
 
 /** What is checked, and who runs the stories. */
 export interface ClusterCheckInput {
-  readonly snapshot: ClusterSnapshot;
+  readonly dump: ClusterDump;
   /** Names or selectors of nodes. With any, only their drain is rehearsed. */
   readonly drained?: readonly string[];
   /** The reasons for accepted findings, by key. */
@@ -52,8 +52,8 @@ export async function checkCluster(input: ClusterCheckInput): Promise<CheckRepor
 
 /** Plays the rotation and the losses side by side. @throws BrokenRehearsal */
 async function rehearse(input: ClusterCheckInput): Promise<RehearsalFacts> {
-  const { snapshot, drained = [], accepted = {}, seed = 1, onProgress } = input;
-  const twin = twinOf(snapshot, leanPod);
+  const { dump, drained = [], accepted = {}, seed = 1, onProgress } = input;
+  const twin = twinOf(dump, leanPod);
   const pools = planPools(twin, drained);
   const needs = needsOf(twin);
   const rehearsal = new Rehearsal(twin);
@@ -82,8 +82,8 @@ async function reportWithFixes(input: ClusterCheckInput, facts: RehearsalFacts):
   const open = facts.problems.filter((one) => one.code !== 'data' && reasonFor(one) === undefined);
   if (!input.triesFixes || open.length === 0) return found;
   input.onFindings?.(found);
-  const rehearseFixed = (snapshot: ClusterSnapshot) => {
-    const fixed = twinOf(snapshot, leanPod);
+  const rehearseFixed = (dump: ClusterDump) => {
+    const fixed = twinOf(dump, leanPod);
     const pools = input.drained?.length ? facts.pools : planPools(fixed, []);
     return rotate(input, new Rehearsal(fixed, true), pools, 'draining nodes with fixes');
   };

@@ -1,10 +1,10 @@
 /** Which fixes are kept, given what the runs with them show. */
 
 import { describe, expect, test } from 'vitest';
-import type { ClusterSnapshot } from '../../lab/inputs/snapshot/cluster-snapshot.ts';
-import { nodeOf, runningWorkload } from '../../lab/inputs/snapshot/made-up-cluster.ts';
-import { twinOf } from '../../lab/inputs/snapshot/twin.ts';
-import { leanPod } from '../../lab/inputs/snapshot/twin-pods.ts';
+import type { ClusterDump } from '../../lab/inputs/dump/cluster-dump.ts';
+import { nodeOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
+import { twinOf } from '../../lab/inputs/dump/twin.ts';
+import { leanPod } from '../../lab/inputs/dump/twin-pods.ts';
 import type { Node, Pod } from '../../protocol/objects.ts';
 import { tryFixes } from './cluster-fixes.ts';
 import { factsOf, type Happenings, nodeLoss, type Objects, runOf, web, zoneLoss } from './testing/made-up-runs.ts';
@@ -12,16 +12,16 @@ import { factsOf, type Happenings, nodeLoss, type Objects, runOf, web, zoneLoss 
 /** Tries the fixes for what happened `before`. In rounds beyond those given, nothing goes wrong. */
 async function tryOn(objects: Objects, before: Happenings, ...rounds: Happenings[]) {
   const { runs, problems } = factsOf(objects, before);
-  const snapshots: ClusterSnapshot[] = [];
-  const { cured, failed, proof } = await tryFixes(runs[0].rehearsal.twin, problems, async (snapshot) => {
-    snapshots.push(snapshot);
-    return runOf(twinOf(snapshot, leanPod), rounds[snapshots.length - 1]);
+  const dumps: ClusterDump[] = [];
+  const { cured, failed, proof } = await tryFixes(runs[0].rehearsal.twin, problems, async (dump) => {
+    dumps.push(dump);
+    return runOf(twinOf(dump, leanPod), rounds[dumps.length - 1]);
   });
   const outcomes = [
     ...[...cured.keys()].map(({ workload }) => `${workload.name}: cured`),
     ...[...failed].map(([{ name }, why]) => `${name}: ${why}`),
   ];
-  return { outcomes, snapshots, left: proof?.left.map(({ code }) => code) };
+  return { outcomes, dumps, left: proof?.left.map(({ code }) => code) };
 }
 
 const api = runningWorkload('api', ['n3']);
@@ -59,15 +59,15 @@ test.each<[string, Objects, Happenings, Happenings, string]>([
   ['pods in one zone do not', pair, { loss: zoneLoss }, placed('n1', 'n2'), 'no-help'],
   ['a spread must not block the drain', pair, { loss: nodeLoss }, { ...placed('n1', 'n2'), ...blocked }, 'no-help'],
 ])('%s', async (_, objects, before, after, outcome) => {
-  const { outcomes, snapshots } = await tryOn(objects, before, after);
+  const { outcomes, dumps } = await tryOn(objects, before, after);
   expect(outcomes).toEqual([`web: ${outcome}`]);
-  expect(snapshots).toHaveLength(1);
+  expect(dumps).toHaveLength(1);
 });
 
 test('nothing is rehearsed without a fix', async () => {
   expect(await tryOn(web(['n1'], { kind: 'Pod' }), { evictions: [{ of: 'web-0' }] })).toEqual({
     outcomes: [],
-    snapshots: [],
+    dumps: [],
   });
 });
 
@@ -78,9 +78,9 @@ test('the proof has what remains', async () => {
 const down = (...names: string[]) => ({ evictions: names.map((of) => ({ of, to: 'n2' })) });
 
 test('the fixes that work are tried again without the others', async () => {
-  const { outcomes, snapshots } = await tryOn([web(), api], down('web', 'api'), apiIsStuck);
+  const { outcomes, dumps } = await tryOn([web(), api], down('web', 'api'), apiIsStuck);
   expect(outcomes).toEqual(['web: cured', 'api: no-room']);
-  expect(snapshots.map((one) => one.all('PodDisruptionBudget').length)).toEqual([2, 1]);
+  expect(dumps.map((one) => one.all('PodDisruptionBudget').length)).toEqual([2, 1]);
 });
 
 test('no fix is claimed if the third round still has a failure', async () => {
@@ -90,27 +90,27 @@ test('no fix is claimed if the third round still has a failure', async () => {
   expect(outcomes).toEqual(['a: no-help', 'b: no-help', 'c: no-help']);
 });
 
-describe('the snapshot with fixes', () => {
-  const nodesOfPods = (snapshot?: ClusterSnapshot) => snapshot?.all<Pod>('Pod').map(({ spec }) => spec.nodeName);
+describe('the dump with fixes', () => {
+  const nodesOfPods = (dump?: ClusterDump) => dump?.all<Pod>('Pod').map(({ spec }) => spec.nodeName);
 
   test('keeps pods on their nodes while their template stays', async () => {
-    const [snapshot] = (await tryOn(web(), evict(0))).snapshots;
-    expect(nodesOfPods(snapshot)).toEqual(['n1']);
+    const [dump] = (await tryOn(web(), evict(0))).dumps;
+    expect(nodesOfPods(dump)).toEqual(['n1']);
   });
 
   test('has all changes of an object, and schedules the pods of a changed template anew', async () => {
-    const [snapshot] = (await tryOn(web(), { loss: nodeLoss })).snapshots;
+    const [dump] = (await tryOn(web(), { loss: nodeLoss })).dumps;
     const spread = { spec: { topologySpreadConstraints: [{ topologyKey: 'kubernetes.io/hostname' }] } };
-    expect(snapshot?.all('Deployment')).toMatchObject([{ spec: { replicas: 2, template: spread } }]);
-    expect(snapshot?.all('Pod')).toMatchObject([spread]);
-    expect(nodesOfPods(snapshot)).toEqual([undefined]);
+    expect(dump?.all('Deployment')).toMatchObject([{ spec: { replicas: 2, template: spread } }]);
+    expect(dump?.all('Pod')).toMatchObject([spread]);
+    expect(nodesOfPods(dump)).toEqual([undefined]);
   });
 
   test('has one uncordoned node for all workloads that need the same', async () => {
     const taints = [{ key: 'gpu', effect: 'NoSchedule' }];
     const objects = [nodeOf('n1', { spec: { taints, unschedulable: true } }), web(), runningWorkload('api', ['n1'])];
-    const [snapshot] = (await tryOn(objects, { evictions: [{}, { of: 'api' }] })).snapshots;
-    const added = snapshot?.all<Node>('Node').slice(1);
+    const [dump] = (await tryOn(objects, { evictions: [{}, { of: 'api' }] })).dumps;
+    const added = dump?.all<Node>('Node').slice(1);
     expect(added?.map(({ metadata, spec }) => [metadata.labels, spec])).toEqual([
       [nodeOf('extra-node-0').metadata.labels, { taints }],
     ]);
@@ -121,8 +121,8 @@ test('a workload that stays stuck is not harmed by the fixes of others', async (
   const objects = [web(), runningWorkload('db', ['n1'], { kind: 'StatefulSet' })];
   const blocks = { db: ['n1'] };
   const { runs, problems } = factsOf(objects, { ...evict(0), blocks }, { loss: nodeLoss });
-  const { failed } = await tryFixes(runs[0].rehearsal.twin, problems, async (snapshot) =>
-    runOf(twinOf(snapshot, leanPod), { ...placed('n1', 'n2'), blocks }),
+  const { failed } = await tryFixes(runs[0].rehearsal.twin, problems, async (dump) =>
+    runOf(twinOf(dump, leanPod), { ...placed('n1', 'n2'), blocks }),
   );
   expect(failed.size).toBe(0);
 });

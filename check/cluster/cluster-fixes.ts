@@ -1,11 +1,11 @@
 /** Tries the fixes for a cluster's problems, and keeps those that work on its own nodes. */
 
 import { withField } from '../../cluster/manifests/field-values.ts';
+import { type ClusterDump, nameOfObject } from '../../lab/inputs/dump/cluster-dump.ts';
+import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
+import { zoneOfNode } from '../../lab/inputs/dump/twin-nodes.ts';
+import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
 import { sourceKeyOf } from '../../lab/inputs/import/recording.ts';
-import { type ClusterSnapshot, nameOfObject } from '../../lab/inputs/snapshot/cluster-snapshot.ts';
-import type { ClusterTwin } from '../../lab/inputs/snapshot/twin.ts';
-import { zoneOfNode } from '../../lab/inputs/snapshot/twin-nodes.ts';
-import type { TwinWorkload } from '../../lab/inputs/snapshot/twin-owners.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { KubernetesObject, Node } from '../../protocol/objects.ts';
@@ -32,13 +32,13 @@ const roundsMax = 3;
 export async function tryFixes(
   twin: ClusterTwin,
   problems: readonly ClusterProblem[],
-  rehearse: (snapshot: ClusterSnapshot) => Promise<TwinRun>,
+  rehearse: (dump: ClusterDump) => Promise<TwinRun>,
 ): Promise<TriedFixes> {
   const byWorkload = groupBy(problems, keyOf);
   const failed = new Map<TwinWorkload, FixFailure>();
   let fixes = [...byWorkload.values()].flatMap((own) => proposeFix(twin, own) ?? []);
   for (let round = 0; round < roundsMax && fixes.length > 0; round++) {
-    const run = await rehearse(withFixes(twin.snapshot, fixes));
+    const run = await rehearse(withFixes(twin.dump, fixes));
     const outcome = new FixOutcome(run, problems, fixes);
     const cured = new Map<ClusterProblem, ClusterFix>();
     for (const fix of fixes) {
@@ -130,7 +130,7 @@ function isStuck({ code }: ClusterProblem): boolean {
 }
 
 /** A workload whose template changes has its pods scheduled anew. */
-function withFixes(snapshot: ClusterSnapshot, fixes: readonly ClusterFix[]): ClusterSnapshot {
+function withFixes(dump: ClusterDump, fixes: readonly ClusterFix[]): ClusterDump {
   const objects = new Map<string, KubernetesObject>();
   for (const { workload, changes, like } of fixes) {
     if (like !== undefined && !objects.has(describeNewNode(like))) {
@@ -141,7 +141,7 @@ function withFixes(snapshot: ClusterSnapshot, fixes: readonly ClusterFix[]): Clu
     for (const change of changes) {
       const { kind, namespace, name } = change.type === 'add' ? nameOfObject(change.value) : change.object;
       const key = sourceKeyOf({ kind, namespace, name });
-      const before = (objects.get(key) ?? snapshot.find(kind, namespace, name)) as KubernetesObject;
+      const before = (objects.get(key) ?? dump.find(kind, namespace, name)) as KubernetesObject;
       objects.set(key, change.type === 'add' ? change.value : withField(before, change.path, change.value));
       if (change.type === 'add' || change.path[1] !== 'template') continue;
       for (const pod of workload.pods)
@@ -151,5 +151,5 @@ function withFixes(snapshot: ClusterSnapshot, fixes: readonly ClusterFix[]): Clu
         );
     }
   }
-  return snapshot.with([...objects.values()]);
+  return dump.with([...objects.values()]);
 }

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { nodeOf, runningWorkload } from '../../lab/inputs/snapshot/made-up-cluster.ts';
+import { nodeOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
 import type { TriedFixes } from './cluster-fixes.ts';
 import { reportOf } from './cluster-report.ts';
 import { type ClusterFix, proposeFix } from './remedies.ts';
@@ -45,7 +45,7 @@ test.each<[string, string, Happenings, Record<string, string>, number]>([
 
 test('a cluster whose budgets may not be read is not judged', () => {
   const facts = factsOf(web());
-  facts.runs[0].rehearsal.twin.snapshot.recording.forbiddenKinds.add('PodDisruptionBudget');
+  facts.runs[0].rehearsal.twin.dump.recording.forbiddenKinds.add('PodDisruptionBudget');
   expect(reportOf(facts, noFixes)).toMatchObject({ verdict: 'not-judged', unread: [{ name: 'poddisruptionbudgets' }] });
 });
 

@@ -1,9 +1,9 @@
 /** Makes the report of a cluster's check from its runs. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import { type ClusterTwin, titleOf } from '../../lab/inputs/snapshot/twin.ts';
-import { versionOf, zoneOfNode } from '../../lab/inputs/snapshot/twin-nodes.ts';
-import type { TwinWorkload } from '../../lab/inputs/snapshot/twin-owners.ts';
+import { type ClusterTwin, titleOf } from '../../lab/inputs/dump/twin.ts';
+import { versionOf, zoneOfNode } from '../../lab/inputs/dump/twin-nodes.ts';
+import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
 import { formatSelector, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { groupBy } from '../../protocol/multimap.ts';
@@ -19,7 +19,7 @@ import {
   type ScenarioResult,
 } from '../report/check-report.ts';
 import type { TriedFixes } from './cluster-fixes.ts';
-import { compareWithSnapshot, gapOfDifferences, gapsOf } from './comparison.ts';
+import { compareWithDump, gapOfDifferences, gapsOf } from './comparison.ts';
 import { type ReadyNeed, vitalNodes } from './needs.ts';
 import { remarksOf } from './remarks.ts';
 import { type ClusterFix, describeNewNode } from './remedies.ts';
@@ -129,7 +129,7 @@ function findingsOf({ runs, problems, seed, accepted }: RehearsalFacts, fixes: T
       chain: [],
       isAssumed: false,
       object: { kind: workload.kind, namespace: workload.namespace, name: workload.name },
-      position: rehearsal.twin.snapshot.positionOf(workload),
+      position: rehearsal.twin.dump.positionOf(workload),
       problem: { code, cause: causeOf(problem), places, ...(fix && { remedy: remedyOf(fix) }) },
       ...fixOrAdviceFor(first, fixes),
       ...(reason !== undefined && { accepted: reason }),
@@ -205,19 +205,19 @@ function resultsOf(
 
 function rehearsalOf({ runs, pools, problems }: RehearsalFacts, { cured, proof }: TriedFixes): ClusterRehearsal {
   const [rotation] = runs;
-  const { snapshot, pods, workloads } = rotation.rehearsal.twin;
+  const { dump, pods, workloads } = rotation.rehearsal.twin;
   const secondsOf = ({ history, rehearsal }: TwinRun) =>
     Math.round((Number(history.finishedMs) - rehearsal.beginMs) / 1000);
   const blockedIn = (some: readonly ClusterProblem[]) => [
     ...new Set(some.flatMap(({ code, places }) => (code === 'blocked' ? places : []))),
   ];
-  const version = versionOf(snapshot)?.real;
+  const version = versionOf(dump)?.real;
   return {
-    source: snapshot.source,
+    source: dump.source,
     ...(version && { version }),
     pods: pods.length,
     pools,
-    match: compareWithSnapshot(rotation),
+    match: compareWithDump(rotation),
     seconds: secondsOf(rotation),
     blockedNodes: blockedIn(problems),
     pending: Object.fromEntries(

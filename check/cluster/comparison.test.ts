@@ -1,10 +1,10 @@
-/** Where a twin differs from its snapshot, and which gaps in a snapshot keep a check from passing. */
+/** Where a twin differs from its dump, and which gaps in a dump keep a check from passing. */
 
 import { expect, test } from 'vitest';
-import { nodeOf, objectOf, runningWorkload, snapshotOf } from '../../lab/inputs/snapshot/made-up-cluster.ts';
-import { twinOf } from '../../lab/inputs/snapshot/twin.ts';
-import { leanPod } from '../../lab/inputs/snapshot/twin-pods.ts';
-import { compareWithSnapshot, gapOfDifferences, gapsOf } from './comparison.ts';
+import { dumpOf, nodeOf, objectOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
+import { twinOf } from '../../lab/inputs/dump/twin.ts';
+import { leanPod } from '../../lab/inputs/dump/twin-pods.ts';
+import { compareWithDump, gapOfDifferences, gapsOf } from './comparison.ts';
 import {
   budgetOf,
   edited,
@@ -52,14 +52,14 @@ test.each<[string, Objects, Happenings, number, number, string[]]>([
     [],
   ],
 ])('%s', (_, objects, happenings, readyPods, samePods, differences) => {
-  expect(compareWithSnapshot(runOf(twinWith(objects), happenings))).toEqual({ readyPods, samePods, differences });
+  expect(compareWithDump(runOf(twinWith(objects), happenings))).toEqual({ readyPods, samePods, differences });
 });
 
 test('a pod that does not get ready on its own node differs', () => {
   const run = runOf(twinWith(pair));
   const [first] = run.history.pods.values();
   first?.readyMs.pop();
-  expect(compareWithSnapshot(run).differences).toEqual([oneMissing]);
+  expect(compareWithDump(run).differences).toEqual([oneMissing]);
 });
 
 test.each([
@@ -68,7 +68,7 @@ test.each([
   [['a', 'b', 'c'], 'a; b; and 1 more'],
 ])('the differences %j prevent a pass', (differences, text) => {
   expect(gapOfDifferences(differences)).toMatchObject([
-    { name: 'differences', wasRead: true, what: `the simulated cluster differs from the snapshot: ${text}` },
+    { name: 'differences', wasRead: true, what: `the simulated cluster differs from the dump: ${text}` },
   ]);
 });
 
@@ -88,11 +88,11 @@ interface Reading {
 }
 
 function gapsIn(objects: Objects, { forbidden, damaged, listed }: Reading = {}) {
-  const snapshot = snapshotOf(objects.flat());
-  if (forbidden) snapshot.recording.forbiddenKinds.add(forbidden);
-  if (damaged) snapshot.recording.damagedKinds.add(damaged);
-  if (listed) snapshot.recording.listedKinds.add(listed);
-  return gapsOf(twinOf(snapshot, leanPod), ['n1']);
+  const dump = dumpOf(objects.flat());
+  if (forbidden) dump.recording.forbiddenKinds.add(forbidden);
+  if (damaged) dump.recording.damagedKinds.add(damaged);
+  if (listed) dump.recording.listedKinds.add(listed);
+  return gapsOf(twinOf(dump, leanPod), ['n1']);
 }
 
 const withoutPods = (fields: object, kind = 'Deployment') => [
@@ -137,7 +137,7 @@ test.each<[string, Objects, Reading, object]>([
     'budgets that a dump did not list',
     without(budgets, complete),
     { listed: 'Pod' },
-    { what: 'the snapshot has no poddisruptionbudgets, so a budget may still block a drain' },
+    { what: 'the dump has no poddisruptionbudgets, so a budget may still block a drain' },
   ],
   ['missing nodes', without('Node', complete), {}, { name: 'nodes' }],
   [
@@ -150,7 +150,7 @@ test.each<[string, Objects, Reading, object]>([
     'missing pods of a Deployment',
     withoutPods({ 'status.replicas': 1 }),
     {},
-    { what: 'the snapshot lacks the pods of shop/api' },
+    { what: 'the dump lacks the pods of shop/api' },
   ],
   ['missing pods of a StatefulSet without a status', withoutPods({}, 'StatefulSet'), {}, { name: 'pods' }],
 ])('%s prevent a pass', (_, objects, reading, gap) => {
@@ -169,7 +169,7 @@ test.each<[string, Objects, Reading, string]>([
     'missing Services',
     without('Service', complete),
     {},
-    'The snapshot has no Services, so every workload counts as a Service.',
+    'The dump has no Services, so every workload counts as a Service.',
   ],
   [
     "budgets that kubectl's List does not have",
@@ -183,14 +183,14 @@ test.each<[string, Objects, Reading, string]>([
     {},
     'Left out, as they have no pods: shop/api.',
   ],
-  ['pods of only two namespaces', withPodsIn('kube-system'), {}, 'the snapshot has no other namespace'],
-  ['pods without those of kube-system', withPodsIn('a', 'b'), {}, 'the snapshot has no other namespace'],
+  ['pods of only two namespaces', withPodsIn('kube-system'), {}, 'the dump has no other namespace'],
+  ['pods without those of kube-system', withPodsIn('a', 'b'), {}, 'the dump has no other namespace'],
 ])('%s only get a note', (_, objects, reading, note) => {
   expect(gapsIn(objects, reading)).toEqual({ unread: [], notes: [expect.stringContaining(note)] });
 });
 
 test.each<[string, Objects, Reading]>([
-  ['a complete snapshot', complete, {}],
+  ['a complete dump', complete, {}],
   ['an empty list of budgets', without(budgets, complete), { listed: budgets }],
   ['a finalizer on a node that is not drained', withPod('n2', { ...terminating, ...finalizer }), {}],
   ['a finalizer of a running pod', withPod('n1', finalizer), {}],

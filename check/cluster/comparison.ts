@@ -1,9 +1,9 @@
-/** Compares a twin with its snapshot before any fault, and says what the snapshot leaves open. */
+/** Compares a twin with its dump before any fault, and says what the dump leaves open. */
 
-import type { ClusterSnapshot } from '../../lab/inputs/snapshot/cluster-snapshot.ts';
-import { askedKinds } from '../../lab/inputs/snapshot/read-context.ts';
-import { type ClusterTwin, nameSome, titleOf } from '../../lab/inputs/snapshot/twin.ts';
-import { wasPodReady } from '../../lab/inputs/snapshot/workloads.ts';
+import type { ClusterDump } from '../../lab/inputs/dump/cluster-dump.ts';
+import { askedKinds } from '../../lab/inputs/dump/read-context.ts';
+import { type ClusterTwin, nameSome, titleOf } from '../../lab/inputs/dump/twin.ts';
+import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
 import type { Deployment, Pod, PodDisruptionBudget } from '../../protocol/objects.ts';
 import type { CheckReport, ClusterRehearsal } from '../report/check-report.ts';
@@ -20,8 +20,8 @@ interface Gaps {
 const readTheCluster = 'read the cluster itself, with --context NAME';
 
 /** Returns how many ready pods are ready on their own nodes, and a sentence for each workload or budget that differs. */
-export function compareWithSnapshot(run: TwinRun): ClusterRehearsal['match'] {
-  const { workloads, snapshot } = run.rehearsal.twin;
+export function compareWithDump(run: TwinRun): ClusterRehearsal['match'] {
+  const { workloads, dump } = run.rehearsal.twin;
   let readyPods = 0;
   let samePods = 0;
   const differences: string[] = [];
@@ -40,7 +40,7 @@ export function compareWithSnapshot(run: TwinRun): ClusterRehearsal['match'] {
     else if (placedHere !== placedThere)
       differences.push(`${titleOf(workload)} has ${placedHere} scheduled pods here, and ${placedThere} there`);
   }
-  for (const budget of snapshot.all<PodDisruptionBudget>('PodDisruptionBudget')) {
+  for (const budget of dump.all<PodDisruptionBudget>('PodDisruptionBudget')) {
     const here = run.history.allowed?.get(objectKey(budget));
     const there = budget.status?.disruptionsAllowed;
     if (there !== undefined && here !== there)
@@ -49,27 +49,27 @@ export function compareWithSnapshot(run: TwinRun): ClusterRehearsal['match'] {
   return { readyPods, samePods, differences };
 }
 
-/** Returns what keeps a check from passing if its twin differs from the snapshot. */
+/** Returns what keeps a check from passing if its twin differs from the dump. */
 export function gapOfDifferences(differences: readonly string[]): Unread[] {
   if (differences.length === 0) return [];
   const shown = differences.slice(0, 2);
   if (differences.length > 2) shown.push(`and ${differences.length - 2} more`);
-  const what = `the simulated cluster differs from the snapshot: ${shown.join('; ')}`;
+  const what = `the simulated cluster differs from the dump: ${shown.join('; ')}`;
   return [{ name: 'differences', wasRead: true, what, fix: 'if the cluster was changing, check it again' }];
 }
 
-/** Returns what the snapshot leaves open about a drain of some nodes. */
+/** Returns what the dump leaves open about a drain of some nodes. */
 export function gapsOf(twin: ClusterTwin, drained: readonly string[]): Gaps {
   const kinds = findMissingKinds(twin);
   const pods = findMissingPods(twin);
   return {
-    unread: [...kinds.unread, ...findFinalizers(twin.snapshot, drained), ...pods.unread],
-    notes: [...kinds.notes, ...pods.notes, ...noteMissingNamespaces(twin.snapshot)],
+    unread: [...kinds.unread, ...findFinalizers(twin.dump, drained), ...pods.unread],
+    notes: [...kinds.notes, ...pods.notes, ...noteMissingNamespaces(twin.dump)],
   };
 }
 
-function findMissingKinds({ snapshot, disks }: ClusterTwin): Gaps {
-  const { forbiddenKinds, listedKinds, damagedKinds } = snapshot.recording;
+function findMissingKinds({ dump, disks }: ClusterTwin): Gaps {
+  const { forbiddenKinds, listedKinds, damagedKinds } = dump.recording;
   const unread: Unread[] = [];
   const notes: string[] = [];
   for (const [kind, { resource, open, isDecisive }] of Object.entries(askedKinds)) {
@@ -82,20 +82,20 @@ function findMissingKinds({ snapshot, disks }: ClusterTwin): Gaps {
       if (isDecisive && (!isOfDisks || disks.size > 0))
         unread.push({ name, what: `reading ${what}`, fix: `ask for the right to list ${resource}` });
       else notes.push(`Reading ${what}.`);
-    } else if (isDecisive && !isOfDisks && !snapshot.has(kind)) {
+    } else if (isDecisive && !isOfDisks && !dump.has(kind)) {
       // kubectl's List does not say which kinds were asked for, but every cluster has nodes.
       if (listedKinds.size > 0 || kind === 'Node')
-        unread.push({ name, what: `the snapshot has no ${name}, so ${open}`, fix: readTheCluster });
-      else notes.push(`The snapshot has no ${name}. If the cluster has some, ${open}.`);
+        unread.push({ name, what: `the dump has no ${name}, so ${open}`, fix: readTheCluster });
+      else notes.push(`The dump has no ${name}. If the cluster has some, ${open}.`);
     }
   }
-  if (!snapshot.has('Service') && !forbiddenKinds.has('Service'))
-    notes.push(`The snapshot has no Services, so ${askedKinds.Service?.open}.`);
+  if (!dump.has('Service') && !forbiddenKinds.has('Service'))
+    notes.push(`The dump has no Services, so ${askedKinds.Service?.open}.`);
   return { unread, notes };
 }
 
-function findFinalizers(snapshot: ClusterSnapshot, drained: readonly string[]): Unread[] {
-  const held = snapshot
+function findFinalizers(dump: ClusterDump, drained: readonly string[]): Unread[] {
+  const held = dump
     .all<Pod>('Pod')
     .filter(({ spec }) => drained.includes(spec?.nodeName ?? ''))
     .filter(({ metadata }) => metadata.deletionTimestamp && metadata.finalizers?.length);
@@ -104,24 +104,24 @@ function findFinalizers(snapshot: ClusterSnapshot, drained: readonly string[]): 
   return [{ name: 'finalizers', wasRead: true, what, fix: 'check again when they are gone' }];
 }
 
-function findMissingPods({ snapshot, workloads }: ClusterTwin): Gaps {
+function findMissingPods({ dump, workloads }: ClusterTwin): Gaps {
   const owners = new Set(workloads.map(({ object }) => object));
   const missing = ['Deployment', 'StatefulSet']
-    .flatMap((kind) => snapshot.all<Deployment>(kind))
+    .flatMap((kind) => dump.all<Deployment>(kind))
     .filter((one) => !owners.has(one) && one.spec?.replicas !== 0);
   const isIdle = ({ status }: Deployment) => status !== undefined && !status.replicas;
   const idle = missing.filter(isIdle).map(objectKey);
   const unseen = missing.filter((one) => !isIdle(one)).map(objectKey);
-  const what = `the snapshot lacks the pods of ${nameSome(unseen)}`;
+  const what = `the dump lacks the pods of ${nameSome(unseen)}`;
   return {
     unread: unseen.length > 0 ? [{ name: 'pods', what, fix: readTheCluster }] : [],
     notes: idle.length > 0 ? [`Left out, as they have no pods: ${nameSome(idle)}.`] : [],
   };
 }
 
-function noteMissingNamespaces(snapshot: ClusterSnapshot): string[] {
-  const namespaces = [...new Set(snapshot.all('Pod').map(({ metadata }) => metadata.namespace ?? ''))];
+function noteMissingNamespaces(dump: ClusterDump): string[] {
+  const namespaces = [...new Set(dump.all('Pod').map(({ metadata }) => metadata.namespace ?? ''))];
   const looksComplete = namespaces.length > 2 && namespaces.includes('kube-system');
-  if (snapshot.has('Namespace') || looksComplete) return [];
-  return [`Only the pods of ${nameSome(namespaces)} take room: the snapshot has no other namespace.`];
+  if (dump.has('Namespace') || looksComplete) return [];
+  return [`Only the pods of ${nameSome(namespaces)} take room: the dump has no other namespace.`];
 }

@@ -1,10 +1,10 @@
 /** What must stay ready in a cluster: a pod of each Service, and the majority of each StatefulSet. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import type { ClusterTwin } from '../../lab/inputs/snapshot/twin.ts';
-import type { TwinWorkload } from '../../lab/inputs/snapshot/twin-owners.ts';
-import { claimKeysOf } from '../../lab/inputs/snapshot/twin-volumes.ts';
-import { wasPodReady } from '../../lab/inputs/snapshot/workloads.ts';
+import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
+import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
+import { claimKeysOf } from '../../lab/inputs/dump/twin-volumes.ts';
+import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
 import {
   matchesLabels,
@@ -39,9 +39,9 @@ interface Webhook {
   readonly matchConditions?: readonly unknown[];
 }
 
-/** Returns the needs that were met in the snapshot. A DaemonSet serves its own node, and has none. */
+/** Returns the needs that were met in the dump. A DaemonSet serves its own node, and has none. */
 export function needsOf(twin: ClusterTwin): ReadyNeed[] {
-  const { snapshot, workloads } = twin;
+  const { dump, workloads } = twin;
   const ofServices = needsOfServices(twin);
   const majorities = workloads
     .filter(mayNeedQuorum)
@@ -49,20 +49,20 @@ export function needsOf(twin: ClusterTwin): ReadyNeed[] {
   const served = new Set(ofServices.flatMap((need) => need.workloads));
   const others = workloads
     .filter((one) => !served.has(one) && !/^(DaemonSet|Job|Pod)$/.test(one.kind))
-    .map((one): ReadyNeed => ({ code: 'down', workloads: [one], least: 1, mayRestart: snapshot.has('Service') }));
+    .map((one): ReadyNeed => ({ code: 'down', workloads: [one], least: 1, mayRestart: dump.has('Service') }));
   return [...ofServices, ...others, ...majorities].filter((need) => readyPodsOf(need).length >= need.least);
 }
 
-function needsOfServices({ snapshot, workloads }: ClusterTwin): ReadyNeed[] {
+function needsOfServices({ dump, workloads }: ClusterTwin): ReadyNeed[] {
   const byNamespace = groupBy(
     workloads.filter(({ kind }) => kind !== 'DaemonSet'),
     ({ namespace }) => namespace,
   );
   const webhooks = ['Validating', 'Mutating']
-    .flatMap((type) => snapshot.all(`${type}WebhookConfiguration`))
+    .flatMap((type) => dump.all(`${type}WebhookConfiguration`))
     .flatMap((one) => (valueAt(one, 'webhooks') ?? []) as Webhook[])
     .filter(({ failurePolicy }) => failurePolicy !== 'Ignore');
-  return snapshot.all<Service>('Service').flatMap((service): ReadyNeed[] => {
+  return dump.all<Service>('Service').flatMap((service): ReadyNeed[] => {
     const { namespace = '', name } = service.metadata;
     if (Object.keys(service.spec?.selector ?? {}).length === 0) return [];
     const selector = selectorFromLabels(service.spec?.selector);
@@ -73,7 +73,7 @@ function needsOfServices({ snapshot, workloads }: ClusterTwin): ReadyNeed[] {
       ({ clientConfig }) => clientConfig?.service?.name === name && clientConfig.service.namespace === namespace,
     );
     const labels = {
-      ...snapshot.find('Namespace', '', namespace)?.metadata.labels,
+      ...dump.find('Namespace', '', namespace)?.metadata.labels,
       'kubernetes.io/metadata.name': namespace,
     };
     const locking = hooks.find((hook) => pods.every((pod) => judgesNewPod(hook, pod, labels)));
@@ -93,7 +93,7 @@ function mayNeedQuorum({ kind, isAssumed, pods }: TwinWorkload): boolean {
   return kind === 'StatefulSet' || (isAssumed && pods.every((pod) => claimKeysOf(pod).length > 0));
 }
 
-/** Returns the pods that were ready in the snapshot. */
+/** Returns the pods that were ready in the dump. */
 export function readyPodsOf({ workloads }: Pick<ReadyNeed, 'workloads'>): Pod[] {
   return workloads.flatMap(({ pods }) => pods.filter(wasPodReady));
 }
@@ -106,15 +106,15 @@ export function vitalPlaces({ least, mayRestart }: ReadyNeed, places: readonly (
   );
 }
 
-/** Returns the nodes of the snapshot without which a need is not met. */
+/** Returns the nodes of the dump without which a need is not met. */
 export function vitalNodes(need: ReadyNeed): string[] {
   const nodes = readyPodsOf(need).map(({ spec }) => spec.nodeName);
   return vitalPlaces(need, nodes);
 }
 
 /** Returns the budgets that select pods of a workload. */
-export function budgetsFor({ snapshot }: ClusterTwin, { namespace, pods }: TwinWorkload): PodDisruptionBudget[] {
-  return snapshot
+export function budgetsFor({ dump }: ClusterTwin, { namespace, pods }: TwinWorkload): PodDisruptionBudget[] {
+  return dump
     .all<PodDisruptionBudget>('PodDisruptionBudget')
     .filter(
       ({ metadata, spec }) =>

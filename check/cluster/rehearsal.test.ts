@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { nodeOf, runningWorkload } from '../../lab/inputs/snapshot/made-up-cluster.ts';
+import { nodeOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { planPools, Rehearsal } from './rehearsal.ts';
 import {

@@ -2,11 +2,11 @@
 
 import { stringify } from 'yaml';
 import { yamlOptions } from '../../cluster/manifests/manifests.ts';
+import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
+import { poolsOf } from '../../lab/inputs/dump/twin-nodes.ts';
+import { guessedStartMs, leanImage } from '../../lab/inputs/dump/twin-pods.ts';
+import { probeDelayMsOf } from '../../lab/inputs/dump/workloads.ts';
 import { wasReady } from '../../lab/inputs/import/recorded-nodes.ts';
-import type { ClusterTwin } from '../../lab/inputs/snapshot/twin.ts';
-import { poolsOf } from '../../lab/inputs/snapshot/twin-nodes.ts';
-import { guessedStartMs, leanImage } from '../../lab/inputs/snapshot/twin-pods.ts';
-import { probeDelayMsOf } from '../../lab/inputs/snapshot/workloads.ts';
 import type { TrialJob } from '../../lab/runs/trial/trial-job.ts';
 import type { RotatedPool } from '../../lab/story/format/action-fields.ts';
 import type { Step } from '../../lab/story/format/step.ts';
@@ -82,7 +82,7 @@ export class Rehearsal {
   readonly #startMs: number;
   #manifestText: string | undefined;
 
-  /** With `hasNewPods`, the fault waits for pods that the snapshot did not have. */
+  /** With `hasNewPods`, the fault waits for pods that the dump did not have. */
   constructor(twin: ClusterTwin, hasNewPods = false) {
     const { cordoned, supports, pods, owners, workloads, cluster } = twin;
     const cordons = cordoned.map((name) => ({
@@ -132,7 +132,7 @@ export class Rehearsal {
 
   /** Returns the job of a story. Those of losses share their beginning. */
   jobOf(story: Story): TrialJob {
-    const position = { file: this.twin.snapshot.source };
+    const position = { file: this.twin.dump.source };
     const first = this.#objects.map((object) => {
       const kind = findKind(object.apiVersion, object.kind) as ResourceKind;
       return { object, kind, resource: groupResource(kind), position };
@@ -169,7 +169,7 @@ export class Rehearsal {
    * when a Deployment adopts a ReplicaSet.
    */
   #recounting(): Step[] {
-    const budgets = this.twin.snapshot.all('PodDisruptionBudget');
+    const budgets = this.twin.dump.all('PodDisruptionBudget');
     const labels = budgets.map(({ metadata }) => [
       `${metadata.namespace}/pdb/${metadata.name}`,
       { 'troupe/counted': 'true' },

@@ -1,16 +1,16 @@
 /** What the report of a cluster says besides its findings: warnings, assumptions, and what was not tried. */
 
-import { assumptionsOfTwin, type ClusterTwin, nameSome, titleOf } from '../../lab/inputs/snapshot/twin.ts';
-import type { TwinWorkload } from '../../lab/inputs/snapshot/twin-owners.ts';
-import { guessedStartMs } from '../../lab/inputs/snapshot/twin-pods.ts';
-import { wasPodReady } from '../../lab/inputs/snapshot/workloads.ts';
+import { assumptionsOfTwin, type ClusterTwin, nameSome, titleOf } from '../../lab/inputs/dump/twin.ts';
+import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
+import { guessedStartMs } from '../../lab/inputs/dump/twin-pods.ts';
+import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
 import { addsNodes, nodeBootMs } from '../../lab/story/actions/rotate.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import type { PlannedPool } from './rehearsal.ts';
 import type { RehearsalFacts, TwinRun } from './twin-run.ts';
 import { disksOf, storeOf } from './workload-facts.ts';
 
-/** Returns the remarks. `notes` are the assumptions about what the snapshot lacks. */
+/** Returns the remarks. `notes` are the assumptions about what the dump lacks. */
 export function remarksOf(facts: RehearsalFacts, notes: readonly string[]) {
   const routine = [
     'A Service counts as up while it has a ready pod. No requests are sent.',
@@ -112,7 +112,7 @@ function assumptionsOfPods({ runs: [rotation], needs, problems }: RehearsalFacts
     ...about(
       unmeasured,
       (names) =>
-        `Pods of ${names} start in ${guessedStartMs / 1000} s plus their probes' delay: the snapshot does not show it.`,
+        `Pods of ${names} start in ${guessedStartMs / 1000} s plus their probes' delay: the dump does not show it.`,
     ),
   ];
 }

@@ -1,7 +1,7 @@
 /** Which fix is proposed for the problems of a workload. */
 
 import { expect, test } from 'vitest';
-import { type MadeUpWorkload, nodeOf, objectOf } from '../../lab/inputs/snapshot/made-up-cluster.ts';
+import { type MadeUpWorkload, nodeOf, objectOf } from '../../lab/inputs/dump/made-up-cluster.ts';
 import type { Node } from '../../protocol/objects.ts';
 import { describeNewNode, proposeFix } from './remedies.ts';
 import {
@@ -193,7 +193,7 @@ test.each<[string, Objects, MadeUpProblem, string | undefined]>([
     noRoom,
     'n1',
   ],
-  ['a node that the snapshot lacks has no model', web(), { ...noRoom, places: ['surge'] }, undefined],
+  ['a node that the dump lacks has no model', web(), { ...noRoom, places: ['surge'] }, undefined],
 ])('%s', (_, objects, problem, model) => {
   const fix = fixFor(objects, problem);
   expect(fix && [fix.like?.metadata.name, fix.changes]).toEqual(model && [model, []]);

@@ -1,12 +1,12 @@
 /** Proposes a fix for the problems of one workload of a cluster. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
+import { nameOfObject } from '../../lab/inputs/dump/cluster-dump.ts';
+import { type ClusterTwin, isUncountable } from '../../lab/inputs/dump/twin.ts';
+import { zoneOfNode } from '../../lab/inputs/dump/twin-nodes.ts';
+import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
+import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
 import { poolOf } from '../../lab/inputs/import/node-pools.ts';
-import { nameOfObject } from '../../lab/inputs/snapshot/cluster-snapshot.ts';
-import { type ClusterTwin, isUncountable } from '../../lab/inputs/snapshot/twin.ts';
-import { zoneOfNode } from '../../lab/inputs/snapshot/twin-nodes.ts';
-import type { TwinWorkload } from '../../lab/inputs/snapshot/twin-owners.ts';
-import { wasPodReady } from '../../lab/inputs/snapshot/workloads.ts';
 import { zoneLabel } from '../../protocol/kubernetes/kinds/storage/csi-drivers.ts';
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
@@ -74,8 +74,8 @@ function canChange(budget: PodDisruptionBudget): boolean {
 /** The first node of its type is the model, so that the fixes of several workloads can share the new one. */
 function addNode(twin: ClusterTwin, { workload, places }: ClusterProblem): ClusterFix | undefined {
   if (disksOf(twin, workload).some(({ reach }) => reach === 'node')) return undefined;
-  const type = typeOfNode(twin.snapshot.find<Node>('Node', '', places[0]));
-  const like = twin.snapshot.all<Node>('Node').find((node) => typeOfNode(node) === type);
+  const type = typeOfNode(twin.dump.find<Node>('Node', '', places[0]));
+  const like = twin.dump.all<Node>('Node').find((node) => typeOfNode(node) === type);
   return like && { workload, changes: [], like };
 }
 
@@ -100,7 +100,7 @@ function addReplica(twin: ClusterTwin, workload: TwinWorkload): Change[] {
   if (!canScale(twin, workload) || !fitsQuotas(twin, pods[0] as Pod)) return [];
   const title = 'a second replica';
   const changes = [setField(twin, object, title, 'spec.replicas', 2)];
-  const autoscalers = twin.snapshot
+  const autoscalers = twin.dump
     .all('HorizontalPodAutoscaler')
     .filter((one) => one.metadata.namespace === namespace && valueAt(one, 'spec.scaleTargetRef.name') === name)
     .filter((one) => valueAt(one, 'spec.scaleTargetRef.kind') === object.kind);
@@ -118,17 +118,17 @@ function allowOneEviction(twin: ClusterTwin, budget: PodDisruptionBudget, addsPo
   return minAvailable === undefined ? [change] : [setField(twin, budget, title, 'spec.minAvailable', null), change];
 }
 
-function addBudget({ snapshot }: ClusterTwin, workload: TwinWorkload): Change[] {
+function addBudget({ dump }: ClusterTwin, workload: TwinWorkload): Change[] {
   const { object, name, namespace } = workload;
   if (object?.kind !== 'Deployment' && object?.kind !== 'StatefulSet') return [];
-  const isNameTaken = snapshot.find('PodDisruptionBudget', namespace, name) !== undefined;
+  const isNameTaken = dump.find('PodDisruptionBudget', namespace, name) !== undefined;
   const value = {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',
     metadata: { name: isNameTaken ? `${name}-pods` : name, namespace },
     spec: { maxUnavailable: 1, selector: valueAt(object, 'spec.selector') },
   };
-  const position = snapshot.positionOf(workload);
+  const position = dump.positionOf(workload);
   return [{ type: 'add', title: 'a disruption budget', object: nameOfObject(object), position, value }];
 }
 
@@ -151,12 +151,12 @@ function spreadPods(twin: ClusterTwin, workload: TwinWorkload, problems: readonl
 }
 
 function setField(
-  { snapshot }: ClusterTwin,
+  { dump }: ClusterTwin,
   target: KubernetesObject,
   title: string,
   path: string,
   value: unknown,
 ): Change {
   const object = nameOfObject(target);
-  return { type: 'set', title, object, path: path.split('.'), value, position: snapshot.positionOf(object) };
+  return { type: 'set', title, object, path: path.split('.'), value, position: dump.positionOf(object) };
 }

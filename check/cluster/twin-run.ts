@@ -1,6 +1,6 @@
 /** Reads the history of a run by the workloads of its twin: what blocked, what found no node, and what was down. */
 
-import type { TwinWorkload } from '../../lab/inputs/snapshot/twin-owners.ts';
+import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
 import type { Story } from '../../lab/story/format/story.ts';
 import type { DrainBlocker, PodHistory, PodTimeline } from '../../lab/story/play/pod-history.ts';
 import { objectKey, splitKey } from '../../protocol/kubernetes/meta.ts';

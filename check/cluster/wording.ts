@@ -1,8 +1,8 @@
 /** Puts the problems of a cluster into words. */
 
-import { isUncountable, nameSome, titleOf } from '../../lab/inputs/snapshot/twin.ts';
-import { zoneOfNode } from '../../lab/inputs/snapshot/twin-nodes.ts';
-import { wasPodReady } from '../../lab/inputs/snapshot/workloads.ts';
+import { isUncountable, nameSome, titleOf } from '../../lab/inputs/dump/twin.ts';
+import { zoneOfNode } from '../../lab/inputs/dump/twin-nodes.ts';
+import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
 import { doNotDisrupt } from '../../lab/story/play/actions/tolerant-drain.ts';
 import type { DrainBlocker } from '../../lab/story/play/pod-history.ts';
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';

@@ -1,8 +1,8 @@
 /** Which workloads are stores, and which can have another pod. */
 
 import { expect, test } from 'vitest';
-import { objectOf, runningWorkload } from '../../lab/inputs/snapshot/made-up-cluster.ts';
-import type { TwinWorkload } from '../../lab/inputs/snapshot/twin-owners.ts';
+import { objectOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
+import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import {
   edited,
@@ -33,7 +33,7 @@ const withDisk = web(['n1'], { disks: [zonalDisk] });
 test.each<[string, boolean, Objects]>([
   ['a plain Deployment', true, web()],
   ['a StatefulSet', false, web(['n1'], { kind: 'StatefulSet' })],
-  ['a Deployment that the snapshot lacks', false, without('Deployment', web())],
+  ['a Deployment that the dump lacks', false, without('Deployment', web())],
   ["an operator's Deployment", false, edited(web(), 'Deployment', ownedByOperator)],
   ['a Deployment with the strategy Recreate', false, edited(web(), 'Deployment', { 'spec.strategy.type': 'Recreate' })],
   ['a scheduler', false, runningWorkload('job-scheduler', ['n1'])],

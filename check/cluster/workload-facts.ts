@@ -1,10 +1,10 @@
-/** What a snapshot says about a workload: where it keeps data, and whether it can have another pod. */
+/** What a dump says about a workload: where it keeps data, and whether it can have another pod. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import type { ClusterTwin } from '../../lab/inputs/snapshot/twin.ts';
-import type { TwinWorkload } from '../../lab/inputs/snapshot/twin-owners.ts';
-import { claimKeysOf, type TwinDisk } from '../../lab/inputs/snapshot/twin-volumes.ts';
-import { wasPodReady } from '../../lab/inputs/snapshot/workloads.ts';
+import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
+import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
+import { claimKeysOf, type TwinDisk } from '../../lab/inputs/dump/twin-volumes.ts';
+import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
 import { isSingleton, storeNamed, wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
 import { amountsOf, podRequests } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';
@@ -42,11 +42,11 @@ export function canScale(twin: ClusterTwin, workload: TwinWorkload): boolean {
 }
 
 /** Returns whether the quotas of its namespace allow one more pod like this. */
-export function fitsQuotas({ snapshot }: ClusterTwin, pod: Pod): boolean {
+export function fitsQuotas({ dump }: ClusterTwin, pod: Pod): boolean {
   const needed: Record<string, number> = { ...podRequests(pod), pods: 1 };
   const limitOf = (resource: string) =>
     pod.spec.containers.reduce((sum, { resources }) => sum + (amountsOf(resources?.limits ?? {})[resource] ?? 0), 0);
-  return snapshot
+  return dump
     .all<ResourceQuota>('ResourceQuota')
     .filter(({ metadata }) => metadata.namespace === pod.metadata.namespace)
     .every(({ status }) =>

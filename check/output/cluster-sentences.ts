@@ -56,7 +56,7 @@ export function describeWithFixes({ withFixes, pools }: ClusterRehearsal): strin
   return `${subject} takes ${formatAbout(seconds)}, and ${left.length === 0 ? 'every Service keeps a ready pod' : `still disrupts ${listWords(left, 1)}`}:`;
 }
 
-/** Says what was simulated, and how well it matches the snapshot. */
+/** Says what was simulated, and how well it matches the dump. */
 export function describeTwin({ cluster }: CheckReport, { pods, version, match }: ClusterRehearsal): string {
   const size = `${plural(pods, 'pod', 'pods')} on ${plural(cluster.nodes, 'node', 'nodes')}${cluster.zones > 1 ? ` in ${cluster.zones} zones` : ''}`;
   return `Simulated ${size}${version ? ` (${version})` : ''}; ${match.samePods} of ${match.readyPods} ready pods began ready on their own nodes.`;

@@ -108,7 +108,7 @@ export interface ClusterRehearsal {
   readonly source: string;
   readonly version?: string;
   readonly pods: number;
-  /** Before any fault: how many of the snapshot's ready pods were ready on their own nodes, and what differed. */
+  /** Before any fault: how many of the dump's ready pods were ready on their own nodes, and what differed. */
   readonly match: { readonly readyPods: number; readonly samePods: number; readonly differences: readonly string[] };
   /** In the order of the upgrade. With `--drain` there is one, with the strategy `drain`. */
   readonly pools: readonly { readonly name: string; readonly strategy: string; readonly nodes: readonly string[] }[];

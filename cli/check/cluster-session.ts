@@ -6,10 +6,10 @@ import { patchesOf } from '../../check/edit/patches.ts';
 import { failingFindings } from '../../check/report/base.ts';
 import type { CheckReport } from '../../check/report/check-report.ts';
 import { distinctChanges } from '../../check/report/object-changes.ts';
+import type { ClusterDump } from '../../lab/inputs/dump/cluster-dump.ts';
+import { readContext } from '../../lab/inputs/dump/read-context.ts';
+import { isDumpPath, readDumpFiles } from '../../lab/inputs/dump/read-files.ts';
 import { openSource, sourceOf } from '../../lab/inputs/import/source.ts';
-import type { ClusterSnapshot } from '../../lab/inputs/snapshot/cluster-snapshot.ts';
-import { readContext } from '../../lab/inputs/snapshot/read-context.ts';
-import { isSnapshotPath, readSnapshotFiles } from '../../lab/inputs/snapshot/read-files.ts';
 import { readApplicationFile } from '../../lab/story/application-file.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { stderrStatus } from '../lab/status-line.ts';
@@ -18,10 +18,10 @@ import { type CheckCommandOptions, filesOfCheck, standardInput } from './options
 import { CheckProgressBar } from './progress.ts';
 
 /**
- * Reads the cluster that the options name. Returns nothing for manifests, also beside a snapshot, and where an option
+ * Reads the cluster that the options name. Returns nothing for manifests, also beside a dump, and where an option
  * asks for the check of an application. @throws InputError
  */
-export async function readCluster(options: CheckCommandOptions): Promise<ClusterSnapshot | undefined> {
+export async function readCluster(options: CheckCommandOptions): Promise<ClusterDump | undefined> {
   const { context, paths, drained, base, target, entry, values, cluster } = options;
   const [other] =
     Object.entries({ base, target, entry: entry[0], values: values[0], ...cluster }).find(
@@ -31,15 +31,15 @@ export async function readCluster(options: CheckCommandOptions): Promise<Cluster
   if (own && other)
     throw new UsageError(`${own} cannot be used with --${other}, which is for manifests`, `omit --${other}`);
   if (other) return undefined;
-  const snapshot = context === undefined ? await readIfSnapshot(options) : await readContext(context);
-  if (snapshot?.hasPlacedPods) return snapshot;
+  const dump = context === undefined ? await readIfDump(options) : await readContext(context);
+  if (dump?.hasPlacedPods) return dump;
   if (own === undefined) return undefined;
   const fix =
     context === undefined ? 'pass a cluster dump with nodes and pods, or --context NAME' : 'name another context';
   throw new InputError([{ file: paths.join(' '), what: 'has no pods that run on nodes', fix }]);
 }
 
-async function readIfSnapshot(options: CheckCommandOptions): Promise<ClusterSnapshot | undefined> {
+async function readIfDump(options: CheckCommandOptions): Promise<ClusterDump | undefined> {
   const files = filesOfCheck(options);
   const open = async (path: string) => {
     if (path === standardInput) return sourceOf(path, Buffer.concat([...files.read(path)]));
@@ -48,13 +48,13 @@ async function readIfSnapshot(options: CheckCommandOptions): Promise<ClusterSnap
     return openSource(path);
   };
   // The check of manifests explains what cannot be opened.
-  for (const path of options.paths) if (!(await isSnapshotPath(path, open).catch(() => false))) return undefined;
-  return readSnapshotFiles(options.paths, open);
+  for (const path of options.paths) if (!(await isDumpPath(path, open).catch(() => false))) return undefined;
+  return readDumpFiles(options.paths, open);
 }
 
 /** Checks a cluster. After Ctrl-C it returns the findings without fixes, if it has them. */
-export async function checkSnapshot(
-  snapshot: ClusterSnapshot,
+export async function checkDump(
+  dump: ClusterDump,
   options: CheckCommandOptions,
   { play, signal }: Pick<ClusterCheckInput, 'play'> & { readonly signal?: AbortSignal | undefined },
 ): Promise<{ report: CheckReport; plan: FixPlan | undefined }> {
@@ -72,7 +72,7 @@ export async function checkSnapshot(
   };
   try {
     report = await checkCluster({
-      snapshot,
+      dump,
       drained,
       seed,
       accepted,
@@ -88,9 +88,7 @@ export async function checkSnapshot(
   }
   if (!options.writesFixes) return { report, plan: undefined };
   const changes = distinctChanges(failingFindings(report).flatMap(({ fix }) => fix?.changes ?? []));
-  const objects = changes.flatMap(
-    ({ object: { kind, namespace, name } }) => snapshot.find(kind, namespace, name) ?? [],
-  );
+  const objects = changes.flatMap(({ object: { kind, namespace, name } }) => dump.find(kind, namespace, name) ?? []);
   const patches = patchesOf(
     changes,
     objects.map((object) => ({ object })),

@@ -16,7 +16,7 @@ import { stderrStatus } from '../lab/status-line.ts';
 import { explainError } from '../live/expected-errors.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
 import { printNote, printWarning } from '../shared/terminal.ts';
-import { checkSnapshot, readCluster } from './cluster-session.ts';
+import { checkDump, readCluster } from './cluster-session.ts';
 import { exitCodeOfCheck, notJudgedExitCode } from './exit-code.ts';
 import { interruptible } from './interruptible.ts';
 import { type CheckCommandOptions, filesOfCheck, standardInput } from './options.ts';
@@ -35,9 +35,9 @@ type Runner = Pick<TargetsInput, 'play' | 'signal'>;
 export async function runCheck(options: CheckCommandOptions, runner: Runner, page?: ServedReport): Promise<number> {
   try {
     for (const file of [options.junit, options.sarif, options.report]) checkOutputFile(file);
-    const snapshot = await readCluster(options);
-    if (snapshot === undefined) return await checkAndReport(options, runner, page);
-    const { report, plan } = await checkSnapshot(snapshot, options, runner);
+    const dump = await readCluster(options);
+    if (dump === undefined) return await checkAndReport(options, runner, page);
+    const { report, plan } = await checkDump(dump, options, runner);
     const isWritten = publish(report, { wroteApplication: false, isRendered: true, plan }, options, page);
     return exitCodeOfCheck(report, { isInterrupted: runner.signal?.aborted === true, isWritten });
   } catch (thrown) {

@@ -24,13 +24,13 @@ export function importReport(
 ): string[] {
   const { created, changed, deleted, story, changes } = written;
   const rows: [string, string][] = [
-    ['what', recording.isSnapshot ? recording.format : `${recording.format}, ${describeSpan(recording, options)}`],
+    ['what', recording.isDump ? recording.format : `${recording.format}, ${describeSpan(recording, options)}`],
     ['objects', countByKind(imported.objects) || 'none'],
     ['changes', `${created} created, ${changed} changed, ${deleted} deleted`],
-    ['pods', recording.isSnapshot ? String(imported.peakPods) : describePods(imported)],
+    ['pods', recording.isDump ? String(imported.peakPods) : describePods(imported)],
     ['nodes', describeNodes(imported)],
   ];
-  if (recording.isSnapshot) rows.push(['use', describeUse(recording, imported)]);
+  if (recording.isDump) rows.push(['use', describeUse(recording, imported)]);
   if (imported.placeholders.length > 0)
     rows.push(['added', `${countByKind(imported.placeholders)}: named, but not recorded`]);
   for (const text of imported.differences) rows.push(['different', text]);
@@ -44,7 +44,7 @@ export function importReport(
     '',
     `wrote ${story} and ${changes}`,
     `run it: troupe run ${shellQuote(story)}`,
-    ...(recording.isSnapshot && imported.nodes.areRecorded ? halfOfPool(imported.nodes.groups, shellQuote(story)) : []),
+    ...(recording.isDump && imported.nodes.areRecorded ? halfOfPool(imported.nodes.groups, shellQuote(story)) : []),
   ];
 }
 

@@ -1,5 +1,6 @@
 /** Selects what a story writes: the objects at the beginning of a trace, and what clients did to objects after that. */
 
+import { hasEnded, inCreationOrder } from '../../lab/inputs/import/dump.ts';
 import { withPlaceholders } from '../../lab/inputs/import/placeholder-objects.ts';
 import {
   findRecordedKind,
@@ -10,7 +11,6 @@ import {
 } from '../../lab/inputs/import/recording.ts';
 import { withoutNestedSecrets, withoutSecrets } from '../../lab/inputs/import/secrets.ts';
 import { isDefaultObject, isOwnerKind, systemNamespaces } from '../../lab/inputs/import/select-objects.ts';
-import { hasEnded, inCreationOrder } from '../../lab/inputs/import/snapshot.ts';
 import { stripServerFields } from '../../lab/inputs/import/strip-server-fields.ts';
 import { pauseImage } from '../../lab/story/actions/fail-pod.ts';
 import type { Step } from '../../lab/story/format/step.ts';

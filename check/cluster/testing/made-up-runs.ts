@@ -2,16 +2,16 @@
 
 import { withField } from '../../../cluster/manifests/field-values.ts';
 import {
+  dumpOf,
   type MadeUpWorkload,
   nodeOf,
   objectOf,
   runningWorkload,
-  snapshotOf,
-} from '../../../lab/inputs/snapshot/made-up-cluster.ts';
-import { type ClusterTwin, twinOf } from '../../../lab/inputs/snapshot/twin.ts';
-import type { TwinWorkload } from '../../../lab/inputs/snapshot/twin-owners.ts';
-import { leanPod } from '../../../lab/inputs/snapshot/twin-pods.ts';
-import { wasPodReady } from '../../../lab/inputs/snapshot/workloads.ts';
+} from '../../../lab/inputs/dump/made-up-cluster.ts';
+import { type ClusterTwin, twinOf } from '../../../lab/inputs/dump/twin.ts';
+import type { TwinWorkload } from '../../../lab/inputs/dump/twin-owners.ts';
+import { leanPod } from '../../../lab/inputs/dump/twin-pods.ts';
+import { wasPodReady } from '../../../lab/inputs/dump/workloads.ts';
 import type { DrainBlocker, PodTimeline } from '../../../lab/story/play/pod-history.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
@@ -54,7 +54,7 @@ export function twinWith(objects: Objects): ClusterTwin {
   const all = objects.flat();
   const hasNodes = all.some(({ kind }) => kind === 'Node');
   const nodes = hasNodes ? [] : [nodeOf('n1'), nodeOf('n2'), nodeOf('n3', { zone: 'b' })];
-  return twinOf(snapshotOf([...nodes, ...all]), leanPod);
+  return twinOf(dumpOf([...nodes, ...all]), leanPod);
 }
 
 /** Sets fields by their paths, or removes them with null, in the objects of a kind or with a name. */
@@ -107,7 +107,7 @@ export interface Eviction {
   readonly starts?: number;
 }
 
-/** What happens in a run of 600 seconds. Before it, the pods are as in the snapshot. */
+/** What happens in a run of 600 seconds. Before it, the pods are as in the dump. */
 export interface Happenings {
   readonly loss?: MachineLoss | undefined;
   /** By workload: the nodes on which its pods are ready at first instead. A pod with an empty name is Pending. */

@@ -70,7 +70,7 @@ export function importRecording(recording: ImportedRecording, options: ImportOpt
   const differences = describePlaceholders(added);
   const pods = podChanges(recording, selectedVersions, lifetimes);
   // Of one moment there is nothing to compare over time: there, every pod must find a node.
-  const running = recording.isSnapshot ? [] : runningPods(pods);
+  const running = recording.isDump ? [] : runningPods(pods);
   const counts = running.flatMap((count) => (typeof count === 'string' ? [] : [count]));
   const uncountedKinds = running.flatMap((kind) => (typeof kind === 'string' ? [kind] : []));
   const storyTime = (atMs: number) => formatDuration(leadMs + Math.round((atMs - recording.fromMs) / speed));
@@ -90,7 +90,7 @@ export function importRecording(recording: ImportedRecording, options: ImportOpt
     measuredPods,
     programs,
     nodes: machines,
-    peakPods: recording.isSnapshot
+    peakPods: recording.isDump
       ? countPods(pods)
       : uncountedKinds.length > 0
         ? uncountedKinds
@@ -119,7 +119,7 @@ function everyPodRuns(pods: number, pending: number) {
 
 /** Returns the text of an imported story. */
 export function formatStory(
-  { isDated, fromMs, format, isSnapshot, skipped }: ImportedRecording,
+  { isDated, fromMs, format, isDump, skipped }: ImportedRecording,
   { name, source, changes, speed }: ImportOptions,
   { groups, zones, steps }: RecordedNodes,
   {
@@ -143,7 +143,7 @@ export function formatStory(
   const pace = speed === 1 ? '' : `, ${speed} times as fast`;
   const story: Story = {
     name,
-    about: isSnapshot
+    about: isDump
       ? `The nodes and workloads of a cluster, as found in ${basename(source)}.`
       : `Replays what was recorded in ${basename(source)} (${format})${pace}.`,
     ...(isDated && { date: toRfc3339(fromMs - leadMs) }),
@@ -159,7 +159,7 @@ export function formatStory(
       { played: { left: 0, refused: 0 }, within: '5m' },
       isCounted
         ? { played: { pods: '>= 95%' } }
-        : isSnapshot
+        : isDump
           ? everyPodRuns(pods, pending)
           : { say: 'every pod finds a node', pods: { status: 'Pending', count: 0 }, within: '5m' },
     ],

@@ -1,4 +1,4 @@
-/** Groups the nodes of a snapshot: the machines of a node pool become one group, whose size is one number. */
+/** Groups the nodes of a dump: the machines of a node pool become one group, whose size is one number. */
 
 import type { NodeGroup } from '../../../cluster/cluster-spec.ts';
 import { withoutTrailing } from '../../../protocol/cut-text.ts';

@@ -2,9 +2,9 @@
 
 import { findKind, type ResourceKind } from '../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, PodSpec } from '../../../protocol/objects.ts';
+import { storageClassOf } from './dump.ts';
 import { keyOf, type ObjectVersion } from './recording.ts';
 import { systemNamespaces } from './select-objects.ts';
-import { storageClassOf } from './snapshot.ts';
 import { templateOf } from './templates.ts';
 
 /** Adds placeholders before the first version that needs them. `priorities` has the values of priority classes. */

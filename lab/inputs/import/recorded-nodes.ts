@@ -4,11 +4,11 @@ import type { NodeGroup } from '../../../cluster/cluster-spec.ts';
 import { amountsOf } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { Node } from '../../../protocol/objects.ts';
 import type { Step } from '../../story/format/step.ts';
+import { selectedNodeLabels, staticPodRequests } from './dump.ts';
 import { groupIntoPools } from './node-pools.ts';
 import { type ImportNodeOptions, needZones, nodeGroupsFor } from './nodes.ts';
 import type { PodChange } from './pod-changes.ts';
 import type { ImportedRecording, RecordedNode } from './recording.ts';
-import { selectedNodeLabels, staticPodRequests } from './snapshot.ts';
 
 /** The nodes with which a story's cluster begins, and the steps that change them. */
 export interface RecordedNodes {
@@ -34,7 +34,7 @@ export function recordedNodesOf(
 ): RecordedNodes {
   if (recording.nodes.size > 0 && options.count === undefined && options.capacity === undefined) {
     const workers = playedNodes(recording);
-    if (workers.length > 0 && recording.isSnapshot) return snapshotNodes(recording, workers);
+    if (workers.length > 0 && recording.isDump) return dumpNodes(recording, workers);
     if (workers.length > 0) return replayNodes(workers, recording.fromMs + initialNodesMs, at);
   }
   const zones = needZones(changes) ? { zones: ['zone-a', 'zone-b', 'zone-c'] } : {};
@@ -56,7 +56,7 @@ function playedNodes({ nodes, skipped, fromMs, toMs }: ImportedRecording): Recor
   });
 }
 
-function snapshotNodes(recording: ImportedRecording, workers: readonly RecordedNode[]): RecordedNodes {
+function dumpNodes(recording: ImportedRecording, workers: readonly RecordedNode[]): RecordedNodes {
   const { versions, skipped } = recording;
   const taken = staticPodRequests(recording);
   const members = workers.map(({ node }) => ({

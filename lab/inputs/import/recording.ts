@@ -114,7 +114,7 @@ export class ImportedRecording {
   }
 
   /** Whether it has one moment: the objects of a cluster, and none of their changes. */
-  get isSnapshot(): boolean {
+  get isDump(): boolean {
     return !this.isDated && this.fromMs === this.toMs;
   }
 
@@ -141,7 +141,7 @@ export class ImportedRecording {
     this.extendTo(atMs);
     const object = withoutNulls(recorded) as KubernetesObject;
     const isPool = object.kind === 'NodePool' && String(object.apiVersion).startsWith('karpenter.sh/');
-    if (this.isSnapshot && (isPool || (object.kind === 'CSINode' && hasRightTypes(object)))) {
+    if (this.isDump && (isPool || (object.kind === 'CSINode' && hasRightTypes(object)))) {
       this.#limits.push(object);
       return;
     }

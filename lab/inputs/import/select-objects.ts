@@ -2,8 +2,8 @@
 
 import { reconcilers } from '../../../actors/control-plane/controller-manager/reconcilers.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { prepareDump, whyNotInDump } from './dump.ts';
 import type { ImportedRecording, ObjectVersion } from './recording.ts';
-import { prepareSnapshot, whyNotInSnapshot } from './snapshot.ts';
 import { templateOf } from './templates.ts';
 
 /** The controllers that create objects for an owner, by the owner's kind. */
@@ -47,7 +47,7 @@ export function selectRecordedObjects(
     return why === '';
   });
   // The sort is stable: versions of the same time stay in order.
-  return recording.isSnapshot ? prepareSnapshot(recording, selected) : selected.sort((a, b) => a.atMs - b.atMs);
+  return recording.isDump ? prepareDump(recording, selected) : selected.sort((a, b) => a.atMs - b.atMs);
 }
 
 /**
@@ -63,10 +63,10 @@ function linkPodsToDeployments(controllers: Map<string, string>, recorded: Reado
 }
 
 function whyLeftOut(recording: ImportedRecording, version: ObjectVersion): string {
-  const why = recording.isSnapshot ? whyNotInSnapshot(recording, version) : undefined;
+  const why = recording.isDump ? whyNotInDump(recording, version) : undefined;
   if (why !== undefined) return why;
   // What runs in kube-system needs room on the nodes, too.
-  const isLoad = recording.isSnapshot && version.object !== undefined && templateOf(version.object) !== undefined;
+  const isLoad = recording.isDump && version.object !== undefined && templateOf(version.object) !== undefined;
   return !isLoad && version.kind.kind !== 'PodDisruptionBudget' && isInEveryCluster(version)
     ? 'because every cluster has its own'
     : '';

@@ -8,8 +8,8 @@ import { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-l
 import { withMeta } from '../../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
+import { storageClassOf } from '../import/dump.ts';
 import { hasRightTypes } from '../import/recording.ts';
-import { storageClassOf } from '../import/snapshot.ts';
 import { stripServerFields } from '../import/strip-server-fields.ts';
 import { templateOf } from '../import/templates.ts';
 import { withDeducedValues } from './deduced-values.ts';

@@ -18,7 +18,7 @@ import { FileError } from '../../../protocol/text/file-error.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
 import { applicationFileName } from '../../story/application/file/file-format.ts';
 import type { ComposeService, MeasuredCall } from '../../story/application/learn/sources.ts';
-import { logFilter } from '../import/snapshot.ts';
+import { logFilter } from '../import/dump.ts';
 import { ComposeFiles, isCompose } from './compose.ts';
 import { asApplied, identityOfDocument, pointerKinds, type Substitutions, substitute } from './deployers.ts';
 import { environmentOf } from './environments.ts';

@@ -13,10 +13,10 @@ import { InputError } from '../../../../protocol/text/input-error.ts';
 import { parseJson } from '../../../../protocol/text/parse-json.ts';
 import { toRfc3339Micro } from '../../../../protocol/time.ts';
 import { applyRecordedPatch } from '../apply-patch.ts';
+import { logFilter } from '../dump.ts';
 import { isPrintedUse, type PodMetrics, podUseOf, readPrintedUse } from '../pod-use.ts';
 import { anyMap, anyValue, fieldsOf, findFormError, listOf, text as textForm } from '../record-form.ts';
 import { ImportedRecording, sourceKeyOf } from '../recording.ts';
-import { logFilter } from '../snapshot.ts';
 import { checkObject, importError, linesOf, openSource, type RecordingFile } from '../source.ts';
 
 /** A change in a recording, of the API group `action.kwok.x-k8s.io`. */
@@ -133,7 +133,7 @@ function withGeneratedName(object: KubernetesObject): KubernetesObject {
   return { ...object, metadata: { ...object.metadata, name: generateName } };
 }
 
-/** Reads a recording, which may be in several files. One without changes is a snapshot. @throws InputError */
+/** Reads a recording, which may be in several files. One without changes is a dump. @throws InputError */
 export async function readKwok(source: RecordingFile, others: readonly string[] = []): Promise<ImportedRecording> {
   const recording = new ImportedRecording('KWOK recording', { isDated: false });
   recording.extendTo(0);

@@ -1,1 +1,1 @@
-"$CHECKOUT/node_modules/.bin/jiti" "$CHECKOUT/test/docs/files/node-upgrades/print-snapshot.ts" > prod.json
+"$CHECKOUT/node_modules/.bin/jiti" "$CHECKOUT/test/docs/files/node-upgrades/print-dump.ts" > prod.json

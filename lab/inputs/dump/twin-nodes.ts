@@ -1,4 +1,4 @@
-/** The nodes of a snapshot as the groups of a story, with their names, zones, taints and room. */
+/** The nodes of a dump as the groups of a story, with their names, zones, taints and room. */
 
 import { type NodeGroup, newMachineLike } from '../../../cluster/cluster-spec.ts';
 import { amountsOf } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
@@ -12,12 +12,12 @@ import { isBefore, minorOf, versions } from '../../../protocol/versions.ts';
 import { nodeBootMs } from '../../story/actions/rotate.ts';
 import type { StoryCluster, StoryNodeGroup } from '../../story/format/story.ts';
 import { formatMs } from '../../story/value-formats.ts';
+import { hasEnded, staticPodRequests } from '../import/dump.ts';
 import { poolLabels, poolOf, prefixOfPool } from '../import/node-pools.ts';
 import { requiredLabelsOf } from '../import/nodes.ts';
 import { wasReady } from '../import/recorded-nodes.ts';
-import { hasEnded, staticPodRequests } from '../import/snapshot.ts';
 import { templateOf } from '../import/templates.ts';
-import type { ClusterSnapshot } from './cluster-snapshot.ts';
+import type { ClusterDump } from './cluster-dump.ts';
 import { growthOf } from './pool-growth.ts';
 
 const oldRole = 'node-role.kubernetes.io/master';
@@ -25,9 +25,9 @@ const role = 'node-role.kubernetes.io/control-plane';
 const mebibyte = 2 ** 20;
 
 /** Returns the nodes by name. One that only pods name has room for all, and the labels that its pods select. */
-export function nodesIn(snapshot: ClusterSnapshot): Map<string, Node> {
-  const nodes = new Map(snapshot.all<Node>('Node').map((node) => [node.metadata.name, node]));
-  const pods = snapshot.all<Pod>('Pod').filter((pod) => !hasEnded(pod) && !pod.metadata.deletionTimestamp);
+export function nodesIn(dump: ClusterDump): Map<string, Node> {
+  const nodes = new Map(dump.all<Node>('Node').map((node) => [node.metadata.name, node]));
+  const pods = dump.all<Pod>('Pod').filter((pod) => !hasEnded(pod) && !pod.metadata.deletionTimestamp);
   for (const [name, own] of groupBy(pods, ({ spec }) => spec?.nodeName)) {
     if (!name || nodes.has(name)) continue;
     const labels = Object.assign({}, ...own.map(({ spec }) => requiredLabelsOf({ template: { spec } })));
@@ -59,10 +59,8 @@ export function poolsOf(nodes: Iterable<Node>): Map<string, Node[]> {
 }
 
 /** Returns the version of the newest kubelet, and the closest one that Troupe has. */
-export function versionOf(snapshot: ClusterSnapshot): { real: string; simulated: string } | undefined {
-  const minors = snapshot
-    .all<Node>('Node')
-    .flatMap(({ status }) => minorOf(status?.nodeInfo?.kubeletVersion ?? '') || []);
+export function versionOf(dump: ClusterDump): { real: string; simulated: string } | undefined {
+  const minors = dump.all<Node>('Node').flatMap(({ status }) => minorOf(status?.nodeInfo?.kubeletVersion ?? '') || []);
   if (minors.length === 0) return undefined;
   const minor = Math.max(...minors);
   return { real: `1.${minor}`, simulated: String(versions.find((one) => minorOf(one) >= minor) ?? versions.at(-1)) };
@@ -70,15 +68,15 @@ export function versionOf(snapshot: ClusterSnapshot): { real: string; simulated:
 
 /** Returns the cluster of a story. The nodes keep the labels that `objects` mention, and those of their pools. */
 export function clusterOf(
-  snapshot: ClusterSnapshot,
+  dump: ClusterDump,
   nodes: ReadonlyMap<string, Node>,
   objects: readonly KubernetesObject[],
 ): StoryCluster & { nodes: NodeGroup[] } {
   const words = selectedWords(objects);
-  const taken = staticPodRequests(snapshot.recording);
-  const version = versionOf(snapshot)?.simulated;
+  const taken = staticPodRequests(dump.recording);
+  const version = versionOf(dump)?.simulated;
   const pools = poolsOf(nodes.values());
-  const growth = growthOf(snapshot, pools);
+  const growth = growthOf(dump, pools);
   const groups: NodeGroup[] = [];
   const nodeGroups: StoryNodeGroup[] = [];
   for (const [pool, members] of pools) {

@@ -1,4 +1,4 @@
-/** Makes pods that are as healthy as those of a snapshot, whatever their images, and as slow to become ready. */
+/** Makes pods that are as healthy as those of a dump, whatever their images, and as slow to become ready. */
 
 import { type ContainerProgram, programAnnotation } from '../../../protocol/container-program.ts';
 import { withFields } from '../../../protocol/copy-object.ts';
@@ -34,7 +34,7 @@ export const wholePod: PodMaker = (real, { health, readyMs }) => {
   const probeOf = (probe: Container['readinessProbe'], isAtOnce = readyMs === 0) =>
     probe &&
     edited(probe, {
-      // Scripts are in files that the snapshot lacks, and support bundles redact addresses.
+      // Scripts are in files that the dump lacks, and support bundles redact addresses.
       exec: probe.exec && { command: ['true'] },
       httpGet: probe.httpGet && edited(probe.httpGet, { host: undefined }),
       tcpSocket: probe.tcpSocket && edited(probe.tcpSocket, { host: undefined }),

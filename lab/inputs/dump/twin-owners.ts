@@ -13,20 +13,20 @@ import { troubleTaint } from '../../../protocol/node-config.ts';
 import type { Deployment, Job, KubernetesObject, Pod, PodSpec, StatefulSet } from '../../../protocol/objects.ts';
 import { compareTexts, fnv1a } from '../../../protocol/texts.ts';
 import { templateOf } from '../import/templates.ts';
-import type { ClusterSnapshot } from './cluster-snapshot.ts';
+import type { ClusterDump } from './cluster-dump.ts';
 import { edited, type PodBehaviour, type PodMaker } from './twin-pods.ts';
-import { type SnapshotWorkload, wasPodReady } from './workloads.ts';
+import { type DumpWorkload, wasPodReady } from './workloads.ts';
 
 /** What all workloads of a twin share. */
 export interface TwinParts {
-  readonly snapshot: ClusterSnapshot;
+  readonly dump: ClusterDump;
   readonly nodeNames: readonly string[];
   readonly podsByNamespace: ReadonlyMap<string | undefined, readonly Pod[]>;
   readonly makePod: PodMaker;
 }
 
 /** A workload with its simulated objects. */
-export interface TwinWorkload extends SnapshotWorkload {
+export interface TwinWorkload extends DumpWorkload {
   /** The simulated pod of each real one. */
   readonly twins: ReadonlyMap<Pod, Pod>;
   readonly owners: readonly KubernetesObject[];
@@ -51,7 +51,7 @@ const controllerLabels = [
 ];
 
 /** Makes the objects of a workload. */
-export function twinWorkloadOf(workload: SnapshotWorkload, parts: TwinParts): TwinWorkload {
+export function twinWorkloadOf(workload: DumpWorkload, parts: TwinParts): TwinWorkload {
   const { kind, object, pods } = workload;
   const maker = new OwnerMaker(workload, parts);
   const direct = controllerOf(pods[0] as Pod)?.kind;
@@ -72,10 +72,10 @@ export function twinWorkloadOf(workload: SnapshotWorkload, parts: TwinParts): Tw
 }
 
 class OwnerMaker {
-  readonly #workload: SnapshotWorkload;
+  readonly #workload: DumpWorkload;
   readonly #parts: TwinParts;
 
-  constructor(workload: SnapshotWorkload, parts: TwinParts) {
+  constructor(workload: DumpWorkload, parts: TwinParts) {
     this.#workload = workload;
     this.#parts = parts;
   }
@@ -95,7 +95,7 @@ class OwnerMaker {
   /** In the middle of a rollout, a Deployment has several ReplicaSets with pods. */
   replicaSets(kind: string): Made {
     const { namespace, object, pods } = this.#workload;
-    const setOf = (name: string) => this.#parts.snapshot.find<Deployment>(kind, namespace, name);
+    const setOf = (name: string) => this.#parts.dump.find<Deployment>(kind, namespace, name);
     const revisionOf = (name: string) =>
       Number(setOf(name)?.metadata.annotations?.['deployment.kubernetes.io/revision'] ?? 0);
     const groups = [...groupBy(pods.toSorted(oldestFirst), (pod) => controllerOf(pod)?.name ?? '')].sort(

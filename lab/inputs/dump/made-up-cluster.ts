@@ -2,7 +2,7 @@
 
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { ImportedRecording } from '../import/recording.ts';
-import { ClusterSnapshot } from './cluster-snapshot.ts';
+import { ClusterDump } from './cluster-dump.ts';
 
 /** Returns an object. */
 export function objectOf(
@@ -159,9 +159,9 @@ export function printedList(items: readonly KubernetesObject[]): string {
   return JSON.stringify({ apiVersion: 'v1', items, kind: 'List', metadata: { resourceVersion: '' } });
 }
 
-/** Returns the snapshot of some objects. */
-export function snapshotOf(objects: readonly KubernetesObject[]): ClusterSnapshot {
+/** Returns the dump of some objects. */
+export function dumpOf(objects: readonly KubernetesObject[]): ClusterDump {
   const recording = new ImportedRecording('dump of API objects', { isDated: false });
   for (const object of objects) recording.recordVersion(0, object);
-  return new ClusterSnapshot('cluster.json', recording);
+  return new ClusterDump('cluster.json', recording);
 }

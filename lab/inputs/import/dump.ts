@@ -18,8 +18,8 @@ const kindsLeftOut: Readonly<Record<string, string>> = {
   PersistentVolume: 'because the claims get new volumes here',
 };
 
-/** Returns why an object of a snapshot is left out; undefined for one that is played, or for which other rules count. */
-export function whyNotInSnapshot(recording: ImportedRecording, version: ObjectVersion): string | undefined {
+/** Returns why an object of a dump is left out; undefined for one that is played, or for which other rules count. */
+export function whyNotInDump(recording: ImportedRecording, version: ObjectVersion): string | undefined {
   const { kind } = version;
   const whole = recording.find(version);
   if (whole !== undefined && isMirror(whole)) return 'because they are static pods: nodes reserve room instead';
@@ -63,7 +63,7 @@ const firstKinds: readonly string[] = [
 ];
 
 /** Returns the objects in an order in which they can be created, with local storage classes. */
-export function prepareSnapshot({ skipped }: ImportedRecording, versions: readonly ObjectVersion[]): ObjectVersion[] {
+export function prepareDump({ skipped }: ImportedRecording, versions: readonly ObjectVersion[]): ObjectVersion[] {
   const prepared = versions.map((version) => {
     const { kind, object } = version;
     if (object === undefined || kind.kind !== 'StorageClass') return version;

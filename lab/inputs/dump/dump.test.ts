@@ -1,4 +1,4 @@
-/** Tests how snapshots are read, and the stories that are made of them. */
+/** Tests how dumps are read, and the stories that are made of them. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,14 +10,14 @@ import { filesInMemory } from '../../../cluster/files/files.ts';
 import { parseStory } from '../../story/parse-story.ts';
 import { playStory } from '../../story/play/play-story.ts';
 import { silentReporter } from '../../story/play/run-reporter.ts';
-import { importSnapshot } from './import-snapshot.ts';
-import { nodeOf, objectOf, printedList, runningWorkload, snapshotOf } from './made-up-cluster.ts';
+import { importDump } from './import-dump.ts';
+import { dumpOf, nodeOf, objectOf, printedList, runningWorkload } from './made-up-cluster.ts';
 import { readContext } from './read-context.ts';
-import { isSnapshotPath, readSnapshotFiles } from './read-files.ts';
+import { isDumpPath, readDumpFiles } from './read-files.ts';
 import { twinOf } from './twin.ts';
 import { leanPod } from './twin-pods.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'troupe-snapshot-'));
+const folder = mkdtempSync(join(tmpdir(), 'troupe-dump-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const list = printedList([nodeOf('a'), ...runningWorkload('web', ['a'])]);
@@ -40,8 +40,8 @@ test.each([
   ],
 ])('reads only the objects of the cluster in %s', async (name, content) => {
   writeFileSync(join(folder, name), content);
-  expect(await isSnapshotPath(join(folder, name))).toBe(true);
-  expect((await readSnapshotFiles([join(folder, name)])).all('Pod')).toHaveLength(1);
+  expect(await isDumpPath(join(folder, name))).toBe(true);
+  expect((await readDumpFiles([join(folder, name)])).all('Pod')).toHaveLength(1);
 });
 
 test('a context is read with get alone, and a forbidden kind is named', async () => {
@@ -71,7 +71,7 @@ test.each([
     { name: 'cluster-autoscaler-status', namespace: 'kube-system' },
     { data: { status } },
   );
-  expect(twinOf(snapshotOf([...nodes, map]), leanPod).cluster.nodeGroups).toMatchObject([
+  expect(twinOf(dumpOf([...nodes, map]), leanPod).cluster.nodeGroups).toMatchObject([
     { name: 'general-added1', max: 2 },
   ]);
 });
@@ -80,14 +80,14 @@ test('an imported story has each pod ready on its own node, and can drain that b
   const first = 'ip-1.ec2.internal';
   const second = 'ip-2.ec2.internal';
   const containers = [{ name: 'main', image: 'postgres', readinessProbe: { exec: { command: ['false'] } } }];
-  const snapshot = snapshotOf([
+  const dump = dumpOf([
     ...[nodeOf(first, { spec: { unschedulable: true } }), nodeOf(second), nodeOf('other', { cpu: '100m' })],
     ...runningWorkload('web', [first, first], { pod: { containers } }),
     ...runningWorkload('db', [first], { kind: 'StatefulSet', disks: [['topology.kubernetes.io/zone', 'a']] }),
     ...runningWorkload('broker', [first], { kind: 'Kafka' }),
     ...runningWorkload('still', ['other']),
   ]);
-  const { story, lines } = importSnapshot(snapshot, {
+  const { story, lines } = importDump(dump, {
     name: 'a',
     source: 'a',
     changes: 'a.jsonl',

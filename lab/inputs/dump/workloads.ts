@@ -1,4 +1,4 @@
-/** Groups the pods of a snapshot by their workloads, and finds out how long they took to become ready. */
+/** Groups the pods of a dump by their workloads, and finds out how long they took to become ready. */
 
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { isMirror } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
@@ -6,15 +6,15 @@ import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject, Node, Pod } from '../../../protocol/objects.ts';
 import type { ManifestName } from '../../story/application/application.ts';
+import { hasEnded } from '../import/dump.ts';
 import { wasReady } from '../import/recorded-nodes.ts';
 import { findRecordedKind, sourceKeyOf } from '../import/recording.ts';
-import { hasEnded } from '../import/snapshot.ts';
 import { templateOf } from '../import/templates.ts';
-import { type ClusterSnapshot, nameOfObject } from './cluster-snapshot.ts';
+import { type ClusterDump, nameOfObject } from './cluster-dump.ts';
 
 /** The pods of one owner. A bare pod is its own. */
-export interface SnapshotWorkload extends ManifestName {
-  /** Absent for a custom resource, and where the snapshot lacks it. */
+export interface DumpWorkload extends ManifestName {
+  /** Absent for a custom resource, and where the dump lacks it. */
   readonly object: KubernetesObject | undefined;
   readonly pods: readonly Pod[];
   /** The time from the scheduling of a pod until it is ready, if a pod shows that. */
@@ -22,8 +22,8 @@ export interface SnapshotWorkload extends ManifestName {
 }
 
 /** Returns the workloads that have pods. Static pods, and those that have ended or are about to, do not count. */
-export function workloadsIn(snapshot: ClusterSnapshot, nodes: ReadonlyMap<string, Node>): SnapshotWorkload[] {
-  const pods = snapshot.all<Pod>('Pod').flatMap((pod): Pod[] => {
+export function workloadsIn(dump: ClusterDump, nodes: ReadonlyMap<string, Node>): DumpWorkload[] {
+  const pods = dump.all<Pod>('Pod').flatMap((pod): Pod[] => {
     if (templateOf(pod) === undefined || hasEnded(pod) || isMirror(pod)) return [];
     const node = nodes.get(pod.spec.nodeName ?? '');
     const isOnDeadNode = node !== undefined && !wasReady(node);
@@ -33,10 +33,10 @@ export function workloadsIn(snapshot: ClusterSnapshot, nodes: ReadonlyMap<string
       isOnDeadNode ? { ...pod, status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'False' }] } } : pod,
     ];
   });
-  return [...groupBy(pods, (pod) => sourceKeyOf(ownerOf(snapshot, pod))).values()].map((own) => {
-    const { isCustom, ...name } = ownerOf(snapshot, own[0] as Pod);
+  return [...groupBy(pods, (pod) => sourceKeyOf(ownerOf(dump, pod))).values()].map((own) => {
+    const { isCustom, ...name } = ownerOf(dump, own[0] as Pod);
     const times = own.flatMap((pod) => readyMsOf(pod) ?? []).sort((a, b) => a - b);
-    const object = isCustom ? undefined : snapshot.find(name.kind, name.namespace, name.name);
+    const object = isCustom ? undefined : dump.find(name.kind, name.namespace, name.name);
     return { ...name, object: object && templateOf(object) && object, pods: own, readyMs: times[times.length >> 1] };
   });
 }
@@ -46,11 +46,11 @@ export function wasPodReady(pod: Pod): boolean {
   return pod.status?.conditions === undefined ? pod.status?.phase === 'Running' : isReady(pod);
 }
 
-function ownerOf(snapshot: ClusterSnapshot, pod: Pod): ManifestName & { isCustom?: boolean } {
+function ownerOf(dump: ClusterDump, pod: Pod): ManifestName & { isCustom?: boolean } {
   const { namespace = '', labels = {} } = pod.metadata;
   const direct = controllerOf(pod);
   if (direct === undefined) return nameOfObject(pod);
-  const set = direct.kind === 'ReplicaSet' ? snapshot.find(direct.kind, namespace, direct.name) : undefined;
+  const set = direct.kind === 'ReplicaSet' ? dump.find(direct.kind, namespace, direct.name) : undefined;
   const hash = `-${labels['pod-template-hash']}`;
   if (direct.kind === 'ReplicaSet' && set === undefined && direct.name.endsWith(hash))
     return { kind: 'Deployment', namespace, name: direct.name.slice(0, -hash.length) };

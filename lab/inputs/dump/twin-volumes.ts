@@ -1,4 +1,4 @@
-/** Makes the claims of a snapshot's pods, each bound to a volume that the same nodes can reach. */
+/** Makes the claims of a dump's pods, each bound to a volume that the same nodes can reach. */
 
 import { diskAnnotation, zoneLabel } from '../../../protocol/kubernetes/kinds/storage/csi-drivers.ts';
 import type { CSINode } from '../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
@@ -13,7 +13,7 @@ import type {
   Pod,
   StorageClass,
 } from '../../../protocol/objects.ts';
-import type { ClusterSnapshot } from './cluster-snapshot.ts';
+import type { ClusterDump } from './cluster-dump.ts';
 import { zoneOfNode } from './twin-nodes.ts';
 
 /** What a claim binds its pods to. */
@@ -21,7 +21,7 @@ export interface TwinDisk {
   readonly reach: 'node' | 'zone' | 'cluster';
   /** Whether several nodes can mount it at once. */
   readonly isShared: boolean;
-  /** Whether the snapshot lacks its volume. */
+  /** Whether the dump lacks its volume. */
   readonly isGuessed: boolean;
 }
 
@@ -38,7 +38,7 @@ export function claimKeysOf({ metadata, spec }: Pod): string[] {
 }
 
 /** Returns drivers, volumes and claims, and what each claim is, by `namespace/name`. */
-export function volumesOf(snapshot: ClusterSnapshot, nodes: ReadonlyMap<string, Node>, pods: readonly Pod[]) {
+export function volumesOf(dump: ClusterDump, nodes: ReadonlyMap<string, Node>, pods: readonly Pod[]) {
   const users = new Map<string, (Node | undefined)[]>();
   for (const pod of pods) for (const key of claimKeysOf(pod)) appendTo(users, key, nodes.get(pod.spec.nodeName ?? ''));
   const objects = [] as object[];
@@ -47,10 +47,10 @@ export function volumesOf(snapshot: ClusterSnapshot, nodes: ReadonlyMap<string, 
   for (const [key, all] of users) {
     const { namespace, name } = splitKey(key);
     const used = [...new Set(all)].filter((node) => node !== undefined);
-    const claim = snapshot.find<PersistentVolumeClaim>('PersistentVolumeClaim', namespace, name);
-    const volume = snapshot.find<PersistentVolume>('PersistentVolume', '', claim?.spec?.volumeName);
+    const claim = dump.find<PersistentVolumeClaim>('PersistentVolumeClaim', namespace, name);
+    const volume = dump.find<PersistentVolume>('PersistentVolume', '', claim?.spec?.volumeName);
     const { storageClassName = '', accessModes = ['ReadWriteOnce'], resources } = claim?.spec ?? {};
-    const storageClass = snapshot.find<StorageClass>('StorageClass', '', storageClassName);
+    const storageClass = dump.find<StorageClass>('StorageClass', '', storageClassName);
     const isShared = used.length > 1 || accessModes.some((mode) => mode.endsWith('Many'));
     const capacity = { storage: resources?.requests?.storage ?? '1Gi' };
     const common = { accessModes: isShared ? ['ReadWriteMany'] : accessModes, storageClassName: '' };
@@ -100,7 +100,7 @@ export function volumesOf(snapshot: ClusterSnapshot, nodes: ReadonlyMap<string, 
     );
   }
   return {
-    objects: [...[...drivers].map((name) => driverOf(snapshot, name)), ...objects] as KubernetesObject[],
+    objects: [...[...drivers].map((name) => driverOf(dump, name)), ...objects] as KubernetesObject[],
     disks,
   };
 }
@@ -113,8 +113,8 @@ function requiring(key: string, value: string | undefined): NonNullable<Persiste
   };
 }
 
-function driverOf(snapshot: ClusterSnapshot, name: string): object {
-  const own = snapshot
+function driverOf(dump: ClusterDump, name: string): object {
+  const own = dump
     .all<CSINode>('CSINode')
     .flatMap(({ spec }) => spec?.drivers?.filter((one) => one.name === name) ?? []);
   const volumesPerNode = Math.max(0, ...own.map(({ allocatable }) => allocatable?.count ?? 0));

@@ -1,4 +1,4 @@
-/** The twin of a real cluster: the nodes and objects with which a simulated cluster begins as its snapshot shows it. */
+/** The twin of a real cluster: the nodes and objects with which a simulated cluster begins as its dump shows it. */
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
@@ -7,7 +7,7 @@ import { plural } from '../../../protocol/text/counts.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
 import { wasReady } from '../import/recorded-nodes.ts';
 import { systemNamespaces } from '../import/select-objects.ts';
-import type { ClusterSnapshot } from './cluster-snapshot.ts';
+import type { ClusterDump } from './cluster-dump.ts';
 import { hasUnknownAutoscaler } from './pool-growth.ts';
 import { clusterOf, nodesIn, versionOf } from './twin-nodes.ts';
 import { type TwinWorkload, twinWorkloadOf } from './twin-owners.ts';
@@ -17,7 +17,7 @@ import { workloadsIn } from './workloads.ts';
 
 /** A twin. */
 export interface ClusterTwin {
-  readonly snapshot: ClusterSnapshot;
+  readonly dump: ClusterDump;
   /** The real nodes, by name. */
   readonly nodes: ReadonlyMap<string, Node>;
   readonly cluster: ReturnType<typeof clusterOf>;
@@ -31,19 +31,19 @@ export interface ClusterTwin {
   readonly owners: readonly KubernetesObject[];
 }
 
-/** Makes the twin of a snapshot. */
-export function twinOf(snapshot: ClusterSnapshot, makePod: PodMaker): ClusterTwin {
-  const nodes = nodesIn(snapshot);
-  const found = workloadsIn(snapshot, nodes);
+/** Makes the twin of a dump. */
+export function twinOf(dump: ClusterDump, makePod: PodMaker): ClusterTwin {
+  const nodes = nodesIn(dump);
+  const found = workloadsIn(dump, nodes);
   const real = found.flatMap(({ pods }) => pods);
   const podsByNamespace = groupBy(real, ({ metadata }) => metadata.namespace);
-  const parts = { snapshot, nodeNames: [...nodes.keys()], podsByNamespace, makePod };
+  const parts = { dump, nodeNames: [...nodes.keys()], podsByNamespace, makePod };
   const workloads = found.map((one) => twinWorkloadOf(one, parts));
-  const { objects, disks } = volumesOf(snapshot, nodes, real);
-  const budgets = snapshot.all<PodDisruptionBudget>('PodDisruptionBudget').map(budgetOf);
+  const { objects, disks } = volumesOf(dump, nodes, real);
+  const budgets = dump.all<PodDisruptionBudget>('PodDisruptionBudget').map(budgetOf);
   const namespaces = new Set([...real, ...budgets].map(({ metadata }) => metadata.namespace ?? ''));
   const supports = [
-    ...[...namespaces].filter((name) => !systemNamespaces.includes(name)).map((name) => namespaceOf(snapshot, name)),
+    ...[...namespaces].filter((name) => !systemNamespaces.includes(name)).map((name) => namespaceOf(dump, name)),
     ...priorityClassesOf(real),
     ...objects,
     ...budgets,
@@ -56,13 +56,13 @@ export function twinOf(snapshot: ClusterSnapshot, makePod: PodMaker): ClusterTwi
     .flatMap((one) => one.owners)
     .sort((a, b) => Number(a.kind === 'Deployment') - Number(b.kind === 'Deployment'));
   const cordoned = [...nodes].flatMap(([name, { spec }]) => (spec?.unschedulable ? name : []));
-  const cluster = clusterOf(snapshot, nodes, [...objects, ...pods, ...owners]);
-  return { snapshot, nodes, cluster, cordoned, workloads, disks, supports, pods, owners };
+  const cluster = clusterOf(dump, nodes, [...objects, ...pods, ...owners]);
+  return { dump, nodes, cluster, cordoned, workloads, disks, supports, pods, owners };
 }
 
 /** The pods have been admitted already, so the labels of Pod Security are dropped. */
-function namespaceOf(snapshot: ClusterSnapshot, name: string): KubernetesObject {
-  const labels = Object.entries(snapshot.find('Namespace', '', name)?.metadata.labels ?? {});
+function namespaceOf(dump: ClusterDump, name: string): KubernetesObject {
+  const labels = Object.entries(dump.find('Namespace', '', name)?.metadata.labels ?? {});
   return {
     apiVersion: 'v1',
     kind: 'Namespace',
@@ -110,11 +110,11 @@ export function titleOf({ namespace, name }: { readonly namespace: string; reado
 }
 
 /** Returns a sentence for each thing that a twin assumes, and that can change a result. */
-export function assumptionsOfTwin({ snapshot, nodes, workloads, disks, cluster }: ClusterTwin): string[] {
+export function assumptionsOfTwin({ dump, nodes, workloads, disks, cluster }: ClusterTwin): string[] {
   const about = (names: readonly string[], sentence: (names: string) => string) =>
     names.length === 0 ? [] : [sentence(nameSome(names))];
   const having = (test: (pod: Pod) => unknown) => workloads.filter(({ pods }) => pods.some(test)).map(titleOf);
-  const version = versionOf(snapshot);
+  const version = versionOf(dump);
   const growth = (cluster.nodeGroups ?? []).reduce((sum, { max }) => sum + max, 0);
   return [
     ...about(
@@ -122,7 +122,7 @@ export function assumptionsOfTwin({ snapshot, nodes, workloads, disks, cluster }
       (names) => `Evicted pods of ${names} come back. Their controllers are not simulated.`,
     ),
     ...about(
-      [...nodes.keys()].filter((name) => !snapshot.find('Node', '', name)),
+      [...nodes.keys()].filter((name) => !dump.find('Node', '', name)),
       (names) => `Only pods name ${names}, so there is room for every pod.`,
     ),
     ...about(
@@ -142,7 +142,7 @@ export function assumptionsOfTwin({ snapshot, nodes, workloads, disks, cluster }
       (names) => `Every node has the devices for the resource claims of ${names}.`,
     ),
     ...(growth > 0 ? [`Autoscaling can add ${plural(growth, 'node', 'nodes')} like the present ones.`] : []),
-    ...(hasUnknownAutoscaler(snapshot)
+    ...(hasUnknownAutoscaler(dump)
       ? ['The cluster autoscaler adds no node: the dump lacks the ConfigMap cluster-autoscaler-status.']
       : []),
     ...(version?.real !== version?.simulated

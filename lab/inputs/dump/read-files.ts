@@ -1,4 +1,4 @@
-/** Reads a snapshot from files: kubectl's output, a support bundle or Sonobuoy's results, as a folder or an archive. */
+/** Reads a dump from files: kubectl's output, a support bundle or Sonobuoy's results, as a folder or an archive. */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -9,7 +9,7 @@ import { readObjectFile } from '../import/formats/kwok.ts';
 import { isPrintedUse } from '../import/pod-use.ts';
 import { ImportedRecording } from '../import/recording.ts';
 import { filesAt, importError, isYamlOrJson, openSource, type RecordingFile, sourceOf } from '../import/source.ts';
-import { ClusterSnapshot } from './cluster-snapshot.ts';
+import { ClusterDump } from './cluster-dump.ts';
 
 /** Where Troubleshoot and Sonobuoy keep the objects. Their other folders have logs, and pods of their own. */
 const objectFolders = ['cluster-resources', 'resources/cluster', 'resources/ns'];
@@ -29,12 +29,12 @@ export async function isBundle(path: string): Promise<boolean> {
 }
 
 /** Returns whether a path seems to hold only what a cluster has answered. It reads no more than the beginnings of files. */
-export async function isSnapshotPath(path: string, open = openSource): Promise<boolean> {
+export async function isDumpPath(path: string, open = openSource): Promise<boolean> {
   if (await isBundle(path)) return true;
   if (isFolder(path)) {
     const files = readdirSync(path).filter((name) => isYamlOrJson(name) && name !== 'troupe-app.yaml');
-    for (const name of files) if (!(await isSnapshotPath(join(path, name), open))) return false;
-    // A repository may keep a snapshot beside its folders of manifests.
+    for (const name of files) if (!(await isDumpPath(join(path, name), open))) return false;
+    // A repository may keep a dump beside its folders of manifests.
     const folders = readdirSync(path).filter((name) => !name.startsWith('.') && isFolder(join(path, name)));
     const hasPods = (name: string) => ['json', 'yaml'].some((end) => existsSync(join(path, name, `pods.${end}`)));
     return files.length > 0 && folders.every(hasPods);
@@ -48,7 +48,7 @@ export async function isSnapshotPath(path: string, open = openSource): Promise<b
 }
 
 /** Reads files, folders and archives. @throws InputError */
-export async function readSnapshotFiles(paths: readonly string[], open = openSource): Promise<ClusterSnapshot> {
+export async function readDumpFiles(paths: readonly string[], open = openSource): Promise<ClusterDump> {
   const recording = new ImportedRecording('dump of API objects', { isDated: false });
   recording.extendTo(0);
   for (const path of paths) {
@@ -71,7 +71,7 @@ export async function readSnapshotFiles(paths: readonly string[], open = openSou
       );
     } else await readObjectFile(recording, source);
   }
-  return new ClusterSnapshot(paths[0] ?? '', recording);
+  return new ClusterDump(paths[0] ?? '', recording);
 }
 
 /** Reads those files of a folder or an archive that have API objects. A damaged one is an error, not skipped. */

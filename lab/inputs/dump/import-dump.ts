@@ -1,10 +1,11 @@
-/** Turns the snapshot of a running cluster into a story that begins with its twin. */
+/** Turns the dump of a running cluster into a story that begins with its twin. */
 
 import { withFields } from '../../../protocol/copy-object.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import type { ResourceKind } from '../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, Service } from '../../../protocol/objects.ts';
 import { formatMs } from '../../story/value-formats.ts';
+import { inCreationOrder } from '../import/dump.ts';
 import { formatStory, type ImportOptions, type ImportResult, linesOf } from '../import/import.ts';
 import { describePlaceholders, withPlaceholders } from '../import/placeholder-objects.ts';
 import { withUse } from '../import/pod-use.ts';
@@ -13,9 +14,8 @@ import { cordonTime } from '../import/recorded-nodes.ts';
 import { findRecordedKind, keyOf, type ObjectVersion } from '../import/recording.ts';
 import { withoutSecrets } from '../import/secrets.ts';
 import { selectRecordedObjects } from '../import/select-objects.ts';
-import { inCreationOrder } from '../import/snapshot.ts';
 import { changeTemplate, templateOf } from '../import/templates.ts';
-import type { ClusterSnapshot } from './cluster-snapshot.ts';
+import type { ClusterDump } from './cluster-dump.ts';
 import { assumptionsOfTwin, twinOf } from './twin.ts';
 import { wholePod } from './twin-pods.ts';
 
@@ -31,11 +31,11 @@ const allRights = {
   subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'Group', name: 'system:serviceaccounts' }],
 };
 
-/** Imports a snapshot that has pods on nodes. */
-export function importSnapshot(snapshot: ClusterSnapshot, options: ImportOptions): ImportResult {
-  const { recording } = snapshot;
+/** Imports a dump that has pods on nodes. */
+export function importDump(dump: ClusterDump, options: ImportOptions): ImportResult {
+  const { recording } = dump;
   const measured = new Set<object>();
-  const twin = twinOf(snapshot, (real, behaviour) => {
+  const twin = twinOf(dump, (real, behaviour) => {
     const pod = wholePod(real, behaviour);
     const version = versionOf(real);
     const use = recording.podUse.get(version.key) ?? recording.podUse.get(keyOf({ ...version, namespace: '' }));
@@ -68,7 +68,7 @@ export function importSnapshot(snapshot: ClusterSnapshot, options: ImportOptions
     1,
   );
   const isLate = ({ kind, object }: ObjectVersion) => admissionKinds.test(kind.kind) || (object && templateOf(object));
-  const lacksRoles = !snapshot.has('ClusterRoleBinding');
+  const lacksRoles = !dump.has('ClusterRoleBinding');
   const isBudget = ({ kind }: KubernetesObject) => kind === 'PodDisruptionBudget';
   // A controller must see its pods before it counts them, a Deployment its ReplicaSets, and a budget all of them.
   const objects = [

@@ -1,4 +1,4 @@
-/** A snapshot: the objects of a running cluster at one moment, with their statuses. */
+/** A dump: the objects of a running cluster at one moment, with their statuses. */
 
 import type { FilePosition } from '../../../cluster/manifests/problem.ts';
 import { isMirror } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
@@ -9,8 +9,8 @@ import type { ManifestName } from '../../story/application/application.ts';
 import { findRecordedKind, type ImportedRecording, sourceKeyOf } from '../import/recording.ts';
 import { templateOf } from '../import/templates.ts';
 
-/** Finds the objects of a snapshot by kind and name. */
-export class ClusterSnapshot {
+/** Finds the objects of a dump by kind and name. */
+export class ClusterDump {
   /** The file or the context that it was read from. */
   readonly source: string;
   readonly recording: ImportedRecording;
@@ -27,7 +27,7 @@ export class ClusterSnapshot {
   /** Whether it says where pods run. Otherwise it is only a list of manifests. */
   get hasPlacedPods(): boolean {
     const isPlaced = (pod: Pod) => templateOf(pod) && pod.spec.nodeName && pod.status?.phase && !isMirror(pod);
-    return this.recording.isSnapshot && this.all<Pod>('Pod').some(isPlaced);
+    return this.recording.isDump && this.all<Pod>('Pod').some(isPlaced);
   }
 
   all<T extends KubernetesObject>(kind: string): readonly T[] {
@@ -47,9 +47,9 @@ export class ClusterSnapshot {
     return this.recording.positions.get(sourceKeyOf(name)) ?? { file: this.source };
   }
 
-  /** Returns the snapshot with some objects added or replaced. */
-  with(objects: readonly KubernetesObject[]): ClusterSnapshot {
-    return new ClusterSnapshot(this.source, this.recording, [...this.#byKey.values(), ...objects]);
+  /** Returns the dump with some objects added or replaced. */
+  with(objects: readonly KubernetesObject[]): ClusterDump {
+    return new ClusterDump(this.source, this.recording, [...this.#byKey.values(), ...objects]);
   }
 }
 

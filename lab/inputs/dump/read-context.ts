@@ -6,7 +6,7 @@ import { buffer, text } from 'node:stream/consumers';
 import { readObjectFile } from '../import/formats/kwok.ts';
 import { ImportedRecording } from '../import/recording.ts';
 import { importError, sourceOf } from '../import/source.ts';
-import { ClusterSnapshot } from './cluster-snapshot.ts';
+import { ClusterDump } from './cluster-dump.ts';
 import { autoscalerStatus } from './pool-growth.ts';
 
 /** What is asked of a cluster. */
@@ -68,7 +68,7 @@ export const askedKinds: Readonly<Record<string, AskedKind>> = {
 export type KubectlRunner = (words: readonly string[]) => Promise<{ output: Buffer; error: string | undefined }>;
 
 /** Reads the cluster of a context. @throws InputError */
-export async function readContext(context: string, kubectl: KubectlRunner = runKubectl): Promise<ClusterSnapshot> {
+export async function readContext(context: string, kubectl: KubectlRunner = runKubectl): Promise<ClusterDump> {
   const recording = new ImportedRecording('dump of API objects', { isDated: false });
   recording.extendTo(0);
   const source = `context ${context}`;
@@ -88,7 +88,7 @@ export async function readContext(context: string, kubectl: KubectlRunner = runK
   }
   // Nobody can look up a line of kubectl's output.
   recording.positions.clear();
-  return new ClusterSnapshot(source, recording);
+  return new ClusterDump(source, recording);
 }
 
 async function runKubectl(words: readonly string[]): ReturnType<KubectlRunner> {

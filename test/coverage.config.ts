@@ -17,6 +17,8 @@ const decidingCode = [
   // Exit codes.
   'cli/check/exit-code.ts',
   'cli/lab/verdict.ts',
+  'test/check-all/verdict.ts',
+  'test/release/{next-step,part-files,verdict}.ts',
   // Secrets.
   'check/edit/quoted-secrets.ts',
   'deploy/log/secrets.ts',

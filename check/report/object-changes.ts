@@ -16,7 +16,7 @@ export function changeKey(change: Change): string {
   return JSON.stringify([kind, namespace, name, change.type === 'set' && change.path, change.value]);
 }
 
-/** Returns the object with a name among some. One without a namespace may be in any, and a list's item needs no kind. */
+/** Returns the named object. One without a namespace may be in any, and a list's item needs no kind. */
 export function findObject<Item>(
   items: readonly Item[],
   name: ManifestName,

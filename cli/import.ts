@@ -39,7 +39,7 @@ FORMATS
 
   simkube               a SimKube trace, version 2
   audit                 a kube-apiserver audit log, at level Request or RequestResponse
-  kwok                  the output of kwokctl dump record, or of kubectl get -o yaml
+  kwok                  the output of kwokctl snapshot record, or of kubectl get -o yaml
   scheduler-simulator   a kube-scheduler-simulator recording
   experiments           Chaos Mesh objects, or Litmus ChaosEngines
 `,

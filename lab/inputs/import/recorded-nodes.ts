@@ -34,7 +34,7 @@ export function recordedNodesOf(
 ): RecordedNodes {
   if (recording.nodes.size > 0 && options.count === undefined && options.capacity === undefined) {
     const workers = playedNodes(recording);
-    if (workers.length > 0 && recording.isDump) return dumpNodes(recording, workers);
+    if (workers.length > 0 && recording.isDump) return nodesOfDump(recording, workers);
     if (workers.length > 0) return replayNodes(workers, recording.fromMs + initialNodesMs, at);
   }
   const zones = needZones(changes) ? { zones: ['zone-a', 'zone-b', 'zone-c'] } : {};
@@ -56,7 +56,7 @@ function playedNodes({ nodes, skipped, fromMs, toMs }: ImportedRecording): Recor
   });
 }
 
-function dumpNodes(recording: ImportedRecording, workers: readonly RecordedNode[]): RecordedNodes {
+function nodesOfDump(recording: ImportedRecording, workers: readonly RecordedNode[]): RecordedNodes {
   const { versions, skipped } = recording;
   const taken = staticPodRequests(recording);
   const members = workers.map(({ node }) => ({

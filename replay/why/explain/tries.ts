@@ -180,14 +180,8 @@ function explainInProgram(
     );
   const suspect = suspectAt(facts, pod, hop.to, endedMs);
   if (refusal !== undefined) {
-    const service = facts.objects.services.get(refusal.service ?? '');
-    const isEmpty = service !== undefined && !entryAt(service.endpoints, last.atMs)?.value.length;
-    const routes = isEmpty ? noExplanation : blameRoutes(facts, run, last.atMs);
-    return chain(
-      reached,
-      sayCause(pastCauses.notPassedOn(workload, refusal.why), refusal.service, `, and ${outcome}`),
-      leadsOn(routes) ? routes : service ? explainNoEndpoints(facts, service, last.atMs) : suspect,
-    );
+    const said = sayCause(pastCauses.notPassedOn(workload, refusal.why), refusal.service, `, and ${outcome}`);
+    return chain(reached, said, explainProxyRefusal(facts, run, refusal.service, last.atMs) ?? suspect);
   }
   // A program of a user does not tell which request a call is for.
   const own = entryAt(facts.tries.ownCalls.get(hop.to) ?? [], isAnswered ? last.atMs : endedMs)?.call;
@@ -207,4 +201,17 @@ function explainInProgram(
     run && explainErrors(facts, pod, run, last.atMs),
     suspect,
   );
+}
+
+/** Explains why a proxy had nowhere to send a request: its routes were edited, or its Service had no endpoint. */
+function explainProxyRefusal(
+  facts: RunFacts,
+  proxy: ContainerRun | undefined,
+  serviceKey: string | undefined,
+  atMs: number,
+): Explanation | undefined {
+  const service = facts.objects.services.get(serviceKey ?? '');
+  const isEmpty = service !== undefined && !entryAt(service.endpoints, atMs)?.value.length;
+  const routes = isEmpty ? noExplanation : blameRoutes(facts, proxy, atMs);
+  return leadsOn(routes) ? routes : service && explainNoEndpoints(facts, service, atMs);
 }

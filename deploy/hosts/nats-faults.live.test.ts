@@ -61,7 +61,8 @@ describe.skipIf(!hasNatsServer)('faults over NATS', () => {
   let server: NatsServer;
   let commander: NatsClient;
   let hosts: FaultClient;
-  let [a, b] = [] as unknown as [FaultHost, FaultHost];
+  let a: FaultHost;
+  let b: FaultHost;
 
   beforeAll(async () => {
     server = await NatsServer.start();

@@ -42,7 +42,8 @@ const frameMs = 1000 / 60;
 /** Lets the page's time pass with its frames, so that a busy machine draws neither more nor less in it. */
 const steadyClock = `{
   let nowMs = performance.now();
-  const [next, later] = [requestAnimationFrame.bind(window), setTimeout.bind(window)];
+  const next = requestAnimationFrame.bind(window);
+  const later = setTimeout.bind(window);
   const nextFrame = () => (nowMs = (Math.floor(nowMs / ${frameMs} + 0.01) + 1) * ${frameMs});
   window.requestAnimationFrame = (draw) => next(() => draw(nextFrame()));
   // The pause between two pictures passes in the same time.

@@ -43,10 +43,14 @@ const encoder = `
     const blockOf = (i) => Math.floor(i / width / size) * perRow + Math.floor((i % width) / size);
     const changed = new Uint8Array(perRow * Math.ceil(height / size));
     for (let i = 0; i < pixels.length; i++) if (before?.[i] !== pixels[i]) changed[blockOf(i)] = 1;
-    let [left, top, right, bottom] = [width, height, 0, 0];
+    let left = width;
+    let top = height;
+    let right = 0;
+    let bottom = 0;
     changed.forEach((isChanged, block) => {
       if (!isChanged) return;
-      const [x, y] = [(block % perRow) * size, Math.floor(block / perRow) * size];
+      const x = (block % perRow) * size;
+      const y = Math.floor(block / perRow) * size;
       left = Math.min(left, x); right = Math.max(right, Math.min(x + size, width));
       top = Math.min(top, y); bottom = Math.max(bottom, Math.min(y + size, height));
     });

@@ -119,7 +119,7 @@ const squeezed: readonly { form: RegExp; message: string }[] = [
     message: 'spreads an object literal, which hides its fields from the type checker: write the fields themselves',
   },
   {
-    form: /\b(const|let) \[[^=]*\] = \[(?!.*(\.\.\.|\]\.)).*\];$/,
+    form: /\b(const|let) \[[^=[]*\] = \[(?!.*(\.\.\.|\]\.)).*\];$/,
     message: 'declares several values as a tuple: write one declaration a line',
   },
 ];

@@ -209,7 +209,8 @@ function changeFrom(
   const objectName = nameOf(kind, { namespace, name });
   if (object === undefined) return before && { delete: objectName };
   if (before === undefined) return { create: object };
-  const [from, to] = [before, object] as unknown as Readonly<Record<string, unknown>>[];
+  const from: Readonly<Record<string, unknown>> = { ...before };
+  const to: Readonly<Record<string, unknown>> = { ...object };
   const patch = threeWayPatch(from ?? {}, to ?? {}, from ?? {}, schemaOf(object.apiVersion, object.kind));
   return Object.keys(patch).length === 0 ? undefined : { patch: { [objectName]: patch } };
 }

@@ -26,7 +26,8 @@ export const lowContrast = `(() => {
     const { parentElement: element, textContent } = texts.currentNode;
     if (textContent.trim() === '' || !element.checkVisibility({ visibilityProperty: true, opacityProperty: true })) continue;
     if (element.closest(':disabled, svg') !== null) continue;
-    const [ground, ink] = [behind(element), parse(getComputedStyle(element).color).slice(0, 3)];
+    const ground = behind(element);
+    const ink = parse(getComputedStyle(element).color).slice(0, 3);
     if (ground === undefined) continue;
     const [dark, light] = [luminance(ground), luminance(ink)].sort((a, b) => a - b);
     const ratio = (light + 0.05) / (dark + 0.05);

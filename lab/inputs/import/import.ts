@@ -211,6 +211,6 @@ function changeFrom(
   if (before === undefined) return { create: object };
   const from: Readonly<Record<string, unknown>> = { ...before };
   const to: Readonly<Record<string, unknown>> = { ...object };
-  const patch = threeWayPatch(from ?? {}, to ?? {}, from ?? {}, schemaOf(object.apiVersion, object.kind));
+  const patch = threeWayPatch(from, to, from, schemaOf(object.apiVersion, object.kind));
   return Object.keys(patch).length === 0 ? undefined : { patch: { [objectName]: patch } };
 }

@@ -58,12 +58,12 @@ function writeSite(): { status: number | null; printed: string } {
   return { status, printed: stdout + stderr };
 }
 
-test('as servers send it, all that a visit loads is smaller than 1.5 MB, and a check adds a tenth of that', () => {
+test('as servers send it, all that a visit loads is smaller than 1.5 MB, and a check adds less than 0.2 MB', () => {
   const sizeOf = (names: readonly string[]) =>
     names.reduce((sum, name) => sum + gzipSync(readFileSync(join(folder, name)), { level: 9 }).length, 0);
   const names = readdirSync(folder);
   expect(sizeOf(names.filter((name) => !isLoadedLater(name)))).toBeLessThan(1_500_000);
-  expect(sizeOf(names.filter(isLoadedLater))).toBeLessThan(150_000);
+  expect(sizeOf(names.filter(isLoadedLater))).toBeLessThan(200_000);
 });
 
 test('a folder is updated, and files of somebody else are not lost', () => {

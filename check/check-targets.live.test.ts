@@ -2,9 +2,8 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { TrialPlayer } from '../lab/runs/trial/trial-player.ts';
-import { getOrCreate } from '../protocol/memoize.ts';
 import { InputError } from '../protocol/text/input-error.ts';
+import { checkChange, checkUntilFailed } from '../test/check/pull-requests.ts';
 import {
   argo,
   choiceIn,
@@ -16,38 +15,11 @@ import {
   scaling,
   server,
 } from '../test/check/small-repositories.ts';
-import { TargetsCheck, type TargetsInput } from './check-targets.ts';
-import { playingOnce } from './pull-request.ts';
 import { conclusionOf } from './report/base.ts';
-import type { CheckReport } from './report/check-report.ts';
-import { findChangedTargets } from './targets/changed-targets.ts';
-import type { TargetChoice } from './targets/target-choice.ts';
-
-const player = new TrialPlayer();
-const play = playingOnce(async (job, seed) => player.play(job, seed));
-const reports = new Map<string, Promise<CheckReport>>();
-const cached: NonNullable<TargetsInput['cached']> = (inputs, check) =>
-  getOrCreate(reports, JSON.stringify(inputs), check);
-
-/** Runs a check, and interrupts it once it has failed, as Ctrl-C does before the fixes. */
-function check(choice: TargetChoice, more: Partial<TargetsInput> = {}) {
-  const user = new AbortController();
-  return new TargetsCheck(choice, {
-    cluster: { nodes: 2 },
-    cached,
-    signal: user.signal,
-    play: (job, seed) => (user.signal.aborted ? Promise.reject(user.signal.reason) : play(job, seed)),
-    onFindings: (report) => conclusionOf(report) === 'failed' && user.abort(),
-    ...more,
-  }).run();
-}
 
 async function conclude(before: RepositoryTexts, edits: RepositoryTexts): Promise<string> {
-  const base = choiceIn(before, { isOffline: true });
-  const head = choiceIn({ ...before, ...edits }, { isOffline: true });
-  const changes = { ...findChangedTargets(head, base, Object.keys(edits)), commit: { ref: 'main', commit: 'a' } };
   try {
-    return conclusionOf(await check(head, { changes }));
+    return conclusionOf(await checkChange(before, edits));
   } catch (error) {
     if (error instanceof InputError) return 'bad input';
     throw error;
@@ -179,9 +151,9 @@ test.each<[string, RepositoryTexts]>([
 test('all targets of production are in one report, and none is simulated twice', async () => {
   const pointers = ['a', 'b', 'absent'].map((path) => flux({ path }, path)).join('');
   const choice = choiceIn({ ...others, 'prod/all.yaml': pointers, 'a/all.yaml': server(3), 'b/all.yaml': server(1) });
-  const { coverage, findings } = await check(choice);
+  const { coverage, findings } = await checkUntilFailed(choice);
   expect(coverage).toEqual({ targets: { judged: 2, of: 3 }, workloads: { judged: 2, of: 2 } });
   expect(findings.map(({ key }) => key)).toContain('node/web in b');
-  const again = await check(choice, { play: () => Promise.reject(new Error('simulated')) });
+  const again = await checkUntilFailed(choice, { play: () => Promise.reject(new Error('simulated')) });
   expect(again.findings).toEqual(findings);
 });

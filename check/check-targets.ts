@@ -4,6 +4,7 @@ import { describeProblem, ManifestError } from '../cluster/manifests/problem.ts'
 import type { UnreadPart } from '../cluster/manifests/render/render-options.ts';
 import { throwMistakes } from '../lab/story/parse-story.ts';
 import { plural } from '../protocol/text/counts.ts';
+import { withChangedObjects } from './changes/account.ts';
 import { type CheckInput, checkApplication } from './check-application.ts';
 import { withChartValues } from './edit/chart-values.ts';
 import { TriedEdits } from './edit/tried-edits.ts';
@@ -14,7 +15,7 @@ import type { CheckReport } from './report/check-report.ts';
 import { emptyReport, joinReports } from './report/joined-reports.ts';
 import { withGaps, withUnjudged } from './report/reading-gaps.ts';
 import { clusterLike } from './setup/nodes.ts';
-import type { ChangedTargets, TargetSides } from './targets/changed-targets.ts';
+import type { ChangedTargets, TargetSides, UnplayedTarget } from './targets/changed-targets.ts';
 import { RenderedSources } from './targets/rendered-sources.ts';
 import { renderedFolderOf } from './targets/target.ts';
 import type { TargetChoice, TargetRead } from './targets/target-choice.ts';
@@ -101,7 +102,7 @@ export class TargetsCheck {
     for (const { head } of weak) await this.#check({ head }, true);
   }
 
-  async #check({ head, base }: TargetSides, triesFixes: boolean): Promise<void> {
+  async #check({ head, base, objects }: TargetSides, triesFixes: boolean): Promise<void> {
     const { changes, seed = 1, play, cluster = clusterLike(head.nodes ?? []), onProgress, onFindings } = this.#input;
     const { target, files, manifests } = head;
     const sources = new RenderedSources(files, target?.source.overrides, target?.fetched);
@@ -136,7 +137,7 @@ export class TargetsCheck {
     ];
     try {
       const report = await (changes
-        ? checkPullRequest(input, this.#baseOf(changes.commit, base, input))
+        ? checkPullRequest(input, { ...this.#baseOf(changes.commit, base, input), objects })
         : isOneOfMany
           ? this.#cached(input, shown())
           : checkApplication(input));
@@ -186,6 +187,18 @@ export class TargetsCheck {
     return this.#input.cached?.(inputs, () => checkApplication(input)) ?? checkApplication(input);
   }
 
+  /** A simulated target may have borrowed some of its objects, such as an Ingress beside a HelmRelease. */
+  #reportOnUnplayed({ head, objects }: UnplayedTarget): ComparedReport {
+    const { changes, seed = 1 } = this.#input;
+    const played = this.#sides.flatMap((sides) => {
+      const report = this.#checked.get(sides.head)?.found;
+      return report === undefined ? [] : { base: sides.base, head: sides.head, report };
+    });
+    const report = withChangedObjects(emptyReport(seed, changes?.commit), objects, played);
+    if (head === undefined) return report;
+    return new RenderedSources(head.files, head.target?.source.overrides, head.target?.fetched).relocate(report);
+  }
+
   #report(): ComparedReport {
     const { changes, seed = 1 } = this.#input;
     const { checked } = this;
@@ -193,6 +206,10 @@ export class TargetsCheck {
     const reports = new Map(
       checked.map(({ head, sources, found }) => [head.target?.name ?? '', sources.relocate(found)]),
     );
+    for (const unplayed of changes?.unplayed ?? []) {
+      const { name } = unplayed.objects.input;
+      reports.set(reports.has(name) ? `${name}@${reports.size}` : name, this.#reportOnUnplayed(unplayed));
+    }
     const joined = joinReports(reports) ?? emptyReport(seed, changes?.commit);
     const reason =
       changes && this.#coversAll && choice.targets.length > 1

@@ -21,6 +21,7 @@ test.each<[Record<string, unknown>, string[]]>([
   [{ 'service/stock.metadata.name': 'store', [address]: 'http://store' }, []],
   [{ 'deployment/stock': null, [address]: '' }, []],
   [{ 'deployment/stock': null, 'service/stock': null, [address]: '' }, []],
+  [{ 'deployment/stock': null, 'service/stock': null }, ['the Service stock is gone, but api still has its address']],
   [{ 'service/stock': null, [address]: '' }, []],
   [{ 'deployment/stock': null, 'service/stock.spec': { type: 'ExternalName', externalName: 'example.com' } }, []],
 ])('after %j, the obstacles are %j', (fields, expected) => {

@@ -2,10 +2,13 @@
 
 import { fieldAt } from '../cluster/manifests/field-values.ts';
 import type { AppService } from '../lab/story/application/application.ts';
+import { findWorkloads } from '../lab/story/application/play/workloads.ts';
+import { fieldsOf, textsOf } from '../protocol/kubernetes/tables/fields.ts';
 import type { CheckInput } from './check-application.ts';
 import type { Obstacle } from './report/check-report.ts';
 import { findObject } from './report/object-changes.ts';
 import { flowsOf, isOptional } from './setup/flows.ts';
+import { idOf, needsOf } from './update/release.ts';
 
 type Side = Pick<CheckInput, 'manifests' | 'application'>;
 
@@ -34,21 +37,26 @@ function whyLost({ name, object, workloads }: AppService, head: Side, base: Side
   const isServed = head.application.services.some((one) => one.workloads.some((served) => workloads.includes(served)));
   if (remains && !isServed && base.application.entries.some(({ service }) => service === name))
     return { what: `the Service ${name} is gone, and clients have no other way to its pods`, fix: 'restore it' };
-  if (!remains || caller === undefined) return undefined;
+  if (caller === undefined) return undefined;
   return {
     what: `the Service ${name} is gone, but ${caller.from} still has its address`,
     fix: 'restore it, or change the address',
   };
 }
 
-/** Returns whether the variables or arguments of a workload have a host. */
+/** Returns whether the variables, arguments or ConfigMaps of a workload have a host. */
 function stillNames({ application, manifests }: Side, workload: string, host: string): boolean {
-  const name = application.workloads.find((one) => one.name === workload)?.object;
-  const played =
-    name && findObject(manifests, { ...name, kind: name.kind.replace('Rollout', 'Deployment') }, (one) => one.object);
-  const containers = fieldAt(played?.object, ['spec', 'template', 'spec', 'containers']);
-  const settings = (Array.isArray(containers) ? containers : []).map(({ env, args, command }) => [env, args, command]);
-  return JSON.stringify(settings)
-    .split(/[^\w-]/)
-    .includes(host);
+  const { manifest, pod } = findWorkloads(application, manifests).find(({ name }) => name === workload) ?? {};
+  if (manifest === undefined || pod === undefined) return false;
+  const needs = needsOf(manifest).map(idOf);
+  const configMaps = manifests.filter((one) => one.object.kind === 'ConfigMap' && needs.includes(idOf(one)));
+  const settings = [
+    ...pod.spec.containers.flatMap(({ env = [], args = [], command = [] }) => [
+      ...env.map(({ value }) => value),
+      ...args,
+      ...command,
+    ]),
+    ...configMaps.flatMap(({ object }) => Object.values(fieldsOf(fieldAt(object, ['data'])))),
+  ];
+  return textsOf(settings).some((text) => text.split(/[^\w-]/).includes(host));
 }

@@ -2,6 +2,8 @@
 
 import { describeProblem, ManifestError } from '../cluster/manifests/problem.ts';
 import type { Trial } from '../lab/runs/trial/run-trial.ts';
+import { withChangedObjects } from './changes/account.ts';
+import { ChangedTarget } from './changes/changed-target.ts';
 import { type CheckInput, checkApplication } from './check-application.ts';
 import { findLostServices } from './lost-services.ts';
 import { type BaseCommit, type ComparedReport, compareWithBase, failingFindings, withCallsOf } from './report/base.ts';
@@ -18,20 +20,28 @@ export interface PullRequestBase {
     | Pick<CheckInput, 'manifests' | 'application' | 'release'>
     | { readonly obstacle: string }
     | undefined;
+  /** The objects of both sides. By default, those of the two inputs, with no other target beside them. */
+  readonly objects?: ChangedTarget | undefined;
   /** Checks the base, or returns the report of an earlier check with the same input. */
   readonly check: (input: CheckInput) => Promise<CheckReport>;
 }
 
 /**
- * Returns the report of the head, compared with that of the base. Fixes are only searched for if something is new or
- * worse.
+ * Returns the report of the head, compared with that of the base, and with the outcome of each object that differs.
+ * Fixes are only searched for if something is new or worse.
  *
  * @throws ManifestError for objects of the head that an API server refuses
  */
-export async function checkPullRequest(
-  input: CheckInput,
-  { commit, content, check }: PullRequestBase,
-): Promise<ComparedReport> {
+export async function checkPullRequest(input: CheckInput, pullRequest: PullRequestBase): Promise<ComparedReport> {
+  const { content } = pullRequest;
+  const base = content === undefined || 'obstacle' in content ? undefined : content;
+  const { objects = new ChangedTarget({ name: '', base, head: input, accepted: input.accepted ?? {} }) } = pullRequest;
+  const accounted = (report: ComparedReport) => withChangedObjects(report, objects, [{ base, head: input, report }]);
+  const onFindings = (report: ComparedReport) => input.onFindings?.(accounted(report));
+  return accounted(await compareSides({ ...input, onFindings }, pullRequest));
+}
+
+async function compareSides(input: CheckInput, { commit, content, check }: PullRequestBase): Promise<ComparedReport> {
   if (content === undefined || 'obstacle' in content) {
     const compared = (own: CheckReport) => compareWithBase(own, content, commit);
     return compared(await checkApplication({ ...input, onFindings: (own) => input.onFindings?.(compared(own)) }));

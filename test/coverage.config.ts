@@ -6,7 +6,7 @@ import { defineConfig } from 'vitest/config';
 /** The code that decides a verdict, an exit code, or what is kept secret. */
 const decidingCode = [
   // Verdicts.
-  'check/{cluster,update}/**/*.ts',
+  'check/{changes,cluster,update}/**/*.ts',
   'check/findings/judge.ts',
   'check/lost-services.ts',
   'check/report/{base,certainty,joined-reports,luck,reading-gaps}.ts',

@@ -5,6 +5,7 @@ import { showControls } from '../../protocol/text/control-characters.ts';
 import { describeFix, formatLine } from '../edit/fix-text.ts';
 import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../report/base.ts';
 import { largestFirst, leadingFindings } from '../report/certainty.ts';
+import { describeEachChange } from './change-sentences.ts';
 import {
   describeApplication,
   describeConclusion,
@@ -67,6 +68,7 @@ export function summaryOf(report: ComparedReport): string {
       'Accepted',
       accepted.map((one) => `${lineOf(one)} Reason: ${one.accepted}`),
     ),
+    ...listBlocks('Objects that differ', describeEachChange(report)),
     ...listBlocks('Not tried', report.notTried),
     ...listBlocks('Assumed', remarksOn(report)),
   ];

@@ -8,6 +8,7 @@ import { type ComparedFinding, type ComparedReport, conclusionOf, failingFinding
 import { isCertain, type RankedFinding } from '../report/certainty.ts';
 import type { DeployOutcome, ListedTarget, Obstacle, ScenarioName, ScenarioResult } from '../report/check-report.ts';
 import { isDeath, noticedMs } from '../report/dead-nodes.ts';
+import { describeAcceptance, describeChanges, describeOnlyNamed, isDeletionKey } from './change-sentences.ts';
 import { describeRehearsal, describeTwin } from './cluster-sentences.ts';
 
 /** Each scenario as a rule: what a finding of it means, and what is played. */
@@ -78,7 +79,7 @@ export function describeApplication(report: ComparedReport): string {
   const gaps = [...groupBy(report.unread ?? [], ({ wasRead }) => (wasRead ? 'simulate' : 'read'))].map(
     ([verb, some]) => `${verb} ${listWords(namesOf(some), 6)}`,
   );
-  const found = describeCoverage(report);
+  const found = [describeCoverage(report), describeChanges(report)].filter(Boolean).join(' ');
   if (gaps.length === 0) return found;
   return found === ''
     ? `Could not ${gaps.join(', or ')}.`
@@ -98,8 +99,10 @@ export function describeChoice(targets: readonly ListedTarget[] = [], namesMax =
 }
 
 /** Returns the sentences that a report lists besides its findings, for the outputs that have one list for them. */
-export function remarksOn({ targets, unread = [], warnings = [], assumptions }: ComparedReport): string[] {
-  return [...describeChoice(targets), ...unread.map(({ what }) => `Not judged: ${what}.`), ...warnings, ...assumptions];
+export function remarksOn(report: ComparedReport): string[] {
+  const { targets, unread = [], warnings = [], assumptions } = report;
+  const unjudged = [...unread.map(({ what }) => `${what}.`), ...describeOnlyNamed(report)];
+  return [...describeChoice(targets), ...unjudged.map((text) => `Not judged: ${text}`), ...warnings, ...assumptions];
 }
 
 /** Returns the result in a sentence or two. */
@@ -116,10 +119,13 @@ export function describeConclusion(report: ComparedReport): string {
 }
 
 /** Of several updates, only the worst is told. */
-function describeUpdates({ updates = [] }: ComparedReport): string {
+function describeUpdates(report: ComparedReport): string {
+  const { updates = [] } = report;
   const harmOf = ({ end, lostSeconds = 0 }: DeployOutcome) => (end === 'completes' ? 0 : 1e6) + lostSeconds;
   const [worst] = updates.toSorted((a, b) => harmOf(b) - harmOf(a));
-  if (worst === undefined) return '';
+  // The runs count requests, and know nothing of the data or the addresses that go.
+  const takesAway = failingFindings(report).some(({ key }) => isDeletionKey(key));
+  if (worst === undefined || (takesAway && worst.end === 'completes')) return '';
   const describe = ({ end, lostSeconds }: DeployOutcome) => {
     const cost = lostSeconds
       ? ` and loses up to ${formatLoss([{ kind: lostSeconds, harsh: lostSeconds }])} of traffic`
@@ -140,9 +146,12 @@ function describeVerdict(report: ComparedReport): string {
     return `Could not judge the whole application without ${unread}. The rest has no ${base ? 'new ' : ''}findings.`;
   }
   if (base !== undefined && report.targets?.every(({ isChecked }) => !isChecked)) {
+    const failing = failingFindings(report).length;
+    if (failing > 0) return `Worse than ${name}: ${failing} new.`;
     const accepted = namesOf(report.unread ?? []);
     if (accepted.length > 0)
       return `Nothing was simulated. Changed, and accepted without a check: ${listWords(accepted, 6)}.`;
+    if (report.changes?.length) return `No workload of production differs from ${name}, so nothing was simulated.`;
     return `No target of production differs from ${name}, so nothing was simulated.`;
   }
   if (verdict === 'not-judged' && !isPartial(report)) {
@@ -218,11 +227,10 @@ function describeGrowth({ scenario, sinceBase, baseLoss, loss }: ComparedFinding
 }
 
 /** Returns the sentences that follow the fix of a finding. */
-export function remarksOf({ fix, advice, accepted, workload }: ComparedFinding): string[] {
+export function remarksOf({ key, fix, advice, accepted, workload }: ComparedFinding): string[] {
   const inFlight = fix?.needsGracefulShutdown && describeInFlight([workload]);
-  return [fix?.result, inFlight, advice, accepted && `Accepted: ${accepted}`].filter((one): one is string =>
-    Boolean(one),
-  );
+  const acceptance = accepted === undefined ? isDeletionKey(key) && describeAcceptance(key) : `Accepted: ${accepted}`;
+  return [fix?.result, inFlight, advice, acceptance].filter((one): one is string => Boolean(one));
 }
 
 const describeInFlight = (names: readonly string[]) =>
@@ -248,8 +256,14 @@ export function findingText(finding: ComparedFinding): string {
 }
 
 /** Returns all about an obstacle as plain text. */
-export function obstacleText({ what, fix, position }: Obstacle): string {
-  return `${position === undefined ? '' : `${formatLine(position)}: `}${what}\nFix: ${fix}`;
+export function obstacleText(obstacle: Obstacle): string {
+  const { what, position } = obstacle;
+  return `${position === undefined ? '' : `${formatLine(position)}: `}${what}\nFix: ${fixOf(obstacle)}`;
+}
+
+/** Returns what to do about an obstacle, with the line that accepts it. */
+export function fixOf({ fix, key }: Obstacle): string {
+  return key === undefined ? fix : `${fix}. ${describeAcceptance(key)}`;
 }
 
 /** Returns how serious a finding or question is, given those that fail the check. */

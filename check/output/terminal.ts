@@ -9,6 +9,13 @@ import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { describeFix, formatLine } from '../edit/fix-text.ts';
 import { type ComparedFinding, type ComparedReport, conclusionOf } from '../report/base.ts';
 import { leadingFindings, type RankedFinding } from '../report/certainty.ts';
+import {
+  acceptanceOf,
+  describeChanges,
+  describeEachChange,
+  describeOnlyNamed,
+  openKeysOf,
+} from './change-sentences.ts';
 import { printClusterAnswer } from './cluster-answer.ts';
 import { type FindingGroup, groupFindings } from './finding-groups.ts';
 import { printLabelled, printParagraph, printYaml } from './paragraphs.ts';
@@ -47,6 +54,8 @@ export function printCheckReport(output: TextOutput, report: ComparedReport, opt
   printer.section(isCompared ? 'Also new or worse:' : `Also found${describeOrder(leading)}:`, further);
   if (!isCompared || options.showsAll) printer.section('Questions:', questions.filter(isOpen));
   printer.sentences('Gone:', base?.gone.map(({ headline }) => headline) ?? []);
+  printer.acceptance();
+  printer.changes();
   printer.accepted();
   printer.sentences('Warnings:', report.warnings ?? []);
   if (options.showsAll) {
@@ -100,6 +109,7 @@ class ReportPrinter {
     for (const sentence of [
       describeCoverage(this.#report),
       ...describeChoice(targets, this.#options.showsAll ? undefined : 2),
+      describeChanges(this.#report),
     ])
       this.#paragraph(sentence);
   }
@@ -195,9 +205,27 @@ class ReportPrinter {
     if (left.length > 0) this.#paragraph(`And ${left.length} more.`, 2);
   }
 
+  /** Prints the lines that accept the open deletions and changes. */
+  acceptance(): void {
+    const keys = openKeysOf(this.#report);
+    if (keys.length === 0) return;
+    this.#output.print('');
+    printYaml(this.#output, acceptanceOf(keys), 0);
+  }
+
+  /** Names all objects that were not judged; with `--all`, every one that differs. */
+  changes(): void {
+    const { showsAll } = this.#options;
+    const sentences = showsAll ? describeEachChange(this.#report) : describeOnlyNamed(this.#report);
+    this.hasOmitted ||= !showsAll && (this.#report.changes?.length ?? 0) > 0;
+    if (sentences.length > 0)
+      this.#heading(showsAll ? 'Objects that differ:' : 'Not judged, which does not fail the check:');
+    for (const sentence of sentences) this.#paragraph(sentence, 2);
+  }
+
   accepted(): void {
     const { findings, questions, unread = [] } = this.#report;
-    const all = [...findings, ...questions, ...unread.map((one) => ({ ...one, key: `unread/${one.name}` }))];
+    const all = [...findings, ...questions, ...unread.map((one) => ({ ...one, key: one.key ?? `unread/${one.name}` }))];
     this.sentences(
       'Accepted:',
       all.flatMap(({ key, accepted }) => (accepted === undefined ? [] : `${key}: ${accepted}`)),
@@ -235,7 +263,7 @@ class ReportPrinter {
 function lineOf({ first, others }: FindingGroup): string {
   const { headline, question, isChoice, sinceBase, loss }: RankedFinding = first;
   const isInTable = question !== undefined && !isChoice && sinceBase === undefined && loss.harsh > 0;
-  const names = others.map(({ key, scenario }) => key.slice(scenario.length + 1));
+  const names = others.map(({ key }) => key.slice(key.indexOf('/') + 1));
   return [!isInTable && headline, question, names.length > 0 && `Likewise ${listWords(names, shown.names)}.`]
     .filter(Boolean)
     .join(' ');

@@ -42,18 +42,19 @@ export interface CheckReport {
   readonly obstacles: readonly Obstacle[];
   /** With a base: what came of applying the change, for each target in which that does anything. */
   readonly updates?: readonly UpdateResult[];
-  /** The workloads and Services that do not work, and that clients are not known to need. Each is among the assumptions. */
+  /** With a base: each object that differs, with its outcome. */
+  readonly changes?: readonly ChangeResult[];
+  /**
+   * The workloads and Services that do not work, and that clients are not known to need. Each is among the assumptions.
+   * Absent if nothing could be started.
+   */
   readonly leftOut?: readonly (Obstacle & { readonly name: string })[];
   /** What the repository deploys, if the user did not name just one such thing. */
   readonly targets?: readonly ListedTarget[];
   /** How much has results. The workloads are those of the targets that could be read. */
   readonly coverage?: Readonly<Record<'targets' | 'workloads', { readonly judged: number; readonly of: number }>>;
   /** What could not be read, or `wasRead` but not simulated. Unless the team accepts that, the verdict is never `nothing-found`. */
-  readonly unread?: readonly (Obstacle & {
-    readonly name: string;
-    readonly wasRead?: true;
-    readonly accepted?: string;
-  })[];
+  readonly unread?: readonly UnjudgedPart[];
   /** Sentences on what an API server would refuse or ignore. */
   readonly warnings?: readonly string[];
   /** Sentences on the scenarios that were not tried, each with what it would take. */
@@ -63,6 +64,37 @@ export interface CheckReport {
   /** Those of both lists that most reports have, or that cannot change this result. The short report omits them. */
   readonly routine?: readonly string[];
 }
+
+/** A part of the input that has no result. */
+export interface UnjudgedPart extends Obstacle {
+  readonly name: string;
+  readonly wasRead?: true;
+  readonly accepted?: string;
+}
+
+/** An object that a pull request adds, changes or deletes. */
+export type ChangeResult = ChangeOutcome & {
+  readonly action: 'added' | 'changed' | 'deleted';
+  readonly object: {
+    readonly apiVersion: string;
+    readonly kind: string;
+    readonly namespace?: string;
+    readonly name: string;
+  };
+  /** For a deleted object, where the base had it. */
+  readonly position: FilePosition;
+  /** The first of the fields that differ, without their values. */
+  readonly fields?: readonly string[];
+  /** Set in a report on several targets. */
+  readonly target?: string;
+};
+
+type ChangeOutcome =
+  | { readonly outcome: 'simulated' }
+  | { readonly outcome: 'harmless'; readonly reason: string }
+  | { readonly outcome: 'finding'; readonly findings: readonly string[] }
+  /** With a `key`, the check does not pass until the team accepts that. */
+  | { readonly outcome: 'not-judged'; readonly reason: string; readonly key?: string; readonly accepted?: string };
 
 /** How the deployment of one commit over another ends, and the seconds of traffic that it costs under the harsh guesses. */
 export interface DeployOutcome {
@@ -134,13 +166,15 @@ export interface Obstacle {
   readonly what: string;
   readonly fix: string;
   readonly position?: FilePosition;
+  /** For a changed object: what accepts it in the application file. */
+  readonly key?: string;
   /** The text of a story that shows it. */
   readonly story?: string;
 }
 
 /** What a scenario cost the requests that need a workload. */
 export interface ScenarioResult {
-  /** `SCENARIO/WORKLOAD`. It stays the same from one check to the next. */
+  /** `SCENARIO/WORKLOAD`, or `delete/OBJECT` for what an update takes away. It stays the same from one check to the next. */
   readonly key: string;
   readonly scenario: ScenarioName;
   readonly workload: string;

@@ -5,7 +5,7 @@ import { groupBy } from '../../protocol/multimap.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { type BaseCommit, type ComparedReport, conclusionOf } from './base.ts';
 import { largestFirst, leadingFindings } from './certainty.ts';
-import type { CheckFinding, ScenarioResult } from './check-report.ts';
+import type { ChangeResult, CheckFinding, Obstacle, ScenarioResult } from './check-report.ts';
 
 /** Returns a report in which nothing was played. */
 export function emptyReport(seed: number, base?: BaseCommit): ComparedReport {
@@ -70,6 +70,8 @@ export function joinReports(byTarget: ReadonlyMap<string, ComparedReport>): Comp
   return {
     ...worst,
     application,
+    // A target without workloads has no cluster.
+    cluster: ranked.find(([, { cluster }]) => cluster.nodes > 0)?.[1].cluster ?? worst.cluster,
     findings: largestFirst(all(({ findings }) => findings, withHeadline)),
     questions: largestFirst(all(questionsOf, withHeadline)),
     results: all(({ results }) => results, withKey),
@@ -78,6 +80,7 @@ export function joinReports(byTarget: ReadonlyMap<string, ComparedReport>): Comp
         ({ updates }) => updates,
         (one, target) => ({ ...one, target }),
       ),
+      changes: all(({ changes }) => changes, changeIn),
     }),
     obstacles: all(({ obstacles }) => obstacles, withWhat),
     leftOut: all(({ leftOut }) => leftOut, withWhat),
@@ -108,7 +111,22 @@ export function joinApplications(all: readonly Application[]): Application {
 type Naming<Item> = (item: Item, target: string) => Item;
 
 const asSentence = (text: string, target: string) => `In ${target}: ${text}`;
-const withWhat = <Item extends { what: string }>(item: Item, target: string): Item => ({
+const withWhat = <Item extends Obstacle>(item: Item, target: string): Item => ({
   ...item,
   what: asSentence(item.what, target),
+  ...(item.key !== undefined && { key: keyIn(item.key, target) }),
 });
+
+/** Other targets may have an object of the same name, but a kind is accepted for all of them. */
+function keyIn(key: string, target: string): string {
+  const isOfObject = /^(delete|change)\/[^/]*\//.test(key);
+  return isOfObject ? `${key} in ${target}` : key;
+}
+
+function changeIn(change: ChangeResult, target: string): ChangeResult {
+  if (change.outcome === 'finding')
+    return { ...change, target, findings: change.findings.map((key) => `${key} in ${target}`) };
+  if (change.outcome === 'not-judged' && change.key !== undefined)
+    return { ...change, target, key: keyIn(change.key, target) };
+  return { ...change, target };
+}

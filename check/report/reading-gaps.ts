@@ -7,6 +7,7 @@ import { isJsonObject } from '../../protocol/json-object.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import type { ComparedFinding, ComparedReport } from './base.ts';
 import type { RankedFinding } from './certainty.ts';
+import type { UnjudgedPart } from './check-report.ts';
 
 /**
  * Returns a report that claims no more than the files say. Its fixes have the placeholders of the files.
@@ -53,11 +54,16 @@ export function withUnjudged(
   parts: readonly UnreadPart[],
   accepted: ApplicationRead['accepted'],
 ): ComparedReport {
-  if (parts.length === 0) return report;
   const added = parts.map(({ isTarget, ...part }) => {
     const reason = accepted[`unread/${part.name}`];
     return { ...part, ...(reason !== undefined && { accepted: reason }) };
   });
+  return withOpenParts(report, added);
+}
+
+/** The same, for parts that have the team's reasons already. */
+export function withOpenParts(report: ComparedReport, added: readonly UnjudgedPart[]): ComparedReport {
+  if (added.length === 0) return report;
   const open = added.filter((part) => part.accepted === undefined);
   const isPartial = open.length > 0 && report.findings.every((one) => one.accepted !== undefined);
   return {

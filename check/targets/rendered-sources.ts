@@ -16,7 +16,7 @@ import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-look
 import { fieldsOf, listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
-import type { CheckFinding, CheckReport } from '../report/check-report.ts';
+import type { CheckFinding, CheckReport, Obstacle } from '../report/check-report.ts';
 import { findObject } from '../report/object-changes.ts';
 import { type FetchedFolder, renderedFolderOf } from './target.ts';
 
@@ -51,13 +51,20 @@ export class RenderedSources {
       const position = own(this.positionOf(one.position, one.object, []));
       return { ...one, position, ...(one.fix && changes && { fix: { ...one.fix, changes } }) };
     };
+    const movedPart = <Part extends Obstacle>(one: Part): Part =>
+      one.position ? { ...one, position: own(this.positionOf(one.position)) } : one;
     return {
       ...report,
       findings: report.findings.map(moved),
       questions: report.questions.map(moved),
-      obstacles: report.obstacles.map((one) =>
-        one.position ? { ...one, position: own(this.positionOf(one.position)) } : one,
-      ),
+      obstacles: report.obstacles.map(movedPart),
+      ...(report.unread && { unread: report.unread.map(movedPart) }),
+      ...(report.changes && {
+        changes: report.changes.map((one) => ({
+          ...one,
+          position: own(this.positionOf(one.position, { namespace: 'default', ...one.object })),
+        })),
+      }),
     };
   }
 
@@ -152,17 +159,20 @@ export class RenderedSources {
     return undefined;
   }
 
-  /** Helm puts `# Source: CHART/templates/FILE` before each object. */
-  #templateOf(
-    folder: string,
-    { line = 1 }: FilePosition,
-    object: ManifestName | undefined,
-    path: FieldPath,
-  ): FilePosition {
-    const source = (this.#files.rendered?.get(folder) ?? '')
-      .split('\n', line)
-      .findLast((one) => one.startsWith('# Source: '));
-    const file = join(folder, source?.slice(source.indexOf('/') + 1).trim() ?? '');
+  /** Returns `CHART/templates/FILE`, which Helm puts in a comment before each object. */
+  templateNameOf(position: FilePosition): string | undefined {
+    const mark = '# Source: ';
+    const folder = renderedFolderOf(position);
+    const lines = folder === undefined ? [] : this.#files.rendered?.get(folder)?.split('\n', position.line ?? 1);
+    return lines
+      ?.findLast((one) => one.startsWith(mark))
+      ?.slice(mark.length)
+      .trim();
+  }
+
+  #templateOf(folder: string, position: FilePosition, object: ManifestName | undefined, path: FieldPath): FilePosition {
+    const source = this.templateNameOf(position) ?? '';
+    const file = join(folder, source.slice(source.indexOf('/') + 1));
     const lines = this.textOf(file)
       ?.split('\n')
       .map((one) => one.trim());

@@ -49,6 +49,14 @@ export interface TargetRead extends ApplicationRead {
   readonly files: Files;
 }
 
+/** Returns a team's reasons as they apply to one target, whose keys may end in ` in TARGET`. */
+export function acceptedIn(target: string, accepted: ApplicationRead['accepted']): ApplicationRead['accepted'] {
+  const own = ` in ${target}`;
+  return Object.fromEntries(
+    Object.entries(accepted).map(([key, reason]) => [key.endsWith(own) ? key.slice(0, -own.length) : key, reason]),
+  );
+}
+
 /** The targets below the paths of a command. */
 export class TargetChoice {
   /** Production first. Empty unless the paths have exactly one folder, with more in it than one application's files. */
@@ -238,7 +246,7 @@ export class TargetChoice {
     const { sourceOf } = new RenderedSources(files, target?.source.overrides, target?.fetched);
     const how = { files, applicationFile, entry, values, isOffline, sourceOf };
     const { index } = this;
-    if (target === undefined || index === undefined || this.targets.length === 0) {
+    if (target === undefined || index === undefined || (this.targets.length === 0 && this.all.length <= 1)) {
       const read = readApplication(this.#paths, how);
       return { ...read, isFileChanged: read.isFileChanged && this.#stored === undefined, target: undefined, files };
     }
@@ -266,16 +274,11 @@ export class TargetChoice {
     // The file is about production, or about the target that it names.
     const isOwnFile =
       this.#stored === undefined ? this.ofProduction.every((one) => one === target) : target.name === this.#stored;
-    const own = ` in ${target.name}`;
-    const accepted = Object.entries(read.accepted).map(([key, reason]) => [
-      key.endsWith(own) ? key.slice(0, -own.length) : key,
-      reason,
-    ]);
     return {
       ...read,
       mistakes,
       isEmpty,
-      accepted: Object.fromEntries(accepted),
+      accepted: acceptedIn(target.name, read.accepted),
       notes: [...new Set([...refused, ...(target.assumptions ?? []), ...read.notes])],
       isFileChanged: read.isFileChanged && isOwnFile,
       target,

@@ -140,7 +140,7 @@ test.each<[string, Deployer, Edits, Edits, string, RegExp]>([
     /targetPort/,
   ],
   ['a rename that is pruned last', argo('PruneLast=true'), {}, renamed, clean, /^$/],
-  ['a renamed claim', helmDeployer, claim('a'), claim('b'), clean, /^new: .*deletes the PersistentVolumeClaim a/],
+  ['a renamed claim', helmDeployer, claim('a'), claim('b'), clean, /^$/],
   ['a larger claim', helmDeployer, claim('a'), claim('a', '3Gi'), '', /^A rollback .* refused/],
   [
     'a pruned ConfigMap',
@@ -148,7 +148,7 @@ test.each<[string, Deployer, Edits, Edits, string, RegExp]>([
     config('a'),
     { ...image, config: null },
     'hangs, completes',
-    /^new: .*deletes the ConfigMap a/,
+    /^new: .*needs the ConfigMap a, which is not there/,
   ],
   [
     'a pruned SecretProviderClass',
@@ -156,7 +156,7 @@ test.each<[string, Deployer, Edits, Edits, string, RegExp]>([
     withProvider('a'),
     { ...image, provider: null },
     'hangs, completes',
-    /^new: .*deletes the SecretProviderClass a.*needs the SecretProviderClass a, which is not there/,
+    /^new: .*needs the SecretProviderClass a, which is not there/,
   ],
   [
     'a renamed SecretProviderClass',

@@ -130,14 +130,6 @@ test.each<[string, Edits, Edits, Circumstances, string[], string[]]>([
     ['update/web', 'update/api'],
   ],
   [
-    'a deleted claim is found although the update completes',
-    withClaim('a'),
-    withClaim('b'),
-    {},
-    ['completes', 'completes'],
-    ['update/web'],
-  ],
-  [
     'removed replicas are found without a rollout',
     withAutoscaler(),
     { 'web.spec.replicas': null },

@@ -15,7 +15,7 @@ import { describeHang, findMissing } from './deployment-steps.ts';
 import { type DeploymentReport, findingsOfHarms, type Harm, notSimulated } from './harm.ts';
 import { findLostRequests } from './lost-requests.ts';
 import { findNewNeeds } from './new-needs.ts';
-import { findPruned } from './pruned-objects.ts';
+import { findLeftBehind } from './pruned-objects.ts';
 import { findRefusals, type Refusals } from './refusals.ts';
 import { idOf, mention, type Release, type ReleaseInput, readRelease } from './release.ts';
 import { type Transition, transitionOf } from './transition.ts';
@@ -71,7 +71,8 @@ class UpdateCheck {
     this.#releases = releases;
     this.#reports = reports;
     this.#refusals = findRefusals(...releases, [...base.manifests, ...head.manifests]);
-    this.#add(this.isRefused ? this.#refusals : findPruned(base, head, releases, this.#refusals.recreated));
+    this.#add(this.isRefused ? this.#refusals : findLeftBehind(base, head, releases));
+    this.harms.push(...this.#refusals.questions);
     const absent = new Set(findNewNeeds(...releases).map((need) => mention(need)));
     if (absent.size > 0)
       this.warnings.push(`New pods start only if the cluster already has ${listWords([...absent], 3)}.`);

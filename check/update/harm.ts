@@ -34,7 +34,7 @@ export interface DeploymentReport
 export function findingsOfHarms(
   scenario: 'install' | 'update',
   harms: readonly Harm[],
-  { application, accepted = {} }: CheckInput,
+  { application, accepted = {} }: Pick<CheckInput, 'application' | 'accepted'>,
 ): RankedFinding[] {
   const nameOf = ({ subject }: Harm) =>
     application.workloads.find(({ object }) => keyOfObject(object) === keyOfObject(objectNameOf(subject)))?.name ??

@@ -1,6 +1,7 @@
 /** Finds what pods need after an update that they did not need before, and that neither commit has. */
 
 import type { Manifest } from '../../cluster/manifests/object.ts';
+import { isGenerated } from './generated-objects.ts';
 import { type Holder, idOf, needsOf, type Release } from './release.ts';
 import { isProvider } from './secret-providers.ts';
 
@@ -15,8 +16,8 @@ const allOf = ({ hooks, objects }: Release) => [...hooks, ...objects.values()];
 const holdsSettings = (need: Holder) => need.object.kind === 'ConfigMap' || isProvider(need);
 
 function mayBeGenerated(need: Holder, { generated }: Release): boolean {
-  const { name } = need.object.metadata;
-  return !isProvider(need) && (generated.has(name) || name === 'kube-root-ca.crt');
+  const { kind, metadata } = need.object;
+  return isGenerated(need.object, generated) || (kind === 'ConfigMap' && metadata.name === 'kube-root-ca.crt');
 }
 
 /** Returns the new needs, without those that a controller may create. */

@@ -1,63 +1,45 @@
-/** What an update takes away from the workloads that remain. */
+/** What a deployer prunes, and what the workloads that remain leave behind. */
 
 import { expect, test } from 'vitest';
-import { findPruned } from './pruned-objects.ts';
+import { findLeftBehind, findPruned } from './pruned-objects.ts';
 import {
   callingApi,
   claimSpec,
   type Edits,
   early,
-  flux,
-  helm,
   hookAt,
   inputOf,
   kubectl,
   needingConfig,
-  needingProvider,
   releaseOf,
   renamed,
   stateful,
   transient,
   withClaim,
   withConfig,
-  withProvider,
 } from './testing/small-releases.ts';
 
-function prune(base: Edits, head: Edits, deployer = helm, recreated: string[] = []) {
-  const releases = [releaseOf(base, deployer), releaseOf(head, deployer)] as const;
-  const { harms, warnings } = findPruned(inputOf(base), inputOf(head), releases, new Set(recreated));
-  return [...harms.map(({ headline, isLasting }) => (isLasting ? `lasting: ${headline}` : headline)), ...warnings];
-}
-
-const lostData = 'This update deletes the PersistentVolumeClaim a, which has the data of web.';
-const noStart = (kind: string) => `lasting: This update deletes the ${kind} a, without which no pod of web starts.`;
-const withDisks = { ...stateful, 'web.spec.volumeClaimTemplates': [{ metadata: { name: 'data' }, spec: claimSpec() }] };
-const bound = { 'claim.spec.volumeName': 'disk-1' };
-
 test.each<[string, Edits, Edits, string[]]>([
-  ['a claim that stays is safe', withClaim('a'), withClaim('a'), []],
-  ['a renamed claim loses its data', withClaim('a'), withClaim('b'), [lostData]],
-  ['it does so under a renamed workload too', withClaim('a'), { ...withClaim('b'), ...renamed }, [lostData]],
-  ['a new claim can take over the volume', withClaim('a'), { ...withClaim('b'), ...bound, ...withConfig('a') }, []],
+  ['Helm prunes what the chart no longer has', withConfig('a'), needingConfig('a'), ['default/configmap/a']],
   [
-    'a new claim can be restored from a snapshot',
-    withClaim('a'),
-    {
-      ...withClaim('b'),
-      'claim.spec.dataSource': { apiGroup: 'snapshot.storage.k8s.io', kind: 'VolumeSnapshot', name: 'a' },
-    },
-    [],
-  ],
-  ['pods do not start without their ConfigMap', withConfig('a'), needingConfig('a'), [noStart('ConfigMap')]],
-  ['nor without their SecretProviderClass', withProvider('a'), needingProvider('a'), [noStart('SecretProviderClass')]],
-  [
-    'Helm prunes an object that has become an early hook',
+    'it prunes an object that has become an early hook',
     withConfig('a'),
     withConfig('a', early),
-    [noStart('ConfigMap')],
+    ['default/configmap/a'],
   ],
   ['a later hook brings it back', withConfig('a'), withConfig('a', hookAt('post-upgrade')), []],
   ['a transient hook was not there before either', withConfig('a', transient), withConfig('a', transient), []],
+])('%s', (_, base, head, pruned) => {
+  expect([...findPruned(releaseOf(base), releaseOf(head))]).toEqual(pruned);
+});
+
+test('kubectl takes nothing away', () => {
+  expect(findPruned(releaseOf(withClaim('a'), kubectl), releaseOf(withClaim('b'), kubectl)).size).toBe(0);
+});
+
+const withDisks = { ...stateful, 'web.spec.volumeClaimTemplates': [{ metadata: { name: 'data' }, spec: claimSpec() }] };
+
+test.each<[string, Edits, Edits, string[]]>([
   [
     'a ConfigMap of the old pods gets a warning',
     withConfig('a'),
@@ -67,6 +49,8 @@ test.each<[string, Edits, Edits, string[]]>([
     ],
   ],
   ['it gets none if their workload goes too', withConfig('a'), { ...withConfig('b'), ...renamed }, []],
+  ['one that the new pods need too has a finding instead', withConfig('a'), needingConfig('a'), []],
+  ['so has a claim', withClaim('a'), withClaim('b'), []],
   ['a new workload has nothing to lose', {}, callingApi, []],
   ['a StatefulSet keeps its disks with its name', withDisks, withDisks, []],
   [
@@ -77,14 +61,6 @@ test.each<[string, Edits, Edits, string[]]>([
   ],
   ['a Deployment that becomes a StatefulSet had none', {}, withDisks, []],
 ])('%s', (_, base, head, said) => {
-  expect(prune(base, head)).toEqual(said);
-});
-
-test('kubectl takes nothing away', () => {
-  expect(prune(withClaim('a'), withClaim('b'), kubectl)).toEqual([]);
-});
-
-test('recreating a claim loses its data, and recreating a ConfigMap is harmless', () => {
-  const both = { ...withClaim('a'), ...bound, ...withConfig('a') };
-  expect(prune(both, both, flux, ['default/persistentvolumeclaim/a', 'default/configmap/a'])).toEqual([lostData]);
+  const { harms, warnings } = findLeftBehind(inputOf(base), inputOf(head), [releaseOf(base), releaseOf(head)]);
+  expect([...harms.map(({ headline }) => headline), ...warnings]).toEqual(said);
 });

@@ -1,6 +1,7 @@
 /** Which changes the API server or Helm refuses. */
 
 import { describe, expect, test } from 'vitest';
+import type { VaryingName } from '../../lab/inputs/sources/varying-names.ts';
 import type { Deployer } from '../setup/deployer.ts';
 import { findRefusals } from './refusals.ts';
 import {
@@ -88,13 +89,37 @@ test('the refusal of a Job does not quote its template', () => {
   expect(refusalsOf(withJob, { ...changedJob, ...newImage }).harms).toEqual([
     {
       subject: expect.anything(),
-      field: 'spec.template',
+      field: 'spec.template.spec.containers[0].env',
       isLasting: true,
       headline: 'The API server refuses this change of the Job migrate.',
-      explanation: 'spec.template: field is immutable.',
+      explanation:
+        'You changed spec.template.spec.containers[0].env. The server says: spec.template: field is immutable.',
       advice: 'Give each version of the Job its own name, or make it a hook.',
     },
   ]);
+});
+
+test('a refusal of a whole spec names only the fields that cannot change', () => {
+  const [harm] = refusalsOf(stateful, { ...newImage, 'web.spec.replicas': 2, 'web.spec.serviceName': 'other' }).harms;
+  expect(harm?.explanation).toMatch(/^You changed spec.serviceName. The server says: spec: /);
+});
+
+test.each<[string, Edits, VaryingName | undefined, string]>([
+  ['awesome-migrate', {}, undefined, 'refused'],
+  ['migrate-1', {}, undefined, 'refused'],
+  ['migrate-1', {}, { part: '.Release.Revision', isCertain: true }, 'accepted'],
+  ['migrate-some-tag', {}, { part: '<TAG>', isCertain: false }, 'Does <TAG> give the Job another name'],
+  ['migrate', { 'job.spec.ttlSecondsAfterFinished': 3600 }, undefined, 'accepted'],
+  ['migrate', { 'job.spec.ttlSecondsAfterFinished': 3601 }, undefined, 'Did its last run end over 3601 seconds ago'],
+])('a change of the Job %s, with %j and the varying part %j: %s', (name, more, varying, expected) => {
+  const base = { job: job(name), ...more };
+  const varyingNames = new Map(varying && [[`Job default/${name}`, varying]]);
+  const { harms, questions } = findRefusals(
+    { ...releaseOf(base), varyingNames },
+    releaseOf({ ...base, ...changedJob }),
+    [],
+  );
+  expect(harms.length > 0 ? 'refused' : (questions[0]?.question ?? 'accepted')).toContain(expected);
 });
 
 const inShop = { shop: objectOf('Namespace', 'shop'), 'web.metadata.namespace': 'shop', 'service/web': null };
@@ -126,6 +151,7 @@ test.each<[string, Edits, Edits, Deployer?]>([
 test('with force, Flux recreates what is refused', () => {
   expect(refusalsOf({}, newSelector, { ...flux, recreates: true })).toEqual({
     harms: [],
+    questions: [],
     recreated: new Set(['default/deployment/web']),
   });
 });

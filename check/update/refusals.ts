@@ -1,15 +1,19 @@
 /** Asks an API server that has the objects of one commit what it refuses of those of another. */
 
 import { dryRunEach } from '../../cluster/manifests/dry-run.ts';
-import { valueAt } from '../../cluster/manifests/field-path.ts';
-import { withField } from '../../cluster/manifests/field-values.ts';
+import { restAfterKey, stepsOf, valueAt } from '../../cluster/manifests/field-path.ts';
+import { type FieldPath, fieldAt, withField } from '../../cluster/manifests/field-values.ts';
 import { hookEventsOf, ownerAnnotation } from '../../cluster/manifests/helm-release.ts';
 import type { Manifest, ManifestProblem } from '../../cluster/manifests/manifests.ts';
+import { identityOf } from '../../lab/inputs/sources/dump.ts';
 import type { SourceManifest } from '../../lab/story/application/learn/sources.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
-import type { PersistentVolumeClaim } from '../../protocol/objects.ts';
+import { groupBy } from '../../protocol/multimap.ts';
+import type { KubernetesObject, PersistentVolumeClaim } from '../../protocol/objects.ts';
+import { listWords } from '../../protocol/text/lists.ts';
 import { type Deployer, settingsFor } from '../setup/deployer.ts';
+import { changedPaths, formatPath } from './changed-paths.ts';
 import type { Harm } from './harm.ts';
 import { idOf, isTask, mention, type Release } from './release.ts';
 import { isProvider } from './secret-providers.ts';
@@ -18,8 +22,13 @@ import { isTransient } from './waves.ts';
 /** What stops a deployment, and the objects that the deployer deletes and creates instead. */
 export interface Refusals {
   readonly harms: readonly Harm[];
+  /** The refusals of Jobs that the cluster may not have under that name by then. The update goes on without them. */
+  readonly questions: readonly Harm[];
   readonly recreated: ReadonlySet<string>;
 }
+
+/** A Job that is deleted this soon after its end is gone before the next deployment. */
+const shortTtlSeconds = 3600;
 
 /** Returns the refusals of an update. The Namespaces and classes among `all` exist beforehand. */
 export function findRefusals(from: Release, to: Release, all: readonly Manifest[]): Refusals {
@@ -31,19 +40,59 @@ export function findRefusals(from: Release, to: Release, all: readonly Manifest[
       // A Rollout is only simulated as a Deployment.
       (one as SourceManifest).written === undefined,
   );
-  const served = changed.filter((one) => !isProvider(one));
-  const problems = dryRun(served, existingBefore(served, from, all), deployer);
+  const apply = (some: readonly Manifest[]) => dryRun(some, existingBefore(some, from, all), deployer);
+  const problems = apply(changed.filter((one) => !isProvider(one)));
+  const harms: Harm[] = [];
+  const questions: Harm[] = [];
   const recreated = new Set<string>();
-  const harms = changed.flatMap((subject): Harm[] => {
+  for (const subject of changed) {
     const problem = problems.get(subject);
-    if (problem === undefined) return findForeign(subject, from, to);
-    if (settingsFor(deployer, subject.object).recreates && from.objects.has(idOf(subject))) {
-      recreated.add(idOf(subject));
-      return [];
+    const before = from.objects.get(idOf(subject));
+    if (problem === undefined) harms.push(...findForeign(subject, from, to));
+    else if (before === undefined) harms.push(describeRefusal(subject, problem, []));
+    else if (settingsFor(deployer, subject.object).recreates) recreated.add(idOf(subject));
+    else {
+      const fields = refusedFields(before, subject, problem, (one) => apply([one]).get(one) !== undefined);
+      const harm = describeRefusal(subject, problem, fields);
+      const question = doubtAbout(before, from);
+      if (question === undefined) harms.push(harm);
+      else questions.push({ ...harm, question });
     }
-    return [describeRefusal(subject, problem)];
-  });
-  return { harms, recreated };
+  }
+  return { harms, questions, recreated };
+}
+
+/** Returns the user's changes that a problem is about. The API server may name no more than `spec`. */
+function refusedFields(
+  before: Manifest,
+  after: Manifest,
+  { field }: ManifestProblem,
+  isRefused: (version: Manifest) => boolean,
+): string[] {
+  const depth = stepsOf(field).length;
+  const inside = changedPaths(before.object, after.object).filter(
+    (path) => restAfterKey(formatPath(path), field) !== undefined,
+  );
+  const parts = [...groupBy(inside, (path) => path[depth]).values()];
+  const isRefusedAlone = ([path = []]: readonly FieldPath[]) => {
+    const part = path.slice(0, depth + 1);
+    return isRefused({ ...after, object: withField(before.object, part, fieldAt(after.object, part) ?? null) });
+  };
+  return (parts.length > 1 ? parts.filter(isRefusedAlone) : parts).flat().map(formatPath);
+}
+
+/** Returns the question whether the cluster has a Job under its name; undefined if it surely has. */
+function doubtAbout({ object }: Manifest, { varyingNames }: Release): string | undefined {
+  const { part } = varyingNames.get(identityOf(object)) ?? {};
+  if (part !== undefined) return `Does ${part} give the Job another name each time you deploy?`;
+  const ttlSeconds = ttlSecondsOf(object);
+  if (ttlSeconds === undefined) return undefined;
+  return `Did its last run end over ${ttlSeconds} seconds ago, so that Kubernetes has deleted it?`;
+}
+
+function ttlSecondsOf(object: KubernetesObject): number | undefined {
+  const seconds = object.kind === 'Job' ? valueAt(object, 'spec.ttlSecondsAfterFinished') : undefined;
+  return typeof seconds === 'number' ? seconds : undefined;
 }
 
 /** Returns the first problem of each changed object. */
@@ -54,32 +103,35 @@ function dryRun(changed: readonly Manifest[], existing: readonly Manifest[], dep
 
 /** Returns the objects that the API server must have in order to judge the changed ones. */
 function existingBefore(changed: readonly Manifest[], from: Release, all: readonly Manifest[]): Manifest[] {
+  const nextById = new Map(changed.map((one) => [idOf(one), one]));
   const live = [...from.objects].flatMap(([id, one]) => {
-    const next = changed.find((other) => idOf(other) === id);
-    if (next !== undefined) return asLive(one, next);
+    const next = nextById.get(id);
+    if (next !== undefined) return isGone(one, from) ? [] : asLive(one, next);
     // Services compete for node ports.
     return one.object.kind === 'Service' ? one : [];
   });
   const shared = all.filter(
     (one) =>
       /^(Namespace|CustomResourceDefinition|PriorityClass|RuntimeClass)$/.test(one.object.kind) &&
-      (one.object.kind === 'Namespace' || !changed.some((other) => idOf(other) === idOf(one))),
+      (one.object.kind === 'Namespace' || !nextById.has(idOf(one))),
   );
   return [...shared, ...live];
 }
 
-function describeRefusal(subject: Manifest, { field, what }: ManifestProblem): Harm {
+function describeRefusal(subject: Manifest, { field, what }: ManifestProblem, changed: readonly string[]): Harm {
   // The value can be a whole pod template, with its passwords.
   const reason = what
     .split('\n', 1)[0]
     ?.replace(/^Invalid value: .*[}\]"]: /, '')
     .replace(/\.$/, '');
+  const refusal = `${[field, reason].filter(Boolean).join(': ')}.`;
+  const inner = changed.filter((one) => one !== field);
   return {
     subject,
-    field,
+    field: changed[0] ?? field,
     isLasting: true,
     headline: `The API server refuses this change of ${mention(subject)}.`,
-    explanation: `${[field, reason].filter(Boolean).join(': ')}.`,
+    explanation: inner.length > 0 ? `You changed ${listWords(inner, 3)}. The server says: ${refusal}` : refusal,
     advice: adviceOn(subject, field),
   };
 }
@@ -94,16 +146,16 @@ function adviceOn({ object: { kind } }: Manifest, field: string): string {
   return `Undo that part, or add a ${kind} with a new name and remove this one in a later change.`;
 }
 
-/** Returns an object as the cluster may have it by now, or nothing if it may be gone. */
-function asLive(before: Manifest, next: Manifest): Manifest[] {
+/** Returns whether the cluster has no Job of this name when the next one is applied. */
+function isGone({ object }: Manifest, { varyingNames }: Release): boolean {
+  const isRenamed = varyingNames.get(identityOf(object))?.isCertain === true;
+  return isRenamed || (ttlSecondsOf(object) ?? Infinity) <= shortTtlSeconds;
+}
+
+/** Returns an object as the cluster may have it by now. */
+function asLive(before: Manifest, next: Manifest): Manifest {
   let { object } = before;
-  const { kind, metadata } = object;
-  // The name may have Helm's revision, which is always rendered as 1, or a value of the pipeline.
-  if (
-    kind === 'Job' &&
-    (valueAt(object, 'spec.ttlSecondsAfterFinished') !== undefined || /(?<![\d.v])1(-|$)|some-/.test(metadata.name))
-  )
-    return [];
+  const { kind } = object;
   // A change may only write down what the cluster has filled in.
   const filled = ['storageClassName', 'volumeName', 'clusterIP', 'clusterIPs'].filter(
     (field) =>
@@ -115,7 +167,7 @@ function asLive(before: Manifest, next: Manifest): Manifest[] {
   // Only a bound claim can grow, and a dry run binds none.
   if (kind === 'PersistentVolumeClaim' && sizeOf(next) > sizeOf(before)) filled.push('resources');
   for (const field of filled) object = withField(object, ['spec', field], valueAt(next.object, `spec.${field}`));
-  return [{ ...before, object }];
+  return { ...before, object };
 }
 
 /** Helm does not own what its hooks have left behind. */

@@ -48,14 +48,14 @@ test.each<[string, string[], string, number]>([
   const release = readRelease({
     ...inputOf(),
     deployer: undefined,
-    release: { hooks: [], unplayed: [], overwritten: [], charts },
+    release: { hooks: [], unplayed: [], overwritten: [], charts, rendered: [], varyingNames: new Map() },
   });
   expect([release.deployer.tool, release.neighbours.size]).toEqual([tool, neighbours]);
 });
 
 test('a Certificate generates its Secret, and an unrelated resource generates nothing', () => {
-  expect(releaseOf(withCertificate('tls')).generated).toContain('tls');
-  expect(releaseOf({ monitor: objectOf('Dashboard', 'tls', { apiVersion: 'example.com/v1' }) }).generated.size).toBe(0);
+  expect(releaseOf(withCertificate('tls')).generated).toEqual([{ kind: 'Secret', name: 'tls', namespace: 'default' }]);
+  expect(releaseOf({ monitor: objectOf('Dashboard', 'tls', { apiVersion: 'example.com/v1' }) }).generated).toEqual([]);
 });
 
 test('a Secret that is a hook loses its values', () => {

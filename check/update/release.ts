@@ -14,6 +14,7 @@ import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { type Deployer, helmDeployer, kubectlDeployer } from '../setup/deployer.ts';
 import type { CheckInput } from '../start/check-input.ts';
+import { type GeneratedObject, generatedBy } from './generated-objects.ts';
 import { isProvider, providerOf, readProvider } from './secret-providers.ts';
 
 /** One commit of an application. */
@@ -27,8 +28,9 @@ export interface Release {
   readonly hooks: readonly Manifest[];
   /** The objects that Helm does not deploy: they lie beside the chart, and are taken to come first. */
   readonly neighbours: ReadonlySet<Manifest>;
-  /** The names that custom resources have or mention. Their controllers may make Secrets and claims of those names. */
-  readonly generated: ReadonlySet<string>;
+  /** What the controllers of its custom resources create. */
+  readonly generated: readonly GeneratedObject[];
+  readonly varyingNames: ReleaseParts['varyingNames'];
 }
 
 /** A manifest, or anything else that holds an object. */
@@ -65,22 +67,19 @@ export function orderedPartsOf(release: ReleaseParts | undefined): unknown[] {
 
 /** Returns the release of a commit. */
 export function readRelease({ manifests, release, ...input }: ReleaseInput): Release {
-  const { hooks = [], unplayed = [], charts = [] } = release ?? {};
+  const { hooks = [], unplayed = [], charts = [], rendered = [], varyingNames = new Map() } = release ?? {};
   const deployer = input.deployer ?? (charts.length > 0 ? helmDeployer : kubectlDeployer);
   const hasHooks = deployer.tool === 'Helm' || deployer.tool === 'Argo CD';
   const objects = [...manifests, ...manifestsOf(unplayed.filter(isProvider))].filter(
     ({ object, isStandIn }: SourceManifest) => !isStandIn && !(hasHooks && isHook(object)),
   );
-  const namesIn = ({ object }: Holder) =>
-    [...JSON.stringify(object).matchAll(/ame":"([^"]+)"/g)].map(([, name = '']) => name);
   return {
     deployer,
     objects: new Map(objects.map((one) => [idOf(one), one])),
     hooks: hasHooks ? manifestsOf(hooks) : [],
     neighbours: new Set(objects.filter(({ position }) => deployer.tool === 'Helm' && !charts.includes(position.file))),
-    generated: new Set(
-      unplayed.filter(({ object }) => /Secret|Certificate|Password|Bundle/i.test(object.kind)).flatMap(namesIn),
-    ),
+    generated: rendered.flatMap(({ object }) => generatedBy(object)),
+    varyingNames,
   };
 }
 

@@ -2,6 +2,7 @@
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { withField } from '../../cluster/manifests/field-values.ts';
+import { hookEventsOf, listIn } from '../../cluster/manifests/helm-release.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { changeTemplate, templateOf } from '../../lab/inputs/import/templates.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
@@ -20,8 +21,9 @@ export function isRolled(id: string, from: Release, to: Release): boolean {
   const before = from.objects.get(id);
   const after = to.objects.get(id);
   if (before === undefined || after === undefined) return false;
+  const annotations = { ...after.object.metadata.annotations, ...templateOf(after.object)?.metadata?.annotations };
   const isReloaded =
-    JSON.stringify(after.object).includes('reloader.stakater.com/') &&
+    Object.keys(annotations).some((key) => /^((configmap|secret)\.)?reloader\.stakater\.com\//.test(key)) &&
     needsOf(after)
       .map(idOf)
       .some((one) => !deepEqual(from.objects.get(one)?.object, to.objects.get(one)?.object));
@@ -136,7 +138,8 @@ export class SimulatedRelease {
     const pod = templateOf(written.object)?.spec;
     const { resources, securityContext } = pod?.containers[0] ?? {};
     const needs = this.#needsOf(written);
-    const isEarly = JSON.stringify(written.object.metadata.annotations ?? {}).match(/pre-(install|upgrade)|PreSync/);
+    const events = [...hookEventsOf(written.object), ...listIn(written.object, 'argocd.argoproj.io/hook')];
+    const isEarly = events.some((event) => ['pre-install', 'pre-upgrade', 'presync'].includes(event));
     const claims = needs.filter(
       (one) =>
         isEarly &&

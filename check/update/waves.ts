@@ -4,6 +4,7 @@ import { type HookEvent, hookEventsOf, hooksOf, isDeletedAt, listIn } from '../.
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { templateOf } from '../../lab/inputs/import/templates.ts';
 import { settingsFor } from '../setup/deployer.ts';
+import { isGenerated } from './generated-objects.ts';
 import { idOf, isTask, type Release } from './release.ts';
 
 /** What a deployer does at once, in this order. */
@@ -24,7 +25,7 @@ export function wavesOf(release: Release, before?: Release): Wave[] {
       !objects.has(idOf(one)) &&
       !before?.neighbours.has(one) &&
       settingsFor(deployer, one.object).prunes &&
-      !(/^(Secret|ConfigMap)$/.test(one.object.kind) && generated.has(one.object.metadata.name)),
+      !isGenerated(one.object, generated),
   );
   if (deployer.tool === 'Argo CD') return syncWaves(release, deleted);
   const run = (event: HookEvent): Wave[] => [

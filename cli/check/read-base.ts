@@ -14,7 +14,7 @@ export function readChanges(
 ): ChangedTargets & { commit: BaseCommit } {
   const { paths, values } = options;
   const earlier = new EarlierCommit(ref, paths[0] ?? '.');
-  const changes = earlier.read([...paths, ...values], (pathAtBase, changedBelow) => {
+  const changes = earlier.read([...paths, ...values], ({ pathAtBase, pathInWorkTree, changedBelow }) => {
     const atBase = (some: readonly string[]) => some.flatMap((path) => pathAtBase(path) ?? []);
     const former = atBase(paths);
     const files = filesOfCheck(options, former);
@@ -23,7 +23,12 @@ export function readChanges(
       former.length === 0
         ? undefined
         : new TargetChoice(former, { ...options, files, values: atBase(values), namedAs });
-    return findChangedTargets(head, base, head.index === undefined ? [] : changedBelow(head.index.root));
+    return findChangedTargets(
+      head,
+      base,
+      head.index === undefined ? [] : changedBelow(head.index.root),
+      pathInWorkTree,
+    );
   });
   return { ...changes, commit: { ref, commit: earlier.commit } };
 }

@@ -16,7 +16,7 @@ const at = (path: string) => join(repository.folder, path);
 
 /** Returns what a file below a path had on the branch main. */
 function textAtBase(path: string, file = ''): string | undefined {
-  return new EarlierCommit('main', at(path)).read([at(path)], (pathAtBase) => {
+  return new EarlierCommit('main', at(path)).read([at(path)], ({ pathAtBase }) => {
     const former = pathAtBase(at(path));
     return former && readFileSync(join(former, file), 'utf8');
   });
@@ -29,7 +29,7 @@ test('the base is read without a change of the index or the work tree, and its c
   expect(readFileSync(at('.git/index'))).toEqual(index);
   expect(repository.git('status', '--short')).toBe(' M k8s/shop.yaml\n');
   expect(
-    existsSync(new EarlierCommit('main', at('k8s')).read([], (pathAtBase) => pathAtBase(at('k8s')) ?? at(''))),
+    existsSync(new EarlierCommit('main', at('k8s')).read([], ({ pathAtBase }) => pathAtBase(at('k8s')) ?? at(''))),
   ).toBe(false);
 });
 

@@ -87,6 +87,15 @@ export function checkoutOf(path: string, base: string | undefined): Checkout | u
   };
 }
 
+/** The temporary copy of a commit. */
+interface CommitCopy {
+  /** Returns where a path of the command is in the copy; undefined if the commit does not have it. */
+  readonly pathAtBase: (path: string) => string | undefined;
+  readonly pathInWorkTree: (fileAtBase: string) => string;
+  /** Returns the files that differ from the commit, as paths from a folder. */
+  readonly changedBelow: (folder: string) => string[];
+}
+
 /** A commit of the repository that has some manifests. */
 export class EarlierCommit {
   readonly ref: string;
@@ -117,15 +126,8 @@ export class EarlierCommit {
     throw refuse('there is no such branch, tag or commit', 'check its name, or run git fetch');
   }
 
-  /**
-   * Calls `read` while a copy of the commit exists. It gets a function that returns where one of `paths` is in the copy,
-   * or undefined if the commit does not have it. What git does not track is the same on both sides. A second function
-   * returns the files that differ from the commit, as paths from a folder.
-   */
-  read<Result>(
-    paths: readonly string[],
-    read: (pathAtBase: (path: string) => string | undefined, changedBelow: (folder: string) => string[]) => Result,
-  ): Result {
+  /** Calls `read` while a copy of the commit exists. What git does not track is the same on both sides. */
+  read<Result>(paths: readonly string[], read: (copy: CommitCopy) => Result): Result {
     const temporary = mkdtempSync(join(tmpdir(), 'troupe-base-'));
     const copy = join(temporary, basename(this.#root));
     try {
@@ -134,7 +136,9 @@ export class EarlierCommit {
       const changed = this.#checkOut(copy, paths, { GIT_INDEX_FILE: join(temporary, 'index') });
       const changedBelow = (folder: string) =>
         changed.map((file) => relative(realpathSync(folder), join(this.#root, file)));
-      return read((path) => this.#pathAtBase(path, copy), changedBelow);
+      const pathInWorkTree = (file: string) =>
+        file.startsWith(copy) ? relative(realpathSync('.'), this.#root + file.slice(copy.length)) || '.' : file;
+      return read({ pathAtBase: (path) => this.#pathAtBase(path, copy), pathInWorkTree, changedBelow });
     } finally {
       rmSync(temporary, { recursive: true, force: true });
     }

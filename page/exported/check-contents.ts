@@ -1,6 +1,7 @@
 /** The report of a check as its page has it: all sentences are written, so that the page only draws them. */
 
 import { describeFix, formatLine, listChanges } from '../../check/edit/fix-text.ts';
+import { describeEachChange } from '../../check/output/change-sentences.ts';
 import { groupFindings } from '../../check/output/finding-groups.ts';
 import { costOf, matrixOf, type ResultTable } from '../../check/output/result-table.ts';
 import {
@@ -8,6 +9,7 @@ import {
   describeConclusion,
   describeQuestion,
   detailsOf,
+  fixOf,
   remarksOf,
   remarksOn,
 } from '../../check/output/sentences.ts';
@@ -112,6 +114,7 @@ export function checkContentsOf(report: ComparedReport, options: CheckPageOption
   const change = first?.sinceBase === 'new' ? 'New in' : 'Worse in';
   const notes = Object.entries({
     'Gone since the base': base?.gone.map(({ headline }) => headline) ?? [],
+    'Objects that differ': describeEachChange(report),
     'What was not tried': report.notTried,
     'What was assumed': remarksOn(report),
   }).map(([title, sentences]) => ({ title, sentences }));
@@ -125,9 +128,9 @@ export function checkContentsOf(report: ComparedReport, options: CheckPageOption
     application,
     lead: first && { key: first.key, label: `${isCompared ? change : 'The weakest point is'} ${first.workload}` },
     sections: sections.filter(({ groups }) => groups.length > 0),
-    obstacles: report.obstacles.map(({ what, fix, position, story }, i) => ({
+    obstacles: report.obstacles.map(({ what, fix, key, position, story }, i) => ({
       what,
-      fix,
+      fix: fixOf({ what, fix, ...(key && { key }) }),
       place: position && formatLine(position),
       story: storyOf(`obstacle/${i + 1}`, story),
     })),

@@ -22,6 +22,7 @@ export const longFiles = {
     'test/subjects-page/subjects-page.story.test.ts': ['protocol/messages', 'protocol/subjects.ts'],
   },
   'long story files': {
+    'check/changed-objects.story.test.ts': ['lab/inputs/sources'],
     'check/update/check-update.story.test.ts': ['check', 'lab/inputs/sources'],
     'cli/import/secrets.story.test.ts': ['lab/inputs/import', 'replay/incident'],
     'cli/trace/import.story.test.ts': ['replay/incident'],

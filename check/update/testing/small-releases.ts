@@ -27,7 +27,7 @@ export const helm = helmDeployer;
 export const argo: Deployer = { tool: 'Argo CD', prunes: true };
 export const flux: Deployer = { tool: 'Flux', prunes: true, isServerSide: true };
 
-export const noRefusals: Refusals = { harms: [], recreated: new Set() };
+export const noRefusals: Refusals = { harms: [], questions: [], recreated: new Set() };
 
 /** Returns a Deployment of one pod, and its Service. */
 export function workload(name: string, calls?: string): Edits {
@@ -43,10 +43,10 @@ function readChart(edits: Edits): ReleaseInput {
   const position = { file: 'all.yaml', line: 1, column: 1 };
   const locate = () => ({ ...position, line: 2 });
   const documents = Object.values(withEdits(workload('web'), edits)).map((value) => ({ value, position, locate }));
-  const { manifests, hooks, unplayed, overwritten, problems } = makePlayable(documents, [], new PipelineGaps(), charts);
+  const { manifests, problems, nodes, ...parts } = makePlayable(documents, [], new PipelineGaps(), charts);
   if (problems.length > 0) throw new Error(problems[0]?.what);
-  const { application } = learnApplication({ manifests, unplayed });
-  return { manifests, application, release: { hooks, unplayed, overwritten, charts } };
+  const { application } = learnApplication({ manifests, unplayed: parts.unplayed });
+  return { manifests, application, release: { ...parts, charts, varyingNames: new Map() } };
 }
 
 const chartsByEdits = new Map<string, ReleaseInput>();

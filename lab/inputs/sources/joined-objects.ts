@@ -39,7 +39,8 @@ export function withNamespaces(objects: readonly ReadObject[], dump: Dump, kinds
   const [namespace = 'default'] = others.size === 1 ? others : [];
   return objects.map((one) => {
     const own = isNamespaced(one.object) ? one.object.metadata.namespace || namespace : undefined;
-    return { ...one, object: withMeta(one.object, { namespace: own }) };
+    const isNamespaceGuessed = own !== undefined && !one.object.metadata.namespace;
+    return { ...one, object: withMeta(one.object, { namespace: own }), isNamespaceGuessed };
   });
 }
 

@@ -12,6 +12,7 @@ import { storageClassOf } from '../import/dump.ts';
 import { hasRightTypes } from '../import/recording.ts';
 import { stripServerFields } from '../import/strip-server-fields.ts';
 import { templateOf } from '../import/templates.ts';
+import { withChecksumsForSecrets } from './blank-secrets.ts';
 import { withDeducedValues } from './deduced-values.ts';
 import { deployedObjects } from './deployed-objects.ts';
 import { isPointer } from './deployers.ts';
@@ -27,6 +28,7 @@ export interface Playable {
   readonly manifests: readonly PlayableManifest[];
   readonly unplayed: readonly ReadObject[];
   readonly hooks: readonly ReadObject[];
+  readonly rendered: readonly ReadObject[];
   readonly overwritten: readonly OverwrittenObject[];
   readonly nodes: readonly NodeGroup[] | undefined;
   readonly problems: readonly ManifestProblem[];
@@ -43,7 +45,8 @@ export function makePlayable(
   for (const { value } of documents.flatMap((one) => flattenList(one, kinds))) kinds.learn(value);
   const problems: ManifestProblem[] = [];
   const hooks: ReadObject[] = [];
-  const items = deployedObjects(documents, kinds, { hooks, gaps, problems });
+  const skipped: ReadObject[] = [];
+  const items = deployedObjects(documents, kinds, { hooks, leftOut: skipped, gaps, problems });
   const tasks = hooks.flatMap(({ object }) =>
     /^(Job|Pod)$/.test(object.kind) ? `${object.kind} ${object.metadata.name}` : [],
   );
@@ -79,11 +82,17 @@ export function makePlayable(
     gaps.details.push(`Left out, as Troupe does not simulate their kinds: ${joinNames(leftOut)}.`);
   for (const one of unplayed) reportIfWorkload(one, gaps);
   const complete = problems.length === 0 ? withStandIns(manifests, notes) : manifests;
+  const inNamespaces = (some: readonly ReadObject[]) =>
+    withNamespaces([...written, ...some], dump, kinds).slice(written.length);
   return {
     manifests: complete.toSorted((a, b) => rankOf(a) - rankOf(b)),
     unplayed,
     overwritten,
-    hooks: withNamespaces([...written, ...hooks], dump, kinds).slice(written.length),
+    hooks: inNamespaces(hooks),
+    rendered: [...dump.objects, ...inNamespaces([...skipped, ...hooks]), ...all].map((one) => ({
+      ...one,
+      object: withChecksumsForSecrets(one.object),
+    })),
     nodes: dump.nodes,
     problems,
   };

@@ -24,6 +24,7 @@ import { makePlayable } from './playable.ts';
 import type { ReadObject } from './rollouts.ts';
 import { readSourceFiles, type SourceOptions } from './source-files.ts';
 import { withoutToleratedProblems } from './tolerated-problems.ts';
+import { findVaryingNames, type VaryingName } from './varying-names.ts';
 
 /** Where and how an application is read. */
 export interface ApplicationOptions extends Omit<SourceOptions, 'gaps'> {
@@ -47,9 +48,13 @@ export interface ReleaseParts {
   readonly overwritten: readonly OverwrittenObject[];
   /** The files, as positions name them, that Helm has rendered. */
   readonly charts: readonly string[];
+  /** All objects as the files have them, of every kind. Of two with one name, the later counts. Secrets have checksums. */
+  readonly rendered: readonly ReadObject[];
+  /** By `identityOf`, the Jobs that may get another name each time they are deployed. */
+  readonly varyingNames: ReadonlyMap<string, VaryingName>;
 }
 
-/** An application as its files describe it. If there are mistakes, nothing else in it counts. */
+/** An application as its files describe it. If there are mistakes, only the objects that could be read count. */
 export interface ApplicationRead {
   /** In an order in which they can be applied. Secrets have no values. */
   readonly manifests: readonly Manifest[];
@@ -101,7 +106,11 @@ export function readApplication(paths: readonly string[], options: ApplicationOp
   });
   const hasFile = applicationFile !== undefined && files.kindOf(applicationFile) !== undefined;
   const { text, known } = (hasFile && readApplicationFile(applicationFile, files, mistakes)) || {};
-  if (mistakes.length > 0) return { ...nothing, notes, mistakes, gaps };
+  const { hooks, rendered } = playable;
+  const { charts } = read;
+  const varyingNames = findVaryingNames(manifests, charts, gaps, files);
+  const release = { hooks, unplayed, overwritten, charts, rendered, varyingNames };
+  if (mistakes.length > 0) return { ...nothing, release, notes, mistakes, gaps };
 
   const learnt = learnApplication({ manifests, unplayed, compose, telemetry, entry, known });
   const { application } = learnt;
@@ -117,13 +126,15 @@ export function readApplication(paths: readonly string[], options: ApplicationOp
   } else if (!options.isOneOfSeveral) mistakes.push(...entry.flatMap((given) => checkEntry(given, application)));
   const accepted = { ...acceptedByAnnotations(manifests, application, mistakes), ...known?.accepted };
   const isEmpty = application.workloads.length === 0 && gaps.unread.every(({ isTarget }) => isTarget);
-  if (mistakes.length > 0) return { ...nothing, notes, mistakes, gaps, isEmpty };
+  const blanked = manifests.map(withoutSecretValues);
+  if (mistakes.length > 0)
+    return { ...nothing, manifests: isEmpty ? blanked : [], release, notes, mistakes, gaps, isEmpty };
   const ofOthers = options.isOneOfSeveral ? [...learnt.unmatched.values()] : [];
   const fileText = options.isOneOfSeveral ? (text ?? '') : updateApplicationFile(text, application);
   return {
-    manifests: manifests.map(withoutSecretValues),
+    manifests: blanked,
     application,
-    release: { hooks: playable.hooks, unplayed, overwritten, charts: read.charts },
+    release,
     notes: [...describeEntries(application), ...learnt.notes.filter((note) => !ofOthers.includes(note)), ...notes],
     details: [...describeStandIns(manifests, gaps), ...gaps.details, ...learnt.details],
     unmatched: learnt.unmatched,

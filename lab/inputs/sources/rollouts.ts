@@ -12,6 +12,10 @@ export interface ReadObject
     Pick<SourceManifest, 'isDumped' | 'starts'> {
   /** If it stands for a Rollout: the name of the Deployment that has its template, or else nothing. */
   readonly rollout?: { readonly templateName: string | undefined };
+  /** Whether its file names no namespace, so that it has got the likeliest one. */
+  readonly isNamespaceGuessed?: boolean;
+  /** The checksum that SOPS has written. Only this tells whether its encrypted values have changed. */
+  readonly sopsMac?: string;
 }
 
 interface Specified extends KubernetesObject {

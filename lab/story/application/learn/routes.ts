@@ -81,14 +81,16 @@ export function isWayIn({ isForMesh, manifest }: RouteBackend): boolean {
   return !isForMesh && !manifest.object.kind.includes('UDP');
 }
 
-function isForMesh(object: KubernetesObject): boolean {
+/** Returns whether a route is for the calls between Services. */
+export function isForMesh(object: KubernetesObject): boolean {
   const { gateways, parentRefs } = (object as { spec?: { gateways?: unknown; parentRefs?: unknown } }).spec ?? {};
   return object.kind === 'VirtualService'
     ? [gateways ?? []].flat().every((gateway) => gateway === 'mesh')
     : Array.isArray(parentRefs) && parentRefs.every((parent) => parent?.kind === 'Service');
 }
 
-function backendsOf(object: KubernetesObject): Backend[] {
+/** Returns the Services that a route names. */
+export function backendsOf(object: KubernetesObject): Backend[] {
   const { spec } = object as { spec?: unknown };
   if (!routeKinds.includes(object.kind) || !isJsonObject(spec)) return [];
   const find = (value: unknown, isBackend: boolean): Backend[] => {

@@ -1,0 +1,157 @@
+/** The outcomes of changed and added objects. */
+
+import { expect, test } from 'vitest';
+import { conclusionOf } from '../report/base.ts';
+import { findingOf } from '../update/testing/made-up-trials.ts';
+import {
+  configMap,
+  type Edits,
+  job,
+  newImage,
+  objectOf,
+  readingKey,
+  withClaim,
+  withConfig,
+} from '../update/testing/small-releases.ts';
+import {
+  type Circumstances,
+  cronJob,
+  custom,
+  database,
+  definition,
+  ingress,
+  monitor,
+  outcomesOf,
+  reportOn,
+} from './testing/small-changes.ts';
+
+const policy = custom('cilium.io/v2', 'CiliumNetworkPolicy');
+const budget = objectOf('PodDisruptionBudget', 'a', { apiVersion: 'policy/v1', spec: { maxUnavailable: 1 } });
+const route = ingress(['a.example.com']);
+const external = custom('external-secrets.io/v1', 'ExternalSecret');
+const needingSecret = { 'container.envFrom': [{ secretRef: { name: 'a' } }] };
+const unplayed = { report: null };
+
+test.each<[string, unknown, string, Circumstances?]>([
+  ['an unknown kind', database, 'named'],
+  ['a kind that can turn requests away', policy, 'blocks'],
+  ['a monitor', monitor, 'harmless'],
+  ['a ConfigMap', configMap('a'), 'harmless'],
+  ['a budget', budget, 'simulated'],
+  ['a budget in a target that is not simulated', budget, 'blocks', unplayed],
+  ['a pod that runs once', objectOf('Pod', 'a', { spec: { restartPolicy: 'Never' } }), 'harmless'],
+])('adding %s', (_, a, outcome, circumstances) => {
+  expect(outcomesOf({}, { a }, circumstances)).toBe(outcome);
+});
+
+const twoKeys = { a: configMap('a'), 'a.data.B': '2' };
+const withTls = { route, 'route.spec.tls': [{ secretName: 'a' }] };
+const notStarted = { report: { leftOut: undefined as never } };
+
+test.each<[string, Edits, Edits, string, Circumstances?]>([
+  ['a workload', {}, newImage, 'simulated'],
+  ['one that does not start', {}, newImage, 'blocks', { report: { leftOut: [{ name: 'web', what: 'a', fix: 'b' }] } }],
+  ['one of an application that does not start', {}, newImage, 'blocks', notStarted],
+  [
+    'one of an application that is not judged',
+    {},
+    newImage,
+    'named',
+    { report: { ...notStarted.report, verdict: 'not-judged' } },
+  ],
+  ['an unknown kind', { database }, { 'database.spec.instances': 1 }, 'blocks'],
+  ['its version label', { database }, { 'database.metadata.labels': { 'helm.sh/chart': 'shop-2' } }, 'harmless'],
+  ['another of its labels', { database }, { 'database.metadata.labels': { hibernate: 'on' } }, 'blocks'],
+  ['a monitor', { monitor }, { 'monitor.spec.jobLabel': 'b' }, 'harmless'],
+  ['the size of a claim', withClaim('a'), withClaim('a', '3Gi'), 'harmless'],
+  [
+    'a Job in a target that is not simulated',
+    { a: job('a') },
+    { 'a.spec.template.spec.containers.0.image': 'b' },
+    'finding',
+    unplayed,
+  ],
+  ['a ConfigMap of pods', withConfig('a'), { 'config.data.A': '2' }, 'simulated'],
+  ['a ConfigMap of something else', twoKeys, { 'a.data.A': '2' }, 'named'],
+  ['a ConfigMap of the cluster', { ...twoKeys, 'a.metadata.namespace': 'kube-system' }, { 'a.data.A': '2' }, 'blocks'],
+  ['a dashboard', { ...twoKeys, 'a.metadata.labels.grafana_dashboard': '1' }, { 'a.data.A': '2' }, 'harmless'],
+  ['a key that a CronJob reads', { ...twoKeys, backup: cronJob({}, readingKey('B')) }, { 'a.data.B': null }, 'finding'],
+  ['a key that it does not read', { ...twoKeys, backup: cronJob({}, readingKey('A')) }, { 'a.data.B': null }, 'named'],
+  ['what an ExternalSecret reads', { external, ...needingSecret }, { 'external.spec.data': [] }, 'named'],
+  ['what it creates', { external, ...needingSecret }, { 'external.spec.target.name': 'b' }, 'finding'],
+  ['the schema of a definition', { definition }, { 'definition.spec.names.shortNames': ['or'] }, 'harmless'],
+  ['its versions', { definition }, { 'definition.spec.versions.0.served': false }, 'blocks'],
+  [
+    'the port of a route',
+    { route },
+    { 'route.spec.rules.0.http.paths.0.backend.service.port.number': 81 },
+    'simulated',
+  ],
+  ['an annotation of a route', { route }, { 'route.metadata.annotations.timeout': '9' }, 'named'],
+  ['its class', { route, 'route.spec.ingressClassName': 'a' }, { 'route.spec.ingressClassName': 'b' }, 'blocks'],
+  ['its certificate', withTls, { 'route.spec.tls.0.secretName': 'b' }, 'named'],
+  ['whether it has one', withTls, { 'route.spec.tls': null }, 'blocks'],
+  ['the selector of a Service', {}, { 'service/web.spec.selector.tier': 'a' }, 'simulated'],
+  ['who may reach its load balancer', {}, { 'service/web.spec.loadBalancerSourceRanges': ['10.0.0.0/8'] }, 'named'],
+  [
+    'an external name',
+    { a: objectOf('Service', 'a', { spec: { externalName: 'a.example.com' } }) },
+    { 'a.spec.externalName': 'b' },
+    'blocks',
+  ],
+  ['the labels of a Namespace', { a: objectOf('Namespace', 'a') }, { 'a.metadata.labels.team': 'b' }, 'named'],
+])('changing %s', (_, before, change, outcome, circumstances) => {
+  expect(outcomesOf(before, change, circumstances)).toBe(outcome);
+});
+
+test.each([
+  ['new', 'finding'],
+  ['unchanged', 'simulated'],
+] as const)('a workload whose finding is %s has the outcome %s', (sinceBase, outcome) => {
+  const object = { kind: 'Deployment', namespace: 'default', name: 'web' };
+  const findings = [{ ...findingOf('rollout/web'), object, sinceBase }];
+  expect(outcomesOf({}, newImage, { report: { findings } })).toBe(outcome);
+});
+
+test('one line accepts the changes of a kind, and the report shows no value', () => {
+  const both = { database, copy: database, 'copy.metadata.name': 'b' };
+  const change = { 'database.spec.password': 'hunter2', 'copy.spec.instances': 1 };
+  const report = reportOn(both, change);
+  expect(conclusionOf(report)).toBe('not-judged');
+  expect(report.unread).toMatchObject([
+    { key: 'change/cluster.postgresql.cnpg.io', name: 'the Cluster a and the Cluster b' },
+  ]);
+  expect(report.changes?.map(({ fields }) => fields)).toEqual([['spec.password'], ['spec.instances']]);
+  expect(JSON.stringify(report)).not.toContain('hunter2');
+  const accepted = { 'change/cluster.postgresql.cnpg.io': 'The database team reviews these.' };
+  expect(conclusionOf(reportOn(both, change, { accepted }))).toBe('passed');
+});
+
+const rbac = 'rbac.authorization.k8s.io';
+const rule = (verbs: string[], more: object = {}) => ({ apiGroups: [''], resources: ['pods'], verbs, ...more });
+const withRole = {
+  account: objectOf('ServiceAccount', 'a'),
+  role: objectOf('Role', 'a', { apiVersion: `${rbac}/v1`, rules: [rule(['get', 'list'])] }),
+  binding: objectOf('RoleBinding', 'a', {
+    apiVersion: `${rbac}/v1`,
+    roleRef: { apiGroup: rbac, kind: 'Role', name: 'a' },
+    subjects: [{ kind: 'ServiceAccount', name: 'a' }],
+  }),
+};
+const group = { kind: 'Group', name: 'developers' };
+
+test.each<[string, Edits, Edits, string]>([
+  ['a role gets a verb', {}, { 'role.rules': [rule(['get', 'list', 'watch'])] }, 'harmless'],
+  ['its rule is split', {}, { 'role.rules': [rule(['get']), rule(['list'])] }, 'harmless'],
+  ['it gets all verbs', {}, { 'role.rules': [rule(['*'])] }, 'harmless'],
+  ['it loses a verb', {}, { 'role.rules': [rule(['get'])] }, 'blocks'],
+  ['it is limited to some names', {}, { 'role.rules': [rule(['get', 'list'], { resourceNames: ['a'] })] }, 'blocks'],
+  ['it is deleted', {}, { role: null }, 'blocks'],
+  ['a role for people loses a verb', { 'binding.subjects': [group] }, { 'role.rules': [rule(['get'])] }, 'harmless'],
+  ['a binding gets a subject', {}, { 'binding.subjects.1': group }, 'harmless'],
+  ['it loses its ServiceAccount', {}, { 'binding.subjects': [group] }, 'blocks'],
+  ['it is deleted', {}, { binding: null }, 'blocks'],
+  ['all of them are deleted', {}, { account: null, role: null, binding: null }, 'harmless, harmless, harmless'],
+])('permissions: %s', (_, before, change, outcomes) => {
+  expect(outcomesOf({ ...withRole, ...before }, change)).toBe(outcomes);
+});

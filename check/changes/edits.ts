@@ -1,0 +1,224 @@
+/** Judges an object that an update changes or adds, by the role of its kind. */
+
+import { valueAt } from '../../cluster/manifests/field-path.ts';
+import type { FieldPath } from '../../cluster/manifests/field-values.ts';
+import { deepEqual } from '../../protocol/deep-equal.ts';
+import { listOf, objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
+import { groupBy } from '../../protocol/multimap.ts';
+import { listWords } from '../../protocol/text/lists.ts';
+import { formatPath } from '../update/changed-paths.ts';
+import { generatedBy } from '../update/generated-objects.ts';
+import { mention } from '../update/release.ts';
+import { describeAddress } from './addresses.ts';
+import type { ChangedTarget } from './changed-target.ts';
+import {
+  type ChangeJudgement,
+  changeKeyOf,
+  deletionKeyOf,
+  found,
+  harmless,
+  kindKeyOf,
+  notJudged,
+  onlyNamed,
+} from './judgement.ts';
+import { type KindRole, roleOf } from './kind-roles.ts';
+import { findLostAddresses } from './lost-addresses.ts';
+import { findDependents, judgeMissing, listUsers } from './needed-objects.ts';
+import type { RenderedObject } from './object-diff.ts';
+import { referenceTo, writtenNamespaceOf } from './object-index.ts';
+import { judgePermissions } from './permissions.ts';
+
+/** A new object, and what is known about it. */
+export interface Addition {
+  readonly subject: RenderedObject;
+  readonly target: ChangedTarget;
+  /** What the runs with it have shown. */
+  readonly byRuns: ChangeJudgement;
+}
+
+/** The same for a new version of an object. */
+export interface ObjectEdit extends Addition {
+  readonly before: RenderedObject;
+  readonly paths: readonly FieldPath[];
+}
+
+/** What a role's objects get when they are added, and when they are changed. */
+interface EditRules {
+  readonly added: (addition: Addition) => ChangeJudgement;
+  readonly changed: (edit: ObjectEdit) => ChangeJudgement;
+}
+
+const asSimulated = ({ byRuns }: Addition) => byRuns;
+const asNew = () => harmless('it is new, and takes nothing away');
+const always = (judgement: ChangeJudgement): EditRules => ({ added: () => judgement, changed: () => judgement });
+
+const rules: Readonly<Record<KindRole, EditRules>> = {
+  workload: { added: asSimulated, changed: asSimulated },
+  rule: { added: asSimulated, changed: asSimulated },
+  task: always(harmless('it serves no requests')),
+  service: { added: asSimulated, changed: (edit) => judgeAddresses(edit) ?? judgeService(edit) },
+  route: { added: asSimulated, changed: (edit) => judgeAddresses(edit) ?? judgeRoute(edit) },
+  settings: { added: asNew, changed: judgeSettings },
+  generator: { added: asNew, changed: judgeGenerator },
+  account: { added: asNew, changed: () => onlyNamed('the identities and credentials of pods are not simulated') },
+  permission: {
+    added: asNew,
+    changed: ({ before, subject, target }) => judgePermissions(before, subject, target, changeKeyOf(subject)),
+  },
+  claim: { added: asNew, changed: () => harmless('it keeps its volume') },
+  volume: { added: asNew, changed: judgeUnknown },
+  namespace: { added: asNew, changed: judgeNamespace },
+  definition: { added: asNew, changed: judgeDefinition },
+  pointer: always(harmless('the objects that it deploys are judged one by one')),
+  source: always(harmless('the objects that are deployed from it are judged one by one')),
+  observer: always(harmless('it carries neither traffic nor data')),
+  restriction: { added: judgeUnknown, changed: judgeUnknown },
+  unknown: { added: () => onlyNamed('Troupe does not simulate this kind'), changed: judgeUnknown },
+};
+
+/** Returns the outcome of a new object. */
+export function judgeAddition(addition: Addition): ChangeJudgement {
+  return rules[roleOf(addition.subject.object)].added(addition);
+}
+
+/** Returns the outcome of a changed object. */
+export function judgeEdit(edit: ObjectEdit): ChangeJudgement {
+  const paths = edit.paths.filter((path) => !isDescriptive(path));
+  if (paths.length > 0) return rules[roleOf(edit.subject.object)].changed({ ...edit, paths });
+  return harmless('only labels and annotations change that describe it, or tell the deployer how to apply it');
+}
+
+const descriptiveKeys =
+  /^(chart|heritage|helm\.sh\/(chart|resource-policy)|app\.kubernetes\.io\/(version|managed-by)|kubernetes\.io\/(change-cause|description)|controller-gen\.kubebuilder\.io\/version|argocd\.argoproj\.io\/(sync-options|sync-wave|compare-options)|kustomize\.toolkit\.fluxcd\.io\/prune|troupe\/.*)$/;
+
+function isDescriptive([top, , key]: FieldPath): boolean {
+  return top === 'metadata' && descriptiveKeys.test(String(key));
+}
+
+const listPaths = (paths: readonly FieldPath[]) => listWords(paths.map(formatPath), 2);
+
+function judgeUnknown({ subject }: Addition): ChangeJudgement {
+  const reason = 'Troupe does not simulate this kind, which may carry traffic or data';
+  return notJudged(reason, kindKeyOf(subject), changeKeyOf(subject));
+}
+
+/** Each lost host has a key of its own, so that accepting one does not accept the next. */
+function judgeAddresses({ before, subject, target }: ObjectEdit): ChangeJudgement | undefined {
+  const lost = findLostAddresses(before, target);
+  if (lost.length === 0) return undefined;
+  const byKey = groupBy(lost, ({ host, path }) => {
+    const part = subject.object.kind === 'Service' ? path.slice(1) : host + path;
+    return `${deletionKeyOf(subject)}/${part}`;
+  });
+  return found(
+    ...[...byKey].map(([key, same]) => ({
+      keys: [key] as const,
+      headline: `After this update, clients no longer reach ${listWords([...new Set(same.map(describeAddress))])}.`,
+      explanation: `The change removes that from ${mention(subject)}, but does not delete the workload behind it.`,
+      advice: 'Keep it until clients use another address.',
+    })),
+  );
+}
+
+function judgeService({ subject, paths, byRuns }: ObjectEdit): ChangeJudgement {
+  if (valueAt(subject.object, 'spec.selector') === undefined)
+    return notJudged('it leads to something outside the files', changeKeyOf(subject));
+  const unplayed = paths.filter(
+    ([top, field]) => (top === 'metadata' && field === 'annotations') || /^(loadBalancer|external)/.test(String(field)),
+  );
+  if (byRuns.outcome !== 'simulated' || unplayed.length === 0) return byRuns;
+  return onlyNamed(`what other programs do with ${listPaths(unplayed)} is not simulated`);
+}
+
+/** The fields that say which controller or listener takes a route, and for which hosts it has a certificate. */
+const attachments: readonly ((route: RenderedObject) => [what: string, values: readonly unknown[]])[] = [
+  ({ object }) => {
+    const className =
+      valueAt(object, 'spec.ingressClassName') ?? object.metadata.annotations?.['kubernetes.io/ingress.class'];
+    return ['its ingress class', className === undefined ? [] : [className]];
+  },
+  ({ object }) => ['its gateway', objectsOf(valueAt(object, 'spec.parentRefs')).map(({ name }) => name)],
+  ({ object }) => ['its gateway', listOf(valueAt(object, 'spec.gateways'))],
+  ({ object }) => ['an entry point', listOf(valueAt(object, 'spec.entryPoints'))],
+  ({ object }) => ['its target group', [valueAt(object, 'spec.targetGroupARN')]],
+  ({ object }) => ['TLS', Object.keys(valueAt(object, 'spec.tls') ?? {}).length > 0 ? [true] : []],
+];
+
+/** The fields of routes that say which requests go to which Service. */
+const routingFields =
+  /^(host|hosts|hostnames|fqdn|path|pathType|match|matches|conditions|backend|defaultBackend|backendRefs|service|services|serviceRef|destination|to|port)$/;
+
+function judgeRoute({ before, subject, paths, byRuns }: ObjectEdit): ChangeJudgement {
+  for (const attachmentOf of attachments) {
+    const [what, former] = attachmentOf(before);
+    const [, now] = attachmentOf(subject);
+    if (former.some((one) => !now.some((other) => deepEqual(one, other))))
+      return notJudged(`it leaves ${what}, and Troupe does not know whether clients follow`, changeKeyOf(subject));
+  }
+  const isRouting = (path: FieldPath) =>
+    path[0] === 'spec' &&
+    (path.some((step) => routingFields.test(String(step))) || /^(rules|routes|http|paths)$/.test(String(path.at(-1))));
+  const unplayed = paths.filter((path) => !isRouting(path));
+  if (unplayed.length === 0) return byRuns;
+  const reason = `what its controller does with ${listPaths(unplayed)} is not simulated`;
+  return byRuns.outcome === 'simulated' || unplayed.length === paths.length ? onlyNamed(reason) : byRuns;
+}
+
+const dataKeysIn = ({ object }: RenderedObject) =>
+  ['data', 'stringData', 'binaryData'].flatMap((field) => Object.keys(valueAt(object, field) ?? {}));
+
+function judgeSettings({ before, subject, target, byRuns }: ObjectEdit): ChangeJudgement {
+  const kept = new Set(dataKeysIn(subject));
+  const removed = dataKeysIn(before).filter((key) => !kept.has(key));
+  const reference = referenceTo(subject);
+  const readers = removed.length === 0 ? [] : findDependents(reference, target);
+  // The check of the application reports the keys that its own workloads lack.
+  const isSimulated = (user: RenderedObject) =>
+    byRuns.outcome === 'simulated' &&
+    roleOf(user.object) === 'workload' &&
+    valueAt(user.object, 'spec.replicas') !== 0 &&
+    target.after.objects.includes(user);
+  const removals = removed.flatMap((key) => {
+    const users = readers.filter(({ user, keys }) => keys.includes(key) && !isSimulated(user));
+    if (users.length === 0) return [];
+    return {
+      keys: [`${deletionKeyOf(subject)}/${key}`] as const,
+      headline: `This update removes the key ${key} from ${mention(subject)}, without which no pod of ${listUsers(users)} starts.`,
+      explanation: 'The running pods go on until they are restarted or evicted.',
+      advice: 'Keep the key until no pod reads it.',
+    };
+  });
+  if (removals.length > 0) return found(...removals);
+  if (target.after.dependentsOf(reference).some(({ user }) => isSimulated(user))) return byRuns;
+  if (subject.object.metadata.labels?.grafana_dashboard !== undefined) return harmless('it is a dashboard');
+  if (writtenNamespaceOf(subject) === 'kube-system' && subject.object.kind === 'ConfigMap')
+    return notJudged('the cluster itself may read it', changeKeyOf(subject));
+  return onlyNamed('no simulated workload reads it');
+}
+
+function judgeGenerator({ before, subject, target }: ObjectEdit): ChangeJudgement {
+  const namespace = writtenNamespaceOf(subject);
+  const pruning = { explanation: `The change gives what ${mention(subject)} creates another name.` };
+  const [missed] = generatedBy(before.object).flatMap(
+    (made) => judgeMissing({ ...made, namespace: made.namespace && namespace }, subject, pruning, target) ?? [],
+  );
+  return missed ?? onlyNamed('the values that it leads to are not in the files');
+}
+
+function judgeNamespace({ paths, byRuns }: ObjectEdit): ChangeJudgement {
+  const isPlayed = ([, , key]: FieldPath) => /^pod-security\.kubernetes\.io\//.test(String(key));
+  if (paths.some(isPlayed)) return byRuns;
+  return onlyNamed(`what other programs do with ${listPaths(paths)} is not simulated`);
+}
+
+function judgeDefinition({ before, subject }: ObjectEdit): ChangeJudgement {
+  const servedBy = ({ object }: RenderedObject) =>
+    objectsOf(valueAt(object, 'spec.versions')).flatMap(({ name, served }) => (served ? textOf(name) : []));
+  const dropped = servedBy(before).filter((version) => !servedBy(subject).includes(version));
+  if (dropped.length > 0)
+    return notJudged(
+      `it no longer serves ${listWords(dropped)}, which objects or programs may use`,
+      changeKeyOf(subject),
+    );
+  return harmless('it keeps its objects, and serves all versions as before');
+}

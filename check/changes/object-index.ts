@@ -1,0 +1,128 @@
+/** Looks up the objects of a commit by their names, and by what they need and refer to. */
+
+import { hasRightTypes } from '../../lab/inputs/import/recording.ts';
+import { templateOf } from '../../lab/inputs/import/templates.ts';
+import { isJsonObject } from '../../protocol/json-object.ts';
+import { appendTo, groupBy } from '../../protocol/multimap.ts';
+import { type GeneratedObject, generatedBy } from '../update/generated-objects.ts';
+import { dataKeysOf, needsOf } from '../update/release.ts';
+import type { RenderedObject } from './object-diff.ts';
+
+/** Names an object. Without a namespace, it may be in any. */
+export interface ObjectReference {
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace: string | undefined;
+}
+
+/** An object whose pods do not start without another one. */
+export interface DependentObject {
+  readonly user: RenderedObject;
+  /** The keys that they read of it. */
+  readonly keys: readonly string[];
+}
+
+/** Returns the namespace that the files give an object. */
+export function writtenNamespaceOf({ object, isNamespaceGuessed }: RenderedObject): string | undefined {
+  return isNamespaceGuessed ? undefined : object.metadata.namespace;
+}
+
+/** Returns a reference to an object. */
+export function referenceTo(one: RenderedObject): ObjectReference {
+  return { kind: one.object.kind, name: one.object.metadata.name, namespace: writtenNamespaceOf(one) };
+}
+
+/** Returns whether two namespaces can be the same. */
+export function mayBeSame(one: string | undefined, other: string | undefined): boolean {
+  return one === undefined || other === undefined || one === other;
+}
+
+const keyOf = ({ kind, name }: Pick<ObjectReference, 'kind' | 'name'>) => `${kind}/${name}`;
+
+/** Some objects. Each lookup table is made when it is first used. */
+export class ObjectIndex {
+  readonly objects: readonly RenderedObject[];
+  #named: Map<string, RenderedObject[]> | undefined;
+  #dependents: Map<string, DependentObject[]> | undefined;
+  #generators: Map<string, { generator: RenderedObject; made: GeneratedObject }[]> | undefined;
+  #referrers: Map<string, RenderedObject[]> | undefined;
+
+  constructor(objects: readonly RenderedObject[]) {
+    this.objects = objects;
+  }
+
+  find(reference: ObjectReference): RenderedObject | undefined {
+    this.#named ??= groupBy(this.objects, (one) => keyOf(referenceTo(one)));
+    return this.#named.get(keyOf(reference))?.find((one) => mayBeSame(writtenNamespaceOf(one), reference.namespace));
+  }
+
+  /** Returns the custom resource for which a controller creates an object. */
+  generatorOf(reference: ObjectReference): RenderedObject | undefined {
+    this.#generators ??= groupBy(
+      this.objects.flatMap((generator) => generatedBy(generator.object).map((made) => ({ generator, made }))),
+      ({ made }) => keyOf(made),
+    );
+    return this.#generators
+      .get(keyOf(reference))
+      ?.find(({ generator, made }) => generator.isNamespaceGuessed || mayBeSame(made.namespace, reference.namespace))
+      ?.generator;
+  }
+
+  /** Returns all whose pods need an object: also CronJobs, hooks, and workloads that are scaled to zero. */
+  dependentsOf(reference: ObjectReference): DependentObject[] {
+    this.#dependents ??= indexDependents(this.objects);
+    const all = this.#dependents.get(keyOf(reference)) ?? [];
+    return all.filter(({ user }) => mayBeSame(writtenNamespaceOf(user), reference.namespace));
+  }
+
+  /** Returns the objects that name one in a field for such references, like the `secretName` of an Ingress. */
+  referrersOf(reference: ObjectReference): RenderedObject[] {
+    this.#referrers ??= indexReferrers(this.objects);
+    const all = this.#referrers.get(keyOf(reference)) ?? [];
+    return all.filter((one) => mayBeSame(writtenNamespaceOf(one), reference.namespace));
+  }
+}
+
+function indexDependents(objects: readonly RenderedObject[]): Map<string, DependentObject[]> {
+  const dependents = new Map<string, DependentObject[]>();
+  for (const user of objects) {
+    const object =
+      user.object.kind === 'Rollout' ? { ...user.object, apiVersion: 'apps/v1', kind: 'Deployment' } : user.object;
+    if (templateOf(object) === undefined || !hasRightTypes(object)) continue;
+    for (const need of needsOf({ object })) {
+      const { kind, metadata } = need.object;
+      appendTo(dependents, keyOf({ kind, name: metadata.name }), { user, keys: dataKeysOf(need) });
+    }
+  }
+  return dependents;
+}
+
+/** The names of the fields by which APIs refer to these kinds. */
+const referringFields: Readonly<Record<string, RegExp>> = {
+  Secret: /secret|credential|certificateRef/i,
+  ConfigMap: /configmap/i,
+  ServiceAccount: /serviceaccount/i,
+};
+
+function indexReferrers(objects: readonly RenderedObject[]): Map<string, RenderedObject[]> {
+  const referrers = new Map<string, RenderedObject[]>();
+  for (const one of objects) {
+    const { kind, metadata, ...content } = one.object;
+    if (/^(ConfigMap|Secret|CustomResourceDefinition)$/.test(kind)) continue;
+    for (const key of new Set(referencesIn(content, ''))) appendTo(referrers, key, one);
+  }
+  return referrers;
+}
+
+/** `field` is the name of the field that has the value. */
+function referencesIn(value: unknown, field: string): string[] {
+  if (Array.isArray(value)) return value.flatMap((item) => referencesIn(item, field));
+  if (typeof value === 'string')
+    return Object.entries(referringFields).flatMap(([kind, fields]) =>
+      fields.test(field) ? keyOf({ kind, name: value }) : [],
+    );
+  if (!isJsonObject(value) || value.optional === true) return [];
+  const { kind, name } = value;
+  if (typeof kind === 'string' && typeof name === 'string') return [keyOf({ kind, name })];
+  return Object.entries(value).flatMap(([key, inner]) => referencesIn(inner, key === 'name' ? field : key));
+}

@@ -6,7 +6,7 @@ import { Ledger, type Write, type WriteOutcome } from '../bench/soak/ledger.ts';
 import { planFaults } from '../bench/soak/plan.ts';
 import { checkRecording, summarizeTrace } from '../bench/soak/recording-check.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
-import { lossReasons } from '../trace/hosts/received-blocks.ts';
+import { lossReasons } from '../trace/hosts/loss-reasons.ts';
 
 const now = { begunMs: 100, endedMs: 200 };
 

@@ -7,7 +7,7 @@ import { deepEqual } from '../protocol/deep-equal.ts';
 /** What follows within this time, in ms, is part of the same command: the clock of a live cluster moves meanwhile. */
 export const atOnceMs = 20;
 /** The same for a story on a live cluster, which calls each host over the network. */
-const stepMs = 1000;
+export const stepMs = 1000;
 
 const faultCommands: ReadonlySet<string> = new Set([
   ...['cut', 'fault', 'inject', 'pause', 'setClock', 'setDisk'],

@@ -58,6 +58,20 @@ test('a named fault appears once, though its name comes some ms later', () => {
   expect(spansOf(...begin)).toEqual([{ what: 'crash node-3', fromMs: 14, toMs: undefined }]);
 });
 
+test('the fault of a story appears once, though each host records its part before the name', () => {
+  const on = (host: string, ...records: TraceRecord[]) => records.map((record) => ({ ...record, host }));
+  const id = 'cut off node b-1, fault 1';
+  const fault = { kind: 'cut', a: ['machine/b-1'], b: ['*'] };
+  const records = [
+    ...on('a', input(100, 'fault', {}, 'drop'), reported(100, '"drop" for {}')),
+    ...on('b', input(140, 'fault', {}, 'drop'), reported(140, '"drop" for {}')),
+    ...on('a', input(180, 'tellFault', 'cut off node b-1', { id, is: 'begin', fault })),
+    ...on('b', input(9_000, 'lift', 0), reported(9_000, 'healed after 1 messages')),
+    ...on('a', input(9_050, 'tellFault', 'cut off node b-1: healed', { id, is: 'end' })),
+  ];
+  expect(spansOf(...records)).toEqual([{ what: 'cut off node b-1', fromMs: 180, toMs: 9_050 }]);
+});
+
 test('an action of the set-up itself is not a fault', () => {
   expect(spansOf(reported(5, 'restart c.x'))).toEqual([]);
 });

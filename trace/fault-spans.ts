@@ -3,39 +3,9 @@
 import type { EngineCommand, EngineInput, RecordedInput } from '../engine/core/engine-input.ts';
 import { getOrCreate } from '../protocol/memoize.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
-import {
-  atOnceMs,
-  type CommandInput,
-  type FaultReport,
-  FaultReports,
-  inputsOf,
-  isCrashCommand,
-  isOfStory,
-} from './fault-reports.ts';
-
-/** One fault. Times are ms since the Unix epoch, on the common clock. */
-export interface FaultSpan {
-  readonly what: string;
-  readonly fromMs: number;
-  /** Equal to `fromMs` for an instant fault; undefined where the trace does not have its end. */
-  readonly toMs: number | undefined;
-}
-
-/** A fault with what is needed to inject it again. */
-export interface FaultOrigin extends FaultSpan {
-  /** Its `FaultSpec`. Releases up to 0.2 record none; nor do stories, except on live clusters after 0.3. */
-  readonly spec?: unknown;
-  /** Whether a story has named it. All hosts may then have recorded their parts of it as well. */
-  readonly isOfStory?: boolean;
-  /** The engine's input, for a fault that nobody has named. */
-  readonly input?: RecordedInput;
-}
-
-/** The beginning or the end of a fault, in words. */
-export interface FaultMoment {
-  readonly what: string;
-  readonly atMs: number;
-}
+import { isCrashOrRestart, withoutRepeats } from './fault-repeats.ts';
+import { atOnceMs, type CommandInput, type FaultReport, FaultReports, inputsOf, isOfStory } from './fault-reports.ts';
+import type { FaultMoment, FaultOrigin, FaultSpan } from './recorded-fault.ts';
 
 /** The kinds of records that show faults. */
 export const faultKinds = ['input.entered', 'fault.told'] as const satisfies readonly TraceRecord['what'][];
@@ -71,10 +41,15 @@ export class FaultSpans {
   readonly #numbered: RecordedInput[] = [];
   /** When the effects of these inputs ended. */
   readonly #endsMs = new Map<RecordedInput | undefined, number>();
+  #hasHosts = false;
 
   /** Returns the faults in the order in which they began. */
   get spans(): readonly FaultSpan[] {
-    return [...this.#spans].map((span) => this.#spanOf(span));
+    return this.#distinct.map((span) => this.#spanOf(span));
+  }
+
+  get #distinct(): Span[] {
+    return this.#hasHosts ? withoutRepeats([...this.#spans]) : [...this.#spans];
   }
 
   /** Returns the faults that each input has begun. */
@@ -104,7 +79,7 @@ export class FaultSpans {
 
   /** Returns the beginning of each fault, and its end if that is reported: once, however many hosts recorded them. */
   get moments(): readonly FaultMoment[] {
-    return [...this.#spans].flatMap((span) => {
+    return this.#distinct.flatMap((span) => {
       const { what, fromMs, toMs } = this.#spanOf(span);
       const ending = toMs === span.toMs ? span.ending : `${what}: ended with its target`;
       return [
@@ -116,6 +91,7 @@ export class FaultSpans {
 
   handleRecord(record: TraceRecord): void {
     const { host, atMs, clockMs } = record;
+    this.#hasHosts ||= host !== '';
     if (record.what === 'input.entered') {
       const input = record.input as RecordedInput;
       const { deed } = input;
@@ -228,11 +204,6 @@ export class FaultSpans {
     this.#spans.add(span);
     if (id !== undefined) this.#open.set(id, span);
   }
-}
-
-/** Returns whether a fault is an input that ends or starts processes. A story gives those no name. */
-export function isCrashOrRestart({ input }: FaultOrigin): boolean {
-  return input !== undefined && isCrashCommand(input.deed);
 }
 
 function endsWithActor({ deed }: CommandInput): boolean {

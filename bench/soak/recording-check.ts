@@ -5,7 +5,7 @@
  */
 
 import type { RecordsLost, TraceRecord } from '../../protocol/trace/records.ts';
-import { lossReasons } from '../../trace/hosts/received-blocks.ts';
+import { lossReasons } from '../../trace/hosts/loss-reasons.ts';
 
 /** What a trace has of each host. */
 export interface TraceSummary {

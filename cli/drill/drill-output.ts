@@ -84,6 +84,8 @@ export class DrillOutput implements LiveStoryReporter {
 
   readonly block: LiveStoryReporter['block'] = (block) => this.#show(0, () => this.page?.addBlock(block));
 
+  readonly loseHost: LiveStoryReporter['loseHost'] = (host) => this.#show(0, () => this.page?.loseHost(host));
+
   end(outcome: RunOutcome): void {
     this.#outcome = outcome;
   }

@@ -15,7 +15,7 @@ export function serveStories(
 ): () => void {
   const { liveCluster, faults, counters, transport } = host;
   const { cluster } = liveCluster;
-  const stories = new StoryService({ cluster, faults, counters, hasFixedNodes, print });
+  const stories = new StoryService({ cluster, faults, counters, hasFixedNodes, print, pacer: host.pacer });
   const subscription = serveJson(nats, storiesSubject(cluster.spec.name, faults.host), (text) => {
     // The users and the traffic of a story have these addresses.
     transport.addLocalPattern(`${hostAddress(cluster.spec.name, faults.host, 'actor')}.*`);

@@ -5,13 +5,13 @@ import { currentCode } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
 import { type LiveStoryReporter, playLive, type StoryHosts } from '../../lab/story/live/play-live.ts';
 import type { LiveStoryOptions } from '../../lab/story/live/runner/play-on-hosts.ts';
-import type { BegunStory } from '../../lab/story/live/story-protocol.ts';
+import { type BegunStory, recordingNameOf } from '../../lab/story/live/story-protocol.ts';
 import type { RunOutcome } from '../../lab/story/outcome.ts';
 import type { RunReporter } from '../../lab/story/play/run-reporter.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { LiveStoryPage } from '../../page/live/live-story-page.ts';
+import { lossReasons } from '../../trace/hosts/loss-reasons.ts';
 import { MergedTrace } from '../../trace/hosts/merged-trace.ts';
-import { lossReasons } from '../../trace/hosts/received-blocks.ts';
 import type { RecordingOptions } from '../../trace/run-recorder.ts';
 import { openPage, type PageAccess } from '../live/page-access.ts';
 import { whenAborted } from '../live/start-up.ts';
@@ -102,6 +102,11 @@ export class LiveOutput implements LiveStoryReporter {
     this.page?.addBlock(block);
   };
 
+  readonly loseHost: LiveStoryReporter['loseHost'] = (host) => {
+    this.#trace?.handleLostHost(host, lossReasons.gone);
+    this.page?.loseHost(host);
+  };
+
   readonly warn = printWarning;
 
   end(outcome: RunOutcome): void {
@@ -123,6 +128,6 @@ function openTrace({ path, level }: RecordingOptions, { spec, hosts, startMs }: 
   const run = { epochMs: startMs, seed, cluster: spec, boots: 0, isSupervised: true, disks: new Map() };
   const trace = new MergedTrace(path, { level, version: version(), code, source: 'hosts', ...run }, printWarning);
   const position = { blocks: 0, records: 0, lostRecords: 0, atMs: startMs };
-  for (const host of hosts) trace.expect(host, { recording: `story-${host}`, ...position });
+  for (const host of hosts) trace.expect(host, { recording: recordingNameOf(host), ...position });
   return trace;
 }

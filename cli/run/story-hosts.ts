@@ -14,10 +14,12 @@ import { isOnServedNats, operatorNatsOptions } from '../nats/operator-options.ts
 import { type ClusterArgs, isOverNats } from '../nats/reach-cluster.ts';
 
 const command = 'troupe run';
-/** How long a host may be silent before the story stops. The lease is longer. */
+/** How long a host may be silent before it counts as lost. The lease is longer. */
 const silenceMsMax = 8_000;
 /** The timeout of each attempt to reach it. */
 const tryMs = 2_000;
+/** The timeout of the question whether a lost host is back. The others wait meanwhile. */
+const probeMs = 200;
 
 /** The hosts of a cluster; `close` disconnects from them. */
 export interface ConnectedHosts extends StoryHosts {
@@ -58,10 +60,13 @@ async function connectOverNats(args: ClusterArgs, signal: AbortSignal): Promise<
   const cluster = await chooseCluster(args, options, signal);
   const link = await connectNats({ ...options, signal, connectTimeoutMs: 5_000 });
   const { nats } = link;
-  const request = async (host: string, bytes: Uint8Array) => {
+  const request = async (host: string, bytes: Uint8Array, isProbe: boolean) => {
     const text = JSON.stringify(encodeRequest(bytes));
+    const ask = (timeout: number) =>
+      nats.request(storiesSubject(cluster, host), text, { timeout }).catch(() => undefined);
+    if (isProbe) return decodeAnswer((await ask(probeMs))?.json());
     for (const untilMs = performance.now() + silenceMsMax; performance.now() < untilMs; ) {
-      const answer = await nats.request(storiesSubject(cluster, host), text, { timeout: tryMs }).catch(() => undefined);
+      const answer = await ask(Math.min(tryMs, Math.max(1, untilMs - performance.now())));
       if (answer !== undefined) return decodeAnswer(answer.json());
       await new Promise((resolve) => setTimeout(resolve, 100));
     }

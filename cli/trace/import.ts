@@ -58,6 +58,12 @@ export function importTraceFile(trace: string, file: string, rawArgs: readonly s
   }
 }
 
+/** Returns a line for each thing that the trace lacks, or that its story does differently. */
+export function describeCaveats({ missing, story }: ImportedFile): string[] {
+  const headings = { lacks: 'the trace lacks', different: 'different:', 'left out': 'left out:' };
+  return [...missing, ...story.caveats.map(({ kind, text }) => `${headings[kind]} ${text}`)];
+}
+
 /** Writes the story of a trace and plays it. Returns the lines of the report. @throws TraceError, InputError */
 export function writeTraceStory(trace: string, file: string, rawArgs: readonly string[]): string[] {
   const imported = importTraceFile(trace, file, rawArgs);

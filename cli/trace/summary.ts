@@ -9,8 +9,9 @@ import type { HostStarted, RecordsLost } from '../../protocol/trace/records.ts';
 import { describeChanges } from '../../replay/rerun/describe-changes.ts';
 import { recorderOf } from '../../replay/rerun/other-troupe.ts';
 import type { BlockDamage } from '../../trace/block-scan.ts';
-import { type FaultSpan, FaultSpans, faultKinds } from '../../trace/fault-spans.ts';
 import { leftOutSummary } from '../../trace/left-out.ts';
+import { outlineOf } from '../../trace/outline/trace-outline.ts';
+import type { FaultSpan } from '../../trace/recorded-fault.ts';
 import { lifecycleKinds, type RestartCount, RestartCounter } from '../../trace/restarts.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { refuseExtra } from '../shared/arguments.ts';
@@ -77,12 +78,11 @@ function printTraceSummary(reader: TraceReader, isJson: boolean): number {
 
 /** Reads the few records that are about the run as a whole; the index says which blocks have some of them. */
 function readFindings(reader: TraceReader): TraceFindings {
-  const faults = new FaultSpans();
+  const { faults, awaitsActors } = outlineOf(reader);
   const restarts = new RestartCounter();
   const inputs = new Map<string, number>();
   const hosts: HostStarted[] = [];
-  for (const record of reader.records({ kinds: [...faultKinds, ...lifecycleKinds, 'host.begun'] })) {
-    faults.handleRecord(record);
+  for (const record of reader.records({ kinds: ['input.entered', ...lifecycleKinds, 'host.begun'] })) {
     restarts.handleRecord(record);
     if (record.what === 'host.begun') hosts.push(record);
     else if (record.what === 'input.entered') {
@@ -91,8 +91,8 @@ function readFindings(reader: TraceReader): TraceFindings {
     }
   }
   return {
-    faults: faults.spans,
-    ...(reader.header?.level === 'inputs' && faults.awaitsActors && { lacksFaultEnds: true }),
+    faults,
+    ...(reader.header?.level === 'inputs' && awaitsActors && { lacksFaultEnds: true }),
     restarts: restarts.all,
     inputs: new Map([...inputs].sort(([, many], [, more]) => more - many)),
     ...(reader.header?.cluster?.fastForward && { fastForwarded: readLeftOutSpans(reader) }),

@@ -17,10 +17,12 @@ import type { WhyAnswer } from '../../replay/why/answers.ts';
 import { explainRest, repeatedMessagesMax } from '../../replay/why/explain-run.ts';
 import { ReplayedNotes } from '../../replay/why/facts/replayed-notes.ts';
 import { type FailedRequests, type FailureGroup, readFailedRequests } from '../../replay/why/failed-requests.ts';
-import { type Counterfactual, Prover } from '../../replay/why/proof.ts';
+import { Prover } from '../../replay/why/proof.ts';
 import { describeProof, provedGroupOf, withProof } from '../../replay/why/proof-words.ts';
+import type { ReconstructedProof } from '../../replay/why/reconstructed-proof.ts';
 import { explainSlowRequests } from '../../replay/why/slow-requests.ts';
 import { lacksCpuNotes } from '../../trace/cpu-notes.ts';
+import { outlineOf } from '../../trace/outline/trace-outline.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { badValue, conflictOf, isTurnedOff, refuseExtra, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, option, positional } from '../shared/cli-command.ts';
@@ -31,6 +33,7 @@ import { missingLines } from './damage.ts';
 import { type PlayedTrace, playIfDifferent, playOtherRun, playSameRun } from './played-trace.ts';
 import { requestLines } from './why-lines.ts';
 import { answerObjects } from './why-objects.ts';
+import { describeReconstruction, proveOnStory } from './why-reconstruction.ts';
 
 /** The answers that are printed without `--all`. */
 const answersMax = 5;
@@ -95,34 +98,17 @@ export const command = defineCommand({
           args,
         );
       else {
-        const groups = failed.groups();
-        const incidents = failed.incidents();
-        const shown = args.all || args.json ? incidents : incidents.slice(0, answersMax);
-        const largest = shown.map((incident) => provedGroupOf(incident, groups, failed.facts));
-        const tested = args.json ? groups : largest;
-        const open = isTurnedOff(args, 'prove') ? [] : tested.filter(({ cause }) => cause === undefined);
-        const proofs = run ? prove(run, failed, tested, 'all') : findCauses(given, reader, failed, open);
-        const proved = incidents.map((incident, i) =>
-          withProof(failed.facts, incident, proofs.get(largest[i] as FailureGroup)),
-        );
-        const rest = explainRest(failed.facts, proved);
-        if (args.json)
-          printJson(
-            JSON.stringify({
-              failed: failed.count,
-              groups: groups.map((group) => ({ ...group, proof: proofs.get(group) })),
-              incidents: proved,
-              answers: rest,
-            }),
-          );
-        else {
-          printAnswers([...proved, ...rest], undefined, args);
-          if (failed.count === 0) printLine('No request has failed in this trace.');
-          // The numbers of another run are not those of the recorded requests.
-          const first =
-            played?.note === undefined || given.header?.level === 'inputs' ? shown[0]?.requests[0] : undefined;
-          if (first !== undefined) printLine(`Follow one: troupe trace why ${shellQuote(path)} --request ${first}`);
-        }
+        const proveGroups = (groups: readonly FailureGroup[]): Proofs => {
+          if (run !== undefined) return prove(run, failed, groups, 'all');
+          if (args.prove) return proveOnStory(path, failed, groups, rawArgs);
+          const open = isTurnedOff(args, 'prove') ? [] : groups.filter(({ cause }) => cause === undefined);
+          return findCauses(given, reader, failed, open);
+        };
+        const first = printIncidents(failed, proveGroups, args);
+        // The numbers of another run are not those of the recorded requests.
+        const isRecorded = played?.note === undefined || given.header?.level === 'inputs';
+        if (first !== undefined && isRecorded)
+          printLine(`Follow one: troupe trace why ${shellQuote(path)} --request ${first}`);
       }
       const missing = missingLines(path, given);
       for (const line of missing) printNote(line);
@@ -133,6 +119,39 @@ export const command = defineCommand({
     }
   },
 });
+
+/** Prints the incidents and all else that went wrong. Returns the number of a failed request that people can follow. */
+function printIncidents(
+  failed: FailedRequests,
+  proveGroups: (groups: readonly FailureGroup[]) => Proofs,
+  options: PrintOptions,
+): number | undefined {
+  const { all, json } = options;
+  const groups = failed.groups();
+  const incidents = failed.incidents();
+  const shown = all || json ? incidents : incidents.slice(0, answersMax);
+  const largest = shown.map((incident) => provedGroupOf(incident, groups, failed.facts));
+  const proofs = proveGroups(json ? groups : largest);
+  const proved = incidents.map((incident, i) => {
+    const tested = proofs.get(largest[i] as FailureGroup);
+    return { ...withProof(failed.facts, incident, tested?.proof), ...reconstructionOf(tested) };
+  });
+  const answers = explainRest(failed.facts, proved);
+  if (json) {
+    const withProofs = groups.map((group) => {
+      const tested = proofs.get(group);
+      return { ...group, proof: tested?.proof, ...reconstructionOf(tested) };
+    });
+    printJson(JSON.stringify({ failed: failed.count, groups: withProofs, incidents: proved, answers }));
+    return undefined;
+  }
+  printAnswers([...proved, ...answers], undefined, options);
+  if (failed.count === 0) printLine('No request has failed in this trace.');
+  return shown[0]?.requests[0];
+}
+
+const reconstructionOf = (tested: TestedGroup | undefined) =>
+  tested?.reconstruction && { reconstruction: tested.reconstruction };
 
 /** Reads the failed requests. @throws InputError for a trace without packets */
 function readFailures(reader: TraceReader): FailedRequests {
@@ -150,7 +169,7 @@ function readFailures(reader: TraceReader): FailedRequests {
   )
     return failed;
   const replayed = new ReplayedNotes(reader, header);
-  const found = readFailedRequests(replayed, beginMs);
+  const found = readFailedRequests(replayed, beginMs, outlineOf(reader));
   const names = [...replayed.differing].map(ActorNames.of(reader).withNames);
   if (names.length > 0)
     printNote(
@@ -175,7 +194,14 @@ function printRequest(
   else for (const line of requestLines(request, ActorNames.of(reader).withNames)) printLine(line);
 }
 
-type Proofs = ReadonlyMap<FailureGroup, readonly Counterfactual[]>;
+/** What reruns have shown about a group. */
+type TestedGroup = Partial<ReconstructedProof>;
+type Proofs = ReadonlyMap<FailureGroup, TestedGroup>;
+
+interface PrintOptions {
+  readonly json?: boolean | undefined;
+  readonly all?: boolean | undefined;
+}
 
 /** Returns the run of a trace; undefined if several hosts had a part in it. */
 function singleRunOf({ path, header }: TraceReader): RecordedRun | undefined {
@@ -183,17 +209,10 @@ function singleRunOf({ path, header }: TraceReader): RecordedRun | undefined {
   return run === undefined || isOneOfHosts(run) ? undefined : run;
 }
 
-/** Returns the run that `--prove` repeats. @throws InputError */
-function provableRunOf(given: TraceReader): RecordedRun {
-  const { path } = given;
+/** Returns the run that `--prove` repeats; undefined if it needs a reconstruction. */
+function provableRunOf(given: TraceReader): RecordedRun | undefined {
   const run = singleRunOf(given);
-  if (run === undefined) {
-    const fix = `run its story without the cause: troupe trace whatif ${shellQuote(path)} --at TIME --without-fault`;
-    throw new InputError([
-      { file: path, what: 'is from a cluster of several hosts, whose run cannot be repeated', fix },
-    ]);
-  }
-  componentsOf(run.header.cluster.addons);
+  if (run !== undefined) componentsOf(run.header.cluster.addons);
   return run;
 }
 
@@ -223,16 +242,16 @@ function prove(
 ): Proofs {
   const prover = new Prover(run, failed, groups);
   try {
-    return new Map(groups.map((group) => [group, prover.prove(group, wanted)]));
+    return new Map(groups.map((group) => [group, { proof: prover.prove(group, wanted) }]));
   } catch (error) {
     throw error instanceof ReplayDivergedError ? explainRerunError(error, run) : error;
   }
 }
 
 function printAnswers(
-  answers: readonly (WhyAnswer & { readonly proof?: readonly Counterfactual[] })[],
+  answers: readonly (WhyAnswer & TestedGroup)[],
   none: string | undefined,
-  { json, all }: { readonly json?: boolean | undefined; readonly all?: boolean | undefined },
+  { json, all }: PrintOptions,
 ): void {
   if (json) {
     printJson(JSON.stringify({ answers }));
@@ -240,8 +259,11 @@ function printAnswers(
   }
   const shown = all ? answers : answers.slice(0, answersMax);
   const { width } = terminalOutput();
-  for (const answer of shown)
-    for (const line of [...answerLines(answer, width, describeProof(answer.proof ?? [])), '']) printLine(line);
+  for (const answer of shown) {
+    const { proof = [], reconstruction } = answer;
+    const proofLines = [...describeProof(proof), ...(reconstruction ? [describeReconstruction(reconstruction)] : [])];
+    for (const line of [...answerLines(answer, width, proofLines), '']) printLine(line);
+  }
   if (answers.length > shown.length)
     printLine(`--all prints ${plural(answers.length - shown.length, 'more answer', 'more answers')}.`);
   if (answers.length === 0 && none !== undefined) printLine(none);

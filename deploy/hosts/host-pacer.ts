@@ -75,6 +75,8 @@ interface Peer {
 
 /** The pacer of one host, from its creation to `stop`. */
 export class HostPacer {
+  /** Called with how late each report of a running host is, in the cluster's time. Its messages are just as late. */
+  onDelay: (host: string, delayMs: number) => void = () => {};
   readonly #options: PacerOptions;
   readonly #meter = new SpeedMeter();
   readonly #peers = new Map<string, Peer>();
@@ -115,6 +117,7 @@ export class HostPacer {
 
   handleReport(report: PaceReport): void {
     if (!this.#names.includes(report.host) || !Number.isFinite(report.nowMs)) return;
+    if (report.phase === undefined) this.onDelay(report.host, this.#options.engine.now() - report.nowMs);
     const before = report.phase === undefined ? this.#peers.get(report.host)?.leastDelayMs : undefined;
     const delayMs = report.sentAt && this.#options.clock.now() - report.sentAt;
     const leastDelayMs = delayMs && Math.min(delayMs, (before ?? delayMs) + forgottenMs);

@@ -75,7 +75,7 @@ export class LiveHost {
   readonly agent: HostAgent;
   /** How this host is joined to the others, for its metrics. */
   readonly network: HostNetwork;
-  readonly #pacer: HostPacer;
+  readonly pacer: HostPacer;
   readonly #recorder: HostRecorder;
   readonly #flight: FlightRecorder | undefined;
   #servedFaults: ServedFaults | undefined;
@@ -170,7 +170,7 @@ export class LiveHost {
       isBehind: () => this.liveCluster.engine.time.backlogMs() > lagMaxMs,
     });
     const now = Math.floor(time.nowMs);
-    const slowdown = () => this.#pacer.slowdown;
+    const slowdown = () => this.pacer.slowdown;
     // Every start is a run of its own. With the random numbers of an earlier run, two objects would get the same UID.
     const start = membership.joinedAtChange;
     const seed = `${document.seed}/${host}/${start}`;
@@ -191,7 +191,7 @@ export class LiveHost {
         part: this.part,
         // A rerun creates all nodes before the first input, so a recorded host must too.
         addsNodes: options.record === undefined,
-        explainLag: () => this.#pacer.slowdown && describeSlowdown(this.#pacer.slowdown),
+        explainLag: () => this.pacer.slowdown && describeSlowdown(this.pacer.slowdown),
         transport: tracePropagation === undefined ? this.transport : traceTransport(this.transport, tracePropagation),
       },
     });
@@ -199,11 +199,11 @@ export class LiveHost {
     const connection = natsClient.nats;
     const { engine } = this.liveCluster;
     this.clock = new HostClock({ engine, membership, wallOffsetMs: time.wallOffsetMs, slowdown, sentCount, print });
-    this.#pacer = paceOverNats(connection, this.transport, engine, membership);
+    this.pacer = paceOverNats(connection, this.transport, engine, membership);
     const hostNames = async () => hostsIn(membership.document);
     this.traffic = new HostTraffic(this.liveCluster.cluster, connection, this.transport, membership);
     this.#handleDocument(document);
-    if (time.host !== undefined) this.#pacer.handleReport({ host: time.host, nowMs: now });
+    if (time.host !== undefined) this.pacer.handleReport({ host: time.host, nowMs: now });
     this.#stopAnnouncing = announceCloudMachines(this.liveCluster.cluster, membership);
     this.clientFaults = new ClientFaults(() => newestRevisionOfHost(this.liveCluster.cluster));
     const { request } = natsFaultClient(connection, cluster, hostNames);
@@ -248,7 +248,7 @@ export class LiveHost {
       hosts: () => Object.values(membership.document.hosts).filter(({ leftAt }) => leftAt === undefined).length,
       lease: membership.lease,
       nats: natsClient,
-      pace: this.#pacer,
+      pace: this.pacer,
       transport: this.transport,
       roundTrips: this.agent.roundTrips,
       clocks: this.agent.clocks.offsets,
@@ -282,7 +282,7 @@ export class LiveHost {
     this.agent.stop();
     this.#others.stop();
     this.clock.stop();
-    this.#pacer.stop();
+    this.pacer.stop();
     this.#servedFaults?.stop();
     this.faults.stop();
     this.traffic.stop();
@@ -301,7 +301,7 @@ export class LiveHost {
     this.clock.update();
     this.traffic.update();
     const nodeCount = totalNodes(Object.values(hosts).flatMap(({ nodes }) => nodes));
-    this.#pacer.setPeers(pacedPeersOf(document, this.part.host), nodeCount);
+    this.pacer.setPeers(pacedPeersOf(document, this.part.host), nodeCount);
     for (const [name, process] of this.#processes)
       if (hosts[name]?.id !== process) this.transport.forgetHost(hostAddress(frame.name, name, 'wire'));
     for (const [name, entry] of Object.entries(hosts)) {

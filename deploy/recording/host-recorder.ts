@@ -23,6 +23,7 @@ import {
   type TraceCommand,
   traceSubject,
 } from '../../trace/hosts/recording-protocol.ts';
+import { watchStalls } from '../../trace/hosts/stall-watch.ts';
 import { TraceRecorder } from '../../trace/trace-recorder.ts';
 import { BlockPublisher } from './block-publisher.ts';
 import { BlockQueue } from './block-queue.ts';
@@ -234,7 +235,13 @@ export class HostRecorder {
       .actors()
       .map((address) => [address, this.#engine.summarizeActor(address)?.kind ?? ''] as const);
     trace.begin({ version, code, seed, epochMs, level, actors }, this.#engine.now());
-    this.#recording = { level, publisher, trace, off: this.#engine.record(trace) };
+    const stopRecording = this.#engine.record(trace);
+    const stopWatching = watchStalls(this.#options.clock, (words) => trace.faultReported(words, this.#engine.now()));
+    const off = () => {
+      stopRecording();
+      stopWatching();
+    };
+    this.#recording = { level, publisher, trace, off };
     this.#lastPublisher = publisher;
     this.#stopFlushing = every(this.#options.clock, flushEveryMs, () => this.#tick(flushEveryMs));
   }

@@ -7,8 +7,8 @@ import { randomBytes } from 'node:crypto';
 import type { NatsConnection } from 'nats';
 import { type Clock, sleep, systemClock } from '../../engine/event-loop/clock.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
+import { lossReasons } from '../../trace/hosts/loss-reasons.ts';
 import { type MergedCounts, MergedTrace } from '../../trace/hosts/merged-trace.ts';
-import { lossReasons } from '../../trace/hosts/received-blocks.ts';
 import {
   encodeCommand,
   type RecordingStatus,

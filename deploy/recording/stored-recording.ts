@@ -3,8 +3,9 @@
 import type { NatsConnection } from 'nats';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import { TraceError } from '../../trace/format/trace-error.ts';
+import { lossReasons } from '../../trace/hosts/loss-reasons.ts';
 import { type MergedCounts, MergedTrace } from '../../trace/hosts/merged-trace.ts';
-import { lossReasons, type PublishedBlock } from '../../trace/hosts/received-blocks.ts';
+import type { PublishedBlock } from '../../trace/hosts/received-blocks.ts';
 import { jetStreamManager, undefinedIfNotFound } from '../nats/kv-bucket.ts';
 import { serverOf } from '../nats/nats-error.ts';
 import { ClockEstimate } from './clock-estimate.ts';

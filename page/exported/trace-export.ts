@@ -10,6 +10,7 @@ import { selectByCause } from '../../replay/export/export-selection.ts';
 import { RunFacts } from '../../replay/why/facts/run-facts.ts';
 import { FailedRequests } from '../../replay/why/failed-requests.ts';
 import { lacksCpuNotes } from '../../trace/cpu-notes.ts';
+import { outlineOf } from '../../trace/outline/trace-outline.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { nameWith, type TraceOrigin } from '../recorded/trace-page.ts';
 import type { RunDescription, ShownAddon } from '../snapshot/page-messages.ts';
@@ -66,7 +67,9 @@ function* writePage(
   const { before, after } = htmlFile({ app: 'app', title: name, folder });
   yield before;
 
+  const outline = outlineOf(reader);
   const watched = new WatchedTrace(header, {
+    outline,
     startMs,
     fromMs,
     hasLines: story !== undefined,
@@ -75,7 +78,7 @@ function* writePage(
   const packed = new PackedRecords({ zeroMs: startMs, fromMs });
   // The header of the complete trace, which may have more than the given one.
   const activities = reader.header && new ReplayedActivities(reader.header, startMs);
-  const facts = new RunFacts(reader.header && { ...header, ...reader.header }, startMs);
+  const facts = new RunFacts(reader.header && { ...header, ...reader.header }, startMs, outline);
   facts.hasCpuNotes = reader.header !== undefined && !lacksCpuNotes(reader.header);
   const watchers = [watched, { handle: facts.handleRecord.bind(facts) }, ...(activities ? [activities] : [])];
   const records = drawnRecords(watchedReader(reader, watchers), { ...selection, fromMs, toMs }, causalSelection);

@@ -2,8 +2,9 @@
 
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
+import type { TraceOutline } from '../../trace/outline/trace-outline.ts';
 import { usualPatience } from '../recorded/trace-page.ts';
-import { callHook } from '../recorded/watch-trace.ts';
+import { TraceFeed } from '../recorded/watch-trace.ts';
 import type { ClusterChange, TrackLine } from '../snapshot/cluster-change.ts';
 import { ClusterSnapshot } from '../snapshot/cluster-snapshot.ts';
 import { RunHistory } from '../snapshot/run-history.ts';
@@ -13,6 +14,7 @@ import { RunWatcher } from '../watch/run-watcher.ts';
 
 /** The times are in ms since the Unix epoch. */
 export interface TracePartOptions {
+  readonly outline: TraceOutline;
   readonly startMs: number;
   /** The beginning of the exported part. */
   readonly fromMs: number;
@@ -28,10 +30,11 @@ export class WatchedTrace {
   readonly #window: HistoryWindow;
   readonly #watcher: RunWatcher;
   readonly #sentences: RunSentences | undefined;
+  readonly #feed: TraceFeed;
   readonly #uses: readonly ClusterChange[];
   #usesAdded = 0;
 
-  constructor(header: TraceHeader | undefined, { startMs, fromMs, hasLines, uses = [] }: TracePartOptions) {
+  constructor(header: TraceHeader | undefined, { outline, startMs, fromMs, hasLines, uses = [] }: TracePartOptions) {
     this.#cluster = header?.cluster?.name ?? 'c';
     this.#window = new HistoryWindow(fromMs - startMs);
     const patience = header?.cluster === undefined ? usualPatience : watchOptionsOf(header.cluster);
@@ -40,10 +43,9 @@ export class WatchedTrace {
       this.#addUses(change.atMs);
       this.#window.add(change);
     });
-    if (hasLines) return;
-    const sentences = new RunSentences(startMs, (line) => this.#watcher.addLine(line));
-    this.#watcher.onWrite = sentences.handleWrite;
-    this.#sentences = sentences;
+    this.#sentences = hasLines ? undefined : new RunSentences(startMs, (line) => this.#watcher.addLine(line));
+    if (this.#sentences !== undefined) this.#watcher.onWrite = this.#sentences.handleWrite;
+    this.#feed = new TraceFeed(outline, startMs, this.#watcher, this.#sentences);
   }
 
   /** Adds what was used before a time, in ms since the start. */
@@ -56,8 +58,7 @@ export class WatchedTrace {
   }
 
   handle(record: TraceRecord): void {
-    callHook(this.#watcher, record);
-    if (this.#sentences !== undefined) callHook(this.#sentences, record);
+    this.#feed.handle(record);
   }
 
   /** Ends the part. `lines` are its sentences, if they are known. Returns it with the addresses of its pods. */

@@ -11,8 +11,7 @@ import { describeFault } from '../../faults/commands/describe-fault.ts';
 import type { FaultCommand } from '../../faults/commands/fault-command.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import type { TraceReader } from '../../trace/trace-reader.ts';
-import { watchTrace } from '../recorded/watch-trace.ts';
+import { watchRecords } from '../recorded/watch-trace.ts';
 import { ActorTap } from '../session/actor-tap.ts';
 import { selectedAddress } from '../snapshot/selected-address.ts';
 import type { PageThread } from '../thread/page-thread.ts';
@@ -70,8 +69,7 @@ export class HostsView {
   /** Handles the next records. All until `reachedMs` are there then. */
   add(records: readonly TraceRecord[], reachedMs: number): void {
     if (!this.#hasBegun) return;
-    // `watchTrace` needs nothing else of a trace.
-    watchTrace({ records: () => records } as unknown as TraceReader, this.#recorders);
+    watchRecords(records, this.#recorders);
     this.#tellNews(reachedMs);
   }
 

@@ -7,8 +7,7 @@ import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
 import type { TimelineLine } from '../../lab/story/timeline/timeline-grouping.ts';
 import { CausalMerge } from '../../trace/hosts/causal-merge.ts';
 import { type PublishedBlock, ReceivedBlocks } from '../../trace/hosts/received-blocks.ts';
-import type { TraceReader } from '../../trace/trace-reader.ts';
-import { watchTrace } from '../recorded/watch-trace.ts';
+import { watchRecords } from '../recorded/watch-trace.ts';
 import { PageThread } from '../thread/page-thread.ts';
 import type { PageListener } from '../thread/thread-messages.ts';
 import { watchOptionsOf } from '../watch/node-patience.ts';
@@ -66,6 +65,12 @@ export class LiveStoryPage {
     this.#tell(false);
   }
 
+  /** Stops waiting for a host, until it sends blocks again. */
+  loseHost(host: string): void {
+    this.#merge.end(host);
+    this.#reached.delete(host);
+  }
+
   addLine(line: TimelineLine): void {
     this.#lines.push(line);
   }
@@ -83,8 +88,7 @@ export class LiveStoryPage {
   #tell(isOver: boolean): void {
     const records = [...this.#merge.take(isOver)];
     const reachedMs = (isOver ? Math.max : Math.min)(...this.#reached.values());
-    // `watchTrace` needs nothing else of a trace.
-    watchTrace({ records: () => records } as unknown as TraceReader, [this.#watcher]);
+    watchRecords(records, [this.#watcher]);
     const later = isOver ? -1 : this.#lines.findIndex(({ atMs }) => this.#startMs + atMs > reachedMs);
     for (const line of this.#lines.splice(0, later < 0 ? this.#lines.length : later))
       this.#watcher.addLine(trackLineOf(line));

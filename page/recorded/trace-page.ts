@@ -13,6 +13,7 @@ import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
+import { outlineOf } from '../../trace/outline/trace-outline.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { selectedAddress } from '../snapshot/selected-address.ts';
 import { PageThread } from '../thread/page-thread.ts';
@@ -22,7 +23,7 @@ import { RunSentences } from '../watch/run-sentences.ts';
 import { RunWatcher } from '../watch/run-watcher.ts';
 import { ActorArchive } from './actor-archive.ts';
 import { RecordedActors } from './recorded-actor.ts';
-import { watchTrace } from './watch-trace.ts';
+import { TraceFeed } from './watch-trace.ts';
 
 /** What Kubernetes does by default, for a trace without its cluster's settings. */
 export const usualPatience = { graceMs: 50_000, evictionMs: 300_000 };
@@ -152,7 +153,8 @@ export class TracePage {
 
   #readRecords(): void {
     this.#beginWatching();
-    watchTrace(this.#reader, [this.#watcher, this.#sentences]);
+    const feed = new TraceFeed(outlineOf(this.#reader), this.#header.epochMs, this.#watcher, this.#sentences);
+    for (const record of this.#reader.records()) feed.handle(record);
     this.#sentences.flush();
     this.#watcher.flush(this.#reader.span?.toMs ?? this.#header.epochMs);
   }

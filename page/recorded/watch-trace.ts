@@ -1,21 +1,68 @@
 /** Tells a recorder what a trace has, as if the run went on now. */
 
-import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { ClockState } from '../../engine/core/machines.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { StateValue } from '../../engine/statechart/chart.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import type { TraceRecords } from '../../trace/trace-range.ts';
+import { stallMsIn } from '../../trace/hosts/stall-watch.ts';
+import type { TraceOutline } from '../../trace/outline/trace-outline.ts';
+import type { FaultMoment } from '../../trace/recorded-fault.ts';
+import type { RunSentences } from '../watch/run-sentences.ts';
+import type { RunWatcher } from '../watch/run-watcher.ts';
 
-/** Reads all records and calls the hook of each. Times are those of the common clock. */
-export function watchTrace(reader: TraceRecords, recorders: readonly Recorder[]): void {
-  for (const record of reader.records()) for (const recorder of recorders) callHook(recorder, record);
+/** A recorder that may need the records of faults themselves. */
+export type RecordWatcher = Recorder & Partial<Pick<RunWatcher, 'handleFaultRecord'>>;
+
+/** Feeds the records of a trace to the watcher of a page, after what the trace opens with. */
+export class TraceFeed {
+  readonly #sentences: RunSentences | undefined;
+  readonly #watcher: RunWatcher;
+  readonly #watchers: readonly RecordWatcher[];
+  /** In a trace of hosts: the moments of faults that have no sentence yet, the earliest first. */
+  readonly #moments: FaultMoment[];
+
+  constructor(
+    { openingObjects, moments, hostFaults, hosts }: TraceOutline,
+    beginMs: number,
+    watcher: RunWatcher,
+    sentences?: RunSentences,
+  ) {
+    this.#sentences = sentences;
+    this.#watcher = watcher;
+    this.#watchers = sentences ? [watcher, sentences] : [watcher];
+    this.#moments = (hosts.hosts.length > 0 ? moments : [])
+      .map(({ what, atMs }) => ({ what, atMs: Math.max(atMs, beginMs) }))
+      .sort((a, b) => a.atMs - b.atMs);
+    watcher.expectHostFaults(hostFaults);
+    if (openingObjects.length === 0) return;
+    watcher.begin(beginMs);
+    const { onWrite } = watcher;
+    // What was there already is no news.
+    watcher.onWrite = () => {};
+    for (const object of openingObjects) watcher.handleStored(object, beginMs);
+    watcher.onWrite = onWrite;
+  }
+
+  handle(record: TraceRecord): void {
+    for (let next = this.#moments[0]; next !== undefined && next.atMs <= record.clockMs; next = this.#moments[0]) {
+      this.#moments.shift();
+      this.#sentences?.faultReported(next.what, next.atMs);
+    }
+    // Each host tells its own part of a fault, and the outline has it once.
+    const isPart = record.what === 'fault.told' && record.host !== '';
+    if (!isPart) watchRecords([record], this.#watchers);
+    else if (stallMsIn(record.fault) === undefined) this.#watcher.handleFaultRecord(record);
+  }
 }
 
-/** Calls the hook of a recorder for a record. */
-export function callHook(recorder: Recorder, record: TraceRecord): void {
+/** Calls the hooks of some recorders for each record. Times are those of the common clock. */
+export function watchRecords(records: Iterable<TraceRecord>, recorders: readonly RecordWatcher[]): void {
+  for (const record of records) for (const recorder of recorders) callHook(recorder, record);
+}
+
+function callHook(recorder: RecordWatcher, record: TraceRecord): void {
   const { clockMs } = record;
   switch (record.what) {
     case 'message.sent':
@@ -50,10 +97,11 @@ export function callHook(recorder: Recorder, record: TraceRecord): void {
       recorder.logged?.(record.address, record.level, record.message, record.fields, clockMs);
       break;
     case 'input.entered':
-      recorder.input?.(record.input as RecordedInput);
+      recorder.handleFaultRecord?.(record);
       break;
     case 'fault.told':
-      recorder.faultReported?.(record.fault, clockMs);
+      if (recorder.handleFaultRecord) recorder.handleFaultRecord(record);
+      else recorder.faultReported?.(record.fault, clockMs);
       break;
     case 'host.begun':
       for (const [address, kind] of record.about.actors) {

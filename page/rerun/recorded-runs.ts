@@ -6,7 +6,7 @@ import type { TraceHeader } from '../../trace/format/header.ts';
 import type { RecordedSetUp, RunRecording } from '../../trace/run-recorder.ts';
 import type { TraceRecords } from '../../trace/trace-range.ts';
 import { RecordedActors } from '../recorded/recorded-actor.ts';
-import { watchTrace } from '../recorded/watch-trace.ts';
+import { watchRecords } from '../recorded/watch-trace.ts';
 import type { ClusterChange, TrackLine } from '../snapshot/cluster-change.ts';
 import type { ServerMessage } from '../snapshot/page-messages.ts';
 import type { ChangeRequest, FailuresRequest, FindRequest, RecordingAnswer } from '../snapshot/recording-requests.ts';
@@ -121,7 +121,7 @@ function watch(trace: TraceRecords, tell: (change: ClusterChange) => void): Watc
   const watcher = new RunWatcher({ epochMs, ...patience }, tell);
   const sentences = new RunSentences(epochMs, (line) => lines.push(line));
   watcher.onWrite = sentences.handleWrite;
-  watchTrace(trace, [watcher, sentences]);
+  watchRecords(trace.records(), [watcher, sentences]);
   sentences.flush();
   watcher.flush(trace.span?.toMs ?? epochMs);
   return { trace, actors: new RecordedActors(trace, epochMs), watcher, lines };

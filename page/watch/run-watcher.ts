@@ -1,6 +1,7 @@
 /** Watches a run through the hooks of a recorder, and tells what the page shows of it. It changes nothing in the run. */
 
 import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
+import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { slicesResource } from '../../lab/story/play/cluster-view.ts';
@@ -11,8 +12,8 @@ import type { PacketForward } from '../../protocol/messages/network.ts';
 import type { FastForwardSwitched, SendFailed } from '../../protocol/messages/system.ts';
 import type { EndpointSlice, KubernetesEvent, KubernetesObject, Node, Pod, Service } from '../../protocol/objects.ts';
 import { nodeOf, podAddress, unescapeToken } from '../../protocol/subjects.ts';
-import { atOnceMs } from '../../trace/fault-reports.ts';
-import { type FaultSpan, FaultSpans } from '../../trace/fault-spans.ts';
+import type { FaultRecorded, InputEntered } from '../../protocol/trace/records.ts';
+import type { HostFault } from '../../trace/outline/trace-outline.ts';
 import type { ShownPod, TrackLine } from '../snapshot/cluster-change.ts';
 import { ChangeCollector, type ChangeSink } from './change-collector.ts';
 import { PlacedMessageCounter } from './message-counter.ts';
@@ -20,6 +21,7 @@ import { type NodeUseReader, nodeUseReader } from './node-use.ts';
 import { reasonResources, WatchedReasons } from './reasons/watched-reasons.ts';
 import { RecentKeys } from './recent-keys.ts';
 import { failureReader, RequestCounter } from './request-counter.ts';
+import { WatchedFaults } from './watched-faults.ts';
 import { type NodePatience, WatchedNodes } from './watched-nodes.ts';
 import { WatchedPods } from './watched-pods.ts';
 import { WatchedReplicas } from './watched-replicas.ts';
@@ -86,12 +88,7 @@ export class RunWatcher implements Recorder {
     serviceAt: (address) => this.#pods.serviceAt(address),
   });
   readonly #messages: PlacedMessageCounter;
-  readonly #faults = new FaultSpans();
-  /** What ends a fault, by its description and its beginning. */
-  readonly #healIds = new Map<string, string>();
-  #toldFaults: readonly FaultSpan[] = [];
-  /** When a fault was reported that is not told yet. A fault gets its name at the same moment, but a little later. */
-  #faultNewsMs = Number.POSITIVE_INFINITY;
+  readonly #faults: WatchedFaults;
   /** The watched objects by their keys, with their revisions: several API servers are told of every change. */
   readonly #stored = new Map<string, StoredVersion>();
   readonly #deletedKeys = new RecentKeys<string>(deletedMax);
@@ -103,6 +100,9 @@ export class RunWatcher implements Recorder {
   constructor({ epochMs, addons, ...patience }: RunWatcherOptions, sink: ChangeSink) {
     this.#epochMs = epochMs;
     this.#collector = new ChangeCollector(sink);
+    this.#faults = new WatchedFaults(epochMs, (fault) =>
+      this.#collector.addFault({ ...fault, text: this.#namePods(fault.text) }),
+    );
     this.#pods = new WatchedPods(this.#collector);
     this.#nodes = new WatchedNodes(this.#collector, patience);
     this.#replicas = new WatchedReplicas(this.#collector, addons);
@@ -197,7 +197,7 @@ export class RunWatcher implements Recorder {
     this.setProcess(address, false, atMs);
     this.#messages.forget(address);
     this.#requests.causes.forget(address);
-    if (this.#faults.handleEnded(address, atMs)) this.#faultNewsMs = this.#moveTo(atMs);
+    this.#faults.handleEnded(address, atMs);
   };
 
   readonly stepped: NonNullable<Recorder['stepped']> = (address, _event, _isAnswered, state, atMs) => {
@@ -268,22 +268,27 @@ export class RunWatcher implements Recorder {
 
   readonly input: NonNullable<Recorder['input']> = (input) => {
     const atMs = this.#epochMs + input.atUs / 1000;
-    this.#faults.handleRecord({ what: 'input.entered', input, atMs, clockMs: atMs, host: '' });
-    if (!('do' in input.deed)) return;
-    if (input.deed.do === 'pause' || input.deed.do === 'resume') {
-      const [address, ms] = input.deed.args;
-      this.pause(address, ms, atMs);
-    }
-    if (input.deed.do !== 'tellFault') return;
-    const [what, { id, is }] = input.deed.args;
-    if (is === 'begin') this.#healIds.set(`${what} ${atMs}`, id);
-    this.#faultNewsMs = this.#moveTo(atMs);
+    this.handleFaultRecord({ what: 'input.entered', input, atMs, clockMs: atMs, host: '' });
   };
 
   readonly faultReported = (fault: string, atMs: number): void => {
-    this.#faults.handleRecord({ what: 'fault.told', fault, atMs, clockMs: atMs, host: '' });
-    this.#faultNewsMs = this.#moveTo(atMs);
+    this.handleFaultRecord({ what: 'fault.told', fault, atMs, clockMs: atMs, host: '' });
   };
+
+  /** Handles an input or the words for a fault. Only its record has the time: an input counts from its host's start. */
+  handleFaultRecord(record: InputEntered | FaultRecorded): void {
+    const deed = record.what === 'input.entered' ? (record.input as RecordedInput).deed : undefined;
+    const command = deed && 'do' in deed ? deed : undefined;
+    if (command?.do === 'pause' || command?.do === 'resume')
+      this.pause(command.args[0], command.args[1], record.clockMs);
+    if (record.what === 'fault.told' || command?.do === 'tellFault') this.#moveTo(record.clockMs);
+    this.#faults.handleRecord(record);
+  }
+
+  /** Adds what is going to happen to the hosts of a trace. Each fault is shown when its time has come. */
+  expectHostFaults(faults: readonly HostFault[]): void {
+    this.#faults.expect(faults);
+  }
 
   /** Handles the pause of a process for some ms from a time on, in ms since the Unix epoch. */
   pause(address: string, ms: number, atMs: number): void {
@@ -299,7 +304,7 @@ export class RunWatcher implements Recorder {
   /** Moves to a time in ms since the Unix epoch. Returns the ms since the start. */
   #moveTo(atMs: number): number {
     const elapsedMs = atMs - this.#epochMs;
-    if (elapsedMs > this.#faultNewsMs + atOnceMs) this.#tellFaults();
+    this.#faults.moveTo(atMs);
     while (elapsedMs >= this.#secondMs + 1000) this.#endSecond();
     if (elapsedMs > this.#collector.atMs) this.#reasons.settle(this.#collector.atMs);
     this.#collector.moveTo(elapsedMs);
@@ -368,19 +373,5 @@ export class RunWatcher implements Recorder {
     this.#pods.setService(name, service);
     const ports = (service?.spec.ports ?? []).map(({ port }) => port);
     this.#collector.setService(name, service && { key: name, ports });
-  }
-
-  /** Tells the faults that have begun or ended since the last time. */
-  #tellFaults(): void {
-    this.#faultNewsMs = Number.POSITIVE_INFINITY;
-    const { spans } = this.#faults;
-    for (const [id, { what, fromMs, toMs }] of spans.entries()) {
-      const told = this.#toldFaults[id];
-      if (told?.toMs === toMs && told?.what === what) continue;
-      const span = { fromMs: fromMs - this.#epochMs, ...(toMs !== undefined && { toMs: toMs - this.#epochMs }) };
-      const healId = this.#healIds.get(`${what} ${fromMs}`);
-      this.#collector.addFault({ id, text: this.#namePods(what), ...span, ...(healId !== undefined && { healId }) });
-    }
-    this.#toldFaults = spans;
   }
 }

@@ -9,7 +9,7 @@ import { StandingFaults } from '../../trace/flight/standing-faults.ts';
 import { BlockWriter } from '../../trace/format/block-writer.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import { writeRecord } from '../../trace/format/write-record.ts';
-import { lossReasons } from '../../trace/hosts/received-blocks.ts';
+import { lossReasons } from '../../trace/hosts/loss-reasons.ts';
 import { leftOutLine } from '../../trace/left-out.ts';
 import { TraceFile } from '../../trace/trace-file.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';

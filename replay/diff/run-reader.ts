@@ -1,6 +1,7 @@
 /** A reader that goes through a run's trace once, record by record, and collects what is compared at the end. */
 
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { outlineOf } from '../../trace/outline/trace-outline.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { ActorTally } from './actor-tally.ts';
 import { type CausalEvent, CausalEventReader } from './causal-event.ts';
@@ -41,7 +42,7 @@ export class RunReader {
   /** Reads up to `toMs` after the beginning. */
   constructor(reader: TraceReader, toMs = Number.POSITIVE_INFINITY) {
     this.beginMs = reader.beginMs;
-    this.timeline = new RunTimeline(this.beginMs);
+    this.timeline = new RunTimeline(this.beginMs, outlineOf(reader).moments);
     this.#records = reader.records({ toMs: this.beginMs + toMs });
     this.#events = new CausalEventReader(new GeneratedNames(), this.beginMs);
     this.#advance();

@@ -8,7 +8,7 @@ import { ServiceAddresses } from '../../lab/story/timeline/service-addresses.ts'
 import type { LineCategory, TimelineEvent } from '../../lab/story/timeline/timeline-event.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import { FaultSpans } from '../../trace/fault-spans.ts';
+import type { FaultMoment } from '../../trace/recorded-fault.ts';
 
 /** One thing that happened, in words. */
 export interface TimelineEntry {
@@ -22,30 +22,34 @@ export interface TimelineEntry {
 /** Collects what happened in a run. */
 export class RunTimeline {
   readonly #entries: TimelineEntry[] = [];
-  readonly #faults = new FaultSpans();
+  readonly #faults: readonly FaultMoment[];
+  /** The time of the last record, in ms since the beginning. */
+  #nowMs = 0;
   /** When the run began, in ms since the Unix epoch. */
   readonly #beginMs: number;
   readonly #addresses = new ServiceAddresses();
   readonly #events = new EventLog((event, atMs) => this.#addEvent(timelineEventOf(event, atMs)));
 
-  constructor(beginMs: number) {
+  constructor(beginMs: number, faults: readonly FaultMoment[]) {
+    this.#faults = faults;
     this.#beginMs = beginMs;
   }
 
   /** Returns what happened until now. The faults come last. */
   get entries(): TimelineEntry[] {
-    const faults = this.#faults.moments.map(({ what, atMs }): TimelineEntry => {
+    const faults = this.#faults.map(({ what, atMs }): TimelineEntry => {
       return { atMs: atMs - this.#beginMs, who: 'outside', weight: 'fault', text: what };
     });
-    return [...this.#entries, ...faults];
+    return [...this.#entries, ...faults.filter(({ atMs }) => atMs <= this.#nowMs)];
   }
 
   /** Handles the next record; `atMs` counts from the run's beginning. */
   handleRecord(record: TraceRecord, atMs: number): void {
+    this.#nowMs = Math.max(this.#nowMs, atMs);
     if (record.what === 'message.sent') this.#events.handleMessage(record.message, atMs);
     else if (record.what === 'line.logged') {
       this.#addEvent(electionEventOf(record.address, record.message, record.fields, atMs));
-    } else this.#faults.handleRecord(record);
+    }
   }
 
   /** Handles a changed object. */

@@ -1,6 +1,7 @@
 /** The export of traces: all formats, and the function that writes them. */
 
 import { basename } from 'node:path';
+import { outlineOf } from '../../trace/outline/trace-outline.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { describeRerun, isOwnTrace } from '../rerun/other-troupe.ts';
 import { csv } from './csv.ts';
@@ -53,6 +54,7 @@ export function exportTrace(reader: TraceReader, request: ExportRequest): Iterab
     zeroMs: startMs,
     fromMs: Math.max(fromMs, startMs),
     toMs: Math.min(toMs, span?.toMs ?? startMs),
+    faults: format.isDrawn ? outlineOf(reader).faults : [],
     subjects: selection.subjects ?? [],
     isSelective: Boolean(selection.subjects?.length || selection.types?.length),
     isCausal: (selection.cause ?? selection.why) !== undefined,

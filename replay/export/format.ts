@@ -2,6 +2,7 @@
 
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
+import type { FaultSpan } from '../../trace/recorded-fault.ts';
 
 /** Describes the trace to a format, apart from its records. */
 export interface ExportContext {
@@ -14,6 +15,8 @@ export interface ExportContext {
   /** The start and the end of the selected time. */
   readonly fromMs: number;
   readonly toMs: number;
+  /** All faults of the trace, also those of hosts. */
+  readonly faults: readonly FaultSpan[];
   /** The selected addresses, as subject patterns; empty for all. */
   readonly subjects: readonly string[];
   /** Whether addresses or types were selected, and whether the causes or effects of a message were. */
@@ -31,7 +34,7 @@ export interface ExportFormat {
   readonly endings: readonly string[];
   /**
    * Whether the format draws the run over time. It then also gets the state that still holds from before `fromMs`
-   * (spawned actors, chart states, faults, with their original times), and all records that are not messages, whatever
+   * (spawned actors, chart states and reports of faults, with their original times), and all records that are not messages, whatever
    * types are selected. It does not get control messages between hosts.
    */
   readonly isDrawn: boolean;

@@ -18,7 +18,6 @@ import type {
   TimerFired,
   TraceRecord,
 } from '../../protocol/trace/records.ts';
-import { FaultSpans } from '../../trace/fault-spans.ts';
 import type { ExportContext, ExportFormat } from './format.ts';
 import { type Resource, resourceOf } from './otlp/resources.ts';
 import { messagingAttributes, rpcAttributes, spanNameOf } from './otlp/span-attributes.ts';
@@ -65,7 +64,6 @@ class SpanWriter {
   readonly #salt: string;
   readonly #pods = new PodNames();
   readonly #resources = new Map<string, Resource>();
-  readonly #faults = new FaultSpans();
   readonly #causes = new RecentMap<string, SpanParent>();
   /** When messages were sent, in µs, by the common clock. */
   readonly #sent = new RecentMap<string, number>();
@@ -84,7 +82,6 @@ class SpanWriter {
   *add(record: TraceRecord): Generator<string> {
     if (this.#pods.addFrom(record)) this.#resources.clear();
     this.#nowUs = Math.round(record.clockMs * 1000);
-    this.#faults.handleRecord(record);
     switch (record.what) {
       case 'message.sent':
         return yield* this.#handleSent(record.message);
@@ -110,7 +107,7 @@ class SpanWriter {
   }
 
   *end(): Generator<string> {
-    for (const fault of shownFaults(this.#faults.spans, this.#context)) yield* this.#fault(fault);
+    for (const fault of shownFaults(this.#context)) yield* this.#fault(fault);
     for (const [key, pending] of this.#pending) {
       yield* this.#endRequest(key, pending, {
         type: 'trace-ended',

@@ -10,7 +10,6 @@ import { PodNames } from '../../lab/runs/tracks/pod-names.ts';
 import { compareTrackGroups, trackGroupOf } from '../../lab/runs/tracks/track-groups.ts';
 import { messageId } from '../../protocol/message.ts';
 import type { MessageDelivered, MessageSent, TraceRecord } from '../../protocol/trace/records.ts';
-import { FaultSpans } from '../../trace/fault-spans.ts';
 import { type ExportContext, type ExportFormat, microseconds } from './format.ts';
 import { ActorTracks } from './perfetto/actor-tracks.ts';
 import { metadata, Track } from './perfetto/track.ts';
@@ -44,7 +43,6 @@ export const perfetto: ExportFormat = {
 class TraceEventWriter {
   readonly #context: ExportContext;
   readonly #pods = new PodNames();
-  readonly #faults = new FaultSpans();
   /** The tracks of faults, each with the end of its last fault. Faults that overlap are on separate tracks. */
   readonly #faultTracks: { readonly track: Track; endNs: number }[] = [];
   readonly #actors = new Map<string, ActorTracks>();
@@ -63,7 +61,6 @@ class TraceEventWriter {
     this.#pods.addFrom(record);
     this.#nowUs = microseconds(this.#context, record.clockMs);
     this.#nowNs = Math.max(this.#nowUs * 1000, this.#nowNs + 1);
-    this.#faults.handleRecord(record);
     switch (record.what) {
       case 'message.sent':
         return yield* this.#sent(record);
@@ -87,7 +84,7 @@ class TraceEventWriter {
   /** Ends all open slices and names the tracks. The names of pods are complete only now. */
   *end(): Generator<string> {
     const endNs = Math.max(microseconds(this.#context, this.#context.toMs) * 1000, this.#nowNs + 1);
-    for (const fault of shownFaults(this.#faults.spans, this.#context)) yield this.#fault(fault);
+    for (const fault of shownFaults(this.#context)) yield this.#fault(fault);
     for (const actor of this.#actors.values()) yield* actor.end(endNs, { lives: 'on' });
     const placed = [...this.#actors.values()].map((actor) => ({
       actor,

@@ -1,6 +1,5 @@
 /** The faults that were active during the exported time. */
 
-import type { FaultSpan } from '../../trace/fault-spans.ts';
 import type { ExportContext } from './format.ts';
 
 /** Describes a fault with its start and end. A fault that continues ends with the exported time. */
@@ -13,8 +12,8 @@ export interface ShownFault {
 }
 
 /** Returns the faults that were active during the exported time. */
-export function shownFaults(spans: readonly FaultSpan[], { fromMs, toMs }: ExportContext): ShownFault[] {
-  const shown = spans.filter((span) => span.fromMs <= toMs && (span.toMs ?? toMs) >= fromMs);
+export function shownFaults({ faults, fromMs, toMs }: ExportContext): ShownFault[] {
+  const shown = faults.filter((span) => span.fromMs <= toMs && (span.toMs ?? toMs) >= fromMs);
   return shown.map((span) => {
     const endedMs = span.toMs ?? Number.POSITIVE_INFINITY;
     return { what: span.what, fromMs: span.fromMs, toMs: Math.min(endedMs, toMs), isOver: endedMs <= toMs };

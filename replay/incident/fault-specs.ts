@@ -6,7 +6,7 @@ import { parseFault } from '../../faults/commands/parse-command.ts';
 import { FaultError } from '../../faults/fault-error.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
 import { stayingDownOf } from '../../trace/fault-reports.ts';
-import type { FaultOrigin } from '../../trace/fault-spans.ts';
+import type { FaultOrigin } from '../../trace/recorded-fault.ts';
 
 /** Returns the fault; undefined where the trace does not say enough about it. */
 export function specOf({ what, spec, input }: FaultOrigin): FaultSpec | undefined {

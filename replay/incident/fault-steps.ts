@@ -11,14 +11,15 @@ import type { LinkSide, NodeChoice, Target } from '../../lab/story/format/target
 import { formatMs } from '../../lab/story/value-formats.ts';
 import { matchesSubject, nodeOf } from '../../protocol/subjects.ts';
 import { listNames } from '../../protocol/text/lists.ts';
+import { withoutRepeats } from '../../trace/fault-repeats.ts';
 import { stayingDownOf } from '../../trace/fault-reports.ts';
-import type { FaultOrigin } from '../../trace/fault-spans.ts';
+import { keepsActors } from '../../trace/outline/host-log.ts';
+import type { HostFault } from '../../trace/outline/trace-outline.ts';
+import type { FaultOrigin } from '../../trace/recorded-fault.ts';
 import { failedPodOf, specOf } from './fault-specs.ts';
 import { parseRecordedTarget, recordedReplicas, targetsOf } from './fault-targets.ts';
-import type { HostOutage } from './host-log.ts';
 import type { Incident } from './incident.ts';
 import { type NodeSilence, unexplainedSilences } from './node-silences.ts';
-import { withoutRepeats } from './story-faults.ts';
 
 /** A fault of a trace. Times are ms since its beginning; `fromMs` is negative for one that was in force by then. */
 export interface IncidentFault {
@@ -37,13 +38,6 @@ export const earlierMs = 60_000;
 /** Why the outage of a host has no steps, and needs none. */
 export const idleHost = 'it has no nodes and no replicas';
 
-const outageWords = {
-  died: 'died',
-  stopped: 'was stopped',
-  silent: 'died or lost its link',
-  'cut off': 'lost its link',
-} as const;
-
 /** Returns all faults of a trace in order. */
 export function faultsOf(incident: Incident): IncidentFault[] {
   const hasSteps = (origin: FaultOrigin) => injectedFault(incident, origin).problem === undefined;
@@ -51,15 +45,9 @@ export function faultsOf(incident: Incident): IncidentFault[] {
   const origins = withoutRepeats(incident.faults, hasSteps).filter(
     (origin) => origin.input?.during === undefined && !endsCrash(incident, origin) && !announcesCrash(incident, origin),
   );
-  // Old traces name a fault only by words, which begin with its kind.
-  const delays = origins.filter((one) =>
-    ['slow', 'hold', 'reorder', 'throttle', 'pause'].includes(specOf(one)?.kind ?? one.what.split(' ', 1)[0] ?? ''),
-  );
-  const isDelayed = (atMs: number) =>
-    delays.some(({ fromMs, toMs = Number.POSITIVE_INFINITY }) => fromMs - 1000 <= atMs && atMs <= toMs);
   const faults = [
     ...origins.map((origin) => injectedFault(incident, origin)),
-    ...incident.hosts.outages(incident.endMs, isDelayed).map((outage) => outageFault(incident, outage)),
+    ...incident.hostFaults.map((outage) => outageFault(incident, outage)),
   ];
   const silences = unexplainedSilences(incident, faults).map((silence) => silenceFault(incident, silence));
   return [...faults, ...deadReplicas(incident), ...silences].sort((a, b) => a.fromMs - b.fromMs);
@@ -100,9 +88,8 @@ function injectedFault(incident: Incident, origin: FaultOrigin): IncidentFault {
   }
 }
 
-function outageFault(incident: Incident, { host, how, toMs, ...outage }: HostOutage): IncidentFault {
+function outageFault(incident: Incident, { what, host, how, toMs, ...outage }: HostFault): IncidentFault {
   const fromMs = Math.max(outage.fromMs, -earlierMs);
-  const what = `host ${host} ${outageWords[how]}`;
   const whom = `host/${host}`;
   const { nodes, replicas } = incident.hosts.partOf(host);
   if (nodes.length + replicas.length === 0) return { what, fromMs, toMs, steps: [], problem: idleHost };
@@ -111,8 +98,10 @@ function outageFault(incident: Incident, { host, how, toMs, ...outage }: HostOut
     (flow) => flow.host === host && flow.fromMs < (toMs ?? Infinity) && fromMs < (flow.toMs ?? Infinity),
   );
   const others = incident.hosts.hosts.filter((other) => other !== host).map((other) => `host/${other}`);
-  const spec: FaultSpec =
-    how === 'cut off' ? { kind: 'cut', a: hasTraffic ? others : whom, b: '*' } : { kind: 'crash', whom };
+  // To all others, a stalled host looks like one that is cut off.
+  const spec: FaultSpec = keepsActors({ how })
+    ? { kind: 'cut', a: hasTraffic ? others : whom, b: '*' }
+    : { kind: 'crash', whom };
   return { what, fromMs, toMs, steps: stepsOf(incident, spec, fromMs, toMs).map((step) => ({ say: what, ...step })) };
 }
 

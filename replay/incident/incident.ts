@@ -2,20 +2,20 @@
 
 import type { EtcdMemberState } from '../../actors/control-plane/etcd/state.ts';
 import type { TrafficState } from '../../actors/outside/traffic/state.ts';
-import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import { componentTableOf } from '../../faults/component-table.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { TrafficInput, TrafficSecond } from '../../protocol/messages/traffic.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import { type FaultOrigin, FaultSpans } from '../../trace/fault-spans.ts';
 import type { RunHeader } from '../../trace/format/header.ts';
 import { type LeftOutFields, leftOutLine, resultsLine } from '../../trace/left-out.ts';
+import type { HostLog } from '../../trace/outline/host-log.ts';
+import { type HostFault, outlineOf } from '../../trace/outline/trace-outline.ts';
+import type { FaultOrigin, FaultSpan } from '../../trace/recorded-fault.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { TraceCursor } from '../walk/trace-cursor.ts';
 import { clientMatcher } from '../whatif/outside-inputs.ts';
-import { HostLog } from './host-log.ts';
 import { type LoggedChange, ObjectLog } from './object-log.ts';
 
 /** A traffic generator, and its results by second. */
@@ -39,6 +39,7 @@ export interface Incident {
   readonly nodeConfigs: ReadonlyMap<string, NodeConfig>;
   readonly hosts: HostLog;
   readonly faults: readonly FaultOrigin[];
+  readonly hostFaults: readonly HostFault[];
   /** When the components were started, by address. */
   readonly starts: ReadonlyMap<string, readonly number[]>;
   readonly flows: readonly RecordedFlow[];
@@ -64,14 +65,12 @@ const flowIdleIntervals = 20;
 /** Reads a trace with messages. Its times count from `beginMs`, in ms since the Unix epoch. */
 export function readIncident(reader: TraceReader, header: RunHeader, beginMs = reader.beginMs): Incident {
   const objects = new ObjectLog(beginMs, clientMatcher([...componentTableOf(header.cluster.addons).values()]));
-  const hosts = new HostLog();
-  const faults = new FaultSpans();
+  const { hosts, origins, hostFaults } = outlineOf(reader);
   const nodeConfigs = new Map(header.cluster.nodes.map((node) => [node.name, node]));
   const starts = new Map<string, number[]>();
   const flows = [] as OpenFlow[];
   const running = new Map<string, OpenFlow>();
   const cursor = new TraceCursor(reader, header);
-  const epochs = new Map<string, number>();
   let endMs = 0;
 
   const handleActor = (address: string, kind: string, input: unknown, { host, what }: TraceRecord, atMs: number) => {
@@ -91,9 +90,6 @@ export function readIncident(reader: TraceReader, header: RunHeader, beginMs = r
   for (const { position, record } of cursor.records.from(0)) {
     const atMs = record.clockMs - beginMs;
     if (record.what !== 'records.lost') endMs = Math.max(endMs, atMs);
-    hosts.handleRecord(record, atMs);
-    if (record.what === 'host.begun') epochs.set(record.host, record.about.epochMs);
-    faults.handleRecord(atMs < 0 ? atOwnTime(record, epochs.get(record.host)) : record);
     if (record.what === 'message.sent' || record.what === 'message.delivered')
       objects.handleMessage(record.message, atMs);
     else if (record.what === 'actor.spawned') {
@@ -115,7 +111,11 @@ export function readIncident(reader: TraceReader, header: RunHeader, beginMs = r
     Object.assign(flow, { lastMs: atMs, position, hasEnded: record.what === 'actor.ended' });
   }
 
-  const sinceBegin = (ms: number) => ms - beginMs;
+  const sinceBegin = <Fault extends FaultSpan>(fault: Fault): Fault => ({
+    ...fault,
+    fromMs: fault.fromMs - beginMs,
+    toMs: fault.toMs === undefined ? undefined : fault.toMs - beginMs,
+  });
   return {
     header,
     endMs,
@@ -123,21 +123,11 @@ export function readIncident(reader: TraceReader, header: RunHeader, beginMs = r
     objects,
     nodeConfigs,
     hosts,
-    faults: faults.origins.map((fault) => ({
-      ...fault,
-      fromMs: sinceBegin(fault.fromMs),
-      toMs: fault.toMs === undefined ? undefined : sinceBegin(fault.toMs),
-    })),
+    faults: origins.map(sinceBegin),
+    hostFaults: hostFaults.map(sinceBegin),
     starts,
     flows: flows.map((flow) => finishFlow(flow, cursor, beginMs, endMs)),
   };
-}
-
-/** A flight recorder repeats the faults in force just before its trace begins. Returns such an input at its own time. */
-function atOwnTime(record: TraceRecord, hostEpochMs: number | undefined): TraceRecord {
-  if (record.what !== 'input.entered' || hostEpochMs === undefined) return record;
-  const ageMs = record.atMs - hostEpochMs - (record.input as RecordedInput).atUs / 1000;
-  return { ...record, clockMs: record.clockMs - ageMs };
 }
 
 /** Replays a generator to its last record, and reads what it has measured. */

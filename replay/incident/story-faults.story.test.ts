@@ -5,12 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { playOnHosts } from '../../lab/story/live/runner/play-on-hosts.ts';
+import { recordOnSite } from '../../lab/story/live/testing/recorded-site.ts';
 import { VirtualSite } from '../../lab/story/live/testing/virtual-site.ts';
 import { parseStory } from '../../lab/story/parse-story.ts';
 import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
 import { FaultSpans } from '../../trace/fault-spans.ts';
-import { MergedTrace } from '../../trace/hosts/merged-trace.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { importTrace } from './trace-import.ts';
 
@@ -31,26 +30,7 @@ function importPlayed(steps: readonly string[], spans?: FaultSpans) {
   const text = `name: test${web}story: [{ when: { ready: all } }, ${steps.join(', ')}, { after: 5s }]`;
   const story = parseStory(text, { file: 'test.yaml', folder: '.' });
   const path = join(mkdtempSync(join(folder, 'run-')), 'run.troupe');
-  let trace: MergedTrace | undefined;
-  playOnHosts(
-    story,
-    new VirtualSite(clusterSpecOf(story.story)),
-    {
-      begin({ spec, hosts, startMs }) {
-        const run = { epochMs: startMs, seed: 1, cluster: spec, boots: 0, isSupervised: true, disks: new Map() };
-        trace = new MergedTrace(path, { level: 'messages', version: '', code: '', source: 'hosts', ...run }, () => {});
-        const position = { blocks: 0, records: 0, lostRecords: 0, atMs: startMs };
-        for (const host of hosts) trace.expect(host, { recording: `story-${host}`, ...position });
-      },
-      block: (block) => trace?.add(block, 0),
-      end: ({ stop }) => expect(stop).toBeUndefined(),
-      line: () => {},
-      table: () => {},
-      warn: () => {},
-    },
-    { isWatched: false, keepsObjects: true, isOnNats: true, level: 'messages' },
-  );
-  trace?.close();
+  expect(recordOnSite(new VirtualSite(clusterSpecOf(story.story)), story, path).stop).toBeUndefined();
   const reader = new TraceReader(path);
   try {
     for (const record of reader.records()) spans?.handleRecord(record);

@@ -4,7 +4,7 @@ import { workloadOfPod } from '../../lab/story/play/causes/wait-chain.ts';
 import type { FailureKind } from '../../protocol/messages/traffic.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
-import type { TraceRecords } from '../../trace/trace-range.ts';
+import { type OutlinedTrace, outlineOf } from '../../trace/outline/trace-outline.ts';
 import type { SequenceDiagram } from '../export/sequence-diagram.ts';
 import { type NamedEvent, nameEvents } from './answers.ts';
 import { targetOf } from './explain/routes.ts';
@@ -184,8 +184,8 @@ export class FailedRequests {
 }
 
 /** Reads a trace once. Times count from `beginMs`, in ms since the Unix epoch. */
-export function readFailedRequests(trace: Pick<TraceRecords, 'header' | 'records'>, beginMs: number): FailedRequests {
-  const facts = new RunFacts(trace.header, beginMs);
+export function readFailedRequests(trace: OutlinedTrace, beginMs: number, outline = outlineOf(trace)): FailedRequests {
+  const facts = new RunFacts(trace.header, beginMs, outline);
   for (const record of trace.records()) facts.handleRecord(record);
   return new FailedRequests(facts.finish());
 }

@@ -1,7 +1,7 @@
 /** Joins the segments of one host into one sequence of records, and marks what is missing between them. */
 
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import { lossReasons } from '../hosts/received-blocks.ts';
+import { lossReasons } from '../hosts/loss-reasons.ts';
 import { type CopiedSegment, isSameProcess, openIfTrace } from './copied-segments.ts';
 
 /** The segments of a host that a trace needs. */

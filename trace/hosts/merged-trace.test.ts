@@ -8,8 +8,9 @@ import { encodeBlock } from '../format/frame.ts';
 import { hostsHeader } from '../testing/hosts-header.ts';
 import { TraceReader } from '../trace-reader.ts';
 import { TraceRecorder } from '../trace-recorder.ts';
+import { lossReasons } from './loss-reasons.ts';
 import { MergedTrace } from './merged-trace.ts';
-import { lossReasons, type PublishedBlock } from './received-blocks.ts';
+import type { PublishedBlock } from './received-blocks.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-merged-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -8,7 +8,8 @@ import { writeRecord } from '../format/write-record.ts';
 import { TraceFile } from '../trace-file.ts';
 import { fileBlocks } from '../trace-recorder.ts';
 import { CausalMerge } from './causal-merge.ts';
-import { lossReasons, type PublishedBlock, ReceivedBlocks, type ReportedPosition } from './received-blocks.ts';
+import { lossReasons } from './loss-reasons.ts';
+import { type PublishedBlock, ReceivedBlocks, type ReportedPosition } from './received-blocks.ts';
 
 /** The counts of what was merged until now. */
 export interface MergedCounts {

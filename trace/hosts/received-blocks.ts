@@ -4,6 +4,7 @@ import type { RecordsLost, TraceRecord } from '../../protocol/trace/records.ts';
 import { readRecords } from '../format/block-reader.ts';
 import { decodeContent, decodeHead, headBytes } from '../format/frame.ts';
 import { MalformedError } from '../format/value-reader.ts';
+import { lossReasons } from './loss-reasons.ts';
 
 /** A published block, with the values of its headers. */
 export interface PublishedBlock {
@@ -45,20 +46,6 @@ interface RecordingPosition {
   /** `ended`: the host has said that nothing more follows. `cut off`: the trace says that its end is missing. */
   state: 'open' | 'ended' | 'cut off';
 }
-
-/** The reasons that a trace gives for missing records. */
-export const lossReasons = {
-  dropped: 'the host could not store them in NATS',
-  discarded: 'NATS stored them, but no longer had them when they were read',
-  notStored: 'NATS has not stored them, or has discarded them',
-  damaged: 'a block arrived corrupted',
-  unread: 'they could not be read from NATS in time; troupe trace record --since fetches what NATS has stored',
-  gone: 'the host stopped or was cut off before NATS had its last records',
-  killed: 'the host was killed or crashed here',
-  dead: 'the host had been killed or had crashed before the trace begins',
-  silent: 'the host never confirmed that it was recording',
-  paused: 'the host did not record for a while, since no recorder asked it to',
-} as const;
 
 /** A recording that begins this many ms after the end of another one only continues it at another level. */
 const continuesWithinMs = 1;

@@ -18,9 +18,9 @@ import { formatSeconds } from '../damage.ts';
 import { printComparison } from '../diff/print-comparison.ts';
 import {
   comparisonTable,
+  describeCaveats,
   describeFault,
   describeTrouble,
-  type ImportedFile,
   importTraceFile,
   isInAgreement,
 } from '../import.ts';
@@ -111,11 +111,6 @@ export function whatIfOfStory(
   } finally {
     rmSync(path, { force: true });
   }
-}
-
-function describeCaveats({ missing, story }: ImportedFile): string[] {
-  const headings = { lacks: 'the trace lacks', different: 'different:', 'left out': 'left out:' };
-  return [...missing, ...story.caveats.map(({ kind, text }) => `${headings[kind]} ${text}`)];
 }
 
 /** Returns the faults that began closest to a time. @throws InputError where none is near */

@@ -37,5 +37,6 @@ export function withChecksumsForSecrets(object: KubernetesObject): KubernetesObj
       ]),
     );
   const annotations = hidden(object.metadata.annotations, (key) => keptAnnotation.test(key));
-  return withFields(withMeta(object, { annotations }), { data: hidden(data), stringData: hidden(stringData) });
+  const values = { data: hidden(data), stringData: hidden(stringData) };
+  return { ...withMeta(object, { annotations }), ...values };
 }

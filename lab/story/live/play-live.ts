@@ -16,8 +16,8 @@ export interface StoryHosts {
   readonly names: readonly string[];
   /** The size of the largest answer that gets through, in bytes. */
   readonly partBytes: number;
-  /** Returns the agent's answer; undefined where none comes in time. */
-  request(host: string, bytes: Uint8Array): Promise<Uint8Array | undefined>;
+  /** Returns the agent's answer; undefined where none comes in time. A probe waits only for a moment. */
+  request(host: string, bytes: Uint8Array, isProbe: boolean): Promise<Uint8Array | undefined>;
 }
 
 /** Is told of a story on a live cluster. The story waits for the promises. */
@@ -39,7 +39,12 @@ export interface WorkerData {
 
 /** What the thread sends. */
 export type WorkerMessage =
-  | { readonly is: 'requests'; readonly requests: readonly (readonly [host: string, bytes: Uint8Array])[] }
+  | {
+      readonly is: 'requests';
+      readonly requests: readonly (readonly [host: string, bytes: Uint8Array])[];
+      readonly isProbe: boolean;
+    }
+  | { readonly is: 'lost'; readonly host: string }
   | { readonly is: 'begin'; readonly begun: BegunStory }
   | { readonly is: 'block'; readonly block: PublishedBlock }
   | { readonly is: 'line'; readonly line: TimelineLine }
@@ -90,9 +95,12 @@ export async function playLive(
   };
   worker.on('message', (message: WorkerMessage) => {
     if (message.is === 'requests')
-      void reply(() => Promise.all(message.requests.map(([host, bytes]) => hosts.request(host, bytes))));
+      void reply(() =>
+        Promise.all(message.requests.map(([host, bytes]) => hosts.request(host, bytes, message.isProbe))),
+      );
     else if (message.is === 'begin') void reply(async () => (await reporter.begin(message.begun)) ?? true);
     else if (message.is === 'block') reporter.block(message.block);
+    else if (message.is === 'lost') reporter.loseHost(message.host);
     else if (message.is === 'end') void reply(async () => reporter.end(message.outcome));
     else if (message.is === 'line') reporter.line(message.line);
     else if (message.is === 'table') reporter.table(message.table);

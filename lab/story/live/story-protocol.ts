@@ -27,6 +27,8 @@ export interface StoryHost {
   readonly faults: HostFaults;
   /** Absent in a cluster that is one process. */
   readonly counters?: Pick<SharedCounters, 'open'>;
+  /** Tells how late the messages of other hosts are. Absent in a cluster that is one process. */
+  readonly pacer?: { onDelay: (host: string, delayMs: number) => void };
   /** Whether NATS lets it run only the nodes that it has. */
   readonly hasFixedNodes?: boolean;
   /** Called with a sentence when a story begins and ends. */
@@ -79,6 +81,8 @@ export interface StoryPlan {
   readonly hasCertificates?: boolean;
   /** The level at which the hosts record; undefined where they do not. */
   readonly level: TraceLevel | undefined;
+  /** How often this host has come back to the story after it was lost. */
+  readonly returns?: number;
 }
 
 /** A story that has begun on all hosts, before its first action. */
@@ -144,11 +148,15 @@ export type HostEvent =
       readonly is: 'measured';
       readonly address: string;
       readonly flow: string;
+      readonly timeoutMs: number;
       readonly seconds: readonly (readonly [index: number, TrafficSecond, CauseCounts | undefined])[];
       readonly late: readonly (readonly [index: number, LateResults])[];
       /** When the requests in flight were sent. */
       readonly sentTimes: readonly number[];
     }
+  /** The runner adds these itself. `actors` are those that it can no longer see. */
+  | { readonly is: 'lost'; readonly host: string; readonly actors: readonly string[] }
+  | { readonly is: 'back'; readonly host: string }
   /** The host waits before a message, or after a step, that may be a trigger point. */
   | { readonly is: 'stopped'; readonly message: Message | undefined; readonly receiver: string };
 
@@ -168,6 +176,10 @@ export interface HostReport {
   readonly isStopped: boolean;
   readonly events: readonly TimedEvent[];
   readonly blocks: readonly PublishedBlock[];
+  /** How many messages its actors have sent since the story began there. */
+  readonly sent: number;
+  /** The messages from other hosts that were late since the last report. */
+  readonly lags: readonly { readonly atMs: number; readonly delayMs: number; readonly host: string }[];
   /** One for each call. */
   readonly results: readonly unknown[];
   /** The values of the reads that have changed, by the read as JSON. */
@@ -179,10 +191,15 @@ export interface HostReport {
 /** An answer, or why there is none. */
 export type StoryAnswer<Value = unknown> = { readonly value: Value } | HostRefusal;
 
-/** Why a host does not do what it was asked. `busy`: it runs another story. */
+/** Why a host does not do what it was asked. `busy`: it runs another story. `lost`: it is silent, or has left the story. */
 export interface HostRefusal {
   readonly refusal: string;
-  readonly code?: 'busy';
+  readonly code?: 'busy' | 'lost';
+}
+
+/** Returns the name of a host's recording of a story. */
+export function recordingNameOf(host: string, returns = 0): string {
+  return returns === 0 ? `story-${host}` : `story-${host}/${returns}`;
 }
 
 /** Returns the real time in ms since the Unix epoch. It never goes back. */

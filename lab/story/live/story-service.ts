@@ -33,8 +33,8 @@ export function decodeAnswer(answer: unknown): Uint8Array | undefined {
 
 /** How often the lease of a story is checked, in ms of real time. */
 const checkEveryMs = 50;
-/** How long a host waits for the runner's next request, in ms of real time. */
-const runnerPatienceMs = 5_000;
+/** How long a host waits for the runner's next request, in ms of real time. The runner may be waiting for a lost host. */
+const runnerPatienceMs = 9_000;
 
 /** The stories of a host. Their code is loaded at the first request, so that a host without any starts no later. */
 export class StoryService {

@@ -29,7 +29,7 @@ function ask(message: WorkerMessage): unknown {
 const transport: BlockingTransport = {
   hosts,
   partBytes,
-  send: (requests) => ask({ is: 'requests', requests }) as (Uint8Array | undefined)[],
+  send: (requests, isProbe = false) => ask({ is: 'requests', requests, isProbe }) as (Uint8Array | undefined)[],
   rest(ms) {
     if (Atomics.wait(signals, interrupted, 0, ms) === 'timed-out') return;
     // The cleaning up waits, too.
@@ -43,6 +43,7 @@ const reporter: LiveReporter = {
     if (ask({ is: 'begin', begun }) !== true) throw new Interruption();
   },
   block: (block) => tell({ is: 'block', block: { ...block, bytes: new Uint8Array(block.bytes) } }),
+  loseHost: (host) => tell({ is: 'lost', host }),
   line: (line) => tell({ is: 'line', line }),
   table: (table) => tell({ is: 'table', table }),
   end: (outcome) => void ask({ is: 'end', outcome }),

@@ -25,6 +25,7 @@ import {
   say,
   sayCause,
 } from './explanation.ts';
+import { explainAbsence, outageAt } from './host-outages.ts';
 
 /** What has happened to a message. */
 interface MessageHarm {
@@ -168,6 +169,8 @@ function troubleOf(
   atMs: number,
 ): { why: Explanation; state: string } | undefined {
   const { lives, machines } = facts.processes;
+  const outage = outageAt(facts, address, atMs);
+  if (outage !== undefined) return { why: explainEvent(facts, outage), state: `was away with host ${outage.host}` };
   const life = entryAt(lives.get(address) ?? [], atMs);
   const onDisk =
     component === 'etcd'
@@ -210,13 +213,12 @@ export function explainDeletedNode(facts: RunFacts, node: string, atMs: number):
   return edits[0] && chain(say(['deleted', 'node'], `The Node ${node} no longer existed.`), explainEdits(facts, edits));
 }
 
-/** Explains a node that has no power at a time, has been shut down, or whose host has ended. */
+/** Explains a node that has no power at a time, has been shut down, or whose host is away. */
 export function explainDeadNode(facts: RunFacts, node: string, atMs: number): Explanation | undefined {
   const cause = facts.faultsOn(node, atMs, atMs).findLast(({ command }) => command?.do === 'powerOff');
-  const end = cause ? undefined : facts.hostEndOf(node, atMs);
   if (cause !== undefined) return chain(sayCause(pastCauses.nodeDown(node)), explainEvent(facts, cause));
-  if (end !== undefined)
-    return chain(say(['node-down', 'host'], `The host of ${node} was gone.`), explainEvent(facts, end));
+  const outage = outageAt(facts, nodeAddress(facts.cluster, node, 'kubelet'), atMs);
+  if (outage !== undefined) return explainAbsence(facts, outage, `The node ${node}`);
   const stop = entryAt(facts.processes.lives.get(nodeAddress(facts.cluster, node, 'network')) ?? [], atMs);
   if (stop === undefined || stop.isUp) return undefined;
   if (stop.origin?.command?.do === 'crash') return explainOutage(facts, 'network', atMs, node);

@@ -17,6 +17,7 @@ import {
   explainStall,
   faultsIn,
 } from './faults.ts';
+import { explainLag } from './host-packets.ts';
 import { explainUnserving } from './pods.ts';
 import { explainPolicies } from './policies.ts';
 import { explainBalancer, routed, targetOf } from './routes.ts';
@@ -46,8 +47,9 @@ export function explainLoss(facts: RunFacts, tried: Try, hop: Hop, furthest: Hop
   const isDns = isDnsPacket(hop);
   const why = explainFaultOnRoute(facts, tried, hop, pod);
   const between = `between ${facts.nameOf(tried.client)} and ${pod ? nameOf(pod) : isDns ? 'DNS' : targetOf(facts, tried)}`;
-  const lag = !why && facts.processes.lastRecordsMs.size > 1 ? '; the hosts themselves may have lagged' : '';
-  const fate = lost === undefined ? `held up for longer than the timeout allows${lag}` : 'lost';
+  const lag = why || stall ? undefined : explainLag(facts, tried, hop);
+  if (lag !== undefined) return chain(detail(`${went}.`), lag);
+  const fate = lost === undefined ? 'held up for longer than the timeout allows' : 'lost';
   const said =
     stall?.cause !== why?.cause || !stall
       ? say([isDns ? 'dns' : 'network', lost === undefined ? 'late' : 'lost', pod], `Packets ${between} were ${fate}.`)

@@ -34,6 +34,7 @@ import {
   sayCause,
 } from './explanation.ts';
 import { describeSilence, explainDeadNode, explainOutage, explainSilentNode } from './faults.ts';
+import { explainRestartedHost } from './host-outages.ts';
 import { explainFailedProbe } from './probes.ts';
 import { explainCreation, runsAt } from './servers.ts';
 
@@ -96,7 +97,10 @@ function findUnserving(facts: RunFacts, course: PodCourse, atMs: number): Explan
   const pod = podAt(course, atMs);
   const name = nameOf(course);
   const node = pod.spec.nodeName ?? '';
-  const lost = explainSilentNode(facts, node, atMs) ?? explainDeadNode(facts, node, atMs);
+  const lost =
+    explainSilentNode(facts, node, atMs) ??
+    explainDeadNode(facts, node, atMs) ??
+    explainRestartedHost(facts, course, atMs);
   if (lost !== undefined) return lost;
   const all = facts.processes.runs.get(pod.metadata.uid ?? '') ?? [];
   // The first end since a container last listened has begun the outage.

@@ -23,6 +23,7 @@ import {
   sayCause,
 } from './explanation.ts';
 import { explainOutage, explainStall } from './faults.ts';
+import { explainAbsentHost } from './host-packets.ts';
 import { blameOnset } from './onsets.ts';
 import { explainInNetwork, explainLoss } from './packets.ts';
 import { explainUnserving, promptMs, suspectAt } from './pods.ts';
@@ -60,7 +61,7 @@ export function explainTry(facts: RunFacts, tried: Try, subject: string): Explan
 }
 
 function explainWay(facts: RunFacts, tried: Try, subject: string): Explanation {
-  const shown = explainHops(facts, tried, subject);
+  const shown = explainAbsentHost(facts, tried, subject) ?? explainHops(facts, tried, subject);
   return leadsOn(shown) || tried.inner !== undefined ? shown : chain(shown, blameOnset(facts, tried));
 }
 

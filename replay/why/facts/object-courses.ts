@@ -1,6 +1,5 @@
 /** What has happened to the pods, Services and nodes of a recorded run, and when. */
 
-import type { Mvcc } from '../../../actors/control-plane/etcd/store/mvcc.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KeyEvent, KeyValue } from '../../../protocol/messages/etcd.ts';
@@ -60,12 +59,11 @@ export class ObjectCourses {
     for (const kv of kvs) if (!this.#stored.has(kv.key)) this.#add(kv, false, atMs);
   }
 
-  /** Handles the saved state of an etcd member, which has the objects from before a recording. */
-  handleStore({ histories }: Mvcc): void {
+  /** Handles the objects that were there when the trace began. */
+  handleOpening(objects: readonly KeyValue[]): void {
     // A pod needs its owners.
     const isPod = ({ value }: KeyValue) => Number(asObject(value)?.kind === 'Pod');
-    for (const { head } of [...histories.values()].sort((a, b) => isPod(a.head) - isPod(b.head)))
-      if (!this.#stored.has(head.key)) this.#add(head, false, Number.NEGATIVE_INFINITY);
+    for (const one of objects.toSorted((a, b) => isPod(a) - isPod(b))) this.#add(one, false, Number.NEGATIVE_INFINITY);
   }
 
   /** Records the address of a pod, which its container knows before the API does. */

@@ -7,9 +7,10 @@ import { describeWrite, type WriteBody } from '../../../protocol/text/api-writes
 import type { TraceRecord } from '../../../protocol/trace/records.ts';
 import { atOnceMs, isFaultCommand } from '../../../trace/fault-reports.ts';
 import { FaultSpans } from '../../../trace/fault-spans.ts';
+import type { HostFault } from '../../../trace/outline/trace-outline.ts';
 import { ChangeStarts, nameOfInjection } from '../../whatif/outside-inputs.ts';
 
-/** A fault, a write of a client to the API, the restart of a component with new settings, a flow of traffic, or the end of a host. */
+/** A fault, a write of a client to the API, the restart of a component with new settings, a flow of traffic, or the outage of a host. */
 export interface OutsideEvent {
   readonly kind: 'fault' | 'change' | 'host' | 'traffic';
   /** ms since the beginning of the run, as all times in this folder. */
@@ -31,9 +32,14 @@ export interface OutsideEvent {
   readonly input?: number | undefined;
 }
 
+/** The outage of a real machine. */
+export interface HostOutageEvent extends OutsideEvent, Pick<HostFault, 'host' | 'how'> {}
+
 /** Collects the events. It handles the records of a trace in their order. */
 export class OutsideEvents {
   readonly all: OutsideEvent[] = [];
+  /** Those of them that are outages of hosts, in their order. */
+  readonly ofHosts: HostOutageEvent[] = [];
   /** The starts of the flows of traffic, by their addresses. They are not among the others. */
   readonly flows = new Map<string, OutsideEvent>();
   readonly #beginMs: number;
@@ -121,9 +127,12 @@ export class OutsideEvents {
     });
   }
 
-  /** Adds that a host's records have ended before those of the others. */
-  addHostEnd(host: string, atMs: number): OutsideEvent {
-    return this.#add({ kind: 'host', atMs, momentMs: atMs, what: `the end of host ${host}`, untilMs: atMs });
+  /** Adds the outage of a host. */
+  addHostFault({ what, host, how, fromMs, toMs = Number.POSITIVE_INFINITY }: HostFault): void {
+    const atMs = Math.max(-1, fromMs - this.#beginMs);
+    const event = { kind: 'host', atMs, momentMs: atMs, what, untilMs: toMs - this.#beginMs, host, how } as const;
+    this.ofHosts.push(event);
+    this.#add(event);
   }
 
   /** Gives the faults their names and ends, once all records are handled. An input without a name has healed something. */

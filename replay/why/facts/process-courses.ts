@@ -15,7 +15,7 @@ import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { ContainerInput, ProcessStatus, SignalSend } from '../../../protocol/messages/container.ts';
 import type { ForwardingRule, Packet, RulesApply } from '../../../protocol/messages/network.ts';
 import type { PodTerminate } from '../../../protocol/messages/pod-worker.ts';
-import { isProcess, nodeOf, podOf } from '../../../protocol/subjects.ts';
+import { isProcess, podOf } from '../../../protocol/subjects.ts';
 import type { RecordedMessage, TraceRecord } from '../../../protocol/trace/records.ts';
 import type { RequestNotes } from '../../../protocol/trace/request-notes.ts';
 import type { ObjectCourses } from './object-courses.ts';
@@ -68,9 +68,6 @@ export function uidOfWorker(address: string): string {
 export class ProcessCourses {
   /** By the UID of the pod. */
   readonly runs = new Map<string, ContainerRun[]>();
-  /** The host of each node, and the time of each host's last record. */
-  readonly hostsOfNodes = new Map<string, string>();
-  readonly lastRecordsMs = new Map<string, number>();
   /** When and why the kubelet decided to end each pod by itself, by its UID. */
   readonly terminations = new Map<string, { readonly atMs: number } & PodTerminate['body']>();
   /** The nodes that the load balancer of each Service was given. */
@@ -94,7 +91,6 @@ export class ProcessCourses {
   }
 
   handleRecord(record: TraceRecord, atMs: number, origin: OutsideEvent | undefined): void {
-    if (record.host !== '') this.lastRecordsMs.set(record.host, atMs);
     if (record.what === 'message.sent') this.#handleSent(record.message, atMs, origin);
     else if (record.what === 'message.delivered' && record.message.type === 'rules.apply')
       this.#tableOf(record.receiver).asked = record.message.body as RulesApply['body'];
@@ -126,14 +122,11 @@ export class ProcessCourses {
   }
 
   #addActor(
-    { address, host }: { address: string; host: string },
+    { address }: { address: string },
     { kind, input, machine, memory }: { memory?: unknown; kind: string; machine: string; input: unknown },
     atMs: number,
   ): void {
     if (isProcess(address)) this.machines.set(address, machine);
-    // A recording of a running cluster has only the actors that did something.
-    const node = nodeOf(address);
-    if (node !== undefined) this.hostsOfNodes.set(node, host);
     if (
       (isProcess(address) || kind === 'registry') &&
       podOf(address) === undefined &&

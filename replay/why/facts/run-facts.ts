@@ -1,14 +1,13 @@
 /** All that one reading of a trace finds out, and the names in which it is told. */
 
-import type { EtcdMemberState } from '../../../actors/control-plane/etcd/state.ts';
 import { nameActor } from '../../../deploy/log/actor-names.ts';
-import type { SavedActor } from '../../../engine/core/saved-actor.ts';
 import { componentTableOf } from '../../../faults/component-table.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import type { KeyEvent, KvRanged } from '../../../protocol/messages/etcd.ts';
 import { clusterOf, isComponent, nodeOf, unescapeToken } from '../../../protocol/subjects.ts';
 import type { TraceRecord } from '../../../protocol/trace/records.ts';
 import type { TraceHeader } from '../../../trace/format/header.ts';
+import type { TraceOutline } from '../../../trace/outline/trace-outline.ts';
 import { clientMatcher } from '../../whatif/outside-inputs.ts';
 import { ObjectCourses } from './object-courses.ts';
 import { Origins } from './origins.ts';
@@ -18,9 +17,6 @@ import { RequestTimes } from './request-times.ts';
 import { SourceLines } from './source-lines.ts';
 import { TryLog } from './try-log.ts';
 import { WorkerWaits } from './worker-waits.ts';
-
-/** A host whose records end this many ms before the trace does has ended. */
-const hostSilenceMs = 2_000;
 
 /** The facts of a run. */
 export class RunFacts {
@@ -41,14 +37,16 @@ export class RunFacts {
   cluster = '';
   /** The faults by the address or the machine that they were aimed at; under '' those on messages. */
   readonly #faults = new Map<string, OutsideEvent[]>();
-  readonly #hostEnds = new Map<string, OutsideEvent>();
+  readonly #outline: TraceOutline | undefined;
   readonly #known = new Map<string, unknown>();
   #setUpEndMs = 0;
   readonly isClient: (address: string) => boolean;
 
-  /** Times count from `beginMs`. */
-  constructor(header: TraceHeader | undefined, beginMs: number) {
+  /** Times count from `beginMs`. A run that is read while it plays has no outline, and needs none. */
+  constructor(header: TraceHeader | undefined, beginMs: number, outline?: TraceOutline) {
     this.beginMs = beginMs;
+    this.#outline = outline;
+    this.objects.handleOpening(outline?.openingObjects ?? []);
     this.waits = new WorkerWaits(header, beginMs);
     this.sources = new SourceLines(header?.story);
     this.events = new OutsideEvents(beginMs);
@@ -74,9 +72,7 @@ export class RunFacts {
       if (isComponent(target)) event.what = event.what.replace(target, this.#targetNameOf(target));
       if (this.#faults.get(target)?.push(event) === undefined) this.#faults.set(target, [event]);
     }
-    const endMs = Math.max(...this.processes.lastRecordsMs.values());
-    for (const [host, atMs] of this.processes.lastRecordsMs)
-      if (atMs < endMs - hostSilenceMs) this.#hostEnds.set(host, this.events.addHostEnd(host, atMs));
+    for (const fault of this.#outline?.hostFaults ?? []) this.events.addHostFault(fault);
     return this;
   }
 
@@ -87,10 +83,9 @@ export class RunFacts {
     );
   }
 
-  /** Returns the end of a node's host, if that was before a time. */
-  hostEndOf(node: string, atMs: number): OutsideEvent | undefined {
-    const end = this.#hostEnds.get(this.processes.hostsOfNodes.get(node) ?? '');
-    return end !== undefined && end.atMs <= atMs ? end : undefined;
+  /** Returns the host on which an actor ran; undefined in a run of one process. */
+  hostOf(address: string): string | undefined {
+    return this.#outline?.hosts.hostOf(address);
   }
 
   /** Returns whether an event came before any request was served, or without requests any pod was ready, and so belongs to the set-up. */
@@ -148,8 +143,6 @@ export class RunFacts {
       this.objects.handleEvents((record.message.body as { events: readonly KeyEvent[] }).events, atMs);
     else if (record.what === 'message.sent' && record.message.type === 'kv.ranged')
       this.objects.handleList((record.message.body as KvRanged['body']).kvs, atMs);
-    else if (record.what === 'actor.saved' && (record.state as SavedActor).kind === 'etcd')
-      this.objects.handleStore(((record.state as SavedActor).memory as EtcdMemberState).store.mvcc);
     this.processes.handleRecord(record, atMs, this.origins.current);
     this.tries.handleRecord(record, atMs);
     this.times.handleRecord(record, atMs);

@@ -6,7 +6,6 @@ import { loadStory } from '../../load-story.ts';
 import { parseStory } from '../../parse-story.ts';
 import { isIncomplete } from '../../report/drill-lines.ts';
 import { clusterSpecOf } from '../../story-cluster.ts';
-import { playOnHosts } from '../runner/play-on-hosts.ts';
 import { VirtualSite } from '../testing/virtual-site.ts';
 import { playBaseline } from './baseline.ts';
 import { planDrill, signalDrill } from './drill-plan.ts';
@@ -128,8 +127,7 @@ test.each(shippedOutages())('the outage $name begins on its own cluster', ({ nam
   const begin = () => {
     throw new Error('it has begun');
   };
-  const reporter = { begin, block: () => {}, line: () => {}, table: () => {}, end: () => {}, warn: () => {} };
-  const options = { isWatched: false, keepsObjects: true, isOnNats: false, level: undefined };
+  const options = { isWatched: false, keepsObjects: true, isOnNats: false };
   const site = new VirtualSite(clusterSpecOf(story.story));
-  expect(() => playOnHosts(story, site, reporter, options)).toThrow('it has begun');
+  expect(() => site.play(story, options, { begin })).toThrow('it has begun');
 });

@@ -95,10 +95,6 @@ export class HostCalls {
     return entries && [...entries].map(([key, { object }]) => [key, { object }] as const);
   }
 
-  sentCount(): number {
-    return this.#engine.statistics.sent;
-  }
-
   // Actors and machines.
 
   /** Starts a user or traffic of the story. */

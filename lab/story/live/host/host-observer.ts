@@ -196,6 +196,14 @@ export class HostObserver {
     const allLate = measurements.late ?? [];
     const firstLate = allLate.findLastIndex(({ endedAt }) => endedAt + 1000 < readAt) + 1;
     const late = allLate.slice(firstLate).map((results, i) => [firstLate + i, results] as const);
-    this.add({ is: 'measured', address, flow: input.name, seconds, late, sentTimes: openRequestTimes(state) });
+    this.add({
+      is: 'measured',
+      address,
+      flow: input.name,
+      timeoutMs: state.timeoutMs,
+      seconds,
+      late,
+      sentTimes: openRequestTimes(state),
+    });
   }
 }

@@ -7,7 +7,7 @@ import type { TraceLevel } from '../../../../protocol/trace/records.ts';
 import { encodeBlock } from '../../../../trace/format/frame.ts';
 import type { PublishedBlock } from '../../../../trace/hosts/received-blocks.ts';
 import { TraceRecorder } from '../../../../trace/trace-recorder.ts';
-import { realNow } from '../story-protocol.ts';
+import { realNow, recordingNameOf } from '../story-protocol.ts';
 
 /** How long a block that is not full may wait, in ms of real time. */
 const flushEveryMs = 250;
@@ -16,17 +16,20 @@ const flushEveryMs = 250;
 export class HostRecording {
   readonly #engine: Engine;
   readonly #host: string;
+  readonly #name: string;
   readonly #trace: TraceRecorder;
   #stop: (() => void) | undefined;
   readonly #waiting: PublishedBlock[] = [];
   #blocks = 0;
   #records = 0;
-  #flushedAt = realNow();
+  /** The first block goes at once, so that the trace knows what ran on a host that dies early. */
+  #flushedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(engine: Engine, host: string, level: TraceLevel) {
+  constructor(engine: Engine, host: string, level: TraceLevel, returns?: number) {
     const { seed, epochMs } = engine;
     this.#engine = engine;
     this.#host = host;
+    this.#name = recordingNameOf(host, returns);
     this.#trace = new TraceRecorder(
       level,
       { host, baseMs: epochMs, offsetMs: 0 },
@@ -70,6 +73,6 @@ export class HostRecording {
   #add(bytes: Uint8Array): void {
     const counts = { blocks: this.#blocks, records: this.#records, dropped: 0 };
     const times = { reachedMs: this.#engine.now(), epochMs: this.#engine.epochMs };
-    this.#waiting.push({ host: this.#host, recording: `story-${this.#host}`, ...times, ...counts, bytes });
+    this.#waiting.push({ host: this.#host, recording: this.#name, ...times, ...counts, bytes });
   }
 }

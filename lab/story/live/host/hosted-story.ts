@@ -11,6 +11,9 @@ import { reissueCertificates } from './story-certificates.ts';
 import { useImages } from './story-images.ts';
 import { TriggerStops } from './trigger-stops.ts';
 
+/** A shorter delay between hosts is not reported, in ms of the cluster's time. */
+const lagMinMs = 10;
+
 /** A story that plays on this host. */
 export class HostedStory {
   readonly plan: StoryPlan;
@@ -20,6 +23,9 @@ export class HostedStory {
   readonly #calls: HostCalls;
   readonly #recording: HostRecording | undefined;
   readonly #restoreImages: () => void;
+  readonly #pacer: StoryHost['pacer'];
+  readonly #sentBefore: number;
+  readonly #lags: HostReport['lags'][number][] = [];
   /** What the last report has said. */
   #values = new Map<string, unknown>();
   #nodes: readonly NodeConfig[] | undefined;
@@ -28,7 +34,13 @@ export class HostedStory {
     const { cluster, faults } = host;
     this.plan = plan;
     this.#cluster = cluster;
-    this.#recording = plan.level && new HostRecording(cluster.engine, faults.host, plan.level);
+    this.#sentBefore = cluster.engine.statistics.sent;
+    this.#pacer = host.pacer;
+    if (this.#pacer !== undefined)
+      this.#pacer.onDelay = (other, delayMs) => {
+        if (delayMs >= lagMinMs) this.#lags.push({ atMs: cluster.engine.now(), delayMs, host: other });
+      };
+    this.#recording = plan.level && new HostRecording(cluster.engine, faults.host, plan.level, plan.returns);
     this.#restoreImages = useImages(cluster, plan.images);
     if (plan.hasCertificates) reissueCertificates(cluster.engine, cluster.spec.certificates ?? {});
     this.#observer = new HostObserver(cluster.engine, plan);
@@ -56,6 +68,8 @@ export class HostedStory {
     return {
       events: this.#observer.take(),
       blocks: this.#recording?.take() ?? [],
+      sent: engine.statistics.sent - this.#sentBefore,
+      lags: this.#lags.splice(0),
       nowMs: engine.now(),
       realMs: realNow(),
       speed: this.#speed,
@@ -67,6 +81,7 @@ export class HostedStory {
   }
 
   end(): void {
+    if (this.#pacer !== undefined) this.#pacer.onDelay = () => {};
     this.#recording?.end();
     this.#observer.stop();
     this.#calls.undo();

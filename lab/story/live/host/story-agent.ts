@@ -73,7 +73,10 @@ export class StoryAgent {
       return { refusal: `runs Troupe ${version()}, and the story needs the same version as its runner` };
     if (body.do === 'exchange' || body.do === 'end') {
       if (playing?.session !== session)
-        return { refusal: `has ended the story: it was restarted, or did not hear from the runner in time` };
+        return {
+          refusal: `has ended the story: it was restarted, or did not hear from the runner in time`,
+          code: 'lost',
+        };
       this.aheadMs = body.do === 'end' ? 0 : body.aheadMs;
       return { value: body.do === 'end' ? this.#end('it is over') : playing.story.exchange(body.calls, body.reads) };
     }

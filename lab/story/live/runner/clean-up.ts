@@ -4,6 +4,7 @@ import { KubectlError } from '../../../../cluster/kubectl/kubectl.ts';
 import { passTimeOf } from '../../../../cluster/kubectl/pass-time.ts';
 import { groupResource } from '../../../../protocol/kubernetes/resources.ts';
 import { storageKey } from '../../../../protocol/kubernetes/storage/storage-keys.ts';
+import type { Pod } from '../../../../protocol/objects.ts';
 import { listNames } from '../../../../protocol/text/lists.ts';
 import type { RunContext } from '../../play/run-context.ts';
 import type { FoundCluster, LiveSite } from './live-site.ts';
@@ -13,9 +14,14 @@ const timeoutMs = 60_000;
 
 /**
  * Deletes the objects that the story has applied and that were not there before, and the nodes that it has added. Returns
- * a sentence on what is left, if anything.
+ * a sentence on what is left, if anything. The pods on `lostNodes` are not waited for.
  */
-export function cleanUp(context: RunContext, { engine, cluster }: LiveSite, found: FoundCluster): string | undefined {
+export function cleanUp(
+  context: RunContext,
+  { engine, cluster }: LiveSite,
+  found: FoundCluster,
+  lostNodes: readonly string[],
+): string | undefined {
   const { kubectl, applied, etcd } = context;
   const existed = new Set(found.etcd.versions.map(({ key }) => key));
   const created = [...applied.values()]
@@ -47,9 +53,10 @@ export function cleanUp(context: RunContext, { engine, cluster }: LiveSite, foun
   const hasNewPods = () => {
     etcd.read(engine, () => {});
     return [...etcd.objects.of('pods')].some(
-      ([key, { metadata }]) =>
+      ([key, pod]) =>
+        !lostNodes.includes((pod as Pod).spec.nodeName ?? '') &&
         !existed.has(`/registry/pods/${key}`) &&
-        (metadata.deletionTimestamp !== undefined || engine.now() < deletedAtMs + 2_000),
+        (pod.metadata.deletionTimestamp !== undefined || engine.now() < deletedAtMs + 2_000),
     );
   };
   while (created.length > 0 && engine.now() < deletedAtMs + timeoutMs && hasNewPods()) engine.runFor(200);

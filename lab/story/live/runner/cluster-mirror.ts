@@ -7,6 +7,7 @@ import type { StateValue } from '../../../../engine/statechart/chart.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { CauseCounts } from '../../play/causes/cause-counts.ts';
 import type { HostDescription, HostEvent } from '../story-protocol.ts';
+import type { LaggedFlow } from './host-lags.ts';
 
 /** A living actor. Only some kinds have a state value here. */
 export interface MirroredActor extends SpawnedActor {
@@ -29,6 +30,7 @@ export class ClusterMirror {
   readonly #base: NonNullable<HostDescription['etcd']>;
   readonly #stores = new Map<string, Mvcc>();
   readonly #flows = new Map<string, MirroredFlow>();
+  readonly #flowSettings = new Map<string, Omit<LaggedFlow, 'seconds'>>();
   readonly #causes = new Map<string, CauseCounts | undefined>();
 
   /** `base` has the objects at the beginning of the story. */
@@ -43,6 +45,7 @@ export class ClusterMirror {
       if (actor.parent === '') this.inputs.set(actor.address, actor.input);
       else this.inputs.delete(actor.address);
     } else if (event.is === 'ended') this.actors.delete(event.actor.address);
+    else if (event.is === 'lost') for (const address of event.actors) this.actors.delete(address);
     else if (event.is === 'state') {
       const actor = this.actors.get(event.address);
       if (actor !== undefined) actor.stateValue = event.value;
@@ -54,6 +57,7 @@ export class ClusterMirror {
       store.compactRevision = Math.max(event.compactRevision, this.#base.revision);
     } else if (event.is === 'measured') {
       const flow = this.flowOf(event.address);
+      this.#flowSettings.set(event.address, { name: event.flow, timeoutMs: event.timeoutMs });
       flow.pending = new Map(event.sentTimes.map((sentAt, i) => [i, { sentAt }]));
       for (const [index, results] of event.late) flow.measurements.late[index] = results;
       for (const [index, second, causes] of event.seconds) {
@@ -79,6 +83,17 @@ export class ClusterMirror {
       measurements: { seconds: [], late: [], byServer: {} },
       pending: new Map(),
       pauses: [],
+    }));
+  }
+
+  /** Returns the results of all flows, with times since the start of the story. */
+  flowsSince(startMs: number): LaggedFlow[] {
+    return [...this.#flowSettings].map(([address, settings]) => ({
+      ...settings,
+      seconds: this.flowOf(address).measurements.seconds.flatMap(({ at, failures }) => ({
+        at: at - startMs,
+        failures,
+      })),
     }));
   }
 

@@ -9,8 +9,14 @@ export interface BlockingTransport {
   readonly hosts: readonly string[];
   /** The size of the largest answer that gets through, in bytes. */
   readonly partBytes: number;
-  /** Sends all requests at once. Returns the answers in the same order; undefined where none has come in time. */
-  send(requests: readonly (readonly [host: string, bytes: Uint8Array])[]): (Uint8Array | undefined)[];
+  /**
+   * Sends all requests at once. Returns the answers in the same order; undefined where none has come in time.
+   * For a probe, that time is short.
+   */
+  send(
+    requests: readonly (readonly [host: string, bytes: Uint8Array])[],
+    isProbe?: boolean,
+  ): (Uint8Array | undefined)[];
   /** Waits for some ms of real time. @throws where the story is interrupted */
   rest(ms: number): void;
 }
@@ -25,6 +31,8 @@ export class HostError extends Error {
     this.code = code;
   }
 }
+
+const silence: HostRefusal = { refusal: 'does not answer', code: 'lost' };
 
 /** Sends the requests of one story. */
 export class HostLink {
@@ -41,12 +49,26 @@ export class HostLink {
     const { hosts } = this.transport;
     return this.tryAll<Value>(hosts, bodyOf).map((answer, i) => {
       if ('value' in answer) return answer.value;
-      throw new HostError(hosts.length > 1 ? `host ${hosts[i]}` : 'the cluster', answer);
+      throw this.errorOf(hosts[i] as string, answer);
     });
   }
 
+  errorOf(host: string, refusal: HostRefusal): HostError {
+    return new HostError(this.transport.hosts.length > 1 ? `host ${host}` : 'the cluster', refusal);
+  }
+
+  /** Ends the story on some hosts that may be gone, without waiting long. Returns those that have answered. */
+  probe(hosts: readonly string[]): string[] {
+    const answers = this.tryAll(hosts, () => ({ do: 'end' }), true);
+    return hosts.filter((_, i) => answers[i] !== silence);
+  }
+
   /** Like `ask`, for some hosts, and returns their refusals too. */
-  tryAll<Value>(hosts: readonly string[], bodyOf: (host: string) => RequestBody): StoryAnswer<Value>[] {
+  tryAll<Value>(
+    hosts: readonly string[],
+    bodyOf: (host: string) => RequestBody,
+    isProbe = false,
+  ): StoryAnswer<Value>[] {
     const head = {
       session: this.#session,
       number: ++this.#count,
@@ -57,7 +79,10 @@ export class HostLink {
     for (let open = hosts, part = 0; open.length > 0; part++) {
       const encode = (host: string) =>
         serialize({ ...head, part, body: part === 0 ? bodyOf(host) : { do: 'describe' } } satisfies StoryRequest);
-      const answers = this.transport.send(open.map((host) => [host, encode(host)]));
+      const answers = this.transport.send(
+        open.map((host) => [host, encode(host)]),
+        isProbe,
+      );
       open = open.filter((host, i) => {
         const bytes = answers[i];
         if (bytes === undefined) parts.delete(host);
@@ -67,7 +92,7 @@ export class HostLink {
     }
     return hosts.map((host) => {
       const all = parts.get(host);
-      return all === undefined ? { refusal: 'does not answer' } : deserialize(Buffer.concat(all));
+      return all === undefined ? silence : deserialize(Buffer.concat(all));
     });
   }
 }

@@ -12,7 +12,7 @@ import type { RunSite } from '../../play/run-state.ts';
 import { StoryError } from '../../play/story-error.ts';
 import type { HostDescription } from '../story-protocol.ts';
 import { ClusterMirror } from './cluster-mirror.ts';
-import type { HostFeed } from './host-feed.ts';
+import type { HostFeed, HostNeeds } from './host-feed.ts';
 import { RemoteEngine } from './remote-engine.ts';
 
 /** A live cluster before a story. */
@@ -21,6 +21,21 @@ export interface FoundCluster {
   /** With the nodes of all hosts, apart from the machines of the cloud. */
   readonly spec: ClusterSpec;
   readonly etcd: NonNullable<HostDescription['etcd']>;
+}
+
+const hostsWith = ({ hosts }: FoundCluster, component: string) =>
+  hosts.filter(({ replicas }) => replicas.some((one) => one.includes(`.${component}.`))).map(({ host }) => host);
+
+/** Returns the host of a story's own actors. One with an API server may send to all others, and all may answer it. */
+const homeOf = (found: FoundCluster) => hostsWith(found, 'apiserver')[0] ?? '';
+
+/** Returns which hosts a story on a cluster cannot do without. */
+export function needsOf(found: FoundCluster): HostNeeds {
+  return (remaining) => {
+    if (!remaining.includes(homeOf(found))) return "the story's users and traffic run there";
+    const hasStore = hostsWith(found, 'etcd').some((host) => remaining.includes(host));
+    return hasStore ? undefined : 'no other host has a member of etcd, from which the story reads the objects';
+  };
 }
 
 /** A cluster whose nodes are those of the hosts. */
@@ -57,7 +72,7 @@ class RemoteCluster extends Cluster {
   override addNode(node: NodeConfig, version = this.version): void {
     const load = (nodes: readonly NodeConfig[]) => nodes.length || Number.MAX_SAFE_INTEGER;
     const [[host = ''] = []] = [...this.#feed.nodesByHost]
-      .filter(([name]) => !this.#fixed.includes(name))
+      .filter(([name]) => !this.#fixed.includes(name) && !this.#feed.isLost(name))
       .sort(([, a], [, b]) => load(a) - load(b));
     this.#feed.call(host, 'addNode', node, version);
     this.added.push(node.name);
@@ -89,9 +104,8 @@ export class LiveSite implements RunSite {
   #count = 0;
 
   constructor(found: FoundCluster, feed: HostFeed, seed: number | string) {
-    // A host with an API server may send to all others, and all may answer at these addresses.
-    const { host } = found.hosts.find(({ replicas }) => replicas.some((one) => one.includes('.apiserver.'))) ?? {};
-    const home = { host: host ?? '', prefix: `${hostAddress(found.spec.name, host ?? '', 'actor')}.story_` };
+    const host = homeOf(found);
+    const home = { host, prefix: `${hostAddress(found.spec.name, host, 'actor')}.story_` };
     this.#feed = feed;
     this.#firstNodes = new Set(found.spec.nodes.map(({ name }) => name));
     this.causes = new ClusterMirror(found.etcd);
@@ -104,7 +118,7 @@ export class LiveSite implements RunSite {
     const feed = this.#feed;
     const id = this.#count++;
     const fault = { kind, aimedAt, parameters };
-    const [[first] = []] = feed.nodesByHost;
+    const first = [...feed.nodesByHost.keys()].find((host) => !feed.isLost(host));
     const [counter] = needsCounter(fault) ? feed.call(first, 'openCounter') : [];
     const isNew = ({ name }: NodeConfig) => !this.#firstNodes.has(name);
     const newMachines = [...feed.nodesByHost].flatMap(([host, nodes]) =>

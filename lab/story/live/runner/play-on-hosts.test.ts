@@ -3,7 +3,6 @@
 import { describe, expect, test } from 'vitest';
 import { parseStory } from '../../parse-story.ts';
 import { clusterSpecOf } from '../../story-cluster.ts';
-import { realNow, storyLeaseMs } from '../story-protocol.ts';
 import { VirtualSite } from '../testing/virtual-site.ts';
 
 const web = `
@@ -142,19 +141,6 @@ story:
     expect(faults[1]).toMatchObject({ what: expect.stringContaining('from c.node.node-2.'), touched: 1 });
     expect(seen).toEqual([false]);
     expect(site.runs(scheduler)).toBe(true);
-  });
-
-  test('stops when a host is lost; that host ends the faults by itself, and refuses a second story until then', () => {
-    const site = siteFor();
-    site.onLine = (text) => text.includes('crash') && site.unreachable.add('b');
-    const { stop, passed } = site.play(storyOf('story: [{ crash: { node: node-2 } }, { after: 1s, say: a }]\nend: 1m'));
-    expect({ stop, passed }).toMatchObject({ stop: { what: 'host b does not answer' }, passed: false });
-    site.unreachable.clear();
-    const kubelet = 'c.node.node-2.kubelet';
-    expect(site.runs(kubelet)).toBe(false);
-    expect(() => site.play(storyOf(''))).toThrow(/host b is running the story "test".*wait until it ends/s);
-    site.agents.get('b')?.checkLease(realNow() + storyLeaseMs + 1);
-    expect(site.runs(kubelet)).toBe(true);
   });
 
   test('is refused with everything that the cluster lacks, and with the commands for one that fits', () => {

@@ -7,10 +7,10 @@ import { InputError } from '../../../../protocol/text/input-error.ts';
 import type { PublishedBlock } from '../../../../trace/hosts/received-blocks.ts';
 import { safetyInvariants } from '../../invariants/cluster/built-in.ts';
 import { cacheConsistency } from '../../invariants/cluster/cache-consistency.ts';
-import type { LiveRun, RunOutcome } from '../../outcome.ts';
+import type { RunOutcome } from '../../outcome.ts';
 import { ClusterInvariants } from '../../play/cluster-invariants.ts';
 import { StoryRun } from '../../play/play-story.ts';
-import type { RunContext } from '../../play/run-context.ts';
+import { addToTimeline, type RunContext } from '../../play/run-context.ts';
 import type { RunReporter } from '../../play/run-reporter.ts';
 import { setUpRun } from '../../play/set-up-run.ts';
 import { StoryError } from '../../play/story-error.ts';
@@ -24,7 +24,8 @@ import { clusterOf, findDifferences, findMisfits } from './cluster-fit.ts';
 import { refusalOf } from './fitting-commands.ts';
 import { HostFeed } from './host-feed.ts';
 import { type BlockingTransport, HostError, HostLink } from './host-link.ts';
-import { type FoundCluster, LiveSite } from './live-site.ts';
+import { caveatsOf } from './live-caveats.ts';
+import { type FoundCluster, LiveSite, needsOf } from './live-site.ts';
 
 /** How a story is played on a live cluster. */
 export interface LiveStoryOptions extends Pick<StoryPlan, 'level'> {
@@ -43,15 +44,12 @@ export interface LiveReporter extends Pick<RunReporter, 'line' | 'table'> {
   begin(story: BegunStory): void;
   /** Called with what a host has recorded. */
   block(block: PublishedBlock): void;
+  /** Called when no more blocks are to be expected of a host, unless it comes back. */
+  loseHost(host: string): void;
   /** Called with the outcome, before the cluster is cleaned up. */
   end(outcome: RunOutcome): void;
   warn(text: string): void;
 }
-
-/** From this lag on, in the cluster's time, a run says that its verdict may be wrong. */
-const lagMaxMs = 1_000;
-/** The same limit for the delay of a message. */
-const delayMaxMs = 50;
 
 /**
  * Plays a story. Its faults and its traffic end with it, however it ends.
@@ -71,10 +69,13 @@ export function playOnHosts(
     if (misfits.length > 0) throw refusalOf(story, misfits, options.isOnNats);
     if (found.hosts.some(({ isPaused }) => isPaused))
       reporter.warn('the cluster is paused, and the story waits for it: run troupe cluster resume');
+    let feed: HostFeed | undefined;
     try {
-      play(story, found, new HostFeed(link, planOf(story, found, options)), reporter, options);
+      feed = new HostFeed(link, planOf(story, found, options), needsOf(found));
+      play(story, found, feed, reporter, options);
     } finally {
-      link.tryAll(transport.hosts, () => ({ do: 'end' }));
+      if (feed === undefined) link.tryAll(transport.hosts, () => ({ do: 'end' }));
+      else feed.end();
     }
   } catch (error) {
     if (error instanceof StoryError)
@@ -149,24 +150,39 @@ function play(
     actors,
   } as BegunStory);
   feed.onBlock = (block) => reporter.block(block);
+  feed.onLoss = (host) => reporter.loseHost(host);
+  // The invariants need to see all actors, so what they find after the loss of a host does not count.
+  let violationCount = Number.POSITIVE_INFINITY;
+  engine.onHost = (host, is) => {
+    violationCount = Math.min(violationCount, invariants?.violations.length ?? 0);
+    addToTimeline(
+      stage,
+      'fault',
+      is === 'lost' ? `host ${host} is lost; the story goes on without it` : `host ${host} is back`,
+    );
+  };
   try {
     let outcome = run.play();
-    feed.call(undefined, 'endRecording');
+    feed.endRecordings();
     const caveats = [...findDifferences(story.story, found), ...caveatsOf(feed, site, outcome, otherFaults)];
     if (drill !== undefined) outcome = drill.complete(outcome, caveats);
     const live = { hosts, speed: feed.speed, lagMs: Math.round(feed.lagMs) };
     if (invariants !== undefined) {
-      caveats.push({ name: 'invariants', text: `not checked on a live cluster: ${cacheConsistency.name}` });
-      untilHostIsLost(() => invariants.end(engine, feed.failure !== undefined));
+      untilHostIsLost(() => invariants.end(engine, feed.failure !== undefined || feed.losses.length > 0));
+      invariants.violations.splice(violationCount);
+      const unchecked = feed.losses.length > 0 ? '; nor any other after a host was lost' : '';
+      caveats.push({ name: 'invariants', text: `not checked on a live cluster: ${cacheConsistency.name}${unchecked}` });
       outcome = invariants.addResults(outcome);
     }
     const stop = outcome.stop ?? (feed.failure && { atMs: engine.now() - engine.epochMs, what: feed.failure.message });
     reporter.end({ ...outcome, stop, passed: outcome.passed && stop === undefined, live: { ...live, caveats } });
   } finally {
     isOver = true;
-    feed.call(undefined, 'endRecording');
+    feed.endRecordings();
     feed.call(undefined, 'heal');
-    const left = options.keepsObjects || feed.failure ? undefined : untilHostIsLost(() => cleanUp(stage, site, found));
+    const lostNodes = feed.losses.flatMap(({ nodes, toMs }) => (toMs === undefined ? nodes : []));
+    const left =
+      options.keepsObjects || feed.failure ? undefined : untilHostIsLost(() => cleanUp(stage, site, found, lostNodes));
     if (left !== undefined) reporter.warn(left);
     if (feed.failure !== undefined && !options.keepsObjects)
       reporter.warn('the objects of the story were not deleted, since a host was lost');
@@ -211,29 +227,4 @@ function watchOtherFaults({ engine, faults }: RunContext): ReadonlySet<string> {
   };
   engine.record({ faultReported });
   return all;
-}
-
-/** Returns what has happened differently, or could not be seen, since the cluster is live. */
-function caveatsOf(feed: HostFeed, site: LiveSite, { traffic }: RunOutcome, otherFaults: ReadonlySet<string>) {
-  const caveats: LiveRun['caveats'][number][] = [...site.caveats].map((text) => ({ name: 'fault', text }));
-  const add = (name: string, text: string) => caveats.push({ name, text });
-  const hasSeveralHosts = feed.nodesByHost.size > 1;
-  const slower = feed.speed > 1 ? 'lower the speed with troupe cluster speed' : 'use less busy machines';
-  const delayMs = feed.roundTripsMs / feed.exchanges / 2;
-  if (otherFaults.size > 0)
-    add('other-faults', `others injected faults during the story: ${[...otherFaults].join(', ')}`);
-  if (feed.lagMs >= lagMaxMs) {
-    const who = hasSeveralHosts ? 'a host or the runner was' : 'the runner was';
-    add(
-      'lag',
-      `the verdict may be wrong: ${who} up to ${(feed.lagMs / 1000).toFixed(1)} s behind the cluster's clock; ${slower}`,
-    );
-  }
-  if (hasSeveralHosts && delayMs >= delayMaxMs) {
-    const what = `a message between hosts took about ${Math.round(delayMs)} ms of the cluster's time`;
-    add('delay', `the verdict may be wrong: ${what}; ${slower}`);
-  }
-  if (hasSeveralHosts && traffic.some(({ measured: { failures } }) => failures.timeout || failures['http-error']))
-    add('causes', 'the causes of timeouts and server errors are not traced across hosts');
-  return caveats;
 }

@@ -33,6 +33,8 @@ const inherited = ['seed', 'epochMs', 'isFastForwarding'];
 
 /** An engine whose actors are on live hosts. What it cannot do there stops the story, and never gives a wrong answer. */
 export class RemoteEngine extends Engine {
+  /** Called when the story's time has reached the loss or the return of a host. */
+  onHost = (_host: string, _is: 'lost' | 'back') => {};
   readonly #feed: HostFeed;
   readonly #mirror: ClusterMirror;
   /** The host of the story's own actors, and what their addresses begin with. */
@@ -40,7 +42,6 @@ export class RemoteEngine extends Engine {
   readonly #recorders = new Set<Recorder>();
   readonly #hooks = new Set<BeforeEventHook>();
   readonly #externalActors = new Map<string, RemoteActor>();
-  readonly #sentBefore: number;
   #nowMs: number;
   #hurriedPolls = 0;
 
@@ -50,7 +51,6 @@ export class RemoteEngine extends Engine {
     this.#mirror = mirror;
     this.#home = home;
     this.#nowMs = this.epochMs;
-    this.#sentBefore = this.#sentCount();
     refuseOtherMethods(this);
   }
 
@@ -64,7 +64,7 @@ export class RemoteEngine extends Engine {
     this.runUntil(() => false, { withinMs: ms });
   }
 
-  /** @throws StoryError where a host is lost */
+  /** @throws StoryError where a host is lost that the story needs */
   override runUntil(until: number | (() => boolean), { withinMs = 3_600_000 } = {}): boolean {
     const feed = this.#feed;
     const endMs = typeof until === 'number' ? until : this.#nowMs + withinMs;
@@ -117,7 +117,7 @@ export class RemoteEngine extends Engine {
   }
 
   override get statistics(): Engine['statistics'] {
-    return { ...super.statistics, sent: Math.max(0, this.#sentCount() - this.#sentBefore) };
+    return { ...super.statistics, sent: this.#feed.sentCount };
   }
 
   // Reading.
@@ -211,10 +211,6 @@ export class RemoteEngine extends Engine {
     this.catchUp();
   }
 
-  #sentCount(): number {
-    return this.#feed.call(undefined, 'sentCount').reduce((sum, count) => sum + count, 0);
-  }
-
   #handleEvent({ atMs, event }: TimedEvent): void {
     const nowMs = Math.max(this.#nowMs, atMs);
     this.#nowMs = nowMs;
@@ -222,7 +218,8 @@ export class RemoteEngine extends Engine {
     if (event.is === 'received') {
       this.#hurriedPolls = 0;
       this.#externalActors.get(event.receiver)?.receive(event.message);
-    } else if (event.is === 'stopped') for (const hook of [...this.#hooks]) hook(event.message, event.receiver);
+    } else if (event.is === 'lost' || event.is === 'back') this.onHost(event.host, event.is);
+    else if (event.is === 'stopped') for (const hook of [...this.#hooks]) hook(event.message, event.receiver);
     else for (const recorder of [...this.#recorders]) tell(recorder, event, nowMs);
   }
 }

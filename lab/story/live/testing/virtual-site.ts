@@ -10,7 +10,9 @@ import type { RunOutcome } from '../../outcome.ts';
 import type { PreparedStory } from '../../prepared-story.ts';
 import { StoryAgent } from '../host/story-agent.ts';
 import type { BlockingTransport } from '../runner/host-link.ts';
-import { type LiveStoryOptions, playOnHosts } from '../runner/play-on-hosts.ts';
+import { type LiveReporter, type LiveStoryOptions, playOnHosts } from '../runner/play-on-hosts.ts';
+
+type Listener = Partial<Pick<LiveReporter, 'begin' | 'block' | 'loseHost'>>;
 
 /** The hosts a, b and c. They share the nodes and the replicas in turn. */
 export class VirtualSite implements BlockingTransport {
@@ -25,6 +27,8 @@ export class VirtualSite implements BlockingTransport {
   readonly unreachable = new Set<string>();
   /** Called with each line of the timeline. */
   onLine: (text: string) => void = () => {};
+  readonly #mishaps: { readonly atMs: number; readonly happen: () => void }[] = [];
+  #passedMs = 0;
 
   /** The hosts in `fixed` cannot take new nodes. */
   constructor(spec: ClusterSpec, fixed: readonly string[] = []) {
@@ -68,21 +72,34 @@ export class VirtualSite implements BlockingTransport {
 
   rest(ms: number): void {
     this.joined.runFor(ms * 4);
+    this.#passedMs += ms * 4;
+    while ((this.#mishaps[0]?.atMs ?? Number.POSITIVE_INFINITY) <= this.#passedMs) this.#mishaps.shift()?.happen();
+  }
+
+  /** Lets something happen to the hosts, when stories have played for a time. Calls must come in the order of time. */
+  at(atMs: number, happen: () => void): void {
+    this.#mishaps.push({ atMs, happen });
+  }
+
+  /** Ends the process of a host. */
+  kill(host: string): void {
+    this.unreachable.add(host);
+    for (const one of this.joined.hosts) if (one.name === host) one.isDead = true;
   }
 
   /** Plays a story. @throws InputError where it cannot begin */
-  play(story: PreparedStory, options: Partial<LiveStoryOptions> = {}): RunOutcome {
+  play(story: PreparedStory, options: Partial<LiveStoryOptions> = {}, listener: Listener = {}): RunOutcome {
     let result: RunOutcome | undefined;
     const tell = (text: string) => {
       this.lines.push(text);
       this.onLine(text);
     };
-    const ignored = { begin: () => {}, block: () => {}, table: () => {} };
+    const ignored = { begin: () => {}, block: () => {}, loseHost: () => {}, table: () => {} };
     const end = (outcome: RunOutcome) => {
       result = outcome;
     };
     const all = { isWatched: true, keepsObjects: false, isOnNats: true, level: undefined, ...options };
-    playOnHosts(story, this, { ...ignored, line: ({ text }) => tell(text), warn: tell, end }, all);
+    playOnHosts(story, this, { ...ignored, ...listener, line: ({ text }) => tell(text), warn: tell, end }, all);
     return result as RunOutcome;
   }
 

@@ -1,4 +1,4 @@
-/** Finds out what happened to the hosts of a merged trace: which ones died, came back, or lost their link. */
+/** Finds out what happened to the hosts of a merged trace: which ones died, stalled, lost their link, or came back. */
 
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
@@ -9,16 +9,40 @@ import {
   type RecordedMessage,
   type TraceRecord,
 } from '../../protocol/trace/records.ts';
-import { lossReasons } from '../../trace/hosts/received-blocks.ts';
+import { lossReasons } from '../hosts/loss-reasons.ts';
+import { stallMsIn } from '../hosts/stall-watch.ts';
 
-/** A period in which a host was down or unreachable, in ms since the beginning of the trace. */
+/** A period in which a host was down or unreachable, in ms on the common clock. */
 export interface HostOutage {
   readonly host: string;
-  /** `silent`: its records end, and it never came back; it may have died or lost its link. */
-  readonly how: 'died' | 'stopped' | 'silent' | 'cut off';
+  /**
+   * `silent`: its records end, and it never came back; it may have died or lost its link. `unreachable`: the same process
+   * came back, but without the records that would tell a stall from a lost link.
+   */
+  readonly how: 'died' | 'stopped' | 'silent' | 'cut off' | 'stalled' | 'unreachable';
+  /** -Infinity where it began before the trace. */
   readonly fromMs: number;
   /** Undefined where it lasted to the end. */
   readonly toMs: number | undefined;
+}
+
+const outageWords = {
+  died: 'died',
+  stopped: 'was stopped',
+  silent: 'died or lost its link',
+  'cut off': 'lost its link',
+  stalled: 'stalled',
+  unreachable: 'stalled or lost its link',
+} as const;
+
+/** `host bravo lost its link` */
+export function describeOutage({ host, how }: HostOutage): string {
+  return `host ${host} ${outageWords[how]}`;
+}
+
+/** Returns whether the actors of a host have outlived its outage. */
+export function keepsActors({ how }: Pick<HostOutage, 'how'>): boolean {
+  return how === 'cut off' || how === 'stalled' || how === 'unreachable';
 }
 
 /** One process of a host. */
@@ -39,6 +63,8 @@ interface Crossing {
 
 /** A shorter silence, or a shorter delay, is taken for load. In ms. */
 const outageMinMs = 3_000;
+/** The same for hosts that wait for each other, among which load delays no message that long. */
+const pacedOutageMinMs = 1_500;
 /** A host without traffic renews the leases of its nodes every 10 s, and may do nothing else. */
 const idleMsMax = 12_000;
 /** An address of a node or a replica, up to where it says whose it is. */
@@ -58,6 +84,10 @@ export class HostLog {
   /** By host: the tenths of seconds in which a message from or to it was sent that arrived in time. */
   readonly #contacts = new Map<string, Set<number>>();
 
+  /** The stalls that the hosts have noticed themselves, and the gaps after which the same process went on. */
+  readonly #absences: (HostOutage & { readonly toMs: number })[] = [];
+  #lateMinMs = pacedOutageMinMs;
+
   get hosts(): string[] {
     return [...this.#lives.keys()].sort();
   }
@@ -73,7 +103,7 @@ export class HostLog {
     return { nodes: own(this.#nodes), replicas: own(this.#owners).filter((one) => one.startsWith('master.')) };
   }
 
-  /** Handles a record; `atMs` is its time since the beginning of the trace. */
+  /** Handles a record; `atMs` is its time on the common clock. */
   handleRecord(record: TraceRecord, atMs: number): void {
     const { host } = record;
     if (record.what === 'records.lost') {
@@ -81,9 +111,13 @@ export class HostLog {
       if (record.why !== lossReasons.killed && record.why !== lossReasons.gone) return;
     }
     if (record.what === 'host.begun') {
-      const { epochMs, actors } = record.about;
+      const { epochMs, actors, version = '' } = record.about;
+      if (!isPacedVersion(version)) this.#lateMinMs = outageMinMs;
       const lives = getOrCreate(this.#lives, host, () => []);
-      if (lives.at(-1)?.epochMs !== epochMs)
+      const last = lives.at(-1);
+      if (last?.epochMs === epochMs && last.why === lossReasons.gone)
+        this.#absences.push({ host, how: 'unreachable', fromMs: last.lastMs, toMs: atMs });
+      if (last?.epochMs !== epochMs)
         lives.push({ epochMs, fromMs: atMs - (record.atMs - epochMs), lastMs: atMs, why: undefined });
       for (const [address] of actors) this.#place(address, host);
     }
@@ -92,6 +126,7 @@ export class HostLog {
     life.lastMs = Math.max(life.lastMs, atMs);
     life.why = record.what === 'host.ended' || record.what === 'records.lost' ? record.why : undefined;
     if (record.what === 'actor.spawned') this.#place(record.address, host);
+    else if (record.what === 'fault.told') this.#addStall(host, stallMsIn(record.fault), atMs);
     else if (record.what === 'message.sent')
       this.#underway.set(idOf(record.message), { host, to: record.message.to, sentMs: atMs });
     else if (record.what === 'message.delivered' || record.what === 'message.dropped')
@@ -99,9 +134,26 @@ export class HostLog {
   }
 
   /** Returns all outages in order. `isDelayed` tells whether a fault that delays messages was in force at a time. */
-  outages(endMs: number, isDelayed: (atMs: number) => boolean): HostOutage[] {
+  outages(beginMs: number, endMs: number, isDelayed: (atMs: number) => boolean): HostOutage[] {
     const ends = this.hosts.flatMap((host) => this.#endsOf(host, endMs));
-    return [...ends, ...this.#lostLinks(endMs, isDelayed)].sort((a, b) => a.fromMs - b.fromMs);
+    const absences = this.#absences.map((one) => (one.toMs < endMs ? one : { ...one, toMs: undefined }));
+    return [...ends, ...absences, ...this.#lostLinks(beginMs, endMs, isDelayed)].sort((a, b) => a.fromMs - b.fromMs);
+  }
+
+  /** Returns the host of an address, or one with a member of a group such as `c.master.apiserver`. */
+  hostOf(address: string): string | undefined {
+    return this.#owners.get((ownerForm.exec(address) ?? ownerForm.exec(`${address}.0`))?.[1] ?? '');
+  }
+
+  #addStall(host: string, ms: number | undefined, fromMs: number): void {
+    if (ms !== undefined) this.#absences.push({ host, how: 'stalled', fromMs, toMs: fromMs + ms });
+  }
+
+  /** To the others, a host that stands still looks like one that is cut off. */
+  #isInAbsence({ hosts, sentMs }: Crossing): boolean {
+    return this.#absences.some(
+      ({ host, fromMs, toMs }) => hosts.includes(host) && fromMs - this.#lateMinMs <= sentMs && sentMs <= toMs,
+    );
   }
 
   #place(address: string, host: string): void {
@@ -116,10 +168,10 @@ export class HostLog {
     const sent = this.#underway.get(idOf(message));
     this.#underway.delete(idOf(message));
     const isSendMissing = record.what === 'message.delivered' && record.isUnordered;
-    const sender = sent?.host ?? (isSendMissing ? this.#hostOf(message.from) : host) ?? host;
+    const sender = sent?.host ?? (isSendMissing ? this.hostOf(message.from) : host) ?? host;
     if (sender === host) return;
     const crossing = { hosts: [sender, host], sentMs: sent?.sentMs ?? atMs } as const;
-    if (atMs - crossing.sentMs >= outageMinMs) this.#late.push(crossing);
+    if (atMs - crossing.sentMs >= this.#lateMinMs) this.#late.push(crossing);
     else
       for (const one of crossing.hosts) getOrCreate(this.#contacts, one, () => new Set()).add(Math.floor(atMs / 100));
   }
@@ -143,35 +195,30 @@ export class HostLog {
 
   /** Returns how long a living host can be without records: not long, if messages were sent to it. */
   #silenceMsMax(host: string, lastMs: number): number {
-    const isAsked = [...this.#underway.values()].some(({ to, sentMs }) => sentMs > lastMs && this.#hostOf(to) === host);
+    const isAsked = [...this.#underway.values()].some(({ to, sentMs }) => sentMs > lastMs && this.hostOf(to) === host);
     return isAsked ? outageMinMs : idleMsMax;
-  }
-
-  /** Returns the host of an address, or one with a member of a group such as `c.master.apiserver`. */
-  #hostOf(address: string): string | undefined {
-    return this.#owners.get((ownerForm.exec(address) ?? ownerForm.exec(`${address}.0`))?.[1] ?? '');
   }
 
   /**
    * A host has lost its link where messages from or to it were lost or late, and none got through. Such a message has
    * two hosts, so the period that explains the most of them is taken first.
    */
-  #lostLinks(endMs: number, isDelayed: (atMs: number) => boolean): HostOutage[] {
+  #lostLinks(beginMs: number, endMs: number, isDelayed: (atMs: number) => boolean): HostOutage[] {
     const lost = [...this.#underway.values()].flatMap(({ host, to, sentMs }): Crossing[] => {
-      const receiver = this.#hostOf(to);
+      const receiver = this.hostOf(to);
       return receiver === undefined || receiver === host ? [] : [{ hosts: [host, receiver], sentMs }];
     });
     const isUp = (host: string, atMs: number) =>
       this.#lives.get(host)?.some(({ fromMs, lastMs }) => fromMs + outageMinMs < atMs && atMs + outageMinMs < lastMs);
     let open = [...lost, ...this.#late].filter(
-      ({ hosts, sentMs }) => !isDelayed(sentMs) && hosts.every((host) => isUp(host, sentMs)),
+      (one) => !isDelayed(one.sentMs) && !this.#isInAbsence(one) && one.hosts.every((host) => isUp(host, one.sentMs)),
     );
-    const silences = this.hosts.flatMap((host) => this.#silencesOf(host, endMs));
+    const silences = this.hosts.flatMap((host) => this.#silencesOf(host, beginMs, endMs));
     const found: HostOutage[] = [];
     for (;;) {
       const [best] = silences
         .map((silence) => ({ ...silence, explained: open.filter((one) => isWithin(one, silence)) }))
-        .filter(({ explained, toMs }) => explained.length > 1 && toMs - firstOf(explained) >= outageMinMs)
+        .filter(({ explained, toMs }) => explained.length > 1 && toMs - firstOf(explained) >= this.#lateMinMs)
         // Of two hosts that only talk to each other, the one without the control plane is cut off.
         .sort((a, b) => b.explained.length - a.explained.length || this.#replicas(a.host) - this.#replicas(b.host));
       if (best === undefined) return found;
@@ -185,13 +232,16 @@ export class HostLog {
     return this.partOf(host).replicas.length;
   }
 
-  #silencesOf(host: string, endMs: number): Silence[] {
+  #silencesOf(host: string, beginMs: number, endMs: number): Silence[] {
     const times = [...(this.#contacts.get(host) ?? [])].map((tenth) => tenth * 100).sort((a, b) => a - b);
-    return [0, ...times]
+    return [beginMs, ...times]
       .map((fromMs, i) => ({ host, fromMs, toMs: times[i] ?? endMs }))
-      .filter(({ fromMs, toMs }) => toMs - fromMs >= outageMinMs);
+      .filter(({ fromMs, toMs }) => toMs - fromMs >= this.#lateMinMs);
   }
 }
+
+/** Hosts wait for each other from 0.5.0 on. */
+const isPacedVersion = (version: string) => /^(0\.([5-9]|\d\d)|[1-9])/.test(version);
 
 /** A period in which a host had no contact with others. */
 interface Silence {

@@ -2,7 +2,8 @@
 
 import { expect, test } from 'vitest';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import { lossReasons } from '../../trace/hosts/received-blocks.ts';
+import { lossReasons } from '../hosts/loss-reasons.ts';
+import { describeStall } from '../hosts/stall-watch.ts';
 import { HostLog } from './host-log.ts';
 
 const addresses = { a: 'c.master.apiserver.0', b: 'c.node.b-1.kubelet', c: 'c.node.c-1.kubelet' };
@@ -39,7 +40,7 @@ function outagesOf({ runs = () => true, delay = () => 0, more = [], isDelayed = 
     log.handleRecord({ ...record, host, atMs: second * 1000 } as TraceRecord, second * 1000);
   const inSeconds = (ms: number | undefined) => ms && Math.round(ms / 1000);
   return log
-    .outages(60_000, () => isDelayed)
+    .outages(0, 60_000, () => isDelayed)
     .map(({ host, how, fromMs, toMs }) => [host, how, inSeconds(fromMs), inSeconds(toMs)]);
 }
 
@@ -50,7 +51,22 @@ const during =
 
 test('a quiet minute has no outage, nor has one with slow messages', () => {
   expect(outagesOf({})).toEqual([]);
-  expect(outagesOf({ delay: during(10, 30, 'b', 2) })).toEqual([]);
+  expect(outagesOf({ delay: during(10, 30, 'b', 1) })).toEqual([]);
+});
+
+test('a host that says that it stood still has stalled, and the late messages are no lost link', () => {
+  const delay = (hosts: readonly Host[], second: number) => during(10, 20, 'c', 20 - second)(hosts, second);
+  const more = [[10, 'c', { what: 'fault.told', fault: describeStall(10_000) }]] as const;
+  expect(outagesOf({ delay, more })).toEqual([['c', 'stalled', 10, 20]]);
+});
+
+test('a gap after which the same process goes on is no death', () => {
+  const about = { epochMs: 0, actors: [] };
+  const more = [
+    [20.5, 'b', { what: 'records.lost', why: lossReasons.gone }],
+    [20.9, 'b', { what: 'host.begun', about }],
+  ] as const;
+  expect(outagesOf({ more }).map(([host, how]) => [host, how])).toEqual([['b', 'unreachable']]);
 });
 
 test('a host that starts again had died, and the messages to it are no lost link', () => {

@@ -3,22 +3,26 @@
  * little later one of them records the fault's name.
  */
 
-import { type FaultOrigin, isCrashOrRestart } from '../../trace/fault-spans.ts';
+import { isCrashCommand } from './fault-reports.ts';
+import type { FaultOrigin } from './recorded-fault.ts';
 
 /** How far apart the records of one fault can be, in ms of a clock that may run many times faster than real time. */
 const apartMsMax = 3000;
 
-/** Returns the faults of a trace without the records that only repeat another one. */
-export function withoutRepeats(
-  origins: readonly FaultOrigin[],
-  hasSteps: (origin: FaultOrigin) => boolean,
-): FaultOrigin[] {
+/**
+ * Returns the faults of a trace without the records that only repeat another one. `hasSteps` tells whether the name of
+ * a pause says enough to stand for its processes.
+ */
+export function withoutRepeats<Origin extends FaultOrigin>(
+  origins: readonly Origin[],
+  hasSteps: (origin: Origin) => boolean = () => true,
+): Origin[] {
   const named = origins.filter(({ spec, input }) => spec === undefined && input === undefined);
   const namedPauses = named.filter(({ what }) => what.startsWith('pause '));
   const pausedProcesses = origins.filter((one) => commandOf(one) === 'pause');
   const specified = origins.filter(({ spec, isOfStory }) => spec !== undefined && isOfStory);
-  const isRepeat = (origin: FaultOrigin): boolean => {
-    if (specified.some((step) => isPartOf(origin, step))) return true;
+  const isRepeat = (origin: Origin): boolean => {
+    if (origin.input !== undefined && specified.some((step) => isPartOf(origin, step))) return true;
     switch (commandOf(origin)) {
       case 'lift':
         return true;
@@ -59,4 +63,9 @@ function commandOf({ input }: FaultOrigin): string | undefined {
 
 function isNear(aMs: number | undefined, bMs: number): boolean {
   return aMs !== undefined && Math.abs(aMs - bMs) <= apartMsMax;
+}
+
+/** Returns whether a fault is an input that ends or starts processes. A story gives those no name. */
+export function isCrashOrRestart({ input }: FaultOrigin): boolean {
+  return input !== undefined && isCrashCommand(input.deed);
 }

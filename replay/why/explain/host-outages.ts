@@ -1,0 +1,57 @@
+/** Finds the outage of the real machine that something ran on. */
+
+import { isReady } from '../../../protocol/kubernetes/conditions.ts';
+import { nodeAddress } from '../../../protocol/subjects.ts';
+import { keepsActors } from '../../../trace/outline/host-log.ts';
+import type { PodCourse } from '../facts/object-courses.ts';
+import type { HostOutageEvent } from '../facts/outside-events.ts';
+import type { RunFacts } from '../facts/run-facts.ts';
+import { explainEvent } from './edits.ts';
+import { chain, type Explanation, nameOf, say } from './explanation.ts';
+
+/** The times of an outage are known only from the messages around it, so they can be off by this many ms. */
+const outageErrorMs = 1_000;
+
+const absences = {
+  died: 'was down',
+  stopped: 'was down',
+  silent: 'was gone',
+  'cut off': 'could not reach the other hosts',
+  stalled: 'stood still',
+  unreachable: 'could not be reached',
+} as const;
+
+/** Returns the outage of the host of an actor that overlaps a period. */
+export function outageAt(facts: RunFacts, address: string, fromMs: number, toMs = fromMs): HostOutageEvent | undefined {
+  const host = facts.hostOf(address);
+  return facts.events.ofHosts.findLast(
+    (event) => event.host === host && event.atMs - outageErrorMs <= toMs && fromMs <= event.untilMs,
+  );
+}
+
+/** Says that the host of something was away. */
+export function explainAbsence(facts: RunFacts, event: HostOutageEvent, whose: string): Explanation {
+  const text = `${whose} ran on host ${event.host}, which ${absences[event.how]}.`;
+  return chain(say(['node-down', 'host', event.host], text), explainEvent(facts, event));
+}
+
+/** Explains a pod that does not serve, since its host has started again and the pod has not yet. */
+export function explainRestartedHost(facts: RunFacts, pod: PodCourse, atMs: number): Explanation | undefined {
+  const node = pod.pod.spec?.nodeName ?? '';
+  const host = facts.hostOf(nodeAddress(facts.cluster, node, 'kubelet'));
+  const event = facts.events.ofHosts.findLast((one) => one.host === host && !keepsActors(one) && one.atMs <= atMs);
+  const runs = facts.processes.runs.get(pod.pod.metadata.uid ?? '') ?? [];
+  const isOlder = (pod.versions[0]?.atMs ?? Number.POSITIVE_INFINITY) < (event?.untilMs ?? 0);
+  if (event === undefined || !isOlder) return undefined;
+  const hasServed = pod.versions.some(
+    (version) => version.atMs <= atMs && isBackBy(runs, event, version.atMs) && isReady(version.value),
+  );
+  if (hasServed) return undefined;
+  if (atMs <= event.untilMs) return explainAbsence(facts, event, `${nameOf(pod)} on ${node}`);
+  const text = `${nameOf(pod)} had ended with host ${event.host}, and was starting again.`;
+  return chain(say(['node-down', 'restarted', event.host], text), explainEvent(facts, event));
+}
+
+function isBackBy(runs: readonly { atMs: number }[], { untilMs }: HostOutageEvent, atMs: number): boolean {
+  return runs.some((run) => run.atMs >= untilMs - outageErrorMs && run.atMs <= atMs);
+}

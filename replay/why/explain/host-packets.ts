@@ -1,0 +1,71 @@
+/** Explains the packets that real machines have held up: a host that was away, or the lag between two of them. */
+
+import { nodeOf } from '../../../protocol/subjects.ts';
+import type { HostOutageEvent } from '../facts/outside-events.ts';
+import { uidOf } from '../facts/process-courses.ts';
+import type { RunFacts } from '../facts/run-facts.ts';
+import type { Hop, Try } from '../facts/try-log.ts';
+import { chain, detail, type Explanation, formatRough, nameOf, say } from './explanation.ts';
+import { explainAbsence, outageAt } from './host-outages.ts';
+import { targetOf } from './routes.ts';
+
+const transitMsOf = ({ atMs, arrivedMs }: Hop, { endedMs }: Try) => Math.min(arrivedMs ?? endedMs, endedMs) - atMs;
+
+/** Returns whether a packet went from one host to another. */
+function isBetweenHosts(facts: RunFacts, { from, to }: Hop): boolean {
+  const sender = facts.hostOf(from);
+  const receiver = facts.hostOf(to);
+  return sender !== undefined && receiver !== undefined && sender !== receiver;
+}
+
+/** Explains a try that has waited for a packet from or to a host that was away. */
+export function explainAbsentHost(facts: RunFacts, tried: Try, subject: string): Explanation | undefined {
+  const { hops, endedMs, note } = tried;
+  if (facts.events.ofHosts.length === 0 || note.status || (note.failure === 'refused' && hops.length > 0))
+    return undefined;
+  const [slowest] = hops.toSorted((a, b) => transitMsOf(b, tried) - transitMsOf(a, tried));
+  const last = hops.at(-1);
+  if (slowest === undefined || last === undefined) return undefined;
+  const isHeldUp = transitMsOf(slowest, tried) > 0.5 * (endedMs - (hops[0] as Hop).atMs);
+  // The records of a dead host end a little before it does, and a packet that an injected fault drops is recorded.
+  const hop = isHeldUp ? slowest : last;
+  if (hop.lost !== undefined || (isHeldUp && !isBetweenHosts(facts, hop) && hop.arrivedMs !== undefined))
+    return undefined;
+  for (const address of [hop.to, hop.from]) {
+    const event = outageAt(facts, address, hop.atMs, endedMs);
+    if (event === undefined || (!isHeldUp && wasWorking(event, endedMs))) continue;
+    const went = detail(`${subject} to ${targetOf(facts, tried)} got no further than ${placeOf(facts, hop.from)}.`);
+    return chain(went, explainAbsence(facts, event, describeEnd(facts, address, hop)));
+  }
+  return undefined;
+}
+
+/** Returns whether the programs of a host could work until a time. A host knows exactly when it began to stall. */
+function wasWorking({ how, atMs }: HostOutageEvent, untilMs: number): boolean {
+  return how === 'cut off' || (how === 'stalled' && untilMs < atMs);
+}
+
+const placeOf = (facts: RunFacts, address: string) => nodeOf(address) ?? facts.nameOf(address);
+
+/** Names what a packet was for, or who had sent it. */
+function describeEnd(facts: RunFacts, address: string, hop: Hop): string {
+  const node = nodeOf(address);
+  if (node === undefined)
+    return facts
+      .nameOf(address)
+      .replace(/^the /, 'The ')
+      .replace(/^(?!The )/, 'The client ');
+  const pod = facts.objects.pods.get(uidOf(address)) ?? facts.objects.podAt(hop.ip, hop.atMs);
+  return pod?.pod.spec?.nodeName === node ? `${nameOf(pod)} on ${node}` : `The node ${node}`;
+}
+
+/** Explains a packet between two hosts that was late without any fault; undefined for any other. */
+export function explainLag(facts: RunFacts, tried: Try, hop: Hop): Explanation | undefined {
+  if (hop.lost !== undefined || !isBetweenHosts(facts, hop)) return undefined;
+  const hosts = [hop.from, hop.to].map((address) => facts.hostOf(address)).sort();
+  const took = formatRough((hop.arrivedMs ?? tried.endedMs) - hop.atMs);
+  return say(
+    ['network', 'lag', hosts.join(' ')],
+    `A packet between the hosts ${hosts.join(' and ')} took ${hop.arrivedMs === undefined ? 'over ' : ''}${took}. No injected fault held it up, so that is the lag of the real machines.`,
+  );
+}

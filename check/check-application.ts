@@ -84,7 +84,7 @@ async function checkRunning(input: CheckInput): Promise<CheckReport> {
     const notTried: string[] = [];
     const pods = await player.podsOf(beds.harsh, seed);
     const reportWith = (fixes: ReadonlyMap<string, VerifiedFix>, abrupt: ReadonlySet<string>): CheckReport => {
-      const judged = judge({ bed: beds.harsh, pods, losses, fixes, abrupt, seed, accepted, mistakes, flows });
+      const judged = judge({ bed: beds.harsh, pods, losses, fixes, abrupt, seed, accepted, mistakes, flows, written });
       const skipped = findNotTried(beds.harsh, judged.results);
       const assumed = findAssumptions(beds.harsh, application, playable.trial, abrupt);
       return {
@@ -97,7 +97,7 @@ async function checkRunning(input: CheckInput): Promise<CheckReport> {
         assumptions: [
           ...leftOut.map(({ what }) => `Left out, since ${what}.`),
           ...(seen.some(({ repairs }) => repairs)
-            ? ['The faults were simulated as if the wrong selectors, ports and keys were corrected.']
+            ? ['The faults were simulated as if the selectors, ports and keys in question worked.']
             : []),
           ...notes,
           ...assumed.decisive,

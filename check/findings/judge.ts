@@ -5,10 +5,12 @@ import { isSideTool, wordsOf } from '../../lab/story/application/learn/vocabular
 import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
 import type { PodSummary } from '../../lab/story/outcome.ts';
 import { groupBy } from '../../protocol/multimap.ts';
+import { listChanges } from '../edit/fix-text.ts';
 import type { VerifiedFix } from '../fixes/fix-search.ts';
-import type { WiringMistake } from '../mistakes/mistake.ts';
+import { findGuessedChanges } from '../fixes/guessed-remedies.ts';
+import type { WiringMistake, WrittenApplication } from '../mistakes/mistake.ts';
 import { largestFirst } from '../report/certainty.ts';
-import type { CheckFinding, CheckReport, ScenarioName, ScenarioResult } from '../report/check-report.ts';
+import type { CheckFinding, CheckReport, Fix, ScenarioName, ScenarioResult } from '../report/check-report.ts';
 import { isSignificant, type Loss } from '../scenarios/losses.ts';
 import { keyOf, type Losses, type PlayedScenario, playedScenarios, scenarios } from '../scenarios/scenario-player.ts';
 import { contestedDisksOf } from '../setup/disks.ts';
@@ -42,6 +44,8 @@ export interface CheckMeasurements extends KnownMistakes {
   /** The workloads whose rollouts lose requests unless they finish them at SIGTERM. */
   readonly abrupt: ReadonlySet<string>;
   readonly seed: number;
+  /** The application before its mistakes were repaired. Absent if nothing was. */
+  readonly written?: WrittenApplication;
 }
 
 /** About how often each scenario happens to a workload in a year. Only the order of findings rests on it. */
@@ -197,7 +201,7 @@ function findingOf(weakness: Weakness, measured: CheckMeasurements): Ranked {
     ...placeOf(workload, result.key, measured),
     chain: flow === undefined ? [] : chainOf(flow).map(({ service }) => service),
     isAssumed: flow !== undefined && isAssumed(flow),
-    ...(fix === undefined ? advice !== undefined && { advice } : { fix }),
+    ...(fix === undefined ? advice !== undefined && { advice } : offer(fix, workload, measured)),
     story: storyOf(weakness, sentences.headline, measured),
   };
   const costOf = ({ scenario, kind, harsh }: Weakness) => {
@@ -211,6 +215,20 @@ function findingOf(weakness: Weakness, measured: CheckMeasurements): Ranked {
     finding,
     weight:
       shareOf(flow, measured.bed.checked.application) * (costOf(weakness) + (onEviction ? costOf(onEviction) : 0)),
+  };
+}
+
+/** Returns a fix, or advice in its place if a part of it rests on a repair. It was only tried as a whole. */
+function offer(
+  fix: Fix,
+  workload: DeployedWorkload,
+  { bed, written }: CheckMeasurements,
+): Pick<CheckFinding, 'fix' | 'advice'> {
+  const titles = written && findGuessedChanges(workload, bed.checked, written);
+  const guessed = fix.changes.filter(({ title }) => titles?.has(title));
+  if (guessed.length === 0) return { fix };
+  return {
+    advice: `Its fix needs ${listChanges(guessed)}, which would rest on a guess about its ports or selectors. Settle those first, and then check again.`,
   };
 }
 
@@ -238,6 +256,7 @@ function staticFindingOf(
   // What is wrong from the start needs no fault, and comes first.
   const isBroken = scenario === 'start' && sentences.question === undefined;
   if (isBroken) return { finding, weight: (1e12 * shareOf(flow)) / (flow === undefined ? 100 : chain.length) };
+  if (sentences.asks === 'target-port') return { finding, weight: rankedSeconds.lasting * shareOf(flow) };
   return { finding, weight: timesAYear[scenario] * rankedSeconds[scenario === 'rollout' ? 'inFlight' : 'unmeasured'] };
 }
 

@@ -3,6 +3,7 @@
 import { scaledValue } from '../../actors/control-plane/controller-manager/pods/scaled-value.ts';
 import { isObserver } from '../../lab/story/application/learn/vocabulary.ts';
 import { lacksReadiness } from '../../lab/story/application/play/guesses.ts';
+import { mayListen } from '../../lab/story/application/play/programs.ts';
 import {
   autoscalerSpecOf,
   type DeployedWorkload,
@@ -149,8 +150,10 @@ export function requestedPortOf(
 
 function probeReadiness({ workload, checked }: Patient): Change[] {
   const port = requestedPortOf(workload, checked);
+  // A probe on a port where nothing listens would keep every pod from getting ready.
+  if (port === undefined || !mayListen(workload, port)) return [];
   // The members of a store may open their port only once they have found each other, for which they must be ready.
-  if (port === undefined || !lacksReadiness(workload) || workload.role === 'store') return [];
+  if (!lacksReadiness(workload) || workload.role === 'store') return [];
   return [setInContainer(workload, 'a readiness probe', ['readinessProbe'], { tcpSocket: { port }, periodSeconds: 2 })];
 }
 

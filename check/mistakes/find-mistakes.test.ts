@@ -35,7 +35,6 @@ type Row = [title: string, part: Partial<ShopPart>, more: object[], words?: stri
 
 test.each<Row>([
   ['a selector', { service: { selector: { name: 'shop' } } }, [], 'The Service storefront selects no pods'],
-  ['a target port', target(8081), [], 'go to the port 8081'],
   ['a named target port', target('web'), [], 'go to the port web'],
   ['the port of a probe', { set: { 'container.readinessProbe.httpGet.port': 'web' } }, [], 'uses the port web'],
   ['the port of a route', {}, [route('storefront', 443)], 'leads to the port 443'],
@@ -51,6 +50,7 @@ test.each<Row>([
 });
 
 test.each<Row>([
+  ['an undeclared target port', target(8081), [], 'Does storefront listen on port 8081?'],
   ['a policy for an unknown namespace', {}, [policy(fromNamespace('edge'))], 'Is your ingress controller'],
   [
     'a policy beside one of Cilium',

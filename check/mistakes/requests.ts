@@ -1,19 +1,19 @@
 /** The mistakes that keep requests from a workload: in selectors, ports and network policies. */
 
-import { listeningPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
 import { isForMonitoring, wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
+import { mayListen } from '../../lab/story/application/play/programs.ts';
 import {
   type DeployedWorkload,
-  numbersInSettings,
   objectNameOf,
   ownSelectorOf,
   targetPortOf,
+  targetPortsOf,
 } from '../../lab/story/application/play/workloads.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { LabelSelector, NetworkPolicy, Service } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
-import { setField } from '../fixes/changes.ts';
-import { isNeeded } from '../setup/flows.ts';
+import { setField, setInContainer } from '../fixes/changes.ts';
+import type { Change } from '../report/check-report.ts';
 import { formatLabels, type MistakeFinder, type WrittenApplication } from './mistake.ts';
 
 /** Returns the Services of which a workload is the first. */
@@ -40,7 +40,7 @@ export const findStraySelector: MistakeFinder = (workload, written) =>
     return {
       headline: `The Service ${known.name} selects no pods, so all requests to it fail.`,
       explanation: `It selects ${formatLabels(service.spec.selector)}, which the pods of ${name} do not have.`,
-      advice: `Set its selector to ${formatLabels(labels)}.`,
+      advice: `${isSure ? 'Set' : 'If it is meant for them, set'} its selector to ${formatLabels(labels)}.`,
       ...(!isSure && { asks: 'selector', question: `Is the Service ${known.name} meant for ${name}?` }),
       restsOn: { absence: true },
       position: manifest.locate('spec.selector'),
@@ -55,43 +55,41 @@ export const findWrongTargetPort: MistakeFinder = (workload, written) =>
       const flows = written.flows.filter((one) => one.service === known.name && (one.call ?? one.entry).port === port);
       const behind = written.workloads.filter(({ name }) => known.workloads.includes(name));
       if (flows.length === 0 || behind.some((one) => mayListen(one, targetPortOf(service, port, one.pod)))) return [];
-      const { name, main, pod } = workload;
+      const { name, main } = workload;
       const target = targetPort || port;
       const declared = (main.ports ?? []).filter((one) => !isForMonitoring(wordsOf(one.name ?? '')));
       const numbers = declared.map(({ containerPort }) => containerPort);
-      const isInSettings = () =>
-        written.manifests.some(
-          ({ object }) =>
-            object.kind === 'ConfigMap' &&
-            JSON.stringify(pod.spec).includes(`"${object.metadata.name}"`) &&
-            JSON.stringify(object).split(/\D+/).includes(String(target)),
-        );
-      // A port need not be declared to be open. Where the Service has the declared ones too, this is a further one.
-      const isFurther = numbers.every((number) =>
-        service.spec.ports?.some((one) => targetPortOf(service, one.port, pod) === number),
-      );
-      const isSure = typeof target === 'string' || (flows.some(isNeeded) && !isFurther && !isInSettings());
       const has =
         numbers.length > 0 ? `It declares ${listWords(numbers.map(String))}.` : 'It declares none for requests.';
-      const meant = numbers[0] ?? main.ports?.[0]?.containerPort ?? port;
-      return {
+      const mistake = {
         headline: `Requests to ${known.name}:${port} go to the port ${target}, which ${name} does not declare.`,
-        explanation: `${has}${isSure ? ' So all these requests fail.' : ''}`,
-        advice: `Correct the targetPort${numbers.length === 1 ? ` to ${meant}` : ''}, or declare the port if its program listens there.`,
-        ...(!isSure && { asks: 'target-port', question: `Does ${name} listen on port ${target}?` }),
         restsOn: { ports: true },
         position: manifest.locate(`spec.ports[${index}].targetPort`),
-        repairs: [setField(manifest, 'a port', ['spec', 'ports', index, 'targetPort'], meant)],
+      };
+      if (typeof target === 'number')
+        return {
+          ...mistake,
+          explanation: `${has} A program can also listen on a port that is not declared.`,
+          advice: 'If it listens there, declare the port in its container. If not, correct the targetPort.',
+          asks: 'target-port',
+          question: `Does ${name} listen on port ${target}?`,
+          repairs: behind.map(declareTargetPorts),
+        };
+      const guessed = numbers[0] ?? main.ports?.[0]?.containerPort ?? port;
+      return {
+        ...mistake,
+        explanation: `${has} No port has that name, so all these requests fail.`,
+        advice: `Give the name ${target} to the port on which its program listens, or set the targetPort to that port.`,
+        repairs: [setField(manifest, 'a port', ['spec', 'ports', index, 'targetPort'], guessed)],
       };
     }),
   );
 
-function mayListen({ pod, main }: DeployedWorkload, port: number | undefined): boolean {
-  if (port === undefined) return false;
-  const open = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].flatMap((one) => listeningPorts(pod, one));
-  return (
-    main.ports === undefined || open.some((one) => one.containerPort === port) || numbersInSettings(main).includes(port)
-  );
+/** Lets a program listen wherever its Services lead, so that the runs keep the routes and policies as they are written. */
+function declareTargetPorts(workload: DeployedWorkload): Change {
+  const undeclared = targetPortsOf(workload).filter((port) => !mayListen(workload, port));
+  const ports = [...(workload.main.ports ?? []), ...undeclared.map((containerPort) => ({ containerPort }))];
+  return setInContainer(workload, 'a port', ['ports'], ports);
 }
 
 /** Words in the labels and namespaces of ingress controllers. */

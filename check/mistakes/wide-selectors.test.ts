@@ -35,7 +35,7 @@ const job = {
 };
 
 test.each<[string, Record<string, unknown>, string[]]>([
-  ['a worker', worker, ['finding']],
+  ['a worker that does not declare the port', worker, ['question']],
   ['a Job', { job }, ['finding']],
   ['a server with its own Service', { ...other('admin', { ports }), service }, ['question']],
   [

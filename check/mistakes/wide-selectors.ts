@@ -5,7 +5,7 @@ import { valueAt } from '../../cluster/manifests/field-path.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { templateOf } from '../../lab/inputs/import/templates.ts';
 import type { Application } from '../../lab/story/application/application.ts';
-import { type DeployedWorkload, numbersInSettings, targetPortOf } from '../../lab/story/application/play/workloads.ts';
+import { type DeployedWorkload, targetPortOf } from '../../lab/story/application/play/workloads.ts';
 import { withoutVersion } from '../../protocol/image-reference.ts';
 import type { Pod, PodDisruptionBudget, Service } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
@@ -61,9 +61,8 @@ export const findWideService: MistakeFinder = (workload, written) =>
     );
     if (failing.length + foreign.length === 0) return [];
     const target = portOf(workload.pod) ?? port;
-    const isSure =
-      tasks.length > 0 ||
-      deaf.some(({ main }) => (main.ports ?? main.command ?? main.args) && !numbersInSettings(main).includes(target));
+    // A workload may listen on a port that it does not declare. A Job is no server.
+    const isSure = tasks.length > 0;
     const label = `serves/${name}`;
     return {
       headline: `The Service ${flow.service} also selects the pods of ${names}, so some of its requests ${failing.length === 0 ? 'reach the wrong server' : deaf.length > 0 ? 'fail' : 'fail while those run'}.`,

@@ -3,6 +3,7 @@
 import type { FlowResult, Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { Guesses } from '../../lab/story/application/application.ts';
 import { allowedStartMs, startMsOf } from '../../lab/story/application/play/guesses.ts';
+import { mayListen } from '../../lab/story/application/play/programs.ts';
 import { type DeployedWorkload, targetPortOf } from '../../lab/story/application/play/workloads.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
 import type { Service } from '../../protocol/objects.ts';
@@ -17,6 +18,8 @@ export interface Failure extends Obstacle {
   readonly workload: string;
   /** Whether the manifests are known to be the cause. Otherwise, it may be something that a check cannot play. */
   readonly isMistake: boolean;
+  /** Set if the answer to this decides whether it is a mistake. */
+  readonly question?: string;
 }
 
 /** What has come of a start. */
@@ -136,11 +139,18 @@ function whyFailing(
       ...position,
     };
   const target = targetPortOf(served, port, behind.pod);
-  const declared = (behind.main.ports ?? []).map(({ containerPort }) => containerPort);
-  if (target === undefined || (declared.length > 0 && !declared.includes(target))) {
-    const what = `${who}: the Service leads to ${target === undefined ? 'a named port' : `port ${target}`}, which ${behind.name} does not declare`;
+  if (target === undefined) {
+    const what = `${who}: the Service leads to a named port, which ${behind.name} does not declare`;
     return { what, fix: 'correct targetPort, or the ports of the container', isMistake: true, ...position };
   }
+  if (!mayListen(behind, target))
+    return {
+      what: `${who} unless ${behind.name} listens on port ${target}, which it does not declare`,
+      fix: 'declare the port if it listens there, or else correct targetPort',
+      isMistake: true,
+      question: `Does ${behind.name} listen on port ${target}?`,
+      ...position,
+    };
   const [cause] = Object.keys({ ...result?.errors, ...result?.waits });
   const hasPolicies = bed.objects.some(({ kind }) => kind.kind === 'NetworkPolicy');
   const fix = hasPolicies ? 'check that the NetworkPolicies allow this call, and DNS' : 'watch the story to see why';

@@ -65,13 +65,14 @@ export function mistakesOf(
   { workloads, application }: WrittenApplication,
 ): WiringMistake[] {
   const sentenceOf = (text: string) =>
-    `${text.replace(/^(clients|check|give|correct)\b/, (word) => word.charAt(0).toUpperCase() + word.slice(1))}.`;
+    `${text.replace(/^(clients|check|give|correct|declare)\b/, (word) => word.charAt(0).toUpperCase() + word.slice(1))}.`;
   return broken.flatMap(({ what, fix, position, story, flow, isNeeded, isMistake, ...part }) => {
     const workload = workloads.find((one) => one.name === part.workload);
     if (workload === undefined || !isNeeded || !isMistake) return [];
     const { call, service } = flow ?? {};
     const isSpare = flow !== undefined && call === undefined && application.entries.length > 1;
     const question =
+      part.question ||
       (call?.origin.source === 'guess' && `Does ${call.from} call ${service}?`) ||
       (workload.replicas === 0
         ? isSpare && `Is ${workload.name} switched off on purpose?`

@@ -69,7 +69,7 @@ export function programOf(workload: DeployedWorkload, guesses: Guesses): Contain
 
 /**
  * Returns the ports of the main container. `containerPort` opens and closes nothing, so it also listens where its
- * Services lead, unless the pod declares ports and they lead to none of them: that is a mistake.
+ * Services lead, unless the pod declares ports and they lead to none of them: that may be a mistake.
  */
 function servedPorts(workload: DeployedWorkload): number[] {
   const { pod, main } = workload;
@@ -82,6 +82,15 @@ function servedPorts(workload: DeployedWorkload): number[] {
   const isPlausible =
     main.ports === undefined || targets.some((port) => [...own, ...others, ...settings].includes(port));
   return [...new Set([...own, ...(isPlausible ? targets.filter((port) => !others.includes(port)) : [])])];
+}
+
+/** Returns whether the manifests show that a workload listens on a port, or declare no ports that speak against it. */
+export function mayListen({ pod, main }: DeployedWorkload, port: number | undefined): boolean {
+  if (port === undefined) return false;
+  const open = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].flatMap((one) => listeningPorts(pod, one));
+  return (
+    main.ports === undefined || open.some((one) => one.containerPort === port) || numbersInSettings(main).includes(port)
+  );
 }
 
 /** Returns a call as the dependency of a program. */

@@ -1,0 +1,27 @@
+/** Finds the remedies that rest on a guess: those that would be different without the repairs of the mistakes. */
+
+import { type DeployedWorkload, findWorkloads } from '../../lab/story/application/play/workloads.ts';
+import type { WrittenApplication } from '../mistakes/mistake.ts';
+import type { Change } from '../report/check-report.ts';
+import { changeKey } from '../report/object-changes.ts';
+import type { CheckedApplication } from '../setup/test-bed.ts';
+import { remedies, remedyNames } from './remedies.ts';
+
+/** Returns the titles of the changes that must not be offered for a workload of the repaired application. */
+export function findGuessedChanges(
+  workload: DeployedWorkload,
+  repaired: CheckedApplication,
+  { manifests, application, flows }: Pick<WrittenApplication, 'manifests' | 'application' | 'flows'>,
+): Set<string> {
+  // Where only a port suggests that a Service is meant for the workload, it says nothing about its program.
+  const services = application.services.filter(({ meantBy }) => meantBy !== 'port');
+  const written = { ...repaired, manifests, flows, application: { ...application, services } };
+  const asWritten = findWorkloads(written.application, manifests).filter(({ name }) => name === workload.name);
+  const certain = new Set(asWritten.flatMap((one) => possibleChanges(one, written)).map(changeKey));
+  const guessed = possibleChanges(workload, repaired).filter((change) => !certain.has(changeKey(change)));
+  return new Set(guessed.map(({ title }) => title));
+}
+
+function possibleChanges(workload: DeployedWorkload, checked: CheckedApplication): Change[] {
+  return remedyNames.flatMap((name) => remedies[name].changesFor({ workload, checked, troubles: new Set() }));
+}

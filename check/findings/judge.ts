@@ -9,8 +9,9 @@ import { listChanges } from '../edit/fix-text.ts';
 import type { VerifiedFix } from '../fixes/fix-search.ts';
 import { findGuessedChanges } from '../fixes/guessed-remedies.ts';
 import type { WiringMistake, WrittenApplication } from '../mistakes/mistake.ts';
-import { largestFirst } from '../report/certainty.ts';
+import { largestFirst, type RankedFinding } from '../report/certainty.ts';
 import type { CheckFinding, CheckReport, Fix, ScenarioName, ScenarioResult } from '../report/check-report.ts';
+import { explainWithOthers, type IdentifiedMistake, type MistakeIdentity } from '../report/new-mistakes.ts';
 import { isSignificant, type Loss } from '../scenarios/losses.ts';
 import { keyOf, type Losses, type PlayedScenario, playedScenarios, scenarios } from '../scenarios/scenario-player.ts';
 import { contestedDisksOf } from '../setup/disks.ts';
@@ -22,8 +23,8 @@ import {
   describeAbruptStop,
   findLostData,
   findTightStart,
-  findUnknownProbePort,
-  findWrongAddress,
+  findUnknownProbePorts,
+  findWrongAddresses,
   type StaticFinding,
 } from './static-findings.ts';
 
@@ -80,7 +81,9 @@ export function judge(measured: CheckMeasurements): Pick<CheckReport, 'findings'
     ...[
       workload.onSigterm && measured.abrupt.has(workload.name) && describeAbruptStop(workload),
       findLostData(workload),
-      findWrongAddress(workload, bed) ?? findUnknownProbePort(workload, bed) ?? findTightStart(workload, bed),
+      ...findWrongAddresses(workload, bed),
+      ...findUnknownProbePorts(workload, bed),
+      findTightStart(workload, bed),
     ].flatMap((one) => (one ? [staticFindingOf(one, workload, measured)] : [])),
   ]);
   return { ...rank([...findingsOfMistakes(measured), ...found]), results };
@@ -94,18 +97,27 @@ export function judgeMistakes(known: KnownMistakes): Pick<CheckReport, 'findings
 /** Sorts findings and questions. Of several with one key, the first finding also names the other findings. */
 function rank(all: readonly Ranked[]): Pick<CheckReport, 'findings' | 'questions'> {
   const isAsked = ({ question }: CheckFinding) => Number(question !== undefined);
-  const weighed = all.map(({ finding, weight }) => ({ ...finding, weight: Math.round(weight * 1000) / 1000 }));
+  const weighed = all.map(weigh);
   const sorted = largestFirst(weighed).sort((a, b) => isAsked(a) - isAsked(b));
   const ranked = [...groupBy(sorted, ({ key }) => key).values()].map((same) => {
     const first = same[0] as CheckFinding;
-    const others = new Set(same.filter(({ question }) => question === undefined).map(({ headline }) => headline));
-    others.delete(first.headline);
-    return { ...first, explanation: [first.explanation, ...[...others].map((one) => `Also: ${one}`)].join(' ') };
+    const certain = same.filter(({ question }) => question === undefined);
+    const mistakes = same.flatMap((one) => one.mistakes ?? []);
+    return { ...first, explanation: explainWithOthers(first, certain), ...(mistakes.length > 0 && { mistakes }) };
   });
   return {
     findings: ranked.filter(({ question }) => question === undefined),
     questions: ranked.filter(({ question }) => question !== undefined),
   };
+}
+
+/** Returns a finding with its weight. A mistake also lists itself, so that it is still known once it has been merged. */
+function weigh({ finding, weight, identity }: Ranked): RankedFinding {
+  const weighed = { ...finding, weight: Math.round(weight * 1000) / 1000 };
+  if (identity === undefined) return weighed;
+  const { story, ...rest } = weighed;
+  const mistake: IdentifiedMistake = { ...rest, identity };
+  return { ...weighed, mistakes: [mistake] };
 }
 
 function findingsOfMistakes(known: KnownMistakes): Ranked[] {
@@ -114,6 +126,7 @@ function findingsOfMistakes(known: KnownMistakes): Ranked[] {
     return {
       finding: { ...finding, position, isLasting: mistake.scenario === 'start' && strangers === undefined },
       weight,
+      identity: mistake.identity ?? { kind: mistake.scenario },
     };
   });
 }
@@ -187,6 +200,7 @@ interface Ranked {
   readonly finding: CheckFinding;
   /** About the seconds that clients lose by it in a year. */
   readonly weight: number;
+  readonly identity?: MistakeIdentity | undefined;
 }
 
 function findingOf(weakness: Weakness, measured: CheckMeasurements): Ranked {
@@ -244,7 +258,7 @@ function shareOf(flow: Flow | undefined, application?: Application): number {
 }
 
 function staticFindingOf(
-  { scenario, ...sentences }: StaticFinding,
+  { scenario, identity, ...sentences }: StaticFinding,
   workload: DeployedWorkload,
   known: KnownMistakes,
 ): Ranked {
@@ -253,11 +267,15 @@ function staticFindingOf(
   const flow = known.flows.find(({ workloads }) => workloads.includes(workload.name));
   const chain = flow === undefined ? [] : chainOf(flow).map(({ service }) => service);
   const finding = { ...result, ...sentences, ...placeOf(workload, key, known), chain, isAssumed: false };
+  return { finding, identity, weight: weightWithoutLoss(finding, flow) };
+}
+
+function weightWithoutLoss({ scenario, question, asks, chain }: CheckFinding, flow: Flow | undefined): number {
   // What is wrong from the start needs no fault, and comes first.
-  const isBroken = scenario === 'start' && sentences.question === undefined;
-  if (isBroken) return { finding, weight: (1e12 * shareOf(flow)) / (flow === undefined ? 100 : chain.length) };
-  if (sentences.asks === 'target-port') return { finding, weight: rankedSeconds.lasting * shareOf(flow) };
-  return { finding, weight: timesAYear[scenario] * rankedSeconds[scenario === 'rollout' ? 'inFlight' : 'unmeasured'] };
+  if (scenario === 'start' && question === undefined)
+    return (1e12 * shareOf(flow)) / (flow === undefined ? 100 : chain.length);
+  if (asks === 'target-port') return rankedSeconds.lasting * shareOf(flow);
+  return timesAYear[scenario] * rankedSeconds[scenario === 'rollout' ? 'inFlight' : 'unmeasured'];
 }
 
 function placeOf({ object, manifest }: DeployedWorkload, key: string, { accepted }: KnownMistakes) {

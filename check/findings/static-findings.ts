@@ -5,6 +5,7 @@ import { allowedStartMs, unlimitedStartMs } from '../../lab/story/application/pl
 import { type DeployedWorkload, numbersInSettings, targetPortsOf } from '../../lab/story/application/play/workloads.ts';
 import type { Deployment } from '../../protocol/objects.ts';
 import type { CheckFinding } from '../report/check-report.ts';
+import type { MistakeIdentity } from '../report/new-mistakes.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 
@@ -12,7 +13,7 @@ import type { TestBed } from '../setup/test-bed.ts';
 export type StaticFinding = Pick<
   CheckFinding,
   'scenario' | 'headline' | 'explanation' | 'advice' | 'question' | 'asks'
->;
+> & { readonly identity?: MistakeIdentity };
 
 /** Stores that never keep data. */
 const cacheImage = /memcache|varnish|proxy|bouncer/;
@@ -67,6 +68,7 @@ export function findTightStart(workload: DeployedWorkload, bed: TestBed): Static
   const probe = main.startupProbe === undefined ? 'liveness' : 'startup';
   return {
     scenario: 'start',
+    identity: { kind: 'start-limit' },
     headline: `A slow start can keep ${name} from ever getting ready.`,
     explanation: `Its ${probe} probe can kill it after ${allowedMs / 1000} seconds.`,
     advice: probe === 'liveness' ? 'Give it a startup probe.' : 'Raise the failureThreshold of its startup probe.',
@@ -75,33 +77,33 @@ export function findTightStart(workload: DeployedWorkload, bed: TestBed): Static
   };
 }
 
-/** Finds a probe on a port that nothing else names. The simulated program answers there, and the real one may not. */
-export function findUnknownProbePort(workload: DeployedWorkload, bed: TestBed): StaticFinding | undefined {
+/** Finds the probes on ports that nothing else names. The simulated program answers there, and the real one may not. */
+export function findUnknownProbePorts(workload: DeployedWorkload, bed: TestBed): StaticFinding[] {
   const { name, pod, main } = workload;
   const declared = pod.spec.containers.flatMap(({ ports = [] }) => ports.map(({ containerPort }) => containerPort));
   const named = [...declared, ...targetPortsOf(workload), ...numbersInSettings(main)];
-  const port = probedPorts(main).find((one) => !named.includes(one));
-  if (port === undefined || main.ports === undefined || bed.flowsTo(workload).length === 0) return undefined;
-  return {
+  const unknown = probedPorts(main).filter((one) => !named.includes(one));
+  if (main.ports === undefined || bed.flowsTo(workload).length === 0) return [];
+  return unknown.map((port) => ({
     scenario: 'start',
+    identity: { kind: 'probe-port', facts: [port] },
     headline: `If ${name} does not listen on port ${port}, it never gets ready.`,
     explanation: 'A probe or a hook uses that port, but neither the container nor a Service has it.',
     advice: 'Correct the port, or declare it in the container.',
     asks: 'probe-port',
     question: `Does ${name} listen on port ${port}?`,
-  };
+  }));
 }
 
-/** Finds an address that misses its Service. Runs cannot show that: they make the call that seems to be meant. */
-export function findWrongAddress({ name }: DeployedWorkload, bed: TestBed): StaticFinding | undefined {
-  const wrong = bed.checked.application.wrongAddresses?.find(({ from }) => from === name);
-  if (wrong === undefined) return undefined;
-  const { to, address, setting } = wrong;
-  return {
+/** Finds the addresses that miss their Services. Runs cannot show that: they make the call that seems to be meant. */
+export function findWrongAddresses({ name }: DeployedWorkload, bed: TestBed): StaticFinding[] {
+  const wrong = (bed.checked.application.wrongAddresses ?? []).filter(({ from }) => from === name);
+  return wrong.map(({ to, address, setting }) => ({
     scenario: 'start',
+    identity: { kind: 'address', names: [to] },
     headline: `No Service in these files matches the address ${address} that ${name} uses.`,
     explanation: `It is set in ${setting}, and seems to mean the Service ${to}.`,
     advice:
       'Correct the address. If it is unused, or leads to something that is deployed separately, accept the finding.',
-  };
+  }));
 }

@@ -23,6 +23,7 @@ const findUnprotected: MistakeFinder = (workload, { workloads, manifests }) => {
   return [
     {
       scenario: 'budget',
+      identity: { kind: 'stray-budget' },
       headline: `The disruption budget ${metadata.name} selects no pods, so a drain can evict all pods of ${workload.name} at once.`,
       explanation: selected ? `It selects ${selected}, which those pods do not have.` : 'It has no selector.',
       ...(changes.length > 0

@@ -6,6 +6,7 @@ import type { Application } from '../../lab/story/application/application.ts';
 import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
 import type { RankedFinding } from '../report/certainty.ts';
 import type { Change } from '../report/check-report.ts';
+import type { MistakeIdentity } from '../report/new-mistakes.ts';
 import type { Flow } from '../setup/flows.ts';
 
 /** A mistake, as a finding of a workload. */
@@ -14,6 +15,8 @@ export interface WiringMistake
   readonly scenario: 'start' | 'budget' | 'scaling';
   readonly workload: DeployedWorkload;
   readonly position: FilePosition;
+  /** Without it, the mistakes of a workload in one scenario differ only in their number. */
+  readonly identity?: MistakeIdentity;
   /** With these changes, the rest of the application can be played. They are guesses, and never offered as a fix. */
   readonly repairs?: readonly Change[];
   /** The workloads that a Service selects by mistake. */
@@ -29,11 +32,12 @@ export interface WrittenApplication {
   readonly flows: readonly Flow[];
 }
 
+/** A mistake as a finder returns it. Its scenario is `start` by default. */
+export type FoundMistake = Omit<WiringMistake, 'scenario' | 'workload'> &
+  Partial<Pick<WiringMistake, 'scenario'>> & { readonly identity: MistakeIdentity };
+
 /** Finds the mistakes of one kind that concern a workload. */
-export type MistakeFinder = (
-  workload: DeployedWorkload,
-  written: WrittenApplication,
-) => (Omit<WiringMistake, 'scenario' | 'workload'> & Partial<Pick<WiringMistake, 'scenario'>>)[];
+export type MistakeFinder = (workload: DeployedWorkload, written: WrittenApplication) => FoundMistake[];
 
 /** Formats labels as kubectl takes them: `app=web,tier=front`. */
 export function formatLabels(labels: Readonly<Record<string, string>> = {}): string {

@@ -61,6 +61,7 @@ export const findMissingKeys: MistakeFinder = (workload, { manifests }) => {
     const missing = [key ?? [], items.map((item) => item.key)].flat().filter((one) => !keys.includes(one));
     if (keys.length === 0 || missing.length === 0) return [];
     return {
+      identity: { kind: 'missing-key', facts: [kind, ...missing] },
       headline: `No pod of ${name} starts: the ${kind} ${holderName} has no key ${listWords(missing, 4)}.`,
       explanation: `It has ${listWords(keys, 6)}.`,
       advice: 'Add the key, correct its name, or mark the reference as optional.',
@@ -82,6 +83,7 @@ export const findUnnamedProbePort: MistakeFinder = (workload) =>
       const path = [...workload.podPath, 'containers', index, probe];
       const served = container === workload.main ? servedPortOf(workload) : undefined;
       return {
+        identity: { kind: 'probe-port-name', facts: [probe, port] },
         headline: `No pod of ${workload.name} gets ready: its ${probe} uses the port ${port}.`,
         explanation: `The container ${container.name} has no port with that name.`,
         advice: 'Give its port that name, or correct the probe.',
@@ -104,6 +106,7 @@ export const findContestedDisk: MistakeFinder = (workload, { manifests, workload
     const who = rivals.length > 1 ? listWords(rivals.map(({ name }) => name)) : `The pods of ${workload.name}`;
     const { name } = claim.object.metadata;
     return {
+      identity: { kind: 'contested-claim', names: rivals.map((one) => one.name) },
       headline: `${who} share the claim ${name}, which only one node can mount.`,
       explanation:
         'Nothing keeps them on one node. A pod that lands on another never starts, so rollouts and drains hang.',

@@ -38,6 +38,7 @@ export const findStraySelector: MistakeFinder = (workload, written) =>
     const isSure = known.meantBy === 'name' || isOnlyWayIn;
     const labels = ownSelectorOf(workload)?.matchLabels ?? pod.metadata.labels;
     return {
+      identity: { kind: 'stray-selector', names: [known.name] },
       headline: `The Service ${known.name} selects no pods, so all requests to it fail.`,
       explanation: `It selects ${formatLabels(service.spec.selector)}, which the pods of ${name} do not have.`,
       advice: `${isSure ? 'Set' : 'If it is meant for them, set'} its selector to ${formatLabels(labels)}.`,
@@ -62,6 +63,7 @@ export const findWrongTargetPort: MistakeFinder = (workload, written) =>
       const has =
         numbers.length > 0 ? `It declares ${listWords(numbers.map(String))}.` : 'It declares none for requests.';
       const mistake = {
+        identity: { kind: 'target-port', facts: [target], names: [known.name] },
         headline: `Requests to ${known.name}:${port} go to the port ${target}, which ${name} does not declare.`,
         restsOn: { ports: true },
         position: manifest.locate(`spec.ports[${index}].targetPort`),
@@ -141,6 +143,7 @@ export const findClosedEntry: MistakeFinder = (workload, { manifests, applicatio
         'Is your ingress controller admitted, by these rules or by a policy that is deployed separately?';
     const names = listWords(policies.map((one) => one.object.metadata.name));
     return {
+      identity: { kind: 'closed-entry', names: [entry.service] },
       headline: `${policies.length === 1 ? `The NetworkPolicy ${names} shuts` : `The NetworkPolicies ${names} shut`} clients out of ${name}.`,
       explanation: `No rule is known to admit an ingress controller or a load balancer to its port ${target}.`,
       advice: 'Add an ingress rule for them. If a policy that is deployed separately has one, accept the finding.',

@@ -3,7 +3,7 @@
 import type { ListenerMismatch, WrongRoute } from '../../lab/story/application/application.ts';
 import type { Service } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
-import type { MistakeFinder, WiringMistake } from './mistake.ts';
+import type { FoundMistake, MistakeFinder } from './mistake.ts';
 import { servicesOf } from './requests.ts';
 
 /** Finds an Ingress or a route that cannot bring requests to a workload's Service. */
@@ -25,9 +25,10 @@ const listenerAdvice: Readonly<Record<ListenerMismatch['field'], string>> = {
 function describeRoute(
   { route, to, host, isGuess, port, isTargetPort, endpointPorts, lacks, listener }: WrongRoute,
   { metadata, spec }: Service,
-): Omit<WiringMistake, 'scenario' | 'workload' | 'position'> {
+): Omit<FoundMistake, 'position'> {
   if (host !== undefined)
     return {
+      identity: { kind: 'route-service', names: [to] },
       headline: `The ${route} leads to the Service ${host}, which these files do not have${host === metadata.name ? ' in that namespace' : ''}.`,
       explanation: isGuess ? `It may mean ${to}, which nothing else is known to reach.` : `It seems to mean ${to}.`,
       advice: `Correct the ${host === metadata.name ? 'namespace' : 'name'}. If that Service is deployed separately, accept the finding.`,
@@ -37,6 +38,7 @@ function describeRoute(
   if (listener !== undefined) {
     const { gateway, field, wanted, offered } = listener;
     return {
+      identity: { kind: 'route-listener', facts: [field], names: [to] },
       headline: `No listener of the Gateway ${gateway} accepts the ${route}, so no client gets in that way.`,
       explanation: `The route needs one for the ${field} ${wanted.join(' or ')}, but finds only ${listWords([...offered])}.`,
       advice: listenerAdvice[field],
@@ -45,6 +47,7 @@ function describeRoute(
   }
   if (lacks === 'grant')
     return {
+      identity: { kind: 'route-grant', names: [to] },
       headline: `The ${route} may not use the Service ${to} of another namespace, so its requests fail.`,
       explanation: `No ReferenceGrant in the namespace ${metadata.namespace} allows it.`,
       advice:
@@ -52,8 +55,10 @@ function describeRoute(
       restsOn: { absence: true, names: [metadata.namespace ?? ''] },
     };
   const restsOn = { ports: true, names: [String(port ?? '')] };
+  const identity = { kind: 'route-port', facts: [port ?? ''], names: [to] };
   if (endpointPorts !== undefined)
     return {
+      identity,
       headline: `The ${route} leads to the port ${port}, which no endpoint of ${to} has.`,
       explanation: "Its targetPort must be the name of a port of the Service, or the number of the pods' port.",
       advice: `Set spec.port.targetPort to ${endpointPorts.join(' or ')}.`,
@@ -61,6 +66,7 @@ function describeRoute(
     };
   const ports = (spec.ports ?? []).map((one) => `${one.port}${one.name ? ` (${one.name})` : ''}`);
   return {
+    identity,
     headline:
       lacks === 'port'
         ? `The ${route} has no port number for ${to}, which the Gateway API requires.`

@@ -65,6 +65,11 @@ export const findWideService: MistakeFinder = (workload, written) =>
     const isSure = tasks.length > 0;
     const label = `serves/${name}`;
     return {
+      identity: {
+        kind: 'wide-service',
+        facts: tasks.map(() => 'a Job'),
+        names: [flow.service, ...new Set([...deaf, ...foreign].map((one) => one.name))],
+      },
       headline: `The Service ${flow.service} also selects the pods of ${names}, so some of its requests ${failing.length === 0 ? 'reach the wrong server' : deaf.length > 0 ? 'fail' : 'fail while those run'}.`,
       explanation: `They have ${formatLabels(service.spec.selector)} too, ${failing.length > 0 ? `but do not declare port ${target}` : 'although they have a Service of their own'}.`,
       advice: `Add a label that only the pods of ${workload.name} have to its selector. If the label is new, deploy it to the pods first.`,
@@ -93,6 +98,7 @@ export const findOverlappingBudgets: MistakeFinder = (workload, { workloads }) =
   return [
     {
       scenario: 'budget',
+      identity: { kind: 'overlapping-budgets' },
       headline: `No node of ${name} can be drained: the disruption budgets ${namesOf(budgets)} overlap on its pods.`,
       explanation: 'The API server refuses to evict a pod that more than one budget selects.',
       advice:

@@ -10,6 +10,7 @@ import {
 } from '../../lab/story/application/application.ts';
 import { listOf } from '../../protocol/kubernetes/tables/fields.ts';
 import type { CheckFinding, CheckReport, ScenarioResult } from './check-report.ts';
+import { explainWithOthers, findNewMistakes } from './new-mistakes.ts';
 import { findObject } from './object-changes.ts';
 
 /** A finding or a question, which may have been compared with a base. */
@@ -57,11 +58,12 @@ export function compareWithBase(
   const broken = (head.leftOut ?? []).filter(({ name }) => base !== undefined && workedAt(base, name));
   const sides = new ComparedSides(head, base);
   const isJudged = head.verdict !== 'not-judged' && broken.length === 0;
+  const compared = [...head.findings, ...head.questions].flatMap((one) => sides.compare(one));
   return {
     ...head,
     ...(broken.length > 0 && { verdict: 'not-judged', obstacles: broken }),
-    findings: head.findings.map((one) => sides.compare(one)),
-    questions: head.questions.map((one) => sides.compare(one)),
+    findings: compared.filter(({ question }) => question === undefined),
+    questions: compared.filter(({ question }) => question !== undefined),
     base: { ...commit, verdict: base?.verdict ?? 'missing', gone: isJudged ? sides.findGone() : [] },
   };
 }
@@ -78,7 +80,36 @@ class ComparedSides {
     this.#formerNames = formerNamesOf(head.application, base?.application);
   }
 
-  compare(now: CheckFinding): ComparedFinding {
+  /** Compares a finding. A new mistake leads the old ones with its key, or stands beside them if it is only a question. */
+  compare(now: CheckFinding): ComparedFinding[] {
+    const byKey = this.#compareByKey(now);
+    const added = this.#newMistakesIn(now);
+    const [first] = added;
+    if (first === undefined) return [byKey];
+    const { identity, ...mistake } = first;
+    const certain = (now.mistakes ?? []).filter(({ question }) => question === undefined);
+    const isBeside = first.question !== undefined && now.question === undefined;
+    const leading: ComparedFinding = {
+      ...(first.headline === now.headline ? now : mistake),
+      explanation: explainWithOthers(first, isBeside ? added : [...added, ...certain]),
+      mistakes: added,
+      sinceBase: 'new',
+    };
+    return isBeside ? [byKey, leading] : [leading];
+  }
+
+  /** Returns nothing where the base has no mistake with the key: then the key alone decides. */
+  #newMistakesIn(now: CheckFinding) {
+    const base = this.#base;
+    const before = base && this.#find(now, [...base.findings, ...base.questions]);
+    if (base === undefined || before?.mistakes === undefined) return [];
+    return findNewMistakes(
+      { mistakes: now.mistakes ?? [], application: this.#head.application },
+      { mistakes: before.mistakes, application: base.application },
+    );
+  }
+
+  #compareByKey(now: CheckFinding): ComparedFinding {
     const { findings, questions, results } = this.#base ?? {};
     const isQuestion = now.question !== undefined;
     const known = this.#find(now, findings) ?? (isQuestion ? this.#find(now, questions) : undefined);
@@ -112,7 +143,7 @@ class ComparedSides {
     return now !== undefined && before !== undefined && hasGrown(before, now, guessNames, growthMinSeconds);
   }
 
-  #find(now: ScenarioResult, atBase: readonly ScenarioResult[] = []): ScenarioResult | undefined {
+  #find<One extends ScenarioResult>(now: ScenarioResult, atBase: readonly One[] = []): One | undefined {
     const key = this.#keyAtBase(now);
     return atBase.find((one) => one.key === key);
   }
@@ -149,7 +180,7 @@ function workedAt({ application: { workloads, services }, leftOut = [] }: CheckR
   return [...workloads, ...services].some((one) => one.name === name) && !leftOut.some((one) => one.name === name);
 }
 
-/** Returns the names that renamed workloads had: those that are gone, and had the same Service or container. */
+/** Returns the names that renamed workloads had: those that are gone, and had the same Service, container or image. */
 export function formerNamesOf(head: Application, base: Application | undefined): Map<string, string> {
   const names = new Map<string, string>();
   if (base === undefined) return names;
@@ -158,11 +189,12 @@ export function formerNamesOf(head: Application, base: Application | undefined):
   const servicesOf = ({ services }: Application, workload: string) =>
     services.filter(({ workloads }) => workloads.includes(workload)).map(({ name }) => name);
   const removed = new Set(onlyIn(base, head));
-  for (const { name, container } of onlyIn(head, base)) {
+  for (const { name, container, image } of onlyIn(head, base)) {
     const services = servicesOf(head, name);
     const former =
       [...removed].find((one) => servicesOf(base, one.name).some((service) => services.includes(service))) ??
-      [...removed].find((one) => one.container === container);
+      [...removed].find((one) => one.container === container) ??
+      [...removed].find((one) => image !== undefined && one.image === image);
     if (former === undefined) continue;
     removed.delete(former);
     names.set(name, former.name);

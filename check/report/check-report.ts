@@ -5,6 +5,7 @@ import type { Application, Guesses, ManifestName } from '../../lab/story/applica
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { Cause, CauseChain } from '../../protocol/reasons/cause.ts';
 import type { ComparedLine } from '../../protocol/text/line-diff.ts';
+import type { IdentifiedMistake } from './new-mistakes.ts';
 
 /** What can happen to a workload, the most frequent first. `start`, `data` and `budget` are seen without a fault. */
 export const scenarioNames = [
@@ -184,6 +185,8 @@ export interface CheckFinding extends ScenarioResult {
     readonly places: readonly string[];
     readonly remedy?: string;
   };
+  /** All mistakes with its key, also those that it does not mention. They serve the comparison with a base, and are not printed. */
+  readonly mistakes?: readonly IdentifiedMistake[];
   /** The reason with which the team accepts it. */
   readonly accepted?: string;
   /** The text of a story that shows it. Its paths are relative to the folder that the check was told. */

@@ -26,7 +26,7 @@ export async function comparisonWithoutLuck(
 ): Promise<(own: CheckReport) => ComparedReport> {
   const lucky = new Set<string>();
   const withoutLuck = (one: ComparedFinding) =>
-    lucky.has(one.key) ? { ...one, sinceBase: 'unchanged' as const } : one;
+    lucky.has(one.key) && one.mistakes === undefined ? { ...one, sinceBase: 'unchanged' as const } : one;
   const compare = (own: CheckReport): ComparedReport => {
     const compared = compareWithBase(own, base, commit);
     return {

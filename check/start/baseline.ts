@@ -18,6 +18,7 @@ export interface Failure extends Obstacle {
   readonly workload: string;
   /** Whether the manifests are known to be the cause. Otherwise, it may be something that a check cannot play. */
   readonly isMistake: boolean;
+  readonly kind: 'refused-pods' | 'killed' | 'not-ready' | 'no-pods' | 'service-port' | 'pod-port' | 'unreachable';
   /** Set if the answer to this decides whether it is a mistake. */
   readonly question?: string;
 }
@@ -58,12 +59,13 @@ export async function start(checked: CheckedApplication, player: ScenarioPlayer,
 function whyNotReady(
   workload: DeployedWorkload,
   trial: Trial,
-): Pick<Failure, 'what' | 'fix' | 'isMistake'> | undefined {
+): Pick<Failure, 'kind' | 'what' | 'fix' | 'isMistake'> | undefined {
   const { name, main, startupMs = 0, replicas } = workload;
   const pods = podsOf(workload, trial.pods ?? []);
   const pod = pods.find(({ isReady }) => !isReady);
   if (pods.length < (replicas ?? 0))
     return {
+      kind: 'refused-pods',
       what: `${name} gets only ${pods.length} of its ${replicas} pods`,
       fix: 'check its ResourceQuota, LimitRange and pod security level; the story shows the refusal',
       isMistake: true,
@@ -72,13 +74,14 @@ function whyNotReady(
   const allowedMs = allowedStartMs(main);
   if (pod.restarts > 0 && startupMs > allowedMs) {
     const what = `${name} takes ${formatMs(startupMs)} to start, but its probes kill it after about ${formatMs(allowedMs)}`;
-    return { what, fix: 'give it a startup probe that allows its start', isMistake: true };
+    return { kind: 'killed', what, fix: 'give it a startup probe that allows its start', isMistake: true };
   }
   const fix =
     pod.node === undefined
       ? 'relax its affinity, or pass more --nodes or --zones'
       : 'check the ports of its probes, and the objects that it refers to';
   return {
+    kind: 'not-ready',
     what: `${name} never gets ready: ${pod.status}${pod.message === undefined ? '' : `. ${pod.message}`}`,
     fix,
     isMistake: false,
@@ -125,6 +128,7 @@ function whyFailing(
   const position = manifest && { position: manifest.position };
   if (manifest === undefined || behind === undefined)
     return {
+      kind: 'no-pods',
       what: `${who}: the Service has no pods`,
       fix: 'give it a replica, or accept the finding if something else scales it up',
       isMistake: true,
@@ -133,6 +137,7 @@ function whyFailing(
   const served = manifest.object as Service;
   if (served.spec.clusterIP !== 'None' && !served.spec.ports?.some((one) => one.port === port))
     return {
+      kind: 'service-port',
       what: `${who}: the Service has no such port`,
       fix: 'correct the port of the Service or of the call',
       isMistake: true,
@@ -141,10 +146,17 @@ function whyFailing(
   const target = targetPortOf(served, port, behind.pod);
   if (target === undefined) {
     const what = `${who}: the Service leads to a named port, which ${behind.name} does not declare`;
-    return { what, fix: 'correct targetPort, or the ports of the container', isMistake: true, ...position };
+    return {
+      kind: 'pod-port',
+      what,
+      fix: 'correct targetPort, or the ports of the container',
+      isMistake: true,
+      ...position,
+    };
   }
   if (!mayListen(behind, target))
     return {
+      kind: 'pod-port',
       what: `${who} unless ${behind.name} listens on port ${target}, which it does not declare`,
       fix: 'declare the port if it listens there, or else correct targetPort',
       isMistake: true,
@@ -154,5 +166,11 @@ function whyFailing(
   const [cause] = Object.keys({ ...result?.errors, ...result?.waits });
   const hasPolicies = bed.objects.some(({ kind }) => kind.kind === 'NetworkPolicy');
   const fix = hasPolicies ? 'check that the NetworkPolicies allow this call, and DNS' : 'watch the story to see why';
-  return { what: cause === undefined ? who : `${who} (${cause})`, fix, isMistake: hasPolicies, ...position };
+  return {
+    kind: 'unreachable',
+    what: cause === undefined ? who : `${who} (${cause})`,
+    fix,
+    isMistake: hasPolicies,
+    ...position,
+  };
 }

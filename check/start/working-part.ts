@@ -80,6 +80,7 @@ export function mistakesOf(
     return {
       scenario: 'start',
       workload,
+      identity: { kind: part.kind, names: [call?.from ?? [], service ?? []].flat() },
       headline: sentenceOf(what),
       explanation: 'This happens without any fault, so nothing behind it was simulated.',
       advice: sentenceOf(fix),

@@ -116,6 +116,7 @@ function jsonOf(report: ComparedReport, effects?: CheckEffects): object {
   const fixed = new Set(effects?.plan?.fixed.map(({ key }) => key));
   const findingOf = (one: ComparedFinding) => ({
     ...one,
+    mistakes: undefined,
     story: effects?.stories.get(one.key),
     isFailing: failing.includes(one),
     ...(effects?.plan && { isFixed: fixed.has(one.key) }),

@@ -88,6 +88,8 @@ export interface AppWorkload {
   readonly templateObject?: ManifestName;
   /** The container that serves its Services and makes its calls. */
   readonly container: string;
+  /** The image of that container, without its version. */
+  readonly image?: string;
   /** `store` is a database, cache or queue, to which no replica is ever added. */
   readonly role: 'server' | 'store' | 'worker' | 'telemetry' | 'load-generator';
   /** The ScaledObject of KEDA that owns its replicas. */

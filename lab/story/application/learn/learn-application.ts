@@ -1,5 +1,6 @@
 /** Learns an application from its manifests, Compose files and telemetry, and applies the team's corrections. */
 
+import { withoutVersion } from '../../../../protocol/image-reference.ts';
 import { groupBy } from '../../../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { joinNames } from '../../../../protocol/text/lists.ts';
@@ -211,6 +212,7 @@ function workloadOf(
     object: objectNameOf(manifest.object),
     ...manifest.written,
     container: main.container.name,
+    image: withoutVersion(main.container.image ?? ''),
     role,
     ...(role !== 'store' && isJava(part, variables) && { isJava: true }),
     ...start,

@@ -1,13 +1,15 @@
 /** What `--fix` writes and prints for the targets of a check. */
 
 import { relative } from 'node:path';
-import { unifiedDiff } from '../protocol/text/line-diff.ts';
+import { joinValues } from '../cluster/manifests/field-values.ts';
 import { listWords } from '../protocol/text/lists.ts';
 import type { CheckedTarget } from './check-targets.ts';
 import { type FixPlan, planFixes } from './edit/fix-plan.ts';
 import { type CaptionedYaml, patchesOf } from './edit/patches.ts';
+import { quotePatch } from './edit/quoted-secrets.ts';
+import { formatBlock } from './edit/yaml-style.ts';
 import { failingFindings } from './report/base.ts';
-import type { CheckFinding } from './report/check-report.ts';
+import type { Change, CheckFinding } from './report/check-report.ts';
 import { changeKey, distinctChanges } from './report/object-changes.ts';
 import { renderedFolderOf } from './targets/target.ts';
 
@@ -40,8 +42,9 @@ function renderedFixes(findings: readonly CheckFinding[], { head, sources, edits
   const diffs = [...texts].map(([file, text]) => {
     const before = sources.textOf(file);
     const path = relative('', file);
-    return unifiedDiff(before ?? '', text, before === undefined ? '/dev/null' : `a/${path}`, `b/${path}`);
+    return quotePatch(before ?? '', text, before === undefined ? '/dev/null' : `a/${path}`, `b/${path}`);
   });
+  if (diffs.includes(undefined)) return withoutDiff(all, head.manifests);
   const also = alsoChanges.length === 0 ? '' : `; it also changes ${listWords(alsoChanges, 6)}`;
   const made = new Set(changes.map(changeKey));
   return [
@@ -53,5 +56,24 @@ function renderedFixes(findings: readonly CheckFinding[], { head, sources, edits
       head.manifests,
       '',
     ),
+  ];
+}
+
+/** Returns the values of a chart, and the patches for all else, where a diff would quote too much. */
+function withoutDiff(changes: readonly Change[], manifests: CheckedTarget['head']['manifests']): CaptionedYaml[] {
+  const why = 'A diff would quote a value or a comment that may be confidential.';
+  const values = changes.flatMap((one) => one.values?.set ?? []);
+  const patches = patchesOf(
+    changes.filter((one) => one.values === undefined),
+    manifests,
+    '',
+  );
+  const setValues = {
+    caption: `${why} Set these values of the chart:`,
+    yaml: formatBlock(values.reduce(joinValues, {})),
+  };
+  return [
+    ...(values.length > 0 ? [setValues] : []),
+    ...patches.map(({ yaml }) => ({ caption: `${why} Make these changes by hand:`, yaml })),
   ];
 }

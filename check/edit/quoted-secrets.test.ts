@@ -1,8 +1,8 @@
-/** A fix quotes no line of a Secret. */
+/** A fix quotes nothing that may be confidential. */
 
 import { expect, test } from 'vitest';
 import { shortHunks } from '../../protocol/text/line-diff.ts';
-import { mayRevealSecret } from './quoted-secrets.ts';
+import { mayRevealSecret, quoteHunks, quotePatch } from './quoted-secrets.ts';
 
 const edited = 'replicas: 1';
 const secret = ['kind: Secret', 'data: { key: hush }'];
@@ -22,4 +22,25 @@ test.each<[string, string[], boolean]>([
   const text = lines.join('\n');
   const hunks = shortHunks(text, text.replace(edited, 'replicas: 2'));
   expect(hunks.map((hunk) => mayRevealSecret(text, hunk))).toEqual([isWithheld]);
+});
+
+const withTwo = (text: string) => text.replace(edited, 'replicas: 2');
+
+test('the lines around an edit are masked', () => {
+  const text = `login: hush\n${edited}\nkind: Deployment\n`;
+  const lines = quoteHunks(text, withTwo(text))?.flatMap((hunk) => hunk.lines.map(({ sign, text }) => sign + text));
+  expect(lines).toEqual([' login: …', '-replicas: 1', '+replicas: 2', ' kind: Deployment']);
+});
+
+test('an edit of a line that needs a mask is not quoted', () => {
+  const text = `spec: { login: hush, ${edited} }\n`;
+  expect([quoteHunks(text, withTwo(text)), quotePatch(text, withTwo(text), 'a', 'b')]).toEqual([undefined, undefined]);
+});
+
+test.each([
+  [`a: 1\n${edited}\nb: 1\n`, '@@ -1,3 +1,3 @@\n a: 1\n-replicas: 1\n+replicas: 2\n b: 1\n'],
+  [`login: hush\na: 1\n${edited}\nb: 1\nc: 1\n`, '@@ -2,3 +2,3 @@\n a: 1\n-replicas: 1\n+replicas: 2\n b: 1\n'],
+  [`a: 1\n${edited}\nlogin: hush\n`, '@@ -2 +2 @@\n-replicas: 1\n+replicas: 2\n'],
+])('the patch of %j has only the context that needs no mask', (text, hunk) => {
+  expect(quotePatch(text, withTwo(text), 'a', 'b')).toBe(`--- a\n+++ b\n${hunk}`);
 });

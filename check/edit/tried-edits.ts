@@ -1,7 +1,6 @@
 /** Tries a fix as it will be printed: edits a copy of the files, and renders each environment that they are a part of. */
 
 import { getOrCreate } from '../../protocol/memoize.ts';
-import { shortHunks } from '../../protocol/text/line-diff.ts';
 import type { Change, CheckFinding, CheckReport } from '../report/check-report.ts';
 import { changeKey } from '../report/object-changes.ts';
 import { withChanges } from '../setup/test-bed.ts';
@@ -12,7 +11,7 @@ import type { TargetChoice, TargetRead } from '../targets/target-choice.ts';
 import { isEdited } from '../targets/target-documents.ts';
 import { candidateEdits, type NewTexts } from './candidate-edits.ts';
 import { sideEffectsOf } from './made-changes.ts';
-import { mayRevealSecret } from './quoted-secrets.ts';
+import { quoteHunks } from './quoted-secrets.ts';
 
 /** An edit that gives the objects with which a fix was simulated. */
 export interface TriedEdit {
@@ -47,10 +46,11 @@ export class TriedEdits {
       const { fix } = finding;
       if (fix === undefined) return finding;
       const { texts = new Map<string, string>(), changes = [], alsoChanges = [] } = this.find(fix.changes) ?? {};
-      const diff = [...texts].flatMap(([file, text]) =>
-        shortHunks(this.#sources.textOf(file) ?? '', text).map((hunk) => ({ file, ...hunk })),
+      const quoted = [...texts].map(([file, text]) =>
+        quoteHunks(this.#sources.textOf(file) ?? '', text)?.map((hunk) => ({ file, ...hunk })),
       );
-      const isShown = !diff.some((hunk) => mayRevealSecret(this.#sources.textOf(hunk.file) ?? '', hunk));
+      const isShown = !quoted.includes(undefined);
+      const diff = quoted.flatMap((hunks) => hunks ?? []);
       const made = new Set(changes.map(changeKey));
       const marked = fix.changes.map((one): Change => (made.has(changeKey(one)) ? one : { ...one, isAdvice: true }));
       return {

@@ -7,10 +7,10 @@ export interface ComparedLine {
 }
 
 /** Returns the difference of two texts; empty if there is none. */
-export function unifiedDiff(before: string, after: string, from: string, to: string): string {
+export function unifiedDiff(before: string, after: string, from: string, to: string, contextLines = 3): string {
   if (before === after) return '';
   const lines = compareLines(linesOf(before), linesOf(after));
-  const hunks = hunksOf(lines, 3).map(([start, end]) => formatHunk(lines, start, end));
+  const hunks = hunksOf(lines, contextLines).map(([start, end]) => formatHunk(lines, start, end));
   return `--- ${from}\n+++ ${to}\n${hunks.join('')}`;
 }
 

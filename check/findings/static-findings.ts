@@ -1,8 +1,10 @@
 /** The weak points without a measured loss: data that is lost with a pod, wrong addresses, and probes that may never pass. */
 
 import { probedPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
+import { wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
 import { allowedStartMs, unlimitedStartMs } from '../../lab/story/application/play/guesses.ts';
 import { type DeployedWorkload, numbersInSettings, targetPortsOf } from '../../lab/story/application/play/workloads.ts';
+import { withoutVersion } from '../../protocol/image-reference.ts';
 import type { Deployment } from '../../protocol/objects.ts';
 import type { CheckFinding } from '../report/check-report.ts';
 import type { MistakeIdentity } from '../report/new-mistakes.ts';
@@ -15,8 +17,8 @@ export type StaticFinding = Pick<
   'scenario' | 'headline' | 'explanation' | 'advice' | 'question' | 'asks'
 > & { readonly identity?: MistakeIdentity };
 
-/** Stores that never keep data. */
-const cacheImage = /memcache|varnish|proxy|bouncer/;
+/** The programs of stores that never keep data. */
+const cacheProgram = /^(memcached?|varnish|(ha|twem)?proxy|proxysql|pgbouncer)$/;
 /** Stores that are often only caches, or only pass messages on. */
 const maybeCacheImage = /redis|valkey|keydb|dragonfly|nats|consul|hazelcast/;
 /** The volumes that end with their pod. */
@@ -24,7 +26,11 @@ const passingVolumes = ['emptyDir', 'configMap', 'secret', 'projected', 'downwar
 
 /** Returns whether a store never keeps data. */
 export function isCache({ main }: DeployedWorkload): boolean {
-  return cacheImage.test(main.image ?? '');
+  // The registry and the folder of an image say nothing about its program.
+  const name = withoutVersion(main.image ?? '')
+    .split('/')
+    .at(-1);
+  return wordsOf(name ?? '').some((word) => cacheProgram.test(word));
 }
 
 /** Describes a server that is known not to finish its requests at SIGTERM, and whose rollout has lost some. */

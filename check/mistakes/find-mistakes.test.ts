@@ -24,6 +24,14 @@ const service = (name: string, selector: object, port: number) =>
 const policy = (...ingress: object[]) =>
   objectOf('networking.k8s.io/v1', 'NetworkPolicy', 'closed', { spec: { podSelector: {}, ingress } });
 const fromNamespace = (name: string) => ({ from: [{ namespaceSelector: { matchLabels: { name } } }] });
+const fromPods = (app: string) => ({ from: [{ podSelector: { matchLabels: { app } } }] });
+const fromSetting = {
+  set: { 'container.env': [{ name: 'A', valueFrom: { configMapKeyRef: { name: 'keys', key: 'a' } } }] },
+};
+const annotated = (annotation: string) => ({
+  ...objectOf('v1', 'ConfigMap', 'keys', { data: { b: '1' } }),
+  metadata: { name: 'keys', annotations: { [annotation]: 'a' } },
+});
 const budget = (name: string, app: string, spec: object = { maxUnavailable: 1 }) =>
   objectOf('policy/v1', 'PodDisruptionBudget', name, { spec: { ...spec, selector: { matchLabels: { app } } } });
 const route = (name: string, port: number) =>
@@ -51,6 +59,9 @@ test.each<Row>([
 
 test.each<Row>([
   ['an undeclared target port', target(8081), [], 'Does storefront listen on port 8081?'],
+  ['a policy for a name that only contains a known one', {}, [policy(fromNamespace('hongkong'))], 'Is your ingress'],
+  ['a policy for pods that sound like a controller', {}, [policy(fromPods('payment-gateway'))], 'Is your ingress'],
+  ['a key beside an unknown annotation', fromSetting, [annotated('example.com/generated-by')], 'Does a controller add'],
   ['a policy for an unknown namespace', {}, [policy(fromNamespace('edge'))], 'Is your ingress controller'],
   [
     'a policy beside one of Cilium',
@@ -78,6 +89,9 @@ test.each<Row>([
   ['a Service for the pod that is elected', {}, [service('storefront-svc', { app: 'storefront', role: 'master' }, 80)]],
   ['a budget for a chart that is left out', noBudget, [budget('cache', 'redis')]],
   ['a policy that admits an ingress controller', {}, [policy(fromNamespace('ingress-nginx'))]],
+  ['a policy that admits the pods of one', {}, [policy(fromPods('traefik'))]],
+  ['a policy that admits all namespaces', {}, [policy({ from: [{ namespaceSelector: {} }] })]],
+  ['a key that is copied in', fromSetting, [annotated('replicator.v1.mittwald.de/replicate-from')]],
   ['a claim that the files lack', { set: withDisk }, []],
 ])('%s is no mistake', (_, part, more) => {
   expect(mistakesIn(part, more)).toEqual([]);

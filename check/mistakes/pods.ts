@@ -34,11 +34,29 @@ function referencesIn(value: unknown, path: FieldPath): { kind: string; referenc
   );
 }
 
-/** Returns the keys of a ConfigMap or Secret; none if a controller or a Job seems to fill it. */
-function keysOf({ object }: Manifest): string[] {
-  const marks = `${Object.keys(object.metadata.annotations ?? {})} ${fieldAt(object, ['type'])}`;
-  if (/replicat|reflect|generat|inject|sealedsecrets|service-account/.test(marks)) return [];
-  return ['data', 'stringData', 'binaryData'].flatMap((field) => Object.keys(fieldAt(object, [field]) ?? {}));
+/** The annotations with which well-known controllers are asked to fill a ConfigMap or Secret. */
+const fillingAnnotations = [
+  'replicator.v1.mittwald.de/replicate-from',
+  'reflector.v1.k8s.emberstack.com/reflects',
+  'secret-generator.v1.mittwald.de/autogenerate',
+  'secret-generator.v1.mittwald.de/type',
+  'sealedsecrets.bitnami.com/managed',
+  'sealedsecrets.bitnami.com/patch',
+  'service.beta.openshift.io/inject-cabundle',
+  'kubernetes.io/service-account.name',
+];
+
+const annotationsOf = ({ object }: Manifest) => Object.keys(object.metadata.annotations ?? {});
+
+/** Returns the keys of a ConfigMap or Secret; none if a controller is known to fill it. */
+function keysOf(holder: Manifest): string[] {
+  if (annotationsOf(holder).some((key) => fillingAnnotations.includes(key))) return [];
+  return ['data', 'stringData', 'binaryData'].flatMap((field) => Object.keys(fieldAt(holder.object, [field]) ?? {}));
+}
+
+/** Returns whether an annotation sounds like that of a controller that adds keys. */
+function mayBeFilled(holder: Manifest): boolean {
+  return annotationsOf(holder).some((key) => /replicat|reflect|generat|inject/.test(key));
 }
 
 /** Finds the keys that pods need, and that a ConfigMap or Secret of the files lacks. */
@@ -65,6 +83,7 @@ export const findMissingKeys: MistakeFinder = (workload, { manifests }) => {
       headline: `No pod of ${name} starts: the ${kind} ${holderName} has no key ${listWords(missing, 4)}.`,
       explanation: `It has ${listWords(keys, 6)}.`,
       advice: 'Add the key, correct its name, or mark the reference as optional.',
+      ...(mayBeFilled(holder) && { question: `Does a controller add keys to ${holderName}?` }),
       restsOn: { names: missing },
       position: manifest.locate(fieldOf([...podPath, ...path])),
       repairs: [setInWorkload(workload, 'a key', [...podPath, ...path, 'optional'], true)],

@@ -14,6 +14,7 @@ import type { LabelSelector, NetworkPolicy, Service } from '../../protocol/objec
 import { listWords } from '../../protocol/text/lists.ts';
 import { setField, setInContainer } from '../fixes/changes.ts';
 import type { Change } from '../report/check-report.ts';
+import { admitsController, type PolicyPeer, resemblesController } from './ingress-peers.ts';
 import { formatLabels, type MistakeFinder, type WrittenApplication } from './mistake.ts';
 
 /** Returns the Services of which a workload is the first. */
@@ -94,9 +95,6 @@ function declareTargetPorts(workload: DeployedWorkload): Change {
   return setInContainer(workload, 'a port', ['ports'], ports);
 }
 
-/** Words in the labels and namespaces of ingress controllers. */
-const controllerWords = /ingress|gateway|router|traefik|nginx|istio|envoy|contour|kong|haproxy|emissary|kube-system/;
-
 /** Finds the policies that admit no client to an entry. The runs admit them all the same. */
 export const findClosedEntry: MistakeFinder = (workload, { manifests, application, workloads }) => {
   const { name, pod, object } = workload;
@@ -128,18 +126,15 @@ export const findClosedEntry: MistakeFinder = (workload, { manifests, applicatio
           ),
       );
     const peers = rules.flatMap(({ from = [] }) => from);
-    const isController = (peer: (typeof peers)[number]) =>
-      controllerWords.test(JSON.stringify(peer)) ||
-      (peer.namespaceSelector !== undefined && !/"match\w+":[[{][^\]}]/.test(JSON.stringify(peer)));
-    if (rules.some(({ from = [] }) => from.length === 0) || peers.some((one) => one.ipBlock || isController(one)))
+    if (rules.some(({ from = [] }) => from.length === 0) || peers.some((one) => one.ipBlock || admitsController(one)))
       return [];
-    const isOwnPod = ({ namespaceSelector, podSelector }: (typeof peers)[number]) =>
+    const isOwnPod = ({ namespaceSelector, podSelector }: PolicyPeer) =>
       namespaceSelector === undefined &&
       Object.keys(podSelector?.matchLabels ?? {}).length > 0 &&
       workloads.some((one) => selects(podSelector, one));
     const question = application.hasOtherPolicies
       ? `Does a policy of another kind admit clients to ${name}?`
-      : !peers.every(isOwnPod) &&
+      : peers.some((one) => !isOwnPod(one) || resemblesController(one)) &&
         'Is your ingress controller admitted, by these rules or by a policy that is deployed separately?';
     const names = listWords(policies.map((one) => one.object.metadata.name));
     return {

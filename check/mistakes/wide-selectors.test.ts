@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { wellBuilt } from '../../bench/pull-requests/well-built-shop.ts';
+import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { inputOfObjects, withEdits } from '../../test/check/small-updates.ts';
 import { kubectlDeployer } from '../setup/deployer.ts';
 import { repairApplication } from '../start/repaired-application.ts';
@@ -27,6 +28,8 @@ const service = {
   metadata: { name: 'admin' },
   spec: { selector: labels, ports: [{ port: 8080 }] },
 };
+const canaryService = { ...service, metadata: { name: 'web-canary' } };
+const image = valueAt(wellBuilt('web', 2)['deployment/web'], 'spec.template.spec.containers[0].image');
 const job = {
   apiVersion: 'batch/v1',
   kind: 'Job',
@@ -44,6 +47,8 @@ test.each<[string, Record<string, unknown>, string[]]>([
     ['question'],
   ],
   ['a canary', other('web-canary', { ports }), []],
+  ['a canary with its own Service', { ...other('web-canary', { ports, image }), service: canaryService }, []],
+  ['a worker that is named like a variant', other('new-orders', { args: ['mail'] }), ['question']],
   [
     'a worker without the named port',
     { ...worker, 'container.ports.0.name': 'http', 'service/web.spec.ports.0.targetPort': 'http' },

@@ -12,14 +12,25 @@ import { listWords } from '../../protocol/text/lists.ts';
 import { setField, setInWorkload } from '../fixes/changes.ts';
 import { formatLabels, type MistakeFinder, type WiringMistake, type WrittenApplication } from './mistake.ts';
 
-/** Pods with such a name share a Service on purpose. */
-const variantName = /(^|-)(canary|stable|primary|preview|blue|green|spot|next|old|new|v\d+)(-|$)/;
+/** What follows the name of a workload in those of its variants. */
+const variantSuffix = /^-(canary|stable|primary|preview|blue|green|spot|next|old|new|v\d+)$/;
 
 const programOf = ({ main: { image = '', command, args } }: DeployedWorkload) =>
   JSON.stringify([withoutVersion(image), command, args]);
 
+/** Returns whether a workload is another version of the same program, which shares a Service on purpose. */
+function isVariantOf(workload: DeployedWorkload, other: DeployedWorkload): boolean {
+  const { name } = workload.object;
+  const isNamedSo = other.object.name.startsWith(name) && variantSuffix.test(other.object.name.slice(name.length));
+  return isNamedSo && programOf(other) === programOf(workload);
+}
+
 const labelled = (workload: DeployedWorkload, label: string) =>
   setInWorkload(workload, 'a label', [...workload.podPath.slice(0, -1), 'metadata', 'labels', label], 'true');
+
+function hasOwnService({ services, object }: DeployedWorkload): boolean {
+  return services.some((service) => service.object.metadata.name === object.name);
+}
 
 function listens(pod: Pod, port: number | undefined): boolean {
   return pod.spec.containers.some((one) =>
@@ -46,13 +57,11 @@ export const findWideService: MistakeFinder = (workload, written) =>
       .filter(({ object }) => `${name}-`.startsWith(`${object.name}-`))
       .sort((a, b) => b.object.name.length - a.object.name.length);
     if ((namesake ?? servers[0]) !== workload) return [];
-    const others = behind.filter((one) => one !== workload && !variantName.test(one.object.name));
+    const others = behind.filter((one) => one !== workload);
     const deaf = others.filter(
       (one) => !servers.includes(one) && (one.main.ports !== undefined || programOf(one) !== programOf(workload)),
     );
-    const foreign = others.filter(
-      (one) => namesake !== undefined && one.services.some(({ object }) => object.metadata.name === one.object.name),
-    );
+    const foreign = others.filter((one) => namesake !== undefined && hasOwnService(one) && !isVariantOf(workload, one));
     const tasks = tasksSelectedBy(service, written).filter(({ pod }) => portOf(pod) && !listens(pod, portOf(pod)));
     const failing = [...deaf, ...tasks];
     const names = listWords(

@@ -2,6 +2,7 @@
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { isKeptByHelm, listIn } from '../../cluster/manifests/helm-release.ts';
+import type { JsonObject } from '../../protocol/json-object.ts';
 import { fieldsOf, objectsOf, textsOf } from '../../protocol/kubernetes/tables/fields.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { UpdateResult } from '../report/check-report.ts';
@@ -30,10 +31,7 @@ export const helmDeployer: Deployer = { tool: 'Helm', prunes: true };
 /** Returns the deployer that a HelmRelease, a Kustomization of Flux or an Application of Argo CD sets up. */
 export function deployerOf(kind: string, spec: unknown): Deployer {
   const isOn = (path: string) => valueAt(spec, path) === true;
-  const forReplicas = (path: string) =>
-    objectsOf(valueAt(spec, path)).filter((rule) =>
-      /spec[./]replicas|kube-controller-manager/.test(JSON.stringify(rule)),
-    );
+  const forReplicas = (path: string) => objectsOf(valueAt(spec, path)).filter(ignoresReplicas);
   if (kind === 'HelmRelease')
     return {
       ...helmDeployer,
@@ -56,6 +54,16 @@ export function deployerOf(kind: string, spec: unknown): Deployer {
     // Without this option, the rules only hide the difference.
     ignoredReplicas: has('RespectIgnoreDifferences') ? forReplicas('ignoreDifferences') : [],
   };
+}
+
+/** Returns whether a rule of Flux's `ignore`, or of Argo CD's `ignoreDifferences`, covers the replicas of a workload. */
+function ignoresReplicas({ paths, jsonPointers, jqPathExpressions, managedFieldsManagers }: JsonObject): boolean {
+  const lastFilterOf = (expression: string) => expression.split('|').at(-1)?.trim();
+  return (
+    [...textsOf(paths), ...textsOf(jsonPointers)].includes('/spec/replicas') ||
+    textsOf(jqPathExpressions).map(lastFilterOf).includes('.spec.replicas') ||
+    textsOf(managedFieldsManagers).includes('kube-controller-manager')
+  );
 }
 
 /** Returns the settings for one object, whose annotations can change them. */

@@ -9,6 +9,7 @@ import { startsServer } from '../../actors/programs/server-commands.ts';
 import { withField } from '../../cluster/manifests/field-values.ts';
 import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts';
 import { isTrivial } from '../../lab/story/application/play/guesses.ts';
+import { referenceTest } from '../../lab/story/application/play/references.ts';
 import { type DeployedWorkload, objectNameOf, targetPortsOf } from '../../lab/story/application/play/workloads.ts';
 import { istioRoleOf } from '../../protocol/istio.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
@@ -43,9 +44,9 @@ export function supportingObjects(
   entries: readonly DeployedWorkload[],
 ): Manifest[] {
   const ofKind = (kind: string) => manifests.filter((manifest) => manifest.kind.kind === kind);
-  const mentioned = new Set(workloads.flatMap(({ pod }) => JSON.stringify(pod.spec).split('"')));
-  const used = (kind: string) => ofKind(kind).filter(({ object }) => mentioned.has(object.metadata.name));
-  const hooks = JSON.stringify(workloads.map(({ pod }) => pod.spec.containers.map(({ lifecycle }) => lifecycle)));
+  const isReferredTo = referenceTest(workloads.map(({ pod }) => pod.spec));
+  const used = (kind: string) => ofKind(kind).filter(({ object }) => isReferredTo(kind, object.metadata.name));
+  const hooks = workloads.flatMap(({ pod }) => pod.spec.containers.map(hookCommandsOf)).join(' ');
   const claims = used('PersistentVolumeClaim');
   const hasClaims = claims.length > 0 || workloads.some((workload) => claimTemplatesOf(workload).length > 0);
   const isOfIstio = ({ kind, object }: Manifest) =>
@@ -70,16 +71,22 @@ export function besides({ manifest }: DeployedWorkload, value: object): Manifest
   return readLocated([{ value, position, locate: () => position }]).manifests[0] as Manifest;
 }
 
+/** Returns the commands of a container's hooks, as one line. */
+function hookCommandsOf({ lifecycle }: Container): string {
+  return [lifecycle?.postStart, lifecycle?.preStop].flatMap((hook) => hook?.exec?.command ?? []).join(' ');
+}
+
 /** The stories of a check are files that people pass on. Only `hooks` read values: the scripts in ConfigMaps. */
 export function withoutValues(object: KubernetesObject, hooks: string): KubernetesObject {
   const { apiVersion, kind, metadata, data, stringData, binaryData } = object as KubernetesObject &
     Record<string, object | undefined>;
   const keys = Object.keys({ ...data, ...stringData, ...binaryData });
   const { name, namespace } = metadata;
+  const fileNames = hooks.split(/[^\w.-]+/);
   const blank = Object.fromEntries(
     keys.map((key) => [
       key,
-      (kind === 'ConfigMap' && hooks.includes(key) && (data as Record<string, string>)?.[key]) || '',
+      (kind === 'ConfigMap' && fileNames.includes(key) && (data as Record<string, string>)?.[key]) || '',
     ]),
   );
   return { apiVersion, kind, metadata: { name, ...(namespace && { namespace }) }, data: blank } as KubernetesObject;
@@ -184,10 +191,9 @@ function playedContainer(workload: DeployedWorkload, container: Container): Cont
   // Istio's own containers are known by their arguments.
   if (istioRoleOf(container) !== undefined) return container;
   const { env, command, args, ...kept } = container;
-  const { lifecycle } = container;
   // Variables and arguments can hold passwords, too. Only a hook could read one, as in `sleep $DELAY`.
-  const hooks = JSON.stringify(lifecycle ?? {});
-  const played: Container = { ...kept, ...(env && { env: env.filter(({ name }) => hooks.includes(name)) }) };
+  const hookWords = hookCommandsOf(container).split(/\W+/);
+  const played: Container = { ...kept, ...(env && { env: env.filter(({ name }) => hookWords.includes(name)) }) };
   // The team has put such an image on its nodes.
   if (played.imagePullPolicy === 'Never') played.imagePullPolicy = 'IfNotPresent';
   // A port that only a flag names is open, too.

@@ -3,6 +3,7 @@
 import { fieldAt } from '../../../cluster/manifests/field-values.ts';
 import type { LocatedValue } from '../../../cluster/manifests/yaml-text.ts';
 import { fieldsOf, objectsOf, textOf, textsOf } from '../../../protocol/kubernetes/tables/fields.ts';
+import { referenceTest } from '../../story/application/play/references.ts';
 
 /** The objects that are applied together with a pointer. */
 export interface Neighbours {
@@ -18,8 +19,7 @@ export function relatedNeighbours({ documents, areShared }: Neighbours, own: rea
   const namespaces = new Set<unknown>([undefined, ...own.map((one) => at(one, 'metadata.namespace') ?? 'default')]);
   const near = documents.filter((one) => namespaces.has(at(one, 'metadata.namespace')));
   const pods = own.map((one) => at(one, 'spec.template.metadata.labels')).filter(Boolean);
-  const text = JSON.stringify(own.map(({ value }) => value));
-  const isNamed = (name: unknown) => text.includes(`ame":${JSON.stringify(name)}`);
+  const isReferredTo = referenceTest(own.map(({ value }) => value));
   const selects = (selector: unknown) => pods.some((labels) => isSelected(selector, labels));
   const isOwnService = (one: LocatedValue) =>
     at(one, 'spec.selector') !== undefined && selects({ matchLabels: at(one, 'spec.selector') });
@@ -29,14 +29,15 @@ export function relatedNeighbours({ documents, areShared }: Neighbours, own: rea
   return near.filter((one) => {
     const kind = textOf(at(one, 'kind'));
     if (/^(ConfigMap|Secret|PersistentVolumeClaim|ServiceAccount|PriorityClass)$/.test(kind))
-      return isNamed(at(one, 'metadata.name'));
+      return isReferredTo(kind, at(one, 'metadata.name'));
     if (!areShared || /^(LimitRange|ResourceQuota|Gateway|ReferenceGrant)$/.test(kind)) return true;
     if (kind === 'Service') return isOwnService(one);
     if (kind === 'PodDisruptionBudget') return selects(at(one, 'spec.selector'));
     if (kind === 'NetworkPolicy') return selects(at(one, 'spec.podSelector'));
     const backends = backendsOf(at(one, 'spec'));
     if (backends.length > 0) return backends.every((name) => services.includes(name));
-    return isNamed(at(one, 'spec.scaleTargetRef.name'));
+    const scaled = at(one, 'spec.scaleTargetRef.name');
+    return own.some((workload) => at(workload, 'spec.template') && at(workload, 'metadata.name') === scaled);
   });
 }
 

@@ -115,6 +115,7 @@ export function targetPortsOf({ services, pod }: DeployedWorkload): number[] {
 }
 
 /** Returns the numbers in a container's variables and arguments. Any of them may be a port. */
-export function numbersInSettings({ env, command, args }: Container): number[] {
-  return JSON.stringify([env, command, args]).split(/\D+/).map(Number);
+export function numbersInSettings({ env = [], command = [], args = [] }: Container): number[] {
+  const settings = [...env.map(({ value = '' }) => value), ...command, ...args];
+  return settings.flatMap((setting) => String(setting).match(/\d+/g) ?? []).map(Number);
 }

@@ -154,12 +154,10 @@ describe('fixes', () => {
 describe('an application that fails by itself has a finding', () => {
   const policy = (spec: object) => objectOf('networking.k8s.io/v1', 'NetworkPolicy', 'closed', { spec });
   const slowStart = { facts: { startupMs: 60_000 }, set: { 'container.livenessProbe': { tcpSocket: { port: 8080 } } } };
-  test.each<[string, Partial<ShopPart>]>([
-    ['the Service has no pods', { set: { 'spec.replicas': 0 } }],
-    ['ui takes 1m to start, but its probes kill it', slowStart],
-  ])('%s', async (text, part) => {
-    const { findings } = await find([{ name: 'ui', ...part }]);
-    expect(findings).toMatchObject([{ key: 'start/ui', headline: expect.stringContaining(text) }]);
+  test('its probes kill it before it has started', async () => {
+    const { findings } = await find([{ name: 'ui', ...slowStart }]);
+    const headline = expect.stringContaining('ui takes 1m to start, but its probes kill it');
+    expect(findings).toMatchObject([{ key: 'start/ui', headline }]);
   });
 
   test('each caller of a Service must be able to reach it', async () => {
@@ -189,6 +187,27 @@ test('pods that find no node are no finding, since the real cluster may have one
   const term = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app: 'other' } } };
   const set = { 'pod.affinity': { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } };
   expect(await find([{ name: 'ui', set }])).toMatchObject({ verdict: 'not-judged', findings: [] });
+});
+
+test('a workload that is scaled to zero is a question if clients need it, and else left out', async () => {
+  const set = { 'spec.replicas': 0 };
+  expect(await find([{ name: 'ui', set }])).toMatchObject({
+    verdict: 'nothing-found',
+    questions: [{ key: 'start/ui', headline: 'ui is scaled to zero, so clients cannot reach ui:80.' }],
+  });
+  expect(await find([{ name: 'ui' }, { name: 'ads', set, call: { need: 'optional' } }])).toMatchObject({
+    verdict: 'nothing-found',
+    questions: [],
+    leftOut: [{ name: 'ads', isScaledToZero: true }],
+  });
+});
+
+test('no other replica takes over from the one pod that a Service selects', async () => {
+  const service = { selector: { 'statefulset.kubernetes.io/pod-name': 'ledger-1' } };
+  const shop = learntShopOf([{ name: 'ledger', kind: 'StatefulSet', service }], [ingressTo('ledger')]);
+  const report = await checkHere({ ...shop, cluster, triesFixes: false });
+  expect(named(report, 'pod/ledger')?.explanation).toContain('selects only ledger-1');
+  expect(named(report, 'node/ledger')?.isLasting).toBe(true);
 });
 
 test('workers alone get a report', async () => {

@@ -15,7 +15,7 @@ import { BrokenRun, keyOf, type Losses, ScenarioPlayer } from './scenarios/scena
 import { TestBed } from './setup/test-bed.ts';
 import type { CheckInput } from './start/check-input.ts';
 import { repairApplication } from './start/repaired-application.ts';
-import { findWorkingPart, isObstacle, mistakesOf } from './start/working-part.ts';
+import { type BrokenPart, findWorkingPart, isObstacle, mistakesOf } from './start/working-part.ts';
 import { AutoscalerCheck } from './update/autoscalers.ts';
 import { checkInstall } from './update/check-install.ts';
 import { withDeployment } from './update/harm.ts';
@@ -75,7 +75,7 @@ async function checkRunning(input: CheckInput): Promise<CheckReport> {
     const { playable, broken } = await findWorkingPart(checked, player, seed);
     const mistakes = [...seen, ...mistakesOf(broken, written)];
     if (playable === undefined) return notJudged(broken.filter(isObstacle).map(obstacleOf), mistakes);
-    const leftOut = broken.filter(({ isNeeded }) => !isNeeded).map((one) => ({ ...obstacleOf(one), name: one.name }));
+    const leftOut = broken.filter(({ isNeeded }) => !isNeeded).map(leftOutPartOf);
     player.beginStage('simulating faults');
     const beds = { kind: new TestBed(playable.bed.checked, 'kind'), harsh: playable.bed };
     const [harsh, kind] = await Promise.all([player.measure(beds.harsh, seed), player.measure(beds.kind, seed)]);
@@ -143,6 +143,10 @@ async function playAbruptStops(
   if (names.length === 0) return new Set();
   const changes = names.flatMap((name) => fixes.get(name)?.forRollout ?? []);
   return player.findAbrupt(abruptStops(bed.checked, changes, names), seed);
+}
+
+function leftOutPartOf(part: BrokenPart) {
+  return { ...obstacleOf(part), name: part.name, ...(part.kind === 'no-pods' && { isScaledToZero: true }) };
 }
 
 function obstacleOf({ what, fix, position, story }: Obstacle): Obstacle {

@@ -7,13 +7,14 @@ import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { Deployment, PodDisruptionBudget } from '../../protocol/objects.ts';
 import type { Cause } from '../../protocol/reasons/cause.ts';
 import { detailed, presentCauses } from '../../protocol/reasons/cause-words.ts';
+import { listWords } from '../../protocol/text/lists.ts';
 import { keepsData } from '../fixes/choices.ts';
 import { neededWaitOf, remedies } from '../fixes/remedies.ts';
 import { isDeath } from '../report/dead-nodes.ts';
 import type { Loss } from '../scenarios/losses.ts';
 import type { PlayedScenario } from '../scenarios/scenario-player.ts';
 import { disksOf } from '../setup/disks.ts';
-import { isOptional } from '../setup/flows.ts';
+import { type Flow, isOptional } from '../setup/flows.ts';
 import { findPin } from '../setup/played-objects.ts';
 import { balancerLagMs } from '../setup/pod-balancers.ts';
 import type { TestBed } from '../setup/test-bed.ts';
@@ -66,6 +67,8 @@ export function causeOf(weakness: Weakness): Diagnosis {
       advice: 'Raise its CPU limit, or make requests cheaper.',
     };
   if (harsh.isUnfinished) return causeOfLasting(weakness);
+  if (harsh.wasEmpty && harsh.flow?.pods !== undefined && workload.replicas !== 1)
+    return causeOfSelectedPod(harsh.flow);
   if (isDeath(scenario) && !harsh.wasEmpty)
     return {
       mechanism: [presentCauses.staleEndpoint('The dead pod')],
@@ -174,6 +177,14 @@ function causeOfSinglePod({ workload, bed, scenario }: Weakness): Diagnosis {
   return {
     mechanism,
     ...(isStateful && { advice: isCache(workload) ? doWithoutCache : replicateStore }),
+  };
+}
+
+function causeOfSelectedPod({ service, pods = [] }: Flow): Diagnosis {
+  const text = `The Service ${service} selects only ${listWords(pods)}, so no other replica takes over`;
+  return {
+    mechanism: [{ code: 'replicas', topic: 'selected', text }],
+    advice: 'If any replica can answer, let the Service select them all. If not, accept the finding.',
   };
 }
 

@@ -90,7 +90,8 @@ export function findAssumptions(bed: TestBed, whole: Application, start: Trial, 
       (names) => `Autoscalers are at their minimum: ${names}.`,
     ),
     about(
-      ({ role, replicas }) => role === 'store' && replicas !== 1,
+      ({ name, role, replicas }) =>
+        role === 'store' && replicas !== 0 && replicas !== 1 && !bed.flowsTo({ name }).some(({ pods }) => pods),
       (names) => `Any replica can answer, without a failover: ${names}.`,
     ),
     ...(start.assumptions ?? [])

@@ -76,7 +76,8 @@ export function judge(measured: CheckMeasurements): Pick<CheckReport, 'findings'
       losses.harsh.has(keyOf(scenario, workload)) ? [resultOf(scenario, workload, losses)] : [],
     ),
   );
-  const found = bed.workloads.flatMap((workload) => [
+  const running = bed.workloads.filter(({ replicas }) => replicas !== 0);
+  const found = running.flatMap((workload) => [
     ...weaknessesOf(workload, measured).map((weakness) => findingOf(weakness, measured)),
     ...[
       workload.onSigterm && measured.abrupt.has(workload.name) && describeAbruptStop(workload),
@@ -112,12 +113,18 @@ function rank(all: readonly Ranked[]): Pick<CheckReport, 'findings' | 'questions
 }
 
 /** Returns a finding with its weight. A mistake also lists itself, so that it is still known once it has been merged. */
-function weigh({ finding, weight, identity }: Ranked): RankedFinding {
-  const weighed = { ...finding, weight: Math.round(weight * 1000) / 1000 };
+function weigh({ finding, workload, weight, identity }: Ranked): RankedFinding {
+  const isTelemetry = workload.role === 'telemetry' || workload.isTelemetry === true;
+  const weighed = { ...finding, weight: isTelemetry ? belowTheProduct(weight) : Math.round(weight * 1000) / 1000 };
   if (identity === undefined) return weighed;
   const { story, ...rest } = weighed;
   const mistake: IdentifiedMistake = { ...rest, identity };
   return { ...weighed, mistakes: [mistake] };
+}
+
+/** No client waits for telemetry. Its weights keep their order, but even the largest is below a lost request a year. */
+function belowTheProduct(weight: number): number {
+  return Number((Math.log1p(weight) / 1000).toPrecision(4));
 }
 
 function findingsOfMistakes(known: KnownMistakes): Ranked[] {
@@ -125,6 +132,7 @@ function findingsOfMistakes(known: KnownMistakes): Ranked[] {
     const { finding, weight } = staticFindingOf(mistake, workload, known);
     return {
       finding: { ...finding, position, isLasting: mistake.scenario === 'start' && strangers === undefined },
+      workload,
       weight,
       identity: mistake.identity ?? { kind: mistake.scenario },
     };
@@ -198,6 +206,7 @@ function weaknessesOf(workload: DeployedWorkload, { bed, losses }: CheckMeasurem
 
 interface Ranked {
   readonly finding: CheckFinding;
+  readonly workload: DeployedWorkload;
   /** About the seconds that clients lose by it in a year. */
   readonly weight: number;
   readonly identity?: MistakeIdentity | undefined;
@@ -227,6 +236,7 @@ function findingOf(weakness: Weakness, measured: CheckMeasurements): Ranked {
   };
   return {
     finding,
+    workload,
     weight:
       shareOf(flow, measured.bed.checked.application) * (costOf(weakness) + (onEviction ? costOf(onEviction) : 0)),
   };
@@ -267,7 +277,7 @@ function staticFindingOf(
   const flow = known.flows.find(({ workloads }) => workloads.includes(workload.name));
   const chain = flow === undefined ? [] : chainOf(flow).map(({ service }) => service);
   const finding = { ...result, ...sentences, ...placeOf(workload, key, known), chain, isAssumed: false };
-  return { finding, identity, weight: weightWithoutLoss(finding, flow) };
+  return { finding, workload, identity, weight: weightWithoutLoss(finding, flow) };
 }
 
 function weightWithoutLoss({ scenario, question, asks, chain }: CheckFinding, flow: Flow | undefined): number {

@@ -15,6 +15,8 @@ const quiet = (kind: number, harsh: number) => reportOf([], { results: [pod(kind
 const broken = reportOf([], { verdict: 'not-judged', obstacles: [{ what: 'no pods', fix: '' }] });
 const stopped = reportOf([findingOf('start/ui', 0, 0, { isLasting: true })]);
 const leftOut = { ...quiet(0, 0), leftOut: [{ name: 'ui', what: 'no pods', fix: '' }] };
+const switchedOff = { ...leftOut, leftOut: [{ name: 'ui', what: 'no pods', fix: '', isScaledToZero: true }] };
+const atZero = reportOf([findingOf('start/ui', 0, 0, { isLasting: true, question: '?', asks: 'scaled-to-zero' })]);
 const unread = [{ name: 'api', what: 'it is a template', fix: '' }];
 
 test.each<[string, CheckReport | undefined, CheckReport, string]>([
@@ -33,6 +35,9 @@ test.each<[string, CheckReport | undefined, CheckReport, string]>([
   ['a new mistake', found(2, 9), stopped, 'failed'],
   ['a finding that a mistake had hidden', stopped, found(2, 9), 'passed'],
   ['a part that no longer works', quiet(0, 0), leftOut, 'failed'],
+  ['a part that nobody needs, scaled to zero', quiet(0, 0), switchedOff, 'passed'],
+  ['a needed part that is scaled to zero', quiet(0, 0), atZero, 'failed'],
+  ['a finding of a part that was scaled to zero', atZero, found(2, 9), 'passed'],
   ['a part that never worked', leftOut, leftOut, 'passed'],
   ['an application that never worked', broken, broken, 'not-judged'],
   ['findings beside a base that did not work', broken, found(2, 9), 'not-judged'],

@@ -55,7 +55,9 @@ export function compareWithBase(
     const obstacle = 'obstacle' in base ? base.obstacle : (base.obstacles[0]?.what ?? '');
     return { ...head, base: { ...commit, verdict: 'not-judged', obstacle, gone: [] } };
   }
-  const broken = (head.leftOut ?? []).filter(({ name }) => base !== undefined && workedAt(base, name));
+  const broken = (head.leftOut ?? []).filter(
+    ({ name, isScaledToZero }) => !isScaledToZero && base !== undefined && workedAt(base, name),
+  );
   const sides = new ComparedSides(head, base);
   const isJudged = head.verdict !== 'not-judged' && broken.length === 0;
   const compared = [...head.findings, ...head.questions].flatMap((one) => sides.compare(one));
@@ -164,8 +166,16 @@ function wasHidden(
   return (
     isPlayed &&
     other?.application.workloads.some(({ name }) => name === workload) === true &&
-    other.findings.some((one) => one.scenario === 'start' && one.isLasting && isOnTheWay(one))
+    stoppedPartsOf(other).some(isOnTheWay)
   );
+}
+
+/** Returns the findings and questions on the parts that no request gets through. */
+function stoppedPartsOf({ findings, questions }: CheckReport): CheckFinding[] {
+  return [
+    ...findings.filter(({ scenario, isLasting }) => scenario === 'start' && isLasting),
+    ...questions.filter(({ asks }) => asks === 'scaled-to-zero'),
+  ];
 }
 
 /** Returns whether a loss has become lasting, or has grown by half and by some seconds under all these guesses. */

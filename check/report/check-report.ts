@@ -44,7 +44,7 @@ export interface CheckReport {
   /** With a base: what came of applying the change, for each target in which that does anything. */
   readonly updates?: readonly UpdateResult[];
   /** The workloads and Services that do not work, and that clients are not known to need. Each is among the assumptions. */
-  readonly leftOut?: readonly (Obstacle & { readonly name: string })[];
+  readonly leftOut?: readonly (Obstacle & { readonly name: string; readonly isScaledToZero?: boolean })[];
   /** What the repository deploys, if the user did not name just one such thing. */
   readonly targets?: readonly ListedTarget[];
   /** How much has results. The workloads are those of the targets that could be read. */

@@ -8,6 +8,7 @@ import { nodeNames, zoneOf } from '../setup/nodes.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import {
   flowsUpTo,
+  podsBehind,
   podsOf,
   replacementMs,
   runOf,
@@ -52,10 +53,10 @@ export function isWhollyOn(
 ): boolean {
   return bed
     .flowsTo(workload)
-    .some(({ workloads }) =>
+    .some((flow) =>
       bed.workloads
-        .filter(({ name }) => workloads.includes(name))
-        .every((one) => podsOf(one, pods).every(({ node = '' }) => nodes.includes(node))),
+        .filter(({ name }) => flow.workloads.includes(name))
+        .every((one) => podsBehind(flow, podsOf(one, pods)).every(({ node = '' }) => nodes.includes(node))),
     );
 }
 

@@ -7,7 +7,7 @@ import type { ScenarioName } from '../report/check-report.ts';
 import { isDeath, noticedMs } from '../report/dead-nodes.ts';
 import { chainOf, type Flow } from '../setup/flows.ts';
 import { deathMs, watchedMs } from './dead-machines.ts';
-import { podsOf, readyEarlyMs, type ScenarioRun } from './scenario.ts';
+import { podsBehind, podsOf, readyEarlyMs, type ScenarioRun } from './scenario.ts';
 
 /** What a scenario has cost the requests that need a workload. */
 export interface Loss {
@@ -118,7 +118,8 @@ function isUnfinished(
 ): boolean {
   const ready = pods.filter(({ isReady }) => isReady);
   // Of a StatefulSet with all pods on the dead nodes, or a Deployment with a disk, no pod comes back.
-  if (isDeath(scenario)) return ready.length === 0;
+  if (isDeath(scenario))
+    return ready.length === 0 || run.bed.flowsTo(workload).some((flow) => podsBehind(flow, ready).length === 0);
   const isOld = ({ createdMs }: PodSummary) => createdMs < run.bed.checked.readyMs;
   if (scenario !== 'pod' && pods.some(isOld)) return true;
   return ready.length < Math.max(pods.length, workload.replicas ?? 0);

@@ -75,14 +75,18 @@ export const rollout: Scenario = (bed, workloads, pods) =>
   });
 
 /** One pod is deleted, as by an eviction or a preemption. */
-export const pod: Scenario = (bed, workloads) =>
+export const pod: Scenario = (bed, workloads, pods) =>
   independentGroups(
     bed,
     workloads.filter((one) => bed.flowsTo(one).length > 0),
   ).map((subjects) => {
-    const deletions = subjects.map(({ manifest }): Step => {
-      const { kind, namespace, name } = objectNameOf(manifest);
+    const deletions = subjects.map((subject): Step => {
+      const { kind, namespace, name } = objectNameOf(subject.manifest);
       const workload = `${kind.toLowerCase()}/${name}`;
+      const selected = bed.flowsTo(subject).flatMap((flow) => flow.pods ?? []);
+      const single = podsOf(subject, pods).find((one) => selected.includes(one.name));
+      if (single !== undefined)
+        return { say: `The pod ${single.name} is evicted.`, delete: { pod: `${namespace}/pod/${single.name}` } };
       return {
         say: `A pod of ${name} is evicted.`,
         delete: { pod: kind === 'Pod' ? `${namespace}/${workload}` : { namespace, workload } },

@@ -97,6 +97,11 @@ export function podsOf(workload: DeployedWorkload, pods: readonly PodSummary[]):
   return pods.filter(({ owner }) => owner === reference);
 }
 
+/** Returns those of some pods that the Service at the end of a flow selects, if they are of its workloads. */
+export function podsBehind(flow: Flow, pods: readonly PodSummary[]): PodSummary[] {
+  return pods.filter(({ name }) => flow.pods?.includes(name) ?? true);
+}
+
 /** Returns more ms than it takes to replace one pod of a workload. */
 export function replacementMs(bed: TestBed, workload: DeployedWorkload): number {
   const { containers, terminationGracePeriodSeconds = 30 } = workload.pod.spec;

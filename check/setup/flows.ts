@@ -11,6 +11,8 @@ export interface Flow {
   /** The Service at its end, and the workloads behind it. */
   readonly service: string;
   readonly workloads: readonly string[];
+  /** Set if that Service selects only single pods of them. */
+  readonly pods?: readonly string[];
   /** The last call, and the flow that ends at its caller; absent at an entry. */
   readonly call?: ServiceCall;
   readonly parent?: Flow;
@@ -40,7 +42,9 @@ export function flowsOf({ entries, services, calls }: Application): Flow[] {
     for (let i = 2; names.has(word); i++) word = `${stem}-${i}`;
     names.add(word);
     const path = `${rest.parent?.path ?? '/'}${word}/`;
-    flows.push({ name: `to-${word}`, path, service, workloads: behind(service, rest.call ?? rest.entry), ...rest });
+    const workloads = behind(service, rest.call ?? rest.entry);
+    const pods = byName.get(service)?.pods;
+    flows.push({ name: `to-${word}`, path, service, workloads, ...(pods && { pods }), ...rest });
   };
   for (const entry of entries) add(entry.service, `entry ${entry.service}`, { entry });
   for (const isAdmitted of passes) {

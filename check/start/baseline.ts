@@ -129,9 +129,10 @@ function whyFailing(
   if (manifest === undefined || behind === undefined)
     return {
       kind: 'no-pods',
-      what: `${who}: the Service has no pods`,
-      fix: 'give it a replica, or accept the finding if something else scales it up',
+      what: `${workloads[0]} is scaled to zero, so ${who}`,
+      fix: 'give it a replica if it is needed, or else accept the finding',
       isMistake: true,
+      question: `Is ${workloads[0]} switched off on purpose, or does something else scale it up?`,
       ...position,
     };
   const served = manifest.object as Service;

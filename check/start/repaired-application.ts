@@ -27,7 +27,9 @@ export function repairApplication(input: Pick<CheckInput, 'manifests' | 'applica
   // Telemetry is often larger than the application, and cannot fail a client.
   const isPlayed = ({ name, role }: AppWorkload) =>
     onTheWay.has(name) || (role !== 'telemetry' && role !== 'load-generator');
-  const played = { ...application, workloads: application.workloads.filter(isPlayed) };
+  const product = application.workloads.filter(isPlayed);
+  // Where there is nothing else, it is judged like any worker.
+  const played = product.length > 0 ? { ...application, workloads: product } : application;
   const deployed = findWorkloads(played, manifests);
   const usual = clusterFor(deployed);
   const nodeCount = input.cluster?.nodes ?? usual.nodes;

@@ -3,7 +3,7 @@
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { WiringMistake, WrittenApplication } from '../mistakes/mistake.ts';
 import type { ScenarioPlayer } from '../scenarios/scenario-player.ts';
-import { chainOf, type Flow, isNeeded, withoutTwins } from '../setup/flows.ts';
+import { chainOf, type Flow, isAssumed, isNeeded, isOptional, withoutTwins } from '../setup/flows.ts';
 import { type CheckedApplication, TestBed } from '../setup/test-bed.ts';
 import { type Failure, findFailingFlows, start } from './baseline.ts';
 
@@ -53,7 +53,15 @@ export async function findWorkingPart(
     return { ...rest, broken: [...broken, ...rest.broken] };
   }
   const failing = await findFailingFlows(new TestBed({ ...checked, readyMs }, 'harsh'), player, seed);
-  const broken = [...failing].map(([flow, one]) => ({ ...one, name: flow.service, flow, isNeeded: isNeeded(flow) }));
+  // A caller that may need a workload without pods is worth a question, too.
+  const isMissed = (flow: Flow, { kind }: Failure) =>
+    isNeeded(flow) || (kind === 'no-pods' && !isOptional(flow) && !isAssumed(flow));
+  const broken = [...failing].map(([flow, one]) => ({
+    ...one,
+    name: flow.service,
+    flow,
+    isNeeded: isMissed(flow, one),
+  }));
   if (broken.some(isObstacle)) return { broken };
   const working = withoutTwins(avoiding((flow) => failing.has(flow)));
   return { playable: { bed: new TestBed({ ...checked, readyMs, flows: working }, 'harsh'), trial }, broken };
@@ -70,13 +78,10 @@ export function mistakesOf(
     const workload = workloads.find((one) => one.name === part.workload);
     if (workload === undefined || !isNeeded || !isMistake) return [];
     const { call, service } = flow ?? {};
-    const isSpare = flow !== undefined && call === undefined && application.entries.length > 1;
     const question =
       part.question ||
       (call?.origin.source === 'guess' && `Does ${call.from} call ${service}?`) ||
-      (workload.replicas === 0
-        ? isSpare && `Is ${workload.name} switched off on purpose?`
-        : call && application.hasOtherPolicies && 'Does a policy of another kind allow this call?');
+      (call && application.hasOtherPolicies && 'Does a policy of another kind allow this call?');
     return {
       scenario: 'start',
       workload,
@@ -85,6 +90,7 @@ export function mistakesOf(
       explanation: 'This happens without any fault, so nothing behind it was simulated.',
       advice: sentenceOf(fix),
       ...(question && { question }),
+      ...(part.kind === 'no-pods' && { asks: 'scaled-to-zero' }),
       ...(story && { story }),
       position: position ?? workload.manifest.position,
     };

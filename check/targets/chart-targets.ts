@@ -19,6 +19,10 @@ interface SeenChart extends Contents {
   readonly keys: ReadonlySet<string>;
 }
 
+/** The folders with values for the tests of a chart. A file in them may well be named for production. */
+const testValuesFolder =
+  /(^|\/)((unit)?tests?|testing|ci|e2e|lint|examples?)[-_.]?values\/|(^|\/)values[-_.](tests|ci|e2e|examples)\//i;
+
 /** The charts of a repository. */
 export class Charts {
   readonly #index: RepositoryIndex;
@@ -138,6 +142,7 @@ export class Charts {
       const isNamedSo = environmentOf(own) !== undefined || (owner === undefined && /values/i.test(own));
       if (!isNamedSo || !/\.ya?ml$/.test(path) || /secret/i.test(basename(path))) continue;
       if (owner !== undefined && /^(templates|charts|crds|ci|tests?|examples?)\//.test(own)) continue;
+      if (testValuesFolder.test(own)) continue;
       const { text, objects, isClue } = index.file(path);
       if (objects.length > 0 || isClue || seen.has(index.realPath(path))) continue;
       seen.add(index.realPath(path));

@@ -169,3 +169,10 @@ test.each([
   const { mistakes, at } = readBest(contents);
   expect(mistakes[0]).toMatchObject({ file: at(file), line });
 });
+
+test('a file outside an overlay is refused with the command that renders it', () => {
+  const choice = choiceIn({ 'shared/a.yaml': server(2), 'prod/kustomization.yaml': 'resources: [../shared/a.yaml]' });
+  expect(choice.readAll()[0]?.mistakes).toMatchObject([
+    { fix: expect.stringMatching(/--load-restrictor LoadRestrictionsNone \S*prod \| troupe check -$/) },
+  ]);
+});

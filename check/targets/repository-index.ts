@@ -22,6 +22,8 @@ export interface SeenObject {
   readonly kind: string;
   readonly name: string;
   readonly namespace: string;
+  /** Set for an item of a list that an API server has returned. */
+  readonly isDumped?: true;
 }
 
 /** What a file seems to contain. */
@@ -179,14 +181,13 @@ function readable<Result>(read: () => Result): Result | undefined {
 function lookAt(path: string, text: string): SeenFile {
   const json = path.endsWith('.json') ? tryParseJson(text) : undefined;
   const objects = json === undefined ? text.split(/^---/m).flatMap(objectsOfDocument) : objectsOfValue(json);
-  const isDump = /^[ "-]{0,40}(uid|resourceVersion)"?:|"uid":/m.test(text) && /\bitems"?:/.test(text);
   const isCompose = objects.length === 0 && /^services:/m.test(text) && /^ {1,9}(image|build):/m.test(text);
   const has = (kinds: RegExp) => objects.some(({ kind }) => kinds.test(kind));
   return {
     path,
     text: json === undefined || objects.length > 0 ? text : '',
     objects,
-    isClue: (isDump && objects.length > 0) || isCompose || isTelemetry(json),
+    isClue: objects.some(({ isDumped }) => isDumped) || isCompose || isTelemetry(json),
     workloads: objects.filter(({ kind }) => workloadKind.test(kind)).map(({ name }) => name),
     hasEntry: has(entryKind) || (has(/^Service$/) && /\btype"?: {0,9}["']?(LoadBalancer|NodePort)/.test(text)),
     hasPointers: has(pointerKinds) && pointerGroups.test(text),
@@ -211,10 +212,11 @@ function objectsOfDocument(text: string): SeenObject[] {
   return [{ kind, name: field('name'), namespace: field('namespace') }];
 }
 
-function objectsOfValue(value: unknown): SeenObject[] {
+function objectsOfValue(value: unknown, isListed = false): SeenObject[] {
   const { apiVersion, kind, metadata, items } = fieldsOf(value);
-  if (Array.isArray(items)) return items.flatMap(objectsOfValue);
-  const { name, namespace } = fieldsOf(metadata);
+  if (Array.isArray(items)) return items.flatMap((item) => objectsOfValue(item, true));
+  const { name, namespace, uid, resourceVersion } = fieldsOf(metadata);
+  const isDumped = isListed && (uid ?? resourceVersion) !== undefined;
   const isObject = typeof apiVersion === 'string' && typeof kind === 'string';
-  return isObject ? [{ kind, name: textOf(name), namespace: textOf(namespace) }] : [];
+  return isObject ? [{ kind, name: textOf(name), namespace: textOf(namespace), ...(isDumped && { isDumped }) }] : [];
 }

@@ -95,6 +95,17 @@ test('values belong to the chart that knows their keys, wherever they are', () =
   ]);
 });
 
+test.each(['shop/test-values', 'shop/values-ci', 'e2e_values'])('values in %s are for tests', (folder) => {
+  expect(namesOf({ ...chart('shop'), [`${folder}/prod.yaml`]: 'replicas: 3' })).toEqual(['shop']);
+});
+
+test('a file is no dump because a schema in it has the fields of one', () => {
+  const schema = 'apiVersion: example.com/v1\nkind: Schema\nmetadata:\n  name: a\nspec:\n  uid: {}\n  items: {}\n';
+  const dumped = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a', uid: '1' } };
+  const { index } = choiceOf({ 'schema.yaml': schema, 'dump.json': JSON.stringify({ kind: 'List', items: [dumped] }) });
+  expect(index?.paths.filter((path) => index.file(path).isClue)).toEqual(['dump.json']);
+});
+
 test('the charts of a Helmfile are not played with their defaults', () => {
   const helmfile = 'environments:\n  production: {}\nreleases:\n  - chart: ../shop';
   const { mistakes } = choiceOf({ ...chart('shop'), 'ops/helmfile.yaml': helmfile }).readAll()[0]!;

@@ -21,6 +21,11 @@ export class CheckProgressBar {
     this.#screen = screen;
   }
 
+  /** Says at once that the check has begun. Reading can take minutes, and a log would be empty until then. */
+  begin(source: 'files' | 'cluster'): void {
+    this.#line.begin(`Reading the ${source}.`);
+  }
+
   /** Shows findings while fixes are searched for: their headlines on a terminal, and their keys in a log. */
   preview(findings: readonly CheckFinding[]): void {
     if (findings.length === 0) return;

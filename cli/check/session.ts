@@ -33,14 +33,17 @@ type Runner = Pick<TargetsInput, 'play' | 'signal'>;
 
 /** Runs a check and reports it. Returns the exit code. */
 export async function runCheck(options: CheckCommandOptions, runner: Runner, page?: ServedReport): Promise<number> {
+  const progress = new CheckProgressBar(stderrStatus);
   try {
     for (const file of [options.junit, options.sarif, options.report]) checkOutputFile(file);
+    progress.begin(options.context === undefined ? 'files' : 'cluster');
     const dump = await readCluster(options);
-    if (dump === undefined) return await checkAndReport(options, runner, page);
+    if (dump === undefined) return await checkAndReport(options, runner, progress, page);
     const { report, plan } = await checkDump(dump, options, runner);
     const isWritten = publish(report, { wroteApplication: false, isRendered: true, plan }, options, page);
     return exitCodeOfCheck(report, { isInterrupted: runner.signal?.aborted === true, isWritten });
   } catch (thrown) {
+    progress.end();
     const error = explainError(thrown);
     if (!(error instanceof InputError)) throw error;
     printNote(error.message);
@@ -69,9 +72,13 @@ function readTargets(options: CheckCommandOptions, runner: Runner, progress: Che
   });
 }
 
-async function checkAndReport(options: CheckCommandOptions, runner: Runner, page?: ServedReport): Promise<number> {
+async function checkAndReport(
+  options: CheckCommandOptions,
+  runner: Runner,
+  progress: CheckProgressBar,
+  page?: ServedReport,
+): Promise<number> {
   const { applicationFile, base } = options;
-  const progress = new CheckProgressBar(stderrStatus);
   let check: TargetsCheck;
   try {
     check = interruptible(() => readTargets(options, runner, progress));

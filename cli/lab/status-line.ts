@@ -31,6 +31,12 @@ export class StatusLine {
     this.#screen = screen;
   }
 
+  /** Shows the first status at once, also in a log. */
+  begin(text: string): void {
+    if (this.#screen.isTerminal) this.update(text);
+    else this.printAbove(text);
+  }
+
   /** Shows the present status. */
   update(text: string): void {
     if (this.#screen.isTerminal) this.#screen.write(`\r\x1b[K${visibleText(text)}`);

@@ -277,6 +277,7 @@ export interface TrafficResult extends CauseCounts {
 
 /** A pod. */
 export interface PodSummary {
+  readonly name: string;
   /** Its workload as a story names it, `shop/deployment/web`, or the pod itself. */
   readonly owner: string;
   /** When it was created, in ms since the start. */

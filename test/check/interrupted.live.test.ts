@@ -27,7 +27,7 @@ test('it does not wait for the other targets, and leaves no temporary file', () 
     const words = [join(builtProgram(), 'cli/main.js'), 'check', 'apps', '--offline', '--jobs', '1'];
     const { status, stderr } = spawnSync(process.execPath, words, { cwd, env, encoding: 'utf8' });
     expect(readFileSync(CALLS, 'utf8').length).toBeLessThan(charts.length);
-    expect([status, stderr]).toEqual([130, 'The check was interrupted.\n']);
+    expect([status, stderr]).toEqual([130, 'Reading the files.\nThe check was interrupted.\n']);
     expect(readdirSync(TMPDIR).filter((name) => name.startsWith('troupe-render'))).toEqual([]);
   });
 });

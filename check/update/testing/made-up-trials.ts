@@ -70,6 +70,7 @@ export function losing(seconds: Readonly<Record<string, number>>, atSecond = 50)
 /** Returns a Pending pod of the Deployment web. */
 export function podOf(fields: Partial<PodSummary> = {}): PodSummary {
   return {
+    name: 'web-1',
     owner: 'default/deployment/web',
     createdMs: 0,
     node: undefined,

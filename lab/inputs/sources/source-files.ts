@@ -16,6 +16,7 @@ import { EncryptedFileError } from '../../../cluster/manifests/text-file.ts';
 import { isJsonObject, tryParseJson } from '../../../protocol/json-object.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { applicationFileName } from '../../story/application/file/file-format.ts';
 import type { ComposeService, MeasuredCall } from '../../story/application/learn/sources.ts';
 import { logFilter } from '../import/dump.ts';
@@ -127,7 +128,7 @@ function readPart(paths: readonly string[], files: Files, options: SourceOptions
       else if (isEncrypted) encrypted.push(path);
       // A template of a page or a program can be in any encoding.
       else if (isProject || named.has(path) || /\.(ya?ml|json)$/.test(path))
-        read.problems.push(problemOfFile(error, files));
+        read.problems.push(problemOfFile(withLoadRestriction(error), files));
     }
   }
   read.compose.push(...composeFiles.services());
@@ -145,6 +146,17 @@ function readPart(paths: readonly string[], files: Files, options: SourceOptions
       fix: 'pass the folder that has the Chart.yaml',
     });
   return { ...read, documents: asApplied(read.documents, options) };
+}
+
+/** Explains Kustomize's refusal of a file outside the folder. Argo CD can lift it with `kustomize.buildOptions`. */
+function withLoadRestriction(error: FileError): FileError {
+  if (!error.what.includes("' is not in or below '")) return error;
+  const folder = shellQuote(error.path.replace(/^-/, './-'));
+  return new FileError(
+    error.path,
+    'uses a file outside of it, which Kustomize refuses by default',
+    `if your deployer allows that, render it and pass the result: kubectl kustomize --load-restrictor LoadRestrictionsNone ${folder} | troupe check -`,
+  );
 }
 
 const hasKind = /^[ "{-]{0,9}kind"?:/m;

@@ -92,6 +92,8 @@ export interface AppWorkload {
   readonly image?: string;
   /** `store` is a database, cache or queue, to which no replica is ever added. */
   readonly role: 'server' | 'store' | 'worker' | 'telemetry' | 'load-generator';
+  /** Whether it is a tool of telemetry that is simulated as a server, since clients enter there. */
+  readonly isTelemetry?: boolean;
   /** The ScaledObject of KEDA that owns its replicas. */
   readonly scaledObject?: {
     readonly name: string;
@@ -131,6 +133,8 @@ export interface AppService {
   readonly object: ManifestName;
   /** The workloads that it sends requests to. */
   readonly workloads: readonly string[];
+  /** Set where it selects only a single pod of each of these StatefulSets: their names. */
+  readonly pods?: readonly string[];
   /** For each port whose named target only some of them have: those. */
   readonly workloadsByPort?: Readonly<Record<number, readonly string[]>>;
   /** The workloads that it also selects, but that lack its named target ports. */

@@ -36,6 +36,7 @@ export function summarizePods({
       containerStatuses.find(({ state }) => state?.waiting?.message)?.state?.waiting?.message;
     const createdMs = fromRfc3339(pod.metadata.creationTimestamp ?? '') - startMs;
     return {
+      name: pod.metadata.name,
       owner: ownerOf(view, pod),
       createdMs,
       node: pod.spec.nodeName,

@@ -43,7 +43,7 @@ export class Corrections {
     return new Map(
       [...roles].map(([part, own]) => {
         const { role } = this.#known.workloads.get(part.name)?.corrected ?? {};
-        return [part, role === undefined ? own : { ...own, role }];
+        return [part, role === undefined ? own : { ...own, role, isTelemetry: false }];
       }),
     );
   }

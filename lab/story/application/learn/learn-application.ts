@@ -68,10 +68,11 @@ export function learnApplication(sources: ApplicationSources): LearntApplication
   );
   const wrongRoutes = findWrongRoutes(found, [...unrouted, ...assumed.map(({ to }) => to)], notes);
 
-  const services = parts.services.map(({ name, service, parts, meantBy, bystanders, workloadsByPort }) => ({
+  const services = parts.services.map(({ name, service, parts, meantBy, bystanders, workloadsByPort, pods }) => ({
     name,
     object: objectNameOf(service),
     workloads: parts.map((part) => part.name),
+    ...(pods && { pods }),
     ...(meantBy && { meantBy }),
     ...(bystanders && { bystanders }),
     ...(workloadsByPort && { workloadsByPort }),
@@ -115,13 +116,14 @@ function rolesOf({ workloads }: ApplicationIndex): Roles {
   if ([...roles.values()].some(({ role }) => role === 'server')) return roles;
   // Without any other server, the tools of telemetry are themselves the application.
   for (const [part, { role }] of roles)
-    if (role === 'telemetry' && part.services.length > 0) roles.set(part, { role: 'server', reason: 'has a Service' });
+    if (role === 'telemetry' && part.services.length > 0)
+      roles.set(part, { role: 'server', reason: 'has a Service', isTelemetry: true });
   return roles;
 }
 
-/** Keeps one entry for the same workloads. */
+/** Keeps one entry for the same workloads, and one more if Services lead to single pods of them. */
 function distinct(entries: readonly EntryClue[]): EntryClue[] {
-  const groups = groupBy(entries, ({ to }) => to.parts.map(({ name }) => name).join());
+  const groups = groupBy(entries, ({ to }) => [to.pods !== undefined, ...to.parts.map(({ name }) => name)].join());
   return [...groups.values()].map(([first]) => first as EntryClue);
 }
 
@@ -200,7 +202,7 @@ function objectNameOf({ kind, metadata: { namespace = '', name } }: KubernetesOb
 
 function workloadOf(
   part: IndexedWorkload,
-  { role, reason }: WorkloadRole,
+  { role, reason, isTelemetry }: WorkloadRole,
   variables: readonly string[],
   team: Corrections,
 ): AppWorkload {
@@ -214,6 +216,7 @@ function workloadOf(
     container: main.container.name,
     image: withoutVersion(main.container.image ?? ''),
     role,
+    ...(isTelemetry && { isTelemetry }),
     ...(role !== 'store' && isJava(part, variables) && { isJava: true }),
     ...start,
     origin: isMeasured

@@ -23,7 +23,8 @@ export function refineRoles(
   for (const [part, { role, product }] of roles) {
     const callers = (incoming.get(part) ?? []).map(({ from }) => roles.get(from)?.role);
     if (visited.has(part)) {
-      if (role !== 'server' && role !== 'store') refined.set(part, { role: 'server', reason: 'clients enter there' });
+      if (role !== 'server' && role !== 'store')
+        refined.set(part, { role: 'server', reason: 'clients enter there', isTelemetry: role === 'telemetry' });
     } else if (product?.kind === 'index' && callers.length > 0 && callers.every((one) => one === 'telemetry')) {
       refined.set(part, { role: 'telemetry', reason: 'only telemetry uses it' });
     } else if (role === 'server' && !callers.includes('server') && (consumers.has(part) || isWorker(part.words))) {

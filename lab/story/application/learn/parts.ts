@@ -12,6 +12,7 @@ import { Configuration } from '../../assumptions/named-hosts.ts';
 import { ServiceIndex } from '../../assumptions/service-index.ts';
 import type { AppService } from '../application.ts';
 import { findMeant, waitsForLabel } from './near-misses.ts';
+import { findSinglePod } from './single-pods.ts';
 import { type MeasuredName, type SourceManifest, withoutNullFields } from './sources.ts';
 import { isForMonitoring, isObserver, isTelemetry, isWorker, storeProducts, wordsOf } from './vocabulary.ts';
 
@@ -29,7 +30,7 @@ export interface IndexedWorkload {
 }
 
 /** A Service that selects workloads. */
-export interface IndexedService extends Pick<AppService, 'meantBy' | 'bystanders' | 'workloadsByPort'> {
+export interface IndexedService extends Pick<AppService, 'meantBy' | 'bystanders' | 'workloadsByPort' | 'pods'> {
   readonly name: string;
   readonly manifest: SourceManifest;
   readonly words: readonly string[];
@@ -68,8 +69,13 @@ export class ApplicationIndex {
     const found = this.manifests.filter((one) => workloadKinds.includes(one.kind.kind) && containersOf(one).length > 0);
     const prefix = commonWords(found.map(({ object }) => wordsOf(object.metadata.name)));
     const wordsIn = ({ metadata }: KubernetesObject) => withoutPrefix(wordsOf(metadata.name), prefix);
+    const sets = found.filter(({ object }) => object.kind === 'StatefulSet');
+    const containersBehind = (service: Service) => [
+      ...this.#index.containersBehind(service),
+      ...sets.filter(({ object }) => findSinglePod(service, object) !== undefined).flatMap(containersOf),
+    ];
     const selections = this.#index.all.flatMap((service) =>
-      this.#index.containersBehind(service).map((container) => ({ service, container })),
+      containersBehind(service).map((container) => ({ service, container })),
     );
     const selecting = groupBy(selections, ({ container }) => container);
     const nameOf = uniqueNames(found.map(({ object }) => object));
@@ -83,7 +89,7 @@ export class ApplicationIndex {
     const byMain = new Map(this.workloads.map((part) => [part.main, part]));
     const serviceNameOf = uniqueNames(this.#index.all);
     for (const service of this.#index.all) {
-      const behind = this.#index.containersBehind(service);
+      const behind = containersBehind(service);
       const { parts, ...miss } =
         behind.length > 0
           ? servingParts(
@@ -93,7 +99,9 @@ export class ApplicationIndex {
           : meantParts(service, this.workloads, ({ main }) => selecting.has(main));
       if (parts.length === 0 || service.spec.type === 'ExternalName') continue;
       const named = { name: serviceNameOf(service), words: wordsIn(service), manifest: this.manifestOf(service) };
-      const target = { ...named, ...miss, service, ports: portsOf(service, parts[0]), parts };
+      const pods = parts.flatMap(({ manifest }) => findSinglePod(service, manifest.object) ?? []);
+      const ports = portsOf(service, parts[0]);
+      const target = { ...named, ...miss, ...(pods.length > 0 && { pods }), service, ports, parts };
       if (target.ports.length === 0) continue;
       this.#byService.set(service, target);
       for (const part of parts) part.services.push(target);
@@ -273,7 +281,8 @@ function rankOf(target: IndexedService, words: readonly string[]): number {
   return (
     (isOnlyMonitored(target) || !hasTcp(target) ? 4 : 0) +
     (target.service.spec.clusterIP === 'None' ? 2 : 0) +
-    (isNamesake ? 0 : 1)
+    (isNamesake ? 0 : 1) +
+    (target.pods === undefined ? 0 : 2)
   );
 }
 

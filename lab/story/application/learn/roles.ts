@@ -21,6 +21,8 @@ import {
 export interface WorkloadRole {
   readonly role: AppWorkload['role'];
   readonly reason: string;
+  /** Set for a tool of telemetry that has another role. */
+  readonly isTelemetry?: boolean;
   /** What it is, or is a proxy for. */
   readonly product?: StoreProduct | undefined;
 }

@@ -74,7 +74,8 @@ export function findAssumptions(bed: TestBed, whole: Application, start: Trial, 
     return names.length > 0 && sentence(listSome(names));
   };
   const isOnTheWay = ({ name }: { name: string }) => bed.flowsTo({ name }).length > 0;
-  const offTheWay = whole.workloads.filter((workload) => !isOnTheWay(workload)).map(({ name }) => name);
+  const isAtZero = (name: string) => bed.workloads.some((one) => one.name === name && one.replicas === 0);
+  const offTheWay = whole.workloads.map(({ name }) => name).filter((name) => !isOnTheWay({ name }) && !isAtZero(name));
   const hasGuessedNeeds = flows.some(({ call }) => call?.need === 'required' && call.origin.source !== 'team');
   const hasClaims = (one: DeployedWorkload) =>
     claimTemplatesOf(one).length > 0 || one.pod.spec.volumes?.some((volume) => volume.persistentVolumeClaim);

@@ -10,8 +10,16 @@ import type { VerifiedFix } from '../fixes/fix-search.ts';
 import { findGuessedChanges } from '../fixes/guessed-remedies.ts';
 import type { WiringMistake, WrittenApplication } from '../mistakes/mistake.ts';
 import { largestFirst, type RankedFinding } from '../report/certainty.ts';
-import type { CheckFinding, CheckReport, Fix, ScenarioName, ScenarioResult } from '../report/check-report.ts';
-import { explainWithOthers, type IdentifiedMistake, type MistakeIdentity } from '../report/new-mistakes.ts';
+import type {
+  CheckFinding,
+  CheckReport,
+  Fix,
+  IdentifiedMistake,
+  MistakeIdentity,
+  ScenarioName,
+  ScenarioResult,
+} from '../report/check-report.ts';
+import { explainWithOthers } from '../report/new-mistakes.ts';
 import { isSignificant, type Loss } from '../scenarios/losses.ts';
 import { keyOf, type Losses, type PlayedScenario, playedScenarios, scenarios } from '../scenarios/scenario-player.ts';
 import { contestedDisksOf } from '../setup/disks.ts';

@@ -6,8 +6,7 @@ import { allowedStartMs, unlimitedStartMs } from '../../lab/story/application/pl
 import { type DeployedWorkload, numbersInSettings, targetPortsOf } from '../../lab/story/application/play/workloads.ts';
 import { withoutVersion } from '../../protocol/image-reference.ts';
 import type { Deployment } from '../../protocol/objects.ts';
-import type { CheckFinding } from '../report/check-report.ts';
-import type { MistakeIdentity } from '../report/new-mistakes.ts';
+import type { CheckFinding, MistakeIdentity } from '../report/check-report.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 

@@ -1,7 +1,6 @@
 /** Finds the remedies that rest on a guess: those that would be different without the repairs of the mistakes. */
 
 import { type DeployedWorkload, findWorkloads } from '../../lab/story/application/play/workloads.ts';
-import type { WrittenApplication } from '../mistakes/mistake.ts';
 import type { Change } from '../report/check-report.ts';
 import { changeKey } from '../report/object-changes.ts';
 import type { CheckedApplication } from '../setup/test-bed.ts';
@@ -11,7 +10,7 @@ import { remedies, remedyNames } from './remedies.ts';
 export function findGuessedChanges(
   workload: DeployedWorkload,
   repaired: CheckedApplication,
-  { manifests, application, flows }: Pick<WrittenApplication, 'manifests' | 'application' | 'flows'>,
+  { manifests, application, flows }: Pick<CheckedApplication, 'manifests' | 'application' | 'flows'>,
 ): Set<string> {
   // Where only a port suggests that a Service is meant for the workload, it says nothing about its program.
   const services = application.services.filter(({ meantBy }) => meantBy !== 'port');

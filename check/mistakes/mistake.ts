@@ -5,8 +5,7 @@ import type { ReleaseParts } from '../../lab/inputs/sources/read-application.ts'
 import type { Application } from '../../lab/story/application/application.ts';
 import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
 import type { RankedFinding } from '../report/certainty.ts';
-import type { Change } from '../report/check-report.ts';
-import type { MistakeIdentity } from '../report/new-mistakes.ts';
+import type { Change, MistakeIdentity } from '../report/check-report.ts';
 import type { Flow } from '../setup/flows.ts';
 
 /** A mistake, as a finding of a workload. */

@@ -5,7 +5,6 @@ import type { Application, Guesses, ManifestName } from '../../lab/story/applica
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { Cause, CauseChain } from '../../protocol/reasons/cause.ts';
 import type { ComparedLine } from '../../protocol/text/line-diff.ts';
-import type { IdentifiedMistake } from './new-mistakes.ts';
 
 /** What can happen to a workload, the most frequent first. `start`, `data` and `budget` are seen without a fault. */
 export const scenarioNames = [
@@ -191,6 +190,21 @@ export interface CheckFinding extends ScenarioResult {
   readonly accepted?: string;
   /** The text of a story that shows it. Its paths are relative to the folder that the check was told. */
   readonly story?: string;
+}
+
+/** What makes a mistake the same at two commits. */
+export interface MistakeIdentity {
+  /** `selector`, `target-port` */
+  readonly kind: string;
+  /** What is wrong, without the names of objects: ports, keys, fields. */
+  readonly facts?: readonly (string | number)[];
+  /** The Services and other workloads that it is about. */
+  readonly names?: readonly string[];
+}
+
+/** One of the mistakes that a finding or question stands for. */
+export interface IdentifiedMistake extends Omit<CheckFinding, 'story' | 'mistakes'> {
+  readonly identity: MistakeIdentity;
 }
 
 /** A fix that was tried. */

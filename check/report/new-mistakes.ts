@@ -1,22 +1,7 @@
 /** Tells a new mistake from the old ones with the same key, whatever their objects are called and wherever they are written. */
 
 import type { Application } from '../../lab/story/application/application.ts';
-import type { CheckFinding } from './check-report.ts';
-
-/** What makes a mistake the same at two commits. */
-export interface MistakeIdentity {
-  /** `selector`, `target-port` */
-  readonly kind: string;
-  /** What is wrong, without the names of objects: ports, keys, fields. */
-  readonly facts?: readonly (string | number)[];
-  /** The Services and other workloads that it is about. */
-  readonly names?: readonly string[];
-}
-
-/** One of the mistakes that a finding or question stands for. */
-export interface IdentifiedMistake extends Omit<CheckFinding, 'story' | 'mistakes'> {
-  readonly identity: MistakeIdentity;
-}
+import type { CheckFinding, IdentifiedMistake } from './check-report.ts';
 
 /** The mistakes with one key, in the application of one commit. */
 interface Side {

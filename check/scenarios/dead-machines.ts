@@ -35,7 +35,9 @@ export const node: Scenario = (bed, workloads, pods) =>
 export const zone: Scenario = (bed, workloads, pods) => {
   const { cluster } = bed.checked;
   if (cluster.zones < 2 || cluster.nodes <= cluster.zones) return [];
-  const several = workloads.filter((one) => new Set(podsOf(one, pods).map(({ node }) => node)).size > 1);
+  const several = workloads
+    .filter((one) => new Set(podsOf(one, pods).map(({ node }) => node)).size > 1)
+    .filter((one) => bed.flowsTo(one).every((flow) => flow.pods?.length !== 1));
   return Array.from({ length: cluster.zones }, (_, i) => zoneOf(cluster, i)).flatMap((name) => {
     const nodes = nodeNames(cluster).filter((_, i) => zoneOf(cluster, i) === name);
     // What a zone costs a workload with pods elsewhere, its nodes have shown.

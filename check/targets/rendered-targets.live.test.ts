@@ -171,8 +171,11 @@ test.each([
 });
 
 test('a file outside an overlay is refused with the command that renders it', () => {
-  const choice = choiceIn({ 'shared/a.yaml': server(2), 'prod/kustomization.yaml': 'resources: [../shared/a.yaml]' });
-  expect(choice.readAll()[0]?.mistakes).toMatchObject([
+  const { mistakes } = readBest({
+    'shared/a.yaml': textOf(workload('tickets')),
+    'prod/kustomization.yaml': 'resources: [../shared/a.yaml]',
+  });
+  expect(mistakes).toMatchObject([
     { fix: expect.stringMatching(/--load-restrictor LoadRestrictionsNone \S*prod \| troupe check -$/) },
   ]);
 });

@@ -4,6 +4,7 @@ import type { Guesses } from '../../lab/story/application/application.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import type { WiringMistake } from '../mistakes/mistake.ts';
+import { stoppedPartsOf } from '../report/base.ts';
 import type { CheckReport, DeployOutcome } from '../report/check-report.ts';
 import { ScenarioPlayer } from '../scenarios/scenario-player.ts';
 import type { Flow } from '../setup/flows.ts';
@@ -153,8 +154,7 @@ class UpdateCheck {
 /** What already failed to start in the base is left out, and does not count here. */
 function bothSidesWork({ base, head }: SideReports): boolean {
   if (base.verdict === 'not-judged' || head.verdict === 'not-judged') return false;
-  const failedStarts = head.findings.filter(({ scenario, isLasting }) => scenario === 'start' && isLasting);
-  return failedStarts.every(({ key }) => base.findings.some((one) => one.key === key));
+  return stoppedPartsOf(head).every(({ key }) => stoppedPartsOf(base).some((one) => one.key === key));
 }
 
 /** The repair of a new mistake would be deployed as a part of the change. */

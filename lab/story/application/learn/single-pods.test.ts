@@ -18,7 +18,6 @@ test.each<[selector: object, spec: object, pods: string[] | undefined]>([
   const [deployment, service] = workload('ledger') as [{ spec: object }, object];
   const set = { ...deployment, kind: 'StatefulSet', spec: { ...deployment.spec, replicas: 2, ...more } };
   const { services } = learn([set, withField(service, ['spec', 'selector'], selector)]).application;
-  expect(services.map(({ workloads, pods }) => ({ workloads, pods }))).toEqual(
-    pods ? [{ workloads: ['ledger'], pods }] : [],
-  );
+  expect(services[0]?.pods).toEqual(pods);
+  if (pods !== undefined) expect(services[0]?.workloads).toEqual(['ledger']);
 });

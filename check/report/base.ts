@@ -171,7 +171,7 @@ function wasHidden(
 }
 
 /** Returns the findings and questions on the parts that no request gets through. */
-export function stoppedPartsOf({ findings, questions }: CheckReport): CheckFinding[] {
+export function stoppedPartsOf({ findings, questions }: Pick<CheckReport, 'findings' | 'questions'>): CheckFinding[] {
   return [
     ...findings.filter(({ scenario, isLasting }) => scenario === 'start' && isLasting),
     ...questions.filter(({ asks }) => asks === 'scaled-to-zero'),

@@ -53,6 +53,7 @@ function check(before: Edits, change: Edits, { deployer, base, head, endings }: 
     seed: 1,
     results: [],
     findings: [],
+    questions: [],
   };
   const { play } = playerOf((story) => endings?.[story.name]?.(story) ?? {});
   return checkUpdate({ ...inputOf({ ...before, ...change }, deployer), play }, inputOf(before, deployer), {

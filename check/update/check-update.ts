@@ -24,7 +24,10 @@ import { lostSecondsOf, UpdatePlayer, type UpdateRun } from './update-player.ts'
 
 /** What the checks of both sides have shown. */
 type SideReports = Readonly<
-  Record<'base' | 'head', Pick<CheckReport, 'verdict' | 'cluster' | 'seed' | 'results' | 'findings' | 'leftOut'>>
+  Record<
+    'base' | 'head',
+    Pick<CheckReport, 'verdict' | 'cluster' | 'seed' | 'results' | 'findings' | 'questions' | 'leftOut'>
+  >
 >;
 
 /** Returns what deploying the head over the running base does. */

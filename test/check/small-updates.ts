@@ -46,6 +46,6 @@ export function inputOfObjects(objects: ShopObjects, deployer: Deployer): CheckI
 
 /** Both sides are taken to have no weak point. */
 export function checkSmallUpdate(base: ShopObjects, head: ShopObjects, deployer: Deployer) {
-  const side = { verdict: 'nothing-found', cluster, seed: 1, results: [], findings: [] } as const;
+  const side = { verdict: 'nothing-found', cluster, seed: 1, results: [], findings: [], questions: [] } as const;
   return checkUpdate(inputOfObjects(head, deployer), inputOfObjects(base, deployer), { base: side, head: side });
 }

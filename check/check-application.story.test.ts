@@ -195,7 +195,7 @@ test('a workload that is scaled to zero is a question if clients need it, and el
     verdict: 'nothing-found',
     questions: [{ key: 'start/ui', headline: 'ui is scaled to zero, so clients cannot reach ui:80.' }],
   });
-  expect(await find([{ name: 'ui' }, { name: 'ads', set, call: { need: 'optional' } }])).toMatchObject({
+  expect(await find([{ name: 'ui' }, { name: 'ads', set, call: { isAssumed: true } }])).toMatchObject({
     verdict: 'nothing-found',
     questions: [],
     leftOut: [{ name: 'ads', isScaledToZero: true }],
@@ -206,7 +206,8 @@ test('no other replica takes over from the one pod that a Service selects', asyn
   const service = { selector: { 'statefulset.kubernetes.io/pod-name': 'ledger-1' } };
   const shop = learntShopOf([{ name: 'ledger', kind: 'StatefulSet', service }], [ingressTo('ledger')]);
   const report = await checkHere({ ...shop, cluster, triesFixes: false });
-  expect(named(report, 'pod/ledger')?.explanation).toContain('selects only ledger-1');
+  expect(named(report, 'rollout/ledger')?.explanation).toContain('selects only ledger-1');
+  expect(report.results.find(({ key }) => key === 'pod/ledger')?.loss.harsh).toBeGreaterThan(5);
   expect(named(report, 'node/ledger')?.isLasting).toBe(true);
 });
 

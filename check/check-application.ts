@@ -15,7 +15,7 @@ import { BrokenRun, keyOf, type Losses, ScenarioPlayer } from './scenarios/scena
 import { TestBed } from './setup/test-bed.ts';
 import type { CheckInput } from './start/check-input.ts';
 import { repairApplication } from './start/repaired-application.ts';
-import { findWorkingPart, isObstacle, mistakesOf } from './start/working-part.ts';
+import { type BrokenPart, findWorkingPart, isObstacle, mistakesOf } from './start/working-part.ts';
 import { AutoscalerCheck } from './update/autoscalers.ts';
 import { checkInstall } from './update/check-install.ts';
 import { withDeployment } from './update/harm.ts';
@@ -75,7 +75,7 @@ async function checkRunning(input: CheckInput): Promise<CheckReport> {
     const { playable, broken } = await findWorkingPart(checked, player, seed);
     const mistakes = [...seen, ...mistakesOf(broken, written)];
     if (playable === undefined) return notJudged(broken.filter(isObstacle).map(obstacleOf), mistakes);
-    const leftOut = broken.filter(({ isNeeded }) => !isNeeded).map((one) => ({ ...obstacleOf(one), name: one.name }));
+    const leftOut = broken.filter(({ isNeeded }) => !isNeeded).map(leftOutPartOf);
     player.beginStage('simulating faults');
     const beds = { kind: new TestBed(playable.bed.checked, 'kind'), harsh: playable.bed };
     const [harsh, kind] = await Promise.all([player.measure(beds.harsh, seed), player.measure(beds.kind, seed)]);
@@ -84,7 +84,7 @@ async function checkRunning(input: CheckInput): Promise<CheckReport> {
     const notTried: string[] = [];
     const pods = await player.podsOf(beds.harsh, seed);
     const reportWith = (fixes: ReadonlyMap<string, VerifiedFix>, abrupt: ReadonlySet<string>): CheckReport => {
-      const judged = judge({ bed: beds.harsh, pods, losses, fixes, abrupt, seed, accepted, mistakes, flows });
+      const judged = judge({ bed: beds.harsh, pods, losses, fixes, abrupt, seed, accepted, mistakes, flows, written });
       const skipped = findNotTried(beds.harsh, judged.results);
       const assumed = findAssumptions(beds.harsh, application, playable.trial, abrupt);
       return {
@@ -97,7 +97,7 @@ async function checkRunning(input: CheckInput): Promise<CheckReport> {
         assumptions: [
           ...leftOut.map(({ what }) => `Left out, since ${what}.`),
           ...(seen.some(({ repairs }) => repairs)
-            ? ['The faults were simulated as if the wrong selectors, ports and keys were corrected.']
+            ? ['The faults were simulated as if the selectors, ports and keys in question worked.']
             : []),
           ...notes,
           ...assumed.decisive,
@@ -143,6 +143,10 @@ async function playAbruptStops(
   if (names.length === 0) return new Set();
   const changes = names.flatMap((name) => fixes.get(name)?.forRollout ?? []);
   return player.findAbrupt(abruptStops(bed.checked, changes, names), seed);
+}
+
+function leftOutPartOf(part: BrokenPart) {
+  return { ...obstacleOf(part), name: part.name, ...(part.kind === 'no-pods' && { isScaledToZero: true }) };
 }
 
 function obstacleOf({ what, fix, position, story }: Obstacle): Obstacle {

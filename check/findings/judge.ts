@@ -5,10 +5,21 @@ import { isSideTool, wordsOf } from '../../lab/story/application/learn/vocabular
 import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
 import type { PodSummary } from '../../lab/story/outcome.ts';
 import { groupBy } from '../../protocol/multimap.ts';
+import { listChanges } from '../edit/fix-text.ts';
 import type { VerifiedFix } from '../fixes/fix-search.ts';
-import type { WiringMistake } from '../mistakes/mistake.ts';
-import { largestFirst } from '../report/certainty.ts';
-import type { CheckFinding, CheckReport, ScenarioName, ScenarioResult } from '../report/check-report.ts';
+import { findGuessedChanges } from '../fixes/guessed-remedies.ts';
+import type { WiringMistake, WrittenApplication } from '../mistakes/mistake.ts';
+import { largestFirst, type RankedFinding } from '../report/certainty.ts';
+import type {
+  CheckFinding,
+  CheckReport,
+  Fix,
+  IdentifiedMistake,
+  MistakeIdentity,
+  ScenarioName,
+  ScenarioResult,
+} from '../report/check-report.ts';
+import { explainWithOthers } from '../report/new-mistakes.ts';
 import { isSignificant, type Loss } from '../scenarios/losses.ts';
 import { keyOf, type Losses, type PlayedScenario, playedScenarios, scenarios } from '../scenarios/scenario-player.ts';
 import { contestedDisksOf } from '../setup/disks.ts';
@@ -20,8 +31,8 @@ import {
   describeAbruptStop,
   findLostData,
   findTightStart,
-  findUnknownProbePort,
-  findWrongAddress,
+  findUnknownProbePorts,
+  findWrongAddresses,
   type StaticFinding,
 } from './static-findings.ts';
 
@@ -42,6 +53,8 @@ export interface CheckMeasurements extends KnownMistakes {
   /** The workloads whose rollouts lose requests unless they finish them at SIGTERM. */
   readonly abrupt: ReadonlySet<string>;
   readonly seed: number;
+  /** The application before its mistakes were repaired. Absent if nothing was. */
+  readonly written?: WrittenApplication;
 }
 
 /** About how often each scenario happens to a workload in a year. Only the order of findings rests on it. */
@@ -71,12 +84,15 @@ export function judge(measured: CheckMeasurements): Pick<CheckReport, 'findings'
       losses.harsh.has(keyOf(scenario, workload)) ? [resultOf(scenario, workload, losses)] : [],
     ),
   );
-  const found = bed.workloads.flatMap((workload) => [
+  const running = bed.workloads.filter(({ replicas }) => replicas !== 0);
+  const found = running.flatMap((workload) => [
     ...weaknessesOf(workload, measured).map((weakness) => findingOf(weakness, measured)),
     ...[
       workload.onSigterm && measured.abrupt.has(workload.name) && describeAbruptStop(workload),
       findLostData(workload),
-      findWrongAddress(workload, bed) ?? findUnknownProbePort(workload, bed) ?? findTightStart(workload, bed),
+      ...findWrongAddresses(workload, bed),
+      ...findUnknownProbePorts(workload, bed),
+      findTightStart(workload, bed),
     ].flatMap((one) => (one ? [staticFindingOf(one, workload, measured)] : [])),
   ]);
   return { ...rank([...findingsOfMistakes(measured), ...found]), results };
@@ -90,13 +106,13 @@ export function judgeMistakes(known: KnownMistakes): Pick<CheckReport, 'findings
 /** Sorts findings and questions. Of several with one key, the first finding also names the other findings. */
 function rank(all: readonly Ranked[]): Pick<CheckReport, 'findings' | 'questions'> {
   const isAsked = ({ question }: CheckFinding) => Number(question !== undefined);
-  const weighed = all.map(({ finding, weight }) => ({ ...finding, weight: Math.round(weight * 1000) / 1000 }));
+  const weighed = all.map(weigh);
   const sorted = largestFirst(weighed).sort((a, b) => isAsked(a) - isAsked(b));
   const ranked = [...groupBy(sorted, ({ key }) => key).values()].map((same) => {
     const first = same[0] as CheckFinding;
-    const others = new Set(same.filter(({ question }) => question === undefined).map(({ headline }) => headline));
-    others.delete(first.headline);
-    return { ...first, explanation: [first.explanation, ...[...others].map((one) => `Also: ${one}`)].join(' ') };
+    const certain = same.filter(({ question }) => question === undefined);
+    const mistakes = same.flatMap((one) => one.mistakes ?? []);
+    return { ...first, explanation: explainWithOthers(first, certain), ...(mistakes.length > 0 && { mistakes }) };
   });
   return {
     findings: ranked.filter(({ question }) => question === undefined),
@@ -104,12 +120,29 @@ function rank(all: readonly Ranked[]): Pick<CheckReport, 'findings' | 'questions
   };
 }
 
+/** Returns a finding with its weight. A mistake also lists itself, so that it is still known once it has been merged. */
+function weigh({ finding, workload, weight, identity }: Ranked): RankedFinding {
+  const isTelemetry = workload.role === 'telemetry' || workload.isTelemetry === true;
+  const weighed = { ...finding, weight: isTelemetry ? belowTheProduct(weight) : Math.round(weight * 1000) / 1000 };
+  if (identity === undefined) return weighed;
+  const { story, ...rest } = weighed;
+  const mistake: IdentifiedMistake = { ...rest, identity };
+  return { ...weighed, mistakes: [mistake] };
+}
+
+/** No client waits for telemetry. Its weights keep their order, but even the largest is below a lost request a year. */
+function belowTheProduct(weight: number): number {
+  return Number((Math.log1p(weight) / 1000).toPrecision(4));
+}
+
 function findingsOfMistakes(known: KnownMistakes): Ranked[] {
   return known.mistakes.map(({ workload, repairs, strangers, position, ...mistake }) => {
     const { finding, weight } = staticFindingOf(mistake, workload, known);
     return {
       finding: { ...finding, position, isLasting: mistake.scenario === 'start' && strangers === undefined },
+      workload,
       weight,
+      identity: mistake.identity ?? { kind: mistake.scenario },
     };
   });
 }
@@ -181,8 +214,10 @@ function weaknessesOf(workload: DeployedWorkload, { bed, losses }: CheckMeasurem
 
 interface Ranked {
   readonly finding: CheckFinding;
+  readonly workload: DeployedWorkload;
   /** About the seconds that clients lose by it in a year. */
   readonly weight: number;
+  readonly identity?: MistakeIdentity | undefined;
 }
 
 function findingOf(weakness: Weakness, measured: CheckMeasurements): Ranked {
@@ -197,7 +232,7 @@ function findingOf(weakness: Weakness, measured: CheckMeasurements): Ranked {
     ...placeOf(workload, result.key, measured),
     chain: flow === undefined ? [] : chainOf(flow).map(({ service }) => service),
     isAssumed: flow !== undefined && isAssumed(flow),
-    ...(fix === undefined ? advice !== undefined && { advice } : { fix }),
+    ...(fix === undefined ? advice !== undefined && { advice } : offer(fix, workload, measured)),
     story: storyOf(weakness, sentences.headline, measured),
   };
   const costOf = ({ scenario, kind, harsh }: Weakness) => {
@@ -209,8 +244,23 @@ function findingOf(weakness: Weakness, measured: CheckMeasurements): Ranked {
   };
   return {
     finding,
+    workload,
     weight:
       shareOf(flow, measured.bed.checked.application) * (costOf(weakness) + (onEviction ? costOf(onEviction) : 0)),
+  };
+}
+
+/** Returns a fix, or advice in its place if a part of it rests on a repair. It was only tried as a whole. */
+function offer(
+  fix: Fix,
+  workload: DeployedWorkload,
+  { bed, written }: CheckMeasurements,
+): Pick<CheckFinding, 'fix' | 'advice'> {
+  const titles = written && findGuessedChanges(workload, bed.checked, written);
+  const guessed = fix.changes.filter(({ title }) => titles?.has(title));
+  if (guessed.length === 0) return { fix };
+  return {
+    advice: `Its fix needs ${listChanges(guessed)}, which would rest on a guess about its ports or selectors. Settle those first, and then check again.`,
   };
 }
 
@@ -226,7 +276,7 @@ function shareOf(flow: Flow | undefined, application?: Application): number {
 }
 
 function staticFindingOf(
-  { scenario, ...sentences }: StaticFinding,
+  { scenario, identity, ...sentences }: StaticFinding,
   workload: DeployedWorkload,
   known: KnownMistakes,
 ): Ranked {
@@ -235,10 +285,15 @@ function staticFindingOf(
   const flow = known.flows.find(({ workloads }) => workloads.includes(workload.name));
   const chain = flow === undefined ? [] : chainOf(flow).map(({ service }) => service);
   const finding = { ...result, ...sentences, ...placeOf(workload, key, known), chain, isAssumed: false };
+  return { finding, workload, identity, weight: weightWithoutLoss(finding, flow) };
+}
+
+function weightWithoutLoss({ scenario, question, asks, chain }: CheckFinding, flow: Flow | undefined): number {
   // What is wrong from the start needs no fault, and comes first.
-  const isBroken = scenario === 'start' && sentences.question === undefined;
-  if (isBroken) return { finding, weight: (1e12 * shareOf(flow)) / (flow === undefined ? 100 : chain.length) };
-  return { finding, weight: timesAYear[scenario] * rankedSeconds[scenario === 'rollout' ? 'inFlight' : 'unmeasured'] };
+  if (scenario === 'start' && question === undefined)
+    return (1e12 * shareOf(flow)) / (flow === undefined ? 100 : chain.length);
+  if (asks === 'target-port') return rankedSeconds.lasting * shareOf(flow);
+  return timesAYear[scenario] * rankedSeconds[scenario === 'rollout' ? 'inFlight' : 'unmeasured'];
 }
 
 function placeOf({ object, manifest }: DeployedWorkload, key: string, { accepted }: KnownMistakes) {

@@ -1,10 +1,12 @@
 /** The weak points without a measured loss: data that is lost with a pod, wrong addresses, and probes that may never pass. */
 
 import { probedPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
+import { wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
 import { allowedStartMs, unlimitedStartMs } from '../../lab/story/application/play/guesses.ts';
 import { type DeployedWorkload, numbersInSettings, targetPortsOf } from '../../lab/story/application/play/workloads.ts';
+import { withoutVersion } from '../../protocol/image-reference.ts';
 import type { Deployment } from '../../protocol/objects.ts';
-import type { CheckFinding } from '../report/check-report.ts';
+import type { CheckFinding, MistakeIdentity } from '../report/check-report.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 
@@ -12,10 +14,10 @@ import type { TestBed } from '../setup/test-bed.ts';
 export type StaticFinding = Pick<
   CheckFinding,
   'scenario' | 'headline' | 'explanation' | 'advice' | 'question' | 'asks'
->;
+> & { readonly identity?: MistakeIdentity };
 
-/** Stores that never keep data. */
-const cacheImage = /memcache|varnish|proxy|bouncer/;
+/** The programs of stores that never keep data. */
+const cacheProgram = /^(memcached?|varnish|(ha|twem)?proxy|proxysql|pgbouncer)$/;
 /** Stores that are often only caches, or only pass messages on. */
 const maybeCacheImage = /redis|valkey|keydb|dragonfly|nats|consul|hazelcast/;
 /** The volumes that end with their pod. */
@@ -23,7 +25,11 @@ const passingVolumes = ['emptyDir', 'configMap', 'secret', 'projected', 'downwar
 
 /** Returns whether a store never keeps data. */
 export function isCache({ main }: DeployedWorkload): boolean {
-  return cacheImage.test(main.image ?? '');
+  // The registry and the folder of an image say nothing about its program.
+  const name = withoutVersion(main.image ?? '')
+    .split('/')
+    .at(-1);
+  return wordsOf(name ?? '').some((word) => cacheProgram.test(word));
 }
 
 /** Describes a server that is known not to finish its requests at SIGTERM, and whose rollout has lost some. */
@@ -67,6 +73,7 @@ export function findTightStart(workload: DeployedWorkload, bed: TestBed): Static
   const probe = main.startupProbe === undefined ? 'liveness' : 'startup';
   return {
     scenario: 'start',
+    identity: { kind: 'start-limit' },
     headline: `A slow start can keep ${name} from ever getting ready.`,
     explanation: `Its ${probe} probe can kill it after ${allowedMs / 1000} seconds.`,
     advice: probe === 'liveness' ? 'Give it a startup probe.' : 'Raise the failureThreshold of its startup probe.',
@@ -75,33 +82,33 @@ export function findTightStart(workload: DeployedWorkload, bed: TestBed): Static
   };
 }
 
-/** Finds a probe on a port that nothing else names. The simulated program answers there, and the real one may not. */
-export function findUnknownProbePort(workload: DeployedWorkload, bed: TestBed): StaticFinding | undefined {
+/** Finds the probes on ports that nothing else names. The simulated program answers there, and the real one may not. */
+export function findUnknownProbePorts(workload: DeployedWorkload, bed: TestBed): StaticFinding[] {
   const { name, pod, main } = workload;
   const declared = pod.spec.containers.flatMap(({ ports = [] }) => ports.map(({ containerPort }) => containerPort));
   const named = [...declared, ...targetPortsOf(workload), ...numbersInSettings(main)];
-  const port = probedPorts(main).find((one) => !named.includes(one));
-  if (port === undefined || main.ports === undefined || bed.flowsTo(workload).length === 0) return undefined;
-  return {
+  const unknown = probedPorts(main).filter((one) => !named.includes(one));
+  if (main.ports === undefined || bed.flowsTo(workload).length === 0) return [];
+  return unknown.map((port) => ({
     scenario: 'start',
+    identity: { kind: 'probe-port', facts: [port] },
     headline: `If ${name} does not listen on port ${port}, it never gets ready.`,
     explanation: 'A probe or a hook uses that port, but neither the container nor a Service has it.',
     advice: 'Correct the port, or declare it in the container.',
     asks: 'probe-port',
     question: `Does ${name} listen on port ${port}?`,
-  };
+  }));
 }
 
-/** Finds an address that misses its Service. Runs cannot show that: they make the call that seems to be meant. */
-export function findWrongAddress({ name }: DeployedWorkload, bed: TestBed): StaticFinding | undefined {
-  const wrong = bed.checked.application.wrongAddresses?.find(({ from }) => from === name);
-  if (wrong === undefined) return undefined;
-  const { to, address, setting } = wrong;
-  return {
+/** Finds the addresses that miss their Services. Runs cannot show that: they make the call that seems to be meant. */
+export function findWrongAddresses({ name }: DeployedWorkload, bed: TestBed): StaticFinding[] {
+  const wrong = (bed.checked.application.wrongAddresses ?? []).filter(({ from }) => from === name);
+  return wrong.map(({ to, address, setting }) => ({
     scenario: 'start',
+    identity: { kind: 'address', names: [to] },
     headline: `No Service in these files matches the address ${address} that ${name} uses.`,
     explanation: `It is set in ${setting}, and seems to mean the Service ${to}.`,
     advice:
       'Correct the address. If it is unused, or leads to something that is deployed separately, accept the finding.',
-  };
+  }));
 }

@@ -34,11 +34,29 @@ function referencesIn(value: unknown, path: FieldPath): { kind: string; referenc
   );
 }
 
-/** Returns the keys of a ConfigMap or Secret; none if a controller or a Job seems to fill it. */
-function keysOf({ object }: Manifest): string[] {
-  const marks = `${Object.keys(object.metadata.annotations ?? {})} ${fieldAt(object, ['type'])}`;
-  if (/replicat|reflect|generat|inject|sealedsecrets|service-account/.test(marks)) return [];
-  return ['data', 'stringData', 'binaryData'].flatMap((field) => Object.keys(fieldAt(object, [field]) ?? {}));
+/** The annotations with which well-known controllers are asked to fill a ConfigMap or Secret. */
+const fillingAnnotations = [
+  'replicator.v1.mittwald.de/replicate-from',
+  'reflector.v1.k8s.emberstack.com/reflects',
+  'secret-generator.v1.mittwald.de/autogenerate',
+  'secret-generator.v1.mittwald.de/type',
+  'sealedsecrets.bitnami.com/managed',
+  'sealedsecrets.bitnami.com/patch',
+  'service.beta.openshift.io/inject-cabundle',
+  'kubernetes.io/service-account.name',
+];
+
+const annotationsOf = ({ object }: Manifest) => Object.keys(object.metadata.annotations ?? {});
+
+/** Returns the keys of a ConfigMap or Secret; none if a controller is known to fill it. */
+function keysOf(holder: Manifest): string[] {
+  if (annotationsOf(holder).some((key) => fillingAnnotations.includes(key))) return [];
+  return ['data', 'stringData', 'binaryData'].flatMap((field) => Object.keys(fieldAt(holder.object, [field]) ?? {}));
+}
+
+/** Returns whether an annotation sounds like that of a controller that adds keys. */
+function mayBeFilled(holder: Manifest): boolean {
+  return annotationsOf(holder).some((key) => /replicat|reflect|generat|inject/.test(key));
 }
 
 /** Finds the keys that pods need, and that a ConfigMap or Secret of the files lacks. */
@@ -61,9 +79,11 @@ export const findMissingKeys: MistakeFinder = (workload, { manifests }) => {
     const missing = [key ?? [], items.map((item) => item.key)].flat().filter((one) => !keys.includes(one));
     if (keys.length === 0 || missing.length === 0) return [];
     return {
+      identity: { kind: 'missing-key', facts: [kind, ...missing] },
       headline: `No pod of ${name} starts: the ${kind} ${holderName} has no key ${listWords(missing, 4)}.`,
       explanation: `It has ${listWords(keys, 6)}.`,
       advice: 'Add the key, correct its name, or mark the reference as optional.',
+      ...(mayBeFilled(holder) && { question: `Does a controller add keys to ${holderName}?` }),
       restsOn: { names: missing },
       position: manifest.locate(fieldOf([...podPath, ...path])),
       repairs: [setInWorkload(workload, 'a key', [...podPath, ...path, 'optional'], true)],
@@ -82,6 +102,7 @@ export const findUnnamedProbePort: MistakeFinder = (workload) =>
       const path = [...workload.podPath, 'containers', index, probe];
       const served = container === workload.main ? servedPortOf(workload) : undefined;
       return {
+        identity: { kind: 'probe-port-name', facts: [probe, port] },
         headline: `No pod of ${workload.name} gets ready: its ${probe} uses the port ${port}.`,
         explanation: `The container ${container.name} has no port with that name.`,
         advice: 'Give its port that name, or correct the probe.',
@@ -104,6 +125,7 @@ export const findContestedDisk: MistakeFinder = (workload, { manifests, workload
     const who = rivals.length > 1 ? listWords(rivals.map(({ name }) => name)) : `The pods of ${workload.name}`;
     const { name } = claim.object.metadata;
     return {
+      identity: { kind: 'contested-claim', names: rivals.map((one) => one.name) },
       headline: `${who} share the claim ${name}, which only one node can mount.`,
       explanation:
         'Nothing keeps them on one node. A pod that lands on another never starts, so rollouts and drains hang.',

@@ -1,19 +1,20 @@
 /** The mistakes that keep requests from a workload: in selectors, ports and network policies. */
 
-import { listeningPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
 import { isForMonitoring, wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
+import { mayListen } from '../../lab/story/application/play/programs.ts';
 import {
   type DeployedWorkload,
-  numbersInSettings,
   objectNameOf,
   ownSelectorOf,
   targetPortOf,
+  targetPortsOf,
 } from '../../lab/story/application/play/workloads.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { LabelSelector, NetworkPolicy, Service } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
-import { setField } from '../fixes/changes.ts';
-import { isNeeded } from '../setup/flows.ts';
+import { setField, setInContainer } from '../fixes/changes.ts';
+import type { Change } from '../report/check-report.ts';
+import { admitsController, type PolicyPeer, resemblesController } from './ingress-peers.ts';
 import { formatLabels, type MistakeFinder, type WrittenApplication } from './mistake.ts';
 
 /** Returns the Services of which a workload is the first. */
@@ -38,9 +39,10 @@ export const findStraySelector: MistakeFinder = (workload, written) =>
     const isSure = known.meantBy === 'name' || isOnlyWayIn;
     const labels = ownSelectorOf(workload)?.matchLabels ?? pod.metadata.labels;
     return {
+      identity: { kind: 'stray-selector', names: [known.name] },
       headline: `The Service ${known.name} selects no pods, so all requests to it fail.`,
       explanation: `It selects ${formatLabels(service.spec.selector)}, which the pods of ${name} do not have.`,
-      advice: `Set its selector to ${formatLabels(labels)}.`,
+      advice: `${isSure ? 'Set' : 'If it is meant for them, set'} its selector to ${formatLabels(labels)}.`,
       ...(!isSure && { asks: 'selector', question: `Is the Service ${known.name} meant for ${name}?` }),
       restsOn: { absence: true },
       position: manifest.locate('spec.selector'),
@@ -55,47 +57,43 @@ export const findWrongTargetPort: MistakeFinder = (workload, written) =>
       const flows = written.flows.filter((one) => one.service === known.name && (one.call ?? one.entry).port === port);
       const behind = written.workloads.filter(({ name }) => known.workloads.includes(name));
       if (flows.length === 0 || behind.some((one) => mayListen(one, targetPortOf(service, port, one.pod)))) return [];
-      const { name, main, pod } = workload;
+      const { name, main } = workload;
       const target = targetPort || port;
       const declared = (main.ports ?? []).filter((one) => !isForMonitoring(wordsOf(one.name ?? '')));
       const numbers = declared.map(({ containerPort }) => containerPort);
-      const isInSettings = () =>
-        written.manifests.some(
-          ({ object }) =>
-            object.kind === 'ConfigMap' &&
-            JSON.stringify(pod.spec).includes(`"${object.metadata.name}"`) &&
-            JSON.stringify(object).split(/\D+/).includes(String(target)),
-        );
-      // A port need not be declared to be open. Where the Service has the declared ones too, this is a further one.
-      const isFurther = numbers.every((number) =>
-        service.spec.ports?.some((one) => targetPortOf(service, one.port, pod) === number),
-      );
-      const isSure = typeof target === 'string' || (flows.some(isNeeded) && !isFurther && !isInSettings());
       const has =
         numbers.length > 0 ? `It declares ${listWords(numbers.map(String))}.` : 'It declares none for requests.';
-      const meant = numbers[0] ?? main.ports?.[0]?.containerPort ?? port;
-      return {
+      const mistake = {
+        identity: { kind: 'target-port', facts: [target], names: [known.name] },
         headline: `Requests to ${known.name}:${port} go to the port ${target}, which ${name} does not declare.`,
-        explanation: `${has}${isSure ? ' So all these requests fail.' : ''}`,
-        advice: `Correct the targetPort${numbers.length === 1 ? ` to ${meant}` : ''}, or declare the port if its program listens there.`,
-        ...(!isSure && { asks: 'target-port', question: `Does ${name} listen on port ${target}?` }),
         restsOn: { ports: true },
         position: manifest.locate(`spec.ports[${index}].targetPort`),
-        repairs: [setField(manifest, 'a port', ['spec', 'ports', index, 'targetPort'], meant)],
+      };
+      if (typeof target === 'number')
+        return {
+          ...mistake,
+          explanation: `${has} A program can also listen on a port that is not declared.`,
+          advice: 'If it listens there, declare the port in its container. If not, correct the targetPort.',
+          asks: 'target-port',
+          question: `Does ${name} listen on port ${target}?`,
+          repairs: behind.map(declareTargetPorts),
+        };
+      const guessed = numbers[0] ?? main.ports?.[0]?.containerPort ?? port;
+      return {
+        ...mistake,
+        explanation: `${has} No port has that name, so all these requests fail.`,
+        advice: `Give the name ${target} to the port on which its program listens, or set the targetPort to that port.`,
+        repairs: [setField(manifest, 'a port', ['spec', 'ports', index, 'targetPort'], guessed)],
       };
     }),
   );
 
-function mayListen({ pod, main }: DeployedWorkload, port: number | undefined): boolean {
-  if (port === undefined) return false;
-  const open = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].flatMap((one) => listeningPorts(pod, one));
-  return (
-    main.ports === undefined || open.some((one) => one.containerPort === port) || numbersInSettings(main).includes(port)
-  );
+/** Lets a program listen wherever its Services lead, so that the runs keep the routes and policies as they are written. */
+function declareTargetPorts(workload: DeployedWorkload): Change {
+  const undeclared = targetPortsOf(workload).filter((port) => !mayListen(workload, port));
+  const ports = [...(workload.main.ports ?? []), ...undeclared.map((containerPort) => ({ containerPort }))];
+  return setInContainer(workload, 'a port', ['ports'], ports);
 }
-
-/** Words in the labels and namespaces of ingress controllers. */
-const controllerWords = /ingress|gateway|router|traefik|nginx|istio|envoy|contour|kong|haproxy|emissary|kube-system/;
 
 /** Finds the policies that admit no client to an entry. The runs admit them all the same. */
 export const findClosedEntry: MistakeFinder = (workload, { manifests, application, workloads }) => {
@@ -128,21 +126,19 @@ export const findClosedEntry: MistakeFinder = (workload, { manifests, applicatio
           ),
       );
     const peers = rules.flatMap(({ from = [] }) => from);
-    const isController = (peer: (typeof peers)[number]) =>
-      controllerWords.test(JSON.stringify(peer)) ||
-      (peer.namespaceSelector !== undefined && !/"match\w+":[[{][^\]}]/.test(JSON.stringify(peer)));
-    if (rules.some(({ from = [] }) => from.length === 0) || peers.some((one) => one.ipBlock || isController(one)))
+    if (rules.some(({ from = [] }) => from.length === 0) || peers.some((one) => one.ipBlock || admitsController(one)))
       return [];
-    const isOwnPod = ({ namespaceSelector, podSelector }: (typeof peers)[number]) =>
+    const isOwnPod = ({ namespaceSelector, podSelector }: PolicyPeer) =>
       namespaceSelector === undefined &&
       Object.keys(podSelector?.matchLabels ?? {}).length > 0 &&
       workloads.some((one) => selects(podSelector, one));
     const question = application.hasOtherPolicies
       ? `Does a policy of another kind admit clients to ${name}?`
-      : !peers.every(isOwnPod) &&
+      : peers.some((one) => !isOwnPod(one) || resemblesController(one)) &&
         'Is your ingress controller admitted, by these rules or by a policy that is deployed separately?';
     const names = listWords(policies.map((one) => one.object.metadata.name));
     return {
+      identity: { kind: 'closed-entry', names: [entry.service] },
       headline: `${policies.length === 1 ? `The NetworkPolicy ${names} shuts` : `The NetworkPolicies ${names} shut`} clients out of ${name}.`,
       explanation: `No rule is known to admit an ingress controller or a load balancer to its port ${target}.`,
       advice: 'Add an ingress rule for them. If a policy that is deployed separately has one, accept the finding.',

@@ -5,21 +5,32 @@ import { valueAt } from '../../cluster/manifests/field-path.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { templateOf } from '../../lab/inputs/import/templates.ts';
 import type { Application } from '../../lab/story/application/application.ts';
-import { type DeployedWorkload, numbersInSettings, targetPortOf } from '../../lab/story/application/play/workloads.ts';
+import { type DeployedWorkload, targetPortOf } from '../../lab/story/application/play/workloads.ts';
 import { withoutVersion } from '../../protocol/image-reference.ts';
 import type { Pod, PodDisruptionBudget, Service } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { setField, setInWorkload } from '../fixes/changes.ts';
 import { formatLabels, type MistakeFinder, type WiringMistake, type WrittenApplication } from './mistake.ts';
 
-/** Pods with such a name share a Service on purpose. */
-const variantName = /(^|-)(canary|stable|primary|preview|blue|green|spot|next|old|new|v\d+)(-|$)/;
+/** What follows the name of a workload in those of its variants. */
+const variantSuffix = /^-(canary|stable|primary|preview|blue|green|spot|next|old|new|v\d+)$/;
 
 const programOf = ({ main: { image = '', command, args } }: DeployedWorkload) =>
   JSON.stringify([withoutVersion(image), command, args]);
 
+/** Returns whether a workload is another version of the same program, which shares a Service on purpose. */
+function isVariantOf(workload: DeployedWorkload, other: DeployedWorkload): boolean {
+  const { name } = workload.object;
+  const isNamedSo = other.object.name.startsWith(name) && variantSuffix.test(other.object.name.slice(name.length));
+  return isNamedSo && programOf(other) === programOf(workload);
+}
+
 const labelled = (workload: DeployedWorkload, label: string) =>
   setInWorkload(workload, 'a label', [...workload.podPath.slice(0, -1), 'metadata', 'labels', label], 'true');
+
+function hasOwnService({ services, object }: DeployedWorkload): boolean {
+  return services.some((service) => service.object.metadata.name === object.name);
+}
 
 function listens(pod: Pod, port: number | undefined): boolean {
   return pod.spec.containers.some((one) =>
@@ -46,13 +57,11 @@ export const findWideService: MistakeFinder = (workload, written) =>
       .filter(({ object }) => `${name}-`.startsWith(`${object.name}-`))
       .sort((a, b) => b.object.name.length - a.object.name.length);
     if ((namesake ?? servers[0]) !== workload) return [];
-    const others = behind.filter((one) => one !== workload && !variantName.test(one.object.name));
+    const others = behind.filter((one) => one !== workload);
     const deaf = others.filter(
       (one) => !servers.includes(one) && (one.main.ports !== undefined || programOf(one) !== programOf(workload)),
     );
-    const foreign = others.filter(
-      (one) => namesake !== undefined && one.services.some(({ object }) => object.metadata.name === one.object.name),
-    );
+    const foreign = others.filter((one) => namesake !== undefined && hasOwnService(one) && !isVariantOf(workload, one));
     const tasks = tasksSelectedBy(service, written).filter(({ pod }) => portOf(pod) && !listens(pod, portOf(pod)));
     const failing = [...deaf, ...tasks];
     const names = listWords(
@@ -61,11 +70,15 @@ export const findWideService: MistakeFinder = (workload, written) =>
     );
     if (failing.length + foreign.length === 0) return [];
     const target = portOf(workload.pod) ?? port;
-    const isSure =
-      tasks.length > 0 ||
-      deaf.some(({ main }) => (main.ports ?? main.command ?? main.args) && !numbersInSettings(main).includes(target));
+    // A workload may listen on a port that it does not declare. A Job is no server.
+    const isSure = tasks.length > 0;
     const label = `serves/${name}`;
     return {
+      identity: {
+        kind: 'wide-service',
+        facts: tasks.map(() => 'a Job'),
+        names: [flow.service, ...new Set([...deaf, ...foreign].map((one) => one.name))],
+      },
       headline: `The Service ${flow.service} also selects the pods of ${names}, so some of its requests ${failing.length === 0 ? 'reach the wrong server' : deaf.length > 0 ? 'fail' : 'fail while those run'}.`,
       explanation: `They have ${formatLabels(service.spec.selector)} too, ${failing.length > 0 ? `but do not declare port ${target}` : 'although they have a Service of their own'}.`,
       advice: `Add a label that only the pods of ${workload.name} have to its selector. If the label is new, deploy it to the pods first.`,
@@ -94,6 +107,7 @@ export const findOverlappingBudgets: MistakeFinder = (workload, { workloads }) =
   return [
     {
       scenario: 'budget',
+      identity: { kind: 'overlapping-budgets' },
       headline: `No node of ${name} can be drained: the disruption budgets ${namesOf(budgets)} overlap on its pods.`,
       explanation: 'The API server refuses to evict a pod that more than one budget selects.',
       advice:

@@ -48,7 +48,7 @@ export interface CheckReport {
    * The workloads and Services that do not work, and that clients are not known to need. Each is among the assumptions.
    * Absent if nothing could be started.
    */
-  readonly leftOut?: readonly (Obstacle & { readonly name: string })[];
+  readonly leftOut?: readonly (Obstacle & { readonly name: string; readonly isScaledToZero?: boolean })[];
   /** What the repository deploys, if the user did not name just one such thing. */
   readonly targets?: readonly ListedTarget[];
   /** How much has results. The workloads are those of the targets that could be read. */
@@ -218,10 +218,27 @@ export interface CheckFinding extends ScenarioResult {
     readonly places: readonly string[];
     readonly remedy?: string;
   };
+  /** All mistakes with its key, also those that it does not mention. They serve the comparison with a base, and are not printed. */
+  readonly mistakes?: readonly IdentifiedMistake[];
   /** The reason with which the team accepts it. */
   readonly accepted?: string;
   /** The text of a story that shows it. Its paths are relative to the folder that the check was told. */
   readonly story?: string;
+}
+
+/** What makes a mistake the same at two commits. */
+export interface MistakeIdentity {
+  /** `selector`, `target-port` */
+  readonly kind: string;
+  /** What is wrong, without the names of objects: ports, keys, fields. */
+  readonly facts?: readonly (string | number)[];
+  /** The Services and other workloads that it is about. */
+  readonly names?: readonly string[];
+}
+
+/** One of the mistakes that a finding or question stands for. */
+export interface IdentifiedMistake extends Omit<CheckFinding, 'story' | 'mistakes'> {
+  readonly identity: MistakeIdentity;
 }
 
 /** A fix that was tried. */

@@ -8,6 +8,7 @@ import { nodeNames, zoneOf } from '../setup/nodes.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import {
   flowsUpTo,
+  podsBehind,
   podsOf,
   replacementMs,
   runOf,
@@ -34,7 +35,9 @@ export const node: Scenario = (bed, workloads, pods) =>
 export const zone: Scenario = (bed, workloads, pods) => {
   const { cluster } = bed.checked;
   if (cluster.zones < 2 || cluster.nodes <= cluster.zones) return [];
-  const several = workloads.filter((one) => new Set(podsOf(one, pods).map(({ node }) => node)).size > 1);
+  const several = workloads
+    .filter((one) => new Set(podsOf(one, pods).map(({ node }) => node)).size > 1)
+    .filter((one) => bed.flowsTo(one).every((flow) => flow.pods?.length !== 1));
   return Array.from({ length: cluster.zones }, (_, i) => zoneOf(cluster, i)).flatMap((name) => {
     const nodes = nodeNames(cluster).filter((_, i) => zoneOf(cluster, i) === name);
     // What a zone costs a workload with pods elsewhere, its nodes have shown.
@@ -52,10 +55,10 @@ export function isWhollyOn(
 ): boolean {
   return bed
     .flowsTo(workload)
-    .some(({ workloads }) =>
+    .some((flow) =>
       bed.workloads
-        .filter(({ name }) => workloads.includes(name))
-        .every((one) => podsOf(one, pods).every(({ node = '' }) => nodes.includes(node))),
+        .filter(({ name }) => flow.workloads.includes(name))
+        .every((one) => podsBehind(flow, podsOf(one, pods)).every(({ node = '' }) => nodes.includes(node))),
     );
 }
 

@@ -169,3 +169,13 @@ test.each([
   const { mistakes, at } = readBest(contents);
   expect(mistakes[0]).toMatchObject({ file: at(file), line });
 });
+
+test('a file outside an overlay is refused with the command that renders it', () => {
+  const { mistakes } = readBest({
+    'shared/a.yaml': textOf(workload('tickets')),
+    'prod/kustomization.yaml': 'resources: [../shared/a.yaml]',
+  });
+  expect(mistakes).toMatchObject([
+    { fix: expect.stringMatching(/--load-restrictor LoadRestrictionsNone \S*prod \| troupe check -$/) },
+  ]);
+});

@@ -176,7 +176,8 @@ function describeVerdict(report: ComparedReport): string {
         : `Nothing ${findings.length > 0 ? 'else ' : ''}found in ${played}${but}.`;
   if (base === undefined) return own;
   if (base.verdict === 'missing') return `${own} The manifests do not exist at ${name}, so all of them are new.`;
-  if (base.verdict === 'not-judged') return `${own} Could not compare with ${name}: ${base.obstacle}`;
+  if (base.verdict === 'not-judged')
+    return `${own} Could not compare with ${name}: ${base.obstacle?.replace(/\.?$/, '.')}`;
   const failing = failingFindings(report);
   const count = (state: string) => failing.filter(({ sinceBase }) => sinceBase === state).length;
   const counts = {

@@ -83,7 +83,8 @@ export class AutoscalerCheck {
     if (reset === undefined) return [];
     // Nothing in the files says that kubectl applies them. A pipeline may only set the image.
     const doubt = this.#deployer.tool === 'kubectl apply' && { question: 'Do you deploy by applying these files?' };
-    return [{ ...reset, ...doubt, scenario: 'scaling', workload, position: workload.manifest.locate('spec.replicas') }];
+    const position = workload.manifest.locate('spec.replicas');
+    return [{ ...reset, ...doubt, scenario: 'scaling', identity: { kind: 'reset-replicas' }, workload, position }];
   }
 
   /** Applies `replicas` after the autoscaler has added pods. Describes the loss, if there is one. */
@@ -147,6 +148,7 @@ export class AutoscalerCheck {
     return [
       {
         scenario: 'scaling',
+        identity: { kind: 'rival-autoscaler', names: [rival.name] },
         workload,
         headline,
         story,

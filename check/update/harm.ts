@@ -41,30 +41,46 @@ export function findingsOfHarms(
     subject.object.metadata.name;
   const sorted = harms.toSorted((a, b) => Number(a.isOld ?? false) - Number(b.isOld ?? false));
   return [...groupBy(sorted, nameOf)].map(([workload, same]) => {
-    const { subject, field, isOld, stopsAll, explanation, ...first } = same[0] as Harm;
-    const key = `${scenario}/${workload}`;
-    const { loss = { kind: 0, harsh: 0 } } = same.find((one) => one.loss) ?? {};
-    const { story } = same.find((one) => one.story) ?? {};
-    const urgency = first.isLasting ? 2e9 : 1e9;
-    return {
-      key,
-      scenario,
-      workload,
-      loss,
-      isLasting: false,
-      chain: [],
-      isAssumed: false,
-      ...first,
-      explanation: [explanation, ...same.slice(1).map(({ headline }) => `Also: ${headline}`)].join(' '),
-      object: objectNameOf(subject),
-      position: field ? subject.locate(field) : subject.position,
-      // An update is about to happen, and an installation is rare.
-      weight: scenario === 'install' || isOld ? 900 : urgency + loss.harsh,
-      ...(story && { story }),
-      ...(scenario === 'update' && { sinceBase: isOld ? 'unchanged' : 'new' }),
-      ...(Object.hasOwn(accepted, key) && { accepted: accepted[key] as string }),
-    };
+    const findingOf = (some: readonly Harm[]) => mergeHarms(scenario, workload, some, accepted);
+    if (scenario === 'update') return findingOf(same);
+    // An installation is compared with that of the base, in which another object or field may have been the trouble.
+    const mistakes = same.map((harm) => {
+      const { story, ...finding } = findingOf([harm]);
+      return { ...finding, identity: { kind: harm.subject.object.kind, facts: [harm.field ?? ''] } };
+    });
+    return { ...findingOf(same), mistakes };
   });
+}
+
+function mergeHarms(
+  scenario: 'install' | 'update',
+  workload: string,
+  same: readonly Harm[],
+  accepted: NonNullable<CheckInput['accepted']>,
+): RankedFinding {
+  const { subject, field, isOld, stopsAll, explanation, ...first } = same[0] as Harm;
+  const key = `${scenario}/${workload}`;
+  const { loss = { kind: 0, harsh: 0 } } = same.find((one) => one.loss) ?? {};
+  const { story } = same.find((one) => one.story) ?? {};
+  const urgency = first.isLasting ? 2e9 : 1e9;
+  return {
+    key,
+    scenario,
+    workload,
+    loss,
+    isLasting: false,
+    chain: [],
+    isAssumed: false,
+    ...first,
+    explanation: [explanation, ...same.slice(1).map(({ headline }) => `Also: ${headline}`)].join(' '),
+    object: objectNameOf(subject),
+    position: field ? subject.locate(field) : subject.position,
+    // An update is about to happen, and an installation is rare.
+    weight: scenario === 'install' || isOld ? 900 : urgency + loss.harsh,
+    ...(story && { story }),
+    ...(scenario === 'update' && { sinceBase: isOld ? 'unchanged' : 'new' }),
+    ...(Object.hasOwn(accepted, key) && { accepted: accepted[key] as string }),
+  };
 }
 
 /** Returns a report with what a deployment has shown. */

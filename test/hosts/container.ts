@@ -2,6 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import { PassThrough } from 'node:stream';
+import { setTimeout } from 'node:timers/promises';
 import { GenericContainer, type StartedTestContainer, Wait } from 'testcontainers';
 import type { Docker, DockerContainer } from './docker.ts';
 import { hangLimitMs } from './eventually.ts';
@@ -127,6 +128,13 @@ export class TestContainer {
   /** Connects it to the network again, at the same address. */
   async connect(): Promise<void> {
     await this.#place.network.connect(this.id, this.name, this.address);
+  }
+
+  /** Freezes its processes for some ms. */
+  async freeze(ms: number): Promise<void> {
+    await this.#running().pause();
+    await setTimeout(ms);
+    await this.#running().unpause();
   }
 
   /** Kills its process with SIGKILL and waits for its end. */

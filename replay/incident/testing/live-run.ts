@@ -17,7 +17,7 @@ import { fileBlocks, TraceRecorder } from '../../../trace/trace-recorder.ts';
 export class LiveRun {
   readonly engine = new Engine({ seed: 'live', definitions: actorDefinitions, onFailure: 'crash' });
   readonly kubectl: Kubectl;
-  readonly #spec: ClusterSpec;
+  readonly spec: ClusterSpec;
   readonly #faults: HostFaults;
   readonly #traffic: LiveTraffic;
   #close = () => {};
@@ -26,7 +26,7 @@ export class LiveRun {
     const nodes = nodesOf([{ count: 3, prefix: 'b-' }]);
     const spec = { name: 'c', nodes, controlPlane: singleControlPlane, settings: {}, images: [], ...more };
     const cluster = setUpCluster(this.engine, { cluster: spec, isSupervised: true });
-    this.#spec = spec;
+    this.spec = spec;
     this.kubectl = new Kubectl(cluster);
     this.#traffic = new LiveTraffic(cluster);
     this.#faults = new HostFaults({
@@ -71,7 +71,7 @@ export class LiveRun {
   record(path: string): void {
     const { engine } = this;
     const facts = { level: 'messages', version: 'test', code: '', seed: engine.seed } as const;
-    const setUp = { cluster: this.#spec, boots: 0, isSupervised: true, disks: new Map() };
+    const setUp = { cluster: this.spec, boots: 0, isSupervised: true, disks: new Map() };
     const file = new TraceFile(path, { ...facts, ...setUp, source: 'hosts', epochMs: engine.now() });
     const clock = { host: 'a', baseMs: engine.epochMs, offsetMs: 0 };
     const trace = new TraceRecorder('messages', clock, (block) => file.add(block), fileBlocks);

@@ -7,7 +7,6 @@ import type { RunFacts } from '../facts/run-facts.ts';
 import type { Hop, Try } from '../facts/try-log.ts';
 import { chain, detail, type Explanation, formatRough, nameOf, say } from './explanation.ts';
 import { explainAbsence, outageAt } from './host-outages.ts';
-import { targetOf } from './routes.ts';
 
 const transitMsOf = ({ atMs, arrivedMs }: Hop, { endedMs }: Try) => Math.min(arrivedMs ?? endedMs, endedMs) - atMs;
 
@@ -34,7 +33,8 @@ export function explainAbsentHost(facts: RunFacts, tried: Try, subject: string):
   for (const address of [hop.to, hop.from]) {
     const event = outageAt(facts, address, hop.atMs, endedMs);
     if (event === undefined || (!isHeldUp && wasWorking(event, endedMs))) continue;
-    const went = detail(`${subject} to ${targetOf(facts, tried)} got no further than ${placeOf(facts, hop.from)}.`);
+    const reached = isHeldUp || hop.arrivedMs === undefined ? hop.from : hop.to;
+    const went = detail(`${subject} was last seen at ${placeOf(facts, reached)}.`);
     return chain(went, explainAbsence(facts, event, describeEnd(facts, address, hop)));
   }
   return undefined;

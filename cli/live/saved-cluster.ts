@@ -59,7 +59,8 @@ export function decideClusterToStart(
   }
   prepareHeapFor(spec.nodes.length + groupMachinesMax(spec));
   const starts = saved?.starts ?? 0;
-  folder?.storeDescription({ version: saved?.version ?? version, seed, cluster: asked, starts: starts + 1 });
+  const dataVersion = saved?.firstVersion ?? saved?.version;
+  folder?.storeDescription({ version, firstVersion: dataVersion ?? version, seed, cluster: asked, starts: starts + 1 });
   // Every start has a seed of its own. With the same seed, two starts would give two objects the same uid.
   const seedOfStart = starts === 0 ? seed : `${seed}/${starts + 1}`;
   return {
@@ -68,7 +69,7 @@ export function decideClusterToStart(
     seed: seedOfStart,
     firstSeed: saved?.seed,
     starts,
-    dataVersion: saved?.version,
+    dataVersion,
     differences,
   };
 }

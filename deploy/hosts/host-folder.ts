@@ -65,9 +65,10 @@ export class HostFolder {
         `use another folder, or set --cluster and --name to match it`,
       );
     }
-    this.version = existing?.version ?? version;
+    this.version = existing?.firstVersion ?? existing?.version ?? version;
     this.#folder.storeDescription({
-      version: this.version,
+      version,
+      firstVersion: this.version,
       seed: '',
       cluster: { cluster, host },
       starts: (existing?.starts ?? 0) + 1,

@@ -42,8 +42,10 @@ const lossFix = 'restore the folder from a backup, or continue with what is left
 /** The description of a folder's cluster. `Requested` is the type of the cluster's options. */
 export interface ClusterDescription<Requested> {
   readonly format: number;
-  /** The version of the Troupe that created it. */
+  /** The version of Troupe that wrote it last. A release that cannot read the format tells its user to use this one. */
   readonly version: string;
+  /** The version that created it. Releases up to 0.5 have that in `version` instead. */
+  readonly firstVersion?: string;
   readonly seed: number | string;
   readonly cluster: Requested;
   /** How often the cluster was started. */

@@ -86,6 +86,16 @@ test.skipIf(!hasNatsServer)(
   600_000,
 );
 
+test.skipIf(!hasNatsServer)(
+  'the hosts of a cluster on this machine are found without --nats',
+  async () => {
+    await start('up --cluster local --hosts 2 --port 0 --nodes 2 --flight-recorder 5m').ready();
+    const taken = await start('trace record -o local.troupe --last 1s --cluster local').ended;
+    expect(taken).toMatchObject({ code: 0, text: expect.stringContaining('of 2 hosts') });
+  },
+  600_000,
+);
+
 test('the trace of one process is taken while it runs, and after it was killed', async () => {
   const up = start('up --cluster alone --port 0 --nodes 1 --flight-recorder-size 10MB');
   await up.ready();

@@ -14,7 +14,7 @@ import { type CommandOutput, runWithLog } from '../../shared/command-log.ts';
 import { checkOutputFile } from '../../shared/output-files.ts';
 import { repeatedValues } from '../../shared/repeated-options.ts';
 import { parsePositiveDuration, parseTimestamp } from '../units.ts';
-import { findInFolders, findLocalFolders, findOnHosts, takeLastMinutes } from './last-minutes.ts';
+import { findClusterOfHosts, findInFolders, findLocalFolders, findOnHosts, takeLastMinutes } from './last-minutes.ts';
 
 /** The options that are for a recording through NATS only. */
 const otherOptions = ['for', 'since', 'max-bytes', 'max-age'] as const;
@@ -42,11 +42,13 @@ export async function runLastMinutes(args: LastArgs, rawArgs: readonly string[])
   const request = { path, lastMs, untilMs, command: commandOf(args, from) };
   let isComplete = false;
   const take = async (signal: AbortSignal, output: CommandOutput) => {
-    const usesNats = from.length > 0 ? isOnNats(args) : isOverNats(args);
+    const isNatsGiven = from.length > 0 ? isOnNats(args) : isOverNats(args);
+    const localCluster = isNatsGiven || from.length > 0 ? undefined : findClusterOfHosts(args);
+    const usesNats = isNatsGiven || localCluster !== undefined;
     const sources = await findInFolders(from.length > 0 || usesNats ? from : findLocalFolders(args));
     if (!usesNats) return takeLastMinutes({ sources, absent: new Map() }, request, signal, output);
-    const nats = operatorNatsOptions(args, 'troupe record');
-    const cluster = await chooseCluster(args, nats, signal);
+    const nats = operatorNatsOptions({ ...args, cluster: localCluster ?? args.cluster }, 'troupe record');
+    const cluster = localCluster ?? (await chooseCluster(args, nats, signal));
     const link = await connectNats({ ...nats, signal, connectTimeoutMs: natsTimeoutMs });
     try {
       return await takeLastMinutes(await findOnHosts(link.nats, cluster, sources), request, signal, output);

@@ -68,13 +68,15 @@ function foldersOfChildren(dataDir: string): string[] {
     .filter(existsSync);
 }
 
+/** Returns the name of the cluster that the options choose on this machine, if it runs on several hosts. @throws InputError */
+export function findClusterOfHosts(args: RunArgs): string | undefined {
+  const run = findRun(args, subject);
+  return run?.foundedAt === undefined ? undefined : run.cluster;
+}
+
 /** Returns the folders of a cluster on this machine: of the running one, or of the last one of its name. @throws InputError */
 export function findLocalFolders(args: RunArgs): string[] {
   const run = findRun(args, subject);
-  if (run?.foundedAt !== undefined) {
-    const fix = 'name the NATS servers with --nats URL, or the folder of each host with --folder DIR';
-    throw new InputError([{ file: subject, what: `cluster ${run.cluster} may have hosts on other machines`, fix }]);
-  }
   if (run?.flightFolder !== undefined) return [run.flightFolder];
   if (run !== undefined)
     throw new InputError([{ file: subject, what: 'the cluster has no flight recorder', fix: enable }]);

@@ -20,7 +20,7 @@ import {
   decodeBlob,
   encodeBatch,
   encodeBlob,
-  encodeHead,
+  encodeJournal,
   type JournalChange,
   type JournalContents,
   JournalDamagedError,
@@ -237,7 +237,7 @@ export class DiskFolder {
   #findJournal(numbers: readonly number[]): { number: number; found: JournalContents } | undefined {
     for (const number of numbers.toSorted((a, b) => b - a)) {
       const path = join(this.path, journalName(number));
-      const found = readOrThrow(path, () => readJournal(readLargeFile(path)));
+      const found = readOrThrow(path, () => readLargeFile(path, readJournal));
       // A journal without its first batch was being written during the crash: the previous one is complete.
       if (found !== undefined && found.batches > 0) return { number, found };
     }
@@ -265,15 +265,15 @@ export class DiskFolder {
 
   #readBlob(number: number): unknown[] {
     const path = join(this.path, blobName(number));
-    return readOrThrow(path, () => decodeBlob(readLargeFile(path)));
+    return readOrThrow(path, () => readLargeFile(path, decodeBlob));
   }
 
   #create(): { kept: Map<FileName, StoredFile>; journal: Journal } {
     const id = newId();
-    const bytes = Buffer.concat([encodeHead(id), encodeBatch(id, 1, [])]);
+    const { bytes, rest, length } = encodeJournal(id, []);
     const number = ++this.#journals;
-    runOperationsNow([{ do: 'create', path: join(this.path, journalName(number)), bytes }]);
-    return { kept: new Map(), journal: { number, id, batches: 1, end: bytes.length } };
+    runOperationsNow([{ do: 'create', path: join(this.path, journalName(number)), bytes, rest }]);
+    return { kept: new Map(), journal: { number, id, batches: 1, end: length } };
   }
 
   #changeOf(
@@ -314,14 +314,14 @@ export class DiskFolder {
     });
     const id = newId();
     const number = ++this.#journals;
-    const bytes = Buffer.concat([encodeHead(id), encodeBatch(id, 1, changes)]);
+    const { bytes, rest, length } = encodeJournal(id, changes);
     const path = join(this.path, journalName(number));
-    const steps = [...this.#durable(blobs), ...this.#durable([{ do: 'create', path, bytes }])];
+    const steps = [...this.#durable(blobs), ...this.#durable([{ do: 'create', path, bytes, rest }])];
     const withoutSizes = new Map([...files].map(([name, file]) => [name, { ...file, bytes: 0 }]));
-    const journal = { number, id, batches: 1, end: bytes.length };
+    const journal = { number, id, batches: 1, end: length };
     return {
       steps,
-      files: withBatchBytes(withoutSizes, changes, bytes.length),
+      files: withBatchBytes(withoutSizes, changes, length),
       journal,
       obsoletePaths: this.#obsoleteFiles(files, number),
     };

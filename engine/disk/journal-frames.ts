@@ -5,6 +5,7 @@
 
 import { crc32 } from 'node:zlib';
 import { MessagePack } from '../../protocol/msgpack.ts';
+import type { FileBytes } from './large-file.ts';
 
 /**
  * `TRPF`, at the beginning of every frame: it helps to find the next frame after one whose length cannot be trusted.
@@ -15,6 +16,8 @@ const magic = Buffer.from('TRPF', 'latin1');
  * checksum of the header up to here.
  */
 export const headerBytes = 20;
+/** How many bytes are searched for a frame at a time. */
+const searchBytes = 4096;
 
 // Every frame is encoded independently, since any of them may be lost. Maps, Sets and undefined are preserved.
 const packr = new MessagePack();
@@ -47,24 +50,27 @@ export function decodePayload(payload: Buffer): unknown {
 }
 
 /** Reads the frame at an offset; undefined when there is none, or it extends beyond the end of the file. */
-export function frameAt(bytes: Buffer, at: number): JournalFrame | undefined {
-  if (at + headerBytes > bytes.length || !bytes.subarray(at, at + 4).equals(magic)) return undefined;
-  if (crc32(bytes.subarray(at, at + 16)) !== bytes.readUInt32LE(at + 16)) return undefined;
+export function frameAt(bytes: FileBytes, at: number): JournalFrame | undefined {
   const begin = at + headerBytes;
-  const end = begin + bytes.readUInt32LE(at + 8);
+  if (begin > bytes.length) return undefined;
+  const header = bytes.subarray(at, begin);
+  if (!header.subarray(0, 4).equals(magic)) return undefined;
+  if (crc32(header.subarray(0, 16)) !== header.readUInt32LE(16)) return undefined;
+  const end = begin + header.readUInt32LE(8);
   if (end > bytes.length) return undefined;
   const payload = bytes.subarray(begin, end);
-  const isIntact = crc32(payload) === bytes.readUInt32LE(at + 12);
-  return { kind: bytes.readUInt8(at + 4), payload: isIntact ? payload : undefined, end };
+  const isIntact = crc32(payload) === header.readUInt32LE(12);
+  return { kind: header.readUInt8(4), payload: isIntact ? payload : undefined, end };
 }
 
 /** Returns the offset of the next frame with an intact header, from an offset on; -1 when there is none. */
-export function nextFrame(bytes: Buffer, from: number): number {
-  for (let at = from; ; at++) {
-    // The offsets of `indexOf` overflow at 2 GiB.
-    const ahead = bytes.subarray(at).indexOf(magic);
-    if (ahead < 0) return -1;
-    at += ahead;
-    if (frameAt(bytes, at) !== undefined) return at;
+export function nextFrame(bytes: FileBytes, from: number): number {
+  let at = from;
+  while (at + headerBytes <= bytes.length) {
+    const ahead = bytes.subarray(at, at + searchBytes).indexOf(magic);
+    if (ahead >= 0 && frameAt(bytes, at + ahead) !== undefined) return at + ahead;
+    // The magic may begin in the last bytes that were searched.
+    at += ahead >= 0 ? ahead + 1 : searchBytes - magic.length + 1;
   }
+  return -1;
 }

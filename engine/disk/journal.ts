@@ -4,6 +4,7 @@
 
 import type { DamagedRecord, FileName } from '../../protocol/actor.ts';
 import { decodePayload, encodeFrame, frameAt, headerBytes, nextFrame } from './journal-frames.ts';
+import type { FileBytes } from './large-file.ts';
 
 /** The kinds of frames in a journal or a blob. */
 const HEADER = 1;
@@ -57,19 +58,31 @@ export class JournalDamagedError extends Error {
   }
 }
 
-/** Encodes the header of a journal. */
-export function encodeHead(id: string): Buffer {
-  return encodeFrame(HEADER, { format: 1, id });
+/** A new file, in pieces: together they may be more than a Buffer holds. */
+export interface EncodedJournal {
+  readonly bytes: Buffer;
+  readonly rest: readonly Buffer[];
+  readonly length: number;
+}
+
+/** Encodes a new journal with its first batch. */
+export function encodeJournal(id: string, changes: readonly JournalChange[]): EncodedJournal {
+  const bytes = encodeFrame(HEADER, { format: 1, id });
+  const rest = [...inPieces(batchFrames(id, 1, changes))];
+  return { bytes, rest, length: rest.reduce((sum, piece) => sum + piece.length, bytes.length) };
 }
 
 /** Encodes a batch. */
 export function encodeBatch(id: string, batch: number, changes: readonly JournalChange[]): Buffer {
+  return Buffer.concat([...batchFrames(id, batch, changes)]);
+}
+
+function* batchFrames(id: string, batch: number, changes: readonly JournalChange[]): Generator<Buffer, void> {
   const header: BatchHeader = { id, batch, changes: changes.map(describeChange) };
-  const frames = [encodeFrame(BATCH_HEADER, header)];
+  yield encodeFrame(BATCH_HEADER, header);
   for (const change of changes) {
-    if ('records' in change) for (const record of change.records) frames.push(encodeFrame(RECORD, record));
+    if ('records' in change) for (const record of change.records) yield encodeFrame(RECORD, record);
   }
-  return Buffer.concat(frames);
 }
 
 function describeChange(change: JournalChange): BatchHeader['changes'][number] {
@@ -79,22 +92,31 @@ function describeChange(change: JournalChange): BatchHeader['changes'][number] {
   return 'blob' in change ? { do: verb, name, blob: change.blob } : { do: verb, name };
 }
 
-/** The size from which a piece of a blob is complete. Encoding one takes some tens of ms. */
+/** The size from which a piece of a file is complete. Encoding one takes some tens of ms. */
 const pieceBytes = 1 << 20;
 
 /** Encodes a blob, a piece at a time. Encoding a large snapshot at once would make this host look frozen. */
-export function* encodeBlob(records: readonly unknown[]): Generator<Buffer, void> {
-  const frames = [encodeFrame(HEADER, { count: records.length })];
+export function encodeBlob(records: readonly unknown[]): Generator<Buffer, void> {
+  return inPieces(blobFrames(records));
+}
+
+function* blobFrames(records: readonly unknown[]): Generator<Buffer, void> {
+  yield encodeFrame(HEADER, { count: records.length });
+  for (const record of records) yield encodeFrame(RECORD, record);
+}
+
+/** Joins frames into pieces. */
+function* inPieces(frames: Iterable<Buffer>): Generator<Buffer, void> {
+  const waiting: Buffer[] = [];
   let bytes = 0;
-  for (const record of records) {
-    const frame = encodeFrame(RECORD, record);
-    frames.push(frame);
+  for (const frame of frames) {
+    waiting.push(frame);
     bytes += frame.length;
     if (bytes < pieceBytes) continue;
-    yield Buffer.concat(frames.splice(0));
+    yield Buffer.concat(waiting.splice(0));
     bytes = 0;
   }
-  yield Buffer.concat(frames);
+  yield Buffer.concat(waiting);
 }
 
 /**
@@ -102,7 +124,7 @@ export function* encodeBlob(records: readonly unknown[]): Generator<Buffer, void
  *
  * @throws JournalDamagedError when the number of records is unreadable
  */
-export function decodeBlob(bytes: Buffer): unknown[] {
+export function decodeBlob(bytes: FileBytes): unknown[] {
   const first = frameAt(bytes, 0);
   if (first?.payload === undefined || first.kind !== HEADER) throw new JournalDamagedError(0);
   const { count } = decodePayload(first.payload) as { count: number };
@@ -110,7 +132,7 @@ export function decodeBlob(bytes: Buffer): unknown[] {
 }
 
 /** Reads a journal; undefined when its header was never completed. @throws JournalDamagedError */
-export function readJournal(bytes: Buffer): JournalContents | undefined {
+export function readJournal(bytes: FileBytes): JournalContents | undefined {
   const first = frameAt(bytes, 0);
   if (first?.payload === undefined || first.kind !== HEADER) {
     if (nextFrame(bytes, 1) >= 0) throw new JournalDamagedError(0);
@@ -150,7 +172,7 @@ interface ReadBatch {
   readonly isWhole: boolean;
 }
 
-function readBatch(bytes: Buffer, at: number, id: string, batch: number): ReadBatch | undefined {
+function readBatch(bytes: FileBytes, at: number, id: string, batch: number): ReadBatch | undefined {
   const found = batchHeaderAt(bytes, at);
   if (found === undefined || found.head.id !== id || found.head.batch !== batch) return undefined;
   let { end } = found;
@@ -168,7 +190,7 @@ function readBatch(bytes: Buffer, at: number, id: string, batch: number): ReadBa
   return { changes, end, isWhole };
 }
 
-function batchHeaderAt(bytes: Buffer, at: number): { head: BatchHeader; end: number } | undefined {
+function batchHeaderAt(bytes: FileBytes, at: number): { head: BatchHeader; end: number } | undefined {
   const frame = frameAt(bytes, at);
   if (frame?.payload === undefined || frame.kind !== BATCH_HEADER) return undefined;
   return { head: decodePayload(frame.payload) as BatchHeader, end: frame.end };
@@ -179,7 +201,7 @@ function batchHeaderAt(bytes: Buffer, at: number): { head: BatchHeader; end: num
  * first.
  */
 function readRecords(
-  bytes: Buffer,
+  bytes: FileBytes,
   from: number,
   expected: number,
 ): { records: unknown[]; end: number; isWhole: boolean } {
@@ -209,7 +231,7 @@ function readRecords(
 }
 
 /** Returns whether a later batch exists: then this one was durable once, and has decayed. */
-function hasLaterBatch(bytes: Buffer, from: number, id: string, batch: number): boolean {
+function hasLaterBatch(bytes: FileBytes, from: number, id: string, batch: number): boolean {
   for (let at = nextFrame(bytes, from); at >= 0; at = nextFrame(bytes, at + 1)) {
     const found = batchHeaderAt(bytes, at);
     if (found !== undefined && found.head.id === id && found.head.batch > batch) return true;

@@ -1,18 +1,62 @@
-/** The journal of a large cluster can have several GiB. */
+/** Reads a file in pieces. The journal of a large cluster can have more than the 4 GiB that a Buffer holds. */
 
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
-/** Reads a whole file, also beyond the 2 GiB at which `readFileSync` gives up. */
-export function readLargeFile(path: string): Buffer {
+/** The bytes of a file, of which a part can be had. A Buffer is one too. */
+export interface FileBytes {
+  readonly length: number;
+  /** Returns the bytes between two offsets, or as many of them as exist. They never change. */
+  subarray(from: number, to: number): Buffer;
+}
+
+const defaultPieceBytes = 4 << 20;
+
+/** Passes the bytes of a file to a function, and returns its result. Reading from start to end is the fastest. */
+export function readLargeFile<Result>(
+  path: string,
+  read: (bytes: FileBytes) => Result,
+  pieceBytes = defaultPieceBytes,
+): Result {
   const file = openSync(path, 'r');
   try {
-    const bytes = Buffer.allocUnsafeSlow(fstatSync(file).size);
-    for (let at = 0; ; ) {
-      const count = readSync(file, bytes.subarray(at, at + 2 ** 30));
-      if (count === 0) return bytes.subarray(0, at);
-      at += count;
-    }
+    return read(new FilePieces(file, pieceBytes));
   } finally {
     closeSync(file);
+  }
+}
+
+/** An open file, of which one piece is in memory. */
+class FilePieces implements FileBytes {
+  readonly length: number;
+  readonly #file: number;
+  readonly #pieceBytes: number;
+  #piece: Buffer = Buffer.alloc(0);
+  /** The offset of the piece in the file. */
+  #pieceAt = 0;
+
+  constructor(file: number, pieceBytes: number) {
+    this.length = fstatSync(file).size;
+    this.#file = file;
+    this.#pieceBytes = pieceBytes;
+  }
+
+  subarray(from: number, to: number): Buffer {
+    const end = Math.min(to, this.length);
+    if (from < this.#pieceAt || end > this.#pieceAt + this.#piece.length) {
+      this.#piece = this.#read(from, Math.min(Math.max(end, from + this.#pieceBytes), this.length));
+      this.#pieceAt = from;
+    }
+    return this.#piece.subarray(from - this.#pieceAt, end - this.#pieceAt);
+  }
+
+  /** Reads into a new buffer, since decoded records may share the memory of an earlier one. */
+  #read(from: number, to: number): Buffer {
+    const bytes = Buffer.allocUnsafeSlow(Math.max(0, to - from));
+    for (let done = 0; done < bytes.length; ) {
+      const count = readSync(this.#file, bytes, done, bytes.length - done, from + done);
+      if (count === 0) throw new Error('a file became shorter while it was read');
+      done += count;
+    }
+    return bytes;
   }
 }

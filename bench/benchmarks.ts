@@ -19,7 +19,7 @@ import { type Figures, measure, medianSeconds } from './shared/measure.ts';
 import { stepActor } from './single-actor.ts';
 import { measureTab } from './tab.ts';
 import { measureTargets } from './targets.ts';
-import { measureTraces } from './traces.ts';
+import { measureLargeTrace, measureTraces } from './traces.ts';
 import { measureTrials, measureVariants } from './trials.ts';
 import { countServedRequests, type Size, startEmpty, startPods, startTraffic } from './whole-cluster.ts';
 
@@ -63,6 +63,7 @@ export const benchmarks = {
   hosts: measureHosts,
   'idle-hosts': measureIdleHosts,
   traces: measureTraces,
+  'large-trace': measureLargeTrace,
   'fast-forward': measureFastDay,
   trials: measureTrials,
   variants: measureVariants,

@@ -50,6 +50,11 @@ export const furtherLines: readonly TableLine<RowName>[] = [
   ['CPU time of the guestbook when recorded at level `inputs`, `full`', 'traces', '{inputsCpu} ×, {fullCpu} ×'],
   ['… in a rerun, and in a replay of each actor in isolation', 'traces', '{rerunCpu} ×, {replayCpu} ×'],
   [
+    'recording 100 nodes with 1,000 pods and 20 Services',
+    'large-trace',
+    '{messagesCpu} × the CPU time, {megabytes} MB',
+  ],
+  [
     'time with the page closed: `small`, `serving` and `start`',
     'page',
     '{smallClosed} ×, {servingClosed} ×, {startClosed} ×',

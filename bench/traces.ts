@@ -1,7 +1,10 @@
-/** The cost of traces: the guestbook story without a recording, recorded at each level, rerun, replayed, read and explained. */
+/**
+ * The cost of traces: the guestbook story without a recording, recorded at each level, rerun, replayed, read and
+ * explained; and a large cluster, recorded and walked through.
+ */
 
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -46,6 +49,59 @@ export function measureTraces(): Figures {
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+/**
+ * Records the start of 1,000 pods behind 20 Services on 100 nodes. Returns the CPU time as a multiple of the plain
+ * run's, the size of the file, the records that a killed recorder would lose at most, and the CPU seconds of two jumps.
+ */
+export function measureLargeTrace(): Figures {
+  const folder = mkdtempSync(join(tmpdir(), 'troupe-bench-'));
+  try {
+    const file = join(folder, 'story.yaml');
+    const trace = join(folder, 'messages');
+    writeFileSync(file, JSON.stringify(largeStory()));
+    const plain = run(['run', file, '--quiet']);
+    const recorded = run(['run', file, '--quiet', '--record', trace]);
+    const jump = (command: string) => run(['trace', 'walk', trace, 'until 55s', command]).cpu;
+    return {
+      messagesCpu: recorded.cpu / plain.cpu,
+      megabytes: statSync(trace).size / 1e6,
+      recordsAtRisk: largestBlockRecords(trace),
+      actorSeconds: jump('actor node.node-50.kubelet'),
+      podsSeconds: jump('get pods'),
+    };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+function largeStory(): object {
+  const manifests = Array.from({ length: 20 }, (_, i) => serviceWithPods(`app-${i}`, 50)).flat();
+  const expect = [{ pods: { status: 'Running', count: 1_000 } }];
+  return { name: 'many Services', cluster: { nodes: 100 }, manifests, end: '60s', expect };
+}
+
+function serviceWithPods(name: string, replicas: number): object[] {
+  const labels = { app: name };
+  const container = {
+    name,
+    image: 'nginx',
+    ports: [{ containerPort: 80 }],
+    readinessProbe: { tcpSocket: { port: 80 } },
+  };
+  const template = { metadata: { labels }, spec: { containers: [container] } };
+  const selector = { matchLabels: labels };
+  return [
+    { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec: { replicas, selector, template } },
+    { apiVersion: 'v1', kind: 'Service', metadata: { name }, spec: { selector: labels, ports: [{ port: 80 }] } },
+  ];
+}
+
+function largestBlockRecords(path: string): number {
+  const reader = new TraceReader(path);
+  reader.close();
+  return Math.max(...reader.index.blocks.map(({ records }) => records));
 }
 
 /** Runs all variants in turns, several times, since the speed of a machine changes. */

@@ -89,8 +89,8 @@ export class EventRecorder implements Recorder {
 
   #messageHooks(): Recorder {
     const blocks = this.#blocks;
-    const { bytesMax, fullBytes = bytesMax } = this.#limits;
-    const keyframes = new Keyframes(fullBytes);
+    const { bytesMax, fullBytes = bytesMax, limitsAllStates } = this.#limits;
+    const keyframes = new Keyframes(fullBytes, limitsAllStates);
     return {
       sent: (message, atMs) => {
         blocks.sent(message as unknown as RecordedMessage, atMs);
@@ -119,8 +119,10 @@ export class EventRecorder implements Recorder {
         if (incarnation === 1) keyframes.begin(address, this.#finishedBlocks);
         this.#rare('actor.spawned', [kind, incarnation, machine, isDetached, input, clocks], atMs, address, parent);
       },
-      ended: ({ address, kind, parent, reason, error }, atMs) =>
-        this.#rare('actor.ended', [kind, reason, error], atMs, address, parent),
+      ended: ({ address, kind, parent, reason, error }, atMs) => {
+        keyframes.end(address);
+        this.#rare('actor.ended', [kind, reason, error], atMs, address, parent);
+      },
       diskFound: (address, files, atMs) => this.#rare('disk.found', [files], atMs, address),
       clocksSet: (machine, clocks, atMs) => this.#rare('clocks.set', [clocks], atMs, machine),
       logged: (address, level, message, fields, atMs) =>

@@ -65,3 +65,41 @@ test('a rerun, whose blocks end where those of the file end, writes the state of
   expect(rerun({ fullBytes: 3_000 })).toEqual(places);
   expect(rerun({})).not.toEqual(places);
 });
+
+/** Records 400 actors with states of 50 KB, and returns how often each was saved and the share of those states. */
+function recordLargeCluster(keyframes: Keyframes): { counts: number[]; share: number } {
+  const counts = Array.from({ length: 400 }, () => 0);
+  for (const i of counts.keys()) keyframes.begin(`c.a${i}`, 0);
+  let allBytes = 0;
+  let stateBytes = 0;
+  for (let message = 0; message < 1_000_000; message++) {
+    const i = message % counts.length;
+    const block = Math.floor(allBytes / 100_000);
+    allBytes += 100;
+    if (!keyframes.isDue(`c.a${i}`, block, message)) continue;
+    keyframes.recordKeyframe(`c.a${i}`, block, message, 50_000);
+    counts[i] = (counts[i] ?? 0) + 1;
+    allBytes += 50_000;
+    stateBytes += 50_000;
+  }
+  return { counts, share: stateBytes / allBytes };
+}
+
+test('the states of many actors fill half of the trace, and each gets its turn', () => {
+  const { counts, share } = recordLargeCluster(new Keyframes(100_000));
+  expect(share).toBeCloseTo(0.5, 1);
+  expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);
+});
+
+test('without a common share, as in the rerun of a trace of 0.5, each round of states makes the next one due', () => {
+  expect(recordLargeCluster(new Keyframes(100_000, false)).share).toBeGreaterThan(0.99);
+});
+
+test('actors that have ended do not put off the keyframes of the others', () => {
+  const keyframes = new Keyframes(100_000);
+  keyframes.recordKeyframe('c.large', 0, 0, 10_000_000);
+  keyframes.recordKeyframe('c.small', 0, 0, 1_000);
+  expect(keyframes.isDue('c.small', 40, 1)).toBe(false);
+  keyframes.end('c.large');
+  expect(keyframes.isDue('c.small', 40, 2)).toBe(true);
+});

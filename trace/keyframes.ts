@@ -10,6 +10,11 @@ const messagesMax = 25_000;
 const blocksMax = 32;
 /** The states of one actor may fill a tenth of the trace. The state of a large cluster's etcd fills many blocks. */
 const shareOfTrace = 10;
+/**
+ * The states of all actors with few messages may fill half of it. Otherwise those of a large cluster would fill
+ * `blocksMax` blocks by themselves, and each round of keyframes would make the next one due.
+ */
+const commonShareOfTrace = 2;
 // How many bytes of first keyframes are written per ms, and how many ms of that may be written at once. A host that
 // begins to record has thousands of actors; to write all their states at their next message would block it for seconds.
 // This rate takes a fifth of a core.
@@ -22,23 +27,37 @@ interface LastKeyframe {
   messages: number;
   /** How many blocks there must be before the next keyframe. */
   blocksMin: number;
+  /** Its size while its actor lives. */
+  bytes: number;
 }
 
 /** The last keyframe of each actor. */
 export class Keyframes {
   readonly #last = new Map<string, LastKeyframe>();
   readonly #blockBytes: number;
+  readonly #hasCommonShare: boolean;
+  /** The size of the last keyframes of all living actors. */
+  #roundBytes = 0;
   /** When the first keyframes until now are done at their limited rate: ms since the Unix epoch. */
   #firstsUntilMs = 0;
 
-  /** Creates an empty list. `blockBytes` is the size of a full block. */
-  constructor(blockBytes: number) {
+  /** Creates an empty list. `blockBytes` is the size of a full block. Releases up to 0.5 had no common share. */
+  constructor(blockBytes: number, hasCommonShare = true) {
     this.#blockBytes = blockBytes;
+    this.#hasCommonShare = hasCommonShare;
   }
 
   /** Handles the spawning of an actor. The trace has everything since then, so it needs no first keyframe. */
   begin(address: string, block: number): void {
-    if (!this.#last.has(address)) this.#last.set(address, { block, messages: 0, blocksMin: 0 });
+    if (!this.#last.has(address)) this.#last.set(address, { block, messages: 0, blocksMin: 0, bytes: 0 });
+  }
+
+  /** Handles the end of an actor, whose state takes no more room. */
+  end(address: string): void {
+    const last = this.#last.get(address);
+    if (last === undefined) return;
+    this.#roundBytes -= last.bytes;
+    last.bytes = 0;
   }
 
   /** Counts a message that an actor is about to handle. Returns whether a keyframe is due before it. */
@@ -48,7 +67,13 @@ export class Keyframes {
     if (last === undefined) return this.#firstsUntilMs - atMs < firstBurstMs;
     last.messages++;
     const blocks = block - last.block;
-    return blocks >= last.blocksMin && (last.messages >= messagesMax || blocks >= blocksMax);
+    return blocks >= last.blocksMin && (last.messages >= messagesMax || blocks >= this.#blocksPerRound);
+  }
+
+  /** The blocks between two keyframes of an actor with few messages. */
+  get #blocksPerRound(): number {
+    if (!this.#hasCommonShare) return blocksMax;
+    return Math.max(blocksMax, (this.#roundBytes / this.#blockBytes) * commonShareOfTrace);
   }
 
   /** Records that a keyframe was written, and its size in bytes. */
@@ -56,6 +81,7 @@ export class Keyframes {
     if (!this.#last.has(address)) {
       this.#firstsUntilMs = Math.max(this.#firstsUntilMs, atMs) + bytes / firstBytesPerMs;
     }
-    this.#last.set(address, { block, messages: 0, blocksMin: (bytes / this.#blockBytes) * shareOfTrace });
+    this.#roundBytes += bytes - (this.#last.get(address)?.bytes ?? 0);
+    this.#last.set(address, { block, messages: 0, blocksMin: (bytes / this.#blockBytes) * shareOfTrace, bytes });
   }
 }

@@ -41,6 +41,7 @@ export class RerunComparison {
     bytesMax: Number.POSITIVE_INFINITY,
     recordsMax: Number.POSITIVE_INFINITY,
     fullBytes: fileBlocks.bytesMax,
+    limitsAllStates: false,
   };
   #next = 0;
   #records = 0;
@@ -50,6 +51,7 @@ export class RerunComparison {
     this.#reader = new TraceReader(path);
     this.#blocks = blocks;
     this.#limits.recordsMax = blocks[0]?.records ?? 0;
+    this.#limits.limitsAllStates = header.limitsAllStates === true;
     const clock = { host: '', baseMs: epochMs, offsetMs: 0 };
     this.recorder = new TraceRecorder(level, clock, (block) => this.#compareBlock(block), this.#limits);
     // The run of a release without these notes may still be the same.

@@ -47,6 +47,8 @@ export interface BlockLimits {
   readonly recordsMax: number;
   /** The size of a full block, where `bytesMax` does not tell it. */
   readonly fullBytes?: number;
+  /** False to save the states of actors as often as releases up to 0.5 did. */
+  readonly limitsAllStates?: boolean;
 }
 
 /**

@@ -38,6 +38,8 @@ export interface TraceHeader {
   readonly changes?: readonly RecordedChange[];
   /** Whether it comes from flight recorders, which do not keep the packets of the pod network (`left-out.ts`). */
   readonly leavesOutPackets?: boolean;
+  /** Whether the states of all actors had a common share of the trace (`keyframes.ts`). A rerun saves them likewise. */
+  readonly limitsAllStates?: boolean;
   /** Only in the files that a flight recorder keeps. */
   readonly segment?: SegmentDescription;
 }

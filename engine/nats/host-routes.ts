@@ -56,6 +56,13 @@ export class HostRoutes {
     for (const [node, subject = gone] of this.#subjects) if (subject === gone) this.#subjects.delete(node);
   }
 
+  /** Forgets the route of an address's node, which has left its host. An answer that is under way may be outdated too. */
+  forgetNode(address: string): void {
+    const node = this.#nodeOf(address);
+    this.#subjects.delete(node);
+    for (const [number, question] of this.#questions) if (question.node === node) this.#questions.delete(number);
+  }
+
   /** Gives up the questions that have waited too long. */
   sweep(nowMs: number): void {
     for (const [number, { node, askedAt }] of this.#questions) {

@@ -50,6 +50,42 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
     expect(a.wire.statistics.roundTripMs).toBeGreaterThan(0);
   });
 
+  it('reaches the nodes that have moved to another host, after it has learned their routes', async () => {
+    const patternOf = (machine: string) => `c.node.${machine}.>`;
+    const arrived = { b: 0, c: 0 };
+    const startOwner = (name: 'b' | 'c') =>
+      start(name, {
+        addMachine: patternOf,
+        removeMachine: patternOf,
+        otherInboxes: () => ['c.host.a.wire'],
+        arrive: (envelopes) => {
+          arrived[name] += envelopes.length;
+        },
+      });
+    const a = await start('a');
+    const b = await startOwner('b');
+    const c = await startOwner('c');
+    const writer = a.addExternalActor('writer');
+    const machines = Array.from({ length: 10 }, (_, i) => `n${i}`);
+    const sendToAll = () => {
+      for (const machine of machines) writer.send(`c.node.${machine}.reader`, 'word.said', 'hello');
+    };
+    for (const machine of machines) b.wire.addMachine(machine);
+    await b.settle();
+    await a.settle();
+    sendToAll();
+    await until(() => arrived.b === machines.length, 'the first messages');
+    // The questions for the routes reach b, and its answers reach a.
+    for (const host of [a, b, b, a]) await host.settle();
+
+    for (const machine of machines) b.wire.removeMachine(machine);
+    for (const machine of machines) c.wire.addMachine(machine);
+    for (const host of [b, c, a]) await host.settle();
+    sendToAll();
+    await until(() => arrived.b + arrived.c === 2 * machines.length, 'all messages');
+    expect(arrived).toEqual({ b: 10, c: 10 });
+  });
+
   it('lets a heartbeat of a large cluster wait, until a packet takes it along in order', async () => {
     const { a, reader } = await pair();
     const from = 'c.node.a.writer';

@@ -19,6 +19,7 @@ import { bundleToken, HostRoutes } from './host-routes.ts';
 import { isTransportInbox } from './inboxes.ts';
 import { lingerMsOf } from './lingering.ts';
 import { LossCounter, type LossReason } from './loss-counter.ts';
+import { MovedNodes, movedToken } from './moved-nodes.ts';
 import type { NatsClient, NatsEvent } from './nats-client.ts';
 import { ReceiveQueue } from './receive-queue.ts';
 import { SendQueue } from './send-queue.ts';
@@ -55,6 +56,7 @@ export class NatsTransport implements Transport {
   readonly #losses: LossCounter;
   readonly #batch: FlushBatch;
   readonly #routes: HostRoutes;
+  readonly #movedNodes = new MovedNodes((address) => this.#announceMove(address));
   readonly #window: SendWindow;
   readonly #sendQueue: SendQueue;
   readonly #reassembly: FragmentReassembly;
@@ -178,12 +180,20 @@ export class NatsTransport implements Transport {
 
   addMachine(machine: string): void {
     const pattern = this.#options.addMachine?.(machine);
-    if (pattern !== undefined) this.addLocalPattern(pattern);
+    if (pattern === undefined) return;
+    this.addLocalPattern(pattern);
+    this.#movedNodes.add(machine, pattern);
   }
 
   removeMachine(machine: string): void {
     const pattern = this.#options.removeMachine?.(machine);
-    if (pattern !== undefined) this.removeLocalPattern(pattern);
+    if (pattern === undefined) return;
+    this.removeLocalPattern(pattern);
+    this.#movedNodes.remove(machine, pattern, this.#client.clock.now());
+  }
+
+  #announceMove(address: string): void {
+    for (const inbox of this.#options.otherInboxes?.() ?? []) this.sendNote(`${inbox}.${movedToken}`, address);
   }
 
   subscribe(subject: string, isQueue: boolean): void {
@@ -261,6 +271,12 @@ export class NatsTransport implements Transport {
       if (this.#options.fence.isOpen()) callEngine(() => this.onNote(message.string()));
       return;
     }
+    if (subject === this.#replyPrefix + movedToken) {
+      // What waits for the old route must not be overtaken on the new one.
+      this.flush();
+      this.#routes.forgetNode(message.string());
+      return;
+    }
     this.#received.frames++;
     this.#received.bytes += data.length;
     if (!this.#options.fence.isOpen()) {
@@ -313,6 +329,7 @@ export class NatsTransport implements Transport {
 
   #arrive(envelopes: readonly WireMessage[]): void {
     this.#received.envelopes += envelopes.length;
+    this.#movedNodes.checkArrivals(envelopes, this.#client.clock.now());
     callEngine(() => this.#options.arrive(envelopes));
   }
 

@@ -19,6 +19,8 @@ export interface NatsTransportOptions {
   /** Makes a machine one of this host, or of none any more. Returns the pattern of its addresses. */
   addMachine?: (machine: string) => string;
   removeMachine?: (machine: string) => string;
+  /** Returns the `inbox` of each other host, which is told of such machines. */
+  otherInboxes?: () => readonly string[];
   /**
    * Returns whether several hosts may subscribe to a subject, as to that of a group; by default every subject that is
    * no address.

@@ -24,6 +24,7 @@ import type { BeforeEventHook } from './event-loop/before-event-hooks.ts';
 import { EventLoop } from './event-loop/event-loop.ts';
 import { FastForward } from './event-loop/fast-forward.ts';
 import { stallDisk } from './event-loop/pending-sync.ts';
+import { skipTime } from './event-loop/skip-time.ts';
 import { WallClock } from './event-loop/wall-clock.ts';
 import { type ExternalActor, type ExternalActorHandler, ExternalActors } from './external-actor.ts';
 import { FaultInjector } from './fault-injector.ts';
@@ -200,6 +201,11 @@ export class Engine extends FaultInjector {
       if (!this.loop.next()) return false;
     }
     return true;
+  }
+
+  /** Skips a whole number of ms without simulating them. A run along the wall clock uses `time.skip`. */
+  skipTime(ms: number): void {
+    skipTime(this.core, ms);
   }
 
   /**

@@ -47,6 +47,7 @@ const commandMethods = {
   tellFault: 'reportFault',
   failSync: 'failSync',
   stallDisk: 'stallDisk',
+  skip: 'skipTime',
 } as const satisfies Record<Exclude<EngineCommand['do'], 'intercept' | 'verdict' | 'unrepeatable'>, string>;
 
 /** The external actor's method for each recorded call. */

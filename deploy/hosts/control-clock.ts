@@ -35,6 +35,8 @@ const answerTimeoutMs = 2_000;
 const catchUpMs = 5_000;
 /** How often they are asked. */
 const pollMs = 20;
+/** ms of real time behind the clock from which a request for the present speed gives up that lag. */
+const lagMinMs = 1_000;
 /** The shortest round of a step, in the cluster's time. A message between hosts takes one round. */
 const roundMinMs = 1;
 /** The length of a round while nothing is due. */
@@ -113,7 +115,8 @@ class ClockControl {
   async change(pace: Partial<RunPace>): Promise<void> {
     const before = this.#clock;
     const { speed = speedOf(before), isPaused = before.isPaused } = pace;
-    if (speed !== speedOf(before) || isPaused !== before.isPaused) {
+    const isChange = speed !== speedOf(before) || isPaused !== before.isPaused;
+    if (isChange || (pace.speed !== undefined && this.#isCatchingUp())) {
       const { nowMs, wallMs, slowdown } = this.#latest();
       const realSpeed = slowdown?.realSpeed ?? before.speed;
       const atMs = before.isPaused ? Math.max(nowMs, before.atMs) : nowMs + noticeMs * realSpeed;
@@ -127,6 +130,14 @@ class ClockControl {
       await notice;
     }
     if (isPaused) await this.#awaitPause();
+  }
+
+  /** Returns whether the hosts are so far behind the clock that they would run faster than its speed for a while. */
+  #isCatchingUp(): boolean {
+    const clock = this.#clock;
+    if (clock.isPaused || clock.isMax) return false;
+    const { nowMs, wallMs } = this.#latest();
+    return clusterTimeOf({ clock }, wallMs) - nowMs > lagMinMs * clock.speed;
   }
 
   /** Advances all paused hosts in rounds, until one of them reaches the goal. */

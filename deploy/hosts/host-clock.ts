@@ -5,6 +5,7 @@
 
 import type { Engine } from '../../engine/engine.ts';
 import { every } from '../../engine/event-loop/clock.ts';
+import { longSleepMs, SleepWatch } from '../../engine/event-loop/sleep-watch.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { type StepGoal, type TimeAnswer, watchGoal } from '../live/time-control.ts';
 import { clockOf, clusterTimeOf, speedOf } from './cluster-clock.ts';
@@ -39,6 +40,8 @@ export interface HostClockOptions {
   /** How far the wall clocks of the other hosts are ahead of this machine's. */
   readonly wallOffsetMs?: number;
   readonly slowdown?: () => Slowdown | undefined;
+  /** Returns how many ms the other hosts let this one skip; by default any. */
+  readonly skippableMs?: () => number;
   /** Returns how many messages have left for other hosts, once those of the present turn have. */
   readonly sentCount: () => Promise<number>;
   readonly print: (line: string) => void;
@@ -48,8 +51,8 @@ export interface HostClockOptions {
 const aheadAtMaxMs = 600_000;
 /** How often the clocks are checked. */
 const checkEveryMs = 250;
-/** By how much the wall clock must have jumped to matter. */
-const jumpMinMs = 250;
+/** ms of real time behind the clock that are not worth a skip. The hosts of one machine measure a sleep differently. */
+const skipMinMs = longSleepMs / 2;
 
 /** The clock of one host, from `start` to `stop`. */
 export class HostClock {
@@ -63,17 +66,21 @@ export class HostClock {
   #sent = 0;
   /** The cluster's wall time minus the monotonic clock. It stays when the machine's wall clock is set back. */
   #wallBaseMs: number;
+  readonly #sleepWatch: SleepWatch;
+  #sleptMs = 0;
   #isSettingAhead = false;
   #stopChecking = () => {};
 
   constructor(options: HostClockOptions) {
     this.#options = options;
-    this.#wallBaseMs = this.#readWallBase();
+    const { clock } = options.membership;
+    this.#wallBaseMs = clock.wall() + (options.wallOffsetMs ?? 0) - clock.now();
+    this.#sleepWatch = new SleepWatch(clock);
   }
 
-  #readWallBase(): number {
-    const { membership, wallOffsetMs = 0 } = this.#options;
-    return membership.clock.wall() + wallOffsetMs - membership.clock.now();
+  /** The ms of the cluster's time that this host has slept through, and would skip. */
+  get sleptMs(): number {
+    return this.#sleptMs;
   }
 
   #wall(): number {
@@ -120,19 +127,37 @@ export class HostClock {
   async #check(): Promise<void> {
     const { engine, membership } = this.#options;
     const clock = this.#known;
-    if (clock === undefined || clock.isPaused) return;
-    // A machine that has slept would otherwise stay behind for good, and the others with it.
-    if (this.#readWallBase() - this.#wallBaseMs > jumpMinMs) {
-      this.#wallBaseMs = this.#readWallBase();
-      this.#adopt(clock);
-    }
-    if (!clock.isMax || this.#isSettingAhead || this.behindMs() > aheadAtMaxMs / 2) return;
+    if (clock === undefined) return;
+    this.#countSleep(clock);
+    this.skipSleep();
+    if (clock.isPaused || !clock.isMax || this.#isSettingAhead || this.behindMs() > aheadAtMaxMs / 2) return;
     this.#isSettingAhead = true;
     // Rounded, so that only the first host writes. Without NATS the next check tries again.
     const stepMs = aheadAtMaxMs / 4;
     const atMs = Math.floor((engine.now() + aheadAtMaxMs) / stepMs) * stepMs;
     await membership.setClockAhead(atMs, this.#wall()).catch(() => {});
     this.#isSettingAhead = false;
+  }
+
+  /** Follows the time of day after a sleep, and counts a long one. */
+  #countSleep(clock: ClusterClock): void {
+    const { jumpedMs, sleptMs } = this.#sleepWatch.look();
+    this.#wallBaseMs += jumpedMs;
+    if (jumpedMs > 0 && !clock.isPaused) this.#adopt(clock);
+    // Lag that does not come from a sleep is never skipped.
+    const leftMs = Math.min(this.#sleptMs + sleptMs * clock.speed, this.behindMs());
+    const isWorthSkipping = !clock.isPaused && !clock.isMax && leftMs >= skipMinMs * clock.speed;
+    this.#sleptMs = isWorthSkipping ? leftMs : 0;
+  }
+
+  /** Skips the time that this host has slept through, as far as the other hosts allow it. */
+  skipSleep(): void {
+    const { engine, skippableMs = () => Number.POSITIVE_INFINITY } = this.#options;
+    if (this.#sleptMs === 0 || this.#known === undefined) return;
+    const ms = Math.min(this.#sleptMs, skippableMs());
+    if (ms < skipMinMs * this.#known.speed) return;
+    this.#sleptMs -= ms;
+    engine.time.skip(ms);
   }
 
   #adopt(clock: ClusterClock): void {

@@ -141,3 +141,17 @@ test('a host that has sent much waits until the others have read it', async () =
   await time.pass(1_000);
   expect(a.engine.lagMs()).toBe(0);
 });
+
+// Each used to stop at 24 MB, so that three of them filled the 64 MB that NATS holds for one receiver.
+test('the senders to one host share what it may have left to read', async () => {
+  const { time, a, b, c } = await startHosts();
+  a.clock.stop();
+  for (const { state } of [b, c]) state.bytes += 20 << 20;
+  for (const { pacer } of [b, c]) pacer.setPeers(['a'], 3);
+  const heldMs = [b.engine.now(), c.engine.now()];
+  await time.pass(1_000);
+  expect([b.engine.now(), c.engine.now()]).toEqual(heldMs);
+  a.clock.resume();
+  await time.pass(1_000);
+  expect([b.engine.lagMs(), c.engine.lagMs()]).toEqual([0, 0]);
+});

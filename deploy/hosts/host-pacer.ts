@@ -6,6 +6,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Clock } from '../../engine/event-loop/clock.ts';
 import type { HostsLimit } from '../../engine/event-loop/time-limit.ts';
+import type { HostClock } from './host-clock.ts';
 import { type Slowdown, SpeedMeter } from './speed-meter.ts';
 
 /** What a host tells another. It travels behind the messages that were sent before it. */
@@ -21,6 +22,10 @@ export interface PaceReport {
   /** The bytes that it has sent to all hosts, and that count in the receiver's last report. */
   readonly sentBytes?: number;
   readonly seenBytes?: number | undefined;
+  /** The ms after `nowMs` that it has slept through, and would skip. Absent up to Troupe 0.5, which cannot. */
+  readonly sleptMs?: number | undefined;
+  /** How many hosts share the bytes that it may have left to read. Absent up to Troupe 0.5. */
+  readonly senders?: number;
   /** Its monotonic clock, and `leastDelayMs` of the receiver's reports. */
   readonly sentAt?: number;
   readonly leastDelayMs?: number | undefined;
@@ -37,6 +42,8 @@ export interface PacerOptions {
   /** Called with whether fewer wake-ups matter more than some ms of latency. */
   readonly setResting: (isResting: boolean) => void;
   readonly sent: () => { readonly bytes: number; readonly hasPackets: boolean };
+  /** Returns the host's clock, which skips a sleep when the reports allow it. */
+  readonly hostClock?: () => Pick<HostClock, 'sleptMs' | 'skipSleep'>;
 }
 
 /**
@@ -61,8 +68,8 @@ const behindMaxMs = 600_000;
 const forgottenMs = 0.2;
 /** From so many nodes on, hosts gather their work, unless packets of applications pass between them. */
 const restsFromNodes = 200;
-/** Bytes that another host may have left to read. NATS disconnects a client at 64 MB. */
-const unreadBytesMax = 24 << 20;
+/** Bytes that a host may have left to read, of one sender and of all together. NATS disconnects a client at 64 MB. */
+const unreadBytesMax = { ofOne: 24 << 20, ofAll: 32 << 20 };
 
 interface Peer {
   report: PaceReport;
@@ -76,12 +83,14 @@ interface Peer {
 /** The pacer of one host, from its creation to `stop`. */
 export class HostPacer {
   readonly #options: PacerOptions;
-  readonly #meter = new SpeedMeter();
+  #meter = new SpeedMeter();
   readonly #peers = new Map<string, Peer>();
   #names: readonly string[] = [];
   #nodeCount = 0;
   #phase: PaceReport['phase'] = 'starting';
   #window = windows.quiet;
+  /** The smallest share that this host has of the unread bytes of another. */
+  #leastShareBytes = unreadBytesMax.ofOne;
   /** The peer that sets the limit. */
   #slowest: Peer | undefined;
   #reported = { at: Number.NEGATIVE_INFINITY, nowMs: 0, bytes: 0 };
@@ -92,6 +101,7 @@ export class HostPacer {
     this.#options = options;
     this.#tickedAt = options.clock.now();
     options.engine.time.afterTurn = () => this.#handleTurn();
+    options.engine.time.afterSkip.add(() => this.#handleSkip());
     this.#scheduleTick();
   }
 
@@ -121,6 +131,18 @@ export class HostPacer {
     if (report.phase === 'stopped') this.#peers.delete(report.host);
     else this.#peers.set(report.host, { report, silentMs: 0, probe: 'none', leastDelayMs });
     this.#limit();
+    this.#options.hostClock?.().skipSleep();
+  }
+
+  /**
+   * Returns how many ms this host may skip without leaving another behind: up to where the others are, or would skip to
+   * themselves. Only a host that hears from all others may rely on the latter; the rest follow it.
+   */
+  skippableMs(hearsFromAll: boolean): number {
+    const reachedMs = [...this.#peers.values()].map(({ report: { nowMs, sleptMs = 0 } }) =>
+      hearsFromAll ? nowMs + sleptMs : nowMs,
+    );
+    return Math.min(...reachedMs) - this.#options.engine.now();
   }
 
   /** Tells the others not to wait for this host any more. */
@@ -177,11 +199,18 @@ export class HostPacer {
     const last = this.#reported;
     if (this.#phase === 'stopped') return;
     this.#phase = undefined;
-    const hasSentMuch = sent().bytes - last.bytes > unreadBytesMax / 4;
+    const hasSentMuch = sent().bytes - last.bytes > this.#leastShareBytes / 4;
     if (hasSentMuch) this.#limit();
     const isHurried = this.#speed > 1 || engine.time.behindMs() > freeMs;
     const hasAdvanced = isHurried && engine.now() - last.nowMs >= freeMs / 2;
     if (hasSentMuch || hasAdvanced || clock.now() - last.at >= reportShare * reportEveryMs) this.#report();
+  }
+
+  /** Skipped time says nothing about the cluster's speed. */
+  #handleSkip(): void {
+    this.#meter = new SpeedMeter();
+    this.#limit();
+    this.#report();
   }
 
   #report(): void {
@@ -190,11 +219,12 @@ export class HostPacer {
     const nowMs = engine.now();
     const phase = this.#phase;
     const waitsFor = this.#waitsFor();
+    const sleptMs = this.#options.hostClock?.().sleptMs;
     this.#reported = { at: clock.now(), nowMs, bytes };
     for (const name of this.#names) {
       const { report, leastDelayMs } = this.#peers.get(name) ?? {};
       const link = { sentBytes: bytes, seenBytes: report?.sentBytes, sentAt: clock.now(), leastDelayMs };
-      send(name, { host, nowMs, phase, hasPackets, waitsFor, ...link });
+      send(name, { host, nowMs, phase, hasPackets, waitsFor, sleptMs, senders: this.#names.length, ...link });
     }
   }
 
@@ -210,7 +240,9 @@ export class HostPacer {
     const limit = { freeUntilMs: Number.POSITIVE_INFINITY, untilMs: Number.POSITIVE_INFINITY };
     this.#slowest = undefined;
     this.#window = windows.quiet;
+    this.#leastShareBytes = unreadBytesMax.ofOne;
     for (const peer of this.#peers.values()) {
+      this.#leastShareBytes = Math.min(this.#leastShareBytes, shareBytesOf(peer.report));
       const window = own.hasPackets || peer.report.hasPackets ? windows.withPackets : windows.quiet;
       if (window !== windows.quiet) this.#window = window;
       const { freeUntilMs, untilMs } = this.#limitBy(peer, window, own.bytes) ?? limit;
@@ -239,9 +271,14 @@ export class HostPacer {
     const roundTripMs = Math.max(0, (leastDelayMs ?? 0) + (report.leastDelayMs ?? 0));
     const isTight = window === windows.withPackets && this.#isLate;
     const aheadMs = isTight ? Math.min(window.freeMs + roundTripMs, window.aheadMs) : window.aheadMs;
-    if (sentBytes - seenBytes <= unreadBytesMax)
+    if (sentBytes - seenBytes <= shareBytesOf(report))
       return { freeUntilMs: nowMs + window.freeMs, untilMs: nowMs + aheadMs };
     const untilMs = this.#options.engine.now() - 1;
     return { freeUntilMs: untilMs, untilMs };
   }
+}
+
+/** Returns how many bytes of one sender a host may have left to read. */
+function shareBytesOf({ senders = 1 }: PaceReport): number {
+  return Math.min(unreadBytesMax.ofOne, unreadBytesMax.ofAll / senders);
 }

@@ -36,7 +36,7 @@ import { HostTraffic } from './host-traffic.ts';
 import { HostWatch } from './host-watch.ts';
 import type { Membership } from './membership.ts';
 import { natsFaultClient, type ServedFaults, serveFaults } from './nats-faults.ts';
-import { holdForStart, pacedPeersOf, paceOverNats, type ReachedTime } from './nats-pacing.ts';
+import { holdForStart, pacedPeersOf, paceOverNats, type ReachedTime, skippableMsOf } from './nats-pacing.ts';
 import { totalNodes } from './node-claims.ts';
 import { describeSlowdown } from './speed-meter.ts';
 
@@ -159,6 +159,10 @@ export class LiveHost {
       machineOf,
       addMachine: (machine) => placement.addMachine(machine),
       removeMachine: (machine) => placement.removeMachine(machine),
+      otherInboxes: () =>
+        hostsIn(membership.document)
+          .filter((name) => name !== host)
+          .map((name) => hostAddress(cluster, name, 'wire')),
       fence: { isOpen: () => membership.isCertainlyValid() },
       arrive: (envelopes) =>
         this.liveCluster.engine.receiveFromHosts(
@@ -198,8 +202,10 @@ export class LiveHost {
     const sentCount = () => nextTurn().then(() => this.transport.statistics.sent.envelopes);
     const connection = natsClient.nats;
     const { engine } = this.liveCluster;
-    this.clock = new HostClock({ engine, membership, wallOffsetMs: time.wallOffsetMs, slowdown, sentCount, print });
-    this.#pacer = paceOverNats(connection, this.transport, engine, membership);
+    const skippableMs = () => skippableMsOf(this.#pacer, membership);
+    const { wallOffsetMs } = time;
+    this.clock = new HostClock({ engine, membership, wallOffsetMs, slowdown, skippableMs, sentCount, print });
+    this.#pacer = paceOverNats(connection, this.transport, engine, membership, () => this.clock);
     const hostNames = async () => hostsIn(membership.document);
     this.traffic = new HostTraffic(this.liveCluster.cluster, connection, this.transport, membership);
     this.#handleDocument(document);

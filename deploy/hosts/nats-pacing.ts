@@ -9,11 +9,11 @@ import { hasNoResponder } from '../nats/nats-error.ts';
 import { clusterTimeOf } from './cluster-clock.ts';
 import type { ClusterDocument } from './cluster-document.ts';
 import { hostsIn } from './document-inventory.ts';
-import type { ClockRequest, HostTime } from './host-clock.ts';
+import type { ClockRequest, HostClock, HostTime } from './host-clock.ts';
 import { HostPacer, type PaceReport } from './host-pacer.ts';
 import { hostsWatchedBy } from './host-watch.ts';
 import type { Membership } from './membership.ts';
-import { isPaced } from './version-skew.ts';
+import { isPaced, olderHosts } from './version-skew.ts';
 
 /** The time that a cluster has reached, which may be behind that of its document. */
 export interface ReachedTime extends Pick<HostTime, 'nowMs' | 'slowdown'> {
@@ -28,6 +28,17 @@ const answerTimeoutMs = 8_000;
 /** Returns the hosts with which a host exchanges reports. */
 export function pacedPeersOf(document: ClusterDocument, host: string): string[] {
   return hostsWatchedBy(document, host).filter((name) => isPaced(document.hosts[name]));
+}
+
+/**
+ * Returns how many ms a host may skip after a sleep. A host of a release that does not report its time would stay
+ * behind.
+ */
+export function skippableMsOf(pacer: HostPacer, { document, host }: Membership): number {
+  if (olderHosts(document, isPaced).length > 0) return 0;
+  const others = hostsIn(document).filter((name) => name !== host);
+  const peers = pacedPeersOf(document, host);
+  return pacer.skippableMs(others.every((name) => peers.includes(name)));
 }
 
 /** Asks the hosts for their time, and takes the first answer. Each of them reads the document before it answers. */
@@ -69,6 +80,7 @@ export function paceOverNats(
   transport: NatsTransport,
   engine: Engine,
   { cluster, host, clock }: Membership,
+  hostClock: () => HostClock,
 ): HostPacer {
   const pacer = new HostPacer({
     host,
@@ -81,6 +93,7 @@ export function paceOverNats(
       transport.lingers = isResting;
     },
     sent: () => transport.activity,
+    hostClock,
   });
   transport.onNote = (text) => pacer.handleReport(JSON.parse(text));
   return pacer;

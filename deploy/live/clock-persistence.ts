@@ -39,6 +39,7 @@ export class ClockPersistence {
 
   start(): void {
     this.#writeAhead();
+    this.#engine.time.afterSkip.add(() => this.#writeAhead());
     this.#timer = setInterval(() => this.#writeAhead(), writeEveryMs);
   }
 

@@ -36,7 +36,7 @@ describe.runIf(existsSync('/dev/full'))('on a full disk', () => {
     const blocks: number[] = [];
     const engine = {
       now: () => 1_000,
-      time: { pace: { speed: 1, isPaused: false } },
+      time: { pace: { speed: 1, isPaused: false }, afterSkip: new Set() },
       blockAt: (ms: number) => {
         blocks.push(ms);
         return { release: () => {} };

@@ -14,6 +14,7 @@ import type { Transport } from '../../engine/core/transport.ts';
 import { isFullDiskError } from '../../engine/disk/file-operations.ts';
 import { DiskFolder } from '../../engine/disk/folder.ts';
 import { Engine } from '../../engine/engine.ts';
+import { describeSkippedTime } from '../../engine/event-loop/skip-time.ts';
 import type { TimeSource } from '../../engine/event-loop/wall-clock.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import { type EarlierTrace, keepEarlierTrace } from '../../trace/earlier-trace.ts';
@@ -124,6 +125,7 @@ export class LiveCluster {
       ...((disks ?? volumes) !== undefined && { disks: diskAt }),
       ...(hostPart !== undefined && { transport: hostPart.transport }),
     });
+    this.engine.time.afterSkip.add((ms) => warn(describeSkip(ms), { isLogged: false, isShared: true }));
     this.#folders = [...(disks?.values() ?? [])].filter((disk) => disk instanceof DiskFolder);
     const describeHealth = hostPart === undefined ? describeSyncHealth : describeMemberHealth;
     for (const folder of this.#folders) folder.onSyncHealth = (error) => warn(describeHealth(folder.path, error));
@@ -274,6 +276,10 @@ function describeVolumesHealth(path: string, error: Error | undefined): string {
 
 function describeFailure(path: string, error: Error): string {
   return `${path} cannot be written: ${isFullDiskError(error) ? 'its disk is full; free up some space' : error.message}`;
+}
+
+function describeSkip(ms: number): string {
+  return `this machine has slept, or Troupe was stopped: skipped ${describeSkippedTime(ms)} of the cluster's time without simulating it`;
 }
 
 function describeLag(behindMs: number, { isLimitedByDisk }: Engine, ofHosts: string | undefined): string {

@@ -21,12 +21,12 @@ import type { QueuedEvent, ScheduledTask, Timer } from './queued-event.ts';
 export interface StalledConnection {
   readonly head: Envelope;
   /** µs since when the kernel waits for its confirmation. */
-  readonly sinceUs: number;
+  sinceUs: number;
   /** Its next sending, and the handle of that in the event queue; -1 while it is under way. */
   readonly next: ScheduledTask;
   handle: number;
   /** The messages behind it, in order. `arrivesUs` is infinite for one that is lost too. */
-  readonly waiting: { readonly envelope: Envelope; readonly arrivesUs: number }[];
+  readonly waiting: { readonly envelope: Envelope; arrivesUs: number }[];
 }
 
 /** The addresses that messages pass on a link. All requests of a connection take one way. */
@@ -261,6 +261,11 @@ export class ActorSlot implements EventOrigin {
     this.links.set(to.address, link);
     this.lastLink = link;
     return link;
+  }
+
+  /** Returns its links to other addresses. */
+  allLinks(): Iterable<AddressLink> {
+    return this.links?.values() ?? [];
   }
 
   /** Removes its links: a new incarnation opens new connections. */

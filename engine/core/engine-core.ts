@@ -160,6 +160,14 @@ export class EngineCore {
     this.nowMs = this.settings.epochMs + us / 1000;
   }
 
+  /** Moves the present, all events and all holds to a later time. */
+  postponeAll(us: number): void {
+    this.setNow(this.nowUs + us);
+    this.queue.postpone(us);
+    for (const hold of this.holds) hold.atUs += us;
+    this.blockedUntilUs += us;
+  }
+
   /** Converts µs since the run's beginning to ms since the Unix epoch. */
   toMs(us: number): number {
     return this.settings.epochMs + us / 1000;

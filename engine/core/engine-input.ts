@@ -51,6 +51,8 @@ interface EngineCommandArguments {
   failSync: [address: string, run: number, message: string];
   /** A real disk is late: no sync of the actor ends before this time, in µs of the run. 0 says that it is done. */
   stallDisk: [address: string, untilUs: number];
+  /** This process has slept, and the run skips so many ms. */
+  skip: [ms: number];
   /** A function decides on messages from now on. It is the n-th fault of the run. */
   intercept: [number: number];
   /** What such a function has decided on a message that it does not let pass. */

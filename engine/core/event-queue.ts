@@ -128,6 +128,21 @@ export class EventQueue<Event extends object, Receiver> {
     }
   }
 
+  /** Moves all events to a later time. Their order and their handles stay. */
+  postpone(us: number): void {
+    for (let slot = 0; slot < this.objects.length; slot += slotLength) (this.numbers[slot + timeAt] as number) += us;
+    const waiting = [...this.heapSlot.subarray(0, this.heapSize), ...[...this.buckets.values()].flat()];
+    this.heapSize = 0;
+    this.buckets = new Map();
+    this.order = [];
+    for (const slot of waiting) {
+      if (this.objects[slot + eventAt] === undefined) this.#freeSlot(slot);
+      else this.#pushBucket(this.timeOf(slot), slot);
+    }
+    // The heap is empty, and is filled from the earliest bucket.
+    this.nearEnd = 0;
+  }
+
   #takeSlot(): number {
     const free = this.free.pop();
     if (free !== undefined) return free;

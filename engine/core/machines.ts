@@ -57,6 +57,8 @@ export interface ClockState {
   readonly driftFromMs: number;
   /** What drifts had added until the current one began. */
   readonly gainedMs: number;
+  /** Only in the record of a skip: the ms that were skipped, by which all timers on the machine are now later. */
+  readonly skippedMs?: number;
 }
 
 /** The time in which a certificate is valid, in ms since the Unix epoch. */
@@ -134,6 +136,12 @@ export class Machine {
     const setAheadMs = offsetMs === undefined ? clocks.setAheadMs : offsetMs - gainedMs;
     this.clocks = { ...clocks, gainedMs, driftFromMs: nowMs, driftPpm, setAheadMs };
     this.clockSetMs = nowMs;
+  }
+
+  /** Lets a number of ms pass on its wall clock only, as during a suspend. */
+  sleep(ms: number): void {
+    const { clocks } = this;
+    this.clocks = { ...clocks, bootedMs: clocks.bootedMs + ms, driftFromMs: clocks.driftFromMs + ms };
   }
 
   /** Returns what its wall clock shows when the engine's shows `nowMs`. */

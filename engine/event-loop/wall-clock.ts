@@ -8,6 +8,8 @@ import { type Clock, systemClock } from './clock.ts';
 import type { EventLoop } from './event-loop.ts';
 import { LagReports } from './lag-reports.ts';
 import { callInNextTurn } from './next-turn.ts';
+import { skipTime } from './skip-time.ts';
+import { SleepWatch } from './sleep-watch.ts';
 import { type HostsLimit, type SharedClock, TimeLimit } from './time-limit.ts';
 
 /** The source of real time; tests use their own. */
@@ -62,8 +64,6 @@ const restingTurnMs = 20;
 const restsAfterMs = 500;
 /** ms of real time by which a turn is so late that the process must have stood still. */
 const stalledMs = 100;
-/** ms by which the time of day must have moved ahead of the monotonic clock before the run follows it. */
-const sleptMinMs = 250;
 
 /**
  * Paces an engine along the wall clock. An event has the time at which it was due, even if it is processed late or
@@ -73,6 +73,8 @@ const sleptMinMs = 250;
 export class WallClock {
   /** Called whenever the run yields to the rest of the process. */
   afterTurn: (() => void) | undefined;
+  /** Called with the ms of each skip, before the run goes on. */
+  readonly afterSkip = new Set<(ms: number) => void>();
   /** Whether the run rests between its inputs too. Those of thousands of nodes on other hosts never end. */
   alwaysRests = false;
   private readonly core: EngineCore;
@@ -87,8 +89,8 @@ export class WallClock {
   /** The real clock and the virtual one (µs) when the run was started. */
   private startedAt = 0;
   private startedUs = 0;
-  /** How far the time of day is ahead of the monotonic clock, in ms; undefined for a run on a shared clock. */
-  private wallOffsetMs: number | undefined;
+  private sleepWatch: SleepWatch;
+  private isShared = false;
   /** Where a shared clock stops (µs), and who waits for that. */
   private untilUs = Number.POSITIVE_INFINITY;
   private onPause: (() => void) | undefined;
@@ -108,6 +110,7 @@ export class WallClock {
     this.loop = loop;
     this.speed = factorOf(options.speed ?? 1);
     this.time = options.time ?? processTime;
+    this.sleepWatch = new SleepWatch(this.time);
     this.lagReports = options.onLag && new LagReports(options.onLag);
     core.pacer = this;
   }
@@ -141,7 +144,7 @@ export class WallClock {
     this.speed = factorOf(speed);
     this.startedAt = this.time.now();
     this.startedUs = Math.round((nowMs - epochMs) * 1000);
-    this.wallOffsetMs = undefined;
+    this.isShared = true;
     this.followsAtMax = isMax;
     this.untilUs = Math.round((untilMs - epochMs) * 1000);
     this.onPause = onPause;
@@ -203,7 +206,7 @@ export class WallClock {
   #restartClock(): void {
     this.startedAt = this.time.now();
     this.startedUs = this.core.nowUs;
-    this.wallOffsetMs = this.#readWallOffset();
+    this.sleepWatch = new SleepWatch(this.time);
     this.lagReports?.expect(this.startedAt, 0);
     this.hurry();
   }
@@ -217,7 +220,7 @@ export class WallClock {
     if (this.ended !== undefined) throw new Error('the run has already started');
     this.startedAt = this.time.now();
     this.startedUs = this.core.nowUs + Math.round(behindMs * 1000);
-    this.wallOffsetMs = this.#readWallOffset();
+    this.sleepWatch = new SleepWatch(this.time);
     this.lagReports?.expect(this.startedAt, behindMs / this.speed);
     return new Promise((resolve, reject) => {
       this.ended = { resolve, reject };
@@ -322,17 +325,24 @@ export class WallClock {
     else if (!this.isHurried) this.#waitForNext();
   }
 
-  /** Lets the run catch up with the time that this machine has slept, in which its monotonic clock stood still. */
+  /** Follows the time of day after a sleep, and skips a long one. On a shared clock the hosts decide both together. */
   #countSleep(): void {
-    if (this.wallOffsetMs === undefined) return;
-    const sleptMs = (this.#readWallOffset() ?? 0) - this.wallOffsetMs;
-    if (sleptMs < sleptMinMs) return;
-    this.wallOffsetMs += sleptMs;
-    this.startedAt -= sleptMs;
+    const { jumpedMs, sleptMs } = this.sleepWatch.look();
+    if (sleptMs > 0) this.lagReports?.expect(this.time.now(), sleptMs);
+    if (this.isShared) return;
+    this.startedAt -= jumpedMs;
+    if (sleptMs > 0 && !this.#isMax) this.skip(sleptMs * this.speed);
   }
 
-  #readWallOffset(): number | undefined {
-    return this.time.wall && this.time.wall() - this.time.now();
+  /** Skips so many ms of the run's time without simulating them, but not beyond the clock. */
+  skip(mostMs: number): void {
+    const ms = Math.floor(Math.min(mostMs, (this.#clockUs(this.time.now()) - this.core.nowUs) / 1000));
+    if (ms <= 0) return;
+    // Otherwise the run would first catch up, as before any other input.
+    this.isBehind = true;
+    skipTime(this.core, ms);
+    for (const listener of this.afterSkip) listener(ms);
+    this.#takeTurnSoon();
   }
 
   /** Waits until the next event is due. A real disk that blocks the run schedules the next turn itself. */

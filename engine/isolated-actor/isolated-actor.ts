@@ -131,8 +131,9 @@ export class IsolatedActor implements ChartInstance, Self<unknown, unknown> {
     return this.#timers;
   }
 
-  /** Sets the clocks of its machine, as a fault did in the run. */
-  setClocks(clocks: ClockState): void {
+  /** Sets the clocks of its machine, as a fault or a skip did in the run. */
+  setClocks({ skippedMs = 0, ...clocks }: ClockState): void {
+    for (const [name, { event, dueMs }] of this.#timers) this.#timers.set(name, { event, dueMs: dueMs + skippedMs });
     if (this.#machine !== undefined) this.#machine.clocks = clocks;
   }
 

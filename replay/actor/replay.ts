@@ -163,8 +163,9 @@ export class TraceReplay {
         this.replayers.get(record.address)?.handleDiskChange(record);
         return;
       case 'clocks.set':
-        for (const { actor } of this.replayers.values()) {
-          if (actor?.machine === record.address) actor.setClocks(record.clocks as unknown as ClockState);
+        for (const { actor, run } of this.replayers.values()) {
+          if (run.host === record.host && actor?.machine === record.address)
+            actor.setClocks(record.clocks as unknown as ClockState);
         }
         return;
       case 'actor.saved':

@@ -103,3 +103,12 @@ test('actors that have ended do not put off the keyframes of the others', () => 
   keyframes.end('c.large');
   expect(keyframes.isDue('c.small', 40, 2)).toBe(true);
 });
+
+test('etcd does not wait for the round of the other actors', () => {
+  const keyframes = new Keyframes(100_000);
+  for (const address of ['c.master.etcd.0', 'c.master.apiserver.0']) keyframes.recordKeyframe(address, 0, 0, 1_200_000);
+  keyframes.recordKeyframe('c.large', 0, 0, 10_000_000);
+  expect(keyframes.isDue('c.master.etcd.0', 35, 1)).toBe(false);
+  expect(keyframes.isDue('c.master.etcd.0', 36, 2)).toBe(true);
+  expect(keyframes.isDue('c.master.apiserver.0', 200, 3)).toBe(false);
+});

@@ -8,55 +8,65 @@
 const messagesMax = 25_000;
 /** Blocks between two keyframes of an actor with few messages. To read them takes about as long. */
 const blocksMax = 32;
-/** The states of one actor may fill a tenth of the trace. The state of a large cluster's etcd fills many blocks. */
+/** The states of one actor may fill a tenth of the trace. That of a large cluster's API server fills many blocks. */
 const shareOfTrace = 10;
 /**
  * The states of all actors with few messages may fill half of it. Otherwise those of a large cluster would fill
  * `blocksMax` blocks by themselves, and each round of keyframes would make the next one due.
  */
 const commonShareOfTrace = 2;
+/** The members of etcd have a third instead, and rounds of their own: every look at the API objects replays them. */
+const etcdShareOfTrace = 3;
 // How many bytes of first keyframes are written per ms, and how many ms of that may be written at once. A host that
 // begins to record has thousands of actors; to write all their states at their next message would block it for seconds.
 // This rate takes a fifth of a core.
 const firstBytesPerMs = 2_000;
 const firstBurstMs = 500;
 
+/** Actors that share a part of the trace, and take turns in it. */
+interface Round {
+  readonly shareOfTrace: number;
+  /** The size of the last keyframes of those that live. */
+  bytes: number;
+}
+
 interface LastKeyframe {
   /** The number of the block with the keyframe, and the messages since. */
-  block: number;
+  readonly block: number;
   messages: number;
   /** How many blocks there must be before the next keyframe. */
-  blocksMin: number;
+  readonly blocksMin: number;
   /** Its size while its actor lives. */
   bytes: number;
+  readonly round: Round | undefined;
 }
 
 /** The last keyframe of each actor. */
 export class Keyframes {
   readonly #last = new Map<string, LastKeyframe>();
   readonly #blockBytes: number;
-  readonly #hasCommonShare: boolean;
-  /** The size of the last keyframes of all living actors. */
-  #roundBytes = 0;
+  readonly #hasRounds: boolean;
+  readonly #commonRound: Round = { shareOfTrace: commonShareOfTrace, bytes: 0 };
+  readonly #etcdRound: Round = { shareOfTrace: etcdShareOfTrace, bytes: 0 };
   /** When the first keyframes until now are done at their limited rate: ms since the Unix epoch. */
   #firstsUntilMs = 0;
 
-  /** Creates an empty list. `blockBytes` is the size of a full block. Releases up to 0.5 had no common share. */
-  constructor(blockBytes: number, hasCommonShare = true) {
+  /** Creates an empty list. `blockBytes` is the size of a full block. Releases up to 0.5 had no rounds. */
+  constructor(blockBytes: number, hasRounds = true) {
     this.#blockBytes = blockBytes;
-    this.#hasCommonShare = hasCommonShare;
+    this.#hasRounds = hasRounds;
   }
 
   /** Handles the spawning of an actor. The trace has everything since then, so it needs no first keyframe. */
   begin(address: string, block: number): void {
-    if (!this.#last.has(address)) this.#last.set(address, { block, messages: 0, blocksMin: 0, bytes: 0 });
+    if (!this.#last.has(address)) this.#setLast(address, block, 0);
   }
 
   /** Handles the end of an actor, whose state takes no more room. */
   end(address: string): void {
     const last = this.#last.get(address);
-    if (last === undefined) return;
-    this.#roundBytes -= last.bytes;
+    if (last?.round === undefined) return;
+    last.round.bytes -= last.bytes;
     last.bytes = 0;
   }
 
@@ -67,13 +77,8 @@ export class Keyframes {
     if (last === undefined) return this.#firstsUntilMs - atMs < firstBurstMs;
     last.messages++;
     const blocks = block - last.block;
-    return blocks >= last.blocksMin && (last.messages >= messagesMax || blocks >= this.#blocksPerRound);
-  }
-
-  /** The blocks between two keyframes of an actor with few messages. */
-  get #blocksPerRound(): number {
-    if (!this.#hasCommonShare) return blocksMax;
-    return Math.max(blocksMax, (this.#roundBytes / this.#blockBytes) * commonShareOfTrace);
+    if (blocks < last.blocksMin) return false;
+    return last.messages >= messagesMax || (blocks >= blocksMax && blocks >= this.#blocksOfRound(last.round));
   }
 
   /** Records that a keyframe was written, and its size in bytes. */
@@ -81,7 +86,24 @@ export class Keyframes {
     if (!this.#last.has(address)) {
       this.#firstsUntilMs = Math.max(this.#firstsUntilMs, atMs) + bytes / firstBytesPerMs;
     }
-    this.#roundBytes += bytes - (this.#last.get(address)?.bytes ?? 0);
-    this.#last.set(address, { block, messages: 0, blocksMin: (bytes / this.#blockBytes) * shareOfTrace, bytes });
+    this.#setLast(address, block, bytes);
+  }
+
+  #setLast(address: string, block: number, bytes: number): void {
+    const round = this.#roundOf(address);
+    if (round !== undefined) round.bytes += bytes - (this.#last.get(address)?.bytes ?? 0);
+    const blocksMin =
+      round === this.#etcdRound ? this.#blocksOfRound(round) : (bytes / this.#blockBytes) * shareOfTrace;
+    this.#last.set(address, { block, messages: 0, blocksMin, bytes, round });
+  }
+
+  #roundOf(address: string): Round | undefined {
+    if (!this.#hasRounds) return undefined;
+    return address.includes('.master.etcd.') ? this.#etcdRound : this.#commonRound;
+  }
+
+  /** Returns how many blocks a round must last to keep to its share. */
+  #blocksOfRound(round: Round | undefined): number {
+    return round === undefined ? 0 : (round.bytes / this.#blockBytes) * round.shareOfTrace;
   }
 }

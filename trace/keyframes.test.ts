@@ -85,9 +85,9 @@ function recordLargeCluster(keyframes: Keyframes): { counts: number[]; share: nu
   return { counts, share: stateBytes / allBytes };
 }
 
-test('the states of many actors fill half of the trace, and each gets its turn', () => {
+test('the states of many actors fill a quarter of the trace, and each gets its turn', () => {
   const { counts, share } = recordLargeCluster(new Keyframes(100_000));
-  expect(share).toBeCloseTo(0.5, 1);
+  expect(share).toBeCloseTo(0.25, 1);
   expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);
 });
 
@@ -108,7 +108,7 @@ test('etcd does not wait for the round of the other actors', () => {
   const keyframes = new Keyframes(100_000);
   for (const address of ['c.master.etcd.0', 'c.master.apiserver.0']) keyframes.recordKeyframe(address, 0, 0, 1_200_000);
   keyframes.recordKeyframe('c.large', 0, 0, 10_000_000);
-  expect(keyframes.isDue('c.master.etcd.0', 35, 1)).toBe(false);
-  expect(keyframes.isDue('c.master.etcd.0', 36, 2)).toBe(true);
+  expect(keyframes.isDue('c.master.etcd.0', 47, 1)).toBe(false);
+  expect(keyframes.isDue('c.master.etcd.0', 48, 2)).toBe(true);
   expect(keyframes.isDue('c.master.apiserver.0', 200, 3)).toBe(false);
 });

@@ -11,12 +11,12 @@ const blocksMax = 32;
 /** The states of one actor may fill a tenth of the trace. That of a large cluster's API server fills many blocks. */
 const shareOfTrace = 10;
 /**
- * The states of all actors with few messages may fill half of it. Otherwise those of a large cluster would fill
+ * The states of all actors with few messages may fill a quarter of it. Otherwise those of a large cluster would fill
  * `blocksMax` blocks by themselves, and each round of keyframes would make the next one due.
  */
-const commonShareOfTrace = 2;
-/** The members of etcd have a third instead, and rounds of their own: every look at the API objects replays them. */
-const etcdShareOfTrace = 3;
+const commonShareOfTrace = 4;
+/** The members of etcd have a quarter and rounds of their own: every look at the API objects replays them. */
+const etcdShareOfTrace = 4;
 // How many bytes of first keyframes are written per ms, and how many ms of that may be written at once. A host that
 // begins to record has thousands of actors; to write all their states at their next message would block it for seconds.
 // This rate takes a fifth of a core.

@@ -176,7 +176,9 @@ export class BlockWriter {
     this.#begin(kindNumbers[what], atMs);
     if (address !== undefined) this.#actor(address);
     if (address !== undefined && what === 'actor.saved') this.#saved.push(address);
-    this.#values.changeable(value);
+    // Code outside the run may have changed what it sent earlier. An actor never does.
+    if (what === 'actor.saved') this.#values.isolated(value);
+    else this.#values.changeable(value);
   }
 
   /** Returns the finished block and begins the next; undefined where it has no records. */

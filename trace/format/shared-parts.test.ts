@@ -3,7 +3,7 @@
  */
 
 import { expect, test } from 'vitest';
-import type { ActorSaved, TraceRecord } from '../../protocol/trace/records.ts';
+import type { ActorSaved, MessageSent, RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
 import { readRecords } from './block-reader.ts';
 import { BlockWriter } from './block-writer.ts';
 import { writeRecord } from './write-record.ts';
@@ -26,4 +26,19 @@ test('small entries that come again late are still the same objects, even after 
     expect(index).toHaveLength(600);
     expect(index.every((entry) => byNumber.get(entry.n) === entry)).toBe(true);
   }
+});
+
+test('messages share a large object across a saved state, which has its own copy', () => {
+  const body = { list: Array.from({ length: 100 }, (_, n) => n) };
+  const ids = { seq: 1, causeFrom: '', causeSeq: 0, sentAt: 1, request: 0, stream: 0, place: 0, role: 0 };
+  const message: RecordedMessage = { ...ids, type: 'a.b', from: 'c.a', to: 'c.b', body, options: undefined };
+  const records = read((to) => {
+    to.sent(message, 1);
+    to.writeChangeable('actor.saved', body, 1, 'c.b');
+    to.sent({ ...message, seq: 2 }, 1);
+  });
+  const [before, saved, after] = records as [MessageSent, ActorSaved, MessageSent];
+  expect(after.message.body).toBe(before.message.body);
+  expect(saved.state).toEqual(body);
+  expect(saved.state).not.toBe(before.message.body);
 });

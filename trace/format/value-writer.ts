@@ -145,10 +145,14 @@ export class ValueWriter {
    */
   changeable(value: unknown): void {
     this.#objects.forget();
+    this.isolated(value);
+  }
+
+  /** Writes a value as `changeable` does, where no object that was written before it has changed. Those stay known. */
+  isolated(value: unknown): void {
     this.#objects.isWhole = true;
-    this.value(value);
+    this.#objects.setAside(() => this.value(value));
     this.#objects.isWhole = false;
-    this.#objects.forget();
   }
 
   /** Returns the written bytes, valid until the next write, with the strings and shapes that they refer to. */

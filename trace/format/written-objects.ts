@@ -12,7 +12,7 @@ export const largeMin = 48;
 /** The objects of one block by their position, in the order in which their encoding began. */
 export class WrittenObjects {
   readonly #last = new RecentObjects(lastMax);
-  readonly #large = new Map<object, number>();
+  #large = new Map<object, number>();
   /**
    * Whether small objects are remembered too. The state of an actor needs this, since its shared objects must stay
    * shared.
@@ -43,6 +43,16 @@ export class WrittenObjects {
   forget(): void {
     this.#last.forget();
     this.#large.clear();
+  }
+
+  /** Forgets all objects while a function runs. Afterwards the large ones from before are known again, and no others. */
+  setAside(write: () => void): void {
+    const large = this.#large;
+    this.#large = new Map();
+    this.#last.forget();
+    write();
+    this.#last.forget();
+    this.#large = large;
   }
 
   /** Begins the next block. */

@@ -41,9 +41,6 @@ export interface StepLimits {
   readonly limitMs: number;
 }
 
-/** The time of this process. */
-const processTime: TimeSource = { ...systemClock, yield: callInNextTurn };
-
 /** ms of real time that the run may use before it yields to the rest of the process, such as sockets. */
 const sliceMs = 20;
 /** The same for a run at maximum speed, and for one that only catches up before an input from outside. */
@@ -109,7 +106,7 @@ export class WallClock {
     this.core = core;
     this.loop = loop;
     this.speed = factorOf(options.speed ?? 1);
-    this.time = options.time ?? processTime;
+    this.time = options.time ?? { ...systemClock, yield: callInNextTurn };
     this.sleepWatch = new SleepWatch(this.time);
     this.lagReports = options.onLag && new LagReports(options.onLag);
     core.pacer = this;

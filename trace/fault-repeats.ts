@@ -20,12 +20,15 @@ export function withoutRepeats<Origin extends FaultOrigin>(
   const named = origins.filter(({ spec, input }) => spec === undefined && input === undefined);
   const namedPauses = named.filter(({ what }) => what.startsWith('pause '));
   const pausedProcesses = origins.filter((one) => commandOf(one) === 'pause');
+  const skips = origins.filter((one) => commandOf(one) === 'skip');
   const specified = origins.filter(({ spec, isOfStory }) => spec !== undefined && isOfStory);
   const isRepeat = (origin: Origin): boolean => {
     if (origin.input !== undefined && specified.some((step) => isPartOf(origin, step))) return true;
     switch (commandOf(origin)) {
       case 'lift':
         return true;
+      case 'skip':
+        return skips.slice(0, skips.indexOf(origin)).some(({ fromMs }) => isNear(fromMs, origin.fromMs));
       case 'cut':
       case 'fault':
         return named.some(({ fromMs }) => isNear(fromMs, origin.fromMs));

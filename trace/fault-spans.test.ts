@@ -72,6 +72,12 @@ test('the fault of a story appears once, though each host records its part befor
   expect(spansOf(...records)).toEqual([{ what: 'cut off node b-1', fromMs: 180, toMs: 9_050 }]);
 });
 
+test('a skipped sleep lasts as long as it skips, and appears once for all hosts', () => {
+  const skip = (ms: number, host: string) =>
+    [input(ms, 'skip', 60_000), reported(ms, '1m0s were skipped')].map((record) => ({ ...record, host }));
+  expect(spansOf(...skip(5, 'a'), ...skip(9, 'b'))).toEqual([{ what: '1m0s were skipped', fromMs: 5, toMs: 60_005 }]);
+});
+
 test('an action of the set-up itself is not a fault', () => {
   expect(spansOf(reported(5, 'restart c.x'))).toEqual([]);
 });

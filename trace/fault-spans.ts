@@ -189,7 +189,7 @@ export class FaultSpans {
       return;
     }
     const isPause = command.do === 'pause';
-    const toMs = isPause ? atMs + command.args[1] : lastingCommands.includes(command.do) ? undefined : atMs;
+    const toMs = lastingCommands.includes(command.do) ? undefined : atMs + lengthMsOf(command);
     const span: Span = { what, fromMs: atMs, toMs, input };
     unnamed.push(span);
     this.#begin(isPause ? `pause of ${command.args[0]}` : machine, span);
@@ -204,6 +204,12 @@ export class FaultSpans {
     this.#spans.add(span);
     if (id !== undefined) this.#open.set(id, span);
   }
+}
+
+/** Returns how long a fault lasts that ends by itself. */
+function lengthMsOf(command: EngineCommand): number {
+  if (command.do === 'pause') return command.args[1];
+  return command.do === 'skip' ? command.args[0] : 0;
 }
 
 function endsWithActor({ deed }: CommandInput): boolean {

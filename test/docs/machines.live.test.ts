@@ -44,7 +44,18 @@ async function startedMachine(name: string): Promise<TestContainer> {
 
 /** Returns the texts of the page to replace: nodes, or machine names where the command is for docker. */
 function replacementsFor(name: string): readonly [written: string, here: string][] {
-  return name === outsideMachines ? [...machines.values()].map((box) => [box.name, box.id]) : onMachines;
+  if (name !== outsideMachines) return onMachines;
+  return [...machines.values()].flatMap((box) => [
+    [box.name, box.id],
+    ['my-network', box.networkName],
+  ]);
+}
+
+/** Fills in the token that a machine has printed last, as the reader does. */
+function withToken(command: string): string {
+  const printed = [...terminals.values()].flat().map(({ output }) => output);
+  const token = [...printed.join('\n').matchAll(/--token ([^\s…]+)/g)].at(-1)?.[1];
+  return command.replace('--token …', `--token ${token}`);
 }
 
 /** Starts the servers that an example names, with the user on the page. */
@@ -76,7 +87,7 @@ async function playExample({ steps, needsNewTerminal }: Transcript, name: string
   for (const step of steps) {
     const command =
       step.command &&
-      replacementsFor(name).reduce((text, [written, here]) => text.replaceAll(written, here), step.command);
+      replacementsFor(name).reduce((text, [written, here]) => text.replaceAll(written, here), withToken(step.command));
     const output = await terminal.runLive({ ...step, command });
     if (output !== step.output) outputs.set(step, output);
   }

@@ -39,6 +39,7 @@ export const longFiles = {
     'test/scenarios/dns-pods.story.test.ts': ['actors/programs', 'actors/network'],
     'test/scenarios/failing-probes.story.test.ts': ['actors/node'],
     'test/scenarios/service-traffic.story.test.ts': ['actors/node', 'actors/network', 'actors/outside'],
+    'test/trace-kinds.story.test.ts': ['trace', 'replay', 'page/exported', 'page/recorded', 'page/watch'],
   },
   'longest story files': {
     'check/check-application.story.test.ts': ['lab/story/application'],
@@ -107,6 +108,7 @@ export const longFiles = {
     'test/go/controller.live.test.ts': ['cluster/extensions/go', 'lab/controller'],
     'test/hosts/compose.live.test.ts': ['deploy/compose', 'deploy/container'],
     'test/hosts/five-hosts.live.test.ts': ['deploy/hosts', 'engine/nats'],
+    'test/hosts/mishaps.live.test.ts': ['trace/outline', 'trace/hosts', 'replay/why/explain'],
     'test/packed.live.test.ts': ['cli/build', 'lab/controller/harness', 'package.json'],
   },
 } satisfies Record<string, Record<string, string[]>>;

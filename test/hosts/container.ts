@@ -69,6 +69,10 @@ export class TestContainer {
     return this.#isRunning;
   }
 
+  get networkName(): string {
+    return this.#place.network.name;
+  }
+
   /** The container's id in Docker. */
   get id(): string {
     return this.#running().id;

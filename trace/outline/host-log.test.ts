@@ -89,6 +89,20 @@ test.each(['a', 'b'] as const)('lost messages are blamed on the host that all of
   expect(outagesOf({ delay: during(10, 30, host) })).toEqual([[host, 'cut off', 10, 30]]);
 });
 
+test.each([
+  [22, [['b', 'cut off', 10, 30]]],
+  [
+    25,
+    [
+      ['b', 'cut off', 10, 20],
+      ['b', 'cut off', 25, 30],
+    ],
+  ],
+])('a link that is back from second 20 to %i', (second, outages) => {
+  const delay: Minute['delay'] = (...when) => during(10, 20, 'b')(...when) + during(second, 30, 'b')(...when);
+  expect(outagesOf({ delay })).toEqual(outages);
+});
+
 test('messages that TCP delivers when the link is back show a cut too, unless a fault delays them', () => {
   const delay = (hosts: readonly Host[], second: number) => during(10, 30, 'c', 30 - second)(hosts, second);
   expect(outagesOf({ delay })).toEqual([['c', 'cut off', 10, 30]]);

@@ -221,7 +221,7 @@ export class HostLog {
         .filter(({ explained, toMs }) => explained.length > 1 && toMs - firstOf(explained) >= this.#lateMinMs)
         // Of two hosts that only talk to each other, the one without the control plane is cut off.
         .sort((a, b) => b.explained.length - a.explained.length || this.#replicas(a.host) - this.#replicas(b.host));
-      if (best === undefined) return found;
+      if (best === undefined) return joinOutages(found);
       const { host, toMs, explained } = best;
       found.push({ host, how: 'cut off', fromMs: firstOf(explained), toMs: toMs < endMs ? toMs : undefined });
       open = open.filter((one) => !isWithin(one, best));
@@ -238,6 +238,18 @@ export class HostLog {
       .map((fromMs, i) => ({ host, fromMs, toMs: times[i] ?? endMs }))
       .filter(({ fromMs, toMs }) => toMs - fromMs >= this.#lateMinMs);
   }
+}
+
+/** Joins the outages of a host that follow each other closely. While a link comes back, single messages get through. */
+function joinOutages(outages: readonly HostOutage[]): HostOutage[] {
+  const joined: HostOutage[] = [];
+  for (const outage of outages.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    const i = joined.findLastIndex(({ host }) => host === outage.host);
+    const last = joined[i];
+    if (last?.toMs !== undefined && outage.fromMs - last.toMs < outageMinMs) joined[i] = { ...last, toMs: outage.toMs };
+    else joined.push(outage);
+  }
+  return joined;
 }
 
 /** Hosts wait for each other from 0.5.0 on. */

@@ -52,6 +52,12 @@ export function outlineOf(trace: OutlinedTrace): TraceOutline {
 /** The kinds of faults that make messages late. Old traces name a fault only by words, which begin with its kind. */
 const delayingKinds: readonly string[] = ['slow', 'hold', 'reorder', 'throttle', 'pause'];
 
+/** Messages in flight also wait while a run skips a sleep. */
+function delaysMessages({ spec, what, input }: FaultOrigin): boolean {
+  const isSkip = input !== undefined && 'do' in input.deed && input.deed.do === 'skip';
+  return isSkip || delayingKinds.includes(Object(spec).kind ?? what.split(' ', 1)[0]);
+}
+
 class OutlineReader {
   readonly #faults = new FaultSpans();
   readonly #hosts = new HostLog();
@@ -78,9 +84,7 @@ class OutlineReader {
 
   finish(beginMs = this.#firstMs): TraceOutline {
     const { spans, moments, origins, awaitsActors } = this.#faults;
-    const delays = origins.filter(({ spec, what }) =>
-      delayingKinds.includes(Object(spec).kind ?? what.split(' ', 1)[0]),
-    );
+    const delays = origins.filter(delaysMessages);
     const isDelayed = (atMs: number) =>
       delays.some(({ fromMs, toMs = Number.POSITIVE_INFINITY }) => fromMs - 1000 <= atMs && atMs <= toMs);
     const hostFaults = this.#hosts

@@ -1,10 +1,12 @@
 /** Explains the packets that real machines have held up: a host that was away, or the lag between two of them. */
 
 import { nodeOf } from '../../../protocol/subjects.ts';
+import { keepsActors } from '../../../trace/outline/host-log.ts';
 import type { HostOutageEvent } from '../facts/outside-events.ts';
 import { uidOf } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Hop, Try } from '../facts/try-log.ts';
+import { explainEvent } from './edits.ts';
 import { chain, detail, type Explanation, formatRough, nameOf, say } from './explanation.ts';
 import { explainAbsence, outageAt } from './host-outages.ts';
 
@@ -57,6 +59,23 @@ function describeEnd(facts: RunFacts, address: string, hop: Hop): string {
       .replace(/^(?!The )/, 'The client ');
   const pod = facts.objects.pods.get(uidOf(address)) ?? facts.objects.podAt(hop.ip, hop.atMs);
   return pod?.pod.spec?.nodeName === node ? `${nameOf(pod)} on ${node}` : `The node ${node}`;
+}
+
+/** How long a host needs after an outage, in ms: to start its nodes and pods again, or only to read what has queued up. */
+const recoveryMs = { restarted: 10_000, reconnected: 3_000 };
+
+/** Explains a try without any other cause, whose way led through a host that had only just returned. */
+export function explainReturnedHost(facts: RunFacts, { hops, note, endedMs }: Try): Explanation | undefined {
+  const [first] = hops;
+  if (first === undefined || note.status || facts.events.ofHosts.length === 0) return undefined;
+  const hosts = hops.flatMap(({ from, to }) => [facts.hostOf(from), facts.hostOf(to)]);
+  const event = facts.events.ofHosts.findLast(({ host, how, untilMs }) => {
+    const lastMs = untilMs + recoveryMs[keepsActors({ how }) ? 'reconnected' : 'restarted'];
+    return hosts.includes(host) && untilMs <= endedMs && first.atMs <= lastMs;
+  });
+  if (event === undefined) return undefined;
+  const text = `Host ${event.host} had only just ${keepsActors(event) ? 'returned' : 'started again'}.`;
+  return chain(say(['node-down', 'returned', event.host], text), explainEvent(facts, event));
 }
 
 /** Explains a packet between two hosts that was late without any fault; undefined for any other. */

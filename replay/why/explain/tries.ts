@@ -23,7 +23,7 @@ import {
   sayCause,
 } from './explanation.ts';
 import { explainOutage, explainStall } from './faults.ts';
-import { explainAbsentHost } from './host-packets.ts';
+import { explainAbsentHost, explainReturnedHost } from './host-packets.ts';
 import { blameOnset } from './onsets.ts';
 import { explainInNetwork, explainLoss } from './packets.ts';
 import { explainUnserving, promptMs, suspectAt } from './pods.ts';
@@ -62,7 +62,8 @@ export function explainTry(facts: RunFacts, tried: Try, subject: string): Explan
 
 function explainWay(facts: RunFacts, tried: Try, subject: string): Explanation {
   const shown = explainAbsentHost(facts, tried, subject) ?? explainHops(facts, tried, subject);
-  return leadsOn(shown) || tried.inner !== undefined ? shown : chain(shown, blameOnset(facts, tried));
+  if (leadsOn(shown) || tried.inner !== undefined) return shown;
+  return chain(shown, blameOnset(facts, tried) ?? explainReturnedHost(facts, tried));
 }
 
 function explainHops(facts: RunFacts, tried: Try, subject: string): Explanation {

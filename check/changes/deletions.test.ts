@@ -76,6 +76,8 @@ test.each<[string, unknown, Edits, string, Circumstances?]>([
     { readingConfig, 'readingConfig.metadata.namespace': 'b', 'a.metadata.namespace': 'c' },
     'harmless',
   ],
+  ['one whose reader has no namespace', configMap('a'), { readingConfig, 'a.metadata.namespace': 'c' }, 'finding'],
+  ['one without a namespace', configMap('a'), { readingConfig, 'readingConfig.metadata.namespace': 'b' }, 'finding'],
   ['one that another target needs', configMap('a'), {}, 'finding', { other: { has: { readingConfig } } }],
   [
     'one that another target has for itself',
@@ -192,6 +194,19 @@ test('the finding on a claim names whose data it has, also that of a CronJob', (
       headline: 'This update deletes the PersistentVolumeClaim a, which has the data of backup.',
     },
   ]);
+});
+
+test.each([
+  ['Delete', /and with it the claims that have its data/],
+  ['Retain', /nothing serves the data on its claims/],
+])('the finding on a StatefulSet says what whenDeleted: %s does', (whenDeleted, words) => {
+  const before = { ...withDisks, 'web.spec.persistentVolumeClaimRetentionPolicy': { whenDeleted } };
+  expect(reportOn(before, renamed).findings[0]?.headline).toMatch(words);
+});
+
+test('a deletion that no run has covered is accepted by its own key', () => {
+  const { changes } = reportOn(workload('api'), { 'deployment/api': null }, { report: null });
+  expect(changes).toMatchObject([{ outcome: 'not-judged', key: 'delete/default/deployment/api' }]);
 });
 
 const other = objectOf('PersistentVolumeClaim', 'b', { spec: claimSpec() });

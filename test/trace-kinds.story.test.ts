@@ -159,6 +159,14 @@ function embeddedIn<Value>(html: string, attribute: string): Value[] {
   return [...elements].map(([, data = '']) => JSON.parse(inflateRawSync(Buffer.from(data, 'base64')).toString()));
 }
 
+test('the page of a host without etcd says why it has no nodes, as walk does', async () => {
+  const path = join(folder, 'host-b.troupe');
+  released('0.2.0-host-b')(path);
+  const { out: html } = await troupe('trace', 'export', path, '--format', 'html');
+  expect(embeddedIn<EmbeddedRunHead>(html, 'run')[0]?.run.lacks).toContain('no member of etcd');
+  expect((await troupe('trace', 'walk', path, 'until 1h', 'get nodes')).err).toContain('no etcd member');
+});
+
 /** Times count from the beginning of the trace. */
 interface TimedFault {
   readonly what: string;

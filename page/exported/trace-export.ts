@@ -12,7 +12,7 @@ import { FailedRequests } from '../../replay/why/failed-requests.ts';
 import { lacksCpuNotes } from '../../trace/cpu-notes.ts';
 import { outlineOf } from '../../trace/outline/trace-outline.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
-import { nameWith, type TraceOrigin } from '../recorded/trace-page.ts';
+import { nameWith, notesOf, type TraceOrigin } from '../recorded/trace-page.ts';
 import type { RunDescription, ShownAddon } from '../snapshot/page-messages.ts';
 import { type CompleteTrace, completeTrace } from './complete-trace.ts';
 import { embedJson } from './data-elements.ts';
@@ -87,7 +87,7 @@ function* writePage(
 
   const limit = lastMs === undefined ? undefined : describeLimit(Math.max(lastMs, fromMs) - startMs);
   if (limit !== undefined) warn(limit);
-  const lacks = [origin.notes, limit ?? missing].filter((note) => note !== undefined).join(' ');
+  const lacks = [...notesOf(origin, header), limit ?? missing].filter((note) => note !== undefined).join(' ');
   const run: RunDescription = {
     name,
     seed: header?.seed ?? 'unknown',

@@ -62,6 +62,14 @@ export function nameWith(name: string, { caveat }: TraceOrigin): string {
   return caveat === undefined ? name : `${name} (${caveat})`;
 }
 
+/** Returns the sentences on what the page of a trace lacks. */
+export function notesOf({ notes }: TraceOrigin, header: TraceHeader | undefined): string[] {
+  const lacksObjects = header?.part !== undefined && !header.part.masters.etcd?.length;
+  const why =
+    'This host has no member of etcd, so its trace has no nodes or pods. troupe trace record records all hosts.';
+  return [notes ?? [], lacksObjects ? why : []].flat();
+}
+
 /** Serves the page of one trace. */
 export class TracePage {
   readonly #reader: TraceReader;
@@ -92,7 +100,8 @@ export class TracePage {
   ): Promise<{ page: TracePage; url: string }> {
     const { epochMs, seed, version, story } = header;
     const page = new TracePage(reader, header);
-    const { path, notes } = origin;
+    const { path } = origin;
+    const notes = notesOf(origin, header).join(' ');
     const command = `troupe trace walk ${shellQuote(path)} --page`;
     const name = nameWith(story?.file ?? path, origin);
     const run = { name, seed, version, epochMs, source: 'trace', command, ...(notes && { lacks: notes }) } as const;

@@ -167,6 +167,20 @@ test('the page of a host without etcd says why it has no nodes, as walk does', a
   expect((await troupe('trace', 'walk', path, 'until 1h', 'get nodes')).err).toContain('no etcd member');
 });
 
+test('why proves nothing if the reconstruction lacks the failure', async () => {
+  const path = join(folder, 'short-gap.troupe');
+  const text = storyText('').replace('rate: 2/s, timeout: 1s', 'rate: 20/s, timeout: 100ms');
+  const story = parseStory(text, { file: 'web.yaml', folder });
+  const site = new VirtualSite(clusterSpecOf(story.story));
+  // Too short to count as an outage, so that the story of the trace has no step for it.
+  site.at(12_000, () => site.setCut('b', true));
+  site.at(12_800, () => site.setCut('b', false));
+  recordOnSite(site, story, path);
+  const { out } = await troupe('trace', 'why', path, '--prove');
+  expect(out).toContain('Not proven: the reconstruction lacks this failure.');
+  expect(out).not.toMatch(/Cause:|program/);
+});
+
 /** Times count from the beginning of the trace. */
 interface TimedFault {
   readonly what: string;

@@ -51,6 +51,6 @@ export function describeReconstruction({
 }: ReconstructedProof['reconstruction']): string {
   const counts = `${reconstructed} requests fail in this period, and in the recording ${recorded}`;
   return hasFailure
-    ? `The reruns are those of a reconstruction. In it, ${counts}.`
+    ? `In the reconstruction, ${counts}.`
     : `Not proven: the reconstruction lacks this failure. In it, ${counts}.`;
 }

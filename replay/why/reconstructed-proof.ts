@@ -29,7 +29,7 @@ export interface ReconstructedProof {
 const toleranceMs = 1_500;
 
 /** Returns whether a reconstruction has a failure. Which requests go where is drawn anew, so the counts vary. */
-export function hasFailure(recorded: number, reconstructed: number): boolean {
+function hasFailure(recorded: number, reconstructed: number): boolean {
   return reconstructed > 0 && 2 * reconstructed >= recorded;
 }
 
@@ -75,7 +75,7 @@ function alikeIn(failed: FailedRequests, { target, fromMs, toMs }: FailureGroup,
 const totalOf = (groups: readonly { count: number }[]) => groups.reduce((sum, { count }) => sum + count, 0);
 
 /** Returns a function that gives reruns the times of the trace, and the names of its faults and changes. */
-export function translatorOf(recorded: readonly NamedEvent[], leadMs: number) {
+function translatorOf(recorded: readonly NamedEvent[], leadMs: number) {
   const nameOf = (event: NamedEvent): NamedEvent => {
     const atMs = Math.max(0, event.atMs - leadMs);
     const distanceOf = (one: NamedEvent) => Math.abs(Math.max(0, one.atMs) - atMs);

@@ -81,6 +81,11 @@ export class VirtualSite implements BlockingTransport {
     this.#mishaps.push({ atMs, happen });
   }
 
+  /** Cuts a host off from the others, or connects it again. The runner still reaches it. */
+  setCut(host: string, isCut: boolean): void {
+    for (const one of this.joined.hosts) if (one.name === host) one.isCut = isCut;
+  }
+
   /** Ends the process of a host. */
   kill(host: string): void {
     this.unreachable.add(host);

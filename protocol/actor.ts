@@ -84,7 +84,13 @@ export interface CachedRecord {
 
 /** Lets the actor decide what a power cut has lost. No sync had ended for the last `unsynced` records before it. */
 export interface PowerCutRecord extends DamagedRecord {
-  readonly powerCut: { readonly at: CachedRecord['cachedAt']; readonly unsynced: number; readonly seed: number };
+  readonly powerCut: {
+    readonly at: CachedRecord['cachedAt'];
+    readonly unsynced: number;
+    readonly seed: number;
+    /** The disk was failing, so none of those records was written back, whatever its age. */
+    readonly isFailing?: true;
+  };
 }
 
 /** Returns the kind of damage of a record; undefined for a valid one. */

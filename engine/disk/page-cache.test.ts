@@ -1,29 +1,37 @@
 /** The log of a volume on a simulated disk: the order of batches, rewrites, power cuts, and logs of earlier releases. */
 
 import { expect, test } from 'vitest';
-import type { FileChange } from '../../protocol/files/changes.ts';
+import { type FileChange, isSync } from '../../protocol/files/changes.ts';
 import { textOf } from '../../protocol/files/pages.ts';
 import type { VolumeWrite } from '../../protocol/messages/container.ts';
-import { applyWrite, readVolumes } from '../../protocol/messages/volume-log.ts';
+import { applyWrite, endSync, readVolumes } from '../../protocol/messages/volume-log.ts';
 import { SimulatedDisk } from './disk.ts';
 
 /** Returns a keeper with a log as 0.4.0 wrote it. */
 function startKeeper() {
   const log = [{ v: { db: '' } }, { volume: 'v', path: 'db', content: 'é', isCached: true }];
   const disk = new SimulatedDisk(() => {}, undefined, new Map([['log', log]]));
-  const self = { disk, boot: 1, monotonic: () => 0, log() {}, reply() {} };
+  const replies: unknown[] = [];
+  const reply = (_event: unknown, _type: string, body: object) => void replies.push(Object(body).hasFailed);
+  const self = { disk, boot: 1, monotonic: () => 0, log() {}, reply } as Parameters<typeof readVolumes>[0];
   const files = readVolumes(self, 'log');
   return {
+    replies,
     send(number: number, after: number, ...changes: FileChange[]) {
-      const body = { volume: 'v', path: '', isCached: true, batch: { writer: 'w', number, after, changes } };
-      return applyWrite(files, self, 'log', { body } as unknown as VolumeWrite).length;
+      const batch = { writer: 'w', number, after, changes };
+      const body = { volume: 'v', path: '', isCached: true, isSynced: changes.some(isSync), batch };
+      const writes = applyWrite(files, self, 'log', { body } as unknown as VolumeWrite);
+      for (const write of writes) if (write.body.isSynced) disk.sync(write);
+      return writes.length;
     },
-    endSync: () => disk.finishSync(true),
+    endSync(isGood = true) {
+      for (const { note } of disk.finishSync(isGood)) endSync(files, self, 'log', note as VolumeWrite, !isGood);
+    },
     /** This seed loses all that it may. */
-    cutPower: () =>
+    cutPower: (more = {}) =>
       disk.losePower(undefined, (unsynced) => ({
         damage: 'torn',
-        powerCut: { at: { boot: 1, ms: 1 }, unsynced, seed: 0 },
+        powerCut: { at: { boot: 1, ms: 1 }, unsynced, seed: 0, ...more },
       })),
     read: () => textOf(readVolumes(self, 'log').volumes.v?.db),
   };
@@ -50,4 +58,36 @@ test('neither a rewrite of the log nor a sync that has not ended saves a write',
   expect(read()).toBe('éxx');
   cutPower();
   expect(read()).toBe('éxx');
+});
+
+/** Returns a keeper whose second batch has written `b`, and whose sync of that has failed. */
+function keeperAfterFailure() {
+  const keeper = startKeeper();
+  keeper.send(1, 0, write('a'), sync);
+  keeper.endSync();
+  keeper.send(2, 0, write('b'), sync);
+  keeper.endSync(false);
+  return keeper;
+}
+
+test.each<[string, Parameters<ReturnType<typeof startKeeper>['send']>, boolean, string]>([
+  ['a sync of another file', [3, 0, { do: 'sync', path: 'other' }], false, 'éa'],
+  ['the same request again', [2, 0, write('b'), sync], true, 'éa'],
+  ['a new sync of the file', [3, 0, sync], false, 'éb'],
+])('after a failed sync and %s, a power cut leaves what was confirmed', (_, batch, hasFailed, content) => {
+  const { send, endSync, cutPower, read, replies } = keeperAfterFailure();
+  send(...batch);
+  endSync();
+  expect([replies, read()]).toEqual([[false, true, hasFailed], 'éb']);
+  cutPower();
+  expect(read()).toBe(content);
+});
+
+test.each([
+  [{}, 'éb'],
+  [{ isFailing: true }, 'éa'],
+])('only a disk that works writes old data back: %j', (disk, content) => {
+  const { cutPower, read } = keeperAfterFailure();
+  cutPower({ at: { boot: 1, ms: 60_000 }, ...disk });
+  expect(read()).toBe(content);
 });

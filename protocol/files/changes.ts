@@ -1,8 +1,8 @@
 /** What system calls change in the files of a volume. */
 
 import { ownField, setField } from '../copy-object.ts';
-import type { FileContent } from './file-content.ts';
-import { pagesOf, withSize, withWrite } from './pages.ts';
+import type { ByteRange, FileContent, PagedFile } from './file-content.ts';
+import { pagesOf, withBlocks, withSize, withWrite } from './pages.ts';
 
 /** The files of a volume by their paths, and their attributes by `attributesKey`. */
 export type FileTable = Record<string, FileContent>;
@@ -14,11 +14,24 @@ export type FileChange = { readonly path: string; readonly attributes?: string |
       readonly content?: string | undefined;
     }
   | { readonly do: 'rename'; readonly to: string }
+  | ContentEdit
+  /** With a range it saves only the pages there, as `O_SYNC` and `msync` do. */
+  | { readonly do: 'sync'; readonly range?: ByteRange }
+  /** After `flush`, the file's data reaches the disk before any later change of a name. Nobody waits for that. */
+  | { readonly do: 'attributes' | 'flush' | 'syncAll' }
+);
+
+/** A change of a file's content. */
+export type ContentEdit =
   | { readonly do: 'write'; readonly at: number; readonly bytes: string }
   | { readonly do: 'resize'; readonly size: number }
-  /** After `flush`, the file's data reaches the disk before any later change of a name. Nobody waits for that. */
-  | { readonly do: 'attributes' | 'flush' | 'sync' | 'syncAll' }
-);
+  | { readonly do: 'allocate'; readonly range: ByteRange };
+
+/** Returns a file after an edit. */
+export function withEdit(file: PagedFile, edit: ContentEdit): PagedFile {
+  if (edit.do === 'write') return withWrite(file, edit.at, edit.bytes);
+  return edit.do === 'resize' ? withSize(file, edit.size) : withBlocks(file, edit.range);
+}
 
 /** Returns the key under which the attributes of a path are kept among the files. No file can have that name. */
 export function attributesKey(path: string): string {
@@ -52,9 +65,9 @@ export function applyChange(files: FileTable, change: FileChange): void {
   }
   const content = ownField(files, path);
   if (change.do === 'put') set(path, change.content);
-  else if (change.do === 'write' && content !== undefined)
-    set(path, withWrite(pagesOf(content), change.at, change.bytes));
-  else if (change.do === 'resize' && content !== undefined) set(path, withSize(pagesOf(content), change.size));
-  else if (change.do !== 'attributes') return;
+  else if (change.do === 'write' || change.do === 'resize' || change.do === 'allocate') {
+    if (content === undefined) return;
+    set(path, withEdit(pagesOf(content), change));
+  } else if (change.do !== 'attributes') return;
   set(attributesKey(path), attributes);
 }

@@ -7,6 +7,14 @@ export interface PagedFile {
   readonly storedBytes: number;
   /** Runs of pages by their number. A page has a character for each byte, and may lack the zeros at its end. */
   readonly extents: Readonly<Record<number, readonly string[]>>;
+  /** The parts that have got blocks from `fallocate`. They may lie beyond its end. */
+  readonly allocated?: readonly ByteRange[];
+}
+
+/** The bytes of a file from `start` up to `end`. */
+export interface ByteRange {
+  readonly start: number;
+  readonly end: number;
 }
 
 export type FileContent = string | PagedFile;

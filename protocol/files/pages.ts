@@ -2,7 +2,7 @@
 
 import { decodeBytes, encodeBytes } from '../byte-text.ts';
 import { memoizeByObject } from '../memoize.ts';
-import { type FileContent, isSizeOnly, type PagedFile, sizeOfContent, zeros } from './file-content.ts';
+import { type ByteRange, type FileContent, isSizeOnly, type PagedFile, sizeOfContent, zeros } from './file-content.ts';
 
 export const pageBytes = 4096;
 const pagesPerExtent = 64;
@@ -40,7 +40,33 @@ export function withSize(file: PagedFile, size: number): PagedFile {
   if (size === 0) return emptyFile;
   const cut = size < file.size ? changedPages(emptyFile, file).filter((page) => (page + 1) * pageBytes > size) : [];
   const pages = cut.map((page) => [page, pageAt(file, page).slice(0, Math.max(0, size - page * pageBytes))] as const);
-  return withPages(file, size, pages);
+  const resized = withPages(file, size, pages);
+  if (file.allocated === undefined || size > file.size) return resized;
+  const allocated = file.allocated.map(({ start, end }) => ({ start, end: Math.min(end, size) }));
+  return { ...resized, allocated: allocated.filter(({ start, end }) => start < end) };
+}
+
+/** Returns a file that has blocks for a part, as after `fallocate`. */
+export function withBlocks(file: PagedFile, added: ByteRange): PagedFile {
+  const { allocated = [] } = file;
+  const touching = [added, ...allocated.filter(({ start, end }) => start <= added.end && added.start <= end)];
+  const start = Math.min(...touching.map((one) => one.start));
+  const end = Math.max(...touching.map((one) => one.end));
+  return { ...file, allocated: [...allocated.filter((one) => !touching.includes(one)), { start, end }] };
+}
+
+/** Returns whether a range has a byte of a page. */
+export function touchesPage({ start, end }: ByteRange, page: number): boolean {
+  return start < (page + 1) * pageBytes && page * pageBytes < end;
+}
+
+/** Returns how many bytes at the start of a range can be written without a new block. */
+export function bytesWithBlocks(file: PagedFile, { start, end }: ByteRange): number {
+  for (let page = Math.floor(start / pageBytes); page * pageBytes < end; page++) {
+    const hasBlock = pageAt(file, page) !== '' || file.allocated?.some((range) => touchesPage(range, page));
+    if (!hasBlock) return Math.max(0, page * pageBytes - start);
+  }
+  return end - start;
 }
 
 function withPages(file: PagedFile, size: number, pages: readonly (readonly [number, string])[]): PagedFile {
@@ -54,7 +80,9 @@ function withPages(file: PagedFile, size: number, pages: readonly (readonly [num
     extent[page % pagesPerExtent] = bytes;
     storedBytes += bytes.length - pageAt(file, page).length;
   }
-  return { size, storedBytes, extents: { ...file.extents, ...changed } };
+  const extents = { ...file.extents, ...changed };
+  const { allocated } = file;
+  return allocated === undefined ? { size, storedBytes, extents } : { size, storedBytes, extents, allocated };
 }
 
 /** Returns the numbers of the pages in which two files differ. */

@@ -2,12 +2,23 @@
 
 import { expect, test } from 'vitest';
 import type { FileChange, FileTable } from './changes.ts';
-import { changedPages, emptyFile, pageBytes, textOf, withSize, withWrite } from './pages.ts';
+import type { PagedFile } from './file-content.ts';
+import {
+  bytesWithBlocks,
+  changedPages,
+  emptyFile,
+  pageBytes,
+  textOf,
+  withBlocks,
+  withSize,
+  withWrite,
+} from './pages.ts';
 import { describeLoss, survivePowerCut } from './power-cut.ts';
 
 const create = (path: string): FileChange => ({ do: 'put', path, content: '', attributes: 'file' });
 const write = (path: string, bytes: string, at = 0): FileChange => ({ do: 'write', path, at, bytes });
 const sync = (path: string): FileChange => ({ do: 'sync', path });
+const resize = (size: number): FileChange => ({ do: 'resize', path: 'db', size });
 const rename: FileChange = { do: 'rename', path: 'new', to: 'db' };
 /** Returns a page for each letter. */
 const pages = (letters: string) => letters.replace(/./g, (letter) => letter.repeat(pageBytes));
@@ -37,11 +48,27 @@ test.each<[string, FileTable, FileChange[], string[]]>([
   ['a rename after a sync is atomic', { db: 'a' }, [create('new'), write('new', 'b'), sync('new'), rename], ['a', 'b']],
   ['a rename may overtake the data', {}, [create('new'), write('new', 'b'), rename], ['', 'b', 'missing']],
   ['a sync follows a rename', {}, [create('new'), write('new', 'b'), rename, sync('db')], ['b']],
+  ['rewriting may leave nothing', { db: 'a' }, [resize(0), write('db', 'b')], ['', 'a', 'b']],
+  ['a larger size saves no data', { db: 'a' }, [write('db', 'b'), resize(2), sync('other')], ['a\0', 'b\0']],
+  ['a smaller size saves no data', { db: 'aa' }, [write('db', 'bb'), resize(1), sync('other')], ['a', 'b']],
+  ['a size that is set stays without its data', {}, [create('db'), write('db', 'a'), resize(1), sync('')], ['\0', 'a']],
   [
-    'rewriting may leave nothing',
-    { db: 'a' },
-    [{ do: 'resize', path: 'db', size: 0 }, write('db', 'b')],
-    ['', 'a', 'b'],
+    'what is appended after a truncation has no holes',
+    { db: pages('aaa') },
+    [write('db', pages('b')), resize(pageBytes), write('db', pages('cd'), pageBytes), sync('other')],
+    ['a', 'ac', 'acd', 'b', 'bc', 'bcd'],
+  ],
+  [
+    'the pages of a preallocated part come in any order',
+    { db: '' },
+    [resize(2 * pageBytes), sync('db'), write('db', pages('ab'))],
+    ['\0\0', '\0b', 'a\0', 'ab'],
+  ],
+  [
+    'a sync of a range saves only its pages, but those whole',
+    { db: pages('aa') },
+    [write('db', pages('bb')), { do: 'sync', path: 'db', range: { start: pageBytes + 9, end: pageBytes + 10 } }],
+    ['ab', 'bb'],
   ],
 ])('%s', (_, before, changes, outcomes) => {
   expect(outcomesOf(before, changes)).toEqual(outcomes);
@@ -59,6 +86,18 @@ test('the losses name each file', () => {
     () => 0,
   );
   expect(losses.map(describeLoss)).toEqual(['new: 2 writes (3 bytes), create, rename']);
+});
+
+test('a write that a truncation has removed is no loss', () => {
+  const changes = [write('db', 'b'), write('db', 'c', 5), resize(1), sync('other')];
+  expect(survivePowerCut({ db: 'a' }, cached(changes), () => 0).map(describeLoss)).toEqual(['db: 1 write (1 byte)']);
+});
+
+test('a file has blocks where it was written or preallocated, until it is cut off', () => {
+  const file = withBlocks(withWrite(emptyFile, 0, 'a'), { start: pageBytes, end: 3 * pageBytes });
+  const roomIn = (one: PagedFile) => bytesWithBlocks(one, { start: 1, end: 9 * pageBytes }) + 1;
+  const files = [file, withSize(file, 5 * pageBytes), withSize(file, 1)];
+  expect(files.map(roomIn)).toEqual([3 * pageBytes, 3 * pageBytes, pageBytes]);
 });
 
 test('holes take no room, and a write shares all other pages', () => {

@@ -3,8 +3,9 @@
  * (`data=ordered`, `auto_da_alloc`):
  *
  * - Names, sizes that were set and modes change in order, and any sync saves all earlier changes of them.
- * - Data is safe only after a sync of its own file. Without one, an appended part is cut off somewhere, and each page that
- *   was overwritten is old or new.
+ * - Data is safe only after a sync of its own file, or of a range with its page. Without one, an appended part is cut off
+ *   somewhere, and each page that was overwritten is old or new. Setting the size saves no data: what is lost below that size
+ *   reads as zeros.
  */
 
 import { ownField } from '../copy-object.ts';
@@ -12,7 +13,7 @@ import { getOrCreate } from '../memoize.ts';
 import { plural } from '../text/counts.ts';
 import { applyChange, type FileChange, type FileTable, isSync, movedPaths } from './changes.ts';
 import { sizeOfContent } from './file-content.ts';
-import { pageBytes, splitAtPages } from './pages.ts';
+import { pageBytes, splitAtPages, touchesPage } from './pages.ts';
 
 /** A change that may have been only in the page cache. Syncs are among these only if they have ended. */
 export interface CachedChange {
@@ -48,7 +49,14 @@ export const commitMs = 5000;
 /** The share of power cuts that lose all that they may. An idle disk writes nothing early. */
 const worstShare = 0.6;
 
-type PageWrite = Extract<FileChange, { do: 'write' }>;
+/** The part of a write that lies in one page. */
+type Piece = ReturnType<typeof splitAtPages>[number];
+
+/** A write in pieces, with all pieces of its file that nothing has saved. */
+interface SplitWrite {
+  readonly pieces: readonly Piece[];
+  readonly unsynced: ReadonlySet<Piece>;
+}
 
 /** Applies the changes that survive, and returns the losses, the largest first. */
 export function survivePowerCut(files: FileTable, changes: readonly CachedChange[], random: () => number): FileLoss[] {
@@ -56,30 +64,33 @@ export function survivePowerCut(files: FileTable, changes: readonly CachedChange
   const someOf = (count: number) => (isWorst ? 0 : Math.floor(random() * (count + 1)));
   const committed = changes.findLastIndex(isCommitted) + 1;
   const end = committed + someOf(changes.length - committed);
-  const unsynced = unsyncedWrites(changes.slice(0, end));
+  const writes = splitWrites(changes.slice(0, end));
   const losses = new Map<string, FileLoss>();
   const lossOf = (path: string) => getOrCreate(losses, path, () => ({ path, writes: 0, bytes: 0, undone: [] }));
   const lose = (path: string, bytes: number) => {
     lossOf(path).writes++;
     lossOf(path).bytes += bytes;
   };
-  const fates = new Map<readonly PageWrite[], (at: number) => boolean>();
-  const drawFate = (writes: readonly PageWrite[], size: number) => {
-    let left = someOf(writes.reduce((sum, { at, bytes }) => sum + splitAtPages(at, bytes).length, 0));
+  const fates = new Map<ReadonlySet<Piece>, (piece: Piece, size: number) => boolean>();
+  const drawFate = (count: number) => {
+    let left = someOf(count);
     const isWritten = new Map<number, boolean>();
-    return (at: number) => {
-      const page = Math.floor(at / pageBytes);
-      return left-- > 0 && ((page + 1) * pageBytes > size || getOrCreate(isWritten, page, () => random() < 0.7));
+    return (piece: Piece, size: number) => {
+      const page = pageOf(piece);
+      const isAppended = (page + 1) * pageBytes > size && !isWritten.has(page);
+      return left-- > 0 && (isAppended || getOrCreate(isWritten, page, () => random() < 0.7));
     };
   };
+  const survivorsOf = ({ pieces, unsynced }: SplitWrite, size: number) =>
+    pieces.filter(
+      (piece) => !unsynced.has(piece) || getOrCreate(fates, unsynced, () => drawFate(unsynced.size))(piece, size),
+    );
   for (const [i, { change, isWhole }] of changes.entries()) {
     const { path } = change;
-    const writes = unsynced.get(change);
-    if (i < end && writes === undefined) applyChange(files, change);
+    const split = writes.get(change);
+    if (i < end && split === undefined) applyChange(files, change);
     else if (change.do === 'write') {
-      const fate =
-        writes && getOrCreate(fates, writes, () => drawFate(writes, sizeOfContent(ownField(files, path) ?? '')));
-      const kept = splitAtPages(change.at, change.bytes).filter(({ at }) => fate?.(at));
+      const kept = split === undefined ? [] : survivorsOf(split, sizeOfContent(ownField(files, path) ?? ''));
       for (const piece of kept) applyChange(files, { ...change, ...piece });
       const lost = kept.reduce((rest, { bytes }) => rest - bytes.length, change.bytes.length);
       if (lost > 0) lose(path, lost);
@@ -94,20 +105,37 @@ function isCommitted({ change, ageMs, isWhole }: CachedChange): boolean {
   return isSync(change) || ageMs >= (isWhole ? writeBackMs : commitMs);
 }
 
-/** Returns the writes that nothing has saved, each with all such writes of its file. */
-function unsyncedWrites(changes: readonly CachedChange[]): Map<FileChange, readonly PageWrite[]> {
-  const byPath = new Map<string, PageWrite[]>();
+function pageOf({ at }: Piece): number {
+  return Math.floor(at / pageBytes);
+}
+
+/** Splits the writes that Linux need not have written back yet, and finds the pieces that nothing has saved. */
+function splitWrites(changes: readonly CachedChange[]): Map<FileChange, SplitWrite> {
+  const writes = new Map<FileChange, SplitWrite>();
+  const byPath = new Map<string, Set<Piece>>();
+  // A piece that a later change removes counts as saved, since nothing is lost with it.
+  const save = (path: string, isSaved = (_: Piece) => true) => {
+    const unsynced = byPath.get(path);
+    for (const piece of unsynced ?? []) if (isSaved(piece)) unsynced?.delete(piece);
+    if (unsynced?.size === 0) byPath.delete(path);
+  };
   for (const { change, ageMs } of changes) {
-    if (change.do === 'write') {
-      if (ageMs < writeBackMs) getOrCreate(byPath, change.path, () => []).push(change);
+    const { path } = change;
+    if (change.do === 'write' && ageMs < writeBackMs) {
+      const pieces = splitAtPages(change.at, change.bytes);
+      const unsynced = getOrCreate(byPath, path, () => new Set<Piece>());
+      for (const piece of pieces) unsynced.add(piece);
+      writes.set(change, { pieces, unsynced });
     } else if (change.do === 'rename') {
-      byPath.delete(change.to);
-      for (const [from, to] of movedPaths(byPath.keys(), change.path, change.to)) {
-        byPath.set(to, byPath.get(from) ?? []);
+      save(change.to);
+      for (const [from, to] of movedPaths(byPath.keys(), path, change.to)) {
+        byPath.set(to, byPath.get(from) as Set<Piece>);
         byPath.delete(from);
       }
-    } else if (change.do === 'syncAll') byPath.clear();
-    else if (change.do !== 'attributes') byPath.delete(change.path);
+    } else if (change.do === 'sync') save(path, (piece) => !change.range || touchesPage(change.range, pageOf(piece)));
+    else if (change.do === 'syncAll') for (const one of byPath.keys()) save(one);
+    else if (change.do === 'resize') save(path, ({ at }) => at >= change.size);
+    else if (change.do === 'put' || change.do === 'flush') save(path);
   }
-  return new Map([...byPath.values()].flatMap((writes) => writes.map((one) => [one, writes] as const)));
+  return writes;
 }

@@ -20,6 +20,8 @@ export interface VolumeFiles {
   loggedMax?: number;
   /** The batches that have overtaken the one before them, by their writer and the number of that one. */
   early?: Map<string, VolumeWrite>;
+  /** The batches whose sync is under way or has failed. A request that is repeated must not change that result. */
+  syncs?: Map<string, 'running' | 'failed'>;
 }
 
 /** The file in which the cloud keeps its volumes. A data folder stores it. */

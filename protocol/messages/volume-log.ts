@@ -9,10 +9,11 @@ import { applyChange, type FileChange, type FileTable, isSync } from '../files/c
 import { type CachedChange, type FileLoss, survivePowerCut, writeBackMs, writesLost } from '../files/power-cut.ts';
 import { getOrCreate } from '../memoize.ts';
 import type { StoredVolumes, VolumeWrite, VolumeWritten } from './container.ts';
-import type { MutableVolumes, VolumeFiles } from './volume-files.ts';
+import { isInCloud, type MutableVolumes, type VolumeFiles } from './volume-files.ts';
 
 type Keeper = Pick<Self<unknown>, 'disk' | 'boot' | 'monotonic' | 'log' | 'reply'>;
-type LoggedWrite = VolumeWrite['body'] & Partial<CachedRecord>;
+/** A write, or with `failedBatch` the note that the syncs of an earlier one have failed. */
+type LoggedWrite = VolumeWrite['body'] & Partial<CachedRecord> & { readonly failedBatch?: string };
 
 /** The fewest writes after which the contents are written again. */
 const rewriteAfterMin = 100;
@@ -54,6 +55,10 @@ export function applyWrite(files: VolumeFiles, self: Keeper, file: string, event
   files.written.set(key, batch?.number ?? request);
   changeVolume(files.volumes, body);
   logWrite(files, self, file, body);
+  if (batch !== undefined && body.isSynced && !isInCloud(volume)) {
+    files.syncs ??= new Map();
+    files.syncs.set(batchName(body), 'running');
+  }
   const next = files.early?.get(`${key} ${batch?.number}`);
   files.early?.delete(`${key} ${batch?.number}`);
   return [event, ...(next === undefined ? [] : applyWrite(files, self, file, next))];
@@ -69,6 +74,35 @@ export function syncVolumes(files: VolumeFiles, { disk }: Keeper, file: string):
 export function confirmWrite(self: Pick<Keeper, 'reply'>, event: VolumeWrite, hasFailed = false): void {
   const { volume, path, batch } = event.body;
   self.reply<VolumeWritten>(event, 'volume.written', { volume, path, ...(batch && { hasFailed }) });
+}
+
+/**
+ * Handles the end of a sync of the disk, for which a write may have waited. After a failure the data stays in the page cache,
+ * so a later sync of its file saves it. Only a batch can report the failure: any other write waits until it is repeated.
+ */
+export function endSync(
+  files: VolumeFiles,
+  self: Keeper,
+  file: string,
+  event: VolumeWrite | undefined,
+  hasFailed: boolean,
+): void {
+  // A rewrite that never reaches the disk would hide what a power cut loses.
+  if (hasFailed) files.logged = 0;
+  if (event === undefined || (hasFailed && event.body.batch === undefined)) return;
+  const { volume } = event.body;
+  const name = batchName(event.body);
+  if (files.syncs?.get(name) === 'running') {
+    if (hasFailed) {
+      files.syncs.set(name, 'failed');
+      self.disk.append(file, { volume, path: '', failedBatch: name } satisfies LoggedWrite);
+    } else files.syncs.delete(name);
+  }
+  confirmWrite(self, event, hasFailed || files.syncs?.get(name) === 'failed');
+}
+
+function batchName({ batch }: LoggedWrite): string {
+  return batch === undefined ? '' : `${batch.writer} ${batch.number}`;
 }
 
 /** Most writes only add a record, so that they cost their own size. The caller syncs one that `isSynced`. */
@@ -111,14 +145,16 @@ function readLog([contents = {}, ...records]: readonly unknown[]) {
   return { volumes, writes, lost };
 }
 
-function cachedChanges(writes: readonly LoggedWrite[], { at, unsynced }: PowerCutRecord['powerCut']) {
+function cachedChanges(writes: readonly LoggedWrite[], { at, unsynced, isFailing }: PowerCutRecord['powerCut']) {
+  const failed = new Set(writes.map(({ failedBatch }) => failedBatch));
   const byVolume = new Map<string, CachedChange[]>();
   for (const [i, write] of writes.entries()) {
     const isOnDisk = i < writes.length - unsynced;
-    const ageMs = write.isCached || isOnDisk ? ageOf(write, at) : 0;
+    const hasSynced = isOnDisk && !failed.has(batchName(write));
+    const ageMs = isOnDisk || (write.isCached && !isFailing) ? ageOf(write, at) : 0;
     const changes = getOrCreate(byVolume, write.volume, () => []);
     for (const change of changesOf(write))
-      if (isOnDisk || !isSync(change)) changes.push({ change, ageMs, isWhole: write.batch === undefined });
+      if (hasSynced || !isSync(change)) changes.push({ change, ageMs, isWhole: write.batch === undefined });
   }
   return byVolume;
 }
@@ -129,7 +165,9 @@ function ageOf({ cachedAt }: LoggedWrite, now: CachedRecord['cachedAt']): number
 }
 
 /** Returns what a write changes. */
-export function changesOf({ batch, isOnlySync, path, content, attributes }: LoggedWrite): readonly FileChange[] {
+export function changesOf(write: LoggedWrite): readonly FileChange[] {
+  const { batch, failedBatch, isOnlySync, path, content, attributes } = write;
+  if (failedBatch !== undefined) return [];
   return batch?.changes ?? [isOnlySync ? { do: 'sync', path } : { do: 'put', path, content, attributes }];
 }
 

@@ -24,6 +24,17 @@ function clusterWithClaim(seed = 1) {
   return cluster;
 }
 
+/** Returns what a command prints when it starts again after a power cut. */
+function logAfterPowerCut(command: string, seed: number, volumes: object): string[] {
+  const cluster = clusterWithClaim(seed);
+  start(cluster, [command], mounted, { ...volumes, restartPolicy: 'Always' });
+  cluster.advance(15_000);
+  cluster.engine.powerOff('node-1');
+  cluster.engine.powerOn('node-1');
+  cluster.advance(30_000);
+  return cluster.logs(command);
+}
+
 describe.skipIf(!hasGo)('the files of a Go program', { timeout: 300_000 }, () => {
   beforeAll(buildProbe, 900_000);
 
@@ -42,17 +53,22 @@ describe.skipIf(!hasGo)('the files of a Go program', { timeout: 300_000 }, () =>
     ['a claim', claimed],
     ['an emptyDir', emptyDir],
   ])('in %s survive a power cut if they themselves were synced', (_, volumes) => {
-    const logs = [1, 2, 3].map((seed) => {
-      const cluster = clusterWithClaim(seed);
-      start(cluster, ['save'], mounted, { ...volumes, restartPolicy: 'Always' });
-      cluster.advance(15_000);
-      cluster.engine.powerOff('node-1');
-      cluster.engine.powerOn('node-1');
-      cluster.advance(30_000);
-      return cluster.logs('save');
-    });
+    const logs = [1, 2, 3].map((seed) => logAfterPowerCut('save', seed, volumes));
     for (const log of logs) expect(log.slice(1)).toEqual(['flagged 4', 'synced 4']);
     expect(logs.map(([cached]) => cached)).toContain('cached 0');
+  });
+
+  test('are not saved by a new size, by new blocks, or by a sync of other pages', () => {
+    const logs = [1, 2, 3].map((seed) => logAfterPowerCut('almost-save', seed, claimed));
+    for (const log of logs) expect(log[0]).toBe('synced "s"');
+    expect(logs.map((log) => log.slice(1))).toContainEqual([
+      'allocated "o"',
+      'flagged "o"',
+      'grown "o"',
+      'mapped "o"',
+      'renamed "\\x00"',
+      'shrunk "o"',
+    ]);
   });
 
   test.each([

@@ -23,6 +23,7 @@ export const writer = define({
     p.writeFile('/data/file', (p.readFile('/data/file') ?? '') + 'x');
     if (p.env.SYNC) p.setTimer(100, 'sync');
   },
+  onSynced(p) { if (p.env.SYNC === 'aloud') say(p, 'synced') },
 });
 export const racer = define({
   onStart: (p) => p.setTimer(100, null),
@@ -76,6 +77,18 @@ test.each([
   world.do({ crash: { node: 'node-1' }, for: '1s' });
   world.runFor('25s');
   expect(linesOf(world, 'writer').filter((line) => !line.startsWith('container'))).toEqual(['nothing', found]);
+});
+
+test('a sync ends only when the disk works again', () => {
+  const world = cluster({ nodes: 1, images });
+  const mounted = { env: [{ name: 'SYNC', value: 'aloud' }], volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+  world.apply([podOf('writer', 'writer', mounted, { volumes: [{ name: 'data', hostPath: { path: '/mnt' } }] })]);
+  while (linesOf(world, 'writer').length === 0) world.runFor('1s');
+  world.do({ disk: { node: 'node-1', failure: 'broken' }, for: '20s' });
+  world.runFor('19s');
+  expect(linesOf(world, 'writer')).toEqual(['nothing']);
+  world.runFor('7s');
+  expect(linesOf(world, 'writer')).toEqual(['nothing', 'synced']);
 });
 
 test('a graceful shutdown saves unsynced writes', () => {

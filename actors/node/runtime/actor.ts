@@ -5,7 +5,6 @@ import type { Message, WithNote } from '../../../protocol/message.ts';
 import type { ProcessExited } from '../../../protocol/messages/container.ts';
 import type { SubnetDescribe, SubnetDescribed, SubnetNoted } from '../../../protocol/messages/network.ts';
 import type { ActorEnded, RequestExpired } from '../../../protocol/messages/system.ts';
-import { confirmWrite } from '../../../protocol/messages/volume-log.ts';
 import { clusterOf, nodeAddress } from '../../../protocol/subjects.ts';
 import { earliestDeadline, popExpired } from '../../client-go/deadline-heap.ts';
 import * as ending from './container-end.ts';
@@ -141,7 +140,7 @@ function finishPauseImagePull(self: RuntimeSelf, finished: images.FinishedPull |
 
 /** Continues with what had to wait for a record on disk. */
 function continueAfterSync(self: RuntimeSelf, { made, created, ended, written }: RequestNote, hasFailed = false): void {
-  if (written !== undefined) confirmWrite(self, written, hasFailed);
+  folders.endFolderSync(self, written, hasFailed);
   if (made !== undefined) sandboxes.requestAddress(self, made);
   if (created !== undefined) containers.finishCreate(self, created);
   const sandbox = ended === undefined ? undefined : ending.reapContainer(self, ended);

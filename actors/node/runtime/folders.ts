@@ -13,7 +13,7 @@ import type {
   VolumeWrite,
 } from '../../../protocol/messages/container.ts';
 import { isInCloud, nodeFoldersFile, type VolumeFiles } from '../../../protocol/messages/volume-files.ts';
-import { applyWrite, confirmWrite, readVolumes, syncVolumes } from '../../../protocol/messages/volume-log.ts';
+import { applyWrite, confirmWrite, endSync, readVolumes, syncVolumes } from '../../../protocol/messages/volume-log.ts';
 import { cloudSubject, clusterOf } from '../../../protocol/subjects.ts';
 import { systemCall } from '../container/system-call.ts';
 import type { RuntimeSelf } from './state.ts';
@@ -59,6 +59,12 @@ export function writeFolder(self: RuntimeSelf, event: VolumeWrite): void {
     if (written.body.isSynced) self.disk.sync({ written });
     else confirmWrite(self, written);
   }
+}
+
+/** Handles the end of any sync of the runtime's disk. */
+export function endFolderSync(self: RuntimeSelf, written: VolumeWrite | undefined, hasFailed: boolean): void {
+  const { folders } = self.state;
+  if (folders !== undefined) endSync(folders, self, nodeFoldersFile, written, hasFailed);
 }
 
 /** Saves all unsynced writes. */

@@ -9,8 +9,10 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
+	"unsafe"
 )
 
 // shuffle makes random calls on the files of the working directory, and prints each result. Its argument is a seed.
@@ -125,6 +127,50 @@ func save([]string) {
 		if name == "synced" {
 			file.Sync()
 		}
+	}
+	time.Sleep(time.Hour)
+}
+
+// almostSave prints the first byte of some files, and overwrites it in ways that look like a sync. Only "synced" is one.
+func almostSave([]string) {
+	mapping := func(file *os.File) []byte {
+		mapped, _ := syscall.Mmap(int(file.Fd()), 0, 8192, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
+		mapped[0] = 'n'
+		return mapped
+	}
+	msync := func(part []byte) {
+		syscall.Syscall(syscall.SYS_MSYNC, uintptr(unsafe.Pointer(&part[0])), uintptr(len(part)), syscall.MS_SYNC)
+	}
+	ways := map[string]func(*os.File){
+		"grown":     func(file *os.File) { file.Truncate(1 << 20) },
+		"shrunk":    func(file *os.File) { file.Truncate(4096) },
+		"allocated": func(file *os.File) { syscall.Fallocate(int(file.Fd()), 0, 0, 1<<20) },
+		"mapped":    func(file *os.File) { msync(mapping(file)[4096:]) },
+		"flagged": func(file *os.File) {
+			other, _ := os.OpenFile(file.Name(), os.O_WRONLY|syscall.O_DSYNC, 0)
+			other.WriteAt([]byte("n"), 4096)
+		},
+		"renamed": func(file *os.File) {
+			other, _ := os.Create("new")
+			syscall.Fallocate(int(other.Fd()), 0, 0, 4096)
+			other.WriteString("n")
+			os.Rename("new", file.Name())
+		},
+		"synced": func(file *os.File) {
+			mapping(file)[0] = 's'
+			syscall.Sync()
+		},
+	}
+	for _, name := range []string{"synced", "allocated", "flagged", "grown", "mapped", "renamed", "shrunk"} {
+		if content, err := os.ReadFile(name); err == nil {
+			fmt.Printf("%s %q\n", name, content[:1])
+			continue
+		}
+		file, _ := os.Create(name)
+		file.WriteString(strings.Repeat("o", 8192))
+		file.Sync()
+		file.WriteAt([]byte("n"), 0)
+		ways[name](file)
 	}
 	time.Sleep(time.Hour)
 }

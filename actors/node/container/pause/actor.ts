@@ -31,7 +31,13 @@ import type {
   PortsListed,
 } from '../../../../protocol/messages/network.ts';
 import { isFolder } from '../../../../protocol/messages/volume-files.ts';
-import { applyWrite, confirmWrite, copyVolumes, readVolumes } from '../../../../protocol/messages/volume-log.ts';
+import {
+  applyWrite,
+  confirmWrite,
+  copyVolumes,
+  endSync,
+  readVolumes,
+} from '../../../../protocol/messages/volume-log.ts';
 import { childAddress } from '../../../../protocol/subjects.ts';
 import { hostPortKey, portKey } from '../../network/host-ports.ts';
 import { isToServer, lookupOf, passPacket, refuseLookup, resetOf } from '../../network/packet.ts';
@@ -116,9 +122,7 @@ export const pause = defineActor({
         });
       },
       writeVolume,
-      confirmSync: (self, { type, note }) => {
-        if (note !== undefined) confirmWrite(self, note, type === 'disk.failed');
-      },
+      confirmSync: (self, { type, note }) => endSync(self.state, self, volumesFile, note, type === 'disk.failed'),
     },
     guards: {
       isForMe: ({ state }, event: ProcessStart | SignalSend) => event.body.containerId === state.input.sandboxId,

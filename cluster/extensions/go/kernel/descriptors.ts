@@ -1,6 +1,8 @@
 /** What a Go process does with open files during one step. All methods throw a `CallFailure`. */
 
 import { missing } from '../../../../actors/programs/files/file-system.ts';
+import type { FileChange } from '../../../../protocol/files/changes.ts';
+import type { ByteRange } from '../../../../protocol/files/file-content.ts';
 import { readPages } from '../../../../protocol/files/pages.ts';
 import { check, fail } from './call-errors.ts';
 import { releaseLocks } from './file-locks.ts';
@@ -81,10 +83,13 @@ export class Descriptors {
   }
 
   close(fd: number): void {
-    const { state, changes, process } = this.#tree;
+    const { state, process } = this.#tree;
     const file = state.descriptors.get(fd) ?? fail('Bad file descriptor');
     state.descriptors.delete(fd);
-    if (file.hasEmptied && file.inode.isLinked) changes.push({ do: 'flush', path: file.inode.path });
+    if (file.hasEmptied && file.inode.isLinked) {
+      this.#mappings.collect(file.inode);
+      this.#tree.flush(file.inode, file.inode.path);
+    }
     releaseLocks(process, file);
   }
 
@@ -122,7 +127,7 @@ export class Descriptors {
     this.#tree.edit(inode, { do: 'write', at: start, bytes: bytes.toString('latin1') });
     this.#mappings.show(inode);
     if (at === undefined) file.position = start + bytes.length;
-    if (flags & openFlags.sync) this.sync(inode);
+    if (flags & openFlags.sync) this.sync(inode, { start, end: start + bytes.length });
     return bytes.length;
   }
 
@@ -140,6 +145,16 @@ export class Descriptors {
     this.#mappings.show(inode);
   }
 
+  /** Gives blocks to a part of a file, and makes the file that long unless `keepsSize`. */
+  allocate(fd: number, range: ByteRange, keepsSize: boolean): void {
+    const { inode, flags } = this.get(fd);
+    if (range.start < 0 || range.end <= range.start) fail('Invalid argument');
+    if ((flags & openFlags.access) === readOnly) fail('Bad file descriptor');
+    if (inode.status.type !== 'file') fail('No such device');
+    this.#tree.edit(inode, { do: 'allocate', range });
+    if (!keepsSize && range.end > inode.content.size) this.resize(inode, range.end);
+  }
+
   seek(fd: number, offset: number, whence: number): number {
     const file = this.get(fd);
     const base = [0, file.position, file.inode.content.size][whence];
@@ -149,10 +164,24 @@ export class Descriptors {
     return file.position;
   }
 
-  /** Begins a sync. Outside of volumes nothing outlives the container, so that takes no time. */
-  sync({ path, isLinked }: Pick<KnownInode, 'path' | 'isLinked'>, how: 'sync' | 'syncAll' = 'sync'): void {
-    if (!isLinked || this.#tree.mountOf(path).volume === undefined) return;
-    this.#tree.changes.push({ do: how, path });
+  /** Begins a sync of a file, or of a part of it. */
+  sync(inode: KnownInode, range?: ByteRange): void {
+    // A file without a name has no data to save, but the sync saves its removal.
+    const path = inode.isLinked ? inode.path : this.#tree.mountOf(inode.path).path;
+    inode.isAllocated ||= range === undefined;
+    this.#beginSync(range === undefined ? { do: 'sync', path } : { do: 'sync', path, range });
+  }
+
+  /** Begins a sync of the file system that has a path. */
+  syncAll(path: string): void {
+    this.#mappings.collect();
+    this.#beginSync({ do: 'syncAll', path });
+  }
+
+  /** Outside of volumes nothing outlives the container, so a sync takes no time there. */
+  #beginSync(change: FileChange): void {
+    if (this.#tree.mountOf(change.path).volume === undefined) return;
+    this.#tree.changes.push(change);
     this.isSyncing = true;
   }
 

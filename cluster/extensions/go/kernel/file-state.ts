@@ -31,6 +31,8 @@ export interface KnownInode {
   content: PagedFile;
   /** The text that `content` was made from, if the file is stored as one. */
   text?: string | undefined;
+  /** Whether all its data is known to have blocks. ext4 allocates those of new data only when it writes them back. */
+  isAllocated?: boolean;
 }
 
 /** An open file. Descriptors that are copies of each other share it. */

@@ -3,9 +3,9 @@
 import { type FileSystem, missing, parentOf } from '../../../../actors/programs/files/file-system.ts';
 import { formatAttributes, type Inode, inodeAt } from '../../../../actors/programs/files/inodes.ts';
 import { mountAt } from '../../../../actors/programs/files/mounts.ts';
-import { type FileChange, movedPaths } from '../../../../protocol/files/changes.ts';
+import { type ContentEdit, type FileChange, movedPaths, withEdit } from '../../../../protocol/files/changes.ts';
 import { isSizeOnly } from '../../../../protocol/files/file-content.ts';
-import { emptyFile, pagesOf, withSize, withWrite } from '../../../../protocol/files/pages.ts';
+import { bytesWithBlocks, emptyFile, pagesOf } from '../../../../protocol/files/pages.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { withAuthority } from '../api/authority.ts';
 import type { GoProcess } from '../process/state.ts';
@@ -110,7 +110,8 @@ export class FileTree {
     const place = this.#findPlace(given, true);
     const to = place.path;
     const old = place.inode;
-    const { path, status } = this.find(from, true);
+    const inode = this.find(from, true);
+    const { path, status } = inode;
     if (this.mountOf(parentOf(path)) !== this.mountOf(parentOf(to))) fail('Invalid cross-device link');
     if (old !== undefined && !mayReplace) fail('File exists');
     if (path === to) return;
@@ -125,9 +126,13 @@ export class FileTree {
       inodes.set(after, Object.assign(inodes.get(before) as KnownInode, { path: after }));
       inodes.delete(before);
     }
-    // As with auto_da_alloc of ext4, a file that replaces another has its data first.
-    if (old !== undefined) this.changes.push({ do: 'flush', path });
+    if (old !== undefined) this.flush(inode, path);
     this.changes.push({ do: 'rename', path, to });
+  }
+
+  /** As `auto_da_alloc` of ext4: a file that replaces another has its data saved first, if that still needs blocks. */
+  flush({ isAllocated }: KnownInode, path: string): void {
+    if (!isAllocated) this.changes.push({ do: 'flush', path });
   }
 
   /** Changes the mode, the owner or the time of an inode. */
@@ -141,15 +146,19 @@ export class FileTree {
     inode.status = { ...inode.status, ...change };
   }
 
-  /** Writes to a file, or sets its size. */
-  edit(inode: KnownInode, edit: { do: 'write'; at: number; bytes: string } | { do: 'resize'; size: number }): void {
-    const content =
-      edit.do === 'write' ? withWrite(inode.content, edit.at, edit.bytes) : withSize(inode.content, edit.size);
+  /** Writes to a file, sets its size, or gives it blocks. */
+  edit(inode: KnownInode, edit: ContentEdit): void {
+    const content = withEdit(inode.content, edit);
     if (content.size > fileBytesMax) fail('File too large');
     const status = { ...inode.status, size: content.size, modifiedMs: this.system.store.now() };
     if (inode.isLinked) {
       check(this.system.update(inode.path, status, content));
       this.changes.push({ ...edit, path: inode.path, attributes: formatAttributes(status) });
+    }
+    if (edit.do !== 'write') inode.isAllocated ||= inode.content.storedBytes === 0 || content.size === 0;
+    else if (inode.isAllocated) {
+      const { at, bytes } = edit;
+      inode.isAllocated = bytesWithBlocks(inode.content, { start: at, end: at + bytes.length }) === bytes.length;
     }
     Object.assign(inode, { status, content, text: undefined });
   }
@@ -159,7 +168,10 @@ export class FileTree {
     if (status.type !== 'file') return inode;
     const stored = this.system.store.read(inode.path) ?? this.mountOf(inode.path).file ?? '';
     if (stored === inode.text) return inode;
-    inode.content = pagesOf(stored);
+    const content = pagesOf(stored);
+    // Another program may have added data.
+    if (content.storedBytes !== inode.content.storedBytes) inode.isAllocated = false;
+    inode.content = content;
     inode.text = typeof stored === 'string' ? stored : undefined;
     if (isSizeOnly(inode.text ?? '')) this.process.notSimulated(`the content of the large file ${inode.path}`);
     return inode;

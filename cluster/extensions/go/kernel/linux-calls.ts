@@ -64,12 +64,9 @@ const calls: Readonly<Record<string, SystemCall>> = {
     k.files.resize(inode, size);
   },
   fallocate(k, fd, mode, offset, length) {
-    const { inode, flags } = k.files.get(fd);
-    if (offset < 0 || length <= 0) fail('Invalid argument');
-    if ((flags & openFlags.access) === readOnly) fail('Bad file descriptor');
     // Mode 1 is FALLOC_FL_KEEP_SIZE.
     if (mode > 1) k.tree.refuse(`fallocate with the mode ${mode}`, 'Operation not supported');
-    if (mode === 0 && offset + length > inode.content.size) k.files.resize(inode, offset + length);
+    k.files.allocate(fd, { start: offset, end: offset + length }, mode === 1);
   },
   fcntl,
   flock(k, fd, how) {
@@ -87,10 +84,9 @@ const calls: Readonly<Record<string, SystemCall>> = {
 
   fsync: sync,
   fdatasync: sync,
-  syncfs: (k, fd) => k.files.sync(inodeOf(k, fd), 'syncAll'),
+  syncfs: (k, fd) => k.files.syncAll(inodeOf(k, fd).path),
   sync(k) {
-    k.mappings.collect();
-    for (const { path } of mountPointsOf(k.process.input.config)) k.files.sync({ path, isLinked: true }, 'syncAll');
+    for (const { path } of mountPointsOf(k.process.input.config)) k.files.syncAll(path);
   },
   sync_file_range: hint,
   fadvise64: hint,
@@ -100,11 +96,12 @@ const calls: Readonly<Record<string, SystemCall>> = {
   mmap: (k, _, length, protection, flags, fd, offset) =>
     k.mappings.map(length, protection, flags, flags & 0x20 ? undefined : k.files.get(fd), offset),
   munmap: (k, address, length) => k.mappings.unmap(address, length),
-  msync(k, address, _, flags) {
-    const { inode } = k.mappings.at(address);
+  msync(k, address, length, flags) {
+    const { inode, offset, address: first } = k.mappings.at(address);
+    const start = offset + address - first;
     k.mappings.collect(inode);
     // 4 is MS_SYNC.
-    if (inode !== undefined && flags & 4) k.files.sync(inode);
+    if (inode !== undefined && flags & 4) k.files.sync(inode, { start, end: start + length });
   },
   madvise(k, address, _, advice) {
     if (advice === 4 && k.mappings.at(address).inode === undefined) k.tree.refuse('MADV_DONTNEED for private memory');
@@ -119,6 +116,7 @@ const calls: Readonly<Record<string, SystemCall>> = {
   renameat2(k, fd, at, toFd, toAt, flags) {
     // 1 is RENAME_NOREPLACE.
     if (flags > 1) k.tree.refuse('exchanging two files', 'Invalid argument');
+    k.mappings.collect();
     k.tree.rename(pathAt(k, fd, at), pathAt(k, toFd, toAt), flags === 0);
   },
   readlinkat(k, fd, at, into, size) {

@@ -2,6 +2,7 @@
 
 import type { Engine } from '../engine/engine.ts';
 import type { Message } from '../protocol/message.ts';
+import { repeatedFaultSender } from '../protocol/subjects.ts';
 
 type MessageContent<M extends Message> = readonly [type: M['type'], body: M['body']];
 
@@ -15,6 +16,8 @@ export interface ActorFault {
   readonly isCumulative?: true;
   /** Of other faults only one is in force: the most severe, and of equal ones the latest. */
   readonly severity?: number;
+  /** Each actor that starts at the address gets it, until it ends. Otherwise a restart ends it. */
+  readonly outlastsRestarts?: true;
 }
 
 /** Returns the type and the body of a message, which the compiler checks. */
@@ -22,7 +25,41 @@ export function messageContent<M extends Message>(...content: MessageContent<M>)
   return content;
 }
 
-/** A fault and the incarnation of the actor that has it: a restart ends the fault. */
+/** Injects a message now, and again after each start of an actor at the address, until one has got it. */
+export function injectWhenAlive<M extends Message>(
+  engine: Engine,
+  address: string,
+  type: M['type'],
+  body: M['body'],
+): void {
+  const repeat = () => engine.inject<M>(address, type, body, { from: repeatedFaultSender });
+  const stopSending = afterEachStart(engine, address, repeat);
+  const stopWatching = engine.record({
+    delivered(message) {
+      if (message.body !== body) return;
+      stopSending();
+      stopWatching();
+    },
+  });
+  engine.inject<M>(address, type, body);
+}
+
+/** Acts right after each start of an actor, before it gets any other message. Returns a function that ends this. */
+function afterEachStart(engine: Engine, address: string, act: () => void): () => void {
+  return engine.record({
+    spawned(actor) {
+      if (actor.address !== address) return;
+      // What a hook does is recorded as an input, so a rerun does it at the same moment.
+      const unhook = engine.beforeEachEvent(() => {
+        unhook();
+        act();
+        return true;
+      });
+    },
+  });
+}
+
+/** A fault and the incarnation of the actor that has it, which is 0 if the fault outlasts restarts. */
 interface FaultRecord {
   readonly ailment: ActorFault;
   readonly incarnation: number;
@@ -39,10 +76,12 @@ export class ActorFaults {
   }
 
   /**
-   * Begins a fault of an actor. Returns a function that ends it. Does nothing where no actor is alive at the address.
+   * Begins a fault of an actor. Returns a function that ends it. Where no actor is alive at the address, only a fault that
+   * outlasts restarts does anything.
    */
   begin(address: string, ailment: ActorFault): () => void {
-    const { incarnation } = this.engine.summarizeActor(address) ?? {};
+    const incarnationNow = () => (ailment.outlastsRestarts ? 0 : this.engine.summarizeActor(address)?.incarnation);
+    const incarnation = incarnationNow();
     if (incarnation === undefined) return () => {};
     const key = `${JSON.stringify(ailment.end)} ${address}`;
     const record = { ailment, incarnation };
@@ -50,8 +89,15 @@ export class ActorFaults {
       (this.records.get(key) ?? []).filter((other) => other !== record && other.incarnation === incarnation);
     this.records.set(key, [...others(), record]);
     if (worstOf([...others(), record]).includes(record)) this.#send(address, ailment.begin);
+    const repeat = () => {
+      const all = this.records.get(key) ?? [];
+      if ((ailment.isCumulative ? all : worstOf(all)).includes(record))
+        this.engine.inject(address, ...ailment.begin, { from: repeatedFaultSender });
+    };
+    const stopRepeating = ailment.outlastsRestarts && afterEachStart(this.engine, address, repeat);
     return () => {
-      if (this.engine.summarizeActor(address)?.incarnation !== incarnation) return;
+      stopRepeating?.();
+      if (incarnationNow() !== incarnation) return;
       const remaining = others();
       if (remaining.length === 0) this.records.delete(key);
       else this.records.set(key, remaining);

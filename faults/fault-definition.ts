@@ -40,6 +40,8 @@ export interface FaultDefinition<
    * is applied. Except in a story, what watches over a process restarts it at once.
    */
   readonly endedBy: 'heal' | 'restart' | 'registry' | 'nothing';
+  /** A step of a story applies it once to each pod, and not to each of its containers. */
+  readonly isOfWholePod?: true;
   /** It breaks nothing: it ends what broke before. */
   readonly isRepair?: true;
   /** Only an action of the user ends what it does, so exploring leaves it out. */
@@ -73,6 +75,8 @@ export const faultAims = {
   requests: { form: 'messages', noun: 'requests' },
   'machines and processes': { form: 'target' },
   machines: { form: 'target' },
+  /** The disks of machines, and the volumes of pods. */
+  disks: { form: 'target' },
   /** Machines, and the containers of pods. */
   clocks: { form: 'target' },
   GPUs: { form: 'target', missing: 'no GPU driver is running' },
@@ -105,6 +109,9 @@ export function fieldsOfText(form: AimForm, text: string): Readonly<Record<strin
 
 /** How the image registry can fail. */
 export const registryFailures = ['unavailable', 'silent'] as const;
+
+/** How a file of a volume can be damaged. */
+export const fileDamages = ['flip', 'truncate'] as const;
 
 /** What a fault aims at, for each form. */
 export interface AimedAt {
@@ -173,6 +180,16 @@ export const parameterFormats = {
     description: `one of ${Object.keys(certificates).join(', ')}`,
     hint: 'NAME',
   },
+  count: {
+    isValid: (value) => fieldFormats.count.isValid(value) && value !== 0,
+    description: 'a whole number, 1 or more',
+    hint: 'N',
+  },
+  damage: {
+    isValid: (value) => fileDamages.some((damage) => damage === value),
+    description: fileDamages.join(' or '),
+    hint: 'KIND',
+  },
   clientWrite: { ...clientWriteFormat, hint: 'WRITE' },
 } as const satisfies Record<string, ParameterFormat>;
 
@@ -184,17 +201,24 @@ export interface FaultParameter {
   readonly example?: string;
   /** For a parameter of processes: why a machine does not have it. */
   readonly notForMachines?: string;
+  /** Whether it needs a pod as its target, or cannot have one. */
+  readonly forPods?: 'only' | 'never';
 }
 
 type FaultParameters = Readonly<Record<string, FaultParameter>>;
 
-type ParameterValue<Parameter extends FaultParameter> = Parameter['format'] extends 'yes'
-  ? true
-  : Parameter['format'] extends 'error'
-    ? (typeof apiErrors)[number]
-    : Parameter['format'] extends 'assignments'
-      ? Assignments
-      : string;
+/** The formats whose values are not just any text. */
+interface FormatValues {
+  readonly yes: true;
+  readonly error: (typeof apiErrors)[number];
+  readonly assignments: Assignments;
+  readonly count: number;
+  readonly damage: (typeof fileDamages)[number];
+}
+
+type ParameterValue<Parameter extends FaultParameter> = Parameter['format'] extends keyof FormatValues
+  ? FormatValues[Parameter['format']]
+  : string;
 type NeededNames<Parameters> = {
   [Name in keyof Parameters]: Parameters[Name] extends { isNeeded: true } ? Name : never;
 }[keyof Parameters];
@@ -205,6 +229,12 @@ export type ParameterValues<Parameters extends FaultParameters> = {
 } & {
   [Name in Exclude<keyof Parameters, NeededNames<Parameters>>]?: ParameterValue<Parameters[Name]>;
 };
+
+/** Returns why a parameter does not fit a target that is, or is not, the containers of a pod. */
+export function misfitOf({ forPods }: FaultParameter, isOfPod: boolean): string | undefined {
+  if (forPods === (isOfPod ? 'never' : 'only')) return isOfPod ? 'does not apply to a pod' : 'only applies to a pod';
+  return undefined;
+}
 
 /** Returns the name of a fault or a parameter on a command line: `tearsWrites` becomes `tears-writes`. */
 export function optionName(name: string): string {

@@ -85,6 +85,11 @@ export function isPod(target: FaultTarget): target is PodTarget {
   return target !== '*' && 'pod' in target;
 }
 
+/** Returns whether a target is the containers of pods that run programs, and so not their pause containers. */
+export function isAppContainers(target: FaultTarget): target is PodTarget {
+  return isPod(target) && target.container !== 'pause';
+}
+
 /** Returns the addresses or patterns of a target's processes; undefined where they have to be searched for. */
 export function addressesOf(cluster: string, target: FaultTarget): readonly string[] | undefined {
   if (isPlace(target)) return undefined;

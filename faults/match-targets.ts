@@ -2,7 +2,7 @@
 
 import type { Engine } from '../engine/engine.ts';
 import { externalActorKind } from '../engine/external-actor.ts';
-import { matchesLabels, type Selector } from '../protocol/kubernetes/selectors/label-selectors.ts';
+import { matchesLabels } from '../protocol/kubernetes/selectors/label-selectors.ts';
 import type { ContainerInput } from '../protocol/messages/container.ts';
 import type { PodInput } from '../protocol/messages/pod-worker.ts';
 import { closestWord } from '../protocol/spelling.ts';
@@ -89,19 +89,21 @@ function containersOf(engine: Engine, { pod, namespace, container }: PodTarget):
     .actors()
     .filter((address) => engine.summarizeActor(address)?.kind === 'container')
     .filter((address) => inputOf(address).namespace === namespace);
-  const pods = typeof pod === 'string' ? [pod] : selectPods(engine, pod.matching, namespace);
+  const nameOf = (worker: string) => (engine.inputOf(worker) as PodInput).pod.metadata.name;
+  const pods = typeof pod === 'string' ? [pod] : podWorkersOf(engine, { pod, namespace }).map(nameOf);
   const all = pods.flatMap((name) => inNamespace.filter((address) => inputOf(address).pod === name));
   if (container === 'pause') return [...new Set(all.map((address) => inputOf(address).pause))];
   return all.filter((address) => container === undefined || inputOf(address).config.name === container);
 }
 
-/** Returns the names of this host's pods with matching labels, from the kubelets' workers. */
-function selectPods(engine: Engine, selector: Selector, namespace: string): string[] {
-  const workers = engine.actors('*.node.*.pod.*').filter((address) => engine.summarizeActor(address)?.kind === 'pod');
-  return workers
-    .flatMap((address) => (engine.inspectActor(address)?.input as PodInput | undefined)?.pod.metadata ?? [])
-    .filter((metadata) => metadata.namespace === namespace && matchesLabels(selector, metadata.labels))
-    .map(({ name }) => name);
+/** Returns the kubelets' workers of a target's pods on this host. */
+export function podWorkersOf(engine: Engine, { pod, namespace }: PodTarget): string[] {
+  return engine.actors('*.node.*.pod.*').filter((address) => {
+    if (engine.summarizeActor(address)?.kind !== 'pod') return false;
+    const { metadata } = (engine.inputOf(address) as PodInput).pod;
+    const isMeant = typeof pod === 'string' ? metadata.name === pod : matchesLabels(pod.matching, metadata.labels);
+    return isMeant && metadata.namespace === namespace;
+  });
 }
 
 /** Checks that the machine of a process that was not found has power. @throws FaultError */

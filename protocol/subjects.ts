@@ -127,6 +127,9 @@ export function clusterOf(address: string): string {
   return unescapeToken(dot < 0 ? address : address.slice(0, dot));
 }
 
+/** The sender of a fault's message that is repeated for an actor which has started again. Traces have this name. */
+export const repeatedFaultSender = 'outside.again';
+
 /** Returns the node of an address; undefined if it is on none. */
 export function nodeOf(address: string): string | undefined {
   const role = address.indexOf('.') + 1;

@@ -169,6 +169,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   fileSystem(isBatched?: boolean): FileSystem;
   /** Sends what was changed with `isBatched`. If that syncs a volume, `onSynced` gets one of the notes afterwards. */
   sendChanges(changes: readonly FileChange[], notes?: readonly [synced: Note, failed: Note]): void;
+  /** Counts a call that has changed a file. If it returns true, a fault has killed the container: do nothing more. */
+  countFileCall(call: string, path: string): boolean;
   /** Returns whether a file is a token that is still on its way. The first call requests it. */
   awaitsFile(path: string): boolean;
   /** Sends written files to their volumes. A large one that was just sent waits, unless `isFinal`. */

@@ -214,6 +214,7 @@ test('every kind of fault becomes a step, on a cluster with the same names, zone
     'processes with files': { whom: 'master.etcd.2' },
     'API servers': { whom: 'kube-apiserver' },
     machines: { whom: 'rack23' },
+    disks: { whom: 'rack23' },
     clocks: { whom: 'rack23' },
     GPUs: { whom: 'rack23' },
     programs: { whom: `pod/${podsOf(run)[0]?.metadata.name}` },

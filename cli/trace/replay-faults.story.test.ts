@@ -21,12 +21,13 @@ const output = captureOutput();
 
 const node = { node: 'node-1' };
 const pod = { pod: { matching: 'app=web', pick: 'first' } };
+const armed = { ...pod, afterFileCalls: 1 };
 const [apiserver, scheduler, etcd] = ['kube-apiserver', 'kube-scheduler', 'etcd'].map((component) => ({ component }));
 const kubelet = { component: 'kubelet', ...node };
 
 /** What each kind of fault is tried on. */
 const variants: Readonly<Record<FaultKind, readonly unknown[]>> = {
-  crash: [node, pod, { ...etcd, silent: true, loseUnsynced: true }, apiserver],
+  crash: [node, pod, armed, { ...etcd, silent: true, loseUnsynced: true }, apiserver],
   shutdown: [node],
   restart: [node, kubelet],
   cut: [node],
@@ -50,8 +51,8 @@ const variants: Readonly<Record<FaultKind, readonly unknown[]>> = {
     { ...etcd, fsync: '300ms' },
     { ...etcd, failure: 'input/output error' },
   ],
-  fill: [node],
-  decay: [etcd],
+  fill: [node, pod],
+  decay: [etcd, { ...pod, damage: 'truncate' }],
   pause: [scheduler, node, pod, etcd],
   breakGpu: [{ ...node, evicts: true }],
   expire: [scheduler, node, { ...apiserver, certificate: 'apiserver' }],
@@ -78,20 +79,29 @@ const container = {
   ports: [{ containerPort: 80 }],
   readinessProbe: { httpGet: { port: 80 }, periodSeconds: 2 },
   resources: { limits: { memory: '256Mi' } },
+  volumeMounts: [{ name: 'data', mountPath: '/data' }],
 };
+const init = {
+  ...container,
+  name: 'init',
+  image: 'busybox',
+  readinessProbe: undefined,
+  command: ['sh', '-c', 'date > /data/a'],
+};
+const podSpec = { initContainers: [init], containers: [container], volumes: [{ name: 'data', emptyDir: {} }] };
 const manifests = [
   {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
     metadata: { name: 'web' },
-    spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers: [container] } } },
+    spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: podSpec } },
   },
   { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec: { selector: labels, ports: [{ port: 80 }] } },
 ];
 
 /** Returns a story in which pods are added and requests are sent during a fault. */
 function storyWith(kind: FaultKind, value: unknown): object {
-  const isLasting = !instantKinds.includes(kind) && !(kind === 'crash' && value === pod);
+  const isLasting = !instantKinds.includes(kind) && !(kind === 'crash' && (value === pod || value === armed));
   return {
     name: kind,
     cluster: {

@@ -79,7 +79,9 @@ class TwoHosts {
   }
 
   createPod(name: string): void {
-    const podSpec = { nodeName: 'node-1', containers: [{ name, image: 'nginx' }] };
+    const command = ['sh', '-c', 'echo text > /data/data; exec nginx'];
+    const containers = [{ name, image: 'nginx', command, volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
+    const podSpec = { nodeName: 'node-1', containers, volumes: [{ name: 'data', emptyDir: {} }] };
     const object = { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: podSpec };
     this.clients[0]?.request<ObjectCreate>('c.master.apiserver', 'object.create', {
       resource: 'pods',
@@ -157,7 +159,7 @@ const tried: Readonly<Record<FaultKind, readonly string[]>> = {
   lag: ['master.apiserver.0 --by 1s'],
   skew: ['node-1 --ahead 1s --drift 100ppm', 'node-1 --behind 1s'],
   disk: ['node-1 --fsync 5ms --failure broken --tears-writes', 'node-1 --full'],
-  fill: ['node-2 --left 50%'],
+  fill: ['node-2 --left 50%', 'pod/web'],
   pause: ['host/b'],
   breakGpu: ['node-1 --device gpu-1 --evicts'],
   hang: ['pod/web --container web'],
@@ -175,9 +177,9 @@ const tried: Readonly<Record<FaultKind, readonly string[]>> = {
     '!master-0 --certificate apiserver-kubelet-client',
   ],
   renew: ['master-0 --certificate scheduler.conf', '?master-0', '!*'],
-  decay: ['master.etcd.0'],
+  decay: ['master.etcd.0', 'pod/web --damage truncate --file data'],
   outage: ['west'],
-  crash: ['node-2', 'node.node-1.kubelet --silent --lose-unsynced'],
+  crash: ['pod/web --after-file-calls 1', 'node-2', 'node.node-1.kubelet --silent --lose-unsynced'],
   restart: ['node-2'],
   shutdown: ['node-2'],
 };

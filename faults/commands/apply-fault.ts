@@ -3,9 +3,16 @@
 import { ownField } from '../../protocol/copy-object.ts';
 import { type ClusterInventory, completePattern, parseFaultTarget, readCloudPart } from '../cluster-inventory.ts';
 import type { ActiveFault, FaultContext, FaultTiming } from '../fault-context.ts';
-import { type AimedAt, type AimForm, messageFields } from '../fault-definition.ts';
+import { type AimedAt, type AimForm, messageFields, misfitOf } from '../fault-definition.ts';
 import { FaultError } from '../fault-error.ts';
-import { type FaultLink, type FaultTarget, isPlace, isPod, type NamedTarget } from '../fault-target.ts';
+import {
+  type FaultLink,
+  type FaultTarget,
+  isAppContainers,
+  isPlace,
+  isPod,
+  type NamedTarget,
+} from '../fault-target.ts';
 import { type FaultKind, faultCatalog, formOf } from '../kinds/fault-catalog.ts';
 import { isAddressPattern } from '../parse-target.ts';
 import { checkPodClients } from '../pod-client-faults.ts';
@@ -89,8 +96,12 @@ export function readFault(inventory: ClusterInventory, fault: FaultSpec): AimedF
   const { parameters } = faultCatalog[kind];
   const read = readers[formOf(kind)] as TargetReaders['target'];
   const aimedAt = read(inventory, fault as FaultSpecOf<'crash'>);
-  for (const [name, { notForMachines }] of Object.entries(parameters)) {
-    if (notForMachines === undefined || !(name in fault) || !isPlace(aimedAt as FaultTarget)) continue;
+  for (const [name, parameter] of Object.entries(parameters)) {
+    const { notForMachines, forPods } = parameter;
+    if (!(name in fault)) continue;
+    const misfit = forPods && misfitOf(parameter, isAppContainers(aimedAt as FaultTarget));
+    if (misfit !== undefined) throw new FaultError(`fault.${name}`, misfit, 'remove it, or choose another target');
+    if (notForMachines === undefined || !isPlace(aimedAt as FaultTarget)) continue;
     throw new FaultError(`fault.${name}`, `only applies to a process; ${notForMachines}`, 'remove it');
   }
   return { kind, aimedAt, parameters: selectFields(fault, Object.keys(parameters)) };

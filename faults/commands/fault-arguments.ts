@@ -124,8 +124,9 @@ function readParameters(kind: FaultKind, parsed: ParsedOptions): Record<string, 
   for (const [name, { format, isNeeded }] of Object.entries(parameters)) {
     const option = optionName(name);
     const value = parsed[option];
+    const isNumber = format === 'error' || (format === 'count' && /^\d+$/.test(String(value)));
     if (value !== undefined && value !== false)
-      values[name] = checkOption(option, format === 'error' ? Number(value) : value, parameterFormats[format]);
+      values[name] = checkOption(option, isNumber ? Number(value) : value, parameterFormats[format]);
     else if (isNeeded) throw missingArgument(kind, `--${option}`);
   }
   if (needsParameters && Object.keys(values).length === 0) {

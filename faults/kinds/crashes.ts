@@ -2,10 +2,12 @@
 
 import type { Engine } from '../../engine/engine.ts';
 import type { PauseKill } from '../../protocol/messages/container.ts';
+import { plural } from '../../protocol/text/counts.ts';
 import { messageContent } from '../actor-faults.ts';
+import { armKill, countKills } from '../container-faults.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
-import { addressesOf, isPlace, type PlaceTarget } from '../fault-target.ts';
+import { addressesOf, isPlace, isPod, type PlaceTarget } from '../fault-target.ts';
 import { countImpact } from '../impact-counter.ts';
 import { affectMachines, matchMachines, matchProcesses } from '../match-targets.ts';
 import { shutDown } from '../node-shutdowns.ts';
@@ -25,16 +27,24 @@ export const crashFaults = {
         says: 'For a process: unsynced writes are lost, as in a power failure.',
         notForMachines: 'powering off a machine already implies it',
       },
+      afterFileCalls: {
+        format: 'count',
+        says: 'For a container: it is killed right after so many more calls that change a file in a volume.',
+        forPods: 'only',
+      },
     },
+    exclusive: ['afterFileCalls', 'silent', 'the node notices a container that is killed after a call'],
     button: { name: 'Crash', for: ['node', 'pod', 'replica', 'API server'], parameters: {} },
     examples: [
       'crash kube-scheduler',
       'crash master.scheduler.0',
       'crash node-2 --for 5m',
       'crash master.etcd.1 --silent --lose-unsynced',
+      'crash pod/db-0 --after-file-calls 3',
     ],
     /** The end gives power back, and starts what is still down. */
-    apply(context, target, { silent, loseUnsynced }, { id }) {
+    apply(context, target, { silent, loseUnsynced, afterFileCalls }, { id }) {
+      if (afterFileCalls !== undefined && isPod(target)) return armKill(context, target, afterFileCalls);
       if (isPlace(target)) return powerOff(context, target, id);
       const { engine } = context;
       const options = { ...(silent && { silent }), ...(loseUnsynced && { loseUnsynced }) };
@@ -47,13 +57,19 @@ export const crashFaults = {
         for (const address of crashed) if (canStart(engine, address)) engine.restart(address);
       });
     },
-    describe: ({ silent, loseUnsynced }, target) =>
-      `crash ${target}${silent ? ', silently' : ''}${loseUnsynced ? ', with what it had not synced' : ''}`,
-    heading: () => 'crash',
+    describe: ({ silent, loseUnsynced, afterFileCalls }, target) =>
+      `crash ${target}${describeDelay(afterFileCalls)}${silent ? ', silently' : ''}${loseUnsynced ? ', with what it had not synced' : ''}`,
+    heading: ({ afterFileCalls }) =>
+      afterFileCalls === undefined ? 'crash' : `crash${describeDelay(afterFileCalls)}:`,
     endedBy: 'restart',
     impact: 'actors',
-    measure: ({ engine }) =>
-      countImpact(engine, (note) => ({ ended: note, delivered: ({ type }) => type === 'pause.kill' && note() })),
+    measure(context, target, { afterFileCalls }) {
+      if (afterFileCalls !== undefined && isPod(target)) return countKills(context, target);
+      return countImpact(context.engine, (note) => ({
+        ended: note,
+        delivered: ({ type }) => type === 'pause.kill' && note(),
+      }));
+    },
     missing: 'is not running',
   }),
 
@@ -92,6 +108,10 @@ export const crashFaults = {
     impact: 'actors',
   }),
 };
+
+function describeDelay(fileCalls: number | undefined): string {
+  return fileCalls === undefined ? '' : ` after ${plural(fileCalls, 'file call', 'file calls')}`;
+}
 
 function powerOff(context: FaultContext, target: PlaceTarget, id: string): ActiveFault {
   const activeFault = affectMachines(context, target, id, { isOff: true });

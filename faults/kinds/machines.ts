@@ -5,11 +5,12 @@ import type { ClockSkew, DiskFill } from '../../protocol/messages/container.ts';
 import { messageContent } from '../actor-faults.ts';
 import { activeFaultOn, type FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
-import { addressesOf, isPod } from '../fault-target.ts';
+import { addressesOf, isAppContainers, isPod } from '../fault-target.ts';
 import { msOf } from '../field-formats.ts';
 import { countImpact, isOnMachine } from '../impact-counter.ts';
 import { affectActors, affectMachines, matchMachines, matchProcesses } from '../match-targets.ts';
 import { foreverMs } from '../paused-processes.ts';
+import { damageFiles, fillVolumes } from '../volume-faults.ts';
 
 /** The operating system's message for a full disk (ENOSPC). */
 const diskFullMessage = 'no space left on device';
@@ -130,32 +131,54 @@ export const machineFaults = {
   }),
 
   fill: defineFault({
-    says: "Fills a node's disk. Its kubelet deletes images and evicts pods; on a full disk nothing can be written.",
-    aim: 'machines',
+    says: "Fills a node's disk, so that its kubelet deletes images and evicts pods. Or fills a pod's volumes, so that its writes fail.",
+    aim: 'disks',
     parameters: {
-      left: { format: 'share', says: 'How much of the disk stays free; none by default.', example: '12%' },
+      left: {
+        format: 'share',
+        says: 'For a node: how much of the disk stays free; none by default.',
+        example: '12%',
+        forPods: 'never',
+      },
     },
+    isOfWholePod: true,
     button: { name: 'Fill disk', for: ['node'], parameters: {} },
-    examples: ['fill node-3 --for 10m', 'fill node-3 --left 12% --for 10m'],
-    apply: (context, target, { left = '0%' }) =>
-      affectActors(context, target, {
+    examples: ['fill node-3 --for 10m', 'fill node-3 --left 12% --for 10m', 'fill pod/db-0 --for 5s'],
+    apply(context, target, { left = '0%' }) {
+      if (isPod(target)) return fillVolumes(context, target);
+      return affectActors(context, target, {
         kind: 'container-runtime',
         begin: messageContent<DiskFill>('disk.fill', { leftShare: Number.parseFloat(left) / 100 }),
         end: messageContent<DiskFill>('disk.fill', {}),
         severity: -Number.parseFloat(left),
-      }),
+      });
+    },
     describe: ({ left }, target) => `fill ${left === undefined ? '' : `all but ${left} of `}the disk of ${target}`,
     endedBy: 'heal',
     impact: 'actors',
   }),
 
   decay: defineFault({
-    says: 'Damages a random record on the disk of a process. A reader notices the damage.',
+    says: "Damages a random record on the disk of a component, which notices that when it reads it. Or damages a file in a pod's volumes.",
     aim: 'processes with files',
-    parameters: {},
-    examples: ['decay master.etcd.0'],
-    /** The targets name the damaged records. */
-    apply(context, target) {
+    parameters: {
+      damage: {
+        format: 'damage',
+        says: 'For a pod: flip changes one bit of a file, and truncate cuts a file off; flip by default.',
+        forPods: 'only',
+      },
+      file: {
+        format: 'text',
+        says: 'For a pod: the path or the name of the file, where * stands for any text; any file by default.',
+        example: '*.wal',
+        forPods: 'only',
+      },
+    },
+    isOfWholePod: true,
+    examples: ['decay master.etcd.0', "decay pod/db-0 --damage truncate --file '*.wal'"],
+    /** The targets name what was damaged. */
+    apply(context, target, parameters) {
+      if (isAppContainers(target)) return damageFiles(context, target, parameters);
       const damaged = matchProcesses(context, target, { evenDown: true }).flatMap((address) => {
         const record = damageRecord(context, address);
         return record === undefined ? [] : [{ address, record }];

@@ -43,6 +43,23 @@ export function isSync(change: FileChange): boolean {
   return change.do === 'sync' || change.do === 'syncAll';
 }
 
+const calls = {
+  write: 'write',
+  rename: 'rename',
+  resize: 'truncate',
+  allocate: 'fallocate',
+  attributes: 'setattr',
+  sync: 'fsync',
+  syncAll: 'syncfs',
+  flush: undefined,
+} as const;
+
+/** Returns the call that a change stands for. `afterFileCalls` counts the changes that have one: all but `flush`. */
+export function fileCallOf(change: FileChange): string | undefined {
+  if (change.do !== 'put') return calls[change.do];
+  return (change.content ?? change.attributes) === undefined ? 'remove' : 'create';
+}
+
 /** Returns the paths that a rename moves, each with its new one. */
 export function movedPaths(paths: Iterable<string>, from: string, to: string): [string, string][] {
   const moved = [...paths].filter((path) => path === from || path.startsWith(`${from}/`));

@@ -96,6 +96,17 @@ export function changedPages(one: PagedFile, other: PagedFile): number[] {
   return pages;
 }
 
+/** Returns where one of a file's stored bytes is. They are counted from 0, without holes. */
+export function storedOffset(file: PagedFile, index: number): number {
+  let left = index;
+  for (const page of changedPages(emptyFile, file)) {
+    const { length } = pageAt(file, page);
+    if (left < length) return page * pageBytes + left;
+    left -= length;
+  }
+  return file.size;
+}
+
 /** Fills a buffer from a place in a file, with zeros for holes and for what is beyond its end. */
 export function readPages(file: PagedFile, start: number, into: Uint8Array): void {
   into.fill(0);

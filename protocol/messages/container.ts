@@ -245,6 +245,14 @@ export type ClockSkew = Message<'clock.skew', { offsetMs: number }>;
 export type ProbeFail = Message<'probe.fail', { match: string; forMs?: number }>;
 /** Ends the fault `probe.fail`. */
 export type ProbeRecover = Message<'probe.recover', undefined>;
+/** A fault: the container is killed right after so many more calls that change a file of a volume. */
+export type KillArm = Message<'kill.arm', { afterFileCalls: number }>;
+/** The message of the log line that reports this kill. It has `pod`, `container`, and a `call` such as `rename /data/new`. */
+export const killedAfterCall = 'a fault has killed a container after a file call';
+/** A fault: these volumes have no free block for a container. Without `volumes` all such faults end. */
+export type VolumesFill = Message<'volumes.fill', { volumes?: readonly string[] }>;
+/** A fault: the keeper of a volume changes a file there, also on its disk. */
+export type VolumeDamage = Message<'volume.damage', { volume: string; change: FileChange }>;
 
 /**
  * Redirects the new TCP connections to and from a pod to the listener on a port, as the rules of a mesh do. Those of

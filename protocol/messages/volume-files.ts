@@ -28,6 +28,8 @@ export interface VolumeFiles {
 export const cloudVolumesFile = 'volumes';
 /** The file in which a node's runtime keeps its volumes. A data folder stores it too. */
 export const nodeFoldersFile = 'folders';
+/** The file in which a pause container keeps its pod's volumes. They outlive the sandbox, as an emptyDir does. */
+export const podVolumesFile = 'volumes';
 
 /** The prefix of volumes that are folders of the node. They exist before and after the pod. */
 const folderPrefix = 'node:';

@@ -8,12 +8,18 @@ import { ownField } from '../copy-object.ts';
 import { applyChange, type FileChange, type FileTable, isSync } from '../files/changes.ts';
 import { type CachedChange, type FileLoss, survivePowerCut, writeBackMs, writesLost } from '../files/power-cut.ts';
 import { getOrCreate } from '../memoize.ts';
-import type { StoredVolumes, VolumeWrite, VolumeWritten } from './container.ts';
+import type { StoredVolumes, VolumeDamage, VolumeWrite, VolumeWritten } from './container.ts';
 import { isInCloud, type MutableVolumes, type VolumeFiles } from './volume-files.ts';
 
 type Keeper = Pick<Self<unknown>, 'disk' | 'boot' | 'monotonic' | 'log' | 'reply'>;
-/** A write, or with `failedBatch` the note that the syncs of an earlier one have failed. */
-type LoggedWrite = VolumeWrite['body'] & Partial<CachedRecord> & { readonly failedBatch?: string };
+
+/** A record of the log after the contents. With one of its own fields it is not the write of a program. */
+interface LoggedWrite extends Readonly<VolumeWrite['body']>, Partial<CachedRecord> {
+  /** The syncs of this earlier batch have failed. */
+  readonly failedBatch?: string;
+  /** A fault has done this to a file on the disk. */
+  readonly decay?: FileChange;
+}
 
 /** The fewest writes after which the contents are written again. */
 const rewriteAfterMin = 100;
@@ -29,6 +35,13 @@ export function readVolumes(self: Keeper, file: string): VolumeFiles {
     batch ? [[`${batch.writer} ${volume}`, batch.number] as const] : [],
   );
   return { volumes, written: batches.length === 0 ? undefined : new Map(batches) };
+}
+
+/** Returns the volumes in the records of a keeper's file. */
+export function storedVolumes(records: readonly unknown[]): MutableVolumes {
+  const { volumes, writes } = readLog(records);
+  for (const write of writes) changeVolume(volumes, write);
+  return volumes;
 }
 
 /** Returns a copy that stays as it is. */
@@ -62,6 +75,16 @@ export function applyWrite(files: VolumeFiles, self: Keeper, file: string, event
   const next = files.early?.get(`${key} ${batch?.number}`);
   files.early?.delete(`${key} ${batch?.number}`);
   return [event, ...(next === undefined ? [] : applyWrite(files, self, file, next))];
+}
+
+/** Damages a file. Only what is on the disk can decay, so the file is written back first. */
+export function damageVolume(files: VolumeFiles, self: Keeper, file: string, { body }: VolumeDamage): void {
+  const { disk, boot } = self;
+  // A power cut leaves a file with a cached record whole, so the damage needs no time to become durable.
+  const record = { volume: body.volume, path: '', decay: body.change, cachedAt: { boot, ms: self.monotonic() } };
+  changeVolume(files.volumes, record);
+  disk.append(file, record);
+  disk.sync();
 }
 
 /** Saves all that is only in the page cache. */
@@ -149,7 +172,7 @@ function cachedChanges(writes: readonly LoggedWrite[], { at, unsynced, isFailing
   const failed = new Set(writes.map(({ failedBatch }) => failedBatch));
   const byVolume = new Map<string, CachedChange[]>();
   for (const [i, write] of writes.entries()) {
-    const isOnDisk = i < writes.length - unsynced;
+    const isOnDisk = i < writes.length - unsynced || write.decay !== undefined;
     const hasSynced = isOnDisk && !failed.has(batchName(write));
     const ageMs = isOnDisk || (write.isCached && !isFailing) ? ageOf(write, at) : 0;
     const changes = getOrCreate(byVolume, write.volume, () => []);
@@ -166,8 +189,9 @@ function ageOf({ cachedAt }: LoggedWrite, now: CachedRecord['cachedAt']): number
 
 /** Returns what a write changes. */
 export function changesOf(write: LoggedWrite): readonly FileChange[] {
-  const { batch, failedBatch, isOnlySync, path, content, attributes } = write;
+  const { batch, failedBatch, decay, isOnlySync, path, content, attributes } = write;
   if (failedBatch !== undefined) return [];
+  if (decay !== undefined) return [decay, { do: 'sync', path: decay.path }];
   return batch?.changes ?? [isOnlySync ? { do: 'sync', path } : { do: 'put', path, content, attributes }];
 }
 

@@ -61,6 +61,11 @@ test.each([
     `failProbes: { ${pod}, match: health }, for: 2s`,
     'flushRoutes: { node: node-3 }, for: 2s',
   ],
+  [
+    'fill: { pod: default/pod/web }, for: 2s',
+    "decay: { pod: default/pod/web, damage: truncate, file: '*.wal' }",
+    `crash: { ${pod}, afterFileCalls: 2 }`,
+  ],
   ['failPod: { pod: default/pod/web }, for: 2s'],
   ['shutdown: { node: node-2 }, for: 8s', 'crash: { node: node-3 }, for: 2s'],
   ['crash: { node: node-1 }', `after: 0s, hang: { ${pod} }, for: 2s`],

@@ -25,7 +25,7 @@ import { beginRepairs, handleHeartbeats } from './repairs.ts';
 import { restoreMachines } from './saved-machines.ts';
 import { type CloudState, initialState } from './state.ts';
 import { addTrouble, answerCall, endTroubles } from './troubles.ts';
-import { listVolumes, writeVolume } from './volumes.ts';
+import { damageFile, listVolumes, writeVolume } from './volumes.ts';
 
 /** The provider of the cluster's machines, outside the cluster. */
 export const cloud = defineActor({
@@ -57,6 +57,7 @@ export const cloud = defineActor({
       replyTargets,
       listVolumes,
       writeVolume,
+      damageFile,
       startBooted,
       beginRepairs,
       fillGroups,

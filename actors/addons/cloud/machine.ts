@@ -30,7 +30,7 @@ import type {
   MachinesEnd,
   NodeDeclared,
 } from '../../../protocol/messages/cloud.ts';
-import type { FoldersRead, VolumeWrite } from '../../../protocol/messages/container.ts';
+import type { FoldersRead, VolumeDamage, VolumeWrite } from '../../../protocol/messages/container.ts';
 import type { InformerChanged, InformerSynced } from '../../../protocol/messages/informer.ts';
 import type { PacketForward } from '../../../protocol/messages/network.ts';
 import type { RequestExpired, SendFailed } from '../../../protocol/messages/system.ts';
@@ -66,6 +66,7 @@ export const machine = setup({
       | SendFailed
       | FoldersRead
       | VolumeWrite
+      | VolumeDamage
       | InformerChanged
       | InformerSynced
       | WithNote<HostChecked | RequestSucceeded | RequestExpired, CloudNote | undefined>
@@ -90,6 +91,7 @@ export const machine = setup({
     'replyTargets',
     'listVolumes',
     'writeVolume',
+    'damageFile',
     'startBooted',
     'beginRepairs',
     'fillGroups',
@@ -114,6 +116,7 @@ export const machine = setup({
     'machines.end': { actions: 'endMachines' },
     'folders.read': { actions: 'listVolumes' },
     'volume.write': { actions: 'writeVolume' },
+    'volume.damage': { actions: 'damageFile' },
     'balancer.set': { actions: 'setBalancer' },
     'balancer.delete': { actions: 'deleteBalancer' },
     'balancer.pods': { actions: 'setBalancerPods' },

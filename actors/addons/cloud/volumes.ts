@@ -1,9 +1,9 @@
 /** The files of disks and shared file systems. All nodes see the same ones. */
 
 import { textOf } from '../../../protocol/files/pages.ts';
-import type { FoldersRead, VolumesListed, VolumeWrite } from '../../../protocol/messages/container.ts';
+import type { FoldersRead, VolumeDamage, VolumesListed, VolumeWrite } from '../../../protocol/messages/container.ts';
 import { cloudVolumesFile, type VolumeFiles } from '../../../protocol/messages/volume-files.ts';
-import { applyWrite, confirmWrite, readVolumes } from '../../../protocol/messages/volume-log.ts';
+import { applyWrite, confirmWrite, damageVolume, readVolumes } from '../../../protocol/messages/volume-log.ts';
 import type { CloudSelf } from './state.ts';
 
 function filesOf(self: CloudSelf): VolumeFiles {
@@ -20,6 +20,11 @@ export function listVolumes(self: CloudSelf, event: FoldersRead): void {
     return [name, Object.fromEntries(files)];
   });
   self.reply<VolumesListed>(event, 'volumes.listed', Object.fromEntries(contents));
+}
+
+/** Damages a file, for a fault. */
+export function damageFile(self: CloudSelf, event: VolumeDamage): void {
+  damageVolume(filesOf(self), self, cloudVolumesFile, event);
 }
 
 /** Writes a file. */

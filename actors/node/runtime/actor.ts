@@ -97,6 +97,7 @@ export const runtime = defineActor({
       },
       listFolders: folders.listFolders,
       writeFolder: folders.writeFolder,
+      damageFolder: folders.damageFolder,
       syncFolders: folders.syncFolders,
       setLocks: folders.setLocks,
       addCloudVolumes: folders.addCloudVolumes,

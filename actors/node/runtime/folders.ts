@@ -9,11 +9,19 @@ import type {
   FoldersRead,
   LocksChecked,
   LocksSet,
+  VolumeDamage,
   VolumesListed,
   VolumeWrite,
 } from '../../../protocol/messages/container.ts';
 import { isInCloud, nodeFoldersFile, type VolumeFiles } from '../../../protocol/messages/volume-files.ts';
-import { applyWrite, confirmWrite, endSync, readVolumes, syncVolumes } from '../../../protocol/messages/volume-log.ts';
+import {
+  applyWrite,
+  confirmWrite,
+  damageVolume,
+  endSync,
+  readVolumes,
+  syncVolumes,
+} from '../../../protocol/messages/volume-log.ts';
 import { cloudSubject, clusterOf } from '../../../protocol/subjects.ts';
 import { systemCall } from '../container/system-call.ts';
 import type { RuntimeSelf } from './state.ts';
@@ -59,6 +67,11 @@ export function writeFolder(self: RuntimeSelf, event: VolumeWrite): void {
     if (written.body.isSynced) self.disk.sync({ written });
     else confirmWrite(self, written);
   }
+}
+
+/** Damages a file, for a fault. */
+export function damageFolder(self: RuntimeSelf, event: VolumeDamage): void {
+  damageVolume(foldersOf(self), self, nodeFoldersFile, event);
 }
 
 /** Handles the end of any sync of the runtime's disk. */

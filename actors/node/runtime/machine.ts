@@ -60,6 +60,7 @@ export const machine = setup({
       | container.DiskFill
       | container.FoldersRead
       | container.VolumeWrite
+      | container.VolumeDamage
       | container.FoldersSync
       | container.LocksSet
       | network.SubnetDescribed
@@ -127,6 +128,7 @@ export const machine = setup({
     'serveLog',
     'listFolders',
     'writeFolder',
+    'damageFolder',
     'syncFolders',
     'setLocks',
     'addCloudVolumes',
@@ -144,6 +146,7 @@ export const machine = setup({
     'memory.grew': { actions: 'handleMemoryGrowth' },
     'files.grew': { actions: 'handleFileGrowth' },
     'disk.fill': { actions: 'fillDisk' },
+    'volume.damage': { actions: 'damageFolder' },
     'actor.ended': { actions: 'handleActorEnded' },
     'disk.synced': { actions: 'handleDiskSynced' },
     'disk.failed': { actions: 'handleDiskFailed' },

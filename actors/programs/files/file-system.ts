@@ -9,7 +9,7 @@ import {
   storedBytesOf,
   zeros,
 } from '../../../protocol/files/file-content.ts';
-import { textOf } from '../../../protocol/files/pages.ts';
+import { pageBytes, textOf } from '../../../protocol/files/pages.ts';
 import type { FileError } from '../program.ts';
 import { isSystemImage } from './image-users.ts';
 import {
@@ -41,6 +41,7 @@ export const missing = 'No such file or directory';
 const denied = 'Permission denied';
 const notPermitted = 'Operation not permitted';
 const readOnly = 'Read-only file system';
+export const noSpace = 'No space left on device';
 /** The directories in which an image of an operating system has more than is simulated. */
 const systemDirectory = /^\/(s?bin|boot|dev|etc|home|lib|lib64|media|mnt|opt|proc|run|srv|sys|usr|var)(\/|$)/;
 
@@ -77,6 +78,11 @@ export class FileSystem {
     return mountAt(this.store.config, this.#walk(path).path);
   }
 
+  /** Returns whether a path without links is in a volume that has no free block. An empty file needs none. */
+  isFull(path: string): boolean {
+    return this.store.isFull?.(path) === true;
+  }
+
   /** Returns why the user cannot read, write or execute what is at a path. */
   accessError(path: string, access: keyof typeof accessBits): FileError | undefined {
     return this.#accessError(this.find(path), access);
@@ -109,6 +115,13 @@ export class FileSystem {
     if (error !== undefined || inode?.type === 'device') return error;
     const whole = isAdded && inode ? appendContent(this.#textOf(found) ?? '', text) : text;
     const bytes = sizeOfContent(whole);
+    const ownBytes = Math.ceil((inode?.size ?? 0) / pageBytes) * pageBytes;
+    if (bytes > ownBytes && this.isFull(found.path)) {
+      if (inode === undefined) return found.parent === undefined ? found.error : noSpace;
+      // What is added fills the last block first.
+      if (isAdded && inode.size < ownBytes) this.write(path, text.slice(0, ownBytes - inode.size), mode, true);
+      return noSpace;
+    }
     const isCounted = bytes > pieceBytes && isInMemory(this.store.config, found.path);
     const room = isCounted ? this.#roomFor(found.path) : bytes;
     const content = bytes > room ? zeros(room) : whole;
@@ -116,13 +129,13 @@ export class FileSystem {
       ? this.#store(found.path, { ...inode, modifiedMs: this.store.now() }, content)
       : this.#create(found, { type: 'file', mode }, content);
     if (isCounted && refusal === undefined) this.addedMemoryBytes += Math.min(bytes, room) - (inode?.size ?? 0);
-    return refusal ?? (bytes > room ? 'No space left on device' : undefined);
+    return refusal ?? (bytes > room ? noSpace : undefined);
   }
 
   /** Stores the content of an open file, whose permissions were checked when it was opened. */
   update(path: string, inode: Inode, content: FileContent): FileError | undefined {
     const isFull = storedBytesOf(content) > pieceBytes && storedBytesOf(content) > this.#roomFor(path);
-    return isFull ? 'No space left on device' : this.#store(path, inode, content);
+    return isFull ? noSpace : this.#store(path, inode, content);
   }
 
   /** Writes a file with the directories that it needs, or removes it, as a program's `writeFile` does. */
@@ -142,6 +155,7 @@ export class FileSystem {
   make(path: string, mode: number, target?: string): FileError | undefined {
     const found = this.#walk(path, true);
     if (found.inode !== undefined) return 'File exists';
+    if (target === undefined && found.parent !== undefined && this.isFull(found.path)) return noSpace;
     return this.#create(found, target === undefined ? { type: 'directory', mode } : { type: 'link', mode, target });
   }
 

@@ -28,6 +28,8 @@ export interface FileStore {
   hasBelow(path: string): boolean;
   /** Returns a number that changes when the kubelet updates a file below a path. */
   versionOf(path: string): number;
+  /** Returns whether a fault has left no free block in the volume of a path. */
+  isFull?(path: string): boolean;
 }
 
 /** A file, directory, link or device. */

@@ -1,7 +1,7 @@
 /** Files as simulated programs see them: relative paths, the work of each access, and BusyBox's errors. */
 
 import { isSizeOnly, sizeOfContent } from '../../../protocol/files/file-content.ts';
-import { type FileSystem, missing } from '../files/file-system.ts';
+import { type FileSystem, missing, noSpace } from '../files/file-system.ts';
 import type { Inode } from '../files/inodes.ts';
 import { mountAt } from '../files/mounts.ts';
 import type { FileError } from '../program.ts';
@@ -137,9 +137,10 @@ export function putFile(run: PathContext, path: string, content: string): void {
 /** Puts a new file in the place of another, as `sed -i` does. It needs the right to write the directory. @throws FileRefusal */
 export function replaceFile(run: PathContext, path: string, content: string): void {
   const { mode = 0o644, isAssumed } = statFile(run, path) ?? {};
-  changeFile(run, path, (files, whole) =>
-    isAssumed ? files.write(whole, content, mode) : (files.remove(whole) ?? files.write(whole, content, mode)),
-  );
+  changeFile(run, path, (files, whole) => {
+    if (files.isFull(whole)) return noSpace;
+    return isAssumed ? files.write(whole, content, mode) : (files.remove(whole) ?? files.write(whole, content, mode));
+  });
 }
 
 /** Adds text to the end of a file, which need not exist. @throws FileRefusal */

@@ -238,7 +238,8 @@ const df: ShellProgram = (run, args) => {
     const { sizeBytes = Number.MAX_SAFE_INTEGER, path, volume } = mount;
     if (sizeBytes === Number.MAX_SAFE_INTEGER) noteNotRun(run, 'the size of disks in df', 'succeeds');
     const size = (sizeBytes === Number.MAX_SAFE_INTEGER ? assumedBytes : sizeBytes) / 1024;
-    const used = volume !== undefined || path === '/dev/shm' ? Math.max(0, usedKilobytes(run, path) - 4) : 0;
+    const own = volume !== undefined || path === '/dev/shm' ? Math.max(0, usedKilobytes(run, path) - 4) : 0;
+    const used = files.isFull(path) ? size : own;
     const amounts = [size, used, Math.max(0, size - used)].map((kilobytes) => formatKilobytes(kilobytes, has));
     writeLines(run, [row(deviceOf(mount), mount.type, [...amounts, `${Math.round((100 * used) / size)}%`], path)]);
   }

@@ -17,6 +17,8 @@ export interface FaultEffect {
   readonly end?: () => void;
   /** It is healed after the others, so that the messages that it releases do not meet them. */
   readonly isHold?: true;
+  /** It may take effect after its step: when a program has made its calls, or a node has power again. */
+  readonly isDelayed?: true;
   /** It aims at an API server or etcd. */
   readonly isOnApiPath?: true;
   /** ms since the start when it ended. */

@@ -1,7 +1,7 @@
 /** The JSON schemas of faults, made from the same definitions as the options of `troupe fault`. */
 
 import { apiErrors } from '../../../faults/api-errors.ts';
-import { type FaultParameter, registryFailures } from '../../../faults/fault-definition.ts';
+import { type FaultParameter, fileDamages, registryFailures } from '../../../faults/fault-definition.ts';
 import {
   type FaultKind,
   type FaultKindOn,
@@ -9,7 +9,16 @@ import {
   faultKindsOn,
   formOf,
 } from '../../../faults/kinds/fault-catalog.ts';
-import { drift, duration, enumSchema, objectSchema, type Schema, textSchema, trueSchema } from './schema-builders.ts';
+import {
+  drift,
+  duration,
+  enumSchema,
+  integerSchema,
+  objectSchema,
+  type Schema,
+  textSchema,
+  trueSchema,
+} from './schema-builders.ts';
 import { links, messages, orText, target, targetRole, whomField } from './target.ts';
 
 const targetSchemas = { links, messages, target, client: target, cloud, zone };
@@ -63,6 +72,8 @@ function parameterSchema({ format, says, example }: FaultParameter): Schema {
   if (format === 'span') return duration(says);
   if (format === 'drift') return drift(says);
   if (format === 'assignments') return { type: ['object', 'string'], description: says };
+  if (format === 'count') return integerSchema(says, 1);
+  if (format === 'damage') return enumSchema(says, ...fileDamages);
   if (format === 'yes') return trueSchema(says);
   if (format === 'error') return { type: 'integer', enum: apiErrors, description: says };
   return example === undefined ? textSchema(says) : textSchema(says, example);

@@ -1,7 +1,8 @@
-/** Reports what users' programs write to stderr, since a story has no `kubectl logs`, and the writes that they lose. */
+/** Reports what users' programs write to stderr, since a story has no `kubectl logs`, and what faults do to their writes. */
 
 import { programLogged } from '../../../protocol/container-program.ts';
 import { describeLoss, type FileLoss, writesLost } from '../../../protocol/files/power-cut.ts';
+import { killedAfterCall } from '../../../protocol/messages/container.ts';
 import { plural } from '../../../protocol/text/counts.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 
@@ -15,10 +16,14 @@ export class ProgramErrors {
   /** Returns undefined for other entries. */
   eventOf(
     message: string,
-    { pod, stream, text, losses }: Record<string, unknown> = {},
+    { pod, stream, text, losses, container, call }: Record<string, unknown> = {},
     atMs = 0,
   ): TimelineEvent | undefined {
     if (message === writesLost) return lossEvent(losses as [FileLoss], atMs);
+    if (message === killedAfterCall) {
+      const after = `: container ${container} is killed after ${call}`;
+      return { atMs, who: 'story', weight: 'bad', before: '', subject: String(pod), after };
+    }
     if (message !== programLogged || stream !== 'stderr') return undefined;
     const count = (this.counts.get(pod) ?? 0) + 1;
     this.counts.set(pod, count);

@@ -3,6 +3,7 @@
 import { type NodeGroup, nodesOf } from '../../../cluster/cluster-spec.ts';
 import { type AddonFaultChoice, readAddonFault } from '../../../faults/addon-faults.ts';
 import { checkParameters } from '../../../faults/commands/parse-command.ts';
+import { misfitOf } from '../../../faults/fault-definition.ts';
 import { FaultError } from '../../../faults/fault-error.ts';
 import { type FaultKind, faultCatalog, faultKindsOn } from '../../../faults/kinds/fault-catalog.ts';
 import { definedActions } from '../actions/actions.ts';
@@ -127,8 +128,13 @@ function checkActionFields(validator: StoryValidator, path: YamlPath, step: Stor
 
 /** Checks the parameters of a fault by the rules of `troupe fault`. */
 function checkFault(validator: StoryValidator, path: YamlPath, kind: FaultKind, fault: object): void {
-  for (const [name, { notForMachines }] of Object.entries(faultCatalog[kind].parameters)) {
-    if (notForMachines === undefined || !(name in fault) || 'component' in fault) continue;
+  const isOfPod = 'pod' in fault && Object(fault).container !== 'pause';
+  for (const [name, parameter] of Object.entries(faultCatalog[kind].parameters)) {
+    if (!(name in fault)) continue;
+    const { notForMachines } = parameter;
+    const misfit = misfitOf(parameter, isOfPod);
+    if (misfit !== undefined) validator.refuse([...path, name], misfit, 'remove it, or choose another target', 'key');
+    if (notForMachines === undefined || 'component' in fault) continue;
     validator.refuse([...path, name], `only applies to a process; ${notForMachines}`, 'remove it', 'key');
   }
   try {

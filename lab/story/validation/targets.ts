@@ -28,6 +28,9 @@ const aimChecks: { readonly [Aim in AimIn<'target' | 'client'>]: TargetCheck } =
     if (on === 'nodes') refuse('component', 'remove "component"');
     if (on === 'outside') refuse('component', `name a node: ${component} runs outside the cluster`);
   },
+  disks(validator, path, target) {
+    if (target.pod === undefined) aimChecks.machines(validator, path, target);
+  },
   clocks(validator, path, target) {
     if (target.pod === undefined) aimChecks.machines(validator, path, target);
     else if ('drift' in target)
@@ -42,9 +45,13 @@ const aimChecks: { readonly [Aim in AimIn<'target' | 'client'>]: TargetCheck } =
     if (pod !== undefined || component !== undefined)
       validator.refuse(path, 'only nodes have GPUs', 'name one: {node: node-1}, or {node: {most: app=train}}');
   },
-  'processes with files'(validator, path, { component }) {
-    if (component === undefined)
-      validator.refuse(path, 'only processes with files can have this fault', 'name one: { component: etcd }');
+  'processes with files'(validator, path, { component, pod }) {
+    if (component === undefined && pod === undefined)
+      validator.refuse(
+        path,
+        'only processes with files can have this fault',
+        'name one: { component: etcd }, or a pod',
+      );
   },
   'API servers'(validator, path, { component }) {
     if (component !== 'kube-apiserver')

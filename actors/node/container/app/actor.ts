@@ -23,6 +23,7 @@ import { readEndpoints } from '../../../programs/ingress/proxy.ts';
 import * as cpu from './cpu.ts';
 import * as work from './due-work.ts';
 import { withEntrypoint } from './executables.ts';
+import { armKill, fillVolumes } from './faults.ts';
 import {
   type Kernel,
   makeProgramTable,
@@ -134,6 +135,8 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         execHung: inKernel((kernel, question: ContainerExec) => tellAll(kernel, 'onExec', question, true)),
         confirmWrite: inKernel(work.handleWritten),
         refuseExec,
+        armKill,
+        fillVolumes,
         exitWhenDue: inKernel(life.exitWhenDue),
         recordExit: (self, { body }: ProcessExit) => {
           const { exitCode, reason = exitCode === 0 ? 'Completed' : 'Error' } = body;

@@ -13,6 +13,7 @@ import { type MountPoint, mountAt, mountPointsOf, mountTable, pathBelow } from '
 import { findWriteError } from '../../../programs/files/required-writes.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { systemCall } from '../system-call.ts';
+import { isFull } from './faults.ts';
 import { writeFile } from './file-writes.ts';
 import { fileKeys, imageFilesOf, readContainerFile } from './files.ts';
 import type { Kernel } from './kernel.ts';
@@ -36,6 +37,7 @@ export function fileSystemOf(kernel: Kernel, isBatched = false): FileSystem {
     keys: (directory = '/') => [...fileKeys(state), ...kernelPathsAt(kernel, directory)],
     hasBelow: (path) => hasBelow(state, path) || kernelPathsAt(kernel, path).some((one) => one.startsWith(`${path}/`)),
     versionOf: (path) => versionOf(state, path),
+    isFull: (path) => isFull(state, path),
   });
 }
 

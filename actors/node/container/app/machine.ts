@@ -40,6 +40,8 @@ export const machine = setup({
       | container.ProcessExit
       | container.ContainerHang
       | container.ContainerResume
+      | container.KillArm
+      | container.VolumesFill
       | WithNote<container.VolumeWritten, number | undefined>
       | PacketForward
       | LogRead
@@ -85,6 +87,8 @@ export const machine = setup({
     'refuseStream',
     'removeReader',
     'logTermination',
+    'armKill',
+    'fillVolumes',
   ),
   guards: guards(
     'isMine',
@@ -117,6 +121,8 @@ export const machine = setup({
     'attach.run': { actions: 'refuseStream' },
     'content.read': { actions: 'refuseStream' },
     'stream.closed': { actions: 'removeReader' },
+    'kill.arm': { actions: 'armKill' },
+    'volumes.fill': { actions: 'fillVolumes' },
   },
   states: {
     created: {

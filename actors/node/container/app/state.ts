@@ -266,6 +266,10 @@ export interface AppContainerState {
   failing: FailingProbe[] | undefined;
   /** How far a fault has set the programs' wall clock ahead of the node's. */
   clockOffsetMs?: number;
+  /** After how many more file calls a fault kills it. */
+  fileCallsLeft?: number;
+  /** The volumes that faults have filled. */
+  fullVolumes?: readonly string[] | undefined;
   /** The files that programs have written or removed. Those in volumes stay until `volumes` shows them. */
   written: Map<string, FileContent | undefined> | undefined;
   scriptFiles?: ScriptFiles;

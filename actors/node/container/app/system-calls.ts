@@ -34,6 +34,7 @@ import type {
 import { portKey } from '../../network/host-ports.ts';
 import { beginWork, setIdleLoad } from './cpu.ts';
 import * as executables from './executables.ts';
+import { countFileCall } from './faults.ts';
 import { sendChanges } from './file-batches.ts';
 import { fileSystemOf, readText } from './file-store.ts';
 import * as writes from './file-writes.ts';
@@ -290,6 +291,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
       changes,
       notes && { purpose: this.purposeOf(notes[0]), onFailure: this.purposeOf(notes[1]) },
     );
+  }
+  countFileCall(call: string, path: string) {
+    return countFileCall(this.self, call, path);
   }
   get user() {
     return containerUser(this.input.config, this.input.workload);

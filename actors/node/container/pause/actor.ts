@@ -13,6 +13,7 @@ import type {
   ProcessStatus,
   SignalDelivered,
   SignalSend,
+  VolumeDamage,
   VolumesListed,
   VolumesRead,
   VolumeWrite,
@@ -30,11 +31,12 @@ import type {
   PortsList,
   PortsListed,
 } from '../../../../protocol/messages/network.ts';
-import { isFolder } from '../../../../protocol/messages/volume-files.ts';
+import { isFolder, podVolumesFile } from '../../../../protocol/messages/volume-files.ts';
 import {
   applyWrite,
   confirmWrite,
   copyVolumes,
+  damageVolume,
   endSync,
   readVolumes,
 } from '../../../../protocol/messages/volume-log.ts';
@@ -54,8 +56,6 @@ import {
 import { machine } from './machine.ts';
 import { connectionRefused, crossesPod, leavesPod, routePacket } from './route.ts';
 
-/** The file with the pod's volumes. They outlive the sandbox, as an emptyDir does, and end with the pod. */
-const volumesFile = 'volumes';
 /** The file with the boot in which the volumes in memory were made. */
 const bootFile = 'boot';
 
@@ -122,7 +122,8 @@ export const pause = defineActor({
         });
       },
       writeVolume,
-      confirmSync: (self, { type, note }) => endSync(self.state, self, volumesFile, note, type === 'disk.failed'),
+      damageVolume: (self, event: VolumeDamage) => damageVolume(self.state, self, podVolumesFile, event),
+      confirmSync: (self, { type, note }) => endSync(self.state, self, podVolumesFile, note, type === 'disk.failed'),
     },
     guards: {
       isForMe: ({ state }, event: ProcessStart | SignalSend) => event.body.containerId === state.input.sandboxId,
@@ -148,12 +149,12 @@ function statusOf({ input, startedAt, isKilled }: PauseContainerState): ProcessS
 /** Reads the pod's volumes. Those in memory are empty after a boot. */
 function loadVolumes(self: PauseContainerSelf): void {
   const { state, disk, boot } = self;
-  Object.assign(state, readVolumes(self, volumesFile));
+  Object.assign(state, readVolumes(self, podVolumesFile));
   const { memoryVolumes } = state.input;
   if (memoryVolumes === undefined) return;
   const [lastBoot = boot] = disk.read(bootFile);
   if (lastBoot !== boot) for (const name of memoryVolumes) delete state.volumes[name];
-  disk.replace(volumesFile, [copyVolumes(state.volumes)]);
+  disk.replace(podVolumesFile, [copyVolumes(state.volumes)]);
   disk.replace(bootFile, [boot]);
   disk.sync();
 }
@@ -268,7 +269,7 @@ function writeVolume(self: PauseContainerSelf, event: VolumeWrite): void {
     self.forward(event, state.input.runtime);
     return;
   }
-  for (const write of applyWrite(state, self, volumesFile, event)) {
+  for (const write of applyWrite(state, self, podVolumesFile, event)) {
     if (write.body.isSynced) disk.sync(write);
     else confirmWrite(self, write);
   }

@@ -18,6 +18,7 @@ import type {
   ProcessInspect,
   ProcessStart,
   SignalSend,
+  VolumeDamage,
   VolumesListed,
   VolumesRead,
   VolumeWrite,
@@ -56,6 +57,7 @@ export const machine = setup({
       | PortRedirect
       | VolumesRead
       | VolumeWrite
+      | VolumeDamage
       | WithNote<DiskSynced | DiskFailed, VolumeWrite | undefined>
       | WithNote<VolumesListed, VolumesRead>,
   },
@@ -75,6 +77,7 @@ export const machine = setup({
     'listVolumes',
     'addFolders',
     'writeVolume',
+    'damageVolume',
     'confirmSync',
   ),
   guards: guards('isForMe'),
@@ -85,6 +88,7 @@ export const machine = setup({
   on: {
     'process.inspect': { actions: 'replyInspected' },
     'pause.kill': '.ended',
+    'volume.damage': { actions: 'damageVolume' },
     'signal.send': { guard: 'isForMe', target: '.ended', actions: 'acknowledge' },
   },
   states: {

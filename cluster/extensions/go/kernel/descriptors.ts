@@ -1,9 +1,9 @@
 /** What a Go process does with open files during one step. All methods throw a `CallFailure`. */
 
-import { missing } from '../../../../actors/programs/files/file-system.ts';
+import { missing, noSpace } from '../../../../actors/programs/files/file-system.ts';
 import type { FileChange } from '../../../../protocol/files/changes.ts';
 import type { ByteRange } from '../../../../protocol/files/file-content.ts';
-import { readPages } from '../../../../protocol/files/pages.ts';
+import { bytesWithBlocks, readPages } from '../../../../protocol/files/pages.ts';
 import { check, fail } from './call-errors.ts';
 import { releaseLocks } from './file-locks.ts';
 import { type KnownInode, type OpenFile, openFlags, readOnly, writeOnly } from './file-state.ts';
@@ -38,7 +38,7 @@ export class Descriptors {
     if (fd === socketDescriptor)
       this.#tree.refuse('using the descriptor of a socket', 'Resource temporarily unavailable');
     const file = this.#tree.state.descriptors.get(fd) ?? fail('Bad file descriptor');
-    this.#mappings.collect(this.#tree.refresh(file.inode));
+    this.#tree.refresh(file.inode);
     return file;
   }
 
@@ -86,10 +86,7 @@ export class Descriptors {
     const { state, process } = this.#tree;
     const file = state.descriptors.get(fd) ?? fail('Bad file descriptor');
     state.descriptors.delete(fd);
-    if (file.hasEmptied && file.inode.isLinked) {
-      this.#mappings.collect(file.inode);
-      this.#tree.flush(file.inode, file.inode.path);
-    }
+    if (file.hasEmptied && file.inode.isLinked) this.#tree.flush(file.inode, file.inode.path);
     releaseLocks(process, file);
   }
 
@@ -119,16 +116,22 @@ export class Descriptors {
     const { inode, flags } = file;
     if ((at ?? 0) < 0) fail('Invalid argument');
     if ((flags & openFlags.access) === readOnly) fail('Bad file descriptor');
-    if (inode.path === '/dev/full') fail('No space left on device');
+    if (inode.path === '/dev/full') fail(noSpace);
     if (inode.path === '/dev/stdout') this.#print('stdout', bytes);
     else if (inode.path === '/dev/stderr') this.#print('stderr', bytes);
     if (inode.status.type === 'device' || bytes.length === 0) return bytes.length;
     const start = flags & openFlags.append ? inode.content.size : (at ?? file.position);
-    this.#tree.edit(inode, { do: 'write', at: start, bytes: bytes.toString('latin1') });
+    const count = this.#roomIn(inode, { start, end: start + bytes.length }) || fail(noSpace);
+    this.#tree.edit(inode, { do: 'write', at: start, bytes: bytes.toString('latin1', 0, count) });
     this.#mappings.show(inode);
-    if (at === undefined) file.position = start + bytes.length;
-    if (flags & openFlags.sync) this.sync(inode, { start, end: start + bytes.length });
-    return bytes.length;
+    if (at === undefined) file.position = start + count;
+    if (flags & openFlags.sync) this.sync(inode, { start, end: start + count });
+    return count;
+  }
+
+  /** Returns how many bytes at the start of a range can be written. On a full volume, only those that have blocks. */
+  #roomIn({ path, content }: KnownInode, range: ByteRange): number {
+    return this.#tree.system.isFull(path) ? bytesWithBlocks(content, range) : range.end - range.start;
   }
 
   truncate(fd: number, size: number): void {
@@ -140,7 +143,6 @@ export class Descriptors {
 
   resize(inode: KnownInode, size: number): void {
     if (size < 0 || inode.status.type !== 'file') fail('Invalid argument');
-    this.#mappings.collect(inode);
     this.#tree.edit(inode, { do: 'resize', size });
     this.#mappings.show(inode);
   }
@@ -151,6 +153,7 @@ export class Descriptors {
     if (range.start < 0 || range.end <= range.start) fail('Invalid argument');
     if ((flags & openFlags.access) === readOnly) fail('Bad file descriptor');
     if (inode.status.type !== 'file') fail('No such device');
+    if (this.#roomIn(inode, range) < range.end - range.start) fail(noSpace);
     this.#tree.edit(inode, { do: 'allocate', range });
     if (!keepsSize && range.end > inode.content.size) this.resize(inode, range.end);
   }
@@ -174,7 +177,6 @@ export class Descriptors {
 
   /** Begins a sync of the file system that has a path. */
   syncAll(path: string): void {
-    this.#mappings.collect();
     this.#beginSync({ do: 'syncAll', path });
   }
 

@@ -99,7 +99,6 @@ const calls: Readonly<Record<string, SystemCall>> = {
   msync(k, address, length, flags) {
     const { inode, offset, address: first } = k.mappings.at(address);
     const start = offset + address - first;
-    k.mappings.collect(inode);
     // 4 is MS_SYNC.
     if (inode !== undefined && flags & 4) k.files.sync(inode, { start, end: start + length });
   },
@@ -116,7 +115,6 @@ const calls: Readonly<Record<string, SystemCall>> = {
   renameat2(k, fd, at, toFd, toAt, flags) {
     // 1 is RENAME_NOREPLACE.
     if (flags > 1) k.tree.refuse('exchanging two files', 'Invalid argument');
-    k.mappings.collect();
     k.tree.rename(pathAt(k, fd, at), pathAt(k, toFd, toAt), flags === 0);
   },
   readlinkat(k, fd, at, into, size) {
@@ -298,9 +296,11 @@ function describe(k: StepKernel, { number, path, isLinked, status, content }: Kn
 
 function describeMount(k: StepKernel, { path }: KnownInode, into: number): void {
   const mount = k.tree.mountOf(path);
-  if (!/proc|sysfs|cgroup/.test(mount.type)) k.process.notSimulated(`the free space of ${mount.path}`);
+  const isFull = k.tree.system.isFull(path);
+  if (!isFull && !/proc|sysfs|cgroup/.test(mount.type)) k.process.notSimulated(`the free space of ${mount.path}`);
   const blocks = Math.floor(Math.min(mount.sizeBytes ?? Number.POSITIVE_INFINITY, 100 * 2 ** 30) / pageBytes);
-  const counts = [blocks, blocks, blocks, blocks, blocks];
+  const free = isFull ? 0 : blocks;
+  const counts = [blocks, free, free, blocks, blocks];
   k.setNumbers(into, [
     magicNumbers[mount.type] ?? 0,
     pageBytes,

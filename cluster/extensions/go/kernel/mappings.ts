@@ -53,7 +53,6 @@ export class Mappings {
   unmap(address: number, length: number): void {
     const mapping = this.at(address);
     if (address !== mapping.address || length < mapping.length) this.#tree.refuse('unmapping a part of a mapping');
-    this.collect(mapping.inode);
     this.#tree.state.mappings = this.#tree.state.mappings.filter((one) => one !== mapping);
     this.#instance.unmap(address);
   }
@@ -68,11 +67,11 @@ export class Mappings {
     for (const mapping of this.#tree.state.mappings) if (mapping.inode === inode) this.#fill(mapping, inode);
   }
 
-  /** Writes what the program has changed in the mappings of a file, or of all. */
-  collect(only?: KnownInode): void {
+  /** Writes what the program has changed in the mappings. */
+  collect(): void {
     const changed = new Set<KnownInode>();
     for (const { inode, isWritten, address, offset, windowBytes, shown } of this.#tree.state.mappings) {
-      if (!isWritten || inode === undefined || (only ?? inode) !== inode) continue;
+      if (!isWritten || inode === undefined) continue;
       const memory = this.#instance.bytes.subarray(address, address + Math.min(windowBytes, shown.size - offset));
       for (let at = 0; at < memory.length; at += pageBytes) {
         const bytes = memory.toString('latin1', at, at + pageBytes);

@@ -1,8 +1,9 @@
 /** The kernel during one step of a Go process: what its system calls work with, and who waits for a sync afterwards. */
 
 import { ScriptLimitError } from '../../../../actors/programs/shell/script-limits.ts';
+import { type FileChange, fileCallOf } from '../../../../protocol/files/changes.ts';
 import type { GoProcess } from '../process/state.ts';
-import type { GoInstance } from '../wasm/instance.ts';
+import { Exit, type GoInstance } from '../wasm/instance.ts';
 import { CallFailure, fail } from './call-errors.ts';
 import { Descriptors } from './descriptors.ts';
 import { reportLocks } from './file-locks.ts';
@@ -11,6 +12,9 @@ import { Mappings } from './mappings.ts';
 
 /** A system call. Without a result, it returns 0. @throws CallFailure */
 export type SystemCall = (kernel: StepKernel, ...args: number[]) => unknown;
+
+/** The exit code of a process after SIGKILL. */
+const killedCode = 137;
 
 export class StepKernel {
   readonly process: GoProcess;
@@ -22,6 +26,8 @@ export class StepKernel {
   /** The goroutines that have begun a sync. */
   readonly syncing: number[] = [];
   readonly #instance: GoInstance;
+  /** How many of the step's changes the container has counted. */
+  #countedChanges = 0;
 
   constructor(process: GoProcess, instance: GoInstance, print: ConstructorParameters<typeof Descriptors>[2]) {
     this.process = process;
@@ -31,8 +37,32 @@ export class StepKernel {
     this.files = new Descriptors(this.tree, this.mappings, print);
   }
 
-  /** Makes a call for a goroutine, and returns its result or why it has failed. */
+  /** Makes a call for a goroutine, and returns its result or why it has failed. @throws Exit if a fault kills the process */
   call(goroutine: number, call: SystemCall, args: readonly number[]): number | CallFailure {
+    this.#collect();
+    if (this.#isKilled()) throw new Exit(killedCode);
+    const result = this.#attempt(goroutine, call, args);
+    if (this.#isKilled()) throw new Exit(killedCode);
+    return result;
+  }
+
+  /** Turns what the program has written through mappings into changes, which so keep their place among its calls. */
+  #collect(): void {
+    if (this.tree.state.mappings.length > 0 && this.#attempt(0, () => this.mappings.collect(), []) !== 0)
+      this.process.notSimulated('SIGBUS for a mapping on a full disk');
+  }
+
+  #isKilled(): boolean {
+    const { changes } = this.tree;
+    while (this.#countedChanges < changes.length) {
+      const change = changes[this.#countedChanges++] as FileChange;
+      const call = fileCallOf(change);
+      if (call !== undefined && this.process.countFileCall(call, change.path)) return true;
+    }
+    return false;
+  }
+
+  #attempt(goroutine: number, call: SystemCall, args: readonly number[]): number | CallFailure {
     this.goroutine = goroutine;
     this.files.isSyncing = false;
     try {
@@ -54,8 +84,8 @@ export class StepKernel {
 
   finish(): void {
     const { process, tree } = this;
-    if (this.call(0, () => this.mappings.collect(), []) !== 0)
-      process.notSimulated('SIGBUS for a mapping on a full disk');
+    this.#collect();
+    if (this.#isKilled()) process.state.hasEnded = true;
     tree.finish(this.syncing);
     const hasOtherNames =
       tree.state.locks.length > 0 && tree.changes.some((one) => one.do === 'rename' || one.do === 'put');

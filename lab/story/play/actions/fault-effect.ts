@@ -20,13 +20,14 @@ export function recordFault(context: ActionContext, verb: string, effects: reado
   return fault;
 }
 
-/** Writes the name of a fault to the trace: of one that lasts until it is healed, and on a live cluster of any. */
+/** Writes the name of a fault to the trace: of one that lasts until it is healed or is delayed, and on a live cluster of any. */
 export function nameInTrace(context: ActionContext, verb: string, effect: FaultEffect): void {
   const { engine, site, faults } = context;
-  const { spec, endedBy, untilMs, target, isOnApiPath } = effect;
+  const { spec, endedBy, untilMs, target, isOnApiPath, isDelayed } = effect;
   const isLasting = endedBy !== undefined && untilMs === undefined;
   // The hosts record crashes by themselves.
-  if (site === undefined ? !isLasting || endedBy !== 'heal' : spec?.kind === 'crash') return;
+  const isRecorded = site === undefined ? !isLasting || endedBy !== 'heal' : spec?.kind === 'crash';
+  if (isRecorded && !isDelayed) return;
   const name = `${verb} ${target}`;
   // Faults with the same name may overlap, and an import needs each.
   const id = site === undefined ? name : `${name}, fault ${faults.length} at ${formatMs(elapsed(context))}`;
@@ -48,6 +49,7 @@ export function describeFaultInjection(verb: string, effects: readonly FaultEffe
 export function markEnded(context: ActionContext, effect: FaultEffect): void {
   if (effect.untilMs !== undefined) return;
   effect.untilMs = elapsed(context);
+  if (effect.isDelayed) return;
   effect.touched = effect.impact.count();
   effect.impact.stop?.();
 }

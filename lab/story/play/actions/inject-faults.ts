@@ -8,11 +8,13 @@ import { writeFault } from '../../../../faults/commands/write-fault.ts';
 import type { ActiveFault, FaultContext } from '../../../../faults/fault-context.ts';
 import { type AimForm, messageFields } from '../../../../faults/fault-definition.ts';
 import { FaultError } from '../../../../faults/fault-error.ts';
-import { type FaultTarget, isPod } from '../../../../faults/fault-target.ts';
+import { type FaultTarget, isPod, type NamedTarget, type PodTarget } from '../../../../faults/fault-target.ts';
 import { type FaultKind, faultCatalog, formOf } from '../../../../faults/kinds/fault-catalog.ts';
 import { localHost, localInventory } from '../../../../faults/make-inventory.ts';
 import { findByAnyName, groupResource } from '../../../../protocol/kubernetes/resources.ts';
 import type { CloudPart, ZonePart } from '../../../../protocol/messages/cloud.ts';
+import { groupBy } from '../../../../protocol/multimap.ts';
+import { podOf } from '../../../../protocol/subjects.ts';
 import type { StoryActions } from '../../format/step.ts';
 import type { MessageSelector, Target } from '../../format/target.ts';
 import { describeUnknownKind } from '../../value-formats.ts';
@@ -60,13 +62,13 @@ export function loseMessage({ engine, message }: ActionContext): FaultEffect[] {
 interface ResolvedAim extends Pick<AimedFault, 'aimedAt'> {
   /** `node node-2`, `the link between node node-1 and etcd`. */
   readonly title: string;
-  /** For a link: the targets at its ends. */
+  /** For a link: the targets at its ends. For a whole pod: its containers. */
   readonly ends?: readonly string[];
 }
 
 /** Resolves what an action aims at, for each form of targets. */
 const resolvers: {
-  readonly [Form in AimForm]: (context: ActionContext, action: never, kind: string) => ResolvedAim[];
+  readonly [Form in AimForm]: (context: ActionContext, action: never, kind: FaultKind) => ResolvedAim[];
 } = {
   links: (context, selector: MessageSelector) =>
     resolveLinks(context, selector).flatMap(({ link, ...names }) =>
@@ -82,16 +84,30 @@ const resolvers: {
       },
       ...names,
     })),
-  target: (context, target: Target, kind) =>
-    resolveTargets(context, target, kind === 'restart' ? 'down' : 'leader').map((one) => ({
-      aimedAt: one.target,
-      title: one.title,
-    })),
+  target(context, target: Target, kind) {
+    const named = resolveTargets(context, target, kind === 'restart' ? 'down' : 'leader');
+    if (faultCatalog[kind].isOfWholePod && target.pod !== undefined && target.container === undefined)
+      return wholePodsOf(named);
+    return named.map((one) => ({ aimedAt: one.target, title: one.title }));
+  },
   client: (context, target, kind) => resolvers.target(context, target, kind),
   registry: (_, failure: 'unavailable' | 'silent') => [{ aimedAt: failure, title: failure }],
   zone: (context, { zone }: ZonePart) => [resolveCloudPart(context, { zone })],
   cloud: (context, part: CloudPart | 'everywhere') => [resolveCloudPart(context, part === 'everywhere' ? {} : part)],
 };
+
+/** Joins the containers of each pod into one target. Healing one of them heals the pod. */
+function wholePodsOf(containers: readonly NamedTarget[]): ResolvedAim[] {
+  const byPod = groupBy(containers, ({ target }) => podOf((target as PodTarget).addresses?.[0] ?? '') ?? '');
+  return [...byPod].map(([address, all]) => {
+    const { pod, namespace } = (all[0] as NamedTarget).target as PodTarget;
+    return {
+      aimedAt: { pod, namespace, addresses: [address] },
+      title: `pod ${pod}`,
+      ends: all.map(({ title }) => title),
+    };
+  });
+}
 
 /** Returns the full name of the custom resource that a selector names: hosts know none of its other names. */
 function customResourceOf({ kinds }: ActionContext, { resource }: MessageSelector): { resource?: string } {
@@ -157,6 +173,7 @@ function effectOf(
   if (missing !== undefined && active.targets.length === 0) throw new StoryError(`${title} ${missing}`);
   // The kubelet restarts containers by itself.
   const isEnded = endedBy === 'nothing' || (endedBy === 'restart' && isPod(aimedAt as FaultTarget));
+  const isDelayed = 'afterFileCalls' in fault.parameters || (kind === 'decay' && isPod(aimedAt as FaultTarget));
   const effect: FaultEffect = {
     target: active.detail === undefined ? title : `${title}: ${active.detail}`,
     ...(ends !== undefined && { ends }),
@@ -165,6 +182,7 @@ function effectOf(
     end: () => active.end(),
     ...(isOnApiPath(fault) && { isOnApiPath: true }),
     ...(kind === 'hold' && { isHold: true }),
+    ...(isDelayed && { isDelayed }),
     ...(context.site !== undefined && { spec: writeFault(context.cluster.spec.name, fault) }),
   };
   return active.endsWithProcess && endedBy === 'heal' ? endWithProcess(context, effect, active) : effect;

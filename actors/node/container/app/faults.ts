@@ -1,0 +1,39 @@
+/** The faults that a container takes in any state, so that they are in force from its first call on. */
+
+import { reportOmission } from '../../../../protocol/assumptions.ts';
+import { type KillArm, killedAfterCall, type VolumesFill } from '../../../../protocol/messages/container.ts';
+import { programOf } from '../../../programs/process-plan.ts';
+import { volumePathOf } from '../../../programs/volume-paths.ts';
+import type { AppContainerSelf, AppContainerState } from './state.ts';
+
+/** Lets the container die after some more file calls. Of two such faults the earlier one kills it. */
+export function armKill({ state }: AppContainerSelf, { body }: KillArm): void {
+  state.fileCallsLeft = Math.min(state.fileCallsLeft ?? body.afterFileCalls, body.afterFileCalls);
+}
+
+/** Counts a call that has changed a file. Returns whether the container is killed after it. */
+export function countFileCall(self: AppContainerSelf, call: string, path: string): boolean {
+  const { state } = self;
+  const { pod, config } = state.input;
+  if (state.fileCallsLeft === undefined || volumePathOf(config, path) === undefined) return false;
+  if (--state.fileCallsLeft !== 0) return false;
+  self.log('info', killedAfterCall, { pod, container: config.name, call: `${call} ${path}` });
+  self.raise({ type: 'process.exit', body: { exitCode: 137 } });
+  return true;
+}
+
+/** Fills some more volumes, or gives all their room back. */
+export function fillVolumes(self: AppContainerSelf, { body: { volumes } }: VolumesFill): void {
+  const { state } = self;
+  const { config, workload } = state.input;
+  state.fullVolumes = volumes && [...(state.fullVolumes ?? []), ...volumes];
+  for (const { to } of programOf(config, workload).writes ?? []) {
+    const text = `the container ${config.name} goes on writing to ${to}, since only programs with real files notice a filled volume`;
+    if (isFull(state, to)) reportOmission(self, { name: 'disks', subject: to, text });
+  }
+}
+
+/** Returns whether a path is in a volume that a fault has filled. */
+export function isFull({ fullVolumes, input }: AppContainerState, path: string): boolean {
+  return fullVolumes?.includes(volumePathOf(input.config, path)?.volume ?? '') === true;
+}

@@ -219,6 +219,8 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
         const error = files.put(file, text);
         if (text !== undefined && files.hasLostContent)
           throw new AddonError(`there is no room to simulate ${file}`, 'write less text');
+        if (error === undefined)
+          account.hasExited = process.countFileCall(text === undefined ? 'remove' : 'write', file);
         return error;
       });
     },
@@ -231,7 +233,11 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
     chmod(path, mode) {
       check(Number.isInteger(mode) && mode >= 0 && mode <= 0o7777, 'a mode', mode, 'from 0 to 0o7777');
       const file = checkedPath(path);
-      return change((files) => files.change(file, { mode }));
+      return change((files) => {
+        const error = files.change(file, { mode });
+        if (error === undefined) account.hasExited = process.countFileCall('setattr', file);
+        return error;
+      });
     },
     mountOf(file) {
       const { path, type, isReadOnly } = process.mountOf(checkedPath(file));

@@ -1,6 +1,6 @@
 /** Generates random actions: all faults of the story format, and what users do with kubectl. */
 
-import { faultCatalog, faultKinds } from '../../../faults/kinds/fault-catalog.ts';
+import { type FaultKind, faultCatalog, faultKinds } from '../../../faults/kinds/fault-catalog.ts';
 import type { ActionName, Step, StoryAction } from '../../story/format/step.ts';
 import type { Story } from '../../story/format/story.ts';
 import type { Target } from '../../story/format/target.ts';
@@ -77,7 +77,7 @@ export class ActionGenerator {
     for (;;) {
       const name = this.#random.oneOf(this.#kinds) ?? '';
       for (let i = 0; i < attemptsMax; i++) {
-        const what = this.#values.draw(name, (actionSchemas[name as ActionName] ?? {}) as SchemaPart);
+        const what = this.#values.draw(name, schemaOf(name));
         const act = what === undefined ? undefined : this.#withDuration({ [name]: what }, at ?? '0s');
         if (act !== undefined) return act;
       }
@@ -86,8 +86,8 @@ export class ActionGenerator {
 
   /** Returns the action with a random duration if it can last, otherwise without; undefined if it is not valid. */
   #withDuration(act: StoryAction, at: NonNullable<Step['at']>): StoryAction | undefined {
-    // No component of Kubernetes reads the clock of a pod.
-    if (act.registry === 'available' || act.skew?.pod !== undefined) return undefined;
+    // No component of Kubernetes reads the clock or the volumes of a pod.
+    if (act.registry === 'available' || (act.skew ?? act.fill)?.pod !== undefined) return undefined;
     const lasting = { ...act, for: formatMs(this.#random.ms(shortestMs, longestMs)) };
     return [lasting, act].find((one) => isSurvivable(one) && this.#isValid({ at, ...one }));
   }
@@ -117,6 +117,15 @@ export class ActionGenerator {
     if (restartableKinds.includes(kind)) actions.push({ patch: { [reference]: restartPatch(random.below(1000)) } });
     return random.oneOf(actions);
   }
+}
+
+/** Returns the schema of a fault without the parameters that only matter to a program with files. */
+function schemaOf(name: string): SchemaPart {
+  const schema = (actionSchemas[name as ActionName] ?? {}) as SchemaPart;
+  if (schema.properties === undefined) return schema;
+  const { parameters } = faultCatalog[name as FaultKind];
+  const kept = Object.entries(schema.properties).filter(([field]) => parameters[field]?.forPods !== 'only');
+  return { ...schema, properties: Object.fromEntries(kept) };
 }
 
 /** Kinds that kubectl can restart. */

@@ -3,6 +3,7 @@
 import type { EngineCommand, EngineInput, RecordedInput } from '../engine/core/engine-input.ts';
 import type { FaultBoundary } from '../engine/core/faults.ts';
 import { deepEqual } from '../protocol/deep-equal.ts';
+import { repeatedFaultSender } from '../protocol/subjects.ts';
 
 /** What follows within this time, in ms, is part of the same command: the clock of a live cluster moves meanwhile. */
 export const atOnceMs = 20;
@@ -58,6 +59,8 @@ export class FaultReports {
     const { deed } = input;
     if (deed.do !== 'tellFault') {
       if (!isFaultCommand(deed) && !isLasting(deed) && deed.do !== 'powerOn') return undefined;
+      const first = this.#findRepeatedReport(deed);
+      if (first !== undefined) return void first.step.inputs.push(input);
       while (atMs - (this.#unreported[0]?.atMs ?? atMs) > stepMs) this.#unreported.shift();
       const early = this.#findEarlyReport(input, atMs, host);
       if (early === undefined) this.#unreported.push({ input, host, atMs });
@@ -77,6 +80,13 @@ export class FaultReports {
     report.step.reports.push(report);
     this.all.push(report);
     return report;
+  }
+
+  /** A fault that outlasts a restart is sent again to the new actor. Returns the report of its beginning. */
+  #findRepeatedReport(deed: EngineCommand): FaultReport | undefined {
+    if (deed.do !== 'inject' || deed.args[3]?.from !== repeatedFaultSender) return undefined;
+    const isSame = (other: CommandInput) => deepEqual(other.deed.args.slice(0, 3), deed.args.slice(0, 3));
+    return this.all.findLast(({ is, step }) => is !== 'end' && step.inputs.some(isSame));
   }
 
   /** The clocks of hosts differ a little, so the report of a story can come before its input on another host. */

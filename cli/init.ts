@@ -11,10 +11,11 @@ import { shellQuote } from '../protocol/text/shell-quote.ts';
 import { firstFiles, sampleFile, storyFile } from './init/first-files.ts';
 import { askForFacts, type OutageAnswers, withQuestions } from './init/outage-questions.ts';
 import { triggerNames } from './init/outage-triggers.ts';
+import { type AdapterOptions, filesForAdapter } from './init/story-for-adapter.ts';
 import { storyForManifests } from './init/story-for-manifests.ts';
 import { storyForOutage } from './init/story-for-outage.ts';
 import { visitedServices } from './init/visited-services.ts';
-import { refuseExtra, UsageError } from './shared/arguments.ts';
+import { conflictOf, refuseExtra, UsageError } from './shared/arguments.ts';
 import { defineCommand, input, option } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
 
@@ -27,6 +28,13 @@ const outageArgs = {
   resolved: option('TIME', 'When its cause was resolved, such as 14:40', { formerly: 'mended' }),
 };
 
+/** What is tested through an adapter. */
+const serverArgs = {
+  server: input(option('PATH', 'With --adapter: the server, in Go or TypeScript; omit it for an embedded store')),
+  replicas: option('N', "The number of the server's replicas (default: 1)"),
+  port: option('N', 'The port that the server listens on (default: 8080)'),
+};
+
 /** The command. */
 export const command = defineCommand({
   description:
@@ -35,6 +43,8 @@ export const command = defineCommand({
 
   troupe init shop                            writes shop/story.yaml and shop/manifests/web.yaml
   troupe init shop --manifests shop/rendered  writes a story for your own manifests
+  troupe init --adapter ./adapter --server ./server --replicas 3
+                                              writes a story that checks your server's history
   troupe init outage                          asks questions, and writes outage/story.yaml
   troupe init outage march --trigger node --began "2026-03-14 14:05" --resolved 14:40
                                               without a terminal, options answer the questions
@@ -44,6 +54,8 @@ export const command = defineCommand({
     manifests: input(
       option('PATH', 'Writes a story for these manifests: a file, a folder, a chart or a kustomization'),
     ),
+    adapter: input(option('PATH', 'Writes a story in which clients call a server through this adapter')),
+    ...serverArgs,
     ...outageArgs,
   },
   async run({ args }) {
@@ -54,8 +66,14 @@ export const command = defineCommand({
     refuseExtra(args._, isOutage ? 2 : 1);
     if (answered !== undefined && !isOutage)
       throw new UsageError(`--${answered} is only for an outage`, `write troupe init outage --${answered} …`);
+    const { adapter } = args;
+    const ofServer = Object.keys(serverArgs).find((name) => args[name] !== undefined);
+    if (ofServer !== undefined && adapter === undefined)
+      throw new UsageError(`--${ofServer} needs an adapter`, 'add --adapter PATH (docs/guides/servers.md)');
+    if (adapter !== undefined && (isOutage || args.manifests !== undefined))
+      throw conflictOf('adapter', isOutage ? (answered ?? 'trigger') : 'manifests');
     checkIsNew(join(folder, storyFile));
-    const written = await (isOutage ? outageFiles(args, folder) : storyFiles(args.manifests, folder));
+    const written = await (isOutage ? outageFiles(args, folder) : storyFiles(args, folder));
     const files = Object.entries(written).map(([name, text]) => ({
       path: join(folder, name),
       text: name === storyFile ? schemaLine(folder) + text : text,
@@ -64,6 +82,7 @@ export const command = defineCommand({
     for (const { path, text } of files) writeNewFile(path, text);
     printLine(`wrote ${files.map(({ path }) => path).join(' and ')}`);
     printLine(`run it: troupe run ${shellQuote(join(folder, storyFile))}`);
+    if (adapter !== undefined) printLine(`search it: troupe lab explore ${shellQuote(join(folder, storyFile))}`);
     if (isOutage) printLine('then fill in the parts marked "To do"; troupe lab outages FILE shows it in a browser');
     return 0;
   },
@@ -79,8 +98,13 @@ function schemaLine(folder: string): string {
 /** The texts of files by their paths in the folder. */
 type WrittenFiles = Readonly<Record<string, string>>;
 
-/** Returns a first story, or one about manifests anywhere. @throws InputError, ManifestError */
-function storyFiles(manifests: string | undefined, folder: string): WrittenFiles {
+/** Returns a first story, one about manifests anywhere, or one for an adapter. @throws InputError, ManifestError */
+function storyFiles(
+  options: Omit<AdapterOptions, 'adapter'> & Record<'adapter' | 'manifests', string | undefined>,
+  folder: string,
+): WrittenFiles {
+  const { manifests, adapter } = options;
+  if (adapter !== undefined) return filesForAdapter({ ...options, adapter }, folder);
   if (manifests === undefined) return firstFiles;
   const story = storyForManifests(relative(folder, manifests) || '.', loadManifests([manifests], { isForStory: true }));
   if (story === undefined) throw noServiceIn(manifests);

@@ -1,5 +1,6 @@
 /** The simulated programs of containers. They come from an image, or from an annotation of the pod. */
 
+import type { ClientsProgram } from './client-history.ts';
 import type { ClientChoice } from './client-settings.ts';
 
 /** A call that a program makes to another server while it handles a request. */
@@ -240,6 +241,8 @@ export interface ContainerProgram {
   mayBeRefused?: boolean;
   /** What it lists from the API with the rights of its pod, as monitoring agents do. The more objects, the more it costs. */
   lists?: readonly ProgramList[];
+  /** It runs clients that call a server through an adapter, and checks their history. */
+  clients?: ClientsProgram;
   /**
    * It is an ingress controller of this kind: it passes requests on to the Services that Ingresses and HTTPRoutes name,
    * and reads these with the rights of its pod.
@@ -288,6 +291,19 @@ export const forwardLabel = 'troupe/forward';
 
 /** The message of the actor's log lines that repeat what a user's program logs. They have `pod`, `stream` and `text`. */
 export const programLogged = 'program logged';
+
+/** The message of the actor's log line about a panic in Go, or an exception in TypeScript. Its fields are a `ProgramPanic`. */
+export const programPanicked = 'program panicked';
+
+export type ProgramPanic = {
+  readonly pod: string;
+  /** The first line: `panic: assignment to entry in nil map`. */
+  readonly text: string;
+  /** The calls that led to it, the innermost first: `main.start (main.go:48)`. */
+  readonly stack: readonly string[];
+  /** How long the process had run. */
+  readonly ageMs: number;
+};
 
 /** The pod label that names a list of programs. Each new pod with the label gets the next program of the list. */
 export const programListLabel = 'troupe/programs';

@@ -1,5 +1,6 @@
 /** The JSON schema of a program's description, for cluster files and for the annotation of pods. */
 
+import type { ClientsProgram } from './client-history.ts';
 import { type ClientSettings, clientNames } from './client-settings.ts';
 import {
   type CommandReply,
@@ -118,6 +119,27 @@ const apiList = object(
   'resource',
   'everyMs',
 );
+
+const clients = object('Clients that call a server through an adapter. Troupe checks their history.', {
+  servers: {
+    ...list(text('An address, as the adapter takes it.', 'db-0.db:8080'), 'The servers to call.'),
+    minItems: 1,
+  },
+  adapter: {
+    ...text('The host of an adapter that embeds the store; by default the program of this image.', 'db-0.db'),
+    pattern: '^[A-Za-z0-9.-]+$',
+    title: 'a host name without a port, such as db-0.db',
+  },
+  count: { ...whole('How many clients there are; 3 by default, or one for each server.', 1), maximum: 16 },
+  intervalMs: whole('The mean time between two writes of a client; 400 by default.', 1),
+  timeoutMs: whole('The time after which the outcome of a call is unknown; 2,000 by default.', 1),
+  valueBytes: { ...whole('The most bytes after the number of a value; 1,000 by default.'), maximum: 1_000_000 },
+  dirtyReads: { type: 'boolean', description: 'Whether a read may return a write that is not durable yet.' },
+  staleForMs: {
+    ...whole('How long reads may miss an acknowledged write; by default they must be linearizable.'),
+    maximum: 120_000,
+  },
+} satisfies Fields<ClientsProgram>);
 
 const routing = object('How an ingress controller or a mesh proxy gets its routes, and when it loses them.', {
   pollMs: whole('It lists all objects at this interval, and watches none; 3,000 for Skipper.', 1),
@@ -239,6 +261,7 @@ export const programSchema = object('What the program in an image does; everythi
   failProbes: list(failingProbe, 'Periods in which probes fail.'),
   dependencies: list(dependency, 'The Services it calls while it answers.'),
   lists: list(apiList, 'What it polls from the API, as monitoring agents do.'),
+  clients,
   ingressController: {
     type: 'string',
     enum: ingressControllers,

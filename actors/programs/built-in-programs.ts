@@ -1,6 +1,7 @@
 /** The programs that every container can run. */
 
 import type { BuiltInProgram } from './built-in-program.ts';
+import { checkingClients } from './clients/clients.ts';
 import { coreDns } from './coredns/dns-server.ts';
 import { nodeCache } from './coredns/node-cache.ts';
 import { proxy } from './ingress/proxy.ts';
@@ -12,5 +13,5 @@ import { forwarder } from './workload/streamed-content.ts';
 
 /** Returns the built-in programs with those of add-ons, in the order in which they get an event. */
 export function programsWith(added: readonly BuiltInProgram[]): readonly BuiltInProgram[] {
-  return [shell, describedWorkload, forwarder, applier, proxy, coreDns, nodeCache, ...added, lister];
+  return [shell, describedWorkload, forwarder, applier, proxy, coreDns, nodeCache, ...added, lister, checkingClients];
 }

@@ -14,7 +14,7 @@ spec:
   template:
     metadata: { labels: { app: etcd } }
     spec:
-      # Each server has a node to itself, so that a power cut spares the client.
+      # Each server has a node to itself, so that a power cut spares the clients.
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -35,7 +35,7 @@ spec:
 ---
 apiVersion: v1
 kind: Pod
-metadata: { name: client, labels: { app: client } }
+metadata: { name: clients }
 spec:
   restartPolicy: Never
-  containers: [{ name: client, image: example.com/client, args: ["etcd-0.etcd:2379"] }]
+  containers: [{ name: clients, image: example.com/clients }]

@@ -3,11 +3,8 @@ cluster:
   nodes: 2
   images:
     - { image: example.com/etcd, workload: { go: ./server } }
-    - { image: example.com/client, workload: { go: ./client } }
+    - { image: example.com/clients, workload: { go: ./adapter, clients: { servers: ["etcd-0.etcd:2379"] } } }
 manifests: manifests.yaml
 end: 40s
-always:
-  - pods: { matching: app=client, status: Error, count: 0 }
-    say: no acknowledged write is lost
 expect:
-  - ready: all
+  - ready: statefulset/etcd

@@ -29,7 +29,7 @@ spec:
   template:
     metadata: { labels: { app: nats } }
     spec:
-      # Each server has a node to itself, so that a power cut spares the client.
+      # Each server has a node to itself, so that a power cut spares the clients.
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -47,7 +47,7 @@ spec:
 ---
 apiVersion: v1
 kind: Pod
-metadata: { name: client, labels: { app: client } }
+metadata: { name: clients }
 spec:
   restartPolicy: Never
-  containers: [{ name: client, image: example.com/client }]
+  containers: [{ name: clients, image: example.com/clients }]

@@ -3,11 +3,14 @@ cluster:
   nodes: 4
   images:
     - { image: example.com/nats, workload: { go: ./server } }
-    - { image: example.com/client, workload: { go: ./client } }
+    - image: example.com/clients
+      workload:
+        go: ./adapter
+        clients:
+          servers: [nats-0.nats, nats-1.nats, nats-2.nats]
+          # A leader that has been replaced still answers reads for a while.
+          staleForMs: 10000
 manifests: manifests.yaml
 end: 40s
-always:
-  - pods: { matching: app=client, status: Error, count: 0 }
-    say: no acknowledged write is lost
 expect:
-  - ready: all
+  - ready: statefulset/nats

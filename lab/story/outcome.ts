@@ -132,6 +132,8 @@ export type OutageImpact = { readonly flows: readonly FlowImpact[] } | { readonl
 export interface OutcomeOptions {
   /** Whether it has assumptions and warnings; true by default. That of a `strict` story always has assumptions. */
   readonly hasAssumptions?: boolean | undefined;
+  /** Whether the run ends soon after the first `always` claim or invariant is broken, without its other results. */
+  readonly endsAtFailure?: boolean | undefined;
   /** Whether it has `endpointGaps`. */
   readonly hasEndpointGaps?: boolean | undefined;
   /** Whether it has `history`. */
@@ -194,7 +196,8 @@ export interface RunWarning {
     | 'not-drained'
     | 'unfinished'
     | 'late-end'
-    | 'component-down';
+    | 'component-down'
+    | 'panic';
   readonly text: string;
 }
 

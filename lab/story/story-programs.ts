@@ -13,6 +13,20 @@ function pathIn(folder: string, path = ''): string {
   return isAbsolute(path) ? path : join(folder, path);
 }
 
+/** @throws InputError if the clients of an image have nothing to call */
+function checkClients({ image, workload: { clients, go, program } = {} }: RegistryImage, folder: string): void {
+  if (clients === undefined || clients.adapter !== undefined) return;
+  const file = pathIn(folder, go ?? program?.split('#')[0]);
+  if ((go ?? program) === undefined) {
+    const fix = 'name it with "go" or "program" beside "clients", or name its host in "clients.adapter"';
+    throw new InputError([{ file, what: `the clients of the image ${image} have no adapter`, fix }]);
+  }
+  if (clients.servers === undefined) {
+    const fix = 'write clients: { servers: [db-0.db:8080] }';
+    throw new InputError([{ file, what: `the clients of the image ${image} have no servers`, fix }]);
+  }
+}
+
 /** Loads the modules that images name, and collects them. */
 export class ImagePrograms {
   readonly #modules: AddonModule[] = [];
@@ -28,6 +42,7 @@ export class ImagePrograms {
   /** Returns an image with the name of its program in place of the path, which is relative to `folder`. @throws InputError */
   load(image: RegistryImage, folder: string): RegistryImage {
     const { go, program, executables } = image.workload ?? {};
+    checkClients(image, folder);
     if ((go ?? program ?? executables) === undefined) return image;
     let workload = { ...image.workload };
     const [own, rival] = servers.filter((field) => workload[field] !== undefined);

@@ -39,6 +39,7 @@ export { startInformer } from '../../../actors/client-go/informer/start-informer
 export { applyChanges, makeStore, type Store } from '../../../actors/client-go/store.ts';
 export type { WorkQueue } from '../../../actors/client-go/work-queue.ts';
 export type { NodeCandidate } from '../../../actors/control-plane/scheduler/added-plugins.ts';
+export { type Adapter, defineAdapter } from '../../../actors/programs/clients/adapter.ts';
 export {
   type ApiReply,
   type CallResult,

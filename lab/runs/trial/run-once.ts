@@ -3,7 +3,7 @@
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
-import { livenessProperties } from '../../story/invariants/cluster/built-in.ts';
+import { clientInvariants, livenessProperties } from '../../story/invariants/cluster/built-in.ts';
 import type { Violation } from '../../story/invariants/cluster/violation.ts';
 import type { OutcomeOptions, RunOutcome } from '../../story/outcome.ts';
 import { ClusterInvariants } from '../../story/play/cluster-invariants.ts';
@@ -110,7 +110,8 @@ class FirstViolationObserver implements RunObserver {
   }
 
   end(engine: Engine, hasFailed: boolean): void {
-    if (livenessProperties.some(({ name }) => name.startsWith(this.#sought))) this.#invariants.end(engine, hasFailed);
+    const awaited = [...livenessProperties, ...clientInvariants];
+    if (awaited.some(({ name }) => name.startsWith(this.#sought))) this.#invariants.end(engine, hasFailed);
   }
 }
 

@@ -37,7 +37,7 @@ export function findUndescribedCalls(
       runsShell(candidate) ||
       runsExecutables(candidate) ||
       (command !== undefined && runsOnlyTools([...command, ...args], (key) => configuration.fileOf(candidate, key))) ||
-      (program.ingressController ?? program.meshProxy ?? program.forward ?? program.program);
+      (program.ingressController ?? program.meshProxy ?? program.forward ?? program.program ?? program.clients);
     if (!isSimulated && !candidate.isTask && program.dependencies === undefined) callers.add(owner);
     const isDatabase = databaseImage.test(describingRepository(candidate.container.image ?? ''));
     for (const { host, source, place } of configuration.hostsOf(candidate)) {

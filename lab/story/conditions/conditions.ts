@@ -28,6 +28,7 @@ import { is } from './is.ts';
 import { log } from './log.ts';
 import { messages } from './messages.ts';
 import { nodes } from './nodes.ts';
+import { panics } from './panics.ts';
 import { played } from './played.ts';
 import { pods } from './pods.ts';
 import { ready } from './ready.ts';
@@ -46,6 +47,7 @@ export const conditionDefinitions = {
   traffic,
   event,
   log,
+  panics,
   messages,
   played,
   cel,

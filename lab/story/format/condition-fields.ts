@@ -18,6 +18,7 @@ export interface ConditionFields extends ObjectConditionFields {
   traffic?: TrafficCondition;
   event?: EventCondition;
   log?: LogCondition;
+  panics?: PanicsCondition;
   messages?: MessagesCondition;
   played?: PlaybackCondition;
   cel?: string;
@@ -53,6 +54,11 @@ export interface LogCondition {
   container?: string;
   addon?: string;
   count?: CountComparison;
+}
+
+export interface PanicsCondition {
+  count?: CountComparison;
+  except?: string | readonly string[];
 }
 
 export interface MessagesCondition {

@@ -49,6 +49,27 @@ export interface Story {
   explore?: ExploreLimits;
 }
 
+/** The kinds of faults that a search in workloads can inject. */
+export const searchedFaults = [
+  'kill',
+  'kill-between-calls',
+  'power-cut',
+  'delete-pod',
+  'pause',
+  'partition',
+  'delay',
+  'clock',
+  'api',
+  'slow-disk',
+  'failed-sync',
+  'full-volume',
+  'interleave',
+  'bit-flip',
+  'truncation',
+] as const;
+
+export type SearchedFault = (typeof searchedFaults)[number];
+
 /** What a search for failures may do. Workloads are written as `deployment/web`, and add-ons by their names. */
 export interface ExploreLimits {
   /** What gets faults; by default all workloads and add-ons. `kubernetes` means the cluster's own components. */
@@ -57,6 +78,10 @@ export interface ExploreLimits {
   spare?: string | readonly string[];
   /** How many pods may have a fault at the same time; by default all. */
   atOnce?: number;
+  /** The kinds of faults. `default` stands for all but `bit-flip` and `truncation`. */
+  faults?: readonly (SearchedFault | 'default')[];
+  /** Panics that are no finding: all, or those whose message contains one of these texts. */
+  allowPanics?: boolean | readonly string[];
 }
 
 /** Where an outage was published. */

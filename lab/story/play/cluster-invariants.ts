@@ -3,10 +3,11 @@
 import { keep } from '../../../cluster/saved-state.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
+import { shiftCalls } from '../../../protocol/client-history.ts';
 import { etcdFull } from '../../../protocol/exhaustion-logs.ts';
 import type { Message } from '../../../protocol/message.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
-import { livenessProperties, safetyInvariants } from '../invariants/cluster/built-in.ts';
+import { clientInvariants, livenessProperties, safetyInvariants } from '../invariants/cluster/built-in.ts';
 import { EtcdView } from '../invariants/cluster/etcd-view.ts';
 import { FaultFreePeriods } from '../invariants/cluster/fault-free-periods.ts';
 import { ForbiddenWrites } from '../invariants/cluster/forbidden-writes.ts';
@@ -17,7 +18,6 @@ import type {
   ViolationReporter,
 } from '../invariants/cluster/invariant.ts';
 import { LeaderLeases } from '../invariants/cluster/leader-leases.ts';
-import type { LivenessProperty } from '../invariants/cluster/liveness/liveness-property.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';
 import type { RunOutcome } from '../outcome.ts';
 import type { RunObserver } from './run-observer.ts';
@@ -46,9 +46,9 @@ export class ClusterInvariants implements RunObserver {
   private readonly faultFreePeriods = new FaultFreePeriods();
   private readonly forbiddenWrites = new ForbiddenWrites();
 
-  /** By default all safety invariants are checked. */
+  /** By default all safety invariants are checked. Those of clients always are. */
   constructor(invariants: readonly Invariant[] = safetyInvariants) {
-    this.invariants = invariants;
+    this.invariants = [...invariants, ...clientInvariants];
   }
 
   /** Starts to observe a run that has not been set up yet. In a run from a saved moment, it observes already. */
@@ -85,6 +85,10 @@ export class ClusterInvariants implements RunObserver {
     if (hasNews) for (const one of this.hooks) one.passed?.();
   }
 
+  hasViolation(): boolean {
+    return this.violations.length > 0;
+  }
+
   /** Checks a last time. If the story has healed all its faults, it runs on until the liveness properties hold. */
   end(engine: Engine, hasFailed: boolean): void {
     if (hasFailed) return;
@@ -100,7 +104,7 @@ export class ClusterInvariants implements RunObserver {
     }
     if (!this.faultFreePeriods.isHealed) return;
     for (const { name } of livenessProperties) this.#reporterOf(name, engine).checked();
-    for (const [{ name }, what] of this.#missing(engine)) this.#reporterOf(name, engine).violated(what);
+    for (const { name, what } of this.#missing(engine)) this.#reporterOf(name, engine).violated(what);
   }
 
   /** Adds the results to the outcome of a story. It passes only where all invariants held. */
@@ -118,24 +122,27 @@ export class ClusterInvariants implements RunObserver {
     };
   }
 
-  /** Returns the liveness properties that do not hold now, with the reasons. */
-  #missing(engine: Engine): [LivenessProperty, string][] {
+  /** Returns the names of the liveness properties that do not hold now, with the reasons. */
+  #missing(engine: Engine): { name: string; what: string }[] {
     const schedulers = engine.actors('*.master.scheduler.*');
     const refused = schedulers.flatMap((address) => (engine.read(address, 'refusedByAddons') ?? []) as string[]);
-    return livenessProperties.flatMap((property) => {
-      const what = property.missing(this.etcd.objects, (uid) => this.forbiddenWrites.isHindered(uid), refused);
-      return what === undefined ? [] : [[property, what] satisfies [LivenessProperty, string]];
-    });
+    const ofObjects = livenessProperties.map(({ name, missing }) => ({
+      name,
+      what: missing(this.etcd.objects, (uid) => this.forbiddenWrites.isHindered(uid), refused),
+    }));
+    const ofHooks = this.invariants.map(({ name }, i) => ({ name, what: this.hooks[i]?.missing?.() }));
+    return [...ofObjects, ...ofHooks].flatMap(({ name, what }) => (what === undefined ? [] : { name, what }));
   }
 
   #reporterOf(invariant: string, engine: Engine): ViolationReporter {
     const reported = keep(engine, new Set<string>());
     return {
       checked: () => this.checked.set(invariant, (this.checked.get(invariant) ?? 0) + 1),
-      violated: (what) => {
+      violated: (what, calls) => {
         if (reported.size >= reportedMax || reported.has(what)) return;
         reported.add(what);
-        this.violations.push({ invariant, atMs: engine.now() - engine.epochMs, what });
+        const atMs = engine.now() - engine.epochMs;
+        this.violations.push({ invariant, atMs, what, ...(calls && { calls: shiftCalls(calls, atMs) }) });
       },
     };
   }

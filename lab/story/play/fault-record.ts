@@ -21,6 +21,8 @@ export interface FaultEffect {
   readonly isDelayed?: true;
   /** It aims at an API server or etcd. */
   readonly isOnApiPath?: true;
+  /** It makes the file calls of programs fail, or damages their files. */
+  readonly diskHarm?: 'errors' | 'damage';
   /** ms since the start when it ended. */
   untilMs?: number;
   /** Its impact when it ended. */

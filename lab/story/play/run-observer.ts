@@ -9,7 +9,9 @@ export interface RunObserver {
   begin(engine: Engine): Recorder;
   /** Called between two events, at least every 100 ms of virtual time; every second while nothing happens. */
   afterEvent?(engine: Engine): void;
-  /** Called at the end; `hasFailed` where the failure of an actor stopped the run within an event. */
+  /** Returns whether it has seen something that fails the run. */
+  hasViolation?(): boolean;
+  /** Called at the end; `hasFailed` where a failure has stopped the run, so that it must not go on. */
   end?(engine: Engine, hasFailed: boolean): void;
 }
 
@@ -26,6 +28,7 @@ export function combineObservers(observers: readonly RunObserver[]): RunObserver
     afterEvent: (engine) => {
       for (const one of observers) one.afterEvent?.(engine);
     },
+    hasViolation: () => observers.some((one) => one.hasViolation?.()),
     end: (engine, hasFailed) => {
       for (const [i, one] of observers.entries()) {
         one.end?.(engine, hasFailed);

@@ -130,6 +130,7 @@ export function setUpRun(
       // Most lines are these, and only traces need them.
       if (isRequestNote(message)) return;
       warnings.crashLogs.handleLog(address, message);
+      warnings.panics.handleLog(address, message, fields, atMs - startMs);
       warnings.clients.handleLog(address, level, message, fields, atMs);
       // A single member of etcd always leads.
       const election =

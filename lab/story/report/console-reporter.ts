@@ -17,7 +17,7 @@ import { isIncomplete, printChanges, printLosses } from './drill-lines.ts';
 import { describeImpact } from './impact-sentence.ts';
 import { measureCells } from './measure-rows.ts';
 import { RepeatedLines } from './repeated-lines.ts';
-import { printCrashLogs, printWarnings, printWhy } from './warning-lines.ts';
+import { printCalls, printCrashLogs, printWarnings, printWhy } from './warning-lines.ts';
 
 /** Options of the console reporter. */
 export interface ConsoleReporterOptions {
@@ -111,7 +111,10 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
     if (touched === 0) print(colours.yellow(`! ${formatElapsed(atMs)}  had no effect: ${what}`));
   }
   if (stop !== undefined) printJudgement(paper, false, stop.atMs, `the story could not continue: ${stop.what}`);
-  for (const { invariant, atMs, what } of violations) printJudgement(paper, false, atMs, `${invariant}: ${what}`);
+  for (const { invariant, atMs, what, calls } of violations) {
+    printJudgement(paper, false, atMs, `${invariant}: ${what}`);
+    printCalls(paper, calls);
+  }
   if (outcome.drill !== undefined) printLosses(paper, outcome, outcome.drill);
   else if (outcome.impact !== undefined) {
     print('');

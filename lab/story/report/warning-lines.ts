@@ -1,8 +1,9 @@
 /** Prints what stands beside a verdict: warnings, why requests have failed, and the last lines of containers that have crashed. */
 
 import { textOnly } from '../../../engine/process/visible-text.ts';
+import { describeCall, type ShownCall } from '../../../protocol/client-history.ts';
 import { answerLines } from '../../../protocol/reasons/answer-lines.ts';
-import { type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
+import { formatElapsed, type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
 import type { CrashLog, RunOutcome, RunWarning } from '../outcome.ts';
 
 /** Returns the warnings of several runs, each once. Counts differ from seed to seed, and do not make another warning. */
@@ -35,4 +36,19 @@ export function printCrashLogs(output: TextOutput, logs: readonly CrashLog[] = [
     for (const line of lines) print(`  ${colours.dim('|')} ${line}`);
     print('');
   }
+}
+
+/** Prints the calls of clients that contradict each other, each from its start to its end. */
+export function printCalls(output: TextOutput, calls: readonly ShownCall[] = []): void {
+  const { print } = textOnly(output);
+  for (const call of calls) {
+    const end = call.endMs === undefined ? '' : formatExactly(call.endMs);
+    const start = formatExactly(call.startMs);
+    print(`  ${start} - ${end.padEnd(start.length)}  ${describeCall(call)}`);
+  }
+}
+
+/** Formats a time to the ms: `0:31.696`. */
+function formatExactly(ms: number): string {
+  return formatElapsed(ms) + String(Math.floor(ms) % 100).padStart(2, '0');
 }

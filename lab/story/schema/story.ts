@@ -1,7 +1,7 @@
 /** The published JSON schema of story files. */
 
 import { assumptionNames } from '../../../protocol/assumptions.ts';
-import type { ExploreLimits, Outage, Story, Variant } from '../format/story.ts';
+import { type ExploreLimits, type Outage, type Story, searchedFaults, type Variant } from '../format/story.ts';
 import { cluster, firstManifests, trafficPlan } from './cluster.ts';
 import { claim, eventual, expectation, measure, definitions as ofConditions } from './condition.ts';
 import {
@@ -130,6 +130,17 @@ export const storySchema = {
         ),
         spare: textListSchema('The workloads and add-ons that get no fault.', 'deployment/mock'),
         atOnce: integerSchema('How many pods may have a fault at the same time; all by default.', 1),
+        faults: {
+          type: 'array',
+          minItems: 1,
+          items: { type: 'string', enum: ['default', ...searchedFaults], description: 'A kind of fault.' },
+          description: 'The kinds of faults to inject. `default` stands for all but `bit-flip` and `truncation`.',
+        },
+        allowPanics: {
+          type: ['boolean', 'array'],
+          items: textSchema('Text that the message of the panic contains.', 'checksum mismatch'),
+          description: 'Panics that are no finding: all, or those with one of these texts.',
+        },
       } satisfies FieldSchemas<ExploreLimits>),
     } satisfies FieldSchemas<Story>,
     ['name'],

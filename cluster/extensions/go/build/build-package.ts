@@ -7,6 +7,7 @@ import { basename, join } from 'node:path';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { InputError } from '../../../../protocol/text/input-error.ts';
 import { meterLoops } from '../wasm/metering.ts';
+import { mainFolderOf } from './adapter-main.ts';
 import { currentInterface, withMark } from './binary.ts';
 import { cachedBinary, cachePath, type GoBinary, storeBinary, writeCacheFile } from './cache.ts';
 import { checkMain, explainFailure } from './failures.ts';
@@ -124,7 +125,7 @@ function link(
     overlay,
     '-o',
     linked,
-    '.',
+    mainFolderOf(packages.at(-1) as GoPackage),
   ];
   const log = join(scratch, 'log');
   const descriptor = openSync(log, 'w');

@@ -2,23 +2,26 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { explainAdapterError, isAdapter } from './adapter-main.ts';
 import { filesOf, type GoPackage } from './packages.ts';
 import { BuildFailure } from './toolchain.ts';
 
 const maxShownLines = 10;
 const leaveOut = 'keep that code out of this build with "//go:build !wasip1"';
 
-/** Checks that the last of a program's packages is a main package. @throws BuildFailure */
+/** Checks that the last of a program's packages is a main package or an adapter. @throws BuildFailure */
 export function checkMain(packages: readonly GoPackage[]): void {
   const last = packages.at(-1);
-  if (last?.Name === 'main') return;
+  if (last?.Name === 'main' || (last !== undefined && isAdapter(last))) return;
   if (!last?.Name && last?.IgnoredGoFiles?.length) throw notPortable(last, packages, '');
   const what = last?.Name ? `it is package ${last.Name}, not package main` : 'it has no Go files';
-  throw new BuildFailure(what, 'name the folder with func main, such as ./cmd/manager');
+  throw new BuildFailure(what, 'name the folder with func main, such as ./cmd/manager, or an adapter with func Open');
 }
 
 /** Returns the failure for the output of `go build`. */
 export function explainFailure(output: string, packages: readonly GoPackage[]): BuildFailure {
+  const ofAdapter = explainAdapterError(output);
+  if (ofAdapter !== undefined) return ofAdapter;
   const lines = output.split('\n');
   const named = (path: string | undefined) => packages.find(({ ImportPath }) => ImportPath === path);
   const exclusion = lines.find((line) => line.includes(': build constraints exclude all Go files'));

@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { isInside } from '../../../files/repository-disk.ts';
+import { adapterMainOf, mainFolderOf } from './adapter-main.ts';
 import { libraryEdits, librarySwaps, type SourceEdit } from './library-edits.ts';
 import { type ModuleEdit, moduleEdits } from './module-edits.ts';
 import { filesOf, type GoModule, type GoPackage } from './packages.ts';
@@ -36,10 +37,13 @@ export function writeOverlay(go: Toolchain, packages: readonly GoPackage[], scra
   for (const [path, swaps] of Object.entries(librarySwaps))
     overlay.swap(join(library, path), Object.keys(swaps), Object.values(swaps).flat());
   // With this import, the user's packages have a network while they are initialized.
-  for (const { Module, Dir, Name, Imports } of packages.slice(0, -1))
+  for (const { Module, Dir, Name, Imports } of packages)
     if (Module?.Main && Dir && Name && Imports?.length)
       overlay.write(join(Dir, addedFile), `package ${Name}\n\nimport _ "troupe"\n`);
-  overlay.write(join(go.folder, addedFile), lastFile);
+  const last = packages.at(-1) as GoPackage;
+  const mainFolder = join(go.folder, mainFolderOf(last));
+  overlay.write(join(mainFolder, addedFile), lastFile);
+  if (last.Name !== 'main') overlay.write(join(mainFolder, 'main.go'), adapterMainOf(last));
 
   const { GOWORK, GOMOD, GOMODCACHE } = go.settings;
   const [verb, list] = GOWORK === '' || GOWORK === 'off' ? ['mod', GOMOD] : ['work', GOWORK];

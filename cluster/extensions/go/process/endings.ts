@@ -7,16 +7,10 @@ import type { InstancePool } from '../wasm/process-memory.ts';
 import { recursionStarts, type StackTop } from '../wasm/runaway.ts';
 import type { GoProcess } from './state.ts';
 import { type Effects, GoSystem } from './system.ts';
+import { parseTraceback, programFrames, reportPanic, type StackFrame } from './tracebacks.ts';
 
 /** The exit code of a Go program after a fatal error. */
 const fatalCode = 2;
-const framesMax = 12;
-
-/** A function, and a line in it. */
-interface StackFrame {
-  readonly name: string;
-  readonly place: string;
-}
 
 /** Logs the last output of a process, and ends it. */
 export function endProcess(process: GoProcess, pool: InstancePool, ending: ProgramEnd, { output }: Effects): void {
@@ -33,20 +27,21 @@ export function endProcess(process: GoProcess, pool: InstancePool, ending: Progr
     process.exit(137, 'OOMKilled');
     return;
   }
-  printOutput(process, output);
+  printOutput(process, output, ending.is === 'exit' && ending.code === fatalCode);
   if (ending.is === 'loop') logFatal(process, 'a goroutine never blocks', describe(process, pool, ending.stack));
   else if (ending.is === 'recursion') logFatal(process, 'stack overflow', cycleOf(process, pool, ending.stack));
   else if (ending.is === 'trap') logFatal(process, ending.message, []);
   process.exit(ending.is === 'exit' ? ending.code : fatalCode);
 }
 
-export function printOutput(process: GoProcess, output: Effects['output']): void {
+export function printOutput(process: GoProcess, output: Effects['output'], isFatal = false): void {
+  reportPanic(process, output, isFatal);
   for (const { stream, text } of output) process.print(text, stream);
 }
 
 /** Logs what Go would. A real process might have gone on, so the run names the crash among its assumptions. */
 function logFatal(process: GoProcess, what: string, all: readonly StackFrame[], isAssumed = true): void {
-  const frames = all.filter(({ name }) => !/^(runtime|internal|troupe)[./]/.test(name)).slice(0, framesMax);
+  const frames = programFrames(all);
   const lines = frames.map(({ name, place }) => `${name}(...)\n\t${place}\n`);
   process.print(`fatal error: ${what}\n\n${lines.join('')}`, 'stderr');
   if (!isAssumed) return;
@@ -55,16 +50,6 @@ function logFatal(process: GoProcess, what: string, all: readonly StackFrame[], 
   const place = own?.place ?? process.argv0;
   const text = `"${what}" at ${place} is taken as a crash of the container ${process.input.config.name}`;
   reportOmission(process.actor, { name: 'programs', subject: place, text });
-}
-
-/** Returns the frames in Go's own traceback, where a call is followed by a line with a tab and its place. */
-function parseTraceback(text: string): StackFrame[] {
-  const lines = text.split('\n');
-  return lines.flatMap((line, i) => {
-    const call = lines[i - 1] ?? '';
-    const [place = ''] = line.trim().split(' ');
-    return line.startsWith('\t') && call.endsWith(')') ? { name: call.slice(0, call.lastIndexOf('(')), place } : [];
-  });
 }
 
 /** Lets a new instance name the frames of a stack. */

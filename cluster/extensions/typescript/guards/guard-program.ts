@@ -4,6 +4,7 @@ import { dirname, sep } from 'node:path';
 import type { BuiltInProcess, BuiltInProgram } from '../../../../actors/programs/built-in-program.ts';
 import type { Handlers, Process, Program, Socket } from '../../../../actors/programs/program.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
+import { type ProgramPanic, programPanicked } from '../../../../protocol/container-program.ts';
 import { checkedProcess, logLines, type ProcessAccount, type WrappedNote } from './checked-process.ts';
 import { programFixOf } from './impure-names.ts';
 import { assertPlain, ownCopy } from './plain-values.ts';
@@ -163,6 +164,12 @@ class ProgramGuard {
     const error = `${what.split('\n')[0]}${advice.map((line) => `; ${line}`).join('')}`;
     const text = `an exception at ${place} is taken as a crash of the container ${process.input.config.name}: ${error}`;
     reportOmission(process.actor, { name: 'programs', subject: place, text });
+    process.actor.log('warn', programPanicked, {
+      pod: process.input.pod,
+      text: `exception: ${what.split('\n')[0]}`,
+      stack: trace.map((frame) => frame.replace(/^\s+at /, '')),
+      ageMs: process.actor.now() - process.startedAt,
+    } satisfies ProgramPanic);
     // A program that has already exited keeps its exit code.
     if (!process.state.hasExited) process.exit(1);
     process.state.hasExited = true;

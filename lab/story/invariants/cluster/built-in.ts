@@ -3,6 +3,7 @@
 import { boundOnce } from './bound-once.ts';
 import { cacheConsistency } from './cache-consistency.ts';
 import { caughtExceptions } from './caught-exceptions.ts';
+import { clientHistory, clientsServed } from './clients.ts';
 import { durableWrites } from './durable-writes.ts';
 import { endedPods } from './ended-pods.ts';
 import { endpoints } from './endpoints.ts';
@@ -47,3 +48,6 @@ export const safetyInvariants: readonly Invariant[] = [
 
 /** What every healed cluster must reach at the end of a story, as docs/concepts/invariants.md lists it. */
 export const livenessProperties: readonly LivenessProperty[] = [nodesReady, controllersDone, podsRun, servicesWhole];
+
+/** What holds for the clients of an adapter. A run without such clients does not test these. */
+export const clientInvariants: readonly Invariant[] = [clientHistory, clientsServed];

@@ -51,6 +51,11 @@ export class FaultFreePeriods {
     else if (neededKinds.test(kind)) this.stoppedKinds.set(address, kind);
   }
 
+  /** When a fault last began or ended. */
+  get lastFaultMs(): number {
+    return this.lastMs;
+  }
+
   /** The kinds of components that are down without a crash. */
   get stopped(): string[] {
     return [...new Set(this.stoppedKinds.values())];

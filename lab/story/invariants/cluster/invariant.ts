@@ -7,6 +7,7 @@ import type { FaultFreePeriods } from './fault-free-periods.ts';
 import type { ForbiddenWrites } from './forbidden-writes.ts';
 import type { LeaderLeases } from './leader-leases.ts';
 import type { ObjectWrite, StoredObjects } from './stored-objects.ts';
+import type { Violation } from './violation.ts';
 
 /** What all invariants can read during a run. */
 export interface InvariantContext {
@@ -27,8 +28,8 @@ export interface InvariantContext {
 export interface ViolationReporter {
   /** Counts a test of the invariant. One that was never tested has proved nothing. */
   checked(): void;
-  /** Reports a violation, with the actors and what they did. */
-  violated(what: string): void;
+  /** Reports a violation, with the actors and what they did. The times of `calls` count back from now. */
+  violated(what: string, calls?: Violation['calls']): void;
 }
 
 /**
@@ -48,6 +49,8 @@ export interface InvariantHooks {
   readonly delivered?: Readonly<Record<string, (message: Message, receiver: string) => void>>;
   /** Called after time has passed, at least every 100 ms in which an actor has run, and after the writes until then. */
   passed?(): void;
+  /** Returns what a cluster whose faults have healed has yet to reach. The run goes on for that, as for liveness. */
+  missing?(): string | undefined;
 }
 
 /** A rule that holds in every run, whatever faults there are. */

@@ -1,5 +1,7 @@
 /** The type of a violated invariant. */
 
+import type { Contradiction } from '../../../../protocol/client-history.ts';
+
 /** A violation of an invariant. */
 export interface Violation {
   /** The name of the invariant. */
@@ -8,4 +10,6 @@ export interface Violation {
   readonly atMs: number;
   /** The actors and what they did. */
   readonly what: string;
+  /** For the history of clients: the calls that contradict each other, with times in ms since the start. */
+  readonly calls?: Contradiction['calls'];
 }

@@ -183,9 +183,16 @@ function effectOf(
     ...(isOnApiPath(fault) && { isOnApiPath: true }),
     ...(kind === 'hold' && { isHold: true }),
     ...(isDelayed && { isDelayed }),
+    ...diskHarmOf(fault),
     ...(context.site !== undefined && { spec: writeFault(context.cluster.spec.name, fault) }),
   };
   return active.endsWithProcess && endedBy === 'heal' ? endWithProcess(context, effect, active) : effect;
+}
+
+function diskHarmOf({ kind, parameters }: AimedFault): Pick<FaultEffect, 'diskHarm'> {
+  if (kind === 'decay') return { diskHarm: 'damage' };
+  const hasErrors = kind === 'fill' || (kind === 'disk' && ('failure' in parameters || 'full' in parameters));
+  return hasErrors ? { diskHarm: 'errors' } : {};
 }
 
 /** Returns an effect that also ends when the process that has the fault does. */

@@ -86,6 +86,11 @@ export class ClaimChecker {
     if (failure !== undefined) throw new StoryError(failure);
   }
 
+  /** Whether an `always` claim has been violated. */
+  get hasViolation(): boolean {
+    return this.always.some(({ violation }) => violation !== undefined);
+  }
+
   /** Returns the results of the `always` claims; of a story that was stopped, only the violations. */
   checkAlways(isStopped: boolean): ExpectationResult[] {
     const results = this.always.map((claim) => this.#alwaysResult(claim));

@@ -1,5 +1,6 @@
 /** Keeps the last lines that crashed containers have printed, since a story has no `kubectl logs`. */
 
+import { clientLogs } from '../../../../protocol/client-history.ts';
 import { programLogged } from '../../../../protocol/container-program.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { ProcessExited } from '../../../../protocol/messages/container.ts';
@@ -10,8 +11,9 @@ import type { ContainerExit } from '../../timeline/container-exits.ts';
 
 /** How many containers are shown. */
 const containersMax = 5;
-/** How many lines are shown of each. */
+/** How many lines are shown of each, and of a panic with the stack of its goroutine. */
 const linesMax = 10;
+const panicLinesMax = 24;
 const lineLengthMax = 300;
 
 /** The last lines that Troupe writes for a program, which tell no more than its exit code. */
@@ -21,7 +23,10 @@ const madeUpEnd = /^(exiting|fatal: exit status \d+)$/;
 export function lastLinesOf<Line extends { readonly text: string }>(lines: readonly Line[]): Line[] {
   const panic = lines.findLastIndex(({ text }) => /^(panic|fatal error): /.test(text));
   const from = Math.max(0, lines.length - linesMax);
-  return lines.slice(panic < 0 ? from : Math.min(panic, from)).slice(0, linesMax);
+  if (panic < 0) return lines.slice(from);
+  const start = Math.min(panic, from);
+  const [, otherStack] = lines.flatMap(({ text }, i) => (i > panic && /^goroutine \d+ /.test(text) ? i : []));
+  return lines.slice(start, Math.min(start + panicLinesMax, otherStack ?? lines.length));
 }
 
 /** The logs of the last crash of each container of each workload. */
@@ -31,14 +36,17 @@ export class CrashLogs {
   private readonly crashes = new Map<string, CrashLog>();
   /** The containers in which a user's program has printed something. */
   private readonly ownPrograms = new Set<string>();
+  /** The containers whose clients have reported why they exit. The verdict has that. */
+  private readonly explained = new Set<string>();
 
   handleLog(address: string, message: string): void {
+    if (message === clientLogs.contradicted) this.explained.add(address);
     if (message === programLogged) this.ownPrograms.add(address);
   }
 
   /** Handles a message that was sent. */
   handleMessage(message: Message): void {
-    if (message.type !== 'process.exited') return;
+    if (message.type !== 'process.exited' || this.explained.has(message.from)) return;
     const [, , , , uid = '', , container = ''] = message.from.split('.');
     const all = (message as ProcessExited).body.log?.lines ?? [];
     const isMadeUp = madeUpEnd.test(all.at(-1)?.text ?? '');

@@ -4,7 +4,9 @@ import type { AddonModule } from '../../../../cluster/extensions/typescript/addo
 import type { Pod } from '../../../../protocol/objects.ts';
 import type { RunOutcome, RunWarning } from '../../outcome.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import type { FaultInjection } from '../fault-record.ts';
 import { CrashLogs } from './crash-logs.ts';
+import { describePanic, Panics } from './panics.ts';
 import { StuckClients } from './stuck-clients.ts';
 import { type EndOfRun, findUnserved } from './unserved-workloads.ts';
 import { isCrash, WorkloadHistories } from './workload-histories.ts';
@@ -13,6 +15,7 @@ import { isCrash, WorkloadHistories } from './workload-histories.ts';
 export class RunWarnings {
   readonly workloads = new WorkloadHistories();
   readonly crashLogs = new CrashLogs();
+  readonly panics = new Panics();
   readonly clients: StuckClients;
   private readonly ofSteps: RunWarning[] = [];
 
@@ -37,13 +40,23 @@ export class RunWarnings {
   }
 
   /** Returns the parts of an outcome. A story that has failed says itself what was not ready. */
-  find(context: EndOfRun, hasPassed: boolean): Pick<RunOutcome, 'warnings' | 'crashLogs'> {
+  find(
+    context: EndOfRun & { faults: readonly FaultInjection[] },
+    hasPassed: boolean,
+  ): Pick<RunOutcome, 'warnings' | 'crashLogs'> {
     const warnings = [
       ...this.ofSteps,
       ...(hasPassed ? findUnserved(context, this.workloads) : []),
       ...this.clients.find(),
+      ...(hasPassed ? this.#findPanic(context.faults) : []),
     ];
     const crashLogs = hasPassed ? [] : this.crashLogs.latest;
     return { ...(warnings.length > 0 && { warnings }), ...(crashLogs.length > 0 && { crashLogs }) };
+  }
+
+  /** An exception in TypeScript is among the assumptions already. */
+  #findPanic(faults: readonly FaultInjection[]): RunWarning[] {
+    const panic = this.panics.findUnexplained(faults).find(({ text }) => !text.startsWith('exception: '));
+    return panic === undefined ? [] : [{ name: 'panic', text: describePanic(panic) }];
   }
 }

@@ -1,0 +1,108 @@
+/** The program behind `workload.clients`: several clients call an adapter, and each answer is checked as it arrives. */
+
+import { type AdapterCall, adapterPort, clientLogs } from '../../../protocol/client-history.ts';
+import { listWords } from '../../../protocol/text/lists.ts';
+import { defineBuiltIn } from '../built-in-program.ts';
+import type { CallResult } from '../program.ts';
+import { endCall, errorOf, giveUp } from './call-results.ts';
+import { dataKinds, findDataKind, optionalCalls } from './calls.ts';
+import {
+  type Client,
+  type ClientsProcess,
+  type ClientsState,
+  type ClientTask,
+  historyOf,
+  initialClients,
+  nameOf,
+  serverOf,
+  withDefaults,
+} from './state.ts';
+import { beginTurn, nextServer, nextTurnMs } from './turns.ts';
+import { formatValue } from './values.ts';
+
+const askAgainMs = 500;
+/** The adapter's own timeout comes first, since its error says more. */
+const adapterDelayMs = 100;
+
+export const checkingClients = defineBuiltIn<ClientsState, number>({
+  name: 'clients',
+  runsIn: ({ workload }) => workload.clients !== undefined,
+  onStart(process) {
+    const { servers, adapter } = settingsOf(process);
+    process.takeOverLog();
+    process.actor.log('debug', clientLogs.started, { target: `${adapter} ${servers}` });
+    process.setTimer(1, 0);
+  },
+  onTimer(process, number) {
+    const random = () => process.random();
+    if (number === 0) process.call({ url: urlOf(process, '') }, 0);
+    else continueTurn(process, clientOf(process, number), beginTurn(process.state, process.monotonic(), random));
+  },
+  onResponse(process, result, number) {
+    if (number === 0) startClients(process, result);
+    else continueTurn(process, clientOf(process, number), endCall(process, clientOf(process, number), result));
+  },
+});
+
+function settingsOf({ workload }: ClientsProcess) {
+  return withDefaults(workload.clients ?? {});
+}
+
+function urlOf(process: ClientsProcess, name: string): string {
+  return `http://${settingsOf(process).adapter}:${adapterPort}/${name}`;
+}
+
+function clientOf({ state }: ClientsProcess, number: number): Client {
+  return state.clients[number - 1] as Client;
+}
+
+function startClients(process: ClientsProcess, result: CallResult): void {
+  if (result.status !== 200) {
+    const problem = `no adapter answers at ${urlOf(process, '')}: ${errorOf(result)}`;
+    process.actor.log('debug', clientLogs.unserved, { problem });
+    process.setTimer(askAgainMs, 0);
+    return;
+  }
+  const names = result.body.split('\n').slice(0, -1);
+  const found = findDataKind(names.slice(0, 20).map((name) => name.slice(0, 20)));
+  if ('problem' in found) {
+    giveUp(process, found.problem);
+    return;
+  }
+  const { kind } = found;
+  const options = optionalCalls.filter((one) => names.includes(one) && (one === 'maintain' || kind === 'register'));
+  process.state = initialClients(settingsOf(process), kind, options);
+  const calls = listWords([...Object.values(dataKinds[kind]), ...options]);
+  process.log(`${process.state.clients.length} clients check a ${kind} with ${calls}`);
+  for (const client of process.state.clients) continueTurn(process, client, undefined);
+}
+
+/** Makes the next call of a turn, or without one waits for the next turn. */
+function continueTurn(process: ClientsProcess, client: Client, task: ClientTask | undefined): void {
+  const { state } = process;
+  const random = () => process.random();
+  // They have exited.
+  if (state === undefined) return;
+  if (task === undefined) {
+    client.server = nextServer(state, client, random);
+    process.setTimerAt(nextTurnMs(state, client, process.monotonic(), random), client.number);
+  } else beginCall(process, client, task);
+}
+
+function beginCall(process: ClientsProcess, client: Client, task: ClientTask): void {
+  const { state } = process;
+  const { valueBytes, timeoutMs } = state.settings;
+  const { key } = task;
+  const startMs = process.monotonic();
+  const value = task.is === 'write' ? ++state.written : 0;
+  const old = task.is === 'write' ? task.old : undefined;
+  const caller = { client: client.number, server: serverOf(state, client), key };
+  client.call = { ...task, startMs, value };
+  if (task.is !== 'maintain') historyOf(state, key).open++;
+  if (task.is === 'write')
+    historyOf(state, key).writes.set(value, { ...caller, value, old, startMs, endMs: Number.POSITIVE_INFINITY });
+  const textOf = (number = 0) => (number === 0 ? '' : formatValue(number, valueBytes));
+  const body = JSON.stringify({ ...caller, value: textOf(value), old: textOf(old), timeoutMs } satisfies AdapterCall);
+  const url = urlOf(process, nameOf(state, task));
+  process.call({ url, method: 'POST', body, timeoutMs: timeoutMs + adapterDelayMs }, client.number);
+}

@@ -185,6 +185,44 @@ describe.skipIf(!hasGo)('Troupe', { timeout: 900_000 }, () => {
     expect(readGoModule(root).leftOut).toBe('a/b/bad/word.go, a/b/own/word.go');
   });
 
+  /** Returns a project whose dependency `c/dep` has these files, and which prints its `Word`. */
+  function withDependency(name: string, files: Record<string, string>): string {
+    const own = Object.entries({ 'go.mod': 'module c/dep\n', ...files }).map(([file, text]) => [`dep/${file}`, text]);
+    return project(name, {
+      'go.mod': 'module a/b\n\nrequire c/dep v0.0.0\n\nreplace c/dep => ./dep\n',
+      'main.go': 'package main\n\nimport "c/dep"\n\nfunc main() { println(dep.Word) }\n',
+      ...Object.fromEntries(own),
+    });
+  }
+  const syncing = (constraint: string) => ({
+    'sync.go': `//go:build ${constraint}\n\npackage dep\n\nimport "syscall"\n\nconst Word = "syncs"\n\nvar Sync = syscall.Fsync\n`,
+    'other.go': `//go:build !(${constraint})\n\npackage dep\n\nconst Word = "does not sync"\n`,
+  });
+  const assembly = 'TEXT ·unused(SB),4,$0\n\tRET\n';
+
+  test.each([
+    ['an empty assembly file', { ...syncing('linux'), 'empty.s': '// Empty.\n', 'a.go': 'package dep\n\nfunc f()\n' }],
+    ['assembly for each CPU', { ...syncing('linux'), 'a_arm64.s': assembly, 'a_riscv64.s': assembly }],
+    ['a sync only for the usual CPUs', syncing('amd64 || arm64')],
+  ])('keeps the sync of a dependency with %s', (name, files) => {
+    const root = withDependency(name, files);
+    expect(run(root, [{}]).logs('app-0')).toEqual(['syncs']);
+    expect(readGoModule(root).leftOut).toBeUndefined();
+  });
+
+  test('names the file of a dependency only if a sync is lost with it', () => {
+    const root = withDependency('lost sync', { ...syncing('amd64'), 'fast_amd64.go': 'package dep\n' });
+    expect(readGoModule(root).leftOut).toBe('c/dep/sync.go');
+  });
+
+  test('gives the files for arm64 to a package that lacks a name which another one uses', () => {
+    const files = {
+      'doc.go': 'package dep\n',
+      'wide.go': '//go:build amd64 || arm64\n\npackage dep\n\nconst Word = 64\n',
+    };
+    expect(run(withDependency('wide', files), [{}]).logs('app-0')).toEqual(['64']);
+  });
+
   const user = 'package main\n\nimport "a/b/lib"\n\nfunc main() { lib.F() }\n';
   test.each([
     ['a/b/lib needs cgo', { 'main.go': user, 'lib/lib.go': 'package lib\n\nimport "C"\n\nfunc F() {}\n' }],

@@ -10,9 +10,10 @@ import { meterLoops } from '../wasm/metering.ts';
 import { currentInterface, withMark } from './binary.ts';
 import { cachedBinary, cachePath, type GoBinary, storeBinary, writeCacheFile } from './cache.ts';
 import { checkMain, explainFailure } from './failures.ts';
+import { lostFilesOf } from './left-out-files.ts';
 import { isOmitted } from './module-edits.ts';
 import { overlayHash, writeOverlay } from './overlay.ts';
-import { fallBack, filesOf, type GoPackage, listPackages, readOnlyFlags } from './packages.ts';
+import { fallBack, filesOf, type GoPackage, listPackages, provideNames, readOnlyFlags } from './packages.ts';
 import { withProgress } from './progress.ts';
 import { type Sources, sourcesOf, stampOf } from './sources.ts';
 import { BuildFailure, findToolchain, GoError, runGo, type Toolchain, withOverlayableRoot } from './toolchain.ts';
@@ -27,8 +28,10 @@ interface LastBuild {
 /** With these, the same source gives the same binary on every machine. */
 const buildFlags = ['-trimpath', '-ldflags=-s -w -buildid='];
 
-/** Raise it when `wasm/metering.ts` makes another binary of the same one, so that the cache builds again. */
-const editsVersion = 2;
+/** Raise it when the choice of files or `wasm/metering.ts` makes another binary, so that the cache builds again. */
+const editsVersion = 3;
+/** The mark of a binary has room for so many paths. */
+const namedFilesMax = 20;
 
 const realProcess = 'run it as a real process, with troupe up or troupe test controller (docs/guides/controllers.md)';
 
@@ -89,14 +92,19 @@ function build(found: Toolchain): LastBuild {
   }
 }
 
+/** Names the files that sync, lock or map, and a few others of the user's own packages and of those that did not compile. */
 function describeLeftOut(packages: readonly GoPackage[]): string | undefined {
-  const files = packages
+  const pathsOf = (one: GoPackage, files: readonly string[]) => files.map((file) => `${one.ImportPath}/${file}`);
+  const lost = packages
+    .filter(({ Standard }) => !Standard)
+    .flatMap((one) => pathsOf(one, lostFilesOf(one.Dir ?? '', one.linuxFiles ?? [], filesOf(one))));
+  const others = packages
     .filter(({ Module, hasFallenBack }) => Module?.Main || hasFallenBack)
-    .flatMap((one) =>
-      (one.linuxFiles ?? []).filter((file) => !filesOf(one).includes(file)).map((file) => `${one.ImportPath}/${file}`),
-    );
+    .flatMap((one) => pathsOf(one, one.linuxFiles?.filter((file) => !filesOf(one).includes(file)) ?? []));
+  const files = [...new Set([...lost, ...others])];
   if (files.length === 0) return undefined;
-  return `${files.slice(0, 3).join(', ')}${files.length > 3 ? ` and ${files.length - 3} more` : ''}`;
+  const named = files.slice(0, Math.min(Math.max(3, lost.length), namedFilesMax));
+  return `${named.join(', ')}${files.length > named.length ? ` and ${files.length - named.length} more` : ''}`;
 }
 
 /** Builds until no package that fails has other files to try. `errors` has the first of each package. */
@@ -110,8 +118,10 @@ function link(
   const linked = join(scratch, 'linked.wasm');
   // These lose their assembly in the overlay, and may declare functions of it that they never call.
   const incomplete = packages
+    .filter(({ Standard }) => !Standard)
     .filter(
-      (one) => !one.Standard && (isOmitted(one.ImportPath, '.s') || filesOf(one).some((file) => file.endsWith('.s'))),
+      (one) =>
+        one.hasEmptyAssembly || isOmitted(one.ImportPath, '.s') || filesOf(one).some((file) => file.endsWith('.s')),
     )
     .map(({ ImportPath }) => `-gcflags=${ImportPath}=-complete=false`);
   const args = [
@@ -138,6 +148,7 @@ function link(
       .replace(/^\S+/gm, (place) => (place.includes(basename(scratch)) ? basename(place).replace(/^\d+-/, '') : place))
       .replaceAll('_.go:', '.go:')
       .split(/^(?=# )/m);
+    if (provideNames(packages, printed)) return link(go, packages, scratch, errors);
     const failed = packages.filter(({ ImportPath }) => {
       const part = parts.find((one) => one.startsWith(`# ${ImportPath}\n`));
       return part && getOrCreate(errors, ImportPath, () => part);

@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { codeOf, lostFilesOf } from './left-out-files.ts';
 import { isOmitted } from './module-edits.ts';
 import { runGo, type Toolchain } from './toolchain.ts';
 
@@ -19,6 +20,8 @@ export interface GoPackage {
   readonly wasiFiles?: readonly string[];
   /** Its files for Linux, for each architecture that is still to be tried. With none, it has those for WASI. */
   choices?: readonly (readonly string[])[];
+  /** Whether it has an assembly file without code, which only allows functions without a body. */
+  readonly hasEmptyAssembly?: boolean;
   /** Whether it did not compile with any of them. */
   hasFallenBack?: boolean;
   /** The files that a usual build for Linux has, with cgo. */
@@ -41,8 +44,11 @@ interface ListedPackage extends GoPackage {
 }
 
 const fields = 'ImportPath,Name,Dir,Standard,Imports,EmbedPatterns,IgnoredGoFiles,Module,GoFiles,CgoFiles,SFiles';
-/** Both have 64 bits and the generic table of system calls. The first has less assembly, and more packages know the second. */
-const architectures = ['riscv64', 'arm64'];
+/**
+ * The first two have 64 bits and the generic table of system calls. riscv64 has less assembly, and more packages know arm64.
+ * The last gives the portable files for Linux to a package that has assembly for both.
+ */
+const architectures = ['riscv64', 'arm64', 'wasm'];
 
 /** Returns the flags that keep Go from changing go.mod and from reading the state of version control. */
 export function readOnlyFlags({ settings }: Toolchain): string[] {
@@ -66,15 +72,20 @@ export function listPackages(go: Toolchain): GoPackage[] {
     const kept = (files: readonly string[] = []) => files.filter((file) => !isOmitted(path, file));
     const wasiFiles = kept([...(wasi?.GoFiles ?? []), ...(wasi?.SFiles ?? [])]);
     const { GoFiles = [], CgoFiles = [] } = usual.get(path) ?? {};
+    const linuxFiles = kept([...GoFiles, ...CgoFiles]);
+    const hasAssembly = ({ Dir = '', SFiles }: ListedPackage) => kept(SFiles).some((file) => hasCode(join(Dir, file)));
     const portable = found.Standard
       ? linux.slice(0, path === 'syscall' ? 1 : 0)
-      : linux.filter((one) => one.GoFiles && kept(one.SFiles).length === 0 && !choosesItself(one));
+      : linux.filter((one) => one.GoFiles && !hasAssembly(one) && !choosesItself(one));
+    const choices = [...new Map(portable.map((one) => [String(one.GoFiles), kept(one.GoFiles)])).values()];
+    const lostCount = (files: readonly string[]) => lostFilesOf(found.Dir ?? '', linuxFiles, files).length;
     return {
       ...found,
       Imports: [...new Set(all.flatMap(({ Imports = [] }) => Imports))],
       wasiFiles,
-      choices: [...new Map(portable.map((one) => [String(one.GoFiles), kept(one.GoFiles)])).values()],
-      linuxFiles: kept([...GoFiles, ...CgoFiles]),
+      choices: choices.sort((one, other) => lostCount(one) - lostCount(other)),
+      hasEmptyAssembly: portable.some(({ SFiles }) => kept(SFiles).length > 0),
+      linuxFiles,
     };
   });
 }
@@ -92,6 +103,30 @@ export function fallBack(failed: GoPackage): boolean {
   failed.choices = choices.slice(1);
   failed.hasFallenBack = next === wasiFiles;
   return true;
+}
+
+/**
+ * Gives their next files for Linux to the packages that have a name only in those, where an error asks for that name.
+ * Returns whether there were any.
+ */
+export function provideNames(packages: readonly GoPackage[], errors: string): boolean {
+  const missing = [...errors.matchAll(/undefined: \w+\.(\w+)|has no field or method (\w+)/g)].map(
+    ([, member, field]) => member ?? field ?? '',
+  );
+  const lacking = packages.filter(({ Dir = '', choices: [present = [], next] = [] }) => {
+    if (next === undefined || missing.length === 0) return false;
+    const namesOnlyIn = (files: readonly string[], others: readonly string[]) =>
+      new Set(files.flatMap((file) => (others.includes(file) ? [] : (codeOf(join(Dir, file)).match(/\w+/g) ?? []))));
+    const gained = namesOnlyIn(next, present);
+    const lost = namesOnlyIn(present, next);
+    return missing.some((name) => gained.has(name) && !lost.has(name));
+  });
+  for (const one of lacking) one.choices = one.choices?.slice(1) ?? [];
+  return lacking.length > 0;
+}
+
+function hasCode(assembly: string): boolean {
+  return /^[ \t]*(TEXT|DATA|GLOBL)\b/m.test(readFileSync(assembly, 'utf8'));
 }
 
 /** Returns whether one of the user's own packages has files for or against WASI, and so says what a simulation has. */

@@ -10,9 +10,9 @@ const mounted = { workingDir: '/data', volumeMounts: [{ name: 'data', mountPath:
 const onNode = { volumes: [{ name: 'data', hostPath: { path: '/mnt' } }] };
 
 /** Returns a cluster in which the container of the pod `db` exists, and its program has not run yet. */
-function startPod(command: string) {
+function startPod(...command: string[]) {
   const cluster = startCluster({ nodes: 1 });
-  start(cluster, [command], mounted, onNode, 'db');
+  start(cluster, command, mounted, onNode, 'db');
   cluster.engine.runUntil(() => cluster.engine.actors('*.node.*.pod.*.container.main').length > 0);
   return cluster;
 }
@@ -61,6 +61,14 @@ describe.skipIf(!hasGo)('a Go program under faults', { timeout: 300_000 }, () =>
     cluster.advance(100);
     expect(beginFaultIn(cluster, `decay pod/db --damage ${damage}`).detail).toBe(detail);
     expect(run(cluster, ['replace'], mounted, onNode)[0]).toBe(found);
+  });
+
+  test('gets SIGBUS for a hole of a mapped file on a full volume', () => {
+    const cluster = startPod('bus', 'write', '9000', '4095', '4096');
+    cluster.advance(3000);
+    beginFaultIn(cluster, 'fill pod/db');
+    const message = 'fatal error: SIGBUS for a write to the mapped file /data/log: no space left on device';
+    expect(finish(cluster, 'db').slice(0, 2)).toEqual(['4095 2', message]);
   });
 
   test('can only write into the blocks that it has on a full volume', () => {

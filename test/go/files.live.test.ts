@@ -24,6 +24,14 @@ function clusterWithClaim(seed = 1) {
   return cluster;
 }
 
+/** Returns what a command prints on this machine, in an empty folder. */
+function runOnLinux(...command: string[]): string[] {
+  const cwd = mkdtempSync(join(tmpdir(), 'troupe-files-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const args = ['run', '-exec', `env -C ${cwd}`, '.', ...command];
+  return execFileSync('go', args, { cwd: folder, encoding: 'utf8' }).split('\n').slice(0, -1);
+}
+
 /** Returns what a command prints when it starts again after a power cut. */
 function logAfterPowerCut(command: string, seed: number, volumes: object): string[] {
   const cluster = clusterWithClaim(seed);
@@ -40,13 +48,23 @@ describe.skipIf(!hasGo)('the files of a Go program', { timeout: 300_000 }, () =>
 
   const seeds = Array.from({ length: Number(process.env.FILE_SEEDS ?? 1) }, (_, i) => String(i + 1));
   test.skipIf(process.platform !== 'linux').each(seeds)('answer random calls as Linux does: seed %s', (seed) => {
-    const cwd = mkdtempSync(join(tmpdir(), 'troupe-files-'));
-    onTestFinished(() => rmSync(cwd, { recursive: true }));
-    const args = ['run', '-exec', `env -C ${cwd}`, '.', 'shuffle', seed];
-    const real = execFileSync('go', args, { cwd: folder, encoding: 'utf8' }).split('\n').slice(0, -1);
+    const real = runOnLinux('shuffle', seed);
     const cluster = clusterWithClaim();
     expect(run(cluster, ['shuffle', seed], mounted, claimed)).toEqual(real);
     expect(run(cluster, ['tree'], mounted, claimed)).toEqual(real.slice(-1));
+  });
+
+  test.skipIf(process.platform !== 'linux')('get each write to a large mapping, as on Linux', () => {
+    expect(run(clusterWithClaim(), ['sparse'], mounted, claimed)).toEqual(runOnLinux('sparse'));
+  });
+
+  test.each([
+    [['write', '5000', '8191', '8192'], 'SIGBUS for a write beyond the end of the mapped file /data/log'],
+    [['write', `${2 ** 30}`, '8191', `${2 ** 29}`], 'using more than the first 256 MiB of a mapping is not simulated'],
+    [['read', `${2 ** 30}`, '8191', `${2 ** 29}`], 'using more than the first 256 MiB of a mapping is not simulated'],
+  ])('end their program where a mapping cannot be used: %j', (args, message) => {
+    const lines = run(clusterWithClaim(), ['bus', ...args], mounted, claimed);
+    expect(lines.slice(0, 2)).toEqual([expect.stringMatching(/^8191 /), `fatal error: ${message}`]);
   });
 
   test.each([

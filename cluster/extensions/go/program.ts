@@ -10,7 +10,6 @@ import { apiClientOf, connectionFrame, lookupFrame, requestFrame, streamOf } fro
 import { type GoNote, type GoProcess, type GoState, wake } from './process/state.ts';
 import { GoSteps } from './process/steps.ts';
 import { InstancePool } from './wasm/process-memory.ts';
-import { compile } from './wasm/web-assembly.ts';
 
 const sigterm = 15;
 
@@ -24,7 +23,7 @@ export interface GoProgramOptions {
 
 /** Returns the program in a WebAssembly binary that Troupe has built. `read` is called when a container first runs it. */
 export function goProgram(name: string, read: () => Uint8Array, options: GoProgramOptions = {}): BuiltInProgram {
-  const pool = new InstancePool(() => compile(read()));
+  const pool = new InstancePool(read);
   const steps = new GoSteps(pool, options.reusesInit === true);
   const api = apiHandlers((view, work) => {
     const process = view as unknown as GoProcess;

@@ -13,7 +13,8 @@ import (
 var commands = map[string]func(args []string){
 	"files": files, "watch-file": watchFile, "clock": clock, "order": order,
 	"shuffle": shuffle, "tree": tree, "save": save, "overtake": overtake, "lock": lock,
-	"relock": relock, "almost-save": almostSave, "replace": replace, "pace": pace, "cram": cram, "outgrow": outgrow,
+	"relock": relock, "almost-save": almostSave, "replace": replace, "pace": pace, "cram": cram,
+	"sparse": sparse, "bus": bus, "outgrow": outgrow,
 	"settings": settings, "litter": litter, "sockets": sockets, "descriptors": descriptors, "gossip": gossip,
 	"serve": serve, "get": get, "mirror": mirror, "talk": talk,
 	"spin": spin, "churn": churn, "poll": poll, "recurse": recurse, "leak": leak, "panic": crash, "run": run,

@@ -53,6 +53,8 @@ export interface HeldLock extends FileLock {
 }
 
 export interface FileMapping {
+  /** What the program has got: its address, with a mark in the upper half if it is written. */
+  readonly pointer: number;
   readonly address: number;
   /** The length that was asked for, and how much of it has addresses. */
   readonly length: number;

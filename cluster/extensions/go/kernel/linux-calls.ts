@@ -3,7 +3,7 @@
 import { kernelRelease, usualMachine } from '../../../../actors/node/container/app/proc-files.ts';
 import { mountPointsOf } from '../../../../actors/programs/files/mounts.ts';
 import { pageBytes } from '../../../../protocol/files/pages.ts';
-import { Exit } from '../wasm/instance.ts';
+import { Exit, mappedFrom } from '../wasm/instance.ts';
 import { check, fail, waits } from './call-errors.ts';
 import { nameOfCall } from './call-names.ts';
 import { descriptorsMax, socketDescriptor, workingDirectory } from './descriptors.ts';
@@ -50,8 +50,8 @@ const calls: Readonly<Record<string, SystemCall>> = {
     descriptors.set(to, file);
     return to;
   },
-  read: (k, fd, at, size) => k.files.read(fd, k.bytes(at, size)),
-  pread64: (k, fd, at, size, offset) => k.files.read(fd, k.bytes(at, size), offset),
+  read: (k, fd, at, size) => read(k, fd, at, size),
+  pread64: read,
   write: (k, fd, at, size) => k.files.write(fd, k.bytes(at, size)),
   pwrite64: (k, fd, at, size, offset) => k.files.write(fd, k.bytes(at, size), offset),
   writev: (k, fd, at, count) => k.files.write(fd, gather(k, at, count)),
@@ -94,11 +94,12 @@ const calls: Readonly<Record<string, SystemCall>> = {
 
   // 0x20 is MAP_ANONYMOUS.
   mmap: (k, _, length, protection, flags, fd, offset) =>
-    k.mappings.map(length, protection, flags, flags & 0x20 ? undefined : k.files.get(fd), offset),
+    k.mappings.map(k.goroutine, length, protection, flags, flags & 0x20 ? undefined : k.files.get(fd), offset),
+  mremap: (k, address, length, newLength, flags) => k.mappings.remap(address, length, newLength, flags),
   munmap: (k, address, length) => k.mappings.unmap(address, length),
   msync(k, address, length, flags) {
-    const { inode, offset, address: first } = k.mappings.at(address);
-    const start = offset + address - first;
+    const { inode, offset, pointer } = k.mappings.at(address);
+    const start = offset + address - pointer;
     // 4 is MS_SYNC.
     if (inode !== undefined && flags & 4) k.files.sync(inode, { start, end: start + length });
   },
@@ -216,6 +217,12 @@ function sync(k: StepKernel, fd: number): void {
   const inode = inodeOf(k, fd);
   if (inode.status.type === 'device') fail('Invalid argument');
   k.files.sync(inode);
+}
+
+/** The buffer may be a mapping of gigabytes, of which the call uses no more than the file has. */
+function read(k: StepKernel, fd: number, at: number, size: number, offset?: number): number {
+  const isMapped = at >= mappedFrom && inodeOf(k, fd).status.type === 'file';
+  return k.files.read(fd, k.bytes(at, isMapped ? Math.min(size, inodeOf(k, fd).content.size) : size), offset);
 }
 
 function gather(k: StepKernel, at: number, count: number): Buffer {

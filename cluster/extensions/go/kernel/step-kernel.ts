@@ -3,7 +3,7 @@
 import { ScriptLimitError } from '../../../../actors/programs/shell/script-limits.ts';
 import { type FileChange, fileCallOf } from '../../../../protocol/files/changes.ts';
 import type { GoProcess } from '../process/state.ts';
-import { Exit, type GoInstance } from '../wasm/instance.ts';
+import { Exit, type GoInstance, mappedFrom } from '../wasm/instance.ts';
 import { CallFailure, fail } from './call-errors.ts';
 import { Descriptors } from './descriptors.ts';
 import { reportLocks } from './file-locks.ts';
@@ -48,7 +48,7 @@ export class StepKernel {
 
   /** Turns what the program has written through mappings into changes, which so keep their place among its calls. */
   #collect(): void {
-    if (this.tree.state.mappings.length > 0 && this.#attempt(0, () => this.mappings.collect(), []) !== 0)
+    if (this.mappings.isDirty && this.#attempt(0, () => this.mappings.collect(), []) !== 0)
       this.process.notSimulated('SIGBUS for a mapping on a full disk');
   }
 
@@ -93,15 +93,17 @@ export class StepKernel {
   }
 
   /** Returns a part of the program's memory. */
-  bytes(at: number, size: number): Buffer {
+  bytes(pointer: number, size: number): Buffer {
     const memory = this.#instance.bytes;
+    const at = pointer < mappedFrom ? pointer : this.mappings.expose(pointer, size);
     return size < 0 || (size > 0 && (at <= 0 || at + size > memory.length))
       ? fail('Bad address')
       : memory.subarray(at, at + size);
   }
 
   /** Returns a text that ends with a zero. */
-  text(at: number): string {
+  text(pointer: number): string {
+    const at = pointer % 2 ** 32;
     const start = this.#instance.bytes.subarray(at, at + 4096);
     return start.toString('utf8', 0, start.indexOf(0));
   }

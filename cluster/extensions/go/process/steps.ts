@@ -111,7 +111,8 @@ export class GoSteps {
     const ending = execute(process, system);
     const { effects } = system;
     const { wanted, locks } = state.files;
-    const hasEffects = system.kernel.tree.changes.length + wanted.size + locks.length > 0;
+    const { tree, mappings } = system.kernel;
+    const hasEffects = mappings.needsChecks || tree.changes.length + wanted.size + locks.length > 0;
     if (ending === undefined && !hasEffects && known.size < initializedMax) {
       const { clockNs, heapBytes, timersMs, files, memory } = state;
       known.set(key, { image: memory.image(), effects, clockNs, heapBytes, timersMs, files: structuredClone(files) });
@@ -126,6 +127,7 @@ function execute(process: GoProcess, system: GoSystem): ProgramEnd | undefined {
   const ending = instance.run(system);
   state.heapBytes = instance.heapBytes;
   system.kernel.finish();
+  if (ending === undefined && system.kernel.mappings.needsChecks) state.memory = state.memory.withChecks();
   return ending;
 }
 

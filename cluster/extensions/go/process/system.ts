@@ -59,8 +59,13 @@ export class GoSystem implements System {
 
   call(name: string, memory: Buffer, args: readonly (number | bigint)[]): number | bigint | undefined {
     if (name === 'syscall') return BigInt(callLinux(this.kernel, Number(args[0]), Number(args[1])));
+    if (name === 'random_get') this.kernel.mappings.expose(Number(args[0]) >>> 0, Number(args[1]));
     const call = (this.stepCalls(memory) as unknown as Record<string, Call | undefined>)[name];
     return call === undefined ? callWasi(this.kernel, name, args) : call.apply(this.#calls, args as never);
+  }
+
+  access(pointer: number, size: number, isWrite: boolean): void {
+    this.kernel.mappings.access(pointer, size, isWrite);
   }
 
   stepCalls(memory: Buffer): StepCalls {

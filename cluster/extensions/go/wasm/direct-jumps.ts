@@ -4,10 +4,11 @@
  */
 
 import { Reader } from './reader.ts';
+import { skipOperands } from './sections.ts';
 
 const codes = { block: 0x02, if: 0x04, end: 0x0b, br: 0x0c, brTable: 0x0e, get: 0x20, set: 0x21, const: 0x41 } as const;
 
-/** Changes the code of a function from just within its `loop`. Its length stays the same. */
+/** Changes the code of a function from just within its `loop`, up to any unknown instruction. Its length stays the same. */
 export function jumpDirectly(code: Uint8Array): void {
   const reader = new Reader(code);
   while (code[reader.at] === codes.block) reader.at += 2;
@@ -30,26 +31,6 @@ export function jumpDirectly(code: Uint8Array): void {
     else if (!skipOperands(reader, opcode)) return;
     else if (opcode >= codes.block && opcode <= codes.if) depth++;
   }
-}
-
-/** Returns false for an instruction that Go is not known to use. The rest of its function then stays as it is. */
-function skipOperands(reader: Reader, opcode: number): boolean {
-  const isWithin = (first: number, last: number) => opcode >= first && opcode <= last;
-  let numbers = 0;
-  if (isWithin(0x02, 0x04) || isWithin(0x0c, 0x0d) || opcode === 0x10 || isWithin(0x20, 0x24) || isWithin(0x3f, 0x42))
-    numbers = 1;
-  else if (opcode === 0x11 || isWithin(0x28, 0x3e)) numbers = 2;
-  else if (opcode === codes.brTable) numbers = reader.number() + 1;
-  else if (isWithin(0x43, 0x44)) reader.at += opcode === 0x43 ? 4 : 8;
-  else if (opcode === 0xfc) {
-    // Saturating conversions, memory.copy and memory.fill.
-    const second = reader.number();
-    if (second > 7 && second !== 10 && second !== 11) return false;
-    numbers = second > 7 ? 12 - second : 0;
-  } else if (!(isWithin(0, 1) || opcode === 0x05 || opcode === 0x0f || isWithin(0x1a, 0x1b) || isWithin(0x45, 0xc4)))
-    return false;
-  for (let i = 0; i < numbers; i++) reader.number();
-  return true;
 }
 
 /** Writes a number in LEB128 into all of some bytes. */

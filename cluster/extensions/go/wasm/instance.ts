@@ -1,5 +1,6 @@
 /** An instance of a Go binary. It runs from one idle moment to the next, and sees only what its `System` gives it. */
 
+import { accessCodes } from './access-checks.ts';
 import { RunawayWatch, type StackTop, stackBytesMax } from './runaway.ts';
 import { type WasmImports, type WasmMemory, type WasmModule, wasm } from './web-assembly.ts';
 
@@ -16,6 +17,8 @@ export interface System {
   /** Makes a system call of WASI, or calls the host for the package troupe. */
   call(name: string, memory: Buffer, args: readonly (number | bigint)[]): number | bigint | undefined;
   stepCalls(memory: Buffer): StepCalls;
+  /** Handles a report of the checks in `access-checks.ts`. */
+  access(pointer: number, size: number, isWrite: boolean): void;
   /** The most bytes that the heap may have. */
   readonly heapBytesMax: number;
 }
@@ -36,6 +39,8 @@ export class Stop extends Error {}
 // The addresses of mappings. They are above the largest heap, and cost nothing until they are written.
 export const mappedFrom = 2 ** 31;
 export const mappedUntil = 2 ** 32 - 2 ** 26;
+/** The unit in which an instance remembers the used parts of mappings. */
+export const chunkBytes = 65_536;
 
 /** How a run has ended, unless the program is idle. */
 export type ProgramEnd =
@@ -47,17 +52,19 @@ export type ProgramEnd =
 export interface Image {
   readonly from: number;
   readonly bytes: Uint8Array;
-  /** The used part of each mapping. */
-  readonly mapped?: readonly { readonly address: number; readonly bytes: Uint8Array; readonly size: number }[];
+  /** The used chunks of mappings by their addresses, and where the last mapping ends. */
+  readonly chunks?: readonly (readonly [address: number, bytes: Uint8Array])[];
+  readonly mappedEnd?: number;
 }
 
-/** What a binary exports. `metering.ts` adds the registers. */
+/** What a binary exports. `metering.ts` adds the registers, and `access-checks.ts` the pointer. */
 interface Exports {
   _start(): void;
   readonly memory: WasmMemory;
   readonly sp: { readonly value: number };
   readonly g: { readonly value: bigint };
   readonly rounds: { value: number };
+  readonly pointer?: { readonly value: number };
 }
 
 const pageBytes = 65_536;
@@ -73,8 +80,9 @@ export class GoInstance {
   readonly #heapStart: number;
   #heapEnd: number;
   #writableFrom = 0;
-  /** The size of each mapping by its address, and how much of it may be other than zeros. */
-  readonly #mapped = new Map<number, { readonly used: number; readonly size: number }>();
+  /** The addresses of the chunks of mappings that may be other than zeros. */
+  readonly #chunks = new Set<number>();
+  #mappedEnd = 0;
   #buffer: Buffer = Buffer.alloc(0);
   #system!: System;
   #watch = new RunawayWatch();
@@ -113,6 +121,10 @@ export class GoInstance {
     return this.#heapEnd - this.#heapStart;
   }
 
+  get hasChecks(): boolean {
+    return this.#exports.pointer !== undefined;
+  }
+
   get bytes(): Buffer {
     // Growing detaches the old buffer.
     if (this.#buffer.length === 0) this.#buffer = Buffer.from(this.#memory.buffer);
@@ -141,36 +153,41 @@ export class GoInstance {
     }
   }
 
-  /** Makes room for a mapping, of which at least `used` bytes belong to the program's state. */
-  map(address: number, used: number, size: number): void {
-    this.#reserve(address + size);
-    this.#mapped.set(address, { used: Math.max(used, this.#mapped.get(address)?.used ?? 0), size });
+  /** Makes room for a mapping that ends at an address. */
+  reserve(end: number): void {
+    this.#mappedEnd = Math.max(this.#mappedEnd, end);
+    this.#extend(end);
   }
 
-  unmap(address: number): void {
-    this.bytes.subarray(address, address + (this.#mapped.get(address)?.used ?? 0)).fill(0);
-    this.#mapped.delete(address);
+  /** Makes a part of a mapping belong to the program's state. */
+  use(address: number, size: number): void {
+    for (let at = address - (address % chunkBytes); at < address + size; at += chunkBytes) this.#chunks.add(at);
+  }
+
+  /** Fills the mappings in a range with zeros. */
+  clear(address: number, size: number): void {
+    for (const at of this.#chunks)
+      if (at >= address && at < address + size && this.#chunks.delete(at)) this.bytes.fill(0, at, at + chunkBytes);
   }
 
   copyImage(): Image {
     const copy = (from: number, to: number) => new Uint8Array(this.bytes.subarray(from, to));
-    const mapped = [...this.#mapped].map(([address, { used, size }]) => ({
-      address,
-      bytes: copy(address, address + used),
-      size,
-    }));
-    return { from: this.#writableFrom, bytes: copy(this.#writableFrom, this.#heapEnd), mapped };
+    const chunks = [...this.#chunks].map((at) => [at, copy(at, at + chunkBytes)] as const);
+    const bytes = copy(this.#writableFrom, this.#heapEnd);
+    return { from: this.#writableFrom, bytes, chunks, mappedEnd: this.#mappedEnd };
   }
 
   /** Takes the state of a program, which may have run in another instance. */
-  loadImage({ from, bytes, mapped = [] }: Image): void {
-    for (const address of this.#mapped.keys()) this.unmap(address);
-    for (const one of mapped) {
-      this.map(one.address, one.bytes.length, one.size);
-      this.bytes.set(one.bytes, one.address);
+  loadImage({ from, bytes, chunks = [], mappedEnd = 0 }: Image): void {
+    this.clear(mappedFrom, mappedUntil - mappedFrom);
+    this.#mappedEnd = 0;
+    this.reserve(mappedEnd);
+    for (const [address, chunk] of chunks) {
+      this.use(address, chunkBytes);
+      this.bytes.set(chunk, address);
     }
     const end = from + bytes.length;
-    this.#reserve(end);
+    this.#extend(end);
     this.bytes.set(bytes, from);
     if (this.#heapEnd > end) this.bytes.fill(0, end, this.#heapEnd);
     this.#writableFrom = from;
@@ -187,7 +204,7 @@ export class GoInstance {
     return this.#system.stepCalls(this.bytes);
   }
 
-  #reserve(end: number): void {
+  #extend(end: number): void {
     const lacking = end - this.bytes.length;
     if (lacking > 0) this.#memory.grow(Math.ceil((lacking + growthBytes) / pageBytes));
   }
@@ -198,13 +215,17 @@ export class GoInstance {
       this.#isOutOfMemory = true;
       return false;
     }
-    this.#reserve(end);
+    this.#extend(end);
     this.#heapEnd = end;
     return true;
   }
 
   #tick(block: number, number: number): number {
     const watch = this.#watch;
+    if (number === accessCodes.read || number === accessCodes.write) {
+      this.#system.access(this.#exports.pointer?.value ?? 0, block >>> 0, number === accessCodes.write);
+      return 0;
+    }
     if (number === 0 || !watch.countRounds(roundsPerTick)) return roundsPerTick;
     const { sp, g } = this.#exports;
     const stack = BigUint64Array.of(BigInt(number * 65_536 + block), ...this.#stackTop(stackBytesMax - 8));

@@ -5,10 +5,10 @@
 
 import { jumpDirectly } from './direct-jumps.ts';
 import { Reader } from './reader.ts';
+import { editSections, encode, readImports, sections, withExportedGlobals } from './sections.ts';
 
 /** The globals of Go's linker that the host reads, and the counter that is added after them. */
 const globals = { sp: 0, g: 2, rounds: 8 } as const;
-const sections = { import: 2, global: 6, export: 7, code: 10 } as const;
 /** The number that Go gives the first function in its program counters. */
 const firstFunction = 0x1000;
 /** `global.get SP, local.set 1`, and then `loop`, alone or within a `block`. */
@@ -17,37 +17,16 @@ const loopStarts = [
   [0x23, 0, 0x21, 1, 0x02, 0x40, 0x03, 0x40],
 ];
 
-/** Returns a number in a form of LEB128 that is right both with and without a sign. */
-function encode(value: number): number[] {
-  return value < 64 ? [value] : [(value % 128) | 0x80, ...encode(Math.floor(value / 128))];
-}
-
 /** Returns the binary that Troupe runs, from the output of Go's linker, which it changes. @throws Error if that has another form */
 export function meterLoops(linked: Uint8Array): Uint8Array {
-  const reader = new Reader(linked);
-  reader.at = 8;
-  const parts: Uint8Array[] = [linked.subarray(0, 8)];
   let tick = -1;
-  while (reader.at < linked.length) {
-    const id = reader.number();
-    let content: Uint8Array = reader.sized();
-    if (id === sections.import) tick = importIndex(new Reader(content), 'tick');
-    else if (id === sections.global) content = withCounter(new Reader(content));
-    else if (id === sections.export) content = withExports(new Reader(content));
-    else if (id === sections.code) content = withTicks(new Reader(content), tick);
-    parts.push(Uint8Array.of(id, ...encode(content.length)), content);
-  }
-  return Buffer.concat(parts);
-}
-
-function importIndex(reader: Reader, wanted: string): number {
-  for (let i = 0, count = reader.number(); i < count; i++) {
-    const name = `${reader.sized()}.${reader.sized()}`;
-    if (name === `troupe.${wanted}`) return i;
-    reader.at++;
-    reader.number();
-  }
-  throw new Error('the binary does not import the package troupe');
+  return editSections(linked, (id, section) => {
+    if (id === sections.import) tick = readImports(section).findIndex(({ name }) => name === 'troupe.tick');
+    else if (id === sections.global) return withCounter(section);
+    else if (id === sections.export) return withExportedGlobals(section, globals);
+    else if (id === sections.code) return withTicks(section, tick);
+    return undefined;
+  });
 }
 
 function withCounter(reader: Reader): Uint8Array {
@@ -55,12 +34,8 @@ function withCounter(reader: Reader): Uint8Array {
   return Uint8Array.of(globals.rounds + 1, ...reader.rest(), 0x7f, 1, 0x41, 0, 0x0b);
 }
 
-function withExports(reader: Reader): Uint8Array {
-  const added = Object.entries(globals).map(([name, index]) => [name.length, ...Buffer.from(name), 3, index]);
-  return Uint8Array.of(...encode(reader.number() + added.length), ...reader.rest(), ...added.flat());
-}
-
 function withTicks(reader: Reader, tick: number): Uint8Array {
+  if (tick < 0) throw new Error('the binary does not import the package troupe');
   const count = reader.number();
   const parts: Uint8Array[] = [Uint8Array.from(encode(count))];
   let meteredCount = 0;

@@ -1,12 +1,14 @@
 /** The memory of a Go process: the one part of a run that is not plain data. Processes share a few instances. */
 
 import { SavesItself } from '../../../../engine/saves-itself.ts';
+import { checkAccesses } from './access-checks.ts';
 import { GoInstance, type Image } from './instance.ts';
-import type { WasmModule } from './web-assembly.ts';
+import { compile, type WasmModule } from './web-assembly.ts';
 
 /** The instances of one binary. Making one takes much longer than loading an image into it. */
 export class InstancePool {
-  readonly #compile: () => WasmModule;
+  readonly #read: () => Uint8Array;
+  #withChecks: InstancePool | undefined;
   #module: WasmModule | undefined;
   /** Who has an instance, the least recently used first. A run that was given up or rewound leaves some behind. */
   readonly #users = new Set<ProcessMemory>();
@@ -15,13 +17,19 @@ export class InstancePool {
   #unused: GoInstance | undefined;
   #capacity = 2;
 
-  constructor(compile: () => WasmModule) {
-    this.#compile = compile;
+  constructor(read: () => Uint8Array) {
+    this.#read = read;
+  }
+
+  /** The pool of the same binary with the checks of `access-checks.ts`. */
+  get withChecks(): InstancePool {
+    this.#withChecks ??= new InstancePool(() => checkAccesses(this.#read()));
+    return this.#withChecks;
   }
 
   /** Returns an instance that has never run. */
   create(): GoInstance {
-    this.#module ??= this.#compile();
+    this.#module ??= compile(this.#read());
     return new GoInstance(this.#module);
   }
 
@@ -84,6 +92,13 @@ export class ProcessMemory extends SavesItself {
   evict(): void {
     this.#become(this.image());
     this.#wasEvicted = true;
+  }
+
+  /** Returns the memory that takes the place of this one, in an instance with checks. */
+  withChecks(): ProcessMemory {
+    const next = new ProcessMemory(this.#pool.withChecks, this.image());
+    this.release();
+    return next;
   }
 
   /** The process has ended. */

@@ -58,6 +58,8 @@ export class FileSystem {
   listedCount = 0;
   /** By how much the calls have made the large files in memory grow. */
   addedMemoryBytes = 0;
+  /** The directories that paths have led through, if the store is exclusive. */
+  #directories: Map<string, Inode> | undefined;
 
   constructor(store: FileStore) {
     this.store = store;
@@ -219,14 +221,14 @@ export class FileSystem {
   #walk(path: string, isLink = false): Found {
     const names = path.split('/');
     let at = '/';
-    let inode = inodeAt(this.store, at) as Inode;
+    let inode = this.#inodeAt(at) as Inode;
     for (let links = 0; names.length > 0; ) {
       const name = names.shift() ?? '';
       if (name === '' || name === '.') continue;
       const next = name === '..' ? parentOf(at) : joinPath(at, name);
       if (inode.type !== 'directory') return { path: next, error: 'Not a directory' };
       if (!this.#permits(at, inode, 'x')) return { path: next, error: denied };
-      const found = inodeAt(this.store, next);
+      const found = this.#inodeAt(next);
       if (found === undefined) {
         const whole = [next, ...names].join('/');
         return { path: whole, error: missing, parent: { path: at, inode, names: [name, ...names] } };
@@ -244,6 +246,17 @@ export class FileSystem {
       }
     }
     return { path: at, inode };
+  }
+
+  #inodeAt(path: string): Inode | undefined {
+    const known = this.#directories?.get(path);
+    if (known !== undefined) return known;
+    const inode = inodeAt(this.store, path);
+    if (inode?.type === 'directory' && this.store.isExclusive) {
+      this.#directories ??= new Map();
+      this.#directories.set(path, inode);
+    }
+    return inode;
   }
 
   #names(directory: string): string[] {
@@ -330,6 +343,7 @@ export class FileSystem {
   }
 
   #store(path: string, inode: Inode, content?: FileContent): undefined {
+    if (inode.type === 'directory') this.#directories = undefined;
     if (this.store.write(path, content, formatAttributes(inode))) return;
     this.hasLostContent = true;
     this.assumed.push(`the content of the large file ${path}`);
@@ -347,6 +361,7 @@ export class FileSystem {
   }
 
   #erase(path: string): void {
+    this.#directories = undefined;
     this.store.write(path, undefined, undefined);
     if (inodeAt(this.store, path) !== undefined) this.store.write(path, undefined, removed);
   }

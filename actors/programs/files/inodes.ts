@@ -28,6 +28,8 @@ export interface FileStore {
   hasBelow(path: string): boolean;
   /** Returns a number that changes when the kubelet updates a file below a path. */
   versionOf(path: string): number;
+  /** Whether nobody else changes the files for as long as this store is used. */
+  readonly isExclusive?: boolean;
   /** Returns whether a fault has left no free block in the volume of a path. */
   isFull?(path: string): boolean;
 }
@@ -54,11 +56,21 @@ export function formatAttributes({ type, mode, uid, gid, modifiedMs, isAssumed, 
 }
 
 function parseAttributes(text: string, size: number): Inode {
-  const [type, ...fields] = text.split(' ');
-  const [mode = 0, uid = 0, gid = 0, modifiedMs = 0, isAssumed] = fields.map(Number);
-  const inode = { type: type as Inode['type'], mode, uid, gid, modifiedMs, isAssumed: isAssumed === 1, size };
-  const target = fields.slice(5).join(' ');
-  return type === 'link' ? { ...inode, target, size: target.length } : inode;
+  const fields = text.split(' ');
+  const type = fields[0] as Inode['type'];
+  const number = (i: number) => Number(fields[i] ?? 0);
+  const inode = {
+    type,
+    mode: number(1),
+    uid: number(2),
+    gid: number(3),
+    modifiedMs: number(4),
+    isAssumed: fields[5] === '1',
+    size,
+  };
+  if (type !== 'link') return inode;
+  const target = fields.slice(6).join(' ');
+  return { ...inode, target, size: target.length };
 }
 
 /** Returns a type and a mode as `ls` shows them. */

@@ -58,7 +58,15 @@ export function joinPath(directory = '', name = ''): string {
 
 /** Returns the mount that has a path. */
 export function mountAt(config: ContainerConfig, path: string): MountPoint {
-  return mountPointsOf(config).findLast((mount) => pathBelow(mount.path, path) !== undefined) as MountPoint;
+  const mounts = mountPointsOf(config);
+  // Each call on a file asks this many times. The first mount is the root.
+  for (let i = mounts.length - 1; i > 0; i--) {
+    const mount = mounts[i] as MountPoint;
+    const { length } = mount.path;
+    if (path.length === length ? path === mount.path : path[length] === '/' && path.startsWith(mount.path))
+      return mount;
+  }
+  return mounts[0] as MountPoint;
 }
 
 /** Returns whether a path is on a file system that takes memory: `/dev/shm`, or an `emptyDir` with `medium: Memory`. */

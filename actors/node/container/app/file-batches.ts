@@ -25,9 +25,12 @@ export function sendChanges(
     const place = volumePathOf(config, change.path);
     if (place === undefined) continue;
     const { volume, path } = place;
-    const moved = change.do === 'rename' ? { to: volumePathOf(config, change.to)?.path ?? '' } : {};
+    const inVolume: FileChange =
+      change.do === 'rename'
+        ? { ...change, path, to: volumePathOf(config, change.to)?.path ?? '' }
+        : { ...change, path };
     const start = () => ({ changes: [], isCached: !isInCloud(volume) && !isInMemory(config, change.path) });
-    getOrCreate(batches, volume, start).changes.push({ ...change, ...moved, path });
+    getOrCreate(batches, volume, start).changes.push(inVolume);
   }
   files.unconfirmed ??= new Set();
   files.lastBatches ??= new Map();

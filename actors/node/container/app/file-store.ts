@@ -37,6 +37,7 @@ export function fileSystemOf(kernel: Kernel, isBatched = false): FileSystem {
     keys: (directory = '/') => [...fileKeys(state), ...kernelPathsAt(kernel, directory)],
     hasBelow: (path) => hasBelow(state, path) || kernelPathsAt(kernel, path).some((one) => one.startsWith(`${path}/`)),
     versionOf: (path) => versionOf(state, path),
+    isExclusive: isBatched,
     isFull: (path) => isFull(state, path),
   });
 }

@@ -31,6 +31,8 @@ export interface KnownInode {
   content: PagedFile;
   /** The text that `content` was made from, if the file is stored as one. */
   text?: string | undefined;
+  /** The stored attributes that `status` was last made from, or into. */
+  attributes?: unknown;
   /** Whether all its data is known to have blocks. ext4 allocates those of new data only when it writes them back. */
   isAllocated?: boolean;
 }

@@ -3,7 +3,13 @@
 import { type FileSystem, missing, parentOf } from '../../../../actors/programs/files/file-system.ts';
 import { formatAttributes, type Inode, inodeAt } from '../../../../actors/programs/files/inodes.ts';
 import { mountAt } from '../../../../actors/programs/files/mounts.ts';
-import { type ContentEdit, type FileChange, movedPaths, withEdit } from '../../../../protocol/files/changes.ts';
+import {
+  attributesKey,
+  type ContentEdit,
+  type FileChange,
+  movedPaths,
+  withEdit,
+} from '../../../../protocol/files/changes.ts';
 import { isSizeOnly } from '../../../../protocol/files/file-content.ts';
 import { bytesWithBlocks, emptyFile, pagesOf } from '../../../../protocol/files/pages.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
@@ -73,7 +79,12 @@ export class FileTree {
   /** Returns an inode with what other programs have done to it. */
   refresh(inode: KnownInode): KnownInode {
     if (!inode.isLinked) return inode;
-    const status = inodeAt(this.system.store, inode.path);
+    const { store } = this.system;
+    const attributes = store.read(attributesKey(inode.path));
+    const isSame = attributes !== undefined && attributes === inode.attributes;
+    if (isSame && store.read(inode.path) === inode.content) return inode;
+    inode.attributes = attributes;
+    const status = inodeAt(store, inode.path);
     if (status?.type === inode.status.type) return this.#load(inode, status);
     this.process.notSimulated(`following the open file ${inode.path} after another program has moved or removed it`);
     this.#unlink(inode.path);
@@ -150,17 +161,22 @@ export class FileTree {
   edit(inode: KnownInode, edit: ContentEdit): void {
     const content = withEdit(inode.content, edit);
     if (content.size > fileBytesMax) fail('File too large');
-    const status = { ...inode.status, size: content.size, modifiedMs: this.system.store.now() };
+    const { path } = inode;
+    const status = { ...inode.status, size: content.size, modifiedMs: Math.floor(this.system.store.now()) };
     if (inode.isLinked) {
-      check(this.system.update(inode.path, status, content));
-      this.changes.push({ ...edit, path: inode.path, attributes: formatAttributes(status) });
+      check(this.system.update(path, status, content));
+      const attributes = formatAttributes(status);
+      inode.attributes = attributes;
+      this.changes.push({ path, attributes, ...edit });
     }
     if (edit.do !== 'write') inode.isAllocated ||= inode.content.storedBytes === 0 || content.size === 0;
     else if (inode.isAllocated) {
       const { at, bytes } = edit;
       inode.isAllocated = bytesWithBlocks(inode.content, { start: at, end: at + bytes.length }) === bytes.length;
     }
-    Object.assign(inode, { status, content, text: undefined });
+    inode.status = status;
+    inode.content = content;
+    inode.text = undefined;
   }
 
   #load(inode: KnownInode, status: Inode): KnownInode {

@@ -12,6 +12,7 @@ export class InstancePool {
   #module: WasmModule | undefined;
   /** Who has an instance, the least recently used first. A run that was given up or rewound leaves some behind. */
   readonly #users = new Set<ProcessMemory>();
+  #latest: ProcessMemory | undefined;
   readonly #free: GoInstance[] = [];
   /** Has the memory with which a program starts. */
   #unused: GoInstance | undefined;
@@ -50,7 +51,8 @@ export class InstancePool {
   }
 
   touch(user: ProcessMemory): void {
-    if (this.#users.delete(user)) this.#users.add(user);
+    if (user !== this.#latest && this.#users.delete(user)) this.#users.add(user);
+    this.#latest = user;
   }
 
   release(user: ProcessMemory, instance: GoInstance): void {

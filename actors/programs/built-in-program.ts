@@ -119,6 +119,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   /** When it started, in ms since the epoch. */
   readonly startedAt: number;
   readonly isDiskFull: boolean;
+  /** During the fault `interleave`: for how long a goroutine can be held. */
+  readonly interleaveMs: number | undefined;
 
   /** The sockets of the port get the note. */
   listen(port: number, protocol?: ListenProtocol, ip?: string, note?: Note): void;

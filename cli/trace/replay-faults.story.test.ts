@@ -58,6 +58,7 @@ const variants: Readonly<Record<FaultKind, readonly unknown[]>> = {
   expire: [scheduler, node, { ...apiserver, certificate: 'apiserver' }],
   renew: [node],
   hang: [pod],
+  interleave: [{ ...pod, by: '100ms' }],
   leak: [{ ...pod, rate: '100Mi/s' }],
   failProbes: [{ ...pod, match: '/' }],
   freeze: [{ ...pod, resource: 'configmaps', skip: true }],

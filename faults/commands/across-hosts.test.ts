@@ -27,7 +27,7 @@ const spec: ClusterSpec = {
   nodes: [],
   controlPlane: { etcd: 1, apiserver: 1, scheduler: 1, 'controller-manager': 1, dns: 1 },
   settings: {},
-  images: [],
+  images: [{ image: 'in-go', workload: { go: 'example.com/in-go' } }],
   addons: [readAddonModule(join(import.meta.dirname, '../../cluster/testing/jamming-addon.ts'))],
 };
 const masters = { etcd: [0], apiserver: [0], scheduler: [0], 'controller-manager': [0], dns: [0] };
@@ -80,7 +80,10 @@ class TwoHosts {
 
   createPod(name: string): void {
     const command = ['sh', '-c', 'echo text > /data/data; exec nginx'];
-    const containers = [{ name, image: 'nginx', command, volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
+    const containers = [
+      { name, image: 'nginx', command, volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+      { name: 'in-go', image: 'in-go', command: ['sleep', '1000'] },
+    ];
     const podSpec = { nodeName: 'node-1', containers, volumes: [{ name: 'data', emptyDir: {} }] };
     const object = { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: podSpec };
     this.clients[0]?.request<ObjectCreate>('c.master.apiserver', 'object.create', {
@@ -163,6 +166,7 @@ const tried: Readonly<Record<FaultKind, readonly string[]>> = {
   pause: ['host/b'],
   breakGpu: ['node-1 --device gpu-1 --evicts'],
   hang: ['pod/web --container web'],
+  interleave: ['pod/web --by 10ms'],
   leak: ['pod/web --rate 1Mi/s'],
   failProbes: ['pod/web --match /'],
   registry: ['unavailable'],

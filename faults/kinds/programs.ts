@@ -13,10 +13,11 @@ import type { PacketForward } from '../../protocol/messages/network.ts';
 import type { RegistryFail, RegistryRecover } from '../../protocol/messages/registry.ts';
 import { hostAddress, registryAddress } from '../../protocol/subjects.ts';
 import { messageContent } from '../actor-faults.ts';
-import type { FaultContext } from '../fault-context.ts';
+import { interleaveGoroutines } from '../container-faults.ts';
+import { activeFaultOn, type FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
-import { addressesOf, type FaultTarget } from '../fault-target.ts';
-import { bytesPerSecondOf } from '../field-formats.ts';
+import { addressesOf, type FaultTarget, isPod } from '../fault-target.ts';
+import { bytesPerSecondOf, msOf } from '../field-formats.ts';
 import { countImpact, type ImpactCounter } from '../impact-counter.ts';
 import { affectActors } from '../match-targets.ts';
 
@@ -85,6 +86,18 @@ export const programFaults = {
     endedBy: 'heal',
     impact: 'requests',
     measure: (context, target, { match }) => countRequests(context, target, match),
+  }),
+
+  interleave: defineFault({
+    says: 'Makes the goroutines of a Go program switch often, and holds some of them, as an overloaded machine does.',
+    aim: 'Go programs',
+    parameters: { by: { format: 'span', says: 'How long a goroutine can be held.', isNeeded: true } },
+    examples: ['interleave pod/db-0 --by 100ms --for 5s'],
+    apply: (context, target, { by }) =>
+      isPod(target) ? interleaveGoroutines(context, target, msOf(by)) : activeFaultOn([]),
+    describe: ({ by }, target) => `hold goroutines for up to ${by} in ${target}`,
+    endedBy: 'heal',
+    impact: 'actors',
   }),
 
   registry: defineFault({

@@ -251,6 +251,8 @@ export type KillArm = Message<'kill.arm', { afterFileCalls: number }>;
 export const killedAfterCall = 'a fault has killed a container after a file call';
 /** A fault: these volumes have no free block for a container. Without `volumes` all such faults end. */
 export type VolumesFill = Message<'volumes.fill', { volumes?: readonly string[] }>;
+/** A fault: the goroutines of a Go program switch often, and are held for up to `byMs`. Without that the fault ends. */
+export type GoroutinesInterleave = Message<'goroutines.interleave', { byMs?: number }>;
 /** A fault: the keeper of a volume changes a file there, also on its disk. */
 export type VolumeDamage = Message<'volume.damage', { volume: string; change: FileChange }>;
 

@@ -14,6 +14,7 @@ import { issueServerCertificate, makeAuthority } from '../../gateway/certificate
 import type { ProcessExit } from '../../protocol/messages/container.ts';
 import type { Pod, Service } from '../../protocol/objects.ts';
 import { containerAddress } from '../../protocol/subjects.ts';
+import { beginFaultIn } from '../fault-words.ts';
 import { conditionOf, type TestCluster } from '../test-cluster.ts';
 import { hasGo } from './has-go.ts';
 import {
@@ -112,6 +113,15 @@ describe.skipIf(!hasGo)('a Go program', { timeout: 300_000 }, () => {
     serve(cluster, 'mirror');
     expect(run(cluster, ['talk', 'mirror:80'])).toEqual(['true [0 255 195 169]']);
     expect(cluster.logs('mirror')).toEqual(['listen tcp :80: bind: address already in use']);
+  });
+
+  test('learns from its writes alone that its peer was killed', () => {
+    const cluster = startCluster();
+    serve(cluster, 'mirror');
+    start(cluster, ['notify', 'mirror:80']);
+    cluster.advance(10_000);
+    beginFaultIn(cluster, 'crash pod/mirror');
+    expect(finish(cluster, 'notify', 5000)).toEqual(['true']);
   });
 
   test.skipIf(process.platform !== 'linux')('gets the types and the errors of package net that Linux gives it', () => {

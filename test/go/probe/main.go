@@ -14,7 +14,7 @@ var commands = map[string]func(args []string){
 	"files": files, "watch-file": watchFile, "clock": clock, "order": order,
 	"shuffle": shuffle, "tree": tree, "save": save, "overtake": overtake, "lock": lock,
 	"relock": relock, "almost-save": almostSave, "replace": replace, "pace": pace, "cram": cram,
-	"sparse": sparse, "bus": bus, "outgrow": outgrow,
+	"sparse": sparse, "bus": bus, "notify": notify, "gap": gap, "stall": stall, "dial": dial, "outgrow": outgrow,
 	"settings": settings, "litter": litter, "sockets": sockets, "descriptors": descriptors, "gossip": gossip,
 	"serve": serve, "get": get, "mirror": mirror, "talk": talk,
 	"spin": spin, "churn": churn, "poll": poll, "recurse": recurse, "leak": leak, "panic": crash, "run": run,

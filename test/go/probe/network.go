@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -82,4 +83,13 @@ func talk(args []string) {
 	conn.(interface{ CloseWrite() error }).CloseWrite()
 	bytes, _ := io.ReadAll(conn)
 	say(os.IsTimeout(err), bytes)
+}
+
+// notify writes to a connection each second, and never reads.
+func notify(args []string) {
+	conn, err := net.Dial("tcp", args[0])
+	for ; err == nil; time.Sleep(time.Second) {
+		_, err = conn.Write([]byte{1})
+	}
+	say(errors.Is(err, syscall.EPIPE))
 }

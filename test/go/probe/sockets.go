@@ -68,8 +68,10 @@ func tcpSockets() {
 
 	guard := net.Dialer{Control: func(network, _ string, _ syscall.RawConn) error { return errors.New("no " + network) }}
 	tell(second(guard.Dial("tcp", address.String())))
-	time.AfterFunc(10*time.Millisecond, func() { listener.Close() })
+	closed := make(chan error)
+	time.AfterFunc(10*time.Millisecond, func() { closed <- listener.Close() })
 	_, err = listener.Accept()
+	<-closed
 	tell(err, errors.Is(err, net.ErrClosed))
 	_, err = net.Dial("tcp", address.String())
 	tell(err, errors.Is(err, syscall.ECONNREFUSED))

@@ -23,7 +23,7 @@ import { readEndpoints } from '../../../programs/ingress/proxy.ts';
 import * as cpu from './cpu.ts';
 import * as work from './due-work.ts';
 import { withEntrypoint } from './executables.ts';
-import { armKill, fillVolumes } from './faults.ts';
+import { armKill, fillVolumes, interleave } from './faults.ts';
 import {
   type Kernel,
   makeProgramTable,
@@ -137,6 +137,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         refuseExec,
         armKill,
         fillVolumes,
+        interleave,
         exitWhenDue: inKernel(life.exitWhenDue),
         recordExit: (self, { body }: ProcessExit) => {
           const { exitCode, reason = exitCode === 0 ? 'Completed' : 'Error' } = body;

@@ -1,7 +1,12 @@
 /** The faults that a container takes in any state, so that they are in force from its first call on. */
 
 import { reportOmission } from '../../../../protocol/assumptions.ts';
-import { type KillArm, killedAfterCall, type VolumesFill } from '../../../../protocol/messages/container.ts';
+import {
+  type GoroutinesInterleave,
+  type KillArm,
+  killedAfterCall,
+  type VolumesFill,
+} from '../../../../protocol/messages/container.ts';
 import { programOf } from '../../../programs/process-plan.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import type { AppContainerSelf, AppContainerState } from './state.ts';
@@ -31,6 +36,11 @@ export function fillVolumes(self: AppContainerSelf, { body: { volumes } }: Volum
     const text = `the container ${config.name} goes on writing to ${to}, since only programs with real files notice a filled volume`;
     if (isFull(state, to)) reportOmission(self, { name: 'disks', subject: to, text });
   }
+}
+
+/** Sets how long the goroutines of a Go program can be held, or ends that fault. */
+export function interleave({ state }: AppContainerSelf, { body }: GoroutinesInterleave): void {
+  state.interleaveMs = body.byMs;
 }
 
 /** Returns whether a path is in a volume that a fault has filled. */

@@ -42,6 +42,7 @@ export const machine = setup({
       | container.ContainerResume
       | container.KillArm
       | container.VolumesFill
+      | container.GoroutinesInterleave
       | WithNote<container.VolumeWritten, number | undefined>
       | PacketForward
       | LogRead
@@ -89,6 +90,7 @@ export const machine = setup({
     'logTermination',
     'armKill',
     'fillVolumes',
+    'interleave',
   ),
   guards: guards(
     'isMine',
@@ -123,6 +125,7 @@ export const machine = setup({
     'stream.closed': { actions: 'removeReader' },
     'kill.arm': { actions: 'armKill' },
     'volumes.fill': { actions: 'fillVolumes' },
+    'goroutines.interleave': { actions: 'interleave' },
   },
   states: {
     created: {

@@ -268,6 +268,8 @@ export interface AppContainerState {
   clockOffsetMs?: number;
   /** After how many more file calls a fault kills it. */
   fileCallsLeft?: number;
+  /** For how long a fault lets goroutines be held. */
+  interleaveMs?: number | undefined;
   /** The volumes that faults have filled. */
   fullVolumes?: readonly string[] | undefined;
   /** The files that programs have written or removed. Those in volumes stay until `volumes` shows them. */

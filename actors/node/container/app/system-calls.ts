@@ -131,6 +131,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   get isDiskFull() {
     return this.self.state.isDiskFull;
   }
+  get interleaveMs() {
+    return this.self.state.interleaveMs;
+  }
 
   now() {
     return this.self.now() + (this.self.state.clockOffsetMs ?? 0);

@@ -29,6 +29,9 @@ const descriptorCalls = {
   'net/fd_fake.go': ['accept', 'Close', 'Read', 'Write', 'SetReadDeadline', 'SetWriteDeadline'],
   'net/fd_wasip1.go': ['closeRead', 'closeWrite'],
 };
+/** The runtime's most frequent calls. Goroutines switch only within other calls, so these need not keep the order of memory. */
+const inlinedAtomics =
+  'Load Loadp Load8 Load64 LoadAcq Loaduintptr Store Store64 StoreRel Xadd Xadd64 Cas Cas64 CasRel';
 const replacedFunctions = {
   'runtime/debug.go': ['GOMAXPROCS', 'SetDefaultGOMAXPROCS', 'NumCPU'],
   'runtime/os_wasm.go': ['crash'],
@@ -73,7 +76,16 @@ export const libraryEdits: readonly SourceEdit[] = [
   rename('runtime/lock_wasip1.go', '', 'beforeIdle'),
   rename('runtime/proc.go', '', 'runqput', 'goRunqput'),
   rename('runtime/mem_wasm.go', '', 'sbrk'),
+  rename('sync/mutex.go', '(m *Mutex) ', 'Unlock', 'goUnlock'),
+  rename('sync/rwmutex.go', '(rw *RWMutex) ', 'Unlock', 'goUnlock'),
+  rename('sync/rwmutex.go', '(rw *RWMutex) ', 'RUnlock', 'goRUnlock'),
+  { file: 'sync/rwmutex.go', text: '\n\trw.w.Unlock()\n', by: '\n\trw.w.goUnlock()\n' },
   ...Object.entries(replacedFunctions).flatMap(([file, names]) => names.map((name) => rename(file, '', name))),
+  ...inlinedAtomics.split(' ').map((name) => ({
+    file: 'internal/runtime/atomic/atomic_wasm.go',
+    text: `//go:noinline\nfunc ${name}(`,
+    by: `//\nfunc ${name}(`,
+  })),
   { file: 'runtime/proc.go', text: 'gogetenv("GOMAXPROCS")', by: 'troupeTakeProcs()' },
   { file: 'runtime/metrics.go', text: 'uint64(gomaxprocs)', by: 'uint64(GOMAXPROCS(0))' },
   {

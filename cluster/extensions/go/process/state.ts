@@ -55,7 +55,7 @@ export type GoNote =
       /** The goroutines that wait for volumes, and whether the disk has failed them. */
       readonly synced?: readonly number[];
       readonly hasFailed?: boolean;
-      /** A goroutine that waits for a lock. */
+      /** A goroutine that waits for a lock, or is held. */
       readonly retrying?: number;
     }
   | undefined;

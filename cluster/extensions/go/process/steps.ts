@@ -124,6 +124,8 @@ export class GoSteps {
 function execute(process: GoProcess, system: GoSystem): ProgramEnd | undefined {
   const { state } = process;
   const instance = state.memory.use();
+  if (process.interleaveMs !== undefined && !instance.canSwitch)
+    process.notSimulated('the fault interleave for a binary that Troupe 0.5.0 or earlier has built');
   const ending = instance.run(system);
   state.heapBytes = instance.heapBytes;
   system.kernel.finish();

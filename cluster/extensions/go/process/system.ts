@@ -18,6 +18,9 @@ const outputBytesMax = 4 * 1024 * 1024;
 const sentBytesMax = 256 * 1024 * 1024;
 /** The part of its room at which the collector keeps the heap. The rest is for gaps, which are never returned. */
 const softLimitPart = 0.8;
+/** How long a goroutine is held at a switch without a fault: long enough for a request that was sent at the same time. */
+const holdMsMin = 0.01;
+const holdMsMax = 2;
 const wordValues = 2 ** 32;
 const noSoftLimit = 2n ** 63n - 1n;
 
@@ -166,6 +169,17 @@ class ProcessCalls {
   }
   woken() {
     return this.#process.state.woken.shift() ?? 0;
+  }
+  /** Most holds are short. Multiplication rounds alike on every machine, which a power would not. */
+  hold(goroutine: number) {
+    const { interleaveMs } = this.#process;
+    const part = this.#input.random();
+    const square = part * part;
+    const ms = interleaveMs === undefined ? holdMsMax * square : interleaveMs * square * square;
+    this.#process.setTimer(Math.max(holdMsMin, ms), { retrying: goroutine });
+  }
+  isInterleaved() {
+    return this.#process.interleaveMs !== undefined;
   }
   timer(seconds: number) {
     const { state } = this.#process;

@@ -9,6 +9,7 @@ export interface StepCalls {
   clock_time_get(clock: number, precision: bigint, at: number): number;
   idle(untilNs: bigint): void;
   pending(): number;
+  isInterleaved(): boolean;
 }
 
 /** The world during one run. */
@@ -74,6 +75,8 @@ const roundsPerTick = 1_000_000;
 const roundsPerSample = 10_007;
 
 export class GoInstance {
+  /** Whether its goroutines switch after unlocks and system calls. Those of 0.5.0 and earlier do not. */
+  readonly canSwitch: boolean;
   readonly #exports: Exports;
   readonly #memory: WasmMemory;
   /** The size of the memory before the first run. The heap begins near its end. */
@@ -97,6 +100,7 @@ export class GoInstance {
         return this.#system.call(name, this.bytes, args);
       };
     }
+    this.canSwitch = imports.troupe?.hold !== undefined;
     Object.assign(imports.wasi_snapshot_preview1 ?? {}, {
       clock_time_get: (clock: number, precision: bigint, at: number) =>
         this.#stepCalls().clock_time_get(clock, precision, at),
@@ -104,6 +108,7 @@ export class GoInstance {
     Object.assign(imports.troupe ?? {}, {
       idle: (untilNs: bigint) => this.#stepCalls().idle(untilNs),
       pending: () => this.#stepCalls().pending(),
+      isInterleaved: () => this.#stepCalls().isInterleaved(),
       tick: (block: number, number: number) => this.#tick(block, number),
       mayGrow: (end: bigint) => this.#grow(Number(end)),
       writable: (from: number) => {

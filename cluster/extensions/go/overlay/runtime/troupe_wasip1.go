@@ -46,7 +46,7 @@ func TroupeOmit(what string)
 //go:noescape
 func troupeSyscall(call unsafe.Pointer, goroutine uint32) int64
 
-// troupeWoken returns a goroutine that is to repeat its system call, or 0.
+// troupeWoken returns a goroutine that is to go on, or 0.
 //
 //go:wasmimport troupe woken
 func troupeWoken() uint32
@@ -54,19 +54,25 @@ func troupeWoken() uint32
 // troupeWaits is ERESTARTSYS.
 const troupeWaits = -512
 
-// troupeWaiting counts the goroutines that wait in a system call.
+// troupeWaiting counts the goroutines that wait in a system call, or are held.
 var troupeWaiting int
 
 // TroupeSyscall makes a system call, given as its number and arguments. One that takes time stops only its caller.
 func TroupeSyscall(call *[7]uintptr) int64 {
 	for {
 		if result := troupeSyscall(unsafe.Pointer(call), uint32(uintptr(unsafe.Pointer(getg())))); result != troupeWaits {
+			troupePassCall(call[0])
 			return result
 		}
-		troupeWaiting++
-		gopark(nil, nil, waitReasonIOWait, traceBlockNet, 1)
-		troupeWaiting--
+		troupeWait()
 	}
+}
+
+// troupeWait parks the caller until the host wakes it.
+func troupeWait() {
+	troupeWaiting++
+	gopark(nil, nil, waitReasonIOWait, traceBlockNet, 1)
+	troupeWaiting--
 }
 
 // troupeTimer tells the host of the first timer that lasts so many seconds.
@@ -111,6 +117,7 @@ func beforeIdle(now, pollUntil int64) (*g, bool) {
 	if gp == nil {
 		troupeIdle(pollUntil)
 		troupePause()
+		troupeFollowFault()
 		gp = troupeNext()
 	}
 	return gp, gp == nil
@@ -170,6 +177,8 @@ func TroupeRestart() {
 	readRandom(seed[:])
 	globalRand.state.Init(seed)
 	mrandinit(getg().m)
+	troupeSalt = cheaprand() | 1
+	troupeFollowFault()
 }
 
 // TroupeWritable returns the address below which memory never changes.

@@ -11,6 +11,7 @@ var TroupeFileWatchers []func(path string)
 const TroupeSocket = 1 << 30
 
 // A stack may move while its goroutine waits, so all that the arguments point to is on the heap.
+// As on amd64, the second result is the third argument, which some callers of mremap rely on.
 //
 //go:uintptrescapes
 func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {
@@ -18,7 +19,7 @@ func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) 
 	if result < 0 {
 		return ^uintptr(0), 0, Errno(-result)
 	}
-	return uintptr(result), 0, 0
+	return uintptr(result), a3, 0
 }
 
 //go:uintptrescapes

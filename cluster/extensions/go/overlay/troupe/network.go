@@ -135,6 +135,7 @@ func endTLS(conn net.Conn, config *tls.Config) (net.Conn, *tls.Config) {
 	if config != nil && config.ServerName != "" {
 		name = config.ServerName
 	}
-	go splice(tls.Server(server, standIn(name)), conn)
-	return net.TroupeConn(client), standIn(name)
+	config = standIn(name)
+	go splice(tls.Server(server, config), conn)
+	return net.TroupeConn(client), config
 }

@@ -40,6 +40,8 @@ type stream struct {
 	chunks                      [][]byte
 	err                         error
 	hasEnded, hasStoppedReading bool
+	// isBroken says that an error has ended it. That may follow an orderly end, which is all that a read reports.
+	isBroken bool
 	// resets says that the program has asked for a reset in place of an orderly end.
 	resets bool
 	waits
@@ -69,6 +71,7 @@ func (s *stream) receive(kind uint32, head string, body []byte) {
 		if s.err == nil {
 			s.err = failures[head]
 		}
+		s.isBroken = s.isBroken || head != ""
 	case frameClose:
 		s.receive(frameEnd, "", nil)
 	default:
@@ -87,7 +90,7 @@ func (s *stream) send(kind uint32, body []byte) {
 
 // answer waits for the host's answer to the first frame. Without one it closes the stream.
 func (s *stream) answer(ctx context.Context) (string, error) {
-	for s.head == nil && s.err == nil && ctx.Err() == nil {
+	for ctx.Err() == nil && s.head == nil && s.err == nil {
 		select {
 		case <-s.changes():
 		case <-ctx.Done():
@@ -131,7 +134,7 @@ func (s *stream) Write(bytes []byte) (int, error) {
 	switch err := s.check(s.writeDeadline); {
 	case err != nil:
 		return 0, err
-	case s.hasEnded || (s.err != nil && s.err != io.EOF) || (s.peer != nil && s.peer.isClosed):
+	case s.hasEnded || s.isBroken || (s.peer != nil && s.peer.isClosed):
 		return 0, s.failure("write", syscall.EPIPE)
 	case len(bytes) > 0:
 		s.send(frameData, bytes)

@@ -1,6 +1,7 @@
 // Package troupe connects a program to the simulated cluster. It exchanges frames with its host: see process/frames.ts.
 //
-// There is one thread and no preemption, so nothing here needs a lock.
+// There is one thread, and goroutines switch only where they block, unlock or make a system call. So nothing here needs a
+// lock, but no call that may take one, such as a method of a context, may come between a check and what rests on it.
 package troupe
 
 import (
@@ -69,6 +70,7 @@ func Initialized() {
 	runtime.TroupeRestart()
 }
 
+// readFrames must never switch, since the host has the frames only during this step.
 func readFrames() {
 	for {
 		frame := make([]byte, runtime.TroupeAwait())
@@ -77,11 +79,7 @@ func readFrames() {
 		kind, id, head, body := number(0), number(1), string(frame[12:12+number(2)]), frame[12+number(2):]
 		switch kind {
 		case frameSignal:
-			// The first process of a container cannot die of its signal, so Go's runtime exits with 2.
-			sig := syscall.Signal(id)
-			if !signal.TroupeDeliver(sig) && (sig <= syscall.SIGABRT || sig == syscall.SIGTERM) {
-				os.Exit(2)
-			}
+			go deliver(syscall.Signal(id))
 		case frameFileChanged:
 			for _, watcher := range syscall.TroupeFileWatchers {
 				watcher(head)
@@ -97,5 +95,12 @@ func readFrames() {
 				s.receive(kind, head, body)
 			}
 		}
+	}
+}
+
+// deliver hands a signal to the program. The first process of a container cannot die of it, so Go's runtime exits with 2.
+func deliver(sig syscall.Signal) {
+	if !signal.TroupeDeliver(sig) && (sig <= syscall.SIGABRT || sig == syscall.SIGTERM) {
+		os.Exit(2)
 	}
 }

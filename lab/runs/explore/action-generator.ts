@@ -18,7 +18,9 @@ import type { NamePool } from './world-names.ts';
 const faults: readonly string[] = faultKinds.filter((kind) => {
   const { isRepair, needsRepair, aim } = faultCatalog[kind];
   // With the kubelet's defaults, a shutdown is the same as a crash.
-  return kind !== 'shutdown' && !isRepair && !needsRepair && !['GPUs', 'add-ons', 'clients'].includes(aim);
+  return (
+    kind !== 'shutdown' && !isRepair && !needsRepair && !['GPUs', 'add-ons', 'clients', 'Go programs'].includes(aim)
+  );
 });
 
 // Minimum and maximum length of faults, in ms. The control plane gives up a node after 50 s.

@@ -28,12 +28,12 @@ export function filesForAdapter(options: AdapterOptions, folder: string): Record
       throw new UsageError(`${what} needs a server`, 'add --server PATH, with its main package or its module');
     }
     const images = embeddedImages(adapter);
-    return { [storyFile]: storyOf(name, 1, images), 'manifests.yaml': manifestsOf(1, adapterPort, embeddedArgs) };
+    return { [storyFile]: storyOf(name, 1, images), 'manifests.yaml': manifestsOf(1, adapterPort, true) };
   }
   const replicas = parseUpTo('replicas', options.replicas, replicasMax) ?? 1;
   const port = parseUpTo('port', options.port, 65_535) ?? 8080;
   const images = serverImages(programAt(options.server, folder), adapter, replicas, port);
-  return { [storyFile]: storyOf(name, replicas, images), 'manifests.yaml': manifestsOf(replicas, port, serverArgs) };
+  return { [storyFile]: storyOf(name, replicas, images), 'manifests.yaml': manifestsOf(replicas, port, false) };
 }
 
 function parseUpTo(name: string, text: string | undefined, max: number): number | undefined {
@@ -98,7 +98,8 @@ const embeddedArgs = `# The adapter's Open gets this.
 const serverArgs = `# The server's arguments. Its host name is db-0, db-1 and so on, and its peers are db-0.db, db-1.db.
           args: []`;
 
-function manifestsOf(replicas: number, port: number, args: string): string {
+function manifestsOf(replicas: number, port: number, isEmbedded: boolean): string {
+  const probe = isEmbedded ? `httpGet: { path: /, port: ${port} }` : `tcpSocket: { port: ${port} }`;
   return `apiVersion: v1
 kind: Service
 metadata: { name: db }
@@ -123,10 +124,10 @@ spec:
       containers:
         - name: db
           image: example.com/db
-          ${args}
+          ${isEmbedded ? embeddedArgs : serverArgs}
           env: [{ name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           ports: [{ containerPort: ${port} }]
-          readinessProbe: { tcpSocket: { port: ${port} }, periodSeconds: 2 }
+          readinessProbe: { ${probe}, periodSeconds: 2 }
           volumeMounts: [{ name: data, mountPath: /data }]
   volumeClaimTemplates:
     - metadata: { name: data }

@@ -4,16 +4,17 @@ import type { Log } from '../../deploy/log/log.ts';
 import { textOnly } from '../../engine/process/visible-text.ts';
 import { countTransitions } from '../../lab/runs/coverage/component-coverage.ts';
 import type { BaseStory } from '../../lab/runs/explore/base-story.ts';
-import type { DistinctFailure } from '../../lab/runs/explore/distinct-failures.ts';
+import { type DistinctFailure, noPanicClaim } from '../../lab/runs/explore/distinct-failures.ts';
 import { describeFaults, linesAround } from '../../lab/runs/explore/evidence.ts';
 import type { Explorer } from '../../lab/runs/explore/explorer.ts';
 import type { StoredFinding } from '../../lab/runs/explore/findings.ts';
 import type { ProgramHistory } from '../../lab/runs/trial/program-histories.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import { type AssumptionSummary, commonAssumptions, linesOf } from '../../lab/story/assumptions/assumption.ts';
+import { clientsServed } from '../../lab/story/invariants/cluster/clients.ts';
 import type { RunWarning } from '../../lab/story/outcome.ts';
 import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
-import { printCrashLogs, printWarnings, printWhy } from '../../lab/story/report/warning-lines.ts';
+import { printCalls, printCrashLogs, printWarnings, printWhy } from '../../lab/story/report/warning-lines.ts';
 import { describeLoss } from '../../protocol/files/power-cut.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
 import { plural } from '../../protocol/text/counts.ts';
@@ -104,21 +105,28 @@ export function printFinding(output: TextOutput, finding: StoredFinding, aim: Ba
   print('');
   print(colours.red(`✗ ${first}`));
   for (const line of rest) print(colours.red(`  ${line}`));
-  const { histories = [], crashLogs = [] } = trial;
+  const { histories = [], crashLogs = [], violations } = trial;
+  const { calls } = violations.find(({ invariant }) => invariant === reason.group) ?? {};
   if (aim === 'workloads') {
     if (candidate.schedule.length === 0) print('  it needs no fault');
-    for (const { atMs, text } of describeFaults(candidate.schedule, histories))
+    for (const { atMs, text } of describeFaults(candidate.schedule, histories, trial.faults))
       print(`  ${formatElapsed(atMs)}  ${text}`);
   }
+  printCalls(output, calls);
   if (loss !== undefined) print(colours.dim(`  removed: ${loss}`));
   if (isCutShort) print(colours.yellow('  not fully shrunk: the same command resumes, or use troupe lab shrink'));
   print(`  repeat: troupe run ${shellQuote(file)}`);
+  const seeds = `--seeds ${candidate.seed}..${candidate.seed}`;
+  if (calls) print(`  draw it: troupe lab run ${shellQuote(file)} ${seeds} --no-shrink --report report.html`);
   const servers = histories
+    .filter(({ hasClients }) => !hasClients || calls === undefined)
     .filter(
       ({ pod, lines, losses }) => losses.length > 0 || (lines.length > 0 && !crashLogs.some((one) => one.pod === pod)),
     )
     .sort((a, b) => Number(b.isUnready) - Number(a.isUnready) || b.losses.length - a.losses.length);
-  const causes = explainStoryFile(file);
+  // Of a bug within a program, the cluster can tell nothing.
+  const isInProgram = calls !== undefined || reason.group === noPanicClaim || reason.group === clientsServed.name;
+  const causes = isInProgram ? [] : explainStoryFile(file);
   if (crashLogs.length + servers.length + causes.length > 0) print('');
   printWhy(output, { causes });
   printCrashLogs(output, crashLogs);

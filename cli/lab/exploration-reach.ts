@@ -1,22 +1,29 @@
 /** Prints what a search has reached in each of the user's workloads, and what it could not test. */
 
 import { reaches } from '../../lab/runs/explore/aim.ts';
-import type { WorkloadReach, WorkloadSchedules } from '../../lab/runs/explore/workload-schedules.ts';
+import { faultKinds } from '../../lab/runs/explore/fault-kinds.ts';
+import type { SilentRuns, WorkloadReach } from '../../lab/runs/explore/search-reach.ts';
+import type { WorkloadSchedules } from '../../lab/runs/explore/workload-schedules.ts';
+import { searchedFaults } from '../../lab/story/format/story.ts';
+import { printWarnings } from '../../lab/story/report/warning-lines.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { padColumns } from '../../protocol/text/columns.ts';
+import { plural } from '../../protocol/text/counts.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 
 /** Prints a row for each workload. Its messages and writes are those of the first run, which has no faults. */
 export function printReach({ print, colours, width }: TextOutput, search: WorkloadSchedules): void {
-  const { workloads, corpus } = search;
+  const { corpus } = search;
+  const { workloads } = search.reach;
   if (workloads.size === 0) return;
   const rows = [...workloads.values()]
     .sort((a, b) => (a.workload < b.workload ? -1 : 1))
     .map((one) => {
       const { workload, counts, faults } = one;
       const numbers = [counts.answer, counts.call + counts.api, counts.write, faults, corpus.reachOf(workload)];
-      return [workload.replace(/^default\//, ''), ...numbers.map(String), noteOf(one)];
+      return [shortName(workload), ...numbers.map(String), noteOf(one)];
     });
   const [head = '', ...lines] = padColumns([
     ['WORKLOAD', 'ANSWERS', 'CALLS', 'WRITES', 'FAULTS', 'BEHAVIOURS', 'NOT TESTED'],
@@ -31,33 +38,49 @@ export function printReach({ print, colours, width }: TextOutput, search: Worklo
     for (const [i, line] of wrap(text, Math.max(30, width - 4)).entries()) print(`${i === 0 ? '  ' : '    '}${line}`);
 }
 
-/** The faults besides the classics, with the actions that inject them. */
-const otherFaults = { 'deleting a pod': ['delete'], 'late messages': ['hold', 'slow'], 'a wrong clock': ['skew'] };
+/** Warns of the runs in which a server has fallen silent. Its clients may just have given up, so they have passed. */
+export function printSilentRuns(output: TextOutput, silent: SilentRuns | undefined, file: string | undefined): void {
+  if (silent === undefined || file === undefined) return;
+  const runs = plural(silent.times, 'run', 'runs');
+  const text = `In ${runs}, ${shortName(silent.workload)} answered no client after the faults. Is it stuck? An adapter would tell (docs/guides/servers.md).`;
+  output.print('');
+  printWarnings(output, [{ text }]);
+  output.print(`  repeat: troupe run ${shellQuote(file)}`);
+}
 
 /** Returns a line for each group of faults that no run has had. */
-export function describeUntried({ classics, tried, timersMs, workloads }: WorkloadSchedules): string[] {
+export function describeUntried(search: WorkloadSchedules): string[] {
+  const { classics, reach, sweep, timersMs, aim } = search;
   const groups = new Map<string, Map<string, string[]>>();
-  for (const { workload, fault, of, candidate, state } of classics) {
-    if (state === 'tried') continue;
-    const title = `${workload.replace(/^default\//, '')}, ${candidate ? 'for lack of runs' : 'since the story does not allow it'}`;
+  const add = (title: string, fault: string) =>
     getOrCreate(
       getOrCreate(groups, title, () => new Map()),
       fault,
       (): string[] => [],
-    ).push(of);
+    );
+  for (const { workload, fault, of, candidate, state } of classics)
+    if (state !== 'tried')
+      add(`${shortName(workload)}, ${candidate ? noRuns : 'since the story does not allow it'}`, fault).push(of);
+  const { all, untried } = sweep.kills;
+  if (untried > 0 && reach.kinds.has('kill-between-calls'))
+    add(noRuns, `a kill at ${untried} of ${all} places between two file calls`);
+  for (const kind of searchedFaults) {
+    if (reach.kinds.has(kind) || classics.some((one) => one.kind === kind && one.state !== 'tried')) continue;
+    const { words } = faultKinds[kind];
+    if (!search.fits(kind)) add('with nothing to hit', words);
+    else if (!aim.kinds.has(kind)) add('since --faults does not name it', `${words} (${kind})`);
+    else add(noRuns, words);
   }
-  const [timerMs] = [...timersMs].filter((ms) => ms >= tried.longestMs).sort((a, b) => a - b);
-  const others = [
-    ...(timerMs === undefined ? [] : [`a fault that outlasts a program's timer of ${formatMs(timerMs)}`]),
-    ...Object.entries(otherFaults).flatMap(([what, names]) =>
-      names.some((one) => tried.actions.has(one)) ? [] : what,
-    ),
-    ...([...workloads.values()].some(({ counts }) => counts.write > 0) ? ['corrupted files'] : []),
-  ];
-  const lines = [...groups].map(
-    ([title, faults]) => `${title}: ${[...faults].map(([fault, of]) => `${fault} (${of.join(', ')})`).join('; ')}`,
-  );
-  return others.length === 0 ? lines : [...lines, others.join('; ')];
+  const [timerMs] = [...timersMs].filter((ms) => ms >= reach.longestMs).sort((a, b) => a - b);
+  if (timerMs !== undefined) add(noRuns, `a fault that outlasts a program's timer of ${formatMs(timerMs)}`);
+  const describe = ([fault, of]: [string, string[]]) => (of.length === 0 ? fault : `${fault} (${of.join(', ')})`);
+  return [...groups].map(([title, faults]) => `${title}: ${[...faults].map(describe).join('; ')}`);
+}
+
+const noRuns = 'for lack of runs';
+
+export function shortName(workload: string): string {
+  return workload.replace(/^default\//, '');
 }
 
 function noteOf({ reach, counts, canLosePower }: WorkloadReach): string {

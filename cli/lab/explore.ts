@@ -8,8 +8,11 @@ import { ExplorationFolder } from '../../lab/runs/explore/exploration-folder.ts'
 import { explore as exploreWorld } from '../../lab/runs/explore/explore.ts';
 import { Explorer } from '../../lab/runs/explore/explorer.ts';
 import { type StoredFinding, shrinkFinding } from '../../lab/runs/explore/findings.ts';
+import { RandomChoice } from '../../lab/runs/explore/random-choice.ts';
 import type { LabWorkers } from '../../lab/runs/workers/run-on-workers.ts';
 import { verdictSuffix } from '../../lab/story/assumptions/wording.ts';
+import { searchedFaults } from '../../lab/story/format/story.ts';
+import { closestWord } from '../../protocol/spelling.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { secretsOf } from '../nats/options.ts';
 import { conflictOf, isTurnedOff, parseWholeNumber, UsageError } from '../shared/arguments.ts';
@@ -21,7 +24,7 @@ import { terminalOutput } from '../shared/terminal.ts';
 import { parsePositiveDuration } from '../trace/units.ts';
 import { coverageArgs, parseGapComponents, printCoverage } from './coverage.ts';
 import { type ExplorationLimits, ExplorationProgress, printEffort, printFinding } from './exploration-progress.ts';
-import { printReach } from './exploration-reach.ts';
+import { printReach, printSilentRuns } from './exploration-reach.ts';
 import { jobsArg, parseJobs } from './seeds.ts';
 import { stderrStatus } from './status-line.ts';
 import { parseWorkers, workersArgs } from './workers-options.ts';
@@ -61,7 +64,11 @@ export const command = defineCommand({
       for: option('TIME', 'How long to explore, including shrinking (default: 10m)'),
       runs: option('N', 'The number of runs, instead of a duration'),
       jobs: jobsArg,
-      seed: option('N', 'The random seed; with --runs and --jobs 1 the search repeats exactly (default: 1)'),
+      seed: option(
+        'N',
+        'The seed of the search and of its first cluster; with --runs and --jobs 1 the search repeats exactly (default: 1)',
+      ),
+      faults: option('KINDS', `The kinds of faults for workloads, with commas: default, ${searchedFaults.join(', ')}`),
       set: storyArgs.set,
       'no-guidance': flag('Draws each run independently, for comparison'),
     }),
@@ -89,14 +96,35 @@ export const command = defineCommand({
       tellsCoverage: args.coverage === true,
     };
     if (args.runs !== undefined && args.for !== undefined) throw conflictOf('for', 'runs');
-    const set = repeatedValues(rawArgs, 'set');
+    const set = [...repeatedValues(rawArgs, 'set'), ...parseFaultKinds(args.faults)];
     const world = loadBaseStory(args._.length === 0 ? [defaultBaseStory()] : args._, set);
+    if (args.faults !== undefined && world.aim === 'kubernetes')
+      throw new UsageError(
+        '--faults is only for a search in your own workloads',
+        'remove it, or name a story with pods',
+      );
     const gaps = parseGapComponents(repeatedValues(rawArgs, 'never-seen'), world.preparedStory.story);
     return runWithLog(args, { fields: { exploration: options.out }, secrets: secretsOf(args) }, ({ log }) =>
       runExploration(world, { ...options, gaps, log }),
     );
   },
 });
+
+/** Returns the change of the story that `--faults` stands for. */
+function parseFaultKinds(text: string | undefined): string[] {
+  if (text === undefined) return [];
+  const known = ['default', ...searchedFaults];
+  const names = text.split(',').map((name) => name.trim());
+  const wrong = names.find((name) => !known.includes(name));
+  if (wrong === undefined) return [`explore.faults=[${names.join(', ')}]`];
+  const close = closestWord(wrong, known);
+  throw new UsageError(`--faults has no kind "${wrong}"`, close ? `write ${close}` : `choose from ${known.join(', ')}`);
+}
+
+/** Returns the seed of the first cluster. A search can have any text as its seed, but a stored story has a number. */
+function clusterSeedOf(seed: string): number {
+  return /^\d{1,9}$/.test(seed) ? Number(seed) : 1 + new RandomChoice(seed).below(1e6);
+}
 
 function parseTimeLimit(text: string | undefined): number {
   const ms = parsePositiveDuration('for', text) ?? 600_000;
@@ -121,7 +149,8 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
     print(colours.dim(`${world.leftOut} expectations are about the story's own steps, and are ignored`));
   if (stored.length > 0) print(colours.dim(`resuming from ${stored.length} stories`));
   const progress = new ExplorationProgress(stderrStatus, explorer, options, options.log);
-  const stories = new Map<string, StoredFinding>();
+  const stories = new Map<number, StoredFinding>();
+  let silentFile: string | undefined;
   await untilSignal(async (interrupted) => {
     // Not AbortSignal.timeout: when it is joined with another signal, Node 20 may collect it, and it never fires.
     const over = new AbortController();
@@ -145,14 +174,18 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
         signal,
         runs,
         first: stored,
+        firstSeed: clusterSeedOf(options.seed),
         onTrial: (world, draft, trial, { isKept, finding, fresh, transitions }) => {
-          if (isKept && !('file' in draft)) folder.keep(world, draft, describeNovelty(transitions, fresh));
+          if (explorer.workloads?.reach.silent?.first === draft)
+            silentFile =
+              'file' in draft ? String(draft.file) : folder.keep(world, draft, 'A server answers nobody again.');
+          else if (isKept && !('file' in draft)) folder.keep(world, draft, describeNovelty(transitions, fresh));
           progress.countTrial(trial, finding);
         },
         onFinding: async (world, finding, replay) => {
           const found = { ...finding, file: folder.report(world, finding) };
           const context = { world, folder, failures: explorer.findings, replay, jobs, signal };
-          stories.set(finding.reason.group, options.isShrinking ? await shrinkFinding(found, context) : found);
+          stories.set(finding.number, options.isShrinking ? await shrinkFinding(found, context) : found);
         },
       });
     } finally {
@@ -164,8 +197,8 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
   });
   const found = explorer.findings.all;
   options.log.write('info', `${progress.runs} runs have failed for ${found.length} reasons`);
-  for (const { reason, times } of found) {
-    const finding = stories.get(reason.group);
+  for (const { number, times } of found) {
+    const finding = stories.get(number);
     if (finding !== undefined) printFinding(output, { ...finding, times }, world.aim);
   }
   if (explorer.workloads !== undefined) printReach(output, explorer.workloads);
@@ -175,18 +208,28 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
       componentCoverage(explorer.coverage, componentsOf(world.preparedStory.story.cluster?.addons).definitions),
       options,
     );
+  printSilentRuns(output, explorer.workloads?.reach.silent, silentFile);
   printEffort(output, progress, explorer);
   if (progress.runs === 0) print(`${colours.bold(colours.yellow('STOPPED'))}   no run finished in that time`);
   else if (found.length === 0 && explorer.workloads?.hasTargets === false)
     print(`${colours.bold(colours.yellow('STOPPED'))}   no fault was injected: nothing that runs may have one`);
   else if (found.length === 0) {
-    const idle = explorer.workloads?.hasServed === false ? ', but no workload ever served' : '';
-    print(`${colours.bold(colours.green('PASSED'))}   nothing failed${idle}${verdictSuffix(progress, ', ')}`);
+    print(
+      `${colours.bold(colours.green('PASSED'))}   nothing failed${caveatOf(explorer)}${verdictSuffix(progress, ', ')}`,
+    );
   } else
     print(
       `${colours.bold(colours.red('FAILED'))}   for ${found.length === 1 ? 'one reason' : `${found.length} reasons`}`,
     );
   return found.length === 0 ? 0 : 1;
+}
+
+/** Returns what a search that has passed could not check. */
+function caveatOf({ workloads }: Explorer): string {
+  if (workloads?.hasServed === false) return ', but no workload ever served';
+  return workloads?.reach.checksProgress === false
+    ? ', but nothing checks that clients are served after the faults'
+    : '';
 }
 
 /** Returns the comment that says why a story is kept. */

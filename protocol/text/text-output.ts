@@ -19,6 +19,11 @@ export function formatElapsed(ms: number): string {
   return `${Math.floor(minutes / 60)}:${String(minutes % 60).padStart(2, '0')}:${seconds}`;
 }
 
+/** Formats a time to the ms: `0:31.696`. */
+export function formatExactly(ms: number): string {
+  return formatElapsed(ms) + String(Math.floor(ms) % 100).padStart(2, '0');
+}
+
 /** Formats how long something took. Below a second it is in ms: `27.7ms`, `0:01.5`, `2:05.3`. */
 export function formatLength(ms: number): string {
   return ms > 0 && ms < 1000 ? `${Number(ms.toPrecision(3))}ms` : formatElapsed(ms);

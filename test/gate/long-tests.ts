@@ -61,6 +61,7 @@ export const longFiles = {
     'test/site.live.test.ts': ['page/browser', 'page/site', 'page/tab'],
   },
   'files with Go': {
+    'test/go/adapter.live.test.ts': ['cluster/extensions/go', 'actors/programs/clients', 'lab/runs/explore'],
     'test/go/build.live.test.ts': ['cluster/extensions/go'],
     'test/go/commands.live.test.ts': ['cluster/extensions/go'],
     'test/go/files.live.test.ts': ['cluster/extensions/go', 'protocol/files'],

@@ -28,8 +28,9 @@ export function explainHistory(history: KeyHistory, kind: ReadableKind): Contrad
   const fewWrites = minimize(isWrong(acknowledged, reads) ? acknowledged : writes, (some) => isWrong(some, reads));
   const fewReads = minimize(reads, (some) => isWrong(fewWrites, some));
   const values = fewWrites.map(({ value }) => value);
+  const withoutConditions = fewWrites.map((write) => ({ ...write, old: undefined }));
   return {
-    anomaly: anomalyOf(kind, fewWrites, fewReads),
+    anomaly: isWrong(withoutConditions, fewReads) ? anomalyOf(kind, fewWrites, fewReads) : anomalies.order,
     calls: inOrder([
       ...fewWrites.map((write) => showWrite(kind, write)),
       ...fewReads.map((read) => showRead(kind, read, describeSeen(kind, read, values))),

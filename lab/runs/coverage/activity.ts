@@ -10,12 +10,14 @@ import { describeState } from '../../../engine/statechart/state-name.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Message } from '../../../protocol/message.ts';
+import type { ContainerInput, VolumeWrite } from '../../../protocol/messages/container.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
 import type { Labels, Pod } from '../../../protocol/objects.ts';
 import { nodeOf, podOf, unescapeToken } from '../../../protocol/subjects.ts';
 import type { Target } from '../../story/format/target.ts';
 import type { RunObserver } from '../../story/play/run-observer.ts';
 import { describeEvent, describeRequest, shapeOf, withoutValues } from './abstractions.ts';
+import { type FileCall, type FileCaller, FileCalls } from './file-calls.ts';
 import { RandomNameFilter } from './random-names.ts';
 
 /** A container of a pod, or a replica of an add-on. */
@@ -26,12 +28,16 @@ export interface UserProcess {
   readonly workload: string;
   readonly node: string | undefined;
   /** Absent for an add-on. */
-  readonly pod?: { readonly labels: Labels; readonly isRestarted: boolean };
+  readonly pod?: { readonly labels: Labels; readonly isRestarted: boolean; readonly hasReadinessProbe?: boolean };
+  /** What runs in its container, unless that is only described. */
+  readonly runs?: 'go' | 'typescript' | 'clients' | undefined;
   /** When it first started and last ended, in ms since the start. */
   readonly fromMs: number;
   untilMs: number;
   /** How many messages it sent to clients, to servers and to the API, and how many files it wrote to volumes. */
   readonly counts: Record<'answer' | 'call' | 'api' | 'write', number>;
+  /** When it last answered a client, in ms since the start. */
+  answeredMs?: number;
   /** The kinds of its watches and writes in the API. */
   requests?: readonly string[];
   /** The lengths of its timers and timeouts, rounded to seconds. */
@@ -61,6 +67,7 @@ export interface Moment {
 export interface Activity {
   readonly processes: readonly UserProcess[];
   readonly moments: readonly Moment[];
+  readonly fileCalls?: readonly FileCall[];
 }
 
 /** Which occurrences of a behaviour are kept. At the first one there is often nothing to lose yet. */
@@ -75,8 +82,9 @@ interface ContainerState {
 }
 
 /** A process while it is observed. */
-interface Observed {
-  readonly process: UserProcess;
+interface Observed extends FileCaller {
+  /** Its latest message to a volume. The pause container passes that on in its name. */
+  written?: unknown;
   /** What it did last; undefined where that was before the saved moment. */
   last: string | undefined;
   /** The write after which it has crashed, until it receives something: its recovery depends on that. */
@@ -90,7 +98,9 @@ interface Observed {
 
 /** Records the activity of one run, or of its part after a saved moment. */
 export class ActivityObserver implements RunObserver {
-  readonly activity = { processes: [] as UserProcess[], moments: [] as Moment[] };
+  readonly #processes: UserProcess[] = [];
+  readonly #moments: Moment[] = [];
+  readonly #fileCalls = new FileCalls();
   readonly #components: readonly AddonComponent[];
   readonly #observed = new Map<string, Observed>();
   readonly #occurrences = new Map<string, { count: number }>();
@@ -123,27 +133,33 @@ export class ActivityObserver implements RunObserver {
     };
   }
 
+  get activity(): Activity {
+    return { processes: this.#processes, moments: this.#moments, fileCalls: this.#fileCalls.all };
+  }
+
   get #nowMs(): number {
     return this.#engine.now() - this.#engine.epochMs;
   }
 
   #add(address: string, isNew: boolean): void {
     let process = this.#observed.get(address)?.process;
+    const isRestarted = process !== undefined;
     if (process === undefined) {
       const facts = this.#containerAt(address) ?? this.#addonAt(address);
       if (facts === undefined) return;
       const counts = { answer: 0, call: 0, api: 0, write: 0 };
       process = { ...facts, fromMs: isNew ? this.#nowMs : 0, untilMs: 0, counts };
-      this.activity.processes.push(process);
+      this.#processes.push(process);
     }
     process.untilMs = Number.POSITIVE_INFINITY;
     const logged = isNew ? 0 : ((this.#engine.selfOf(address).state as ContainerState | undefined)?.log?.length ?? 0);
     const { last } = this.#observed.get(address) ?? {};
     const interrupted = last?.startsWith('write ') ? last : undefined;
-    this.#observed.set(address, { process, last: isNew ? 'start' : undefined, interrupted, state: undefined, logged });
+    const start = isNew ? { last: 'start' } : { last: undefined, firstCallMs: 0 };
+    this.#observed.set(address, { process, isRestarted, ...start, interrupted, state: undefined, logged });
   }
 
-  #containerAt(address: string): Pick<UserProcess, 'target' | 'workload' | 'node' | 'pod'> | undefined {
+  #containerAt(address: string): Pick<UserProcess, 'target' | 'workload' | 'node' | 'pod' | 'runs'> | undefined {
     const worker = podOf(address);
     const [, , , , , kind, token = '', ...below] = address.split('.');
     if (worker === undefined || kind !== 'container' || below.length > 0) return undefined;
@@ -152,12 +168,15 @@ export class ActivityObserver implements RunObserver {
     const { pod } = this.#engine.selfOf(worker).state as { pod: Pod };
     const { name, namespace = 'default', labels = {} } = pod.metadata;
     const container = unescapeToken(token);
-    if (!pod.spec.containers.some((one) => one.name === container)) return undefined;
+    const spec = pod.spec.containers.find((one) => one.name === container);
+    if (spec === undefined) return undefined;
+    const { clients, go, program } = (this.#engine.inputOf(address) as ContainerInput).workload ?? {};
     return {
       target: { pod: namespace === 'default' ? name : `${namespace}/pod/${name}`, container },
       workload: `${namespace}/${ownerOf(pod)}`,
       node: nodeOf(address),
-      pod: { labels, isRestarted: pod.spec.restartPolicy !== 'Never' },
+      pod: { labels, isRestarted: pod.spec.restartPolicy !== 'Never', hasReadinessProbe: 'readinessProbe' in spec },
+      runs: clients ? 'clients' : go ? 'go' : program === undefined ? undefined : 'typescript',
     };
   }
 
@@ -173,18 +192,29 @@ export class ActivityObserver implements RunObserver {
 
   #handleMessage(message: Message, address: string, other: string): void {
     const observed = this.#observed.get(address);
-    const what = observed && describeEvent(message);
-    if (observed === undefined || what === undefined) return;
+    if (observed === undefined || message.body === observed.written) return;
+    const what = describeEvent(message);
+    if (what === undefined) return;
+    if (message.type === 'volume.write') this.#addWrite(observed, message.body as VolumeWrite['body']);
     const request = address === message.from && observed.process.pod ? describeRequest(message) : undefined;
     const { requests = [] } = observed.process;
     if (request !== undefined && !requests.includes(request)) observed.process.requests = [...requests, request];
     const origin = message.type === 'packet.forward' ? (message.body as Packet).origin : undefined;
     const peer = (this.#observed.get(other) ?? (origin === address ? undefined : this.#observed.get(origin ?? '')))
       ?.process;
+    // Clients call the adapter in their own container.
+    if (observed.process.runs === 'clients' && (message.body as Packet).dst?.ip.startsWith('127.')) return;
     const ofPacket = origin === address ? 'call' : 'answer';
     const kind = message.type === 'volume.write' ? 'write' : origin === undefined ? 'api' : ofPacket;
     if (address === message.from) observed.process.counts[kind]++;
+    if (address === message.from && kind === 'answer' && (message.body as Packet).payload.kind !== 'reset')
+      observed.process.answeredMs = this.#nowMs;
     this.#note(observed, address === message.from ? kind : 'receive', what, peer);
+  }
+
+  #addWrite(observed: Observed, write: VolumeWrite['body']): void {
+    observed.written = write;
+    this.#fileCalls.add(observed, write, this.#nowMs, (text) => this.#names.reduce(observed.process.workload, text));
   }
 
   /** Reads the new lines of a container's log, and the state of a program in TypeScript. */
@@ -230,7 +260,7 @@ export class ActivityObserver implements RunObserver {
     if (!moment.kinds.includes(kind)) moment.kinds.push(kind);
     if (!keptOccurrences.includes(++known.count) || observed.isKept) return;
     observed.isKept = true;
-    this.activity.moments.push(moment);
+    this.#moments.push(moment);
   }
 
   #momentOf(observed: Observed): Moment {

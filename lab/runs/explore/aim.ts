@@ -3,9 +3,12 @@
 import { addToSet } from '../../../protocol/multimap.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { matchesSelector } from '../../story/conditions/counts.ts';
+import type { StoryAction } from '../../story/format/step.ts';
+import type { SearchedFault } from '../../story/format/story.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { parseObjectName } from '../../story/value-formats.ts';
 import type { UserProcess } from '../coverage/activity.ts';
+import { chosenKinds, kindOf } from './fault-kinds.ts';
 
 /** From the least to the most: nothing, faults of links to it, faults that it lives through, crashes, and deletion. */
 export const reaches = { spared: 0, peer: 1, disturbed: 2, crashed: 3, deleted: 4 } as const;
@@ -49,6 +52,8 @@ function workloadOfObject({ object, kind }: PreparedStory['manifests']['first'][
 export class Aim {
   /** How many pods and add-ons may have a fault at the same time. */
   readonly atOnce: number;
+  /** The kinds of faults that the story asks for. */
+  readonly kinds: ReadonlySet<SearchedFault>;
   /** The kinds of watches and writes that each workload has made in any run. */
   readonly requests = new Map<string, Set<string>>();
   readonly #aimed: readonly string[] | undefined;
@@ -62,6 +67,7 @@ export class Aim {
   constructor({ story, manifests }: Pick<PreparedStory, 'story' | 'manifests'>) {
     const { aim, spare = [], atOnce = Number.POSITIVE_INFINITY } = story.explore ?? {};
     this.atOnce = atOnce;
+    this.kinds = chosenKinds(story.explore);
     this.#aimed = aim === undefined ? undefined : [aim].flat().map(workloadOf);
     this.#spared = [spare].flat().map(workloadOf);
     this.#own = manifests.first.map(workloadOfObject);
@@ -76,6 +82,12 @@ export class Aim {
     for (const { workload, counts } of processes) if (counts.answer > 0) this.#serving.add(workload);
   }
 
+  /** Returns whether the story asks for the kind of an action. */
+  allows(act: StoryAction): boolean {
+    const kind = kindOf(act);
+    return kind === undefined || this.kinds.has(kind);
+  }
+
   /** Returns whether a process is one of Kubernetes's own, such as CoreDNS. */
   isOfCluster({ workload }: UserProcess): boolean {
     return workload.startsWith('kube-system/') && !this.#own.includes(workload) && !this.#aimed?.includes(workload);
@@ -85,7 +97,7 @@ export class Aim {
   reachOf(process: UserProcess): number {
     const { workload, pod } = process;
     if (this.#spared.includes(workload) || this.isOfCluster(process)) return reaches.spared;
-    if (this.#aimed?.includes(workload) === false) return reaches.peer;
+    if (this.#aimed?.includes(workload) === false || process.runs === 'clients') return reaches.peer;
     if (pod === undefined) return reaches.crashed;
     // Nothing replaces a bare pod, and a Job gives up. Those that only call others are the clients of a test.
     const isMortal = /\/(pod|job|node)\//.test(workload);

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import type { Expectation } from '../../story/format/condition.ts';
+import type { Claim, Expectation } from '../../story/format/condition.ts';
 import type { Story } from '../../story/format/story.ts';
 import { loadStory } from '../../story/load-story.ts';
 import { silentReporter } from '../../story/play/run-reporter.ts';
@@ -13,6 +13,8 @@ import { formatMs, parseMs } from '../../story/value-formats.ts';
 import { runOnce } from '../trial/run-once.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { aimsAtWorkloads, workloadOf } from './aim.ts';
+import { damagedPods } from './disk-faults.ts';
+import { noPanicClaim } from './distinct-failures.ts';
 import { horizonOf, manifestsPath, type ScheduleCandidate, stepsOf, workloadStepsOf } from './schedule.ts';
 import { namePoolOf } from './world-names.ts';
 
@@ -117,9 +119,17 @@ function isLasting({ traffic, event, played, nodes, pods }: Expectation, aim: Ba
 
 /** Returns the story of a schedule. */
 export function storyOf(world: BaseStory, { schedule, seed, isWhole }: ScheduleCandidate): Story {
-  const { preparedStory, aim, awaited = [], expect } = world;
+  const { preparedStory, aim } = world;
   const { workloads } = namePoolOf(preparedStory);
-  const { name, date, cluster, traffic, always, eventually, assume } = preparedStory.story;
+  const { name, date, cluster, traffic, eventually, assume } = preparedStory.story;
+  const always = [
+    ...(preparedStory.story.always ?? []),
+    ...(aim === 'workloads' ? panicClaims(preparedStory.story) : []),
+  ];
+  // A replica that finds its files damaged is right to stay down. The others must serve.
+  const isDamaged = damagedPods(schedule).length > 0;
+  const awaited = isDamaged ? [] : (world.awaited ?? []);
+  const expect = world.expect.filter(({ ready }) => !isDamaged || ready === undefined);
   return {
     name,
     seed,
@@ -130,11 +140,18 @@ export function storyOf(world: BaseStory, { schedule, seed, isWhole }: ScheduleC
     ...(aim === 'workloads'
       ? workloadStepsOf(schedule, workloads, awaited, isWhole ? horizonOf(preparedStory.story) : undefined)
       : stepsOf(schedule, preparedStory.manifests.first.length > 0 ? workloads : undefined)),
-    ...(always && { always }),
+    ...(always.length > 0 && { always }),
     ...(eventually && { eventually }),
     ...(expect.length > 0 && { expect }),
     ...(assume && { assume }),
   };
+}
+
+/** Returns the claim that no program panics, unless the story has no programs, allows that, or has its own claim. */
+function panicClaims({ cluster, always = [], explore: { allowPanics = false } = {} }: Story): Claim[] {
+  const hasPrograms = cluster?.addons?.some(({ programs = [] }) => programs.length > 0);
+  if (!hasPrograms || allowPanics === true || always.some(({ panics }) => panics !== undefined)) return [];
+  return [{ panics: { count: 0, ...(allowPanics && { except: allowPanics }) }, say: noPanicClaim }];
 }
 
 /** Returns the prepared story of a schedule. The objects are known to be valid. */

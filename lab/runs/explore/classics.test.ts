@@ -1,10 +1,14 @@
 /** The first runs of a search in three replicas, and how findings read. The run without faults is made up. */
 
 import { expect, test } from 'vitest';
+import { searchedFaults } from '../../story/format/story.ts';
 import { parseStory } from '../../story/parse-story.ts';
 import { parseMs } from '../../story/value-formats.ts';
 import type { Moment, UserProcess } from '../coverage/activity.ts';
+import type { FileCall } from '../coverage/file-calls.ts';
+import { damagedPods } from './disk-faults.ts';
 import { describeFaults, linesAround } from './evidence.ts';
+import { kindOf } from './fault-kinds.ts';
 import { RandomChoice } from './random-choice.ts';
 import { WorkloadSchedules } from './workload-schedules.ts';
 
@@ -14,6 +18,7 @@ const processes = [0, 1, 2].map(
     workload: 'default/statefulset/db',
     node: `n${i}`,
     pod: { labels: {}, isRestarted: true },
+    runs: 'go',
     fromMs: 0,
     untilMs: Number.POSITIVE_INFINITY,
     counts: { answer: 1, call: 1, api: 0, write: 1 },
@@ -36,13 +41,19 @@ function startSearch(explore = {}, events = ['OK']) {
     const behaviours = { event: [event], state: [], order: [] };
     return { atMs: 9000, process: processes[1] as UserProcess, kinds: ['answer'], behaviours, receivers: processes };
   });
-  search.learn({ schedule: [], seed: 1 }, { processes, moments }, true);
+  const fileCalls = [1, 2].map((number): FileCall => {
+    const place = { atMs: 9000, number, isLast: number === 2, times: 1 };
+    return { process: processes[1] as UserProcess, what: `call ${number}`, file: '*.wal', phase: 'work', ...place };
+  });
+  search.learn({ schedule: [], seed: 1 }, { processes, moments, fileCalls }, true);
   return search;
 }
 
 test('it begins with the classics, just after a reply', () => {
   const search = startSearch();
-  const runs = search.classics.map(() => describeFaults(search.next().schedule, [0, 1, 2].map(historyOf)));
+  const drawn = Array.from({ length: 30 }, () => search.next()).filter(({ classic }) => classic !== undefined);
+  expect(drawn).toEqual(search.classics.map(({ candidate }) => candidate));
+  const runs = drawn.map(({ schedule }) => describeFaults(schedule, [0, 1, 2].map(historyOf)));
   expect(new Set(runs.map(([first]) => first?.atMs))).toEqual(new Set([9000.001]));
   expect(runs.map((lines) => lines.map(({ text }) => text.replace(/ for \S+$/, '')).join('; '))).toMatchInlineSnapshot(`
     [
@@ -50,6 +61,8 @@ test('it begins with the classics, just after a reply', () => {
       "kill db-1, db-0, db-2",
       "cut the power of n1 (db-1)",
       "slow each sync to 500ms on n1 (db-1), n0 (db-0), n2 (db-2); cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
+      "fail each sync on n1 (db-1), n0 (db-0), n2 (db-2); cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
+      "kill db-1, db-0, db-2; cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
       "cut the network between db-1 and db-0, db-2",
       "pause db-1",
       "kill db-1",
@@ -58,6 +71,8 @@ test('it begins with the classics, just after a reply', () => {
       "pause db-1, db-0",
       "kill db-1, db-0",
       "cut the power of n1 (db-1), n0 (db-0)",
+      "fill the volumes of db-1, db-0, db-2; cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
+      "hold up goroutines by up to 100ms in db-1, db-0, db-2; kill db-1, db-0, db-2",
       "cut the network between db-1 and db-0, db-2, between db-0 and db-1, db-2, between db-2 and db-0, db-1",
       "pause db-1, db-0, db-2",
     ]
@@ -88,4 +103,45 @@ test('a finding has the line before the fault, and the unusual ones after it', (
   const texts = ['start', 'term 1', 'start', 'term 2', 'a', 'b', 'c', 'd', '[WRN] short log'];
   const lines = linesAround({ ...historyOf(0), lines: texts.map((text, atMs) => ({ text, atMs })) }, 2);
   expect(lines.map(({ text }) => text)).toEqual(['term 1', 'a', 'b', 'c', '[WRN] short log']);
+});
+
+const drawMany = (search: WorkloadSchedules) => Array.from({ length: 300 }, () => search.next().schedule);
+
+test('a story chooses the kinds of faults, and files are damaged only if it asks for that', () => {
+  const kindsOf = (explore: object) =>
+    new Set(drawMany(startSearch(explore)).flatMap((all) => all.map(({ act }) => kindOf(act))));
+  expect(kindsOf({ faults: ['pause', 'kill-between-calls'] })).toEqual(new Set(['pause', 'kill-between-calls']));
+  const unusual = ['api', 'bit-flip', 'truncation'];
+  expect(kindsOf({})).toEqual(new Set(searchedFaults.filter((kind) => !unusual.includes(kind))));
+});
+
+test('only a minority of the replicas has damaged files, of those that they write', () => {
+  const schedules = drawMany(startSearch({ faults: ['default', 'bit-flip', 'truncation'] }));
+  expect(new Set(schedules.map((schedule) => damagedPods(schedule).length))).toEqual(new Set([0, 1]));
+  expect(new Set(schedules.flat().flatMap(({ act }) => act.decay?.file ?? []))).toEqual(new Set(['*.wal']));
+});
+
+test('each file call gets one kill, which is armed just before its step', () => {
+  const search = startSearch({ faults: ['kill-between-calls'] });
+  const kills = drawMany(search).flatMap((schedule) =>
+    schedule.map(({ atMs, act }) => [atMs, act.crash?.afterFileCalls]),
+  );
+  expect(kills.sort()).toEqual([1, 2].map((number) => [8999.999, number]));
+  expect(search.sweep.kills).toEqual({ all: 2, untried: 0 });
+});
+
+test('progress counts as checked only if something needs the clients to be served', () => {
+  const client = { ...(processes[0] as UserProcess), workload: 'default/pod/client', runs: 'go' as const };
+  const checks = (change: Partial<UserProcess>, story = {}) => {
+    const world = parseStory(JSON.stringify({ name: 'db', ...story }), { file: 'db.yaml', folder: '' });
+    const search = new WorkloadSchedules(world, new RandomChoice(1), true);
+    const all = [...processes, { ...client, counts: { answer: 0, call: 1, api: 0, write: 0 }, ...change }];
+    search.learn({ schedule: [], seed: 1 }, { processes: all, moments: [] }, true);
+    return search.reach.checksProgress;
+  };
+  expect(checks({})).toBe(false);
+  expect(checks({}, { expect: [{ pods: { status: 'Error', count: 0 } }] })).toBe(false);
+  expect(checks({}, { expect: [{ pods: { status: 'Completed', count: 1 } }] })).toBe(true);
+  expect(checks({ pod: { labels: {}, isRestarted: false, hasReadinessProbe: true } })).toBe(true);
+  expect(checks({ runs: 'clients' })).toBe(true);
 });

@@ -1,16 +1,33 @@
 /** The faults that a search tries first, each once and just after a reply to a client: those that Jepsen begins with. */
 
-import type { StoryAction } from '../../story/format/step.ts';
-import { formatMs } from '../../story/value-formats.ts';
+import type { SearchedFault } from '../../story/format/story.ts';
 import type { Moment, UserProcess } from '../coverage/activity.ts';
+import { diskFaultMs } from './disk-faults.ts';
 import type { RandomChoice } from './random-choice.ts';
-import type { ScheduledAction } from './schedule.ts';
-import { drawNamedFault, type FaultTargets, outlast } from './workload-faults.ts';
+import { type DrawnAction, type ScheduledAction, startAt } from './schedule.ts';
+import { drawNamedFault, type FaultName, type FaultTargets, outlast } from './workload-faults.ts';
+
+/** Each fault with its kind, and the draws that it tries one after the other. */
+const faults = {
+  'power cut': ['power-cut', 'power'],
+  kill: ['kill', 'crash'],
+  'quick restart': ['power-cut', 'reboot', 'crash'],
+  'power cut after a restart': ['power-cut', 'afterRestart'],
+  'power cut on a slow disk': ['slow-disk', 'slowSyncs'],
+  'power cut after failed syncs': ['failed-sync', 'failedSyncs'],
+  'full volume': ['full-volume', 'fullVolume'],
+  partition: ['partition', 'partition', 'isolate'],
+  pause: ['pause', 'pause'],
+  'kill while goroutines are held up': ['interleave', 'interleave'],
+  'flipped bit': ['bit-flip', 'flip'],
+  'cut-off file': ['truncation', 'truncate'],
+} as const satisfies Record<string, readonly [SearchedFault, ...FaultName[]]>;
 
 /** A fault, and how many replicas of a workload it hits. */
 export interface Classic {
   readonly workload: string;
-  readonly fault: 'kill' | 'power cut' | 'pause' | 'partition' | 'quick restart' | 'power cut on a slow disk';
+  readonly fault: keyof typeof faults;
+  readonly kind: SearchedFault;
   readonly of: 'one' | 'a majority' | 'all';
 }
 
@@ -20,30 +37,40 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
   ['kill', 'all'],
   ['quick restart', 'one'],
   ['power cut on a slow disk', 'all'],
+  ['power cut after failed syncs', 'all'],
+  ['power cut after a restart', 'all'],
+  ['flipped bit', 'one'],
+  ['cut-off file', 'one'],
   ...(['one', 'a majority'] as const).flatMap((of) =>
     (['partition', 'pause', 'kill', 'power cut'] as const).map((fault) => [fault, of] as const),
   ),
+  ['full volume', 'all'],
+  ['kill while goroutines are held up', 'all'],
   ['partition', 'all'],
   ['pause', 'all'],
 ];
 
-/** How long a disk is slow before its power is cut, in ms. Several syncs begin in that time. */
-const slowMs = 2500;
 /** A pause or a partition outlasts the timers up to this length. */
 const usualTimerMs = 10_000;
 /** That of a single replica outlasts the timers up to this length. */
 const longTimerMs = 30_000;
 
-/** Returns the classics of the workloads of some processes. None hits the same replicas as another. */
-export function classicsOf(processes: readonly UserProcess[], writers: ReadonlySet<string>): Classic[] {
+/** Returns the classics of the workloads of some processes, of the kinds that `fit`. None hits the same replicas as another. */
+export function classicsOf(
+  processes: readonly UserProcess[],
+  fits: (kind: SearchedFault, process: UserProcess) => boolean,
+): Classic[] {
   const workloads = [...new Set(processes.map(({ workload }) => workload))];
   return order.flatMap(([fault, of]) =>
     workloads.flatMap((workload): Classic[] => {
-      const count = new Set(processes.filter((one) => one.workload === workload).map(replicaOf)).size;
+      const own = processes.filter((one) => one.workload === workload);
+      const count = new Set(own.map(replicaOf)).size;
+      const [kind] = faults[fault];
       const isFirst = order.find(([other]) => other === fault)?.[1] === of;
       const isDistinct = isFirst || count >= (of === 'a majority' ? 3 : 2);
-      const isIdle = fault === 'power cut on a slow disk' && !writers.has(workload);
-      return isDistinct && !isIdle ? [{ workload, fault, of: count === 1 ? 'one' : of }] : [];
+      return isDistinct && own.some((one) => fits(kind, one))
+        ? [{ workload, fault, kind, of: count === 1 ? 'one' : of }]
+        : [];
     }),
   );
 }
@@ -85,24 +112,17 @@ export function drawClassic(
   const timersMs = targets.timersMs.filter((ms) => ms <= (of === 'one' ? longTimerMs : usualTimerMs));
   const lengthMs =
     fault === 'pause' || fault === 'partition' ? outlast(Math.max(usualTimerMs, ...timersMs)) : random.ms(1000, 5000);
-  const draw = (name: Parameters<typeof drawNamedFault>[1], one: UserProcess) =>
-    drawNamedFault({ ...targets, lengthMs }, name, one);
-  const drawOne = (one: UserProcess): StoryAction[] | undefined => {
-    if (fault === 'kill') return draw('crash', one);
-    if (fault === 'pause') return draw('pause', one);
+  const together = { ...targets, lengthMs, diskFaultMs: diskFaultMs - random.below(500) };
+  const [, name, fallback] = faults[fault];
+  const drawOne = (one: UserProcess): DrawnAction[] | undefined => {
     // Without its majority, clients reach only the replicas that must not answer.
-    if (fault === 'partition')
-      return (of === 'a majority' ? undefined : draw('partition', one)) ?? draw('isolate', one);
-    return fault === 'quick restart' ? (draw('reboot', one) ?? draw('crash', one)) : draw('power', one);
+    const preferred = fault === 'partition' && of === 'a majority' ? undefined : drawNamedFault(together, name, one);
+    return preferred ?? (fallback && drawNamedFault(together, fallback, one));
   };
   const drawn = hit.map(drawOne);
   if (drawn.includes(undefined)) return undefined;
   // Replicas may share a node.
-  const acts = [...new Map(drawn.flatMap((one) => one ?? []).map((act) => [JSON.stringify(act), act])).values()];
-  if (fault !== 'power cut on a slow disk') return acts.map((act) => ({ atMs, act }));
-  const cutMs = Math.ceil(atMs) + slowMs - 1 - random.below(500);
-  return acts.flatMap((act) => [
-    { atMs, act: { disk: { node: act.crash?.node ?? '', fsync: '500ms' }, for: formatMs(slowMs) } },
-    { atMs: cutMs, act },
+  return startAt(atMs, [
+    ...new Map(drawn.flatMap((one) => one ?? []).map((act) => [JSON.stringify(act), act])).values(),
   ]);
 }

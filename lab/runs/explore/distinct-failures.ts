@@ -1,57 +1,130 @@
-/** The failures of an exploration by reason, each with its shortest schedule. */
+/** The failures of an exploration, one for each bug as far as that can be told, each with its shortest schedule. */
 
-import type { FailureReason } from '../trial/reasons.ts';
+import { clientsServed } from '../../story/invariants/cluster/clients.ts';
+import { withoutValues } from '../coverage/abstractions.ts';
+import { describeCrash, type FailureReason, patternOf } from '../trial/reasons.ts';
 import type { Trial } from '../trial/run-trial.ts';
-import type { ScheduleCandidate } from './schedule.ts';
+import { leavesDiskError } from './disk-faults.ts';
+import { type Harm, harmsOf } from './fault-kinds.ts';
+import type { Schedule, ScheduleCandidate } from './schedule.ts';
 
-/** Failures with the same reason. */
+/** Why a run of a search has failed. */
+export interface FindingReason extends FailureReason {
+  /** The group, and what tells bugs apart within it: an anomaly, a panic, or the last line of a container. */
+  readonly symptom: string;
+}
+
+/** Failures with the same symptom, and faults of the same sort. */
 export interface DistinctFailure {
-  readonly reason: FailureReason;
+  /** Its place among the findings, from 0 on. */
+  readonly number: number;
+  readonly reason: FindingReason;
   /** Number of trials that failed for it. */
   readonly times: number;
   readonly candidate: ScheduleCandidate;
   readonly trial: Trial;
 }
 
+/** The claim that a search in workloads adds to its stories. */
+export const noPanicClaim = 'no program panics';
+const recoveryClaim = 'the workloads are ready again within 10m after the faults';
+/** Further failures of a claim count for its first finding: a client may print something new each time. */
+const findingsPerClaimMax = 5;
+
 /**
  * Returns why a trial has failed; undefined if it has passed, or if a step could not be run. Only the wait for the
  * workloads' recovery is a step that can fail.
  */
-export function reasonOfFinding({ reasons: [reason] }: Trial): FailureReason | undefined {
-  if (reason?.isOfStory !== true) return reason;
-  const { within, seen } = reason.timedOut ?? {};
-  const group = 'the workloads are ready again within 10m after the faults';
-  return within === '10m' ? { group, what: `${group}: ${seen}` } : undefined;
+export function reasonOfFinding(trial: Trial, schedule: Schedule = []): FindingReason | undefined {
+  const [reason] = trial.reasons;
+  if (reason === undefined || (reason.isOfStory && reason.timedOut?.within !== '10m')) return undefined;
+  const nodeOf = (pod: unknown) =>
+    trial.activity?.processes.findLast(({ target }) => target.pod === pod)?.node ??
+    trial.histories?.findLast((one) => one.pod === String(pod).split('/').at(-1))?.node;
+  if ((reason.isOfStory || reason.group === clientsServed.name) && leavesDiskError(schedule, nodeOf)) return undefined;
+  const withSymptom = (one: FailureReason, detail = '') => ({
+    ...one,
+    symptom: `${one.group}: ${withoutValues(patternOf(detail))}`,
+  });
+  const crash = trial.crashLogs?.at(-1);
+  const lastWords = crash && describeCrash(crash);
+  if (reason.isOfStory)
+    return withSymptom({ group: recoveryClaim, what: `${recoveryClaim}: ${reason.timedOut?.seen}` }, lastWords);
+  if (reason.group === noPanicClaim) return withSymptom(reason, reason.what.split('; and ', 1)[0]);
+  const violation = trial.violations.find(({ invariant }) => invariant === reason.group);
+  return withSymptom(reason, violation === undefined ? lastWords : violation.calls && violation.what);
+}
+
+/** A finding, and the number of actions that a schedule has to stay below to replace its own. */
+interface KnownFailure {
+  failure: DistinctFailure;
+  fewest: number;
 }
 
 /** Collects failures. */
 export class DistinctFailures {
-  readonly #byGroup = new Map<string, DistinctFailure>();
-  /** The number of actions that a schedule has to stay below to be of interest, by reason. */
-  readonly #fewest = new Map<string, number>();
+  readonly #known: KnownFailure[] = [];
+  readonly #tellsBugsApart: boolean;
+
+  /** Without `tellsBugsApart`, all failures of one claim or invariant are one finding. */
+  constructor(tellsBugsApart = false) {
+    this.#tellsBugsApart = tellsBugsApart;
+  }
 
   /** All failures, in the order in which they were found. */
   get all(): readonly DistinctFailure[] {
-    return [...this.#byGroup.values()];
+    return this.#known.map(({ failure }) => failure);
   }
 
-  /** Returns whether a reason is new, or a schedule shorter than those before. */
-  isBest({ schedule }: ScheduleCandidate, { group }: FailureReason): boolean {
-    return schedule.length < (this.#fewest.get(group) ?? Number.POSITIVE_INFINITY);
+  /** Returns whether a failure is new, or has a shorter schedule than those before. */
+  isBest({ schedule }: ScheduleCandidate, reason: FindingReason): boolean {
+    const known = this.#find(schedule, reason);
+    return known === undefined || (schedule.length < known.fewest && this.#isAlike(known.failure, schedule, reason));
   }
 
-  /** Notes that shrinking has left this many actions. */
-  noteShrunk({ group }: FailureReason, actions: number): void {
-    this.#fewest.set(group, actions);
+  /** Lets no other run replace a finding while it is shrunk. */
+  hold({ number }: DistinctFailure): void {
+    (this.#known[number] as KnownFailure).fewest = 0;
   }
 
-  /** Adds a failed trial. Returns whether its reason is new or its schedule shorter than those before. */
-  add(draft: ScheduleCandidate, trial: Trial, reason: FailureReason): boolean {
-    const existing = this.#byGroup.get(reason.group);
-    const isBest = existing === undefined || this.isBest(draft, reason);
-    if (isBest) this.noteShrunk(reason, draft.schedule.length);
-    const times = (existing?.times ?? 0) + 1;
-    this.#byGroup.set(reason.group, isBest ? { reason, times, candidate: draft, trial } : { ...existing, times });
-    return isBest;
+  /** Takes the schedule that shrinking has left. */
+  noteShrunk({ number, candidate }: DistinctFailure): void {
+    const known = this.#known[number] as KnownFailure;
+    known.failure = { ...known.failure, candidate };
+    known.fewest = candidate.schedule.length;
   }
+
+  /** Adds a failed trial. Returns its finding if that is new, or if its schedule is shorter than those before. */
+  add(candidate: ScheduleCandidate, trial: Trial, reason: FindingReason): DistinctFailure | undefined {
+    const known = this.#find(candidate.schedule, reason);
+    const { number = this.#known.length, times = 0 } = known?.failure ?? {};
+    if (known !== undefined && !this.isBest(candidate, reason)) {
+      known.failure = { ...known.failure, times: times + 1 };
+      return undefined;
+    }
+    const failure = { number, reason, times: times + 1, candidate, trial };
+    this.#known[number] = { failure, fewest: candidate.schedule.length };
+    return failure;
+  }
+
+  #find(schedule: Schedule, reason: FindingReason): KnownFailure | undefined {
+    const ofClaim = this.#known.filter(({ failure }) => failure.reason.group === reason.group);
+    const alike = ofClaim.find(({ failure }) => this.#isAlike(failure, schedule, reason));
+    return alike ?? (ofClaim.length < findingsPerClaimMax ? undefined : ofClaim[0]);
+  }
+
+  #isAlike({ reason, candidate }: DistinctFailure, schedule: Schedule, other: FindingReason): boolean {
+    return !this.#tellsBugsApart || (reason.symptom === other.symptom && areRelated(candidate.schedule, schedule));
+  }
+}
+
+/**
+ * Returns whether a later schedule can have hit the bug of a known one: it has all that the known one needs, or it is a
+ * part of that. A power cut is a kill too. The reverse does not count, since shrinking has tried kills in its place.
+ */
+function areRelated(known: Schedule, later: Schedule): boolean {
+  const needed = harmsOf(known);
+  const present = harmsOf(later);
+  const isPresent = (harm: Harm) => present.has(harm) || (harm === 'kill' && present.has('power cut'));
+  return [...needed].every(isPresent) || [...present].every((harm) => needed.has(harm));
 }

@@ -4,22 +4,45 @@ import { stringify } from 'yaml';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { StoryAction } from '../../story/format/step.ts';
 import type { LinkSelector, Target } from '../../story/format/target.ts';
+import type { InjectedFault } from '../../story/outcome.ts';
 import { withoutValues } from '../coverage/abstractions.ts';
 import type { ProgramHistory, TimedLine } from '../trial/program-histories.ts';
-import type { Schedule } from './schedule.ts';
+import type { Schedule, ScheduledAction } from './schedule.ts';
 
 /** Returns a line for each fault. Those of one kind at one time share it. */
-export function describeFaults(schedule: Schedule, histories: readonly ProgramHistory[]): TimedLine[] {
+export function describeFaults(
+  schedule: Schedule,
+  histories: readonly ProgramHistory[],
+  injected: readonly InjectedFault[] = [],
+): TimedLine[] {
   const groups = new Map<string, { atMs: number; what: string; whom: string[]; length: string }>();
-  for (const { atMs, act } of schedule) {
+  for (const action of schedule) {
+    const { atMs, act } = action;
     const [what, whom] = describeAction(act, (target) => nameTarget(target, atMs, histories));
     const length = act.for === undefined ? '' : ` for ${act.for}`;
-    getOrCreate(groups, `${atMs} ${what}${length}`, () => ({ atMs, what, whom: [], length })).whom.push(whom);
+    const group = getOrCreate(groups, `${atMs} ${what}${length}`, () => ({ atMs, what, whom: [], length }));
+    group.whom.push(whom + describePlace(action, histories, injected));
   }
   return [...groups.values()].map(({ atMs, what, whom, length }) => ({
     atMs,
     text: `${what} ${whom.join(', ')}${length}`.trim(),
   }));
+}
+
+/** Returns the call or the file that a fault has hit, which only its run knows. */
+function describePlace(
+  { atMs, act: { crash, decay } }: ScheduledAction,
+  histories: readonly ProgramHistory[],
+  injected: readonly InjectedFault[],
+): string {
+  if (decay?.pod) {
+    const fault = injected.find((one) => one.what.startsWith('decay') && Math.abs(one.atMs - atMs) < 1);
+    return fault?.what.includes(': ') ? fault.what.slice(fault.what.indexOf(': ')) : '';
+  }
+  if (crash?.afterFileCalls === undefined) return '';
+  const own = histories.filter(({ pod }) => pod === String(crash.pod).split('/').at(-1));
+  const call = own.flatMap(({ lastCalls = [] }) => lastCalls).find((one) => one.atMs >= atMs - 1);
+  return ` right after ${call?.text ?? `${crash.afterFileCalls} more file calls`}`;
 }
 
 function describeAction(act: StoryAction, name: (target: Target) => string): [what: string, whom: string] {
@@ -33,13 +56,17 @@ function describeAction(act: StoryAction, name: (target: Target) => string): [wh
     if (between !== undefined) return `between ${names(between[0])} and ${names(between[1])}`;
     return (from ?? to) === undefined ? `of ${names(selector)}` : `from ${names(from)} to ${names(to)}`;
   };
-  const { crash, pause, cut, hold, slow, disk, skew } = act;
+  const { crash, pause, cut, hold, slow, disk, skew, fill, decay, interleave } = act;
   if (crash) return [(crash.pod ?? crash.component) === undefined ? 'cut the power of' : 'kill', names(crash)];
   if (pause) return ['pause', names(pause)];
   if (cut) return ['cut the network', link(cut)];
   if (hold) return ['hold back the messages', link(hold)];
   if (slow) return [`add ${slow.by} to the messages`, link(slow)];
   if (disk?.fsync) return [`slow each sync to ${disk.fsync} on`, names(disk)];
+  if (disk?.failure) return ['fail each sync on', names(disk)];
+  if (fill?.pod) return ['fill the volumes of', names(fill)];
+  if (decay?.pod) return ['damage a file of', names(decay)];
+  if (interleave) return [`hold up goroutines by up to ${interleave.by} in`, names(interleave)];
   if (skew?.ahead ?? skew?.behind)
     return [`set the clock ${skew.ahead ? `${skew.ahead} ahead` : `${skew.behind} back`} in`, names(skew)];
   if ((act.delete as Target | undefined)?.pod) return ['delete', names(act.delete)];

@@ -3,12 +3,13 @@
  *
  *   manifests.yaml   the objects of the base story
  *   corpus/          a story for each schedule that did something new
- *   findings/        a story for each reason of a failure
+ *   findings/        a story for each distinct failure
  */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseSmallYaml } from '../../../cluster/manifests/yaml-parser.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import type { Story } from '../../story/format/story.ts';
@@ -27,6 +28,8 @@ export class ExplorationFolder {
   readonly path: string;
   /** All stories in the folder. Findings come first, to see whether they still fail. */
   readonly stored: readonly StoredDraft[];
+  /** The names of the files of findings, by their numbers. */
+  readonly #findingNames = new Map<number, string>();
   #next: number;
 
   /** Opens a folder or creates it. @throws InputError where it belongs to another base story */
@@ -39,17 +42,21 @@ export class ExplorationFolder {
       1 + Math.max(0, ...readStories(join(path, 'corpus')).map(({ file }) => Number.parseInt(baseName(file), 10) || 0));
   }
 
-  /** Writes a story into the corpus; `about` says what is new in it. */
-  keep(world: BaseStory, draft: ScheduleCandidate, about: string): void {
+  /** Writes a story into the corpus; `about` says what is new in it. Returns its path. */
+  keep(world: BaseStory, draft: ScheduleCandidate, about: string): string {
     const number = String(this.#next).padStart(4, '0');
     this.#next += 1;
-    this.#write(world, join('corpus', `${number}.yaml`), draft, about);
+    return this.#write(world, join('corpus', `${number}.yaml`), draft, about);
   }
 
   /** Writes the story of a finding, in place of a longer one. Returns its path. */
-  report(world: BaseStory, { candidate, reason }: DistinctFailure): string {
-    const words = reason.group.toLowerCase().match(/[a-z]+/g) ?? ['failure'];
-    return this.#write(world, join('findings', `${words.slice(0, 10).join('-')}.yaml`), candidate, reason.what);
+  report(world: BaseStory, { number, candidate, reason }: DistinctFailure): string {
+    const name = getOrCreate(this.#findingNames, number, () => {
+      const words = (reason.group.toLowerCase().match(/[a-z]+/g) ?? ['failure']).slice(0, 10).join('-');
+      const taken = [...this.#findingNames.values()].filter((one) => one.replace(/-\d+$/, '') === words);
+      return taken.length === 0 ? words : `${words}-${taken.length + 1}`;
+    });
+    return this.#write(world, join('findings', `${name}.yaml`), candidate, reason.what);
   }
 
   #write(world: BaseStory, path: string, candidate: ScheduleCandidate, about: string): string {

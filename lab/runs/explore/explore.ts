@@ -20,6 +20,8 @@ export interface ExploreOptions {
   readonly jobs: number;
   /** Plays the runs of the search in place of this machine, `parallel` at a time. */
   readonly workers?: (JobPlayer & { readonly parallel: number }) | undefined;
+  /** The seed of the first cluster; 1 by default. */
+  readonly firstSeed?: number;
   /** Ends the exploration. Unfinished runs are lost. */
   readonly signal: AbortSignal;
   /** Maximum number of runs; unlimited by default. */
@@ -37,11 +39,23 @@ export type Replay = (candidate: ScheduleCandidate) => Promise<Trial>;
 
 /** Explores until it is aborted or all runs are done. */
 export async function explore(base: BaseStory, explorer: Explorer, options: ExploreOptions): Promise<void> {
-  const { jobs, workers, signal, runs = Number.POSITIVE_INFINITY, first = [], onTrial, onFinding } = options;
+  const {
+    jobs,
+    workers,
+    signal,
+    runs = Number.POSITIVE_INFINITY,
+    first = [],
+    firstSeed = 1,
+    onTrial,
+    onFinding,
+  } = options;
   const pool = new TrialPool({ parallel: workers === undefined ? jobs : 1, signal });
   let world = base;
   const replay: Replay = (candidate) =>
-    pool.play({ script: scriptOf(world, candidate), isWatched: true, hasCrashLogs: true }, candidate.seed);
+    pool.play(
+      { script: scriptOf(world, candidate), isWatched: true, hasCrashLogs: true, endsAtFailure: true },
+      candidate.seed,
+    );
   const run = async (player: JobPlayer, drawn: ScheduleCandidate) => {
     let trial = await player.play(jobOf(world, drawn), drawn.seed);
     const { skippedSteps = [], activity } = trial;
@@ -62,10 +76,10 @@ export async function explore(base: BaseStory, explorer: Explorer, options: Expl
   };
   try {
     // The first run has no faults. What it does is not new in later runs.
-    const calm = await run(pool, { schedule: [], seed: 1, isWhole: true });
+    const calm = await run(pool, { schedule: [], seed: firstSeed, isWhole: true });
     world = withAwaited(world, calm);
     if (explorer.workloads !== undefined) {
-      checkLimits(world.preparedStory, [...explorer.workloads.workloads.keys()]);
+      checkLimits(world.preparedStory, [...explorer.workloads.reach.workloads.keys()]);
       // Then every run would fail, or be the same.
       if (!calm.passed || !explorer.workloads.hasTargets) return;
     }
@@ -80,11 +94,12 @@ export async function explore(base: BaseStory, explorer: Explorer, options: Expl
 /** Returns the job that tries a schedule. */
 export function jobOf(world: BaseStory, candidate: ScheduleCandidate): TrialJob {
   const script = scriptOf(world, candidate);
-  if (world.aim === 'kubernetes') return { script, isWatched: true };
+  if (world.aim === 'kubernetes') return { script, isWatched: true, endsAtFailure: true };
   const { sharedMs = 0, schedule, seed } = candidate;
   return {
     script: { ...script, skipsFingerprint: true, trustsPrograms: true },
     isWatched: true,
+    endsAtFailure: true,
     hasActivity: true,
     hasPods: schedule.length === 0,
     optionalSteps: schedule.length,

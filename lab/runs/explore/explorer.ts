@@ -37,7 +37,7 @@ export interface ExplorerOptions {
 export class Explorer {
   /** The schedules of a search in the user's workloads; undefined in one of Kubernetes. */
   readonly workloads: WorkloadSchedules | undefined;
-  readonly findings = new DistinctFailures();
+  readonly findings: DistinctFailures;
   /** Number of trials whose story could not continue, for example without a target. */
   invalidTrials = 0;
   /** Number of trials that failed from a saved moment, but not from the start. */
@@ -57,6 +57,7 @@ export class Explorer {
       new ActionGenerator(this.#random, namePoolOf(world), world.story.cluster),
     );
     this.workloads = aimsAtWorkloads(world) ? new WorkloadSchedules(world, this.#random, isGuided) : undefined;
+    this.findings = new DistinctFailures(this.workloads !== undefined);
     this.#definitions = componentsOf(world.story.cluster?.addons).definitions;
   }
 
@@ -67,14 +68,14 @@ export class Explorer {
 
   /** Returns whether a trial has failed for a new reason, or with fewer actions. */
   wouldBeFinding(candidate: ScheduleCandidate, trial: Trial): boolean {
-    const reason = reasonOfFinding(trial);
+    const reason = reasonOfFinding(trial, candidate.schedule);
     return reason !== undefined && this.findings.isBest(candidate, reason);
   }
 
   /** Learns from a trial. */
   learn(candidate: ScheduleCandidate, trial: Trial): TrialNovelty {
     const { passed, activity = { processes: [], moments: [] } } = trial;
-    const reason = reasonOfFinding(trial);
+    const reason = reasonOfFinding(trial, candidate.schedule);
     const transitions = newTransitions(this.coverage, trial.coverage ?? {}, this.#definitions);
     const fresh = this.workloads?.learn(candidate, activity, passed) ?? transitions.length;
     if (!passed && reason === undefined) {
@@ -84,8 +85,7 @@ export class Explorer {
     const isKept = reason === undefined && fresh > 0;
     if (isKept) this.kept += 1;
     this.coverage = addCoverage([this.coverage, trial.coverage ?? {}]);
-    const isFinding = reason !== undefined && this.findings.add(candidate, trial, reason);
-    const finding = isFinding ? this.findings.all.find((one) => one.trial === trial) : undefined;
+    const finding = reason && this.findings.add(candidate, trial, reason);
     return { fresh, transitions, isKept, finding };
   }
 }

@@ -35,9 +35,8 @@ const shrinkBudget = 200;
 /** Replaces the file of a finding by the smallest story with the same failure that is found before the signal. */
 export async function shrinkFinding(found: StoredFinding, context: FindingContext): Promise<StoredFinding> {
   const { world, folder, failures, replay, jobs, signal } = context;
-  const { file, candidate, reason } = found;
-  // No other run replaces the file meanwhile.
-  failures.noteShrunk(reason, 0);
+  const { file, candidate } = found;
+  failures.hold(found);
   if (world.aim === 'kubernetes') {
     const options = { budget: shrinkBudget, jobs, signal, file: { name: file, folder: dirname(file) } };
     const smaller = await shrink(scriptOf(world, candidate), options);
@@ -48,7 +47,7 @@ export async function shrinkFinding(found: StoredFinding, context: FindingContex
   folder.report(world, smaller);
   const before = candidate.schedule.length;
   const after = smaller.candidate.schedule.length;
-  failures.noteShrunk(reason, after);
+  failures.noteShrunk(smaller);
   const loss = after < before ? `${before - after} of ${plural(before, 'fault', 'faults')}` : undefined;
   return { ...smaller, file, loss };
 }

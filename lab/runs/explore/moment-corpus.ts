@@ -10,12 +10,15 @@ import type { RandomChoice } from './random-choice.ts';
 import type { Schedule, ScheduleCandidate } from './schedule.ts';
 import type { FaultName } from './workload-faults.ts';
 
-/** A moment of an earlier run. With the same seed and the same faults before it, a run has it again. */
-export interface KnownMoment {
-  readonly moment: Moment;
+/** A place in an earlier run. With the same seed and the same faults before it, a run gets there again. */
+export interface KnownPlace {
   readonly before: Schedule;
   readonly seed: number;
   readonly processes: readonly UserProcess[];
+}
+
+export interface KnownMoment extends KnownPlace {
+  readonly moment: Moment;
 }
 
 /** A fault to try at a moment, by default just after it. */
@@ -80,6 +83,11 @@ function attemptsAt({ kinds, receivers }: Moment, isAfterFaults: boolean, hasHin
     { fault: 'isolate', weight: 1 },
     { fault: 'partition', weight: 1.5 },
     { fault: 'clock', weight: 1 },
+    { fault: 'failedSyncs', isBefore: true, weight: has('write') ? 1.5 : 0 },
+    { fault: 'fullVolume', isBefore: true, weight: has('write') ? 1.5 : 0 },
+    { fault: 'interleave', isBefore: true, weight: has('write') ? 1 : 0.3 },
+    { fault: 'flip', weight: has('write') ? 4 : 0 },
+    { fault: 'truncate', weight: has('write') ? 3 : 0 },
     { fault: 'hint', weight: hasHints ? 3 : 0 },
     // A link decides on a message when it is sent.
     { fault: 'api', isBefore: true, weight: has('api') ? 5 : 0 },

@@ -16,6 +16,9 @@ export interface ScheduledAction {
   readonly act: StoryAction;
 }
 
+/** An action of a fault that has several. It begins `afterMs` after the first. */
+export type DrawnAction = StoryAction & { readonly afterMs?: number };
+
 /** Actions, ordered by time. */
 export type Schedule = readonly ScheduledAction[];
 
@@ -111,6 +114,12 @@ export function scheduleOf({ story = [] }: Story): Schedule {
     if (Object.keys(act).length === 0) return [];
     return { atMs, ...(typeof at === 'object' && { point: at }), act };
   });
+}
+
+/** Returns the actions of a fault that begins at a time. */
+export function startAt(startMs: number, acts: readonly DrawnAction[]): ScheduledAction[] {
+  // The engine counts µs.
+  return acts.map(({ afterMs = 0, ...act }) => ({ atMs: Math.round((startMs + afterMs) * 1000) / 1000, act }));
 }
 
 /** Sorts actions by time. Those at the same time keep their order. */

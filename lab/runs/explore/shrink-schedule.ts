@@ -4,9 +4,11 @@
  */
 
 import { formatMs, parseMs } from '../../story/value-formats.ts';
+import type { UserProcess } from '../coverage/activity.ts';
 import { PoolEnded } from '../trial/pool.ts';
 import { type DistinctFailure, reasonOfFinding } from './distinct-failures.ts';
 import type { Replay } from './explore.ts';
+import { kindOf } from './fault-kinds.ts';
 import type { Schedule, ScheduleCandidate, ScheduledAction } from './schedule.ts';
 
 /** The smallest form of a finding. */
@@ -24,8 +26,8 @@ export async function shrinkSchedule(finding: DistinctFailure, replay: Replay): 
   const fails = async (change: Partial<ScheduleCandidate>) => {
     const candidate = { ...best.candidate, ...change };
     const trial = await replay(candidate);
-    const reason = reasonOfFinding(trial);
-    if (reason?.group === finding.reason.group) best = { ...best, candidate, trial, reason };
+    const reason = reasonOfFinding(trial, candidate.schedule);
+    if (reason?.symptom === finding.reason.symptom) best = { ...best, candidate, trial, reason };
     return best.trial === trial;
   };
   const now = (): Schedule => best.candidate.schedule;
@@ -36,6 +38,8 @@ export async function shrinkSchedule(finding: DistinctFailure, replay: Replay): 
       // From the last one on: removing it moves nothing before it.
       for (let i = before - 1; i >= 0; i--) await fails({ schedule: now().toSpliced(i, 1) });
     }
+    const killed = withKills(now(), finding.trial.activity?.processes ?? []);
+    if (killed !== undefined) await fails({ schedule: killed });
     // Faults that begin together are shortened together.
     for (const atMs of new Set(now().map((one) => one.atMs))) {
       const lengthOf = (one: ScheduledAction) => (one.atMs === atMs ? parseMs(one.act.for ?? '0') : 0);
@@ -53,4 +57,14 @@ export async function shrinkSchedule(finding: DistinctFailure, replay: Replay): 
     if (error instanceof PoolEnded) return { ...best, isCutShort: true };
     throw error;
   }
+}
+
+/** Returns a schedule with kills in place of its power cuts; undefined if it has none. */
+function withKills(schedule: Schedule, processes: readonly UserProcess[]): Schedule | undefined {
+  if (!schedule.some(({ act }) => kindOf(act) === 'power-cut')) return undefined;
+  return schedule.flatMap((action): Schedule => {
+    if (kindOf(action.act) !== 'power-cut') return [action];
+    const hit = processes.filter(({ node, runs }) => node === action.act.crash?.node && runs !== undefined);
+    return hit.map(({ target }) => ({ atMs: action.atMs, act: { crash: target } }));
+  });
 }

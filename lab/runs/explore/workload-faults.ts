@@ -6,7 +6,9 @@ import { formatMs } from '../../story/value-formats.ts';
 import type { UserProcess } from '../coverage/activity.ts';
 import { type Aim, reaches } from './aim.ts';
 import { drawClientFault } from './client-faults.ts';
+import { beforePowerCut, beforeRestart, diskFaultMs, minorityOf } from './disk-faults.ts';
 import type { RandomChoice } from './random-choice.ts';
+import type { DrawnAction } from './schedule.ts';
 
 /** What a fault can be drawn for, with the rules. */
 export interface FaultTargets {
@@ -22,6 +24,10 @@ export interface FaultTargets {
   readonly timersMs: readonly number[];
   /** How long the fault lasts; by default that is drawn. */
   readonly lengthMs?: number | undefined;
+  /** How long a disk fails before the restart that follows. */
+  readonly diskFaultMs?: number;
+  /** The files that each workload has written, with `*` for what differs between them. */
+  readonly files?: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
 /** Returns the name of the link between the workloads of two processes, in either direction. */
@@ -55,7 +61,7 @@ export function drawLength(targets: FaultTargets): string {
 }
 
 /** Returns the actions of a fault; undefined where it is not possible or not allowed. */
-type Draw = (targets: FaultTargets, process: UserProcess, peer: UserProcess | undefined) => StoryAction[] | undefined;
+type Draw = (targets: FaultTargets, process: UserProcess, peer: UserProcess | undefined) => DrawnAction[] | undefined;
 
 const apiServers: Target = { component: 'kube-apiserver', replica: 'all' };
 
@@ -81,6 +87,28 @@ function remove(targets: FaultTargets, process: UserProcess): StoryAction[] | un
 function cutPower(targets: FaultTargets, { node }: UserProcess): StoryAction[] | undefined {
   if (node === undefined || !mayPowerOff(targets, node)) return undefined;
   return [{ crash: { node }, for: formatMs(targets.lengthMs ?? targets.random.ms(500, 10_000)) }];
+}
+
+const writesFiles = ({ users }: FaultTargets, { workload }: UserProcess) => users.write.has(workload);
+
+/** Returns the draw of a fault of a node's disk that ends in a power cut. */
+function ofDisk(fault: { fsync: string } | { failure: string }): Draw {
+  return (targets, process) => {
+    const cut = writesFiles(targets, process) ? cutPower(targets, process) : undefined;
+    const disk = { node: process.node ?? '', ...fault };
+    return cut && beforePowerCut({ disk }, targets.diskFaultMs ?? diskFaultMs, cut);
+  };
+}
+
+/** Returns the draw of a damaged file, which the program finds when it is restarted. */
+function ofDamage(damage: 'flip' | 'truncate'): Draw {
+  return (targets, process) => {
+    const { pod } = process.target;
+    const kill = crash(targets, process);
+    const file = targets.random.oneOf([...(targets.files?.get(process.workload) ?? [])]);
+    if (pod === undefined || file === undefined || minorityOf(process, targets.processes) === 0) return undefined;
+    return kill && [...kill, { decay: { pod, damage, file }, afterMs: 50 }];
+  };
 }
 
 /** The most processes that go down together. */
@@ -172,6 +200,31 @@ const draws = {
     node !== undefined && targets.users.write.has(workload) && mayPowerOff(targets, node)
       ? lasting(targets, { disk: { node, fsync: formatMs(targets.random.ms(50, 3000)) } })
       : undefined,
+  /** A recovery reads from the page cache, and writes files of its own. Neither may be on the disk yet. */
+  afterRestart(targets, process) {
+    const cut = writesFiles(targets, process) ? cutPower(targets, process) : undefined;
+    const afterMs = 2 * (targets.diskFaultMs ?? targets.random.ms(500, 5000));
+    return cut && [{ crash: process.target }, ...cut.map((act) => ({ ...act, afterMs }))];
+  },
+  slowSyncs: ofDisk({ fsync: '500ms' }),
+  failedSyncs: ofDisk({ failure: 'input/output error' }),
+  fullVolume(targets, process) {
+    const { pod } = process.target;
+    if (pod === undefined || !writesFiles(targets, process)) return undefined;
+    // A kill would miss a container that has exited by itself.
+    const restart = cutPower(targets, process) ?? crash(targets, process);
+    return restart && beforeRestart({ fill: { pod } }, targets.diskFaultMs ?? diskFaultMs, restart);
+  },
+  flip: ofDamage('flip'),
+  truncate: ofDamage('truncate'),
+  /** A goroutine may be in the middle of anything when the kill comes. */
+  interleave(targets, process) {
+    if (process.runs !== 'go') return undefined;
+    const { random, diskFaultMs: lengthMs = random.ms(1000, 5000) } = targets;
+    const byMs = targets.diskFaultMs === undefined ? random.ms(5, 200) : 100;
+    const held = { interleave: { ...process.target, by: formatMs(byMs) }, for: formatMs(lengthMs) };
+    return [held, ...(crash(targets, process) ?? []).map((act) => ({ ...act, afterMs: lengthMs - 1 }))];
+  },
   clock(targets, process) {
     const by = formatMs(targets.random.ms(1000, 600_000));
     if (!process.pod || !may(targets, process, 'crashed')) return undefined;
@@ -190,9 +243,12 @@ export function drawNamedFault(
   name: FaultName,
   process: UserProcess,
   peer?: UserProcess,
-): StoryAction[] | undefined {
+): DrawnAction[] | undefined {
   const isAllowed = name === 'cut' || name === 'delay' || may(targets, process, 'disturbed');
-  return isAllowed ? (draws[name] as Draw)(targets, process, peer) : undefined;
+  const acts = isAllowed ? (draws[name] as Draw)(targets, process, peer) : undefined;
+  // The restart that goes with another fault is a part of that.
+  const others = acts?.filter((act) => act.crash === undefined) ?? [];
+  return (others.length > 0 ? others : acts)?.every((act) => targets.aim.allows(act)) ? acts : undefined;
 }
 
 /** How likely each fault is at a random time. */
@@ -210,11 +266,18 @@ const weights: Readonly<Record<FaultName, number>> = {
   delay: 1,
   api: 3,
   disk: 0.5,
+  afterRestart: 0.5,
+  slowSyncs: 0.5,
+  failedSyncs: 1,
+  fullVolume: 1,
+  flip: 4,
+  truncate: 3,
+  interleave: 1,
   clock: 1.5,
 };
 
 /** Returns the actions of a random fault of a process; none if no fault is allowed. */
-export function drawFault(targets: FaultTargets, process: UserProcess): StoryAction[] {
+export function drawFault(targets: FaultTargets, process: UserProcess): DrawnAction[] {
   const left = new Set(Object.keys(weights) as FaultName[]);
   while (left.size > 0) {
     const name = targets.random.weighted([...left], (one) => weights[one]) as FaultName;

@@ -1,16 +1,30 @@
 /** Generates the schedules that aim at the user's workloads, and learns from their runs. */
 
 import { getOrCreate } from '../../../protocol/memoize.ts';
+import { addToSet } from '../../../protocol/multimap.ts';
 import type { StoryAction } from '../../story/format/step.ts';
+import type { SearchedFault } from '../../story/format/story.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import type { Activity, Moment, UserProcess } from '../coverage/activity.ts';
 import { Aim, reaches } from './aim.ts';
 import { type Classic, chooseBusyMoment, classicsOf, drawClassic } from './classics.ts';
-import { hitBy, withinLimit } from './fault-limit.ts';
+import { minorityOf, withinMinority } from './disk-faults.ts';
+import { faultKinds } from './fault-kinds.ts';
+import { withinLimit } from './fault-limit.ts';
+import { FileCallSweep, type SweepPoint } from './file-call-sweep.ts';
 import { drawHint, hintsOf } from './hints.ts';
-import { type FaultAttempt, type KnownMoment, MomentCorpus } from './moment-corpus.ts';
+import { type FaultAttempt, type KnownMoment, type KnownPlace, MomentCorpus } from './moment-corpus.ts';
 import type { RandomChoice } from './random-choice.ts';
-import { endOf, horizonOf, inOrder, type ScheduleCandidate, type ScheduledAction } from './schedule.ts';
+import {
+  type DrawnAction,
+  endOf,
+  horizonOf,
+  inOrder,
+  type ScheduleCandidate,
+  type ScheduledAction,
+  startAt,
+} from './schedule.ts';
+import { SearchReach } from './search-reach.ts';
 import { drawFault, drawLongMs, drawNamedFault, type FaultTargets, linkOf, mayPowerOff } from './workload-faults.ts';
 
 /** A run without faults. */
@@ -21,18 +35,6 @@ interface CalmRun {
   readonly startedMs: number;
   /** Whether a client ends late, or has a new state or line late. It may check its results only then. */
   readonly hasLateCheck: boolean;
-}
-
-/** What an exploration has done to a workload. */
-export interface WorkloadReach {
-  readonly workload: string;
-  /** One of `reaches`. */
-  readonly reach: number;
-  /** Its messages and writes in the first run, which has no faults. */
-  readonly counts: UserProcess['counts'];
-  faults: number;
-  /** Whether one of its nodes had nothing that must be spared. */
-  canLosePower: boolean;
 }
 
 /** A classic with its run, which it lacks if it is not allowed. */
@@ -53,20 +55,21 @@ const worthSavingMs = 15_000;
 const lateMs = 15_000;
 /** The share of faults at random times that are the story's own. */
 const usualHintShare = 0.4;
+/** The share of runs after the classics that sweep the file calls, while there are any left. */
+const sweepShare = 0.6;
 /** The engine counts µs. */
 const instantMs = 0.001;
 
 /** Generates schedules for one base story. It needs the run without faults first. */
 export class WorkloadSchedules {
   readonly corpus: MomentCorpus;
-  readonly workloads = new Map<string, WorkloadReach>();
+  readonly sweep: FileCallSweep;
+  readonly reach: SearchReach;
+  readonly aim: Aim;
   classics: readonly PlannedClassic[] = [];
-  /** The names of the actions that runs have had, and the length of the longest in ms. */
-  readonly tried = { actions: new Set<string>(), longestMs: 0 };
   /** The lengths of the timers of all programs. */
   readonly timersMs = new Set<number>();
   readonly #random: RandomChoice;
-  readonly #aim: Aim;
   readonly #hints: readonly StoryAction[];
   readonly #horizonMs: number;
   readonly #isGuided: boolean;
@@ -74,12 +77,15 @@ export class WorkloadSchedules {
   /** By seed, the latest last. */
   readonly #calmRuns = new Map<number, CalmRun>();
   readonly #links = new Set<string>();
+  readonly #files = new Map<string, Set<string>>();
   #drawn = 0;
 
   constructor(world: Pick<PreparedStory, 'story' | 'manifests'>, random: RandomChoice, isGuided: boolean) {
     this.#random = random;
-    this.#aim = new Aim(world);
-    this.#hints = hintsOf(world.story);
+    this.aim = new Aim(world);
+    this.#hints = hintsOf(world.story).filter((hint) => this.aim.allows(hint));
+    this.reach = new SearchReach(this.aim, world.story);
+    this.sweep = new FileCallSweep(random);
     this.corpus = new MomentCorpus(random, this.#hints.length > 0);
     this.#horizonMs = horizonOf(world.story);
     this.#isGuided = isGuided;
@@ -87,12 +93,24 @@ export class WorkloadSchedules {
 
   /** Whether anything that has run may have a fault. */
   get hasTargets(): boolean {
-    return [...this.workloads.values()].some(({ reach }) => reach >= reaches.disturbed);
+    return [...this.reach.workloads.values()].some(({ reach }) => reach >= reaches.disturbed);
   }
 
   /** Whether any workload has answered a client, called the API or written a file in the run without faults. */
   get hasServed(): boolean {
-    return [...this.workloads.values()].some(({ counts }) => counts.answer + counts.api + counts.write > 0);
+    return [...this.reach.workloads.values()].some(({ counts }) => counts.answer + counts.api + counts.write > 0);
+  }
+
+  /** Returns whether a kind of fault has something to hit: any process, or a certain one. */
+  fits(kind: SearchedFault, only?: UserProcess): boolean {
+    const [{ processes = [] } = {}] = this.#calmRuns.values();
+    const { needs } = faultKinds[kind];
+    const has = (one: UserProcess) => {
+      if (needs === undefined || needs === 'go') return needs === undefined || one.runs === 'go';
+      if (!this.#users[needs === 'api' ? 'api' : 'write'].has(one.workload)) return false;
+      return needs !== 'replicated files' || minorityOf(one, processes) > 0;
+    };
+    return (only ? [only] : processes).some((one) => this.#isTarget(one) && has(one));
   }
 
   /** Returns the next schedule to try. */
@@ -107,6 +125,8 @@ export class WorkloadSchedules {
       classic.state = 'drawn';
       return classic.candidate;
     }
+    const swept = this.#isGuided && random.chance(sweepShare) ? this.#sweep() : undefined;
+    if (swept !== undefined) return swept;
     return (this.#isGuided && random.chance(0.9) && this.#branch(random.chance(0.5))) || this.#generate(calm);
   }
 
@@ -114,30 +134,33 @@ export class WorkloadSchedules {
   learn(candidate: ScheduleCandidate, activity: Activity, hasPassed: boolean): number {
     const { schedule, seed } = candidate;
     const { processes } = activity;
-    this.#aim.learn(processes);
+    this.aim.learn(processes);
     for (const ms of processes.flatMap(({ timersMs = [] }) => timersMs)) this.timersMs.add(ms);
     for (const { workload, counts } of processes)
       for (const use of ['write', 'api'] as const) if (counts[use] > 0) this.#users[use].add(workload);
+    for (const { process, file } of activity.fileCalls ?? []) if (file) addToSet(this.#files, process.workload, file);
     for (const { process, receivers, sender } of activity.moments)
       for (const peer of [...receivers, ...(sender ? [sender] : [])]) this.#links.add(linkOf(process, peer));
     if (schedule.length === 0 && candidate.sharedMs === undefined) {
       const startsMs = processes.map(({ fromMs }) => fromMs).filter((ms) => ms < this.#horizonMs / 2);
       const startedMs = Math.ceil(Math.max(0, ...startsMs)) + 100;
       const hasLateCheck = processes.some(
-        (one) => one.counts.answer === 0 && !this.#aim.isOfCluster(one) && actsLate(one, activity, startedMs + lateMs),
+        (one) => one.counts.answer === 0 && !this.aim.isOfCluster(one) && actsLate(one, activity, startedMs + lateMs),
       );
       const calm = { seed, processes, startedMs, hasLateCheck };
-      if (this.#isGuided && this.#calmRuns.size === 0) this.classics = this.#planClassics(calm, activity.moments);
+      const isFirst = this.#calmRuns.size === 0;
       this.#calmRuns.set(seed, calm);
+      if (this.#isGuided && isFirst) this.classics = this.#planClassics(calm, activity.moments);
     }
-    this.#count(candidate, processes);
+    const planned = this.classics[candidate.classic ?? -1];
+    if (planned?.candidate?.schedule.length === schedule.length) planned.state = 'tried';
+    const targets = this.#targetsOf(processes);
+    this.reach.add(candidate, processes, hasPassed, (node) => mayPowerOff(targets, node));
     // A failed run is not continued: most of its neighbours fail for the same reason.
-    return this.corpus.add(
-      candidate,
-      activity,
-      ({ process, atMs }) =>
-        hasPassed && atMs < this.#horizonMs + 60_000 && this.#aim.reachOf(process) > reaches.spared,
-    );
+    const isUseful = ({ process, atMs }: Pick<Moment, 'process' | 'atMs'>) =>
+      hasPassed && atMs < this.#horizonMs + 60_000 && this.aim.reachOf(process) > reaches.spared;
+    this.sweep.add(candidate, activity, isUseful);
+    return this.corpus.add(candidate, activity, isUseful);
   }
 
   #planClassics({ seed, processes, startedMs, hasLateCheck }: CalmRun, moments: readonly Moment[]): PlannedClassic[] {
@@ -148,14 +171,10 @@ export class WorkloadSchedules {
         const own = moments.filter((one) => one.process.workload === process.workload);
         return chooseBusyMoment(this.#random, own, startedMs) ?? { atMs: startedMs + 5000, process };
       });
-    return classicsOf(running, this.#users.write).map((one, classic) => {
+    const fits = (kind: SearchedFault, one: UserProcess) => this.aim.kinds.has(kind) && this.fits(kind, one);
+    return classicsOf(running, fits).map((one, classic) => {
       const { atMs, process } = busy.get(one.workload) as Moment;
-      const actions = drawClassic(
-        this.#targetsOf(processes, atMs),
-        one,
-        process,
-        Math.round((atMs + instantMs) * 1000) / 1000,
-      );
+      const actions = drawClassic(this.#targetsOf(processes, atMs), one, process, atMs + instantMs);
       const schedule = this.#limit(actions ?? [], processes);
       const sharedMs = atMs > startedMs + worthSavingMs ? Math.floor(atMs) - 1 : startedMs;
       const candidate = { schedule, seed, classic, sharedMs, ...(hasLateCheck && { isWhole: true }) };
@@ -163,36 +182,16 @@ export class WorkloadSchedules {
     });
   }
 
-  #count({ schedule, classic = -1 }: ScheduleCandidate, processes: readonly UserProcess[]): void {
-    const planned = this.classics[classic];
-    if (planned?.candidate?.schedule.length === schedule.length) planned.state = 'tried';
-    for (const action of schedule) {
-      for (const name of Object.keys(action.act)) this.tried.actions.add(name);
-      this.tried.longestMs = Math.max(this.tried.longestMs, endOf(action) - action.atMs);
-    }
-    const isFirst = this.workloads.size === 0;
-    const targets = this.#targetsOf(processes);
-    for (const process of processes.filter((one) => !this.#aim.isOfCluster(one))) {
-      const { workload, node, counts } = process;
-      const known = getOrCreate(this.workloads, workload, () => {
-        const counts = { answer: 0, call: 0, api: 0, write: 0 };
-        return { workload, reach: this.#aim.reachOf(process), counts, faults: 0, canLosePower: false };
-      });
-      if (isFirst) for (const kind of ['answer', 'call', 'api', 'write'] as const) known.counts[kind] += counts[kind];
-      known.faults += schedule.filter(({ act }) => hitBy(act, [process]).length > 0).length;
-      known.canLosePower ||= node !== undefined && mayPowerOff(targets, node);
-    }
-  }
-
   #isTarget(process: UserProcess): boolean {
-    return this.#aim.reachOf(process) >= reaches.disturbed;
+    return this.aim.reachOf(process) >= reaches.disturbed;
   }
 
   /** A container that has crashed is among the processes, since it is restarted under the same name. */
   #targetsOf(all: readonly UserProcess[], atMs?: number): FaultTargets {
     const processes = all.filter(({ fromMs, untilMs }) => atMs === undefined || (fromMs <= atMs && atMs < untilMs));
     const timersMs = [...this.timersMs].filter((ms) => ms <= timerMsMax);
-    return { random: this.#random, aim: this.#aim, processes, timersMs, users: this.#users, links: this.#links };
+    const known = { users: this.#users, links: this.#links, files: this.#files };
+    return { random: this.#random, aim: this.aim, processes, timersMs, ...known };
   }
 
   /** Returns faults at random times. */
@@ -210,14 +209,42 @@ export class WorkloadSchedules {
     const random = this.#random;
     const drawn = this.corpus.draw(isAfterFaults, (known, attempt) => this.#aimAt(known, attempt));
     if (drawn === undefined) return undefined;
-    const { moment, before, seed, processes } = drawn.known;
-    const { startedMs = 0, hasLateCheck } = this.#calmRuns.get(seed) ?? {};
-    const isSaved = moment.atMs > startedMs + worthSavingMs;
-    const startsAtRest = Math.min(moment.atMs - 1, before[0]?.atMs ?? startedMs) >= startedMs;
-    const sharedMs = isSaved ? Math.floor(moment.atMs) - 1 : startsAtRest ? startedMs : 0;
+    const { moment, processes } = drawn.known;
     const near = [moment.process, ...moment.receivers, ...(moment.sender ? [moment.sender] : [])];
     const actions = this.#follow(processes, drawn.aimed, moment.atMs, random.oneOf([0, 1, 1, 2]) ?? 0, { near });
-    const isWhole = random.chance(hasLateCheck ? 0.8 : 0.05);
+    return this.#continueFrom(drawn.known, moment.atMs, actions);
+  }
+
+  /** Returns a run with a kill or a power cut after a file call that has had none; undefined if there is no such call. */
+  #sweep(): ScheduleCandidate | undefined {
+    const drawn = this.sweep.draw((point) => this.#aimAtCall(point));
+    if (drawn === undefined) return undefined;
+    const { call, processes } = drawn.point;
+    // A recovery that leaves a torn record in place shows only at the next one.
+    const next = this.#random.oneOf(['crash', 'power', undefined, undefined] as const);
+    const again = next && drawNamedFault(this.#targetsOf(processes, call.atMs), next, call.process);
+    const laterMs = Math.ceil(Math.max(...drawn.aimed.map(endOf))) + this.#random.ms(4000, 16_000);
+    return this.#continueFrom(drawn.point, call.atMs, [...drawn.aimed, ...startAt(laterMs, again ?? [])]);
+  }
+
+  #aimAtCall({ call: { process, atMs, number }, fault, processes }: SweepPoint): ScheduledAction[] | undefined {
+    const targets = this.#targetsOf(processes, atMs);
+    if (fault === 'power cut') {
+      const cut = drawNamedFault({ ...targets, lengthMs: 500 }, 'power', process);
+      return cut && startAt(atMs + instantMs, cut);
+    }
+    const kill = { crash: { ...process.target, afterFileCalls: number } };
+    const isAllowed = this.aim.reachOf(process) >= reaches.crashed && this.aim.allows(kill);
+    return isAllowed ? startAt(atMs - instantMs, [kill]) : undefined;
+  }
+
+  /** Returns a run that is the same as an earlier one until a time, and then has other actions. */
+  #continueFrom({ before, seed, processes }: KnownPlace, atMs: number, actions: readonly ScheduledAction[]) {
+    const { startedMs = 0, hasLateCheck } = this.#calmRuns.get(seed) ?? {};
+    const isSaved = atMs > startedMs + worthSavingMs;
+    const startsAtRest = Math.min(atMs - 1, before[0]?.atMs ?? startedMs) >= startedMs;
+    const sharedMs = isSaved ? Math.floor(atMs) - 1 : startsAtRest ? startedMs : 0;
+    const isWhole = this.#random.chance(hasLateCheck ? 0.8 : 0.05);
     return { schedule: this.#limit([...before, ...actions], processes), seed, sharedMs, ...(isWhole && { isWhole }) };
   }
 
@@ -231,8 +258,7 @@ export class WorkloadSchedules {
     const others = targets.processes.filter((one) => one !== moment.process && this.#isTarget(one));
     const process = hits === 'self' ? moment.process : this.#random.oneOf(others);
     const acts = fault === 'hint' ? this.#drawHint(targets) : process && drawNamedFault(targets, fault, process, peer);
-    const atMs = Math.round((moment.atMs + (isBefore ? -instantMs : instantMs)) * 1000) / 1000;
-    return acts?.map((act) => ({ atMs, act }));
+    return acts && startAt(moment.atMs + (isBefore ? -instantMs : instantMs), acts);
   }
 
   /** Adds faults, each during or soon after the one before: faults interact when one meets the effects of another. */
@@ -251,13 +277,13 @@ export class WorkloadSchedules {
         last === undefined ? fromMs : Math.ceil(random.chance(0.5) ? endOf(last) : last.atMs) + random.ms(100, 5000);
       // What this run has after its first fault is not known.
       const targets = this.#targetsOf(processes, fromMs);
-      actions.push(...this.#drawAny(targets, near, hintShare).map((act) => ({ atMs, act })));
+      actions.push(...startAt(atMs, this.#drawAny(targets, near, hintShare)));
     }
     return actions;
   }
 
   /** Returns a fault of any process, more often of those that are `near`, or one of the story's own. */
-  #drawAny(targets: FaultTargets, near: readonly UserProcess[], hintShare: number): StoryAction[] {
+  #drawAny(targets: FaultTargets, near: readonly UserProcess[], hintShare: number): DrawnAction[] {
     const random = this.#random;
     const hinted = random.chance(hintShare) ? this.#drawHint(targets) : undefined;
     if (hinted !== undefined) return hinted;
@@ -272,7 +298,7 @@ export class WorkloadSchedules {
   }
 
   #limit(actions: readonly ScheduledAction[], processes: readonly UserProcess[]): ScheduleCandidate['schedule'] {
-    return withinLimit(inOrder(actions), processes, this.#aim.atOnce);
+    return withinLimit(withinMinority(inOrder(actions), processes), processes, this.aim.atOnce);
   }
 }
 

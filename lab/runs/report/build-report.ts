@@ -5,6 +5,7 @@ import { type PreparedStory, replayCommand } from '../../story/prepared-story.ts
 import { shrink } from '../shrink/shrink.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { Distribution, Summary } from '../trial/summary.ts';
+import { contradictionOf } from './contradiction.ts';
 import { createReport, type LabRun, type Report, type ReportedFailure, type SmallestStory } from './report.ts';
 import { type DetailObserver, type RunDetails, recordDetails } from './run-details.ts';
 
@@ -43,7 +44,9 @@ export async function* buildReport(labRun: LabRun, options: ReportOptions): Asyn
   const failures = summary.failures.map((group): ReportedFailure => {
     const [seed = preparedStory.seed] = group.seeds;
     const run = runs.findIndex((one) => one.seed === seed);
-    return { ...group, replay: replayCommand({ ...preparedStory, seed }), ...(run >= 0 && { run }) };
+    const [contradiction] = trials.filter((one) => one.seed === seed).map(contradictionOf);
+    const replay = replayCommand({ ...preparedStory, seed });
+    return { ...group, replay, ...(run >= 0 && { run }), ...(contradiction && { contradiction }) };
   });
   yield createReport(labRun, failures, runs);
   for (const [index, failure] of shouldShrink ? failures.slice(0, shrunkMax).entries() : []) {

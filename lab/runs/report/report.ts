@@ -3,6 +3,7 @@
 import { version } from '../../../engine/process/version.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import type { FailureGroup, Summary } from '../trial/summary.ts';
+import type { ReportedContradiction } from './contradiction.ts';
 import type { CoverageSummary } from './coverage-summary.ts';
 import type { RunDetails } from './run-details.ts';
 
@@ -36,6 +37,8 @@ export interface ReportedFailure extends FailureGroup {
   readonly replay: string;
   /** The index of that seed in `runs`; absent if it has no detailed run. */
   readonly run?: number;
+  /** The calls of clients that contradict each other in that seed, if that is the reason. */
+  readonly contradiction?: ReportedContradiction;
   /** The smallest story that fails for this reason; absent if nobody searched for it, or none was found. */
   readonly smallest?: SmallestStory;
 }

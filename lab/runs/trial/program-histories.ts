@@ -8,7 +8,7 @@ import { isSync } from '../../../protocol/files/changes.ts';
 import { type FileLoss, survivePowerCut, writesLost } from '../../../protocol/files/power-cut.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
-import type { ContainerInput, VolumeWrite } from '../../../protocol/messages/container.ts';
+import { type ContainerInput, killedAfterCall, type VolumeWrite } from '../../../protocol/messages/container.ts';
 import { isFolder } from '../../../protocol/messages/volume-files.ts';
 import { changesOf } from '../../../protocol/messages/volume-log.ts';
 import type { Pod } from '../../../protocol/objects.ts';
@@ -28,7 +28,11 @@ export interface ProgramHistory {
   readonly fromMs: number;
   /** Whether it is there at the end, but not ready. */
   isUnready: boolean;
+  /** Whether it runs the clients of an adapter. */
+  hasClients?: true;
   readonly lines: TimedLine[];
+  /** The calls after which a fault has killed a container: `rename /data/new`. */
+  readonly lastCalls?: TimedLine[];
   /** With the paths that its containers see. */
   readonly losses: FileLoss[];
 }
@@ -58,7 +62,8 @@ export class HistoryObserver implements RunObserver {
         const { input, plan, log = [] } = engine.selfOf(address).state as AppContainerState;
         if (started.delete(address)) this.#add(address, input, nowMs());
         const container = this.#containers.get(address);
-        if (container === undefined || plan?.workload.program === undefined) return;
+        if (container === undefined || (plan?.workload.program ?? plan?.workload.clients) === undefined) return;
+        if (plan?.workload.clients) container.history.hasClients = true;
         for (const line of log.slice(container.logged))
           if ('text' in line) container.history.lines.push({ atMs: nowMs(), text: line.text.slice(0, lineLengthMax) });
         container.logged = log.length;
@@ -87,6 +92,8 @@ export class HistoryObserver implements RunObserver {
         }
       },
       logged: (address, _level, message, fields) => {
+        if (message === killedAfterCall)
+          this.#containers.get(address)?.history.lastCalls?.push({ atMs: nowMs(), text: String(fields?.call) });
         if (message === writesLost) this.#addLosses(address, fields?.volume as string, fields?.losses as FileLoss[]);
       },
     };
@@ -103,7 +110,7 @@ export class HistoryObserver implements RunObserver {
   #add(address: string, input: ContainerInput, fromMs: number): void {
     const { pod } = input;
     const node = nodeOf(address);
-    const start = () => ({ pod, node, fromMs, isUnready: false, lines: [], losses: [] });
+    const start = () => ({ pod, node, fromMs, isUnready: false, lines: [], lastCalls: [], losses: [] });
     this.#containers.set(address, {
       history: getOrCreate(this.#histories, `${input.namespace} ${pod} ${node}`, start),
       input,

@@ -1,7 +1,7 @@
 /** The reasons of failed runs, with the rule that decides whether two runs failed for the same one. */
 
 import type { Violation } from '../../story/invariants/cluster/violation.ts';
-import type { RunOutcome, TimedOutWait } from '../../story/outcome.ts';
+import type { CrashLog, RunOutcome, TimedOutWait } from '../../story/outcome.ts';
 import { InvariantViolated, type RunResult } from './run-once.ts';
 
 /** A reason of a failure. */
@@ -30,7 +30,7 @@ export function reasonOfText(what: string): FailureReason {
 /** Sorted by time, since later failures are often consequences of the first. */
 function reasonsOfOutcome({ verdicts, stop, invariants, crashLogs = [] }: RunOutcome): FailureReason[] {
   const crash = crashLogs.at(-1);
-  const crashed = crash && `pod/${crash.pod} exited with ${crash.exitCode}: ${sentenceOf(crash.lines)}`;
+  const crashed = crash && describeCrash(crash);
   const stopped =
     stop === undefined
       ? []
@@ -46,9 +46,10 @@ function reasonsOfOutcome({ verdicts, stop, invariants, crashLogs = [] }: RunOut
   return [...violated, ...stopped, ...broken].sort((a, b) => a.atMs - b.atMs).map(({ atMs, ...reason }) => reason);
 }
 
-/** Returns the line in which a program says why it ends. Go prints that above its stacks. */
-function sentenceOf(lines: readonly string[]): string {
-  return lines.find((line) => /^(panic|fatal error): /.test(line)) ?? lines.at(-1) ?? '';
+/** Describes a crash by the line in which its program says why it ends. Go prints that above its stacks. */
+export function describeCrash({ pod, exitCode, lines }: CrashLog): string {
+  const sentence = lines.find((line) => /^(panic|fatal error): /.test(line)) ?? lines.at(-1) ?? '';
+  return `pod/${pod} exited with ${exitCode}: ${sentence}`;
 }
 
 function reasonOfViolation({ invariant, what }: Violation): FailureReason {

@@ -46,7 +46,7 @@ export interface Trial {
   readonly activity?: Activity;
   /** The indexes of the `optionalSteps` that could not be run; absent where there are none. */
   readonly skippedSteps?: readonly number[];
-  /** As in `RunOutcome`, only where they were requested. */
+  /** As in `RunOutcome`, only where they or the activity were requested. */
   readonly crashLogs?: RunOutcome['crashLogs'];
   /** What users' programs have logged and lost; requested with `crashLogs`. */
   readonly histories?: readonly ProgramHistory[];
@@ -154,7 +154,8 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     ...(coverageObserver !== undefined && { coverage: coverageObserver.coverage }),
     ...(activityObserver !== undefined && { activity: activityObserver.activity }),
     ...(skippedSteps.length > 0 && { skippedSteps }),
-    ...(linesObserver !== undefined && { crashLogs: outcome?.crashLogs, histories: linesObserver.histories }),
+    ...((linesObserver ?? activityObserver) !== undefined && { crashLogs: outcome?.crashLogs }),
+    ...(linesObserver !== undefined && { histories: linesObserver.histories }),
     ...(sometimes.length > 0 && { sometimes }),
     ...(outcome?.impact !== undefined && { impact: outcome.impact }),
     ...(outcome?.endpointGaps !== undefined && { endpointGaps: outcome.endpointGaps }),

@@ -3,7 +3,7 @@
 import { textOnly } from '../../../engine/process/visible-text.ts';
 import { describeCall, type ShownCall } from '../../../protocol/client-history.ts';
 import { answerLines } from '../../../protocol/reasons/answer-lines.ts';
-import { formatElapsed, type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
+import { formatExactly, type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
 import type { CrashLog, RunOutcome, RunWarning } from '../outcome.ts';
 
 /** Returns the warnings of several runs, each once. Counts differ from seed to seed, and do not make another warning. */
@@ -46,9 +46,4 @@ export function printCalls(output: TextOutput, calls: readonly ShownCall[] = [])
     const start = formatExactly(call.startMs);
     print(`  ${start} - ${end.padEnd(start.length)}  ${describeCall(call)}`);
   }
-}
-
-/** Formats a time to the ms: `0:31.696`. */
-function formatExactly(ms: number): string {
-  return formatElapsed(ms) + String(Math.floor(ms) % 100).padStart(2, '0');
 }

@@ -7,6 +7,7 @@ import { optionOf } from '../../../lab/story/variant-choice.ts';
 import type { ReportContents } from '../../exported/report-contents.ts';
 import { Command } from '../command.tsx';
 import { AssumptionList } from '../outcome/assumption-list.tsx';
+import { ContradictionFigure } from './contradiction.tsx';
 import { countOf, formatLength, formatPercent, formatValue } from './number-text.ts';
 
 /** The number of seeds that are listed for each reason. */
@@ -96,13 +97,14 @@ export function Failures({ report, show }: ReportProps & { show: (run: number) =
     );
   return (
     <>
-      {report.failures.map(({ what, seeds, replay, run, smallest }) => (
+      {report.failures.map(({ what, seeds, replay, run, smallest, contradiction }) => (
         <article class="failure" key={what}>
           <h3>✗ {what}</h3>
           <p>
             {countOf(seeds.length, 'seed')}: {seeds.slice(0, seedsListed).join(', ')}
             {seeds.length > seedsListed && ` and ${countOf(seeds.length - seedsListed, 'other')}`}
           </p>
+          {contradiction && <ContradictionFigure contradiction={contradiction} />}
           <Command text={replay} />
           {lookAt(run, `View seed ${seeds[0]}`)}
           {smallest !== undefined && (

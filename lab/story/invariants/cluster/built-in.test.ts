@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { livenessProperties, safetyInvariants } from './built-in.ts';
+import { clientInvariants, livenessProperties, safetyInvariants } from './built-in.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../../../../docs/concepts/invariants.md'), 'utf8');
 
@@ -23,6 +23,7 @@ function rowsUnder(heading: string): string[][] {
 test.each([
   ['Checked all the time', safetyInvariants],
   ['Checked at the end', livenessProperties],
+  ['With an adapter', clientInvariants],
 ])('the table "%s" has the invariants of the code', (heading, invariants) => {
   const expected = invariants.map(({ name, checks }) => [name.replace(/^in the end /, ''), checks]);
   expect(rowsUnder(heading)).toEqual(expected);

@@ -1,0 +1,206 @@
+/** The clients find nothing in a correct store, whatever happens to their calls, and name each kind of mistake. */
+
+import { describe, expect, test } from 'vitest';
+import { type DataKind, findDataKind } from './calls.ts';
+import { anomalies } from './contradictions.ts';
+import { type Play, playClients, type Store } from './testing/play-clients.ts';
+import { formatValue, parseValue } from './values.ts';
+
+const kinds: readonly DataKind[] = ['register', 'set', 'log', 'queue'];
+const seeds = [11, 222, 3333, 44_444];
+
+/** Returns the anomaly, and the calls without their numbers. */
+function findingOf(play: Play): string[] {
+  const { anomaly = 'nothing', calls = [] } = playClients(play).contradiction ?? {};
+  return [anomaly, ...calls.map(({ what, outcome }) => `${what}: ${outcome}`.replace(/\d+/g, 'N'))];
+}
+
+describe.each(kinds)('a correct %s', (kind) => {
+  test.each([
+    ['quick answers', {}],
+    ['slow calls that overlap', { delayMs: 900, settings: { count: 8, intervalMs: 100 } }],
+    ['calls that time out, and take effect later', { delayMs: 100, lossShare: 0.1 }],
+    ['dirty reads allowed', { delayMs: 100, lossShare: 0.1, settings: { dirtyReads: true } }],
+    ['stale reads allowed', { delayMs: 100, lossShare: 0.1, settings: { staleForMs: 1 } }],
+  ])('passes with %s', (_, play) => {
+    for (const seed of seeds) {
+      const { contradiction, exitCode, servedMs = 0 } = playClients({ kind, seed, ...play });
+      expect([contradiction, exitCode]).toEqual([undefined, undefined]);
+      expect(servedMs).toBeGreaterThan(0);
+    }
+  });
+});
+
+test('a register that forgets an old key is found, although later writes go to other keys', () => {
+  const at = { 20000: (store: Store) => store.registers.delete('k2') };
+  for (const seed of seeds)
+    expect(findingOf({ kind: 'register', seed, at })).toEqual([
+      anomalies.lost,
+      expect.stringMatching(/^(write kN = N|swap kN from N to N): acknowledged$/),
+      'read kN: returned nothing',
+    ]);
+});
+
+test('a register that loses only its latest write is found before another write hides that', () => {
+  for (const seed of seeds) {
+    let before = new Map<string, string>();
+    const remember = (store: Store) => {
+      const { write } = store.calls;
+      store.calls.compareAndSwap = () => ['false'];
+      store.calls.write = (call) => {
+        before = new Map(store.registers);
+        return write?.(call);
+      };
+    };
+    const undo = (store: Store) => {
+      store.registers = before;
+    };
+    const finding = findingOf({ kind: 'register', seed, settings: { count: 1 }, at: { 0: remember, 10100: undo } });
+    expect(finding[0]).toBe(anomalies.lost);
+    expect(finding.length).toBeLessThanOrEqual(4);
+  }
+});
+
+test('a swap that ignores the old value is found', () => {
+  const at = {
+    0: (store: Store) => {
+      store.calls.compareAndSwap = ({ key, value }) => {
+        store.registers.set(key, value);
+        return ['true'];
+      };
+    },
+  };
+  const [anomaly, ...calls] = findingOf({ kind: 'register', delayMs: 200, settings: { count: 6 }, at });
+  expect(anomaly).toBe(anomalies.order);
+  expect(calls.filter((call) => call.startsWith('swap'))).not.toEqual([]);
+  expect(calls.length).toBeLessThanOrEqual(5);
+});
+
+test.each<[string, DataKind, (store: Store) => unknown, ...string[]]>([
+  [
+    'loses a value',
+    'set',
+    (store) => store.values.splice(5, 1),
+    anomalies.lost,
+    'add N: acknowledged',
+    'members: returned N values, without N',
+  ],
+  [
+    'loses its end',
+    'log',
+    (store) => store.values.splice(40),
+    anomalies.lost,
+    'append N: acknowledged',
+    'entries: returned N values, without N',
+  ],
+  [
+    'repeats an entry',
+    'log',
+    ({ values }) => values.push(values[3] as string),
+    anomalies.repeated,
+    'append N: acknowledged',
+    'entries: returned N twice',
+  ],
+  ['invents a value', 'set', ({ values }) => values.push('x'), anomalies.invented, 'members: returned "x" (N byte)'],
+  [
+    'damages a value',
+    'log',
+    ({ values }) => values.splice(0, 1, '1-'),
+    anomalies.invented,
+    'append N: acknowledged',
+    'entries: returned "N-" (N bytes)',
+  ],
+  [
+    'changes its order',
+    'log',
+    ({ values }) => values.unshift(...values.splice(30, 1)),
+    anomalies.order,
+    'append N: acknowledged',
+    'append N: acknowledged',
+    'entries: returned N values, with N before N',
+  ],
+  [
+    'drops its items',
+    'queue',
+    (store) => store.values.splice(0),
+    anomalies.undelivered,
+    'enqueue N: acknowledged',
+    'dequeue: found the queue empty, N times by now',
+  ],
+])('a store that %s is found, as a %s', (_, kind, change, ...finding) => {
+  expect(findingOf({ kind, forMs: 200_000, at: { 11500: change } })).toEqual(finding);
+});
+
+test('a write without an answer may be lost, but not after a read has returned it', () => {
+  const play = {
+    kind: 'log',
+    isUnanswered: (name: string, nowMs: number) => name === 'append' && nowMs > 5000 && nowMs < 5500,
+    at: {} as Record<number, (store: Store) => void>,
+  } as const;
+  let unanswered: string[] = [];
+  let count = 0;
+  play.at[5000] = ({ values }) => (count = values.length);
+  play.at[5499] = ({ values }) => (unanswered = values.slice(count));
+  play.at[15_000] = (store) => (store.values = store.values.filter((value) => !unanswered.includes(value)));
+  expect(findingOf(play)).toEqual([
+    anomalies.dirty,
+    'append N: unknown outcome (timeout)',
+    'entries: returned N values, with N',
+    'entries: returned N values, without N',
+  ]);
+  expect(findingOf({ ...play, settings: { dirtyReads: true } })).toEqual(['nothing']);
+});
+
+test.each(['register', 'set'] as const)('with staleForMs, a %s may lag behind, but not for longer', (kind) => {
+  const freeze = (store: Store) => {
+    const registers = new Map(store.registers);
+    const values = [...store.values];
+    const { read, members } = store.calls;
+    store.calls.read = ({ key }) => [registers.get(key) ?? []].flat();
+    store.calls.members = () => values;
+    thaw = () => Object.assign(store.calls, { read, members });
+  };
+  let thaw = () => ({});
+  const settings = { staleForMs: 5000 };
+  const briefly = { 10000: freeze, 13000: () => thaw() };
+  expect(findingOf({ kind, at: briefly })[0]).toBe(anomalies.lost);
+  expect(playClients({ kind, settings, at: briefly })).toMatchObject({ problem: undefined });
+  expect(playClients({ kind, settings, at: briefly }).contradiction).toBeUndefined();
+  expect(findingOf({ kind, settings, at: { 10000: freeze } })[0]).toBe(anomalies.lost);
+});
+
+test('a queue may hold an item back for a minute, and is not served meanwhile', () => {
+  let held: string[] = [];
+  const at = {
+    11500: (store: Store) => (held = store.values.splice(0, 1)),
+    72000: (store: Store) => store.values.push(...held),
+  };
+  expect(playClients({ kind: 'queue', at, forMs: 70_000 }).problem).toMatch(
+    /^the queue is empty, but has not delivered/,
+  );
+  const { servedMs, contradiction } = playClients({ kind: 'queue', at, forMs: 200_000 });
+  expect([servedMs, contradiction]).toEqual([expect.closeTo(200_000, -4), undefined]);
+});
+
+test('clients whose writes fail are not served, although they can read', () => {
+  const isUnanswered = (name: string, nowMs: number) => name !== 'read' && nowMs > 10_000;
+  const { servedMs, problem } = playClients({ kind: 'register', isUnanswered, forMs: 60_000 });
+  expect(servedMs).toBeLessThan(10_100);
+  expect(problem).toMatch(/^(write|compareAndSwap) fails: timeout$/);
+});
+
+test('a value has one text, and any other is not that value', () => {
+  const texts = Array.from({ length: 200 }, (_, i) => formatValue(i + 1, 10_000));
+  expect(texts.map((text) => parseValue(text, 10_000))).toEqual(texts.map((_, i) => i + 1));
+  expect(texts.map((text) => parseValue(`${text.slice(0, -1)}_`, 10_000)).filter(Boolean)).toEqual([]);
+  expect(Math.max(...texts.map(({ length }) => length))).toBeLessThan(10_005);
+  expect(formatValue(17, 0)).toBe('17');
+});
+
+test('an adapter needs exactly one pair of calls', () => {
+  expect(findDataKind(['entries', 'append', 'maintain'])).toEqual({ kind: 'log' });
+  expect(findDataKind(['write'])).toEqual({ problem: expect.stringContaining('has write, but needs write and read') });
+  expect(findDataKind(['write', 'read', 'add', 'members'])).toEqual({
+    problem: expect.stringContaining('keep one pair'),
+  });
+});

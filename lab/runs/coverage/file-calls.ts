@@ -1,0 +1,78 @@
+/** The calls by which users' programs change their volumes, by kind. The search kills a program after each kind. */
+
+import { fileCallOf } from '../../../protocol/files/changes.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
+import type { VolumeWrite } from '../../../protocol/messages/container.ts';
+import { withoutValues } from './abstractions.ts';
+import type { UserProcess } from './activity.ts';
+
+/** One occurrence of a kind of call. */
+export interface FileCall {
+  readonly process: UserProcess;
+  /** The call before it and the call itself, without numbers: `write #.wal > rename meta.tmp`. */
+  readonly what: string;
+  /** For a write: its file, with `*` for the folder of the volume and for what differs between files of its kind. */
+  readonly file: string | undefined;
+  /** Whether it is soon after the container's first start, soon after a later one, or neither. */
+  readonly phase: 'start' | 'recovery' | 'work';
+  /** The time of its step, in ms since the start, and its number among the calls of that step, from 1 on. */
+  atMs: number;
+  number: number;
+  /** Whether it is the last call of its step. */
+  isLast: boolean;
+  /** How often its kind has occurred. */
+  times: number;
+}
+
+/** Which occurrence of a kind is kept: the latest of these. At the first one there is often nothing to lose yet. */
+const keptOccurrences = [1, 2, 5, 20];
+/** For how long after its first write a process is taken to be starting, in ms. */
+const startMs = 300;
+
+/** What a container has done since it started. */
+export interface FileCaller {
+  readonly process: UserProcess;
+  readonly isRestarted: boolean;
+  firstCallMs?: number;
+  lastCall?: { readonly name: string; readonly atMs: number; readonly number: number };
+}
+
+export class FileCalls {
+  readonly #kinds = new Map<string, FileCall>();
+
+  get all(): FileCall[] {
+    return [...this.#kinds.values()];
+  }
+
+  /** Adds the calls of a message to a volume. `reduce` takes random names out of a text. */
+  add(caller: FileCaller, write: VolumeWrite['body'], atMs: number, reduce: (text: string) => string): void {
+    const { process, isRestarted } = caller;
+    const calls = callsOf(write);
+    caller.firstCallMs ??= atMs;
+    const phase = atMs > caller.firstCallMs + startMs ? 'work' : isRestarted ? 'recovery' : 'start';
+    for (const [i, text] of calls.entries()) {
+      const { lastCall } = caller;
+      const name = reduce(withoutValues(text));
+      const what = `${lastCall?.name ?? 'start'} > ${name}`;
+      const place = {
+        atMs,
+        number: lastCall?.atMs === atMs ? lastCall.number + 1 : 1,
+        isLast: i === calls.length - 1,
+      };
+      const file = name.startsWith('write ') ? `*${name.slice(6).replaceAll('#', '*')}` : undefined;
+      const make = (): FileCall => ({ process, what, file, phase, ...place, times: 0 });
+      const call = getOrCreate(this.#kinds, `${process.workload} ${phase} ${what}`, make);
+      if (keptOccurrences.includes(++call.times)) Object.assign(call, place, { process });
+      caller.lastCall = { name, atMs, number: place.number };
+    }
+  }
+}
+
+/** Returns the calls of a message that `afterFileCalls` counts. A program in TypeScript writes a file whole. */
+function callsOf({ batch, isOnlySync, path, content }: VolumeWrite['body']): string[] {
+  if (batch === undefined) return isOnlySync ? [] : [`${content === undefined ? 'remove' : 'write'} ${path}`];
+  return batch.changes.flatMap((change) => {
+    const call = fileCallOf(change);
+    return call === undefined ? [] : `${call} ${change.path}`;
+  });
+}

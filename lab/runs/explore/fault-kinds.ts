@@ -1,0 +1,62 @@
+/** The kinds of faults that a search in workloads knows, and which of them a story asks for. */
+
+import type { StoryAction } from '../../story/format/step.ts';
+import { type ExploreLimits, type SearchedFault, searchedFaults } from '../../story/format/story.ts';
+
+/** What a fault does to a program. Two bugs with one symptom are told apart by the harms that they need. */
+export type Harm = 'kill' | 'power cut' | 'silence' | 'clock' | 'api' | 'failed sync' | 'full volume' | 'damage';
+
+interface FaultKind {
+  /** For the list of faults that were never tried. */
+  readonly words: string;
+  /** Absent for a fault that only changes the timing. */
+  readonly harm?: Harm;
+  /** What a workload must have or do for it. */
+  readonly needs?: 'files' | 'api' | 'go' | 'replicated files';
+}
+
+export const faultKinds: Readonly<Record<SearchedFault, FaultKind>> = {
+  kill: { words: 'a kill', harm: 'kill' },
+  'kill-between-calls': { words: 'a kill between two file calls', harm: 'kill', needs: 'files' },
+  'power-cut': { words: 'a power cut', harm: 'power cut' },
+  'delete-pod': { words: 'deleting a pod', harm: 'kill' },
+  pause: { words: 'a pause', harm: 'silence' },
+  partition: { words: 'a partition', harm: 'silence' },
+  delay: { words: 'late messages', harm: 'silence' },
+  clock: { words: 'a wrong clock', harm: 'clock' },
+  api: { words: 'failed API calls', harm: 'api', needs: 'api' },
+  'slow-disk': { words: 'a slow disk', needs: 'files' },
+  'failed-sync': { words: 'failed syncs', harm: 'failed sync', needs: 'files' },
+  'full-volume': { words: 'a full volume', harm: 'full volume', needs: 'files' },
+  interleave: { words: 'goroutines that are held up', needs: 'go' },
+  'bit-flip': { words: 'a flipped bit', harm: 'damage', needs: 'replicated files' },
+  truncation: { words: 'a cut-off file', harm: 'damage', needs: 'replicated files' },
+};
+
+/** Returns the kinds that a story asks for. Few servers promise to survive damaged files, so those must be named. */
+export function chosenKinds({ faults = ['default'] }: ExploreLimits = {}): Set<SearchedFault> {
+  const usual = searchedFaults.filter((kind) => faultKinds[kind].harm !== 'damage');
+  return new Set(faults.flatMap((name) => (name === 'default' ? usual : name)));
+}
+
+/** Returns the kind of an action; undefined for one that only a story's own steps have. */
+export function kindOf(act: StoryAction): SearchedFault | undefined {
+  const { crash, disk, decay } = act;
+  if (crash?.afterFileCalls !== undefined) return 'kill-between-calls';
+  if (crash) return (crash.pod ?? crash.component) === undefined ? 'power-cut' : 'kill';
+  if (disk) return (disk.failure ?? disk.full) === undefined ? 'slow-disk' : 'failed-sync';
+  if (decay?.pod) return decay.damage === 'truncate' ? 'truncation' : 'bit-flip';
+  if (act.freeze ?? act.withhold ?? act.failWrite ?? act.refuse) return 'api';
+  const link = act.cut ?? act.hold ?? act.slow;
+  if (link && JSON.stringify(link).includes('"kube-apiserver"')) return 'api';
+  if (link) return act.cut ? 'partition' : 'delay';
+  if (act.fill?.pod) return 'full-volume';
+  if (act.interleave) return 'interleave';
+  if (act.delete) return 'delete-pod';
+  return act.pause ? 'pause' : act.skew && 'clock';
+}
+
+/** Returns the harms of some actions. */
+export function harmsOf(actions: readonly { readonly act: StoryAction }[]): Set<Harm> {
+  return new Set(actions.flatMap(({ act }) => faultKinds[kindOf(act) ?? 'slow-disk'].harm ?? []));
+}

@@ -1,0 +1,91 @@
+/**
+ * Goal: with only an adapter in Go, the search finds each bug of a store, and nothing in its correct twin.
+ *
+ * Method: the story of `troupe init`, and the built program.
+ */
+
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { builtProgram } from '../built.ts';
+import { hasGo } from './has-go.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'troupe-go-adapter-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+let main = '';
+
+function troupe(cwd: string, line: string, ...more: string[]): string {
+  const env = { ...process.env, NO_COLOR: '1', COLUMNS: '200' };
+  const { stdout, stderr } = spawnSync(process.execPath, [main, ...line.split(' '), ...more], {
+    cwd,
+    env,
+    encoding: 'utf8',
+  });
+  return stdout || stderr;
+}
+
+/** Returns the folder of a story whose store has a mistake. */
+function init(mistake: string, adapter = join(import.meta.dirname, 'store')): string {
+  const cwd = mkdtempSync(join(folder, `${mistake}-`));
+  troupe(cwd, 'init --adapter', adapter);
+  const edit = (name: string, from: string, to: string) =>
+    writeFileSync(join(cwd, name), readFileSync(join(cwd, name), 'utf8').replace(from, to));
+  edit('manifests.yaml', '[/data]', `[/data/${mistake}]`);
+  edit('story.yaml', 'dirtyReads: true', 'valueBytes: 10');
+  return cwd;
+}
+
+const explore = (cwd: string, options: string) => troupe(cwd, `lab explore story.yaml --jobs 1 ${options}`);
+
+describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, () => {
+  beforeAll(async () => {
+    main = await builtProgram();
+  }, 600_000);
+
+  test('passes if it is correct, and the result names what was never tried', () => {
+    const output = explore(init('none'), '--runs 16');
+    expect(output).toMatch(/^PASSED {3}nothing failed, with \d assumptions?$/m);
+    expect(output).toMatch(/a kill at \d+ of \d+ places between two file calls/);
+    expect(output).toContain('with nothing to hit: failed API calls; a flipped bit; a cut-off file');
+  });
+
+  test('is killed between the two calls that leave its file empty, and the finding repeats', () => {
+    const cwd = init('in-place');
+    const output = explore(cwd, '--runs 12 --faults kill,kill-between-calls');
+    expect(output).toContain('kill db-0 right after truncate /data/log');
+    expect(output).toMatch(
+      /client \d: append \d+: acknowledged\n.*client \d: entries: returned .*(nothing|without \d+)/,
+    );
+    expect(output).toContain('a power cut (power-cut)');
+    const [, repeat = ''] = /repeat: troupe (.*)/.exec(output) ?? [];
+    expect(troupe(cwd, repeat)).toContain('an acknowledged write is missing from a later read');
+  });
+
+  test('loses a write whose sync has failed', () => {
+    expect(explore(init('ignores-errors'), '--runs 2 --faults failed-sync')).toMatch(
+      /fail each sync on .*\n.*cut the power/,
+    );
+  });
+
+  test('panics in its recovery, which is a finding with its stack unless the story allows it', () => {
+    const cwd = init('panics');
+    const output = explore(cwd, '--runs 2 --faults kill');
+    expect(output).toContain(
+      'no program panics: pod/db-0: panic: assignment to entry in nil map, in store.Open (store.go:',
+    );
+    expect(output).toMatch(/\| goroutine \d+ \[running\]:\n.*\| example.com\/store.Open/);
+    expect(explore(cwd, '--runs 2 --faults kill -o allowed --set explore.allowPanics=[nil]')).toMatch(/^PASSED/m);
+  });
+
+  test('is refused with the right signature if its Open has another', () => {
+    const adapter = join(folder, 'wrong');
+    mkdirSync(adapter);
+    writeFileSync(join(adapter, 'go.mod'), 'module example.com/wrong\n\ngo 1.26\n');
+    writeFileSync(join(adapter, 'wrong.go'), 'package wrong\n\nfunc Open(server string) {}\n');
+    expect(troupe(init('none', adapter), 'run story.yaml')).toContain(
+      'write func Open(ctx context.Context, server string)',
+    );
+  });
+});

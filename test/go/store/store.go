@@ -1,0 +1,65 @@
+// Package store is a log in one file, with its adapter. The last part of the path that it opens names a bug to have.
+package store
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+)
+
+type Log struct {
+	sync.Mutex
+	file, mistake string
+}
+
+func Open(_ context.Context, path string) (*Log, error) {
+	folder, mistake := filepath.Split(path)
+	if mistake == "panics" {
+		if os.Remove(folder+"running") == nil {
+			var recovered map[string]int
+			recovered["entries"]++
+		}
+		os.WriteFile(folder+"running", nil, 0o644)
+	}
+	return &Log{file: folder + "log", mistake: mistake}, nil
+}
+
+func (l *Log) Append(_ context.Context, value string) error {
+	l.Lock()
+	defer l.Unlock()
+	old, _ := os.ReadFile(l.file)
+	name := l.file + ".new"
+	if l.mistake == "in-place" {
+		name = l.file
+	}
+	f, err := os.Create(name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if _, err = f.WriteString(string(old) + value + "\n"); err != nil {
+		return err
+	}
+	if err = l.sync(f); err != nil {
+		return err
+	}
+	// On ext4, any sync also saves a new name.
+	return cmp.Or(os.Rename(name, l.file), l.sync(f))
+}
+
+func (l *Log) sync(f *os.File) error {
+	if err := f.Sync(); l.mistake != "ignores-errors" {
+		return err
+	}
+	return nil
+}
+
+func (l *Log) Entries(context.Context) ([]string, error) {
+	l.Lock()
+	defer l.Unlock()
+	text, _ := os.ReadFile(l.file)
+	return strings.Fields(string(text)), nil
+}

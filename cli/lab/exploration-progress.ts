@@ -4,7 +4,7 @@ import type { Log } from '../../deploy/log/log.ts';
 import { textOnly } from '../../engine/process/visible-text.ts';
 import { countTransitions } from '../../lab/runs/coverage/component-coverage.ts';
 import type { BaseStory } from '../../lab/runs/explore/base-story.ts';
-import { type DistinctFailure, noPanicClaim } from '../../lab/runs/explore/distinct-failures.ts';
+import type { DistinctFailure } from '../../lab/runs/explore/distinct-failures.ts';
 import { describeFaults, linesAround } from '../../lab/runs/explore/evidence.ts';
 import type { Explorer } from '../../lab/runs/explore/explorer.ts';
 import type { StoredFinding } from '../../lab/runs/explore/findings.ts';
@@ -13,8 +13,10 @@ import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import { type AssumptionSummary, commonAssumptions, linesOf } from '../../lab/story/assumptions/assumption.ts';
 import { clientsServed } from '../../lab/story/invariants/cluster/clients.ts';
 import type { RunWarning } from '../../lab/story/outcome.ts';
+import { describePanic } from '../../lab/story/play/warnings/panics.ts';
 import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
 import { printCalls, printCrashLogs, printWarnings, printWhy } from '../../lab/story/report/warning-lines.ts';
+import type { ProgramPanic } from '../../protocol/container-program.ts';
 import { describeLoss } from '../../protocol/files/power-cut.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
 import { plural } from '../../protocol/text/counts.ts';
@@ -105,7 +107,7 @@ export function printFinding(output: TextOutput, finding: StoredFinding, aim: Ba
   print('');
   print(colours.red(`✗ ${first}`));
   for (const line of rest) print(colours.red(`  ${line}`));
-  const { histories = [], crashLogs = [], violations } = trial;
+  const { histories = [], violations } = trial;
   const { calls } = violations.find(({ invariant }) => invariant === reason.group) ?? {};
   if (aim === 'workloads') {
     if (candidate.schedule.length === 0) print('  it needs no fault');
@@ -118,19 +120,32 @@ export function printFinding(output: TextOutput, finding: StoredFinding, aim: Ba
   print(`  repeat: troupe run ${shellQuote(file)}`);
   const seeds = `--seeds ${candidate.seed}..${candidate.seed}`;
   if (calls) print(`  draw it: troupe lab run ${shellQuote(file)} ${seeds} --no-shrink --report report.html`);
+  printEvidence(output, finding);
+}
+
+/** Prints what the programs have said and lost; where none has crashed, also what the cluster can tell. */
+function printEvidence(output: TextOutput, { reason, trial, file, candidate }: StoredFinding): void {
+  const { histories = [], violations } = trial;
+  const hasCalls = violations.some(({ invariant, calls }) => invariant === reason.group && calls !== undefined);
+  const panic = histories.flatMap(({ panics = [] }) => panics).find((one) => reason.what.includes(describePanic(one)));
+  const crashLogs = (trial.crashLogs ?? []).filter(({ pod }) => pod !== panic?.pod);
+  const hasSpoken = (pod: string) => pod === panic?.pod || crashLogs.some((one) => one.pod === pod);
   const servers = histories
-    .filter(({ hasClients }) => !hasClients || calls === undefined)
-    .filter(
-      ({ pod, lines, losses }) => losses.length > 0 || (lines.length > 0 && !crashLogs.some((one) => one.pod === pod)),
-    )
+    .filter(({ hasClients }) => !(hasClients && hasCalls))
+    .filter(({ pod, lines, losses }) => losses.length > 0 || (lines.length > 0 && !hasSpoken(pod)))
     .sort((a, b) => Number(b.isUnready) - Number(a.isUnready) || b.losses.length - a.losses.length);
-  // Of a bug within a program, the cluster can tell nothing.
-  const isInProgram = calls !== undefined || reason.group === noPanicClaim || reason.group === clientsServed.name;
-  const causes = isInProgram ? [] : explainStoryFile(file);
-  if (crashLogs.length + servers.length + causes.length > 0) print('');
+  const hasOwnCrash = histories.some(({ pod, lines }) => lines.length > 0 && hasSpoken(pod));
+  const causes = hasOwnCrash || hasCalls || reason.group === clientsServed.name ? [] : explainStoryFile(file);
+  if (panic !== undefined || crashLogs.length + servers.length + causes.length > 0) output.print('');
   printWhy(output, { causes });
+  if (panic !== undefined) printStack(output, panic);
   printCrashLogs(output, crashLogs);
   for (const history of servers.slice(0, podsMax)) printHistory(output, history, candidate.schedule[0]?.atMs ?? 0);
+}
+
+function printStack(output: TextOutput, { pod, stack }: ProgramPanic): void {
+  const { print } = textOnly(output);
+  for (const line of [`The stack of the panic in pod/${pod}:`, ...stack.map((frame) => `  ${frame}`), '']) print(line);
 }
 
 /** How many pods a finding shows. */

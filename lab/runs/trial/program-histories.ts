@@ -4,6 +4,7 @@ import type { AppContainerState } from '../../../actors/node/container/app/state
 import { pathsInContainer } from '../../../actors/programs/files/mounts.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
+import { type ProgramPanic, programPanicked } from '../../../protocol/container-program.ts';
 import { isSync } from '../../../protocol/files/changes.ts';
 import { type FileLoss, survivePowerCut, writesLost } from '../../../protocol/files/power-cut.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
@@ -33,6 +34,7 @@ export interface ProgramHistory {
   readonly lines: TimedLine[];
   /** The calls after which a fault has killed a container: `rename /data/new`. */
   readonly lastCalls?: TimedLine[];
+  readonly panics?: ProgramPanic[];
   /** With the paths that its containers see. */
   readonly losses: FileLoss[];
 }
@@ -92,8 +94,9 @@ export class HistoryObserver implements RunObserver {
         }
       },
       logged: (address, _level, message, fields) => {
-        if (message === killedAfterCall)
-          this.#containers.get(address)?.history.lastCalls?.push({ atMs: nowMs(), text: String(fields?.call) });
+        const { lastCalls, panics } = this.#containers.get(address)?.history ?? {};
+        if (message === killedAfterCall) lastCalls?.push({ atMs: nowMs(), text: String(fields?.call) });
+        if (message === programPanicked) panics?.push(fields as ProgramPanic);
         if (message === writesLost) this.#addLosses(address, fields?.volume as string, fields?.losses as FileLoss[]);
       },
     };
@@ -110,7 +113,7 @@ export class HistoryObserver implements RunObserver {
   #add(address: string, input: ContainerInput, fromMs: number): void {
     const { pod } = input;
     const node = nodeOf(address);
-    const start = () => ({ pod, node, fromMs, isUnready: false, lines: [], lastCalls: [], losses: [] });
+    const start = () => ({ pod, node, fromMs, isUnready: false, lines: [], lastCalls: [], panics: [], losses: [] });
     this.#containers.set(address, {
       history: getOrCreate(this.#histories, `${input.namespace} ${pod} ${node}`, start),
       input,

@@ -22,6 +22,7 @@ import { slowdownOf, writeAfterRead, writeAfterStaleRead } from './turns.ts';
 type NextCall = ClientTask | undefined;
 
 const auditEveryMs = 3000;
+const nextDrainMs = 300;
 const errorLengthMax = 200;
 
 export function endCall(process: ClientsProcess, client: Client, result: CallResult): NextCall {
@@ -68,6 +69,7 @@ function endWrite(process: ClientsProcess, client: Client, call: OpenCall, isDon
   if (state.kind === 'queue') noteEnqueued(state.queue, write.value);
   else if (state.settings.staleForMs === 0) addAcknowledged(historyOf(state, call.key), write);
   if (state.audit !== undefined || nowMs < state.auditDueMs) return undefined;
+  if (state.kind === 'queue') state.queue.dueBeforeMs ??= call.startMs;
   state.audit = { client: client.number, fromMs: call.startMs, unread: [...state.histories.keys()] };
   return continueAudit(process);
 }
@@ -81,7 +83,8 @@ function endRead(process: ClientsProcess, client: Client, { key, startMs }: Open
   else if (result.is === 'owed') {
     if (result.hasMore) return { is: 'read', key };
     reportProblem(process, `the queue is empty, but has not delivered ${result.item}`);
-    endAudit(process);
+    // The broker may have sent the item ahead to the connection of another client.
+    endAudit(process, nextDrainMs);
   } else if (state.audit?.client === client.number) return continueAudit(process);
   else if (state.kind === 'register' && result.is === 'stale') return writeAfterStaleRead;
   else if (state.kind === 'register' && result.is === 'right')
@@ -102,15 +105,17 @@ function continueAudit(process: ClientsProcess): NextCall {
 
 function reportServed(process: ClientsProcess): void {
   const { state } = process;
-  process.actor.log('debug', clientLogs.served, { lengthMs: process.monotonic() - (state.audit?.fromMs ?? 0) });
+  const fromMs = state.queue.dueBeforeMs ?? state.audit?.fromMs ?? 0;
+  state.queue.dueBeforeMs = undefined;
+  process.actor.log('debug', clientLogs.served, { lengthMs: process.monotonic() - fromMs });
   if (state.problem !== undefined) process.log('served again');
   state.problem = undefined;
 }
 
-function endAudit(process: ClientsProcess): void {
+function endAudit(process: ClientsProcess, pauseMs = auditEveryMs): void {
   const { state } = process;
   state.audit = undefined;
-  state.auditDueMs = process.monotonic() + auditEveryMs * slowdownOf(state);
+  state.auditDueMs = process.monotonic() + pauseMs * slowdownOf(state);
 }
 
 function reportProblem(process: ClientsProcess, problem: string): void {

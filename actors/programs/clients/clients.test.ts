@@ -182,6 +182,19 @@ test('a queue may hold an item back for a minute, and is not served meanwhile', 
   expect([servedMs, contradiction]).toEqual([expect.closeTo(200_000, -4), undefined]);
 });
 
+test('a queue may send an item ahead to each connection', () => {
+  const sendAhead = (store: Store) => {
+    const ahead = new Map<number, string[]>();
+    store.calls.dequeue = ({ client }) => {
+      for (const one of [1, 2, 3]) if (!ahead.get(one)?.length) ahead.set(one, store.values.splice(0, 1));
+      return ahead.get(client)?.splice(0);
+    };
+  };
+  const { servedMs, contradiction } = playClients({ kind: 'queue', at: { 0: sendAhead }, forMs: 200_000 });
+  expect(contradiction).toBeUndefined();
+  expect(servedMs).toBeGreaterThan(180_000);
+});
+
 test('clients whose writes fail are not served, although they can read', () => {
   const isUnanswered = (name: string, nowMs: number) => name !== 'read' && nowMs > 10_000;
   const { servedMs, problem } = playClients({ kind: 'register', isUnanswered, forMs: 60_000 });

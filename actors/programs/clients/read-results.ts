@@ -11,7 +11,7 @@ import {
 } from './contradictions.ts';
 import { addRead, withoutDirtyValues } from './key-history.ts';
 import type { ReadableKind } from './models.ts';
-import { findOwed, lostAfterRounds, noteDelivered, noteEmpty } from './queue-account.ts';
+import { findOwed, noteDelivered, noteEmpty } from './queue-account.ts';
 import { findMissed, noteMissed } from './stale-reads.ts';
 import { type ClientsState, historyOf } from './state.ts';
 import { parseValue } from './values.ts';
@@ -58,13 +58,14 @@ function judgeStaleRead(state: ClientsState, kind: ReadableKind, read: Read): Re
 }
 
 function judgeDequeue(state: ClientsState, read: Read): ReadResult {
-  const { queue, audit } = state;
+  const { queue } = state;
   const { writes } = historyOf(state, read.key);
   for (const value of read.seen) noteDelivered(queue, writes.get(value) as Write);
-  const owed = findOwed(queue, writes, audit?.fromMs ?? 0);
+  const owed = findOwed(queue, writes);
   if (owed === undefined) return { is: 'right' };
   const hasMore = read.seen.length > 0;
-  if (!hasMore && noteEmpty(queue, owed)) return wrong(explainUndelivered(owed, read, lostAfterRounds));
+  if (!hasMore && noteEmpty(queue, owed, read.endMs))
+    return wrong(explainUndelivered(owed, read, queue.overdue?.times ?? 0));
   return { is: 'owed', item: owed.value, hasMore };
 }
 

@@ -3,7 +3,7 @@
 import { ownField } from '../../protocol/copy-object.ts';
 import { type ClusterInventory, completePattern, parseFaultTarget, readCloudPart } from '../cluster-inventory.ts';
 import type { ActiveFault, FaultContext, FaultTiming } from '../fault-context.ts';
-import { type AimedAt, type AimForm, messageFields, misfitOf } from '../fault-definition.ts';
+import { type AimedAt, type AimForm, messageFields, misfitOf, optionName } from '../fault-definition.ts';
 import { FaultError } from '../fault-error.ts';
 import {
   type FaultLink,
@@ -100,7 +100,8 @@ export function readFault(inventory: ClusterInventory, fault: FaultSpec): AimedF
     const { notForMachines, forPods } = parameter;
     if (!(name in fault)) continue;
     const misfit = forPods && misfitOf(parameter, isAppContainers(aimedAt as FaultTarget));
-    if (misfit !== undefined) throw new FaultError(`fault.${name}`, misfit, 'remove it, or choose another target');
+    if (misfit !== undefined)
+      throw new FaultError(`fault.${name}`, `--${optionName(name)} ${misfit}`, 'remove it, or choose another target');
     if (notForMachines === undefined || !isPlace(aimedAt as FaultTarget)) continue;
     throw new FaultError(`fault.${name}`, `only applies to a process; ${notForMachines}`, 'remove it');
   }

@@ -452,6 +452,12 @@ describe('an invalid fault is refused with the field and the fix, and nothing is
       'only applies to a process; powering off a machine already implies it',
       'remove it',
     ],
+    [
+      { kind: 'crash', whom: 'n1', afterFileCalls: 2 },
+      'fault.afterFileCalls',
+      '--after-file-calls only applies to a pod',
+      'remove it, or choose another target',
+    ],
     [{ kind: 'pause' }, 'fault.whom', 'is missing', 'give a string'],
     [
       { kind: 'disk', whom: 'n1' },

@@ -4,8 +4,14 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import type { RecordedInput } from '../../engine/core/engine-input.ts';
+import type { Recorder } from '../../engine/core/recorder.ts';
 import { cluster, type World } from '../../lab/controller/harness/testing-api.ts';
+import { parseStory } from '../../lab/story/parse-story.ts';
+import { playStory } from '../../lab/story/play/play-story.ts';
+import { silentReporter } from '../../lab/story/play/run-reporter.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import { findCauses } from '../../replay/whatif/recorded-causes.ts';
 import { beginFaultIn } from '../fault-words.ts';
 import { startTestCluster } from '../test-cluster.ts';
 
@@ -133,4 +139,41 @@ test.each([
   for (const step of steps) world.do(step);
   world.runFor('15s');
   expect(linesOf(world)[2]).toMatch(/^a{0,3} bbbb cccc$/);
+});
+
+/** Plays steps after the pod `db` has started, and returns the outcome and the inputs of the run. */
+function playWith(...steps: object[]) {
+  const containers = [{ name: 'main', image: 'writer', volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
+  const spec = { containers, volumes: [{ name: 'data', emptyDir: {} }] };
+  const story = {
+    name: 'test',
+    cluster: { nodes: 1, images: [{ image: 'writer', workload: { program: module } }] },
+    manifests: [{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'db' }, spec }],
+    story: [{ when: { ready: 'all' } }, ...steps],
+    end: '40s',
+  };
+  const inputs: RecordedInput[] = [];
+  const observer = { begin: (): Recorder => ({ input: (input) => void inputs.push(input) }) };
+  const outcome = playStory(parseStory(JSON.stringify(story), { file: 'test.yaml', folder }), silentReporter, observer);
+  return { outcome, inputs };
+}
+
+test.each([
+  [{ crash: { ...main, afterFileCalls: 3 } }, 1],
+  [{ crash: { ...main, afterFileCalls: 4 } }, 0],
+  [{ after: '5s', decay: { pod: 'db', file: 'missing' } }, 0],
+  [{ interleave: { ...main, by: '1s' }, for: '1s' }, 0],
+])('the run says whether %j had an effect', (step, touched) => {
+  expect(playWith(step).outcome.faults).toMatchObject([{ touched }]);
+});
+
+test('a fault that is repeated after a restart is one cause in a trace', () => {
+  const { inputs } = playWith({ fill: { pod: 'db' }, for: '10s' }, { after: '1s', crash: main });
+  const fills = inputs.filter(({ deed }) => deed.args[1] === 'volumes.fill');
+  const causes = findCauses(inputs).filter((cause) => cause.inputs.some((input) => fills.includes(input)));
+  expect([fills.length, causes.length]).toEqual([3, 1]);
+});
+
+test('a parameter of pods is refused for a node', () => {
+  expect(() => playWith({ crash: { node: 'node-1', afterFileCalls: 1 } })).toThrow('only applies to a pod');
 });

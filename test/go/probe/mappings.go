@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"os"
+	"runtime"
 	"strconv"
 	"sync/atomic"
 	"syscall"
@@ -41,6 +42,8 @@ func sparse([]string) {
 	}
 	found := make([]byte, 16384)
 	for i, write := range ways {
+		// The collector meets a pointer with more than 32 bits.
+		runtime.GC()
 		write(mapped[i*apart:])
 		file.ReadAt(found, int64(i*apart))
 		say(i, crc32.ChecksumIEEE(found), crc32.ChecksumIEEE(mapped[i*apart:][:len(found)]))

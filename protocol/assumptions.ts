@@ -59,6 +59,9 @@ export interface Omission {
 /** The message of the log lines that report omissions. */
 export const omissionMessage = 'not simulated';
 
+/** Part of the text of each omission that has ended a program. */
+export const takenAsCrash = 'is taken as a crash of the container';
+
 /** What a kubelet logs with the address of the container. Only the run knows whether that is because of a pause. */
 export const tcpProbeTimeoutMessage = 'a TCP probe has timed out';
 

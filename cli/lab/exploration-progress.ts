@@ -16,6 +16,7 @@ import type { RunWarning } from '../../lab/story/outcome.ts';
 import { describePanic } from '../../lab/story/play/warnings/panics.ts';
 import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
 import { printCalls, printCrashLogs, printWarnings, printWhy } from '../../lab/story/report/warning-lines.ts';
+import { takenAsCrash } from '../../protocol/assumptions.ts';
 import type { ProgramPanic } from '../../protocol/container-program.ts';
 import { describeLoss } from '../../protocol/files/power-cut.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
@@ -115,12 +116,23 @@ export function printFinding(output: TextOutput, finding: StoredFinding, aim: Ba
       print(`  ${formatElapsed(atMs)}  ${text}`);
   }
   printCalls(output, calls);
+  printDoubts(output, trial);
   if (loss !== undefined) print(colours.dim(`  removed: ${loss}`));
   if (isCutShort) print(colours.yellow('  not fully shrunk: the same command resumes, or use troupe lab shrink'));
   print(`  repeat: troupe run ${shellQuote(file)}`);
   const seeds = `--seeds ${candidate.seed}..${candidate.seed}`;
   if (calls) print(`  draw it: troupe lab run ${shellQuote(file)} ${seeds} --no-shrink --report report.html`);
   printEvidence(output, finding);
+}
+
+/** Warns where Troupe itself has ended a program, which a real machine might have let go on. */
+function printDoubts(output: TextOutput, { assumptions = [], histories = [] }: Trial): void {
+  if (histories.some(({ panics = [] }) => panics.length > 0)) return;
+  const { print, width, colours } = textOnly(output);
+  const crashes = assumptions.flatMap(({ text }) => text.split('; ')).filter((one) => one.includes(takenAsCrash));
+  for (const crash of crashes)
+    for (const line of wrap(`this may be no bug, but a limit of Troupe: ${crash}`, Math.max(30, width - 2)))
+      print(colours.yellow(`  ${line}`));
 }
 
 /** Prints what the programs have said and lost; where none has crashed, also what the cluster can tell. */

@@ -8,15 +8,15 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { builtProgram } from '../built.ts';
 import { hasGo } from './has-go.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-go-adapter-'));
 afterAll(() => rmSync(folder, { recursive: true }));
-let main = '';
 
 function troupe(cwd: string, line: string, ...more: string[]): string {
+  const main = join(builtProgram(), 'cli', 'main.js');
   const env = { ...process.env, NO_COLOR: '1', COLUMNS: '200' };
   const { stdout, stderr } = spawnSync(process.execPath, [main, ...line.split(' '), ...more], {
     cwd,
@@ -40,10 +40,6 @@ function init(mistake: string, adapter = join(import.meta.dirname, 'store')): st
 const explore = (cwd: string, options: string) => troupe(cwd, `lab explore story.yaml --jobs 1 ${options}`);
 
 describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, () => {
-  beforeAll(async () => {
-    main = await builtProgram();
-  }, 600_000);
-
   test('passes if it is correct, and the result names what was never tried', () => {
     const output = explore(init('none'), '--runs 16');
     expect(output).toMatch(/^PASSED {3}nothing failed, with \d assumptions?$/m);
@@ -77,6 +73,12 @@ describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, (
     );
     expect(output).toMatch(/The stack of the panic in pod\/db-0:\n {2}store.Open \(store.go:\d+\)\n {2}main.main/);
     expect(explore(cwd, '--runs 2 --faults kill -o allowed --set explore.allowPanics=[nil]')).toMatch(/^PASSED/m);
+  });
+
+  test('that Troupe ends at one of its own limits gets a finding that says so', () => {
+    expect(explore(init('allocates'), '--runs 2 --faults kill')).toContain(
+      'this may be no bug, but a limit of Troupe: "the heap has reached 1.75 GiB" at',
+    );
   });
 
   test('is refused with the right signature if its Open has another', () => {

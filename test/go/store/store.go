@@ -15,16 +15,26 @@ type Log struct {
 	file, mistake string
 }
 
+var buffer []byte
+
 func Open(_ context.Context, path string) (*Log, error) {
 	folder, mistake := filepath.Split(path)
-	if mistake == "panics" {
-		if os.Remove(folder+"running") == nil {
-			var recovered map[string]int
-			recovered["entries"]++
-		}
-		os.WriteFile(folder+"running", nil, 0o644)
+	if mistake == "panics" && isRecovering(folder) {
+		os.Remove(folder + "running")
+		var recovered map[string]int
+		recovered["entries"]++
+	}
+	if mistake == "allocates" && isRecovering(folder) {
+		buffer = make([]byte, 3<<30)
 	}
 	return &Log{file: folder + "log", mistake: mistake}, nil
+}
+
+// isRecovering returns whether an earlier process has used the folder.
+func isRecovering(folder string) bool {
+	_, err := os.Stat(folder + "running")
+	os.WriteFile(folder+"running", nil, 0o644)
+	return err == nil
 }
 
 func (l *Log) Append(_ context.Context, value string) error {

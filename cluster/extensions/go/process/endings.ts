@@ -1,6 +1,6 @@
 /** The end of a Go process: its exit, or a loop, a recursion or a heap that the host has stopped, with the place. */
 
-import { reportOmission } from '../../../../protocol/assumptions.ts';
+import { reportOmission, takenAsCrash } from '../../../../protocol/assumptions.ts';
 import { initialFiles } from '../kernel/file-state.ts';
 import type { ProgramEnd } from '../wasm/instance.ts';
 import type { InstancePool } from '../wasm/process-memory.ts';
@@ -48,7 +48,7 @@ function logFatal(process: GoProcess, what: string, all: readonly StackFrame[], 
   // The standard library has no dot in the first part of its paths.
   const own = frames.find(({ name }) => /^(main\.|[^/.]+\.[^/]+\/)/.test(name)) ?? frames[0];
   const place = own?.place ?? process.argv0;
-  const text = `"${what}" at ${place} is taken as a crash of the container ${process.input.config.name}`;
+  const text = `"${what}" at ${place} ${takenAsCrash} ${process.input.config.name}`;
   reportOmission(process.actor, { name: 'programs', subject: place, text });
 }
 

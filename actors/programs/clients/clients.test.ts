@@ -169,6 +169,19 @@ test.each(['register', 'set'] as const)('with staleForMs, a %s may lag behind, b
   expect(findingOf({ kind, settings, at: { 10000: freeze } })[0]).toBe(anomalies.lost);
 });
 
+test('with staleForMs, an old write is lost if only some reads miss it, but not if one does', () => {
+  const playWith = (misses: (nth: number) => boolean, forMs: number) => {
+    let reads = 0;
+    const damage = (store: Store) => {
+      store.calls.members = () => store.values.slice(misses(reads++) ? 1 : 0);
+    };
+    return playClients({ kind: 'set', settings: { staleForMs: 5000 }, at: { 10000: damage }, forMs });
+  };
+  expect(playWith((nth) => nth % 20 === 0, 60_000).contradiction?.anomaly).toBe(anomalies.lost);
+  expect(playWith((nth) => nth === 0, 60_000).problem).toMatch(/miss the write of \d+$/);
+  expect(playWith((nth) => nth === 0, 80_000)).toMatchObject({ problem: undefined });
+});
+
 test('a queue may hold an item back for a minute, and is not served meanwhile', () => {
   let held: string[] = [];
   const at = {

@@ -50,7 +50,7 @@ export function judgeRead(state: ClientsState, call: Omit<Read, 'seen'>, body: s
 function judgeStaleRead(state: ClientsState, kind: ReadableKind, read: Read): ReadResult {
   const { writes } = historyOf(state, read.key);
   const missed = findMissed(kind, writes, read);
-  const missedForMs = noteMissed(state.missed, read, missed);
+  const missedForMs = noteMissed(state.missed, read, missed, state.settings.staleForMs);
   if (missed === undefined) return { is: 'right', value: read.seen[0] };
   if (missedForMs <= state.settings.staleForMs) return { is: 'stale' };
   const replaced = kind === 'register' ? writes.get(read.seen[0] ?? 0) : undefined;

@@ -3,8 +3,20 @@
 import type { Read, Write } from './calls.ts';
 import type { ReadableKind } from './models.ts';
 
-/** The write that each server misses in each key, and since when. */
-export type MissedWrites = Map<string, { readonly server: string; readonly value: number; readonly sinceMs: number }>;
+/** A write that a server misses in a key. */
+interface MissedWrite {
+  readonly server: string;
+  readonly value: number;
+  readonly sinceMs: number;
+  /** Until when a read that has it does not clear the suspicion. */
+  readonly keptUntilMs: number;
+}
+
+/** By server and key. */
+export type MissedWrites = Map<string, MissedWrite>;
+
+/** For how long the miss of an old write is remembered. A server may pass only some reads to the replica that lacks it. */
+const recurrenceMs = 60_000;
 
 /** Returns the first write that was acknowledged before a read began, and that the read does not reflect. */
 export function findMissed(kind: ReadableKind, writes: ReadonlyMap<number, Write>, read: Read): Write | undefined {
@@ -17,11 +29,19 @@ export function findMissed(kind: ReadableKind, writes: ReadonlyMap<number, Write
 }
 
 /** Notes what a read misses, if anything. Returns for how long its server has missed that. */
-export function noteMissed(all: MissedWrites, { server, key, endMs }: Read, missed: Write | undefined): number {
+export function noteMissed(all: MissedWrites, read: Read, missed: Write | undefined, staleForMs: number): number {
+  const { server, key, startMs, endMs } = read;
   const place = `${server} ${key}`;
-  if (missed === undefined) all.delete(place);
-  else if (all.get(place)?.value !== missed.value) all.set(place, { server, value: missed.value, sinceMs: endMs });
-  return endMs - (all.get(place)?.sinceMs ?? endMs);
+  const known = all.get(place);
+  const isOld = missed !== undefined && startMs - missed.endMs > staleForMs;
+  if (!isOld && known !== undefined && endMs < known.keptUntilMs) return 0;
+  if (missed === undefined) {
+    all.delete(place);
+    return 0;
+  }
+  const sinceMs = known?.value === missed.value ? known.sinceMs : endMs;
+  all.set(place, { server, value: missed.value, sinceMs, keptUntilMs: isOld ? endMs + recurrenceMs : 0 });
+  return endMs - sinceMs;
 }
 
 /** Forgets what a server misses, after a call to it has failed. It may be cut off from the others. */

@@ -11,7 +11,7 @@ export interface FileCall {
   readonly process: UserProcess;
   /** The call before it and the call itself, without numbers: `write #.wal > rename meta.tmp`. */
   readonly what: string;
-  /** For a write: its file, with `*` for the folder of the volume and for what differs between files of its kind. */
+  /** For a write: its file after any rename, with `*` for the volume's folder and for what differs between such files. */
   readonly file: string | undefined;
   /** Whether it is soon after the container's first start, soon after a later one, or neither. */
   readonly phase: 'start' | 'recovery' | 'work';
@@ -39,9 +39,10 @@ export interface FileCaller {
 
 export class FileCalls {
   readonly #kinds = new Map<string, FileCall>();
+  readonly #newNames = new Map<string | undefined, string>();
 
   get all(): FileCall[] {
-    return [...this.#kinds.values()];
+    return [...this.#kinds.values()].map((call) => ({ ...call, file: this.#newNames.get(call.file) ?? call.file }));
   }
 
   /** Adds the calls of a message to a volume. `reduce` takes random names out of a text. */
@@ -50,17 +51,22 @@ export class FileCalls {
     const calls = callsOf(write);
     caller.firstCallMs ??= atMs;
     const phase = atMs > caller.firstCallMs + startMs ? 'work' : isRestarted ? 'recovery' : 'start';
-    for (const [i, text] of calls.entries()) {
+    const patternOf = (path: string) => `*${reduce(withoutValues(path)).replaceAll('#', '*')}`;
+    for (const change of write.batch?.changes ?? [])
+      if (change.do === 'rename') this.#newNames.set(patternOf(change.path), patternOf(change.to));
+    for (const [i, { verb, path }] of calls.entries()) {
       const { lastCall } = caller;
-      const name = reduce(withoutValues(text));
+      const name = reduce(withoutValues(`${verb} ${path}`));
       const what = `${lastCall?.name ?? 'start'} > ${name}`;
       const place = {
         atMs,
         number: lastCall?.atMs === atMs ? lastCall.number + 1 : 1,
         isLast: i === calls.length - 1,
       };
-      const file = name.startsWith('write ') ? `*${name.slice(6).replaceAll('#', '*')}` : undefined;
-      const make = (): FileCall => ({ process, what, file, phase, ...place, times: 0 });
+      const make = (): FileCall => {
+        const file = verb === 'write' ? patternOf(path) : undefined;
+        return { process, what, file, phase, ...place, times: 0 };
+      };
       const call = getOrCreate(this.#kinds, `${process.workload} ${phase} ${what}`, make);
       if (keptOccurrences.includes(++call.times)) Object.assign(call, place, { process });
       caller.lastCall = { name, atMs, number: place.number };
@@ -69,10 +75,10 @@ export class FileCalls {
 }
 
 /** Returns the calls of a message that `afterFileCalls` counts. A program in TypeScript writes a file whole. */
-function callsOf({ batch, isOnlySync, path, content }: VolumeWrite['body']): string[] {
-  if (batch === undefined) return isOnlySync ? [] : [`${content === undefined ? 'remove' : 'write'} ${path}`];
+function callsOf({ batch, isOnlySync, path, content }: VolumeWrite['body']): { verb: string; path: string }[] {
+  if (batch === undefined) return isOnlySync ? [] : [{ verb: content === undefined ? 'remove' : 'write', path }];
   return batch.changes.flatMap((change) => {
-    const call = fileCallOf(change);
-    return call === undefined ? [] : `${call} ${change.path}`;
+    const verb = fileCallOf(change);
+    return verb === undefined ? [] : { verb, path: change.path };
   });
 }

@@ -100,14 +100,26 @@ function ofDisk(fault: { fsync: string } | { failure: string }): Draw {
   };
 }
 
-/** Returns the draw of a damaged file, which the program finds when it is restarted. */
+/** How long a pod gets to come back after a graceful stop. */
+const replacementMs = 5000;
+
+/**
+ * Returns the draw of a damaged file. All replicas are restarted, so that the damaged one may lead, and nobody remembers
+ * what was only in memory. A graceful stop before makes many servers compact the log from which they could repair it.
+ */
 function ofDamage(damage: 'flip' | 'truncate'): Draw {
   return (targets, process) => {
+    const { random, processes } = targets;
     const { pod } = process.target;
-    const kill = crash(targets, process);
-    const file = targets.random.oneOf([...(targets.files?.get(process.workload) ?? [])]);
-    if (pod === undefined || file === undefined || minorityOf(process, targets.processes) === 0) return undefined;
-    return kill && [...kill, { decay: { pod, damage, file }, afterMs: 50 }];
+    const file = random.oneOf([...(targets.files?.get(process.workload) ?? [])]);
+    if (pod === undefined || file === undefined || minorityOf(process, processes) === 0) return undefined;
+    if (!may(targets, process, 'crashed')) return undefined;
+    const keepsName = process.workload.includes('/statefulset/');
+    const stop = (keepsName && random.chance(0.5) && remove(targets, process)) || [];
+    const afterMs = stop.length > 0 ? replacementMs : 0;
+    const replicas = processes.filter(({ workload }) => workload === process.workload);
+    const kills = replicas.flatMap((one) => crash(targets, one) ?? []).map((act) => ({ ...act, afterMs }));
+    return [...stop, ...kills, { decay: { pod, damage, file }, afterMs: afterMs + 50 }];
   };
 }
 
@@ -247,7 +259,7 @@ export function drawNamedFault(
   const isAllowed = name === 'cut' || name === 'delay' || may(targets, process, 'disturbed');
   const acts = isAllowed ? (draws[name] as Draw)(targets, process, peer) : undefined;
   // The restart that goes with another fault is a part of that.
-  const others = acts?.filter((act) => act.crash === undefined) ?? [];
+  const others = acts?.filter((act) => (act.crash ?? act.delete) === undefined) ?? [];
   return (others.length > 0 ? others : acts)?.every((act) => targets.aim.allows(act)) ? acts : undefined;
 }
 

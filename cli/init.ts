@@ -32,7 +32,7 @@ const outageArgs = {
 const serverArgs = {
   server: input(option('PATH', 'With --adapter: the server, in Go or TypeScript; omit it for an embedded store')),
   replicas: option('N', "The number of the server's replicas (default: 1)"),
-  port: option('N', 'The port that the server listens on (default: 8080)'),
+  port: option('PORT', 'The port that the server listens on (default: 8080)'),
 };
 
 /** The command. */

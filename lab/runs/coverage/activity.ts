@@ -12,37 +12,13 @@ import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ContainerInput, VolumeWrite } from '../../../protocol/messages/container.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
-import type { Labels, Pod } from '../../../protocol/objects.ts';
+import type { Pod } from '../../../protocol/objects.ts';
 import { nodeOf, podOf, unescapeToken } from '../../../protocol/subjects.ts';
-import type { Target } from '../../story/format/target.ts';
 import type { RunObserver } from '../../story/play/run-observer.ts';
 import { describeEvent, describeRequest, shapeOf, withoutValues } from './abstractions.ts';
 import { type FileCall, type FileCaller, FileCalls } from './file-calls.ts';
 import { RandomNameFilter } from './random-names.ts';
-
-/** A container of a pod, or a replica of an add-on. */
-export interface UserProcess {
-  /** How a step names it. */
-  readonly target: Target;
-  /** `NAMESPACE/KIND/NAME` of its controller or its pod, or the name of its add-on. */
-  readonly workload: string;
-  readonly node: string | undefined;
-  /** Absent for an add-on. */
-  readonly pod?: { readonly labels: Labels; readonly isRestarted: boolean; readonly hasReadinessProbe?: boolean };
-  /** What runs in its container, unless that is only described. */
-  readonly runs?: 'go' | 'typescript' | 'clients' | undefined;
-  /** When it first started and last ended, in ms since the start. */
-  readonly fromMs: number;
-  untilMs: number;
-  /** How many messages it sent to clients, to servers and to the API, and how many files it wrote to volumes. */
-  readonly counts: Record<'answer' | 'call' | 'api' | 'write', number>;
-  /** When it last answered a client, in ms since the start. */
-  answeredMs?: number;
-  /** The kinds of its watches and writes in the API. */
-  requests?: readonly string[];
-  /** The lengths of its timers and timeouts, rounded to seconds. */
-  timersMs?: readonly number[];
-}
+import type { UserProcess } from './user-process.ts';
 
 /** What a process does at a moment. */
 export type MomentKind = keyof UserProcess['counts'] | 'receive' | 'state';

@@ -4,7 +4,7 @@ import { fileCallOf } from '../../../protocol/files/changes.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { VolumeWrite } from '../../../protocol/messages/container.ts';
 import { withoutValues } from './abstractions.ts';
-import type { UserProcess } from './activity.ts';
+import type { UserProcess } from './user-process.ts';
 
 /** One occurrence of a kind of call. */
 export interface FileCall {

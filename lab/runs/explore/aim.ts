@@ -7,7 +7,7 @@ import type { StoryAction } from '../../story/format/step.ts';
 import type { SearchedFault } from '../../story/format/story.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { parseObjectName } from '../../story/value-formats.ts';
-import type { UserProcess } from '../coverage/activity.ts';
+import type { UserProcess } from '../coverage/user-process.ts';
 import { chosenKinds, kindOf } from './fault-kinds.ts';
 
 /** From the least to the most: nothing, faults of links to it, faults that it lives through, crashes, and deletion. */

@@ -1,7 +1,8 @@
 /** The faults that a search tries first, each once and just after a reply to a client: those that Jepsen begins with. */
 
 import type { SearchedFault } from '../../story/format/story.ts';
-import type { Moment, UserProcess } from '../coverage/activity.ts';
+import type { Moment } from '../coverage/activity.ts';
+import type { UserProcess } from '../coverage/user-process.ts';
 import { diskFaultMs } from './disk-faults.ts';
 import type { RandomChoice } from './random-choice.ts';
 import { type DrawnAction, type ScheduledAction, startAt } from './schedule.ts';

@@ -2,7 +2,7 @@
 
 import type { StoryAction } from '../../story/format/step.ts';
 import { formatMs } from '../../story/value-formats.ts';
-import type { UserProcess } from '../coverage/activity.ts';
+import type { UserProcess } from '../coverage/user-process.ts';
 import { kindOf } from './fault-kinds.ts';
 import { type DrawnAction, endOf, type Schedule } from './schedule.ts';
 

@@ -3,7 +3,7 @@
 import type { StoryAction } from '../../story/format/step.ts';
 import type { LinkSelector, Target } from '../../story/format/target.ts';
 import { actionNamesIn } from '../../story/story-actions.ts';
-import type { UserProcess } from '../coverage/activity.ts';
+import type { UserProcess } from '../coverage/user-process.ts';
 import { endOf, type Schedule, type ScheduledAction } from './schedule.ts';
 
 /** Returns the processes that an action hits. The fault of a link counts for its first end, unless that is the API. */

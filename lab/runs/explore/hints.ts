@@ -6,7 +6,7 @@ import type { StoryAction } from '../../story/format/step.ts';
 import type { Story } from '../../story/format/story.ts';
 import type { TargetChoice } from '../../story/format/target.ts';
 import { actionNamesIn, allActions } from '../../story/story-actions.ts';
-import type { UserProcess } from '../coverage/activity.ts';
+import type { UserProcess } from '../coverage/user-process.ts';
 import { reaches, workloadOf } from './aim.ts';
 import { drawLength, type FaultTargets, mayPowerOff } from './workload-faults.ts';
 

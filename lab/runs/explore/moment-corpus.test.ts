@@ -1,7 +1,8 @@
 /** Which moments the search keeps, and that it tries each fault at them before it repeats one. */
 
 import { expect, test } from 'vitest';
-import type { Moment, UserProcess } from '../coverage/activity.ts';
+import type { Moment } from '../coverage/activity.ts';
+import type { UserProcess } from '../coverage/user-process.ts';
 import { MomentCorpus } from './moment-corpus.ts';
 import { RandomChoice } from './random-choice.ts';
 

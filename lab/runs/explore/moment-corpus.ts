@@ -4,8 +4,9 @@
  */
 
 import { getOrCreate } from '../../../protocol/memoize.ts';
-import type { Activity, Moment, MomentKind, UserProcess } from '../coverage/activity.ts';
+import type { Activity, Moment, MomentKind } from '../coverage/activity.ts';
 import { RandomNameFilter } from '../coverage/random-names.ts';
+import type { UserProcess } from '../coverage/user-process.ts';
 import type { RandomChoice } from './random-choice.ts';
 import type { Schedule, ScheduleCandidate } from './schedule.ts';
 import type { FaultName } from './workload-faults.ts';

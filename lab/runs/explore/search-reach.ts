@@ -2,7 +2,7 @@
 
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { SearchedFault, Story } from '../../story/format/story.ts';
-import type { UserProcess } from '../coverage/activity.ts';
+import type { UserProcess } from '../coverage/user-process.ts';
 import type { Aim } from './aim.ts';
 import { damagedPods, leavesDiskError } from './disk-faults.ts';
 import { kindOf } from './fault-kinds.ts';

@@ -4,7 +4,7 @@
  */
 
 import { formatMs, parseMs } from '../../story/value-formats.ts';
-import type { UserProcess } from '../coverage/activity.ts';
+import type { UserProcess } from '../coverage/user-process.ts';
 import { PoolEnded } from '../trial/pool.ts';
 import { type DistinctFailure, reasonOfFinding } from './distinct-failures.ts';
 import type { Replay } from './explore.ts';

@@ -3,7 +3,7 @@
 import type { StoryAction } from '../../story/format/step.ts';
 import type { Target } from '../../story/format/target.ts';
 import { formatMs } from '../../story/value-formats.ts';
-import type { UserProcess } from '../coverage/activity.ts';
+import type { UserProcess } from '../coverage/user-process.ts';
 import { type Aim, reaches } from './aim.ts';
 import { drawClientFault } from './client-faults.ts';
 import { beforePowerCut, beforeRestart, diskFaultMs, minorityOf } from './disk-faults.ts';

@@ -1,0 +1,28 @@
+/** What the search knows about one process of users' code. */
+
+import type { Labels } from '../../../protocol/objects.ts';
+import type { Target } from '../../story/format/target.ts';
+
+/** A container of a pod, or a replica of an add-on. */
+export interface UserProcess {
+  /** How a step names it. */
+  readonly target: Target;
+  /** `NAMESPACE/KIND/NAME` of its controller or its pod, or the name of its add-on. */
+  readonly workload: string;
+  readonly node: string | undefined;
+  /** Absent for an add-on. */
+  readonly pod?: { readonly labels: Labels; readonly isRestarted: boolean; readonly hasReadinessProbe?: boolean };
+  /** What runs in its container, unless that is only described. */
+  readonly runs?: 'go' | 'typescript' | 'clients' | undefined;
+  /** When it first started and last ended, in ms since the start. */
+  readonly fromMs: number;
+  untilMs: number;
+  /** How many messages it sent to clients, to servers and to the API, and how many files it wrote to volumes. */
+  readonly counts: Record<'answer' | 'call' | 'api' | 'write', number>;
+  /** When it last answered a client, in ms since the start. */
+  answeredMs?: number;
+  /** The kinds of its watches and writes in the API. */
+  requests?: readonly string[];
+  /** The lengths of its timers and timeouts, rounded to seconds. */
+  timersMs?: readonly number[];
+}

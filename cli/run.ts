@@ -19,9 +19,10 @@ import { jsonReporter } from '../lab/story/report/json-reporter.ts';
 import { clusterSpecOf, nodeCountOf } from '../lab/story/story-cluster.ts';
 import { choiceOf, fixedVariant } from '../lab/story/variant-choice.ts';
 import type { PageRecording } from '../page/snapshot/recording-requests.ts';
-import { labelledParts } from '../protocol/reasons/answer-lines.ts';
+import { sentencesOf } from '../protocol/reasons/answer-lines.ts';
 import { shellQuote } from '../protocol/text/shell-quote.ts';
-import { explainStory, questionsOf, repeatedMessagesMax } from '../replay/why/explain-run.ts';
+import { explainStory, repeatedMessagesMax } from '../replay/why/explain-run.ts';
+import { hasSymptoms } from '../replay/why/symptoms/story-symptoms.ts';
 import type { RecordingOptions } from '../trace/run-recorder.ts';
 import { runArgs } from './live/find-runs.ts';
 import { inspectArgs, parseInspectOptions } from './live/inspect-options.ts';
@@ -238,7 +239,7 @@ function explainFailure(
   outcome: RunOutcome,
   trace: string | undefined,
 ): Pick<RunOutcome, 'why' | 'causes' | 'whyHint'> {
-  if (questionsOf(outcome).length === 0) return {};
+  if (!hasSymptoms(outcome)) return {};
   const asking = `${trace === undefined ? `Record the run with --record ${exampleFile}, and ` : ''}troupe trace why ${shellQuote(trace ?? exampleFile)}`;
   if (outcome.live || outcome.messages > repeatedMessagesMax) {
     const lost = outcome.verdicts.find(({ asks }) => asks?.some(({ about }) => about === 'failures'))?.lost;
@@ -246,14 +247,10 @@ function explainFailure(
   }
   const causes = explainStory(script);
   const [first] = causes;
-  if (first === undefined) return {};
-  const why = [first.headline, ...labelledParts(first).flatMap(([, links]) => links.map(({ text }) => text))];
-  const isOpen =
-    first.trigger.length === 0 && questionsOf(outcome)[0]?.about === 'failures' && script.story.story?.length;
+  const isOpen = !first?.trigger.length && Boolean(script.story.story?.length);
   return {
-    causes,
-    why,
-    ...(Boolean(isOpen) && { whyHint: `${asking} looks for the trigger.` }),
+    ...(first && { causes, why: sentencesOf(first) }),
+    ...(isOpen && { whyHint: `${asking} looks for the trigger.` }),
   };
 }
 

@@ -50,3 +50,9 @@ export function printNote(line: string): void {
 export function printWarning(line: string): void {
   printNote(`warning: ${line}`);
 }
+
+/** Shows on a terminal what is being done, until the next call. An empty text clears the line. */
+export function printProgress(text: string): void {
+  const { isTTY, columns } = process.stderr;
+  if (isTTY) process.stderr.write(`\r\x1b[K${visibleText(text).slice(0, (columns || 120) - 1)}`);
+}

@@ -1,43 +1,70 @@
 /** Reads which object and time `troupe trace why` is asked about. */
 
+import { kindsOf } from '../../lab/story/story-kinds.ts';
 import { findByAnyName } from '../../protocol/kubernetes/resources.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
-import type { WhyAnswer } from '../../replay/why/answers.ts';
-import { titleOf, type VersionList } from '../../replay/why/facts/object-versions.ts';
+import { skippedKinds, titleOf, type VersionList } from '../../replay/why/facts/object-versions.ts';
 import type { RunFacts } from '../../replay/why/facts/run-facts.ts';
-import { explainCluster, explainedKinds, explainObject } from '../../replay/why/object-answers.ts';
+import type { FailedRequests } from '../../replay/why/failed-requests.ts';
+import { rootObjectOf } from '../../replay/why/observations/observation.ts';
+import { symptomsOfObject } from '../../replay/why/symptoms/object-symptoms.ts';
+import type { Symptom } from '../../replay/why/symptoms/symptom.ts';
+import { symptomsOfCluster } from '../../replay/why/symptoms/trace-symptoms.ts';
 import { badValue, UsageError } from '../shared/arguments.ts';
 import { parseDurationOption } from './units.ts';
 
-/** Returns the answers for an object, or for all, and what to say if there are none. @throws UsageError */
-export function answerObjects(
-  facts: RunFacts,
-  object: string | undefined,
-  time: string | undefined,
-): [answers: WhyAnswer[], none: string] {
-  const atMs = time === undefined ? facts.endMs : parseDurationOption('at', time);
+export interface ObjectOptions {
+  readonly object?: string | undefined;
+  readonly at?: string | undefined;
+}
+
+/**
+ * Returns the symptoms of an object, or of all, and what to say if there are none. The times of the run are `leadMs`
+ * later than those that the user means.
+ *
+ * @throws UsageError
+ */
+export function symptomsOfObjects(
+  failed: FailedRequests,
+  { object, at: time }: ObjectOptions,
+  leadMs: number,
+): [symptoms: Symptom[], none: string] {
+  const { facts } = failed;
+  const atMs = time === undefined ? facts.endMs : parseDurationOption('at', time) + leadMs;
   if (atMs > facts.endMs + 1000)
     throw badValue('at', 'a time of the run', time ?? '', `it ends at ${formatElapsed(facts.endMs)}`);
   const when = formatElapsed(atMs);
-  if (object === undefined) return [explainCluster(facts, atMs), `No workload, Service or node is stuck at ${when}.`];
+  if (object === undefined) return [symptomsOfCluster(facts, atMs), `Nothing is stuck at ${when}.`];
   const list = findObject(facts, object);
   const createdMs = list.versions[0]?.atMs ?? 0;
   if (createdMs > atMs) return [[], `${titleOf(list.last)} was only created at ${formatElapsed(createdMs)}.`];
   return [
-    explainObject(facts, list, atMs),
+    symptomsOfObject(failed, list, atMs),
     `Nothing was found wrong with ${titleOf(list.last)} by ${when}. For failed requests, leave out the object.`,
   ];
 }
 
+/** Returns the name by which another run knows an object, or else its controller. */
+export function stableNameOf(facts: RunFacts, text: string): string {
+  const root = rootObjectOf(facts, findObject(facts, text).last);
+  return [root.metadata.namespace ?? [], titleOf(root)].flat().join('/');
+}
+
+function customKindOf(definitions: readonly VersionList[], word: string): string | undefined {
+  return kindsOf(definitions.map(({ last }) => last)).findByName(word)?.kind;
+}
+
 function findObject({ objects: { versions } }: RunFacts, text: string): VersionList {
   const [name = '', word = '', namespace, ...more] = text.split('/').reverse();
-  const kind = findByAnyName(word)?.kind ?? '';
-  if (!explainedKinds.includes(kind) || more.length > 0)
+  const kind = findByAnyName(word)?.kind ?? customKindOf(versions.ofKind('CustomResourceDefinition'), word);
+  if (kind === undefined || more.length > 0)
     throw new UsageError(
-      `"${text}" is not a pod, workload, Service or node`,
+      `"${text}" is not an object of a known kind`,
       'write [NAMESPACE/]KIND/NAME, such as deployment/web',
     );
+  if (kind === 'Event' || skippedKinds.includes(kind))
+    throw new UsageError(`"${text}" only reports on another object`, 'ask about that Service, node or pod');
   const all = versions
     .ofKind(kind)
     .filter(({ last }) => namespace === undefined || last.metadata.namespace === namespace);

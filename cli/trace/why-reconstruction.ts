@@ -2,23 +2,18 @@
 
 import { rmSync } from 'node:fs';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { playImported } from '../../replay/incident/trace-import.ts';
-import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
-import { type FailedRequests, type FailureGroup, readFailedRequests } from '../../replay/why/failed-requests.ts';
-import { proveByReconstruction, type ReconstructedProof } from '../../replay/why/reconstructed-proof.ts';
+import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
+import { type FailedRequests, readFailedRequests } from '../../replay/why/failed-requests.ts';
+import type { ReconstructedProof, Reconstruction } from '../../replay/why/reconstructed-proof.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { printNote } from '../shared/terminal.ts';
 import { describeCaveats, describeTrouble, importTraceFile } from './import.ts';
 import { temporaryTracePath } from './played-trace.ts';
 
-/** Tests some groups of failed requests, and says how. @throws InputError, TraceError */
-export function proveOnStory(
-  trace: string,
-  failed: FailedRequests,
-  groups: readonly FailureGroup[],
-  rawArgs: readonly string[],
-): ReadonlyMap<FailureGroup, ReconstructedProof> {
-  if (groups.length === 0) return new Map();
+/** Imports a trace as a story, plays that, and says so. @throws InputError, TraceError */
+export function reconstruct(trace: string, rawArgs: readonly string[]): Reconstruction & { readonly run: RecordedRun } {
   const imported = importTraceFile(trace, 'reconstruction.yaml', rawArgs);
   const { script, leadMs } = imported.story;
   const path = temporaryTracePath();
@@ -28,7 +23,7 @@ export function proveOnStory(
       `${trace} is from several hosts and cannot be repeated, so the reruns are those of a reconstruction: troupe import ${shellQuote(trace)}`,
     );
     for (const line of [...describeCaveats({ ...imported, missing: [] }), ...describeTrouble(played)]) printNote(line);
-    return proveByReconstruction(failed, groups, { run: readRecordedRun(path), failed: readFailures(path), leadMs });
+    return { run: readRecordedRun(path), failed: readFailures(path), leadMs };
   } finally {
     rmSync(path, { force: true });
   }
@@ -41,6 +36,13 @@ function readFailures(path: string): FailedRequests {
   } finally {
     reader.close();
   }
+}
+
+/** Says where the answers about an object or slow requests are from. */
+export function describeCopy({ leadMs }: Reconstruction, hasSymptom: boolean): string {
+  return hasSymptom
+    ? `The answers are about the reconstruction. Its times are ${formatElapsed(leadMs)} later than those of the trace.`
+    : 'Not proven: the reconstruction lacks this failure. The answers are from the trace alone.';
 }
 
 /** Returns what a reconstruction adds to the lines of a proof. */

@@ -1,65 +1,62 @@
 /** `troupe trace why`: explains what went wrong in a run, with one object, or with one request. */
 
 import { componentsOf } from '../../cluster/components.ts';
-import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { currentCode } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
-import { answerLines } from '../../protocol/reasons/answer-lines.ts';
-import { plural } from '../../protocol/text/counts.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { listNames } from '../../protocol/text/lists.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { ActorNames } from '../../replay/actor-names.ts';
 import { mermaidLines } from '../../replay/export/sequence-diagram.ts';
-import { describeVersions, explainRerunError, isOneOfHosts, playsSameRun } from '../../replay/rerun/other-troupe.ts';
+import { describeVersions } from '../../replay/rerun/other-troupe.ts';
 import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
-import type { WhyAnswer } from '../../replay/why/answers.ts';
-import { explainRest, repeatedMessagesMax } from '../../replay/why/explain-run.ts';
 import { ReplayedNotes } from '../../replay/why/facts/replayed-notes.ts';
 import { type FailedRequests, type FailureGroup, readFailedRequests } from '../../replay/why/failed-requests.ts';
 import { Prover } from '../../replay/why/proof.ts';
-import { describeProof, provedGroupOf, withProof } from '../../replay/why/proof-words.ts';
-import type { ReconstructedProof } from '../../replay/why/reconstructed-proof.ts';
+import { proveByReconstruction } from '../../replay/why/reconstructed-proof.ts';
 import { explainSlowRequests } from '../../replay/why/slow-requests.ts';
+import type { Symptom } from '../../replay/why/symptoms/symptom.ts';
+import { symptomsOfAnswers } from '../../replay/why/symptoms/trace-symptoms.ts';
 import { lacksCpuNotes } from '../../trace/cpu-notes.ts';
 import { outlineOf } from '../../trace/outline/trace-outline.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { badValue, conflictOf, isTurnedOff, refuseExtra, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, option, positional } from '../shared/cli-command.ts';
 import { traceArg } from '../shared/recording.ts';
-import { printJson, printLine, printNote, terminalOutput } from '../shared/terminal.ts';
+import { printJson, printLine, printNote } from '../shared/terminal.ts';
 import { addonArgs, supplyAddons } from './addons.ts';
 import { missingLines } from './damage.ts';
 import { type PlayedTrace, playIfDifferent, playOtherRun, playSameRun } from './played-trace.ts';
+import { answerSymptoms, answersMax, type WhyOptions } from './why-answers.ts';
 import { requestLines } from './why-lines.ts';
-import { answerObjects } from './why-objects.ts';
-import { describeReconstruction, proveOnStory } from './why-reconstruction.ts';
-
-/** The answers that are printed without `--all`. */
-const answersMax = 5;
+import { type ObjectOptions, stableNameOf, symptomsOfObjects } from './why-objects.ts';
+import { describeCopy, reconstruct } from './why-reconstruction.ts';
+import { cheapRunOf, singleRunOf } from './why-reruns.ts';
+import { type GroupProofs, type ProveGroups, printWholeRun } from './why-run.ts';
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Explains failed and slow requests, and what is stuck: the trigger, the mechanism, and what delayed the recovery. If the trace shows no trigger for failed requests, the run is repeated without each candidate. Exit code: 0 done, 1 the trace is incomplete or has no packets, 2 bad usage.',
+    'Explains what went wrong: failed and slow requests, refused writes, failed expectations and stuck objects. It prints what the trace shows, then repeats the run without each possible cause, and shows what differs. Exit code: 0 done, 1 the trace is incomplete or has no packets, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe trace why run.troupe
   troupe trace why run.troupe --prove
   troupe trace why run.troupe pod/web-0 --at 90s       why is it Pending, or why did it restart?
   troupe trace why run.troupe deployment/web           why does its rollout hang?
+  troupe trace why run.troupe hpa/web                  why does it not scale?
   troupe trace why run.troupe --slow                   where did the time of requests go?
   troupe trace why run.troupe --request 12             the way of one request, hop by hop
   troupe trace why run.troupe --request 12 --mermaid   the same as a diagram
 `,
   args: {
     trace: traceArg,
-    object: { ...positional('A pod, workload, Service or node, as [NAMESPACE/]KIND/NAME'), required: false },
+    object: { ...positional('An object of any kind, as [NAMESPACE/]KIND/NAME'), required: false },
     at: option('TIME', 'Explains the object, or all objects, at this time; by default at the end'),
     slow: flag('Says where the time of successful requests went, compared with before'),
     request: option('N', 'Follows the failed request with this number'),
     mermaid: flag('Prints that request as a sequence diagram'),
-    prove: flag('Tests every cause by a rerun without it, and tells needed, sufficient and partial causes apart'),
+    prove: flag('Allows any number of reruns, and tells needed, sufficient and partial causes apart'),
     'no-prove': flag('Only reads the trace, and never repeats the run'),
     all: flag(`Prints all answers, not only the first ${answersMax}`),
     json: flag('Prints one JSON object, with all answers'),
@@ -69,8 +66,9 @@ export const command = defineCommand({
     refuseExtra(args._, 2);
     const path = args.trace;
     const isOfObjects = args.object !== undefined || args.at !== undefined;
-    const [mode, other] = (['slow', 'request', 'prove'] as const).filter((name) => args[name]);
+    const [mode, other] = (['slow', 'request'] as const).filter((name) => args[name]);
     if (mode && other) throw conflictOf(other, mode);
+    if (args.request && args.prove) throw conflictOf('prove', 'request');
     if (mode && isOfObjects) throw new UsageError(`--${mode} is about requests`, 'leave out the object and --at');
     if (args.mermaid && args.json) throw conflictOf('mermaid', 'json');
     if (args.mermaid && args.request === undefined)
@@ -89,22 +87,24 @@ export const command = defineCommand({
       const reader = played?.reader ?? given;
       const failed = isOfObjects ? readFailedRequests(reader, reader.beginMs) : readFailures(reader);
       failed.facts.hasCpuNotes = reader.header !== undefined && !lacksCpuNotes(reader.header);
+      const isRerunUnasked = !args.prove && !isTurnedOff(args, 'prove') && args.request === undefined;
+      if (isRerunUnasked) run = cheapRunOf(given, failed);
       if (args.request !== undefined) printRequest(reader, failed, args.request, args);
-      else if (isOfObjects) printAnswers(...answerObjects(failed.facts, args.object, args.at), args);
-      else if (args.slow)
-        printAnswers(
-          explainSlowRequests(failed.facts, { leastMs: 0 }),
-          'No HTTP request has succeeded in this trace.',
-          args,
-        );
-      else {
-        const proveGroups = (groups: readonly FailureGroup[]): Proofs => {
-          if (run !== undefined) return prove(run, failed, groups, 'all');
-          if (args.prove) return proveOnStory(path, failed, groups, rawArgs);
-          const open = isTurnedOff(args, 'prove') ? [] : groups.filter(({ cause }) => cause === undefined);
-          return findCauses(given, reader, failed, open);
-        };
-        const first = printIncidents(failed, proveGroups, args);
+      else if (isOfObjects || args.slow) {
+        const asked = askedSymptoms(failed, args);
+        if (run !== undefined || !args.prove || asked[0].length === 0) printAsked(failed, run, asked, args);
+        else {
+          const copy = reconstruct(path, rawArgs);
+          const object = args.object && stableNameOf(failed.facts, args.object);
+          const [symptoms] = askedSymptoms(copy.failed, { ...args, object }, copy.leadMs);
+          printNote(describeCopy(copy, symptoms.length > 0));
+          if (symptoms.length > 0) printAsked(copy.failed, copy.run, [symptoms, ''], args);
+          else printAsked(failed, undefined, asked, args);
+        }
+      } else {
+        const proveGroups: ProveGroups = (groups) =>
+          run ? proveOnRun(run, failed, groups) : proveByReconstruction(failed, groups, reconstruct(path, rawArgs));
+        const first = printWholeRun(failed, run, args.prove ? proveGroups : undefined, args);
         // The numbers of another run are not those of the recorded requests.
         const isRecorded = played?.note === undefined || given.header?.level === 'inputs';
         if (first !== undefined && isRecorded)
@@ -120,38 +120,28 @@ export const command = defineCommand({
   },
 });
 
-/** Prints the incidents and all else that went wrong. Returns the number of a failed request that people can follow. */
-function printIncidents(
+/** Returns the symptoms that the command line asks about, and what to say if there are none. */
+function askedSymptoms(
   failed: FailedRequests,
-  proveGroups: (groups: readonly FailureGroup[]) => Proofs,
-  options: PrintOptions,
-): number | undefined {
-  const { all, json } = options;
-  const groups = failed.groups();
-  const incidents = failed.incidents();
-  const shown = all || json ? incidents : incidents.slice(0, answersMax);
-  const largest = shown.map((incident) => provedGroupOf(incident, groups, failed.facts));
-  const proofs = proveGroups(json ? groups : largest);
-  const proved = incidents.map((incident, i) => {
-    const tested = proofs.get(largest[i] as FailureGroup);
-    return { ...withProof(failed.facts, incident, tested?.proof), ...reconstructionOf(tested) };
-  });
-  const answers = explainRest(failed.facts, proved);
-  if (json) {
-    const withProofs = groups.map((group) => {
-      const tested = proofs.get(group);
-      return { ...group, proof: tested?.proof, ...reconstructionOf(tested) };
-    });
-    printJson(JSON.stringify({ failed: failed.count, groups: withProofs, incidents: proved, answers }));
-    return undefined;
-  }
-  printAnswers([...proved, ...answers], undefined, options);
-  if (failed.count === 0) printLine('No request has failed in this trace.');
-  return shown[0]?.requests[0];
+  args: ObjectOptions & { slow?: boolean | undefined },
+  leadMs = 0,
+): [Symptom[], string] {
+  if (!args.slow) return symptomsOfObjects(failed, args, leadMs);
+  const { facts } = failed;
+  const answers = explainSlowRequests(facts, { leastMs: 0 });
+  return [symptomsOfAnswers(facts, answers, facts.endMs), 'No HTTP request has succeeded in this trace.'];
 }
 
-const reconstructionOf = (tested: TestedGroup | undefined) =>
-  tested?.reconstruction && { reconstruction: tested.reconstruction };
+function printAsked(
+  failed: FailedRequests,
+  run: RecordedRun | undefined,
+  [symptoms, none]: [Symptom[], string],
+  options: WhyOptions,
+): void {
+  const answers = answerSymptoms({ failed, symptoms, run }, options);
+  if (options.json) printJson(JSON.stringify({ answers }));
+  else if (answers.length === 0) printLine(none);
+}
 
 /** Reads the failed requests. @throws InputError for a trace without packets */
 function readFailures(reader: TraceReader): FailedRequests {
@@ -194,21 +184,6 @@ function printRequest(
   else for (const line of requestLines(request, ActorNames.of(reader).withNames)) printLine(line);
 }
 
-/** What reruns have shown about a group. */
-type TestedGroup = Partial<ReconstructedProof>;
-type Proofs = ReadonlyMap<FailureGroup, TestedGroup>;
-
-interface PrintOptions {
-  readonly json?: boolean | undefined;
-  readonly all?: boolean | undefined;
-}
-
-/** Returns the run of a trace; undefined if several hosts had a part in it. */
-function singleRunOf({ path, header }: TraceReader): RecordedRun | undefined {
-  const run = header === undefined || header.source === 'hosts' ? undefined : readRecordedRun(path);
-  return run === undefined || isOneOfHosts(run) ? undefined : run;
-}
-
 /** Returns the run that `--prove` repeats; undefined if it needs a reconstruction. */
 function provableRunOf(given: TraceReader): RecordedRun | undefined {
   const run = singleRunOf(given);
@@ -216,55 +191,7 @@ function provableRunOf(given: TraceReader): RecordedRun | undefined {
   return run;
 }
 
-/** Looks for the causes that the trace does not show, if its run can be repeated and is not too long. */
-function findCauses(
-  given: TraceReader,
-  reader: TraceReader,
-  failed: FailedRequests,
-  groups: readonly FailureGroup[],
-): Proofs {
-  const [first] = failed.events;
-  const open = groups.filter(({ toMs }) => first !== undefined && first.atMs <= toMs);
-  if (open.length === 0 || !given.isComplete) return new Map();
-  if ((reader.index.kinds.get('message.sent') ?? 0) > repeatedMessagesMax) {
-    printNote('This run is long, so it is not repeated to find the other causes; --prove does that.');
-    return new Map();
-  }
-  const run = singleRunOf(given);
-  return run !== undefined && playsSameRun(run) ? prove(run, failed, open, 'first') : new Map();
-}
-
-function prove(
-  run: RecordedRun,
-  failed: FailedRequests,
-  groups: readonly FailureGroup[],
-  wanted: 'first' | 'all',
-): Proofs {
+function proveOnRun(run: RecordedRun, failed: FailedRequests, groups: readonly FailureGroup[]): GroupProofs {
   const prover = new Prover(run, failed, groups);
-  try {
-    return new Map(groups.map((group) => [group, { proof: prover.prove(group, wanted) }]));
-  } catch (error) {
-    throw error instanceof ReplayDivergedError ? explainRerunError(error, run) : error;
-  }
-}
-
-function printAnswers(
-  answers: readonly (WhyAnswer & TestedGroup)[],
-  none: string | undefined,
-  { json, all }: PrintOptions,
-): void {
-  if (json) {
-    printJson(JSON.stringify({ answers }));
-    return;
-  }
-  const shown = all ? answers : answers.slice(0, answersMax);
-  const { width } = terminalOutput();
-  for (const answer of shown) {
-    const { proof = [], reconstruction } = answer;
-    const proofLines = [...describeProof(proof), ...(reconstruction ? [describeReconstruction(reconstruction)] : [])];
-    for (const line of [...answerLines(answer, width, proofLines), '']) printLine(line);
-  }
-  if (answers.length > shown.length)
-    printLine(`--all prints ${plural(answers.length - shown.length, 'more answer', 'more answers')}.`);
-  if (answers.length === 0 && none !== undefined) printLine(none);
+  return new Map(groups.map((group) => [group, { proof: prover.prove(group, 'all') }]));
 }

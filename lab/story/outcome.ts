@@ -25,9 +25,10 @@ export interface ExpectationResult {
   readonly asks?: readonly RunQuestion[];
 }
 
-/** Why have these requests failed, or taken so long? What is wrong with these objects, or without a kind with any? */
+/** Why have these requests failed, or taken so long? What is wrong with these objects, with those that an expression reads, or with any? */
 export type RunQuestion =
   | ({ readonly about: 'failures' | 'latency' } & Omit<LostPeriod, 'cause'>)
+  | { readonly about: 'expression'; readonly text: string; readonly kinds: readonly string[] }
   | {
       readonly about: 'objects';
       readonly kind?: string;
@@ -71,6 +72,8 @@ export interface EarlyStop {
   readonly atMs: number;
   readonly what: string;
   readonly timedOut?: TimedOutWait;
+  /** What has to be explained, if a step has waited for a condition. */
+  readonly asks?: readonly RunQuestion[];
 }
 
 /** A step's wait that has timed out. `what` is the same in all runs, and `seen` is not. */

@@ -24,7 +24,9 @@ export type CauseCode =
   // A pod that waits.
   | ('unschedulable' | 'volume' | 'sandbox' | 'image' | 'config' | 'starting' | 'back-off' | 'gate' | 'terminating')
   // Controllers and machines.
-  | ('admission' | 'replicas' | 'rollout' | 'budget' | 'component' | 'node-down' | 'node-unready');
+  | ('admission' | 'replicas' | 'rollout' | 'budget' | 'component' | 'node-down' | 'node-unready')
+  // What a run shows without a chain of causes, and what a rerun has shown.
+  | ('event' | 'condition' | 'state' | 'refusal' | 'log' | 'field' | 'missing' | 'rerun');
 
 /** One link in a chain of causes. */
 export interface Cause {
@@ -34,7 +36,7 @@ export interface Cause {
   readonly text: string;
 }
 
-/** What went wrong, and its three parts. A part is empty if the run does not show it. */
+/** What went wrong, and why. A part is empty if the run does not show it. */
 export interface CauseChain<Link extends Cause = Cause> {
   readonly headline: string;
   /** The faults and changes that set it off. */
@@ -43,6 +45,14 @@ export interface CauseChain<Link extends Cause = Cause> {
   readonly mechanism: readonly Link[];
   /** What delayed the recovery. */
   readonly lasted: readonly Link[];
+  /** The other faults and changes without which it does not happen. */
+  readonly enabledBy?: readonly Link[];
+  /** What only the failing run has, or only the healthy reruns, in the order of time. */
+  readonly difference?: readonly Link[];
+  /** Warnings and conditions of the objects involved. Nothing proves that they matter. */
+  readonly seen?: readonly Link[];
+  /** What reruns have proven, and what they have not. */
+  readonly reruns?: readonly Link[];
 }
 
 /** Returns a bottleneck in words that complete "waited for". */

@@ -2,12 +2,12 @@
 
 import { isOwnFile } from '../../cluster/extensions/typescript/recorded-modules.ts';
 import { disk } from '../../cluster/files/disk.ts';
-import type { Files } from '../../cluster/files/files.ts';
 import { SkippedObjects } from '../../lab/inputs/import/recording.ts';
 import { withoutNestedSecrets } from '../../lab/inputs/import/secrets.ts';
 import { inlineObjects } from '../../lab/runs/shrink/shrink.ts';
 import { storyText } from '../../lab/runs/shrink/story-text.ts';
 import { parseStory } from '../../lab/story/parse-story.ts';
+import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { filesOfRecorded } from '../../lab/story/record.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
@@ -22,7 +22,10 @@ import { addonsOf } from './recorded-cluster.ts';
 export function recordedStoryOf(incident: Incident, course: RunCourse, target: StoryTarget): IncidentStory | undefined {
   const { header } = incident;
   if (header.story === undefined || header.isSupervised) return undefined;
-  const inlined = inlinedStory(header, filesOfRecorded(header.story), target) ?? inlinedStory(header, disk, target);
+  const inlined = readStoryWith(header, (script) => {
+    const { variants, ...rest } = script.story;
+    return inlineObjects({ ...script, story: rest }, target.file, target.folder).story;
+  });
   if (inlined === undefined) return undefined;
   const skipped = new SkippedObjects();
   const story = withoutNestedSecrets(inlined, skipped);
@@ -51,15 +54,24 @@ export function recordedStoryOf(incident: Incident, course: RunCourse, target: S
   };
 }
 
-function inlinedStory({ story, seed, cluster }: RunHeader, files: Files, target: StoryTarget) {
-  const { text = '', file = '', folder = '', set = [] } = story ?? {};
-  try {
-    const options = { seed, set, isStored: true, addons: addonsOf(cluster), mayLoad: isOwnFile };
-    const script = parseStory(text, { file, folder, files }, options);
-    const { variants, ...rest } = script.story;
-    return inlineObjects({ ...script, story: rest }, target.file, target.folder).story;
-  } catch (error) {
-    if (error instanceof InputError) return undefined;
-    throw error;
+/** Reads the story of a header from its recorded files, or else from the disk; undefined if neither has all that it needs. */
+export function parseRecordedStory(header: RunHeader): PreparedStory | undefined {
+  return readStoryWith(header, (script) => script);
+}
+
+function readStoryWith<Result>(
+  { story, seed, cluster }: RunHeader,
+  use: (script: PreparedStory) => Result,
+): Result | undefined {
+  if (story === undefined) return undefined;
+  const { text, file, folder, set } = story;
+  for (const files of [filesOfRecorded(story), disk]) {
+    try {
+      const options = { seed, set, isStored: true, addons: addonsOf(cluster), mayLoad: isOwnFile };
+      return use(parseStory(text, { file, folder, files }, options));
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+    }
   }
+  return undefined;
 }

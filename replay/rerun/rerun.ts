@@ -43,6 +43,7 @@ export class Rerun {
   readonly engine: Engine;
   readonly cluster: Cluster;
   readonly #replay: InputReplay;
+  readonly #saveState: () => SavedState;
   readonly #saveBranch: (() => void) | undefined;
 
   /** Sets up the cluster as it was recorded. */
@@ -67,20 +68,29 @@ export class Rerun {
       onCheckpoint?.(mark);
       branch?.onCheckpoint?.(mark);
     };
+    this.#saveState = () => new SavedState([engine, this.cluster, this.#replay, disks, keptOf(engine)], definitions);
     if (branch === undefined) return;
     this.#saveBranch = () => {
       this.playTo(branch.atMs);
       stopBranch?.();
       this.#replay.onCheckpoint = onCheckpoint;
-      const saved = new SavedState([engine, this.cluster, this.#replay, disks, keptOf(engine)], definitions);
+      const goBack = this.save();
       branch.onSaved(() => {
-        saved.restore();
+        goBack(branch.entries);
         stopOwn?.();
         if (branch.recorder !== undefined) engine.record(branch.recorder);
-        this.#replay.continueWith(branch.entries.slice(this.inputs + this.checkpoints)).onCheckpoint =
-          branch.onCheckpoint;
+        this.#replay.onCheckpoint = branch.onCheckpoint;
         return this;
       });
+    };
+  }
+
+  /** Takes a snapshot. Returns a function that goes back to it, with the entries of a run that is the same until then. */
+  save(): (entries: RecordedRun['entries']) => void {
+    const saved = this.#saveState();
+    return (entries) => {
+      saved.restore();
+      this.#replay.continueWith(entries.slice(this.inputs + this.checkpoints));
     };
   }
 

@@ -3,7 +3,7 @@
 import { Kubectl } from '../../cluster/kubectl/kubectl.ts';
 import { passTimeOf } from '../../cluster/kubectl/pass-time.ts';
 import { LivelockError, RunFailure } from '../../engine/core/actor-failure.ts';
-import type { RecordedInput } from '../../engine/core/engine-input.ts';
+import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import { combineRecorders, type Recorder } from '../../engine/core/recorder.ts';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
 import { EngineFaults } from '../../faults/fault-context.ts';
@@ -116,15 +116,24 @@ export class RerunWithChange implements Branch {
     return inputsOfRun(this).filter(({ deed, atUs }) => {
       const atMs = atUs / 1000;
       if (atMs < this.atMs || atMs > untilMs) return false;
-      if ('do' in deed) {
-        const isAimed = deed.do === 'crash' || deed.do === 'inject' || deed.do === 'pause';
-        return isAimed && deed.args[0].includes('.pod.') && (this.#spawnedMs.get(deed.args[0]) ?? Infinity) > atMs + 1;
-      }
-      if (deed.say !== 'ask' || !isWrite(deed.args[1])) return false;
-      const { resource, name } = deed.args[2] as WriteBody;
-      return resource === 'pods' && name !== undefined && !names.has(name);
+      return missesTarget(deed, names, (address) => (this.#spawnedMs.get(address) ?? Infinity) <= atMs + 1);
     });
   }
+}
+
+/** Returns whether an input is aimed at a pod or a container that a run does not have. */
+export function missesTarget(
+  deed: EngineInput,
+  podNames: ReadonlySet<string>,
+  hasActor: (address: string) => boolean,
+): boolean {
+  if ('do' in deed) {
+    const isAimed = deed.do === 'crash' || deed.do === 'inject' || deed.do === 'pause';
+    return isAimed && deed.args[0].includes('.pod.') && !hasActor(deed.args[0]);
+  }
+  if (deed.say !== 'ask' || !isWrite(deed.args[1])) return false;
+  const { resource, name } = deed.args[2] as WriteBody;
+  return resource === 'pods' && name !== undefined && !podNames.has(name);
 }
 
 /** Lists inputs that have missed their targets. */

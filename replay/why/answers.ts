@@ -1,5 +1,6 @@
 /** Sorts the links of explanations into the three parts of an answer. The result is plain data. */
 
+import type { RunQuestion } from '../../lab/story/outcome.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import type { Cause, CauseChain } from '../../protocol/reasons/cause.ts';
@@ -24,7 +25,10 @@ export interface NamedCause extends Cause {
   readonly event?: NamedEvent;
 }
 
-export type WhyAnswer = CauseChain<NamedCause>;
+export interface WhyAnswer extends CauseChain<NamedCause> {
+  /** The object or the slow requests that it is about. */
+  readonly question?: RunQuestion;
+}
 
 /** The most faults and changes of one moment or kind that are named, such as the evictions of a drain. */
 const alikeEventsMax = 3;

@@ -56,6 +56,7 @@ export interface FailedCall extends Pick<FailureGroup, 'client' | 'failure' | 's
 /** Explains the failed requests of a run. */
 export class FailedRequests {
   readonly facts: RunFacts;
+  #all: readonly FailedCall[] | undefined;
   #explained: readonly (ExplainedRequest & FailedCall & { readonly last: Try })[] | undefined;
 
   constructor(facts: RunFacts) {
@@ -164,12 +165,21 @@ export class FailedRequests {
   }
 
   /** Returns all of them in short, in their order. */
-  get all(): FailedCall[] {
-    return this.facts.tries.failed.map((tries) => {
+  get all(): readonly FailedCall[] {
+    this.#all ??= this.facts.tries.failed.map((tries) => {
       const last = tries.at(-1) as Try;
       const { failure = 'timeout', status = 0, tookMs = 0 } = last.note;
       return { client: this.#clientOf(last), failure, status, sentMs: last.endedMs - tookMs, endedMs: last.endedMs };
     });
+    return this.#all;
+  }
+
+  /** Returns whether the run has had a flow of traffic or a workload with this name. */
+  hasClient(name: string): boolean {
+    const { events, processes } = this.facts;
+    return [...events.flows.keys(), ...processes.workloads.keys()].some(
+      (client) => this.#clientOf({ client }) === name,
+    );
   }
 
   #reasonsOf(tried: Try, subject: string): Reasons {
@@ -182,7 +192,7 @@ export class FailedRequests {
     };
   }
 
-  #clientOf({ client }: Try): string {
+  #clientOf({ client }: Pick<Try, 'client'>): string {
     const pod = this.facts.podNameOf(client);
     return pod === undefined ? this.facts.nameOf(client) : workloadOfPod(pod);
   }

@@ -4,7 +4,7 @@ import { deepEqual } from '../../protocol/deep-equal.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import { answerOf, describePeriod, explainRecovery, type WhyAnswer } from './answers.ts';
-import { type Explanation, onlyEvents, rootOf } from './explain/explanation.ts';
+import { type Explanation, gistOf, onlyEvents, rootOf } from './explain/explanation.ts';
 import { promptMs } from './explain/pods.ts';
 import type { RunFacts } from './facts/run-facts.ts';
 
@@ -45,7 +45,9 @@ export function findIncidents(
     const incident = incidentOf(facts, requests);
     // What has kept one incident going is not the trigger of another.
     const earlier = found.find(
-      (one) => incident.fromMs <= one.incident.toMs + promptMs && isToldBy(incident, [one.incident]),
+      (one) =>
+        incident.fromMs <= one.incident.toMs + promptMs &&
+        (isToldBy(incident, [one.incident]) || beginAlike(incident, one.incident)),
     );
     if (earlier === undefined) found.push({ requests, incident });
     else {
@@ -54,6 +56,11 @@ export function findIncidents(
     }
   }
   return found.map(({ incident }) => incident).sort((a, b) => b.requests.length - a.requests.length);
+}
+
+/** Without a trigger, requests that fail in the same place belong together, however far each can be followed. */
+function beginAlike(one: WhyAnswer, other: WhyAnswer): boolean {
+  return one.trigger.length + other.trigger.length === 0 && gistOf(one.mechanism[0]) === gistOf(other.mechanism[0]);
 }
 
 /** Returns whether other answers name all the triggers of one. */

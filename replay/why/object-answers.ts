@@ -40,7 +40,7 @@ import { objectAt, titleOf, type VersionList } from './facts/object-versions.ts'
 import type { RunFacts } from './facts/run-facts.ts';
 import { isToldBy } from './incidents.ts';
 
-/** The kinds that can be asked about. */
+/** The kinds that have chains of causes. */
 export const explainedKinds = [...workloadKinds, 'Service', 'Node'];
 
 /** `kubectl drain` tries again after 5 s, so it has given up after this time, in ms. */
@@ -49,9 +49,15 @@ const drainGapMs = 12_000;
 /** Returns the answers for an object. With `isPastWanted`, they include what is over by that time. */
 export function explainObject(facts: RunFacts, list: VersionList, atMs: number, isPastWanted = true): WhyAnswer[] {
   const { kind } = list.last;
+  if (!explainedKinds.includes(kind) && objectAt(list, atMs) !== undefined) return [];
   const explain =
     kind === 'Node' ? answerNode : kind === 'Service' ? answerService : kind === 'Pod' ? answerPods : answerWorkload;
-  return withoutRepeats(explain(facts, list, atMs, isPastWanted));
+  return withQuestion(list, withoutRepeats(explain(facts, list, atMs, isPastWanted)));
+}
+
+function withQuestion({ last: { kind, metadata } }: VersionList, answers: readonly WhyAnswer[]): WhyAnswer[] {
+  const { namespace = '', name } = metadata;
+  return answers.map((one) => ({ question: { about: 'objects', kind, namespace, name }, ...one }));
 }
 
 /** Returns the answers for all that is stuck or broken at a time. */
@@ -65,7 +71,7 @@ export function explainCluster(facts: RunFacts, atMs: number): WhyAnswer[] {
 export function explainUnfinished(facts: RunFacts, atMs: number): WhyAnswer[] {
   const lacking = workloadsOf(facts).filter((list) => readinessOf(objectAt(list, atMs) ?? list.last)?.holds === false);
   return [
-    ...facts.objects.versions.ofKind('Node').flatMap((node) => answerDrain(facts, node, atMs)),
+    ...facts.objects.versions.ofKind('Node').flatMap((node) => withQuestion(node, answerDrain(facts, node, atMs))),
     ...lacking.flatMap((list) => explainObject(facts, list, atMs, false)),
   ];
 }

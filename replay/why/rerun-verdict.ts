@@ -1,9 +1,12 @@
 /** Decides from counts of failed requests whether a rerun without an event proves that event to be their cause. */
 
+import type { CureResult } from './cure/cure-search.ts';
 import type { FailedCall } from './failed-requests.ts';
 
 /** The share of a group's failures that must be gone. */
 const goneShare = 0.9;
+/** The same for an incident, whose requests fail in several ways. */
+const curedShare = 0.75;
 /** Any change shifts a run a little, and fewer failures than this can come and go with that. */
 export const convincingCount = 5;
 
@@ -32,9 +35,23 @@ export function judgeRerun(
   // Requests that fail in another way instead are still lost.
   const gone = Math.min(before.length - foreign.length - after.length, alike(before) - alike(foreign) - alike(after));
   if (gone >= goneShare * Math.max(count, alike(related))) return 'needed';
-  // A count of random failures varies by about its square root.
-  const noise = Math.max(convincingCount, 2 * Math.sqrt(before.length), (1 - goneShare) * count);
-  return gone >= noise ? 'partial' : 'none';
+  return gone >= noiseOf(count, before.length) ? 'partial' : 'none';
+}
+
+/** Does the same for an incident of `count` failures, by all failures of its clients in its period. */
+export function judgeIncident(count: number, failedWith: number, failedWithout: number): CureResult {
+  const gone = failedWith - failedWithout;
+  const others = failedWith - count;
+  // If other incidents are larger, what is gone may be theirs.
+  if (others > count && failedWithout > (1 - goneShare) * count)
+    return gone < noiseOf(count, failedWith) ? 'failing' : 'unknown';
+  if (gone >= Math.min(goneShare * count, Math.max(curedShare * count, noiseOf(count, failedWith)))) return 'cured';
+  return gone - others >= Math.max(count / 3, noiseOf(count, failedWith)) ? 'partial' : 'failing';
+}
+
+/** A count of random failures varies by about its square root. */
+function noiseOf(count: number, total: number): number {
+  return Math.max(convincingCount, 2 * Math.sqrt(total), (1 - goneShare) * count);
 }
 
 /** Returns whether a group of `count` failures has stayed in a rerun without all causes but one. */

@@ -1,5 +1,7 @@
 /** Says where the time of slow requests went, compared with the time before. */
 
+import type { LostPeriod } from '../../lab/story/outcome.ts';
+import { normalizeText } from '../diff/fields.ts';
 import { answerOf, describePeriod, type WhyAnswer } from './answers.ts';
 import { chain, formatRough, say } from './explain/explanation.ts';
 import { describePlace, explainSpan, sumOf } from './explain/servers.ts';
@@ -93,8 +95,17 @@ function compare(
         follow(facts, explainSpan(facts, span)),
       );
     });
-  const period = describePeriod(facts, (slow[0]?.[0] ?? 0) * 1000, ((slow.at(-1)?.[0] ?? 0) + 1) * 1000);
-  return answerOf(`Requests from ${client} took ${change(meanOf(slow), usualMs)} on average ${period}.`, [
-    chain(...parts),
-  ]);
+  const fromMs = (slow[0]?.[0] ?? 0) * 1000;
+  const toMs = ((slow.at(-1)?.[0] ?? 0) + 1) * 1000;
+  const period = describePeriod(facts, fromMs, toMs);
+  const headline = `Requests from ${client} took ${change(meanOf(slow), usualMs)} on average ${period}.`;
+  return { ...answerOf(headline, [chain(...parts)]), question: { about: 'latency', flows: [client], fromMs, toMs } };
+}
+
+/** Returns the mean time of the successful requests of some clients, in ms; NaN if there were none. */
+export function meanLatencyOf(facts: RunFacts, { flows, fromMs, toMs }: Omit<LostPeriod, 'cause'>): number {
+  const names = flows.map(normalizeText);
+  const clients = [...facts.times.clients].filter(([address]) => names.includes(normalizeText(facts.nameOf(address))));
+  const seconds = clients.flatMap(([, bySecond]) => [...bySecond]);
+  return meanOf(seconds.filter(([second]) => second * 1000 >= fromMs && second * 1000 < toMs));
 }

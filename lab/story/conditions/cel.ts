@@ -21,6 +21,11 @@ export const cel: ConditionDefinition<string> = {
   describe: (text) => text.trim().replace(/\s+/g, ' '),
   evaluate: (context, text, { requests }) =>
     evaluateBoolean(expressionOf(context, text, 'truth'), expressionInputs(context, requests)),
+  ask(context, text) {
+    const resources = [...expressionOf(context, text, 'truth').resources];
+    const kinds = resources.flatMap((resource) => context.kinds.findByName(resource)?.kind ?? []);
+    return kinds.length > 0 ? [{ about: 'expression', text, kinds }] : [];
+  },
   dependencies: (text, context) => dependenciesOf(expressionOf(context, text, 'truth')),
 };
 

@@ -107,6 +107,8 @@ export interface RunContext extends ActionContext, RunState {
   readonly warnings: RunWarnings;
   /** Returns whether the story goes on without a step that cannot be run; absent where it never does. */
   skipsStep?: (name: string, error: StoryError) => boolean;
+  /** Called when a step or one of its repetitions begins, with its number. */
+  onStep?: (name: string) => void;
   /** Whether everything applied has been ready once. */
   areManifestsReady?: boolean;
   /** Whether it is, and traffic waits for the routes to it. */

@@ -81,7 +81,7 @@ function describeField({ path, part, one, other }: ChangedField, isSecret: boole
     : `${name} from ${showValue(one)} to ${showValue(other)}`;
 }
 
-function showValue(value: unknown): string {
+export function showValue(value: unknown): string {
   const text = typeof value === 'string' && /^\S+$/.test(value) ? value : JSON.stringify(value);
   return text.length > valueLengthMax ? `${text.slice(0, valueLengthMax - 1)}…` : text;
 }

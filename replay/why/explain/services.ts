@@ -122,7 +122,7 @@ function selects({ metadata, spec }: Service, pod: Pod): boolean {
   );
 }
 
-function describeSelector({ spec }: Service): string {
+export function describeSelector({ spec }: Service): string {
   return Object.entries(spec?.selector ?? {})
     .map(([key, value]) => `${key}=${value}`)
     .join();

@@ -110,7 +110,10 @@ function explainUnsent(facts: RunFacts, tried: Try, subject: string): Explanatio
       );
     const isRecent = earlier !== undefined && endedMs - earlier.endedMs <= 2 * (note.tookMs ?? promptMs);
     return chain(
-      say(['client', 'queue', target], `${subject} waited for a free connection to ${target}.`),
+      say(
+        ['client', 'queue', target],
+        `${subject} waited for a free connection to ${target}${poolSettingOf(facts, tried)}.`,
+      ),
       isRecent ? before : asSuspect(before),
     );
   }
@@ -125,6 +128,13 @@ function explainUnsent(facts: RunFacts, tried: Try, subject: string): Explanatio
     said,
     service && entryAt(service.endpoints, endedMs)?.value.length === 0 && explainNoEndpoints(facts, service, endedMs),
   );
+}
+
+/** Returns ` (maxConnections: 2)` if the image of a caller limits its connections to the called host. */
+function poolSettingOf(facts: RunFacts, { client, note }: Try): string {
+  const run = facts.processes.runs.get(uidOf(client))?.findLast(({ address }) => address === client);
+  const settings = run?.input.workload.dependencies?.find(({ target }) => target.includes(note.host))?.client;
+  return typeof settings === 'object' && settings.maxConnections ? ` (maxConnections: ${settings.maxConnections})` : '';
 }
 
 /** Explains a request that has reached a pod. */

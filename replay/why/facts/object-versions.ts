@@ -3,7 +3,7 @@
 import { createdEvent } from '../../../protocol/kubernetes/kinds/events/event-v1.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
-import type { ObjectCreate } from '../../../protocol/messages/api.ts';
+import type { ObjectCreate, ObjectPatch } from '../../../protocol/messages/api.ts';
 import type { EventOccurred } from '../../../protocol/messages/pod-worker.ts';
 import type { KubernetesEvent, KubernetesObject } from '../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../protocol/time.ts';
@@ -42,15 +42,25 @@ export interface VersionList {
   readonly versions: Timed<KubernetesObject | undefined>[];
 }
 
+interface TimedEvent {
+  readonly atMs: number;
+  readonly event: KubernetesEvent;
+}
+
 /** These change all the time, and explain nothing by their fields. */
-const skippedKinds = ['Lease', 'Endpoints', 'EndpointSlice'];
+export const skippedKinds = ['Lease', 'Endpoints', 'EndpointSlice'];
 /** The most Events that a reason looks at. */
 const eventsMax = 40;
 
 /** Collects the versions. */
 export class ObjectVersions {
   readonly #kinds = new Map<string, Map<string, VersionList>>();
-  readonly #events = new Map<string, { readonly atMs: number; readonly event: KubernetesEvent }[]>();
+  /** In their order, with each repetition. */
+  readonly allEvents: TimedEvent[] = [];
+  /** By the UID of their object. */
+  readonly #events = new Map<string, TimedEvent[]>();
+  readonly #eventsByName = new Map<string, KubernetesEvent>();
+  readonly #workerReasons = new Set<string | undefined>();
 
   add(object: KubernetesObject, isGone: boolean, when: Revision): void {
     const { kind, metadata } = object;
@@ -64,13 +74,34 @@ export class ObjectVersions {
 
   /** Reads Events. Those of a pod's workers are taken from them, since the kubelet leaves out repeated ones. */
   handleSent({ message: { type, body }, clockMs }: MessageSent, atMs: number): void {
+    if (type === 'object.patch') this.#handlePatch(body as ObjectPatch['body'], atMs);
     let event = type === 'object.create' ? createdEvent(body as ObjectCreate['body']) : undefined;
-    if (event?.source?.component === 'kubelet') return;
+    if (event?.source?.component === 'kubelet') {
+      // What the kubelet says of a node, or of a pod that it rejects or evicts, comes from no worker.
+      if (!this.#workerReasons.has(event.reason)) this.allEvents.push({ atMs, event });
+      return;
+    }
+    if (event !== undefined) this.#eventsByName.set(event.metadata?.name, event);
     if (type === 'event.occurred') {
       const { regarding, ...said } = body as EventOccurred['body'];
       event = { ...said, involvedObject: regarding, lastTimestamp: toRfc3339(clockMs) } as KubernetesEvent;
+      this.#workerReasons.add(event.reason);
     }
-    if (event !== undefined) getOrCreate(this.#events, event.involvedObject?.uid ?? '', () => []).push({ atMs, event });
+    if (event === undefined) return;
+    const timed = { atMs, event };
+    getOrCreate(this.#events, event.involvedObject?.uid ?? '', () => []).push(timed);
+    this.allEvents.push(timed);
+  }
+
+  /** An Event that happens again is patched. */
+  #handlePatch({ resource, name }: ObjectPatch['body'], atMs: number): void {
+    const event = resource?.startsWith('events') ? this.#eventsByName.get(name) : undefined;
+    if (event !== undefined) this.allEvents.push({ atMs, event });
+  }
+
+  /** Returns all objects that have ever existed. */
+  get all(): VersionList[] {
+    return [...this.#kinds.values()].flatMap((lists) => [...lists.values()]);
   }
 
   /** Returns the last Events about an object in a period, oldest first. */

@@ -9,6 +9,9 @@ import type { TraceRecord } from '../../../protocol/trace/records.ts';
 import type { TraceHeader } from '../../../trace/format/header.ts';
 import type { TraceOutline } from '../../../trace/outline/trace-outline.ts';
 import { clientMatcher } from '../../whatif/outside-inputs.ts';
+import type { StateStay } from './actor-states.ts';
+import { ApiOutcomes } from './api-outcomes.ts';
+import { ComplaintLog } from './complaint-log.ts';
 import { ObjectCourses } from './object-courses.ts';
 import { Origins } from './origins.ts';
 import { type OutsideEvent, OutsideEvents } from './outside-events.ts';
@@ -24,11 +27,17 @@ export class RunFacts {
   readonly processes = new ProcessCourses(this.objects);
   readonly tries = new TryLog(this.processes);
   readonly times = new RequestTimes(this.processes, this.tries);
+  readonly complaints = new ComplaintLog();
+  readonly api: ApiOutcomes;
+  /** Set by the reader of a rerun. */
+  stays: readonly StateStay[] = [];
+  readonly header: TraceHeader | undefined;
   readonly waits: WorkerWaits;
   readonly sources: SourceLines;
   /** When the run began, in ms since the Unix epoch, and the time of its last record. */
   readonly beginMs: number;
   endMs = 0;
+  messageCount = 0;
   /** Unset by the reader of a trace that is too old to have them. */
   hasCpuNotes = true;
   readonly events: OutsideEvents;
@@ -44,6 +53,7 @@ export class RunFacts {
 
   /** Times count from `beginMs`. A run that is read while it plays has no outline, and needs none. */
   constructor(header: TraceHeader | undefined, beginMs: number, outline?: TraceOutline) {
+    this.header = header;
     this.beginMs = beginMs;
     this.#outline = outline;
     this.objects.handleOpening(outline?.openingObjects ?? []);
@@ -52,6 +62,12 @@ export class RunFacts {
     this.events = new OutsideEvents(beginMs);
     this.isClient = clientMatcher([...componentTableOf(header?.cluster?.addons).values()]);
     this.origins = new Origins(this.events, this.isClient);
+    this.api = new ApiOutcomes(this.tries, this.isClient);
+  }
+
+  /** When the set-up was over; 0 if it never was. */
+  get setUpEndMs(): number {
+    return Number.isFinite(this.#setUpEndMs) ? this.#setUpEndMs : 0;
   }
 
   /** Ends the reading. Only then are the faults known. */
@@ -147,7 +163,12 @@ export class RunFacts {
     this.tries.handleRecord(record, atMs);
     this.times.handleRecord(record, atMs);
     this.waits.handleRecord(record, atMs);
-    if (record.what === 'message.sent') this.objects.versions.handleSent(record, atMs);
+    this.api.handleRecord(record, atMs, this.origins.current);
+    this.complaints.handleRecord(record, atMs);
+    if (record.what === 'message.sent') {
+      this.messageCount++;
+      this.objects.versions.handleSent(record, atMs);
+    }
     this.endMs = Math.max(this.endMs, atMs);
   }
 }

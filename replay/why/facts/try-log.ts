@@ -53,6 +53,7 @@ interface ServerWork {
 const depthMax = 20;
 /** A connection of bytes can have any number of packets. */
 const hopsMax = 24;
+const componentCallsMax = 200;
 
 /** Failures with this many ms between them have begun anew. */
 const quietMs = 10_000;
@@ -79,6 +80,8 @@ export class TryLog {
   readonly #work = new RecentMap<string, ServerWork>();
   readonly #retried = new RecentMap<string, Try[]>();
   readonly #lastWithHops = new Map<string, Try>();
+  /** The flows of the last calls of each component, which notes no failures. */
+  readonly #componentCalls = new Map<string, string[]>();
 
   constructor(processes: ProcessCourses) {
     this.#processes = processes;
@@ -111,6 +114,20 @@ export class TryLog {
     if (isFirst) this.#ways.set(key, [hop]);
     else if (hops?.push(hop) === hopsMax) hops.splice(hopsMax / 3, hopsMax / 3);
     if (hop.kind === 'request' && packet !== undefined) this.#keys.set(key, requestKey(packet));
+    if (isFirst && packet !== undefined && from.includes('.master.')) {
+      const flows = getOrCreate(this.#componentCalls, from, () => []);
+      if (flows.push(key) > componentCallsMax) flows.shift();
+    }
+  }
+
+  /** Returns the first call that a component has made in a period, and that has had no good response. */
+  unansweredCallOf(component: string, fromMs: number, toMs: number): Try | undefined {
+    for (const flow of this.#componentCalls.get(component) ?? []) {
+      const first = this.#ways.get(flow)?.[0];
+      if (first !== undefined && first.atMs >= fromMs)
+        return this.#tryOf(component, { number: 0, host: first.ip, flow, tookMs: toMs - first.atMs }, toMs, 0);
+    }
+    return undefined;
   }
 
   #handleArrival(key: string, hop: Hop, { type, body }: RecordedMessage, receiver: string, atMs: number): void {

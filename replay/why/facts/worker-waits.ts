@@ -36,6 +36,7 @@ export class WorkerWaits {
   }
 
   handleRecord(record: TraceRecord, atMs: number): void {
+    if (this.#header === undefined) return;
     if (record.what === 'host.begun') this.#hosts.set(record.host, record);
     if ((record.what === 'actor.spawned' || record.what === 'actor.saved') && workerAddress.test(record.address))
       this.#uids.set(record.address, uidOfWorker(record.address));

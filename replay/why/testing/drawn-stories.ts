@@ -2,9 +2,9 @@
 
 import { images, smallStory, workload } from '../../../lab/story/testing/small-stories.ts';
 import { answerLines } from '../../../protocol/reasons/answer-lines.ts';
-import { explainRest, readStory } from '../explain-run.ts';
+import { readStory } from '../explain-run.ts';
 import { FailedRequests } from '../failed-requests.ts';
-
+import { otherSymptoms } from '../symptoms/trace-symptoms.ts';
 import type { HarmfulSteps } from './harms.ts';
 import { harmless, harmlessRollouts, object } from './steps.ts';
 
@@ -87,7 +87,7 @@ export function judgeStory({ story, says, harmfulS, harmlessS }: ReturnType<type
   const run = readStory(story);
   if (run === undefined || run.outcome.stop) throw new Error(`the story has stopped: ${run?.outcome.stop?.what}`);
   const incidents = new FailedRequests(run.facts).incidents();
-  const answers = [...incidents, ...explainRest(run.facts, incidents)];
+  const answers = [...incidents, ...otherSymptoms(run.facts, incidents).map(({ answer }) => answer)];
   const links = answers.flatMap(({ trigger, mechanism, lasted }) => [...trigger, ...mechanism, ...lasted]);
   const isNamed = (second: number) => links.some(({ event }) => event && Math.floor(event.atMs / 1000) === second);
   const mechanism = links.flatMap(({ event, text }) => (event ? [] : text)).join('\n');

@@ -1,0 +1,95 @@
+/** Answers the symptoms of a trace for `troupe trace why`: from the trace, and then by reruns. */
+
+import { ReplayDivergedError } from '../../engine/input-replay.ts';
+import { deepEqual } from '../../protocol/deep-equal.ts';
+import { plural } from '../../protocol/text/counts.ts';
+import { explainRerunError } from '../../replay/rerun/other-troupe.ts';
+import type { RecordedRun } from '../../replay/rerun/recorded-run.ts';
+import type { RerunPlan } from '../../replay/why/cure/reruns.ts';
+import { symptomTester, type TestedAnswer } from '../../replay/why/cure/tested-answers.ts';
+import { describePlan } from '../../replay/why/cure/trial-words.ts';
+import type { FailedRequests } from '../../replay/why/failed-requests.ts';
+import { symptomsOfStory } from '../../replay/why/symptoms/story-symptoms.ts';
+import { type Symptom, untestedAnswerOf } from '../../replay/why/symptoms/symptom.ts';
+import { printLine, printProgress } from '../shared/terminal.ts';
+import { AnswerPrinter } from './why-printer.ts';
+import { rerunsOf } from './why-reruns.ts';
+
+/** The answers that are printed without `--all`. */
+export const answersMax = 5;
+
+export interface WhyOptions {
+  readonly json?: boolean | undefined;
+  readonly all?: boolean | undefined;
+  readonly prove?: boolean | undefined;
+}
+
+export interface WhyInquiry {
+  readonly failed: FailedRequests;
+  readonly symptoms: readonly Symptom[];
+  /** The run to repeat, if any. */
+  readonly run: RecordedRun | undefined;
+  /** Whether the failed expectations of its story are symptoms too. */
+  readonly isOfWholeRun?: boolean;
+  /** Adds further proofs to an answer. */
+  readonly addProof?: ((answer: TestedAnswer) => TestedAnswer) | undefined;
+}
+
+/** Prints the answers, unless JSON is wanted, and returns them. */
+export function answerSymptoms(inquiry: WhyInquiry, options: WhyOptions): TestedAnswer[] {
+  const { failed, symptoms, run, isOfWholeRun, addProof } = inquiry;
+  const printer = options.json ? undefined : new AnswerPrinter();
+  const shown = options.all || options.json ? symptoms : symptoms.slice(0, answersMax);
+  const [first] = shown;
+  // A bare condition of some object must not stand before the failed expectation that it may have led to.
+  const hasDraft = first !== undefined && (run ?? addProof) !== undefined && !(isOfWholeRun && first.isBare);
+  if (hasDraft) printer?.printDraft(first.answer);
+  try {
+    const found =
+      run !== undefined && (first !== undefined || isOfWholeRun)
+        ? testSymptoms(run, { ...inquiry, symptoms: shown }, options)
+        : shown.map((symptom) => untestedAnswerOf(failed.facts, symptom));
+    const answers = addProof ? found.map(addProof) : found;
+    for (const answer of answers) printer?.print(answer);
+    if (symptoms.length > shown.length)
+      printLine(`--all prints ${plural(symptoms.length - shown.length, 'more answer', 'more answers')}.`);
+    return answers;
+  } catch (error) {
+    throw run !== undefined && error instanceof ReplayDivergedError ? explainRerunError(error, run) : error;
+  }
+}
+
+function testSymptoms(
+  run: RecordedRun,
+  { failed, symptoms, isOfWholeRun }: WhyInquiry,
+  options: WhyOptions,
+): TestedAnswer[] {
+  const reruns = rerunsOf(run, failed);
+  const { outcome, failedSteps } = reruns.recorded;
+  const ofStory = isOfWholeRun && outcome ? symptomsOfStory(failed, outcome, failedSteps[0]) : [];
+  const all = mergeSymptoms(symptoms, ofStory);
+  const ofVerdict = all.filter(({ needsVerdict }) => needsVerdict);
+  // The verdict is tested first. Beside it, what else is stuck needs no proof of its own.
+  const isAside = ({ answer }: Symptom) => ofVerdict.length > 0 && !options.prove && answer.question !== undefined;
+  const tested = [...new Set([...ofVerdict, ...all.filter((symptom) => !isAside(symptom))])];
+  const onRerun = (plan: RerunPlan, number: number) => printProgress(`Rerun ${number}: ${describePlan(plan)}`);
+  const test = symptomTester(reruns, tested, { isUnlimited: options.prove === true, onRerun });
+  const answers = new Map(tested.map((symptom) => [symptom, test(symptom)]));
+  printProgress('');
+  return all.map((symptom) => answers.get(symptom) ?? symptom.answer);
+}
+
+/** Adds the symptoms of a story to those of its trace. One that the trace has too is judged by the story's verdict. */
+function mergeSymptoms(ofTrace: readonly Symptom[], ofStory: readonly Symptom[]): Symptom[] {
+  const all = ofTrace.filter(({ isBare }) => !isBare || ofStory.length === 0);
+  for (const symptom of ofStory) {
+    const { headline, question } = symptom.answer;
+    const index = all.findIndex(
+      ({ answer }) => answer.headline === headline || (question !== undefined && deepEqual(answer.question, question)),
+    );
+    const known = all[index];
+    if (known === undefined && !('requests' in symptom.answer)) all.push(symptom);
+    else if (known !== undefined && symptom.needsVerdict) all[index] = { ...symptom, answer: known.answer };
+  }
+  return all;
+}

@@ -1,0 +1,46 @@
+/** Decides whether and how `troupe trace why` can play the run of a trace again. */
+
+import { parseRecordedStory } from '../../replay/incident/recorded-story.ts';
+import { isOneOfHosts, playsSameRun } from '../../replay/rerun/other-troupe.ts';
+import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
+import { InputReruns } from '../../replay/why/cure/input-reruns.ts';
+import { unlessActorFails } from '../../replay/why/cure/rerun-reader.ts';
+import type { Reruns } from '../../replay/why/cure/reruns.ts';
+import { StoryReruns } from '../../replay/why/cure/story-reruns.ts';
+import { repeatedMessagesMax } from '../../replay/why/explain-run.ts';
+import type { FailedRequests } from '../../replay/why/failed-requests.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
+import { printNote, printProgress } from '../shared/terminal.ts';
+
+/** Returns the run of a trace; undefined if several hosts had a part in it. */
+export function singleRunOf({ path, header }: TraceReader): RecordedRun | undefined {
+  const run = header === undefined || header.source === 'hosts' ? undefined : readRecordedRun(path);
+  return run === undefined || isOneOfHosts(run) ? undefined : run;
+}
+
+/** Returns the run that is repeated without `--prove`: one that this version plays alike, and that is not too long. */
+export function cheapRunOf(given: TraceReader, { facts }: FailedRequests): RecordedRun | undefined {
+  if (!given.isComplete) return undefined;
+  if (facts.messageCount > repeatedMessagesMax) {
+    printNote(
+      'This run is long, so it is not repeated to check its expectations and test its causes; --prove does that.',
+    );
+    return undefined;
+  }
+  const run = singleRunOf(given);
+  return run !== undefined && playsSameRun(run) ? run : undefined;
+}
+
+/** Returns reruns of the story of a run, if that gives the recorded run, and otherwise of its inputs. */
+export function rerunsOf(run: RecordedRun, failed: FailedRequests): Reruns {
+  const { header, entries } = run;
+  if (header.story === undefined || header.isSupervised) return new InputReruns(run, failed);
+  const script = header.changes?.length ? undefined : parseRecordedStory(header);
+  printProgress('Playing the story again');
+  const reruns = script && unlessActorFails(() => new StoryReruns(script, failed.facts));
+  printProgress('');
+  const last = entries.at(-1);
+  if (last && 'fingerprint' in last && last.fingerprint === reruns?.recorded.outcome.fingerprint) return reruns;
+  printNote(`The story in ${run.path} cannot be played as it was recorded, so its expectations are not checked.`);
+  return new InputReruns(run, failed);
+}

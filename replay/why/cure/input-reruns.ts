@@ -1,0 +1,96 @@
+/** Reruns of a recording without a story. Its inputs come again at their times, for the same targets. */
+
+import type { RecordedInput } from '../../../engine/core/engine-input.ts';
+import type { RecordedRun } from '../../rerun/recorded-run.ts';
+import { canBranch, Rerun } from '../../rerun/rerun.ts';
+import { findCauses, inputsOfRun, type RecordedCause } from '../../whatif/recorded-causes.ts';
+import { missesTarget } from '../../whatif/what-if.ts';
+import { withoutCauses } from '../../whatif/without-fault.ts';
+import { nameOfClient, RunFacts } from '../facts/run-facts.ts';
+import type { FailedRequests } from '../failed-requests.ts';
+import { RerunReader, unlessActorFails } from './rerun-reader.ts';
+import type { CauseCandidate, PlayedRerun, RerunPlan, Reruns } from './reruns.ts';
+
+type RepeatedRun = Pick<RecordedRun, 'header' | 'entries'>;
+type StartRerun = (entries: RepeatedRun['entries']) => { rerun: Rerun; reader: RerunReader };
+
+export class InputReruns implements Reruns {
+  readonly recorded: PlayedRerun;
+  readonly candidates: readonly CauseCandidate[];
+  readonly #run: RepeatedRun;
+  readonly #causes = new Map<CauseCandidate, readonly RecordedCause[]>();
+  #snapshot: { readonly atMs: number; readonly resume: StartRerun } | undefined;
+
+  constructor(run: RepeatedRun, { facts, moments }: FailedRequests) {
+    this.#run = run;
+    this.recorded = { facts, failedSteps: [], missed: [], cost: 0 };
+    const inputs = inputsOfRun(run);
+    const causeOf = new Map<RecordedInput | undefined, RecordedCause>(
+      findCauses(inputs).flatMap((cause) => cause.inputs.map((input) => [input, cause] as const)),
+    );
+    for (const events of moments) {
+      const causes = new Set(events.flatMap(({ input }) => causeOf.get(inputs[input ?? -1]) ?? []));
+      if (causes.size > 0) this.#causes.set({ events: events as CauseCandidate['events'] }, [...causes]);
+    }
+    for (const [address, event] of facts.events.flows) {
+      const input = inputs[event.input ?? -1];
+      if (input === undefined) continue;
+      const flow = { name: nameOfClient(address) ?? address, isRise: false };
+      const cause: RecordedCause = { kind: 'change', names: [event.what], beginsMs: [event.atMs], inputs: [input] };
+      this.#causes.set({ events: [event], flow }, [cause]);
+    }
+    this.candidates = [...this.#causes.keys()].sort((a, b) => a.events[0].atMs - b.events[0].atMs);
+  }
+
+  /** The inputs name pods, which have other names with another seed. */
+  canMake(): boolean {
+    return false;
+  }
+
+  /** @throws ReplayDivergedError */
+  play({ without }: RerunPlan, untilMs: number): PlayedRerun | undefined {
+    const { change, atMs } = this.#omit(without);
+    const entries = this.#run.entries.map((entry) => change.adaptInput?.(entry) ?? entry);
+    const isFirst = this.#snapshot === undefined;
+    this.#snapshot ??= this.#takeSnapshot();
+    const { rerun, reader } = atMs >= this.#snapshot.atMs ? this.#snapshot.resume(entries) : this.#start(entries);
+    return unlessActorFails(() => {
+      rerun.playTo(atMs).playModified(Math.min(untilMs, this.recorded.facts.endMs));
+      const { facts, cost } = reader.finish();
+      const names = new Set([...facts.objects.pods.values()].map(({ pod }) => pod.metadata.name));
+      const isMissed = ({ deed, atUs }: RecordedInput) =>
+        atUs >= atMs * 1000 && missesTarget(deed, names, (address) => facts.processes.machines.has(address));
+      const missed = this.candidates.filter(
+        (one) => !without.includes(one) && this.#causes.get(one)?.some(({ inputs }) => inputs.some(isMissed)),
+      );
+      return { facts, cost: isFirst ? this.recorded.facts.messageCount : cost, failedSteps: [], missed };
+    });
+  }
+
+  #omit(candidates: readonly CauseCandidate[]) {
+    const causes = candidates.flatMap((one) => this.#causes.get(one) ?? []);
+    return withoutCauses('--without-fault', this.#run, causes);
+  }
+
+  readonly #start: StartRerun = (entries) => {
+    const { header } = this.#run;
+    const reader = new RerunReader(new RunFacts(undefined, header.epochMs));
+    return { rerun: new Rerun({ header, entries }, { recorder: reader.recorder }), reader };
+  };
+
+  /** Plays the run up to its first fault or change. */
+  #takeSnapshot(): { atMs: number; resume: StartRerun } {
+    const others = this.candidates.filter(({ flow }) => flow === undefined);
+    const { atMs } = this.#omit(others.length > 0 ? others : this.candidates);
+    if (!canBranch(this.#run, atMs)) return { atMs, resume: this.#start };
+    const { rerun, reader } = this.#start(this.#run.entries);
+    const goBack = rerun.playTo(atMs).save();
+    const beginReading = reader.mark();
+    const resume: StartRerun = (entries) => {
+      beginReading();
+      goBack(entries);
+      return { rerun, reader };
+    };
+    return { atMs, resume };
+  }
+}

@@ -1,0 +1,138 @@
+/** Reruns of a story. Its steps find their targets anew, and its expectations are checked again. */
+
+import type { Engine } from '../../../engine/engine.ts';
+import type { RunOutcome } from '../../../lab/story/outcome.ts';
+import { newRun, type StoryRun } from '../../../lab/story/play/play-story.ts';
+import { elapsed } from '../../../lab/story/play/run-context.ts';
+import { silentReporter } from '../../../lab/story/play/run-reporter.ts';
+import { momentSaver, type SavedMoment } from '../../../lab/story/play/saved-moment.ts';
+import { storyRandom } from '../../../lab/story/play/story-random.ts';
+import type { PreparedStory } from '../../../lab/story/prepared-story.ts';
+import { ActorStates } from '../facts/actor-states.ts';
+import { RunFacts } from '../facts/run-facts.ts';
+import { changedStory, hasRetries } from './changed-story.ts';
+import { RerunReader, unlessActorFails } from './rerun-reader.ts';
+import { type CauseCandidate, type PlayedRerun, type RerunPlan, type Reruns, snapshotsMax } from './reruns.ts';
+import { StepLog } from './step-log.ts';
+
+/** A run, and what reads it. */
+interface ReadRun {
+  readonly run: StoryRun;
+  readonly reader: RerunReader;
+  readonly states: ActorStates;
+}
+
+/** How long before a fault or change its snapshot is taken, in ms. A step reads before it writes. */
+const snapshotLeadMs = 200;
+/** How much longer than the recorded run a rerun may wait for its verdict, in ms. */
+const overtimeMs = 60_000;
+const options = { hasAssumptions: false };
+
+export class StoryReruns implements Reruns {
+  readonly recorded: PlayedRerun & { readonly outcome: RunOutcome };
+  readonly candidates: readonly CauseCandidate[];
+  readonly #script: PreparedStory;
+  readonly #steps = new StepLog();
+  readonly #repairs: readonly number[];
+  readonly #first: ReadRun;
+  readonly #snapshots: { readonly moment: SavedMoment; readonly beginReading: () => void }[] = [];
+
+  /** Plays the story as it was recorded, for its verdict and for snapshots. `facts` are those of its trace. */
+  constructor(script: PreparedStory, facts: RunFacts) {
+    this.#script = script;
+    let isRecorded = true;
+    this.#first = startRun(script, new RunFacts(facts.header, facts.beginMs), () => {
+      if (isRecorded) this.#steps.handleInput();
+    });
+    const { run, reader } = this.#first;
+    this.#steps.watch(run.context);
+    const onSaved = (moment: SavedMoment) => this.#snapshots.push({ moment, beginReading: reader.mark() });
+    const savers = snapshotTimesOf(script, facts).map((untilMs) =>
+      momentSaver({ run, script, invariants: undefined }, { untilMs, onSaved }),
+    );
+    // Parts of an outcome belong to its run, which will go back.
+    const outcome = structuredClone(
+      run.play((ms) => {
+        for (const save of savers) save(ms);
+      }),
+    );
+    isRecorded = false;
+    const { stoppedAt } = this.#steps;
+    this.recorded = { ...finishRun(this.#first), outcome, failedSteps: stoppedAt ? [stoppedAt] : [], missed: [] };
+    const { candidates, repairs } = this.#steps.findCandidates(script.story, this.recorded.facts);
+    this.candidates = candidates;
+    this.#repairs = repairs;
+  }
+
+  canMake(change: RerunPlan['change']): boolean {
+    return change !== 'no retries' || hasRetries(this.#script);
+  }
+
+  play(plan: RerunPlan, untilMs: number): PlayedRerun | undefined {
+    const events = plan.without.flatMap((one) => one.events);
+    // Without its fault, a restart would be a fault itself.
+    const repairs = this.#repairs.filter((step) => events.some((event) => this.#steps.isEndedBy(event, step)));
+    const omitted = [...plan.without.flatMap(({ step }) => step ?? []), ...repairs];
+    const script = changedStory(this.#script, this.#steps, omitted, plan);
+    const read = this.#resume(script, plan) ?? startRun(script, new RunFacts(undefined, this.recorded.facts.beginMs));
+    const failedSteps = this.#steps.guide(read.run.context, storyRandom(script.seed));
+    return unlessActorFails(() => {
+      const { virtualMs } = this.recorded.outcome;
+      const outcome = structuredClone(playUntil(read.run, Math.min(untilMs, virtualMs + overtimeMs)));
+      // A healthy story ends sooner, but both runs are compared over the same time.
+      const { context } = read.run;
+      context.engine.runFor(Math.max(0, Math.min(untilMs, virtualMs) - elapsed(context)));
+      const missed = this.candidates.filter(
+        ({ step = 0 }) => step !== this.#steps.stoppedAt && failedSteps.includes(step),
+      );
+      return { ...finishRun(read), outcome, failedSteps, missed };
+    });
+  }
+
+  /** Returns the run at the last snapshot before a plan changes anything. */
+  #resume(script: PreparedStory, { without, change }: RerunPlan): ReadRun | undefined {
+    const times = without.map(({ step, events }) => this.#steps.begunMs.get(step ?? 0) ?? events[0].atMs);
+    const snapshot = this.#snapshots.findLast(({ moment }) => moment.untilMs <= Math.min(...times));
+    if (snapshot === undefined || change !== undefined) return undefined;
+    snapshot.beginReading();
+    snapshot.moment.continueWith(script, { begin: () => ({}) }, options);
+    return this.#first;
+  }
+}
+
+/** Users' code may keep a state that no snapshot has. */
+function snapshotTimesOf({ code, story }: PreparedStory, facts: RunFacts): number[] {
+  if (code.length > 0 || story.cluster?.addons?.length) return [];
+  const events = [...facts.events.all, ...facts.events.flows.values()];
+  const named = events.filter((event) => event.what !== '' && !facts.isSetUp(event));
+  const times = [...new Set(named.map(({ momentMs }) => Math.floor(momentMs) - snapshotLeadMs))].sort((a, b) => a - b);
+  const every = Math.ceil(times.length / snapshotsMax);
+  return times.filter((_, i) => i % every === 0);
+}
+
+function startRun(script: PreparedStory, facts: RunFacts, input = () => {}): ReadRun {
+  const reader = new RerunReader(facts);
+  const states = new ActorStates(facts.beginMs);
+  const begin = (engine: Engine) => {
+    engine.record(states);
+    engine.record({ input });
+    return reader.recorder;
+  };
+  return { run: newRun(script, silentReporter, { begin }, undefined, options), reader, states };
+}
+
+/** Returns the outcome, if the story ends by a time. */
+function playUntil(run: StoryRun, untilMs: number): RunOutcome | undefined {
+  const course = run.playing();
+  for (let next = course.next(); ; next = course.next()) {
+    if (next.done === true) return next.value;
+    if (elapsed(run.context) >= untilMs) return undefined;
+    run.runForMs(next.value);
+  }
+}
+
+function finishRun({ reader, states }: ReadRun): Pick<PlayedRerun, 'facts' | 'cost'> {
+  const { facts, cost } = reader.finish();
+  facts.stays = states.staysUntil(facts.endMs);
+  return { facts, cost };
+}

@@ -1,0 +1,101 @@
+/** The reruns for one symptom, and what each has shown. */
+
+import type { NamedCause } from '../answers.ts';
+import type { Symptom, SymptomVerdict } from '../symptoms/symptom.ts';
+import { findCure } from './cure-search.ts';
+import type { RerunBudget } from './rerun-budget.ts';
+import type { CauseCandidate, PlayedRerun } from './reruns.ts';
+
+export interface CureTrial extends SymptomVerdict {
+  readonly without: readonly CauseCandidate[];
+  readonly played: PlayedRerun;
+  /** For a cure: the same with another seed, if that was played. */
+  readonly again?: CureTrial | undefined;
+}
+
+export interface SymptomTrials {
+  readonly all: readonly CureTrial[];
+  /** The first is the one to compare with. */
+  readonly cures: readonly CureTrial[];
+  /** Cures that fail with another seed. */
+  readonly doubtful: readonly CureTrial[];
+  /** The candidates without which the symptom stays, and those of which that is not known. */
+  readonly cleared: readonly CauseCandidate[];
+  readonly untested: readonly CauseCandidate[];
+  /** If the symptom outlasts its causes, but not without the clients' retries: the verdict on its last part. */
+  readonly withoutRetries: SymptomVerdict | undefined;
+}
+
+/** A symptom outlasts its causes if it ends this many ms after them. */
+const aftermathMs = 10_000;
+
+export function runTrials(symptom: Symptom, budget: RerunBudget): SymptomTrials {
+  const candidates = candidatesFor(symptom, budget.reruns.candidates);
+  const all = new Map<PlayedRerun, CureTrial>();
+  const { needed, joint } = findCure(candidates, (without) => {
+    // Once there is a cure, a run is kept for its second seed.
+    const isCured = [...all.values()].some(({ result }) => result === 'cured');
+    const played = budget.play({ without }, isCured && budget.reruns.canMake('other seed') ? 1 : 0);
+    if (played === undefined) return 'unknown';
+    const trial = judge(symptom, without, played);
+    all.set(played, trial);
+    return trial.result;
+  });
+  const withoutRetries = tryRetries(symptom, [...needed, ...joint], budget);
+  // Without the earliest step, the later ones still do what they normally do, so that is no difference.
+  needed.sort((a, b) => Number(Boolean(a.flow)) - Number(Boolean(b.flow)) || a.events[0].atMs - b.events[0].atMs);
+  const found = (joint.length > 0 ? [joint] : needed.map((one) => [one])).map((without): CureTrial => {
+    const again = budget.play({ without, change: 'other seed' });
+    return { ...all.get(budget.play({ without })!)!, again: again && judge(symptom, without, again) };
+  });
+  const trials = [...all.values()];
+  const others = candidates.filter((one) => !needed.includes(one) && !joint.includes(one));
+  const cleared = others.filter((one) =>
+    trials.some(({ without, result }) => result === 'failing' && without.includes(one)),
+  );
+  const isTried = (one: CauseCandidate) => trials.some(({ without }) => without.length === 1 && without[0] === one);
+  return {
+    all: trials,
+    cures: found.filter(({ again }) => again?.result !== 'failing'),
+    doubtful: found.filter(({ again }) => again?.result === 'failing'),
+    cleared,
+    untested: others.filter((one) => !cleared.includes(one) && !isTried(one)),
+    withoutRetries,
+  };
+}
+
+/** Returns whether a sentence names an event of a candidate. */
+export function namesCandidate({ event }: NamedCause, { events }: CauseCandidate): boolean {
+  return events.some(({ what, momentMs }) => what === event?.what && Math.abs(momentMs - event.atMs) < 1);
+}
+
+/** Those that the trace names come first, and then the latest before the symptom. */
+function candidatesFor(symptom: Symptom, all: readonly CauseCandidate[]): CauseCandidate[] {
+  const rankOf = (one: CauseCandidate) => {
+    if (symptom.answer.trigger.some((link) => namesCandidate(link, one))) return 0;
+    return one.events[0].atMs <= symptom.onsetMs ? 1 : 2;
+  };
+  const possible = all.filter((one) => one.events[0].atMs <= symptom.toMs && !symptom.isAskedBy?.(one));
+  return possible.reverse().sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+function judge(symptom: Symptom, without: readonly CauseCandidate[], played: PlayedRerun): CureTrial {
+  const verdict = symptom.judge(played, without);
+  const lacksMore =
+    verdict.result !== 'failing' && played.missed.some(({ events }) => events[0].atMs <= symptom.onsetMs);
+  return { ...verdict, without, played, ...(lacksMore && { result: 'unknown' }) };
+}
+
+function tryRetries(
+  symptom: Symptom,
+  causes: readonly CauseCandidate[],
+  budget: RerunBudget,
+): SymptomVerdict | undefined {
+  const ends = causes.flatMap(({ events }) => events.map(({ untilMs }) => untilMs)).filter(Number.isFinite);
+  const endMs = Math.max(symptom.fromMs, ...ends);
+  if (symptom.judgeFrom === undefined || symptom.toMs < endMs + aftermathMs) return undefined;
+  const played = budget.play({ without: [], change: 'no retries' });
+  // Queues need time to drain.
+  const verdict = played && symptom.judgeFrom(played, (endMs + symptom.toMs) / 2);
+  return verdict?.result === 'cured' ? verdict : undefined;
+}

@@ -1,0 +1,123 @@
+/** Completes the answers for symptoms by reruns: their causes, and what only the failing run has. */
+
+import { sentencesOf } from '../../../protocol/reasons/answer-lines.ts';
+import { formatElapsed } from '../../../protocol/text/text-output.ts';
+import { answerOf, type NamedCause, nameEvents, type WhyAnswer } from '../answers.ts';
+import { explainEvent } from '../explain/edits.ts';
+import type { RunFacts } from '../facts/run-facts.ts';
+import { findDifferences } from '../observations/difference.ts';
+import { weights } from '../observations/observation.ts';
+import { graphOf, type ObservationTotal } from '../observations/run-observations.ts';
+import { chooseObservations, lineOf, linesMax } from '../observations/selection.ts';
+import type { Counterfactual } from '../proof.ts';
+import { type Symptom, withProblems } from '../symptoms/symptom.ts';
+import { RerunBudget, type RerunLimits } from './rerun-budget.ts';
+import type { CauseCandidate, Reruns } from './reruns.ts';
+import { type CureTrial, namesCandidate, runTrials, type SymptomTrials } from './symptom-trials.ts';
+import { describeRetries, describeTrials } from './trial-words.ts';
+
+export interface TestedAnswer extends WhyAnswer {
+  /** For failed requests: the reruns without one candidate each. */
+  readonly proof?: readonly Counterfactual[];
+}
+
+/** What no reference connects with the symptom counts as this far from it, if it follows from a cause. */
+const unknownLinkDistance = 2;
+
+/** Returns a function that tests one of some symptoms. They share their reruns. */
+export function symptomTester(reruns: Reruns, symptoms: readonly Symptom[], limits: RerunLimits = {}) {
+  const untilMs = Math.max(...symptoms.map(({ toMs, needsVerdict }) => (needsVerdict ? Infinity : toMs + 1000)));
+  const budget = new RerunBudget(reruns, untilMs, limits);
+  return (symptom: Symptom): TestedAnswer => answerBy(reruns.recorded.facts, symptom, runTrials(symptom, budget));
+}
+
+function answerBy(facts: RunFacts, symptom: Symptom, trials: SymptomTrials): TestedAnswer {
+  const { withoutRetries, cleared } = trials;
+  const retries: NamedCause[] = withoutRetries
+    ? [{ code: 'client', topic: 'retries', text: describeRetries(withoutRetries) }]
+    : [];
+  const answer = {
+    ...symptom.answer,
+    ...(trials.cures.length > 0 && causesOf(facts, symptom, trials)),
+    lasted: [...symptom.answer.lasted, ...retries],
+  };
+  const failing = trials.all
+    .filter(({ result, without }) => result === 'failing' && without.every((one) => cleared.includes(one)))
+    .map(({ played }) => played.facts);
+  const difference = differenceOf(facts, { ...symptom, answer }, trials.cures, failing);
+  // What the cured run lacks is a difference, and has been weighed as one.
+  const cured = trials.cures.slice(0, 1).map(({ played }) => played.facts);
+  const proof = trials.all.flatMap((trial) => counterfactualOf(trial, trials));
+  return {
+    ...withProblems(facts, { ...symptom, answer: { ...answer, difference } }, [...failing, ...cured]),
+    reruns: describeTrials(symptom, trials).map((text) => ({ code: 'rerun', text })),
+    ...(proof.length > 0 && { proof }),
+  };
+}
+
+/** The trigger is the last cause before the symptom began. The others have made it possible. */
+function causesOf(
+  facts: RunFacts,
+  symptom: Symptom,
+  { cures }: SymptomTrials,
+): Pick<WhyAnswer, 'trigger' | 'enabledBy'> {
+  const timeOf = ({ without }: CureTrial) => Math.min(...without.map(({ events }) => events[0].atMs));
+  const inOrder = cures.toSorted((a, b) => timeOf(a) - timeOf(b));
+  const last = inOrder.findLast((one) => timeOf(one) <= symptom.onsetMs) ?? inOrder[0]!;
+  const name = ({ without }: CureTrial) => without.flatMap((one) => nameCandidate(facts, symptom, one));
+  return { trigger: name(last), enabledBy: inOrder.filter((one) => one !== last).flatMap(name) };
+}
+
+function nameCandidate(facts: RunFacts, symptom: Symptom, candidate: CauseCandidate): readonly NamedCause[] {
+  const { answer } = symptom;
+  // The trace knows which of its edits matter.
+  const named = answer.trigger.filter((link) => namesCandidate(link, candidate));
+  if (named.length > 0) return named;
+  const all = candidate.events.map((event) => explainEvent(facts, event));
+  const edits = all.filter(({ marks }) => marks !== undefined);
+  const { trigger } = answerOf('', edits.length > 0 ? edits : all);
+  const event = nameEvents(candidate.events);
+  return trigger.length > 0
+    ? trigger
+    : [{ code: 'change', text: `A change at ${formatElapsed(event.atMs)}: ${event.what}.`, event }];
+}
+
+function differenceOf(
+  facts: RunFacts,
+  symptom: Symptom,
+  cures: readonly CureTrial[],
+  failing: readonly RunFacts[],
+): NamedCause[] {
+  const [first, ...others] = cures;
+  if (first === undefined) return [];
+  const events = new Set(cures.flatMap(({ without }) => without.flatMap((one) => one.events)));
+  const healthy = [first, ...(first.again?.result === 'cured' ? [first.again] : [])].map(({ played }) => played.facts);
+  const period = { fromMs: Math.min(...first.without.map((one) => one.events[0].atMs)), toMs: symptom.toMs };
+  const runs = { healthy, failing, otherCures: others.map(({ played }) => played.facts) };
+  const found = findDifferences(facts, runs, period, (symptom.fromMs + symptom.toMs) / 2);
+  const graph = graphOf(facts);
+  const toSymptom = graph.distancesFrom(symptom.subjects());
+  const toCause = graph.distancesFrom([...events].flatMap(({ what }) => graph.mentionedIn(what)));
+  const distanceOf = ({ subject, origin }: ObservationTotal) => {
+    const fromCause = Math.min(toCause.get(subject) ?? Infinity, origin && events.has(origin) ? 1 : Infinity);
+    return Math.min(toSymptom.get(subject) ?? Infinity, fromCause + unknownLinkDistance);
+  };
+  const { answer } = symptom;
+  const told = sentencesOf(answer);
+  // Beside a chain of causes, a minor difference is not worth a line.
+  const leastScore = answer.mechanism.length > 0 ? weights.notable : weights.minor;
+  return chooseObservations(found, { distanceOf, told, count: linesMax, leastScore }).map(lineOf);
+}
+
+function counterfactualOf(
+  { without, counts, result, played }: CureTrial,
+  { doubtful }: SymptomTrials,
+): Counterfactual[] {
+  const [candidate, other] = without;
+  if (counts === undefined || candidate === undefined || other !== undefined) return [];
+  const roles = { cured: 'needed', partial: 'partial', failing: 'none', unknown: 'unproven' } as const;
+  const role = doubtful.some((one) => one.played === played) ? 'unproven' : roles[result];
+  const [missed] = role === 'unproven' ? played.missed : [];
+  const event = nameEvents(candidate.events);
+  return [{ event, ...counts, isCause: role === 'needed', role, ...(missed && { missed: nameEvents(missed.events) }) }];
+}

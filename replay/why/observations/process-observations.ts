@@ -1,0 +1,106 @@
+/** What the processes of a run show: refused requests, failed calls, lines of their logs, and states that they stay in. */
+
+import { describeFields } from '../../../deploy/log/actor-names.ts';
+import { programLogged } from '../../../protocol/container-program.ts';
+import { findResource } from '../../../protocol/kubernetes/resources.ts';
+import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { type LoggedRefusal, refusalMessage } from '../../../protocol/rest/logged-refusal.ts';
+import { nodeOf } from '../../../protocol/subjects.ts';
+import { describeWrite } from '../../../protocol/text/api-writes.ts';
+import { describeFailure } from '../explain/tries.ts';
+import type { StateStay } from '../facts/actor-states.ts';
+import { type FailedApiRequest, isRoutine } from '../facts/api-outcomes.ts';
+import { type Complaint, lastLineMessage } from '../facts/complaint-log.ts';
+import { uidOfWorker } from '../facts/process-courses.ts';
+import type { RunFacts } from '../facts/run-facts.ts';
+import type { Try } from '../facts/try-log.ts';
+import { type Observation, subjectOf, weights } from './observation.ts';
+
+/** The subject of all that the control plane and the add-ons do. Any object can depend on it. */
+export const controlPlane = 'control plane';
+
+/** Returns the observations of all processes. */
+export function observeProcesses(facts: RunFacts): Observation[] {
+  return [
+    ...facts.api.failed.flatMap((request) => observeRefusal(facts, request)),
+    ...facts.complaints.all.flatMap((complaint) => observeComplaint(facts, complaint)),
+    ...facts.stays.map((stay) => observeStay(facts, stay)),
+  ];
+}
+
+function podOfActor(facts: RunFacts, address: string): KubernetesObject | undefined {
+  return facts.objects.pods.get(uidOfWorker(address))?.pod;
+}
+
+/** Returns what an actor belongs to: a workload, a node, or the control plane. */
+export function subjectOfActor(facts: RunFacts, address: string): string {
+  const pod = podOfActor(facts, address);
+  if (pod !== undefined) return subjectOf(facts, pod);
+  const node = nodeOf(address);
+  return node === undefined ? controlPlane : `/node/${node}`;
+}
+
+/** Returns the object that a request is for, even if it was never created. */
+export function targetObjectOf(facts: RunFacts, { target }: FailedApiRequest): KubernetesObject | undefined {
+  const kind = findResource(target.resource)?.kind ?? '';
+  const stored = facts.objects.versions.find(kind, target.namespace, target.name ?? '')?.last;
+  const sent = target.object as KubernetesObject | undefined;
+  return stored ?? (sent && { ...sent, kind, metadata: { ...sent.metadata, namespace: target.namespace ?? '' } });
+}
+
+function observeRefusal(facts: RunFacts, request: FailedApiRequest): Observation[] {
+  const { client, type, target, status, atMs, origin } = request;
+  if (target.resource.startsWith('events')) return [];
+  const object =
+    podOfActor(facts, client) ?? (target.resource.startsWith('leases') ? undefined : targetObjectOf(facts, request));
+  const who = facts.isClient(client) ? 'A client' : facts.nameOf(client);
+  const why = status?.message ?? 'the API server did not answer';
+  const unexpected = status === undefined ? weights.problem : weights.refusal;
+  const expected = type === 'object.create' ? weights.notable : weights.routine;
+  return [
+    {
+      code: 'refusal',
+      subject: object ? subjectOf(facts, object) : subjectOfActor(facts, client),
+      text: `${who} could not ${describeWrite(type, target)}: ${why}`,
+      weight: isRoutine(request) ? expected : unexpected,
+      fromMs: atMs,
+      origin,
+    },
+  ];
+}
+
+function observeComplaint(facts: RunFacts, { address, message, fields = {}, atMs }: Complaint): Observation[] {
+  const who = facts.nameOf(address);
+  const own = { subject: subjectOfActor(facts, address), fromMs: atMs };
+  if (message === refusalMessage) return observeForbidden(facts, fields as unknown as LoggedRefusal, atMs);
+  if (message === 'request failed') {
+    if (own.subject === controlPlane) return [];
+    const note = fields as Try['note'];
+    const text = `A call of ${who} to ${note.host} ${describeFailure(note)}`;
+    return [{ ...own, code: 'call', text, weight: note.serves === undefined ? weights.problem : weights.routine }];
+  }
+  if (message === lastLineMessage)
+    return [{ ...own, code: 'log', text: `${who} exited after it logged: ${fields.text}`, weight: weights.problem }];
+  if (message === programLogged)
+    return [{ ...own, code: 'log', text: `${who} logged: ${fields.text}`, weight: weights.notable }];
+  return [{ ...own, code: 'log', text: `${who} logged: ${message}${describeFields(fields)}`, weight: weights.problem }];
+}
+
+/** The API server makes the calls for the HTTP requests of pods, so only its log tells whose they were. */
+function observeForbidden(facts: RunFacts, refusal: LoggedRefusal, fromMs: number): Observation[] {
+  const { from, user = '', verb, resource, isForbidden } = refusal;
+  const [, namespace, name] = /^system:serviceaccount:([^:]+):(.+)$/.exec(user) ?? [];
+  if (name === undefined || podOfActor(facts, from) !== undefined) return [];
+  const why = isForbidden ? 'RBAC does not allow it' : 'the API server has no such resource';
+  const text = `serviceaccount/${name} could not ${verb} ${resource}: ${why}`;
+  return [{ code: 'refusal', subject: `${namespace}/serviceaccount/${name}`, text, weight: weights.refusal, fromMs }];
+}
+
+function observeStay(facts: RunFacts, { address, kind, state, fromMs, toMs }: StateStay): Observation {
+  const owner = facts.nameOf(address);
+  const text = `${owner.includes(kind) ? owner : `The ${kind} of ${owner}`} stays in the state ${state}`;
+  // An actor that has nothing to do, or has just been woken for its first object, is in no trouble.
+  const isAtWork = /idle|watching|running|ready|asleep|sleeping/i.test(state.split('.').at(-1) ?? '');
+  const weight = isAtWork ? weights.routine : weights.notable;
+  return { code: 'state', subject: subjectOfActor(facts, address), text, weight, fromMs, toMs };
+}

@@ -1,0 +1,140 @@
+/** The failed expectations of a story, and the step at which it has stopped, as symptoms. */
+
+import type { EarlyStop, ExpectationResult, RunOutcome, RunQuestion } from '../../../lab/story/outcome.ts';
+import { matchesLabels, parseSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
+import type { Deployment } from '../../../protocol/objects.ts';
+import { answerOf, type WhyAnswer } from '../answers.ts';
+import { at } from '../explain/explanation.ts';
+import { sumOf } from '../explain/servers.ts';
+import { workloadsOf } from '../explain/services.ts';
+import type { VersionList } from '../facts/object-versions.ts';
+import type { RunFacts } from '../facts/run-facts.ts';
+import type { FailedRequests } from '../failed-requests.ts';
+import { explainCluster, explainObject, withoutRepeats } from '../object-answers.ts';
+import { subjectOf } from '../observations/observation.ts';
+import { graphOf } from '../observations/run-observations.ts';
+import { explainSlowRequests } from '../slow-requests.ts';
+import { incidentSymptom, writeSymptoms } from './request-symptoms.ts';
+import { type Symptom, subjectsIn, verdictOf } from './symptom.ts';
+import { symptomsOfAnswers } from './trace-symptoms.ts';
+
+/** The most symptoms of one run. */
+const symptomsMax = 3;
+/** The share of the failed requests that an incident needs to count. */
+const leastShare = 0.05;
+
+/** A failed expectation or step. */
+interface StoryFailure extends Pick<Symptom, 'cure' | 'judge' | 'isAskedBy'> {
+  readonly headline: string;
+  readonly atMs: number;
+  readonly asks: readonly RunQuestion[];
+}
+
+/** Returns whether a run has a failed expectation or step. */
+export function hasSymptoms({ verdicts, stop }: RunOutcome): boolean {
+  return stop !== undefined || verdicts.some(({ holds }) => !holds);
+}
+
+/** Returns the symptoms in the order of the failures. `stoppedAt` is the number of the step that could not be run. */
+export function symptomsOfStory(failed: FailedRequests, { verdicts, stop }: RunOutcome, stoppedAt?: number): Symptom[] {
+  const failures = verdicts.flatMap((verdict, i) => (verdict.holds ? [] : failedExpectation(verdict, i)));
+  failures.sort((a, b) => a.atMs - b.atMs);
+  const all = failures.flatMap((failure) => symptomsOfFailure(failed, failure));
+  if (stop !== undefined) {
+    const writes = stop.timedOut ? [] : writeSymptoms(failed.facts).filter(({ toMs }) => stop.atMs - toMs < 1000);
+    all.push(...(writes.length > 0 ? writes : symptomsOfFailure(failed, failedStep(stop, stoppedAt))));
+  }
+  const kept = new Set(withoutRepeats(all.map(({ answer }) => answer)));
+  return all.filter(({ answer }) => kept.has(answer)).slice(0, symptomsMax);
+}
+
+function failedExpectation({ expected, seen, atMs, asks = [] }: ExpectationResult, index: number): StoryFailure {
+  return {
+    headline: `The expectation "${expected}" failed ${at(atMs)}: ${seen}.`,
+    atMs,
+    asks,
+    cure: 'the expectation holds',
+    judge({ outcome }) {
+      const alike = [outcome?.verdicts[index], ...(outcome?.verdicts ?? [])];
+      return verdictOf(alike.find((verdict) => verdict?.expected === expected)?.holds);
+    },
+  };
+}
+
+function failedStep({ what, atMs, asks = [] }: EarlyStop, step: number | undefined): StoryFailure {
+  return {
+    headline: `The story stopped ${at(atMs)}: ${what}.`,
+    atMs,
+    asks: asks.length > 0 ? asks : [{ about: 'objects' }],
+    cure: 'the step succeeds',
+    isAskedBy: (candidate) => step !== undefined && candidate.step === step,
+    judge: ({ outcome, failedSteps }) => verdictOf(outcome && !outcome.stop && !failedSteps.includes(step ?? 0)),
+  };
+}
+
+function symptomsOfFailure(failed: FailedRequests, { headline, atMs, asks, ...test }: StoryFailure): Symptom[] {
+  const { facts } = failed;
+  const ofRequests = asks.flatMap((question) => symptomsOfRequests(failed, question));
+  const lists = asks.flatMap((question) => objectsAskedFor(facts, question, headline));
+  const chains = withoutRepeats(asks.flatMap((question) => chainsFor(facts, question, headline, atMs)));
+  if (ofRequests.length > 0) return [...ofRequests, ...symptomsOfAnswers(facts, chains, atMs)];
+  const own = answerOf(headline, []);
+  const [answer = own, ...others] = chains;
+  const subjects = () => [
+    ...lists.map(({ last }) => subjectOf(facts, last)),
+    ...subjectsIn(facts, own),
+    ...subjectsIn(facts, answer),
+  ];
+  const symptom = { ...test, answer, subjects, fromMs: atMs, toMs: atMs, onsetMs: atMs, needsVerdict: true };
+  return [symptom, ...symptomsOfAnswers(facts, others, atMs)];
+}
+
+function symptomsOfRequests(failed: FailedRequests, question: RunQuestion): Symptom[] {
+  const { facts } = failed;
+  if (question.about === 'latency')
+    return symptomsOfAnswers(facts, explainSlowRequests(facts, { ...question, leastMs: 0 }), question.toMs);
+  if (question.about !== 'failures') return [];
+  const { flows, fromMs, toMs } = question;
+  const incidents = failed.incidents(
+    ({ client, sentMs }) => flows.includes(client) && sentMs >= fromMs && sentMs < toMs,
+  );
+  const total = sumOf(incidents, ({ requests }) => requests.length);
+  return incidents
+    .filter(({ requests }, i) => i === 0 || requests.length >= leastShare * total)
+    .map((incident) => incidentSymptom(failed, incident));
+}
+
+/** Of the objects that an expression reads, those count that it or its result names. If it names none, all do. */
+function objectsAskedFor(facts: RunFacts, question: RunQuestion, headline: string): VersionList[] {
+  const { versions } = facts.objects;
+  const listsOf = (kind: string) => (kind === 'Pod' ? workloadsOf(facts) : versions.ofKind(kind));
+  if (question.about === 'expression') {
+    const read = question.kinds.flatMap(listsOf);
+    const named = [question.text, headline].map((text) => namedIn(facts, read, text));
+    return named.find(({ length }) => length > 0) ?? read;
+  }
+  if (question.about !== 'objects' || question.kind === undefined) return [];
+  const { kind, namespace, name, matching = '' } = question;
+  if (name !== undefined) return [versions.find(kind, namespace, name) ?? []].flat();
+  return listsOf(kind).filter(
+    ({ last }) =>
+      (!namespace || last.metadata.namespace === namespace) &&
+      matchesLabels(parseSelector(matching), ((last as Deployment).spec?.template ?? last).metadata?.labels),
+  );
+}
+
+function namedIn(facts: RunFacts, lists: readonly VersionList[], text: string): VersionList[] {
+  const subjects = new Set(graphOf(facts).mentionedIn(text));
+  return lists.filter(({ last }) => subjects.has(subjectOf(facts, last)));
+}
+
+function chainsFor(facts: RunFacts, question: RunQuestion, headline: string, atMs: number): WhyAnswer[] {
+  if (question.about === 'objects' && question.kind === undefined) return explainCluster(facts, atMs);
+  const asked = objectsAskedFor(facts, question, headline);
+  // An expression does not say what is wrong, so what has happened to an object earlier need not be its reason.
+  const isVague = question.about === 'expression';
+  const lists = isVague ? namedIn(facts, asked, `${question.text} ${headline}`) : asked;
+  const answersOf = (isPastWanted: boolean) => lists.flatMap((list) => explainObject(facts, list, atMs, isPastWanted));
+  const present = answersOf(false);
+  return present.length > 0 || isVague ? present : answersOf(true);
+}

@@ -1,0 +1,78 @@
+/** Something that went wrong in a run, with what its trace says about it and a way to look for it in a rerun. */
+
+import { sentencesOf } from '../../../protocol/reasons/answer-lines.ts';
+import type { WhyAnswer } from '../answers.ts';
+import type { CureResult } from '../cure/cure-search.ts';
+import type { CauseCandidate, PlayedRerun } from '../cure/reruns.ts';
+import type { RunFacts } from '../facts/run-facts.ts';
+import { findProblems } from '../observations/difference.ts';
+import { isSharedSubject } from '../observations/object-graph.ts';
+import { type Period, weights } from '../observations/observation.ts';
+import { graphOf, type ObservationTotal } from '../observations/run-observations.ts';
+import { chooseObservations, lineOf, linesMax } from '../observations/selection.ts';
+
+export interface SymptomVerdict {
+  readonly result: CureResult;
+  /** For failed requests: how many fail in a period of the recorded run, and of the rerun. */
+  readonly counts?: Period & { readonly failedWith: number; readonly failedWithout: number };
+}
+
+/** Its period is that in which it was seen. */
+export interface Symptom extends Period {
+  readonly answer: WhyAnswer;
+  /** By this time it had certainly begun. */
+  readonly onsetMs: number;
+  /** Says that it is gone: `the write succeeds`. */
+  readonly cure: string;
+  /** Whether a rerun must be played to the end of its story. */
+  readonly needsVerdict?: boolean;
+  /** Whether it is only a warning or a condition of an object. */
+  readonly isBare?: boolean;
+  /** Returns the objects that it is about, as `subjectOf` names them. */
+  subjects(): readonly string[];
+  /** Returns whether a candidate asks for what fails. A run in which nobody asks is no cure. */
+  isAskedBy?(candidate: CauseCandidate): boolean;
+  judge(rerun: PlayedRerun, without: readonly CauseCandidate[]): SymptomVerdict;
+  /** Judges only the part after a time. */
+  judgeFrom?(rerun: PlayedRerun, fromMs: number): SymptomVerdict;
+}
+
+export function verdictOf(isCured: boolean | undefined): SymptomVerdict {
+  if (isCured === undefined) return { result: 'unknown' };
+  return { result: isCured ? 'cured' : 'failing' };
+}
+
+/** Returns the objects that the headline and the mechanism of an answer name, besides the nodes that they ran on. */
+export function subjectsIn(facts: RunFacts, { headline, mechanism, lasted }: WhyAnswer): string[] {
+  const graph = graphOf(facts);
+  const onTheWay = [...mechanism, ...lasted].flatMap(({ text }) => graph.mentionedIn(text));
+  return [...graph.mentionedIn(headline), ...onTheWay.filter((subject) => !isSharedSubject(subject))];
+}
+
+/** The most lines on what was only seen, beside a difference. */
+const besideDifferenceMax = 2;
+
+/** Adds the warnings and conditions of the objects involved to an answer. They must be in these reruns too. */
+export function withProblems(facts: RunFacts, symptom: Symptom, reruns: readonly RunFacts[] = []): WhyAnswer {
+  const { answer } = symptom;
+  const { trigger, mechanism, difference = [] } = answer;
+  const isExplained = trigger.length > 0 && mechanism.length + difference.length > 0;
+  const distances = graphOf(facts).distancesFrom(symptom.subjects());
+  const distanceOf = ({ subject }: ObservationTotal) => {
+    const distance = distances.get(subject) ?? Infinity;
+    return distance <= (isExplained ? 1 : 3) ? distance : Infinity;
+  };
+  const seen = chooseObservations(findProblems(facts, reruns, symptom), {
+    distanceOf,
+    told: sentencesOf(answer),
+    count: Math.min(linesMax - difference.length, isExplained ? besideDifferenceMax : linesMax),
+    leastScore: isExplained ? weights.problem + 0.5 : weights.minor + 0.5,
+  });
+  return seen.length > 0 ? { ...answer, seen: seen.map(lineOf) } : answer;
+}
+
+/** Returns the answer that the trace alone gives. Where it has no whole chain, that includes what was seen. */
+export function untestedAnswerOf(facts: RunFacts, symptom: Symptom): WhyAnswer {
+  const { answer } = symptom;
+  return answer.trigger.length > 0 && answer.mechanism.length > 0 ? answer : withProblems(facts, symptom);
+}

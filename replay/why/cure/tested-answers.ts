@@ -106,7 +106,9 @@ function differenceOf(
   const told = sentencesOf(answer);
   // Beside a chain of causes, a minor difference is not worth a line.
   const leastScore = answer.mechanism.length > 0 ? weights.notable : weights.minor;
-  return chooseObservations(found, { distanceOf, told, count: linesMax, leastScore }).map(lineOf);
+  return chooseObservations(found, { distanceOf, sinceMs: symptom.fromMs, told, count: linesMax, leastScore }).map(
+    lineOf,
+  );
 }
 
 function counterfactualOf(

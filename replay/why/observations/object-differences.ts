@@ -18,9 +18,9 @@ interface PresentObject {
   readonly object: KubernetesObject;
 }
 
-/** The fields that other observations cover, or that only number the revisions. */
+/** The fields that other observations cover, that only number the revisions, or that chance decides. */
 const coveredFields =
-  /conditions|ontainerStatuses|taints|phase|hash|[rR]evision|Time|IPs?\b|images|uid|kube-api-access|^status.*[rR]eplicas$/;
+  /conditions|ontainerStatuses|taints|phase|hash|[rR]evision|Time|IPs?\b|images|uid|nodeName|kube-api-access|^status.*[rR]eplicas$/;
 const fieldsMax = 2;
 
 /** Returns the differences that a run has from all healthy runs, and that the other failing ones have too. */

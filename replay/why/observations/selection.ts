@@ -11,16 +11,21 @@ export const linesMax = 5;
 // An observation scores its weight, less this for each reference to the symptom, and for each line of its sort before it.
 const distanceCost = 0.5;
 const repeatCost = 1;
+/** And less this if it was over before the symptom. */
+const pastCost = 0.25;
 /** One that scores this much less than the best is left out. */
 const scoreRange = 2.5;
 /** The share of its words that makes a line the repetition of another. */
 const sharedWordsMax = 0.7;
+const messageWords = 8;
 const fillerWords = new Set('the an of to in on at by for with and is was has had it its'.split(' '));
 const textLengthMax = 400;
 
 export interface LineChoice {
   /** Returns through how many references an observation is related to the symptom. */
   distanceOf(observation: ObservationTotal): number;
+  /** When the symptom began. */
+  readonly sinceMs: number;
   /** What the answer says already. */
   readonly told: readonly string[];
   readonly count: number;
@@ -31,7 +36,7 @@ export interface LineChoice {
 export function chooseObservations(all: readonly ObservationTotal[], choice: LineChoice): ObservationTotal[] {
   let open = all.flatMap((observation) => {
     const distance = choice.distanceOf(observation);
-    const score = observation.weight - distanceCost * distance;
+    const score = observation.weight - distanceCost * distance - (observation.lastMs < choice.sinceMs ? pastCost : 0);
     if (distance > distanceMax || score < choice.leastScore) return [];
     return { observation, score, words: wordsOf(observation.text) };
   });
@@ -60,7 +65,9 @@ function wordsOf(text: string): Set<string> {
 }
 
 function repeats(words: ReadonlySet<string>, earlier: ReadonlySet<string>): boolean {
-  return [...words].filter((word) => earlier.has(word)).length > sharedWordsMax * words.size;
+  const shared = [...words].filter((word) => earlier.has(word)).length;
+  // Many shared words are one message in two wrappings, such as an Event and a condition.
+  return shared > sharedWordsMax * words.size || (shared >= messageWords && 2 * shared > words.size);
 }
 
 /** Returns the line for an observation, which begins with its time. */

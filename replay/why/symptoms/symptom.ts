@@ -64,6 +64,7 @@ export function withProblems(facts: RunFacts, symptom: Symptom, reruns: readonly
   };
   const seen = chooseObservations(findProblems(facts, reruns, symptom), {
     distanceOf,
+    sinceMs: symptom.fromMs,
     told: sentencesOf(answer),
     count: Math.min(linesMax - difference.length, isExplained ? besideDifferenceMax : linesMax),
     leastScore: isExplained ? weights.problem + 0.5 : weights.minor + 0.5,

@@ -9,6 +9,7 @@ import type { RerunPlan } from '../../replay/why/cure/reruns.ts';
 import { symptomTester, type TestedAnswer } from '../../replay/why/cure/tested-answers.ts';
 import { describePlan } from '../../replay/why/cure/trial-words.ts';
 import type { FailedRequests } from '../../replay/why/failed-requests.ts';
+import { explainCluster } from '../../replay/why/object-answers.ts';
 import { symptomsOfStory } from '../../replay/why/symptoms/story-symptoms.ts';
 import { type Symptom, untestedAnswerOf } from '../../replay/why/symptoms/symptom.ts';
 import { printLine, printProgress } from '../shared/terminal.ts';
@@ -41,13 +42,21 @@ export function answerSymptoms(inquiry: WhyInquiry, options: WhyOptions): Tested
   const printer = options.json ? undefined : new AnswerPrinter();
   const shown = options.all || options.json ? symptoms : symptoms.slice(0, answersMax);
   const [first] = shown;
-  // A bare condition of some object must not stand before the failed expectation that it may have led to.
-  const hasDraft = first !== undefined && (run ?? addProof) !== undefined && !(isOfWholeRun && first.isBare);
-  if (hasDraft) printer?.printDraft(first.answer);
+  // Of several stuck objects, the one that the story expects comes first. Only its verdict tells which that is.
+  const isFirstOpen =
+    isOfWholeRun &&
+    (first?.isBare || (first?.answer.question && explainCluster(failed.facts, failed.facts.endMs).length > 1));
+  const draft = (run ?? addProof) === undefined || isFirstOpen ? undefined : first;
+  if (draft) printer?.printDraft(draft.answer);
   try {
     const found =
       run !== undefined && (first !== undefined || isOfWholeRun)
-        ? testSymptoms(run, { ...inquiry, symptoms: shown }, options)
+        ? testSymptoms(
+            run,
+            { ...inquiry, symptoms: shown },
+            options,
+            draft ? undefined : (answer) => printer?.printDraft(answer),
+          )
         : shown.map((symptom) => untestedAnswerOf(failed.facts, symptom));
     const answers = addProof ? found.map(addProof) : found;
     for (const answer of answers) printer?.print(answer);
@@ -59,10 +68,12 @@ export function answerSymptoms(inquiry: WhyInquiry, options: WhyOptions): Tested
   }
 }
 
+/** With `printDraft`, nothing is printed yet, and the failed expectations can come first. */
 function testSymptoms(
   run: RecordedRun,
   { failed, symptoms, isOfWholeRun }: WhyInquiry,
   options: WhyOptions,
+  printDraft: ((answer: TestedAnswer) => void) | undefined,
 ): TestedAnswer[] {
   const reruns = rerunsOf(run, failed);
   const { outcome, failedSteps } = reruns.recorded;
@@ -72,11 +83,13 @@ function testSymptoms(
   // The verdict is tested first. Beside it, what else is stuck needs no proof of its own.
   const isAside = ({ answer }: Symptom) => ofVerdict.length > 0 && !options.prove && answer.question !== undefined;
   const tested = [...new Set([...ofVerdict, ...all.filter((symptom) => !isAside(symptom))])];
+  const inOrder = printDraft ? [...new Set([...ofVerdict, ...all])] : all;
+  if (inOrder[0] !== undefined) printDraft?.(inOrder[0].answer);
   const onRerun = (plan: RerunPlan, number: number) => printProgress(`Rerun ${number}: ${describePlan(plan)}`);
   const test = symptomTester(reruns, tested, { isUnlimited: options.prove === true, onRerun });
   const answers = new Map(tested.map((symptom) => [symptom, test(symptom)]));
   printProgress('');
-  return all.map((symptom) => answers.get(symptom) ?? symptom.answer);
+  return inOrder.map((symptom) => answers.get(symptom) ?? symptom.answer);
 }
 
 /** Adds the symptoms of a story to those of its trace. One that the trace has too is judged by the story's verdict. */

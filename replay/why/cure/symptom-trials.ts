@@ -49,7 +49,7 @@ export function runTrials(symptom: Symptom, budget: RerunBudget): SymptomTrials 
     return { ...all.get(budget.play({ without })!)!, again: again && judge(symptom, without, again) };
   });
   const trials = [...all.values()];
-  const others = candidates.filter((one) => !needed.includes(one) && !joint.includes(one));
+  const others = candidates.filter((one) => !needed.includes(one) && !joint.includes(one) && !symptom.isSetUpBy?.(one));
   const cleared = others.filter((one) =>
     trials.some(({ without, result }) => result === 'failing' && without.includes(one)),
   );

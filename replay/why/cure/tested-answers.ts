@@ -22,7 +22,7 @@ export interface TestedAnswer extends WhyAnswer {
 }
 
 /** What no reference connects with the symptom counts as this far from it, if it follows from a cause. */
-const unknownLinkDistance = 2;
+const unknownLinkDistance = 1.5;
 
 /** Returns a function that tests one of some symptoms. They share their reruns. */
 export function symptomTester(reruns: Reruns, symptoms: readonly Symptom[], limits: RerunLimits = {}) {
@@ -41,8 +41,10 @@ function answerBy(facts: RunFacts, symptom: Symptom, trials: SymptomTrials): Tes
     ...(trials.cures.length > 0 && causesOf(facts, symptom, trials)),
     lasted: [...symptom.answer.lasted, ...retries],
   };
+  // Without an edit or a flow, a run may fail for another reason.
+  const isHarmlessFault = (one: CauseCandidate) => cleared.includes(one) && one.events[0].kind === 'fault';
   const failing = trials.all
-    .filter(({ result, without }) => result === 'failing' && without.every((one) => cleared.includes(one)))
+    .filter(({ result, without }) => result === 'failing' && without.every(isHarmlessFault))
     .map(({ played }) => played.facts);
   const difference = differenceOf(facts, { ...symptom, answer }, trials.cures, failing);
   // What the cured run lacks is a difference, and has been weighed as one.
@@ -59,12 +61,17 @@ function answerBy(facts: RunFacts, symptom: Symptom, trials: SymptomTrials): Tes
 function causesOf(
   facts: RunFacts,
   symptom: Symptom,
-  { cures }: SymptomTrials,
+  { cures, cleared }: SymptomTrials,
 ): Pick<WhyAnswer, 'trigger' | 'enabledBy'> {
   const timeOf = ({ without }: CureTrial) => Math.min(...without.map(({ events }) => events[0].atMs));
   const inOrder = cures.toSorted((a, b) => timeOf(a) - timeOf(b));
   const last = inOrder.findLast((one) => timeOf(one) <= symptom.onsetMs) ?? inOrder[0]!;
   const name = ({ without }: CureTrial) => without.flatMap((one) => nameCandidate(facts, symptom, one));
+  // What asks for the thing that fails cannot be left out, but things may have stopped working with it.
+  const tested = [...cleared, ...cures.flatMap(({ without }) => without)];
+  const asking = symptom.answer.trigger.filter((link) => !tested.some((one) => namesCandidate(link, one)));
+  if (asking.some(({ event }) => (event?.atMs ?? 0) > timeOf(last)))
+    return { trigger: asking, enabledBy: inOrder.flatMap(name) };
   return { trigger: name(last), enabledBy: inOrder.filter((one) => one !== last).flatMap(name) };
 }
 
@@ -104,8 +111,8 @@ function differenceOf(
   };
   const { answer } = symptom;
   const told = sentencesOf(answer);
-  // Beside a chain of causes, a minor difference is not worth a line.
-  const leastScore = answer.mechanism.length > 0 ? weights.notable : weights.minor;
+  // Beside a chain that leads to the only cause, a minor difference is not worth a line.
+  const leastScore = answer.mechanism.length > 0 && !answer.enabledBy?.length ? weights.notable : weights.minor;
   return chooseObservations(found, { distanceOf, sinceMs: symptom.fromMs, told, count: linesMax, leastScore }).map(
     lineOf,
   );

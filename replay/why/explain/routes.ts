@@ -158,7 +158,7 @@ export function explainBalancer(facts: RunFacts, course: ServiceCourse, atMs: nu
   const removal = last < 0 ? undefined : changes[last + 1];
   if (removal === undefined) {
     const now = changes.at(-1)?.hosts ?? [];
-    const isKnown = nodes.length === 0 || nodes.some((node) => now.includes(node));
+    const isKnown = changes.length === 0 || nodes.length === 0 || nodes.some((node) => now.includes(node));
     const unknown =
       !isKnown &&
       say(

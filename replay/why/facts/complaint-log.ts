@@ -1,5 +1,6 @@
 /** What the processes of a run have complained of: in their logs, and in their last line before they exited. */
 
+import { madeUpEnd } from '../../../lab/story/play/warnings/crash-logs.ts';
 import { programLogged } from '../../../protocol/container-program.ts';
 import type { ProcessExited } from '../../../protocol/messages/container.ts';
 import { refusalMessage } from '../../../protocol/rest/logged-refusal.ts';
@@ -26,7 +27,7 @@ export class ComplaintLog {
       if (isNoted || level === 'warn' || level === 'error') this.#add({ address, message, fields, atMs });
     } else if (record.what === 'message.sent' && record.message.type === 'process.exited') {
       const { exitCode, log } = record.message.body as ProcessExited['body'];
-      const text = log?.lines.findLast((line) => !/^(exiting|fatal: exit status \d+)$/.test(line.text))?.text;
+      const text = log?.lines.findLast((line) => !madeUpEnd.test(line.text))?.text;
       // Above 128, a signal has ended it.
       if (text === undefined || exitCode === 0 || exitCode > 128) return;
       this.#add({ address: record.message.from, message: lastLineMessage, fields: { text }, atMs });

@@ -140,7 +140,7 @@ export class RunFacts {
       return unescapeToken(controller);
     if (role === 'master') return name === 'dns' ? "the cluster's DNS" : (nameActor(address).component ?? name);
     const worker = /\.pod\.[^.]+(\.worker\.[^.]+)?$/.test(address) ? `the kubelet of ${nodeOf(address)}` : undefined;
-    return this.podNameOf(address) ?? worker ?? `the ${nameActor(address).name}`;
+    return this.podNameOf(address) ?? worker ?? `the ${name === '' ? role : nameActor(address).name}`;
   }
 
   /** Names the writer of an object. */

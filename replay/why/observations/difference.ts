@@ -18,16 +18,18 @@ export interface ComparedRuns {
 // What both runs have differs if it is this many times as frequent or as long in one, and longer by this many ms.
 const leastFactor = 3;
 const leastAddedMs = 10_000;
-/** A state that ends sooner is only a step on the way, unless it is a problem. */
+// A state that ends sooner than this many ms is only a step on the way.
 const leastStateMs = 3000;
+const leastProblemMs = 500;
 
-type Amount = Pick<ObservationTotal, 'count' | 'lastedMs' | 'toMs' | 'weight'>;
+type Amount = Pick<ObservationTotal, 'count' | 'lastedMs' | 'lastMs' | 'toMs' | 'weight'>;
 
 /** Returns whether one run has clearly more of something than another. */
 export function exceeds(own: Amount | undefined, other: Amount | undefined): boolean {
   if (own === undefined) return false;
   if (own.toMs === undefined) return own.count > leastFactor * (other?.count ?? 0);
-  if (other === undefined) return own.lastedMs >= leastStateMs || own.weight >= weights.problem;
+  if (other === undefined)
+    return own.lastedMs >= (own.weight >= weights.problem ? leastProblemMs : leastStateMs) || own.lastMs === Infinity;
   return own.lastedMs > leastFactor * other.lastedMs && own.lastedMs - other.lastedMs >= leastAddedMs;
 }
 

@@ -20,7 +20,7 @@ interface PresentObject {
 
 /** The fields that other observations cover, that only number the revisions, or that chance decides. */
 const coveredFields =
-  /conditions|ontainerStatuses|taints|phase|hash|[rR]evision|Time|IPs?\b|images|uid|nodeName|kube-api-access|^status.*[rR]eplicas$/;
+  /conditions|ontainerStatuses|^spec.taints|phase|hash|[rR]evision|Time|IPs?\b|images|uid|nodeName|kube-api-access|^status.*[rR]eplicas$/;
 const fieldsMax = 2;
 
 /** Returns the differences that a run has from all healthy runs, and that the other failing ones have too. */
@@ -41,18 +41,33 @@ export function compareObjects(
     const isInAllHealthy = theirs.length === healthy.length;
     if (mine === undefined)
       return isInAllHealthy && alike.length === 0 ? describeAbsence(facts, healthy[0]!, theirs[0]!, atMs) : [];
+    if (theirs.length === 0) return alike.length === failing.length ? describePresence(facts, mine) : [];
     return isInAllHealthy && mine.object.kind !== 'Secret' ? compareFields(facts, mine, theirs, alike, atMs) : [];
   });
 }
 
-/** Returns the objects by their subject and kind, the newest last. */
+/** Returns the objects by their names without generated parts, the newest last. */
 function objectsAt(facts: RunFacts, atMs: number): ReadonlyMap<string, readonly PresentObject[]> {
   const present = facts.objects.versions.all.flatMap((list) => {
     const object = objectAt(list, atMs);
     const isRevision = object?.kind === 'ReplicaSet' || object?.kind === 'ControllerRevision';
     return object === undefined || isRevision || isDeleting(object) ? [] : { list, object };
   });
-  return groupBy(present, ({ object }) => `${subjectOf(facts, object)} ${object.kind}`);
+  return groupBy(present, ({ object }) => `${subjectOf(facts, object)} ${normalizeText(titleOf(object))}`);
+}
+
+/** An object that only the failing run has. What a workload does shows in its pods, but a policy only has its fields. */
+function describePresence(facts: RunFacts, { list, object }: PresentObject): ObservationTotal[] {
+  const created = editsOf(facts, list).findLast(({ verb }) => verb === 'created');
+  const { spec } = object as { spec?: { template?: unknown; jobTemplate?: unknown } };
+  if (created === undefined || rootObjectOf(facts, object) !== object) return [];
+  const origin = eventOf(facts, created);
+  const subject = subjectOf(facts, object);
+  if (origin === undefined)
+    return [once('field', subject, `Only this run has ${titleOf(object)}`, weights.notable, Math.max(0, created.atMs))];
+  if (!spec || spec.template || spec.jobTemplate || object.kind === 'Pod') return [];
+  const text = `${titleOf(object)} has the spec ${JSON.stringify(spec)}`;
+  return [{ ...once('field', subject, text, weights.problem, created.atMs), origin }];
 }
 
 function describeAbsence(facts: RunFacts, cured: RunFacts, object: KubernetesObject, atMs: number): ObservationTotal[] {
@@ -67,7 +82,8 @@ function describeAbsence(facts: RunFacts, cured: RunFacts, object: KubernetesObj
     return [{ ...once('deleted', subject, text, weights.warning, deletion.atMs), origin: eventOf(facts, deletion) }];
   }
   const root = rootObjectOf(cured, object);
-  const what = root === object ? titleOf(object) : `a ${kind} of ${titleOf(root)}`;
+  const isGenerated = root !== object && normalizeText(metadata.name) !== metadata.name;
+  const what = isGenerated ? `a ${kind} of ${titleOf(root)}` : titleOf(object);
   return [once('missing', subject, `Only the healthy run has ${what}`, weights.notable, atMs)];
 }
 
@@ -89,9 +105,10 @@ function compareFields(
       confirming.every((found) => found.some((one) => isSameDifference(field, one))),
   );
   return [...groupBy(fields, ({ path }) => path.startsWith('status'))].map(([isStatus, some]) => {
+    // A status mostly counts what other lines say.
     const told = some.slice(0, fieldsMax);
     const text = `${titleOf(object)} has ${told.map(describeField).join(', and ')}`;
-    const weight = isStatus ? weights.notable : weights.problem;
+    const weight = isStatus ? weights.minor + 0.5 : weights.problem;
     return once('field', subjectOf(facts, list.last), text, weight, atMs);
   });
 }

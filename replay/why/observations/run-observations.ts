@@ -7,6 +7,7 @@ import { ObjectGraph } from './object-graph.ts';
 import { observeObjects } from './object-observations.ts';
 import { isWithin, keyOf, type Observation, type Period } from './observation.ts';
 import { observeProcesses } from './process-observations.ts';
+import { observeSpread } from './spread-observations.ts';
 
 /** The equal observations of a period. It has the words and the time of the first, or of the longest state. */
 export interface ObservationTotal extends Observation {
@@ -18,7 +19,9 @@ export interface ObservationTotal extends Observation {
 
 function observationsOf(facts: RunFacts): ReadonlyMap<string, readonly Observation[]> {
   return facts.remember('observations', () => {
-    const all = [...observeObjects(facts), ...observeProcesses(facts)].sort((a, b) => a.fromMs - b.fromMs);
+    const all = [...observeObjects(facts), ...observeSpread(facts), ...observeProcesses(facts)].sort(
+      (a, b) => a.fromMs - b.fromMs,
+    );
     return groupBy(all, keyOf);
   });
 }

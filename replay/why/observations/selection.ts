@@ -12,7 +12,7 @@ export const linesMax = 5;
 const distanceCost = 0.5;
 const repeatCost = 1;
 /** And less this if it was over before the symptom. */
-const pastCost = 0.25;
+const pastCost = 0.5;
 /** One that scores this much less than the best is left out. */
 const scoreRange = 2.5;
 /** The share of its words that makes a line the repetition of another. */

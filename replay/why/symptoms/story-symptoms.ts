@@ -4,6 +4,7 @@ import type { EarlyStop, ExpectationResult, RunOutcome, RunQuestion } from '../.
 import { matchesLabels, parseSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { Deployment } from '../../../protocol/objects.ts';
 import { answerOf, type WhyAnswer } from '../answers.ts';
+import type { CauseCandidate } from '../cure/reruns.ts';
 import { at } from '../explain/explanation.ts';
 import { sumOf } from '../explain/servers.ts';
 import { workloadsOf } from '../explain/services.ts';
@@ -85,7 +86,10 @@ function symptomsOfFailure(failed: FailedRequests, { headline, atMs, asks, ...te
     ...subjectsIn(facts, own),
     ...subjectsIn(facts, answer),
   ];
-  const symptom = { ...test, answer, subjects, fromMs: atMs, toMs: atMs, onsetMs: atMs, needsVerdict: true };
+  const expected = new Set(lists.map(({ last }) => `${last.kind}/${last.metadata.name}`));
+  const isSetUpBy = ({ events }: CauseCandidate) =>
+    events.some(({ write }) => expected.has(`${write?.kind}/${write?.name}`));
+  const symptom = { ...test, answer, subjects, isSetUpBy, fromMs: atMs, toMs: atMs, onsetMs: atMs, needsVerdict: true };
   return [symptom, ...symptomsOfAnswers(facts, others, atMs)];
 }
 
@@ -129,7 +133,12 @@ function namedIn(facts: RunFacts, lists: readonly VersionList[], text: string): 
 }
 
 function chainsFor(facts: RunFacts, question: RunQuestion, headline: string, atMs: number): WhyAnswer[] {
-  if (question.about === 'objects' && question.kind === undefined) return explainCluster(facts, atMs);
+  if (question.about === 'objects' && question.kind === undefined) {
+    // The object that the failure names comes first.
+    const rankOf = ({ question: own }: WhyAnswer) =>
+      Number(own?.about !== 'objects' || !headline.includes(own.name ?? ''));
+    return explainCluster(facts, atMs).sort((a, b) => rankOf(a) - rankOf(b));
+  }
   const asked = objectsAskedFor(facts, question, headline);
   // An expression does not say what is wrong, so what has happened to an object earlier need not be its reason.
   const isVague = question.about === 'expression';

@@ -32,6 +32,8 @@ export interface Symptom extends Period {
   subjects(): readonly string[];
   /** Returns whether a candidate asks for what fails. A run in which nobody asks is no cure. */
   isAskedBy?(candidate: CauseCandidate): boolean;
+  /** Returns whether a candidate writes the very object that is expected. Without it, the failure is another one. */
+  isSetUpBy?(candidate: CauseCandidate): boolean;
   judge(rerun: PlayedRerun, without: readonly CauseCandidate[]): SymptomVerdict;
   /** Judges only the part after a time. */
   judgeFrom?(rerun: PlayedRerun, fromMs: number): SymptomVerdict;

@@ -17,7 +17,7 @@ const panicLinesMax = 24;
 const lineLengthMax = 300;
 
 /** The last lines that Troupe writes for a program, which tell no more than its exit code. */
-const madeUpEnd = /^(exiting|fatal: exit status \d+)$/;
+export const madeUpEnd = /^(exiting|fatal: exit status \d+)$/;
 
 /** Returns the lines of a log that tell why its program has ended. Go prints the reason of a panic above the stacks. */
 export function lastLinesOf<Line extends { readonly text: string }>(lines: readonly Line[]): Line[] {

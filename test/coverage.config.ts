@@ -14,6 +14,8 @@ const decidingCode = [
   'lab/story/play/claims/{claim-checker,watched-claim}.ts',
   'lab/story/play/run-outcome.ts',
   'replay/why/rerun-verdict.ts',
+  'replay/why/cure/cure-search.ts',
+  'replay/why/cure/symptom-trials.ts',
   // Exit codes.
   'cli/check/exit-code.ts',
   'cli/lab/verdict.ts',

@@ -55,7 +55,7 @@ function setUpOf({ story, manifests, skipsFingerprint = false }: PreparedStory):
 }
 
 /** Users' code may keep state of its own, except in Go, and the counters of messages belong to one story. */
-function canStartLate({ story, code, trustsPrograms = false }: PreparedStory): boolean {
+export function canStartLate({ story, code, trustsPrograms = false }: PreparedStory): boolean {
   const { addons = [], servers } = story.cluster ?? {};
   const trusted = addons.filter(({ go }) => go !== undefined || trustsPrograms);
   const files = trusted.flatMap(({ file, sources }) => sources.map((source) => join(dirname(file), source)));

@@ -42,6 +42,8 @@ export interface RequestNotes {
   };
   /** A container has waited for the CPU in the last `forMs`. The processor notes that, with the ID of its busiest container. */
   'cpu delayed': { readonly code: Bottleneck; readonly forMs: number; readonly busiest: string };
+  /** A node's kernel has dropped a packet. `why` is the line that Linux logs. */
+  'packet dropped': { readonly why: string };
   /** A proxy has answered a request itself. `why` completes "the proxy"; `service` is `NAMESPACE/NAME`. */
   'request not passed on': { readonly serves: string; readonly why: string; readonly service?: string | undefined };
 }
@@ -58,7 +60,11 @@ export function noteRequest<Text extends keyof RequestNotes>(
 /** Returns whether the text of a log line is that of a note. */
 export function isRequestNote(text: string): text is keyof RequestNotes {
   return (
-    text === 'call sent' || text === 'request failed' || text === 'request not passed on' || text === 'cpu delayed'
+    text === 'call sent' ||
+    text === 'request failed' ||
+    text === 'request not passed on' ||
+    text === 'cpu delayed' ||
+    text === 'packet dropped'
   );
 }
 

@@ -58,9 +58,11 @@ export function findIncidents(
   return found.map(({ incident }) => incident).sort((a, b) => b.requests.length - a.requests.length);
 }
 
-/** Without a trigger, requests that fail in the same place belong together, however far each can be followed. */
-function beginAlike(one: WhyAnswer, other: WhyAnswer): boolean {
-  return one.trigger.length + other.trigger.length === 0 && gistOf(one.mechanism[0]) === gistOf(other.mechanism[0]);
+/** Without a trigger, requests that fail in the same place belong together, and so do those that begin to fail alike at once. */
+function beginAlike(one: RequestIncident, other: RequestIncident): boolean {
+  const [first, second] = [one, other].map(({ mechanism }) => mechanism[0]);
+  const isAtOnce = first?.code === second?.code && Math.abs(one.fromMs - other.fromMs) < 3 * promptMs;
+  return one.trigger.length + other.trigger.length === 0 && (isAtOnce || gistOf(first) === gistOf(second));
 }
 
 /** Returns whether other answers name all the triggers of one. */

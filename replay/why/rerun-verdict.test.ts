@@ -1,7 +1,7 @@
 /** A rerun proves a cause only if the failures are gone beyond chance. */
 
 import { expect, test } from 'vitest';
-import { type ComparedFailures, isSufficient, judgeRerun } from './rerun-verdict.ts';
+import { type ComparedFailures, isSufficient, judgeIncident, judgeRerun } from './rerun-verdict.ts';
 
 const timeout = { failure: 'timeout', status: 0 } as const;
 const timeouts = (count: number) => Array(count).fill(timeout);
@@ -59,4 +59,15 @@ test.each([
   [89, false],
 ])('a cause that alone leaves %i of 100 failures is sufficient: %s', (failedWithout, expected) => {
   expect(isSufficient({ failedWith: 100, failedWithout }, 100)).toBe(expected);
+});
+
+test.each([
+  [100, 100, 20, 'cured'],
+  [100, 100, 50, 'partial'],
+  [100, 100, 90, 'failing'],
+  [4, 4, 1, 'failing'],
+  [10, 110, 10, 'unknown'],
+  [10, 110, 0, 'cured'],
+])('an incident with %i of %i failures, of which a rerun has %i, is %s', (count, failedWith, failedWithout, result) => {
+  expect(judgeIncident(count, failedWith, failedWithout)).toBe(result);
 });

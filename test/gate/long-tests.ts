@@ -41,6 +41,7 @@ export const longFiles = {
     'test/scenarios/service-traffic.story.test.ts': ['actors/node', 'actors/network', 'actors/outside'],
     'test/diagram.story.test.ts': ['page/diagram', 'trace', 'replay/walk'],
     'test/trace-kinds.story.test.ts': ['trace', 'replay', 'page/exported', 'page/recorded', 'page/watch'],
+    'test/why/difference.story.test.ts': ['replay/why', 'cli/trace'],
   },
   'longest story files': {
     'check/cluster/check-cluster.story.test.ts': ['lab/inputs/dump', 'lab/story/actions'],

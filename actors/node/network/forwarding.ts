@@ -10,6 +10,7 @@ import type {
   TcpConnection,
 } from '../../../protocol/messages/network.ts';
 import type { SendFailed } from '../../../protocol/messages/system.ts';
+import { noteRequest } from '../../../protocol/trace/request-notes.ts';
 import { answerFromOutside, isOutside } from '../../network/resolver/outside-names.ts';
 import { directServerOf } from './api-route.ts';
 import { closeConnection, countEntries, findConnection, trackConnection, translateConnection } from './conntrack.ts';
@@ -55,7 +56,9 @@ function track(self: NetworkSelf, packet: Packet): boolean {
   if (packet.payload.kind === 'datagram' || lookupOf(packet) !== undefined) return true;
   const { flow, payload } = packet;
   const { connections, services } = self.state;
-  return trackConnection(connections, services, flow, payload.kind === 'open', self.monotonic());
+  const isTracked = trackConnection(connections, services, flow, payload.kind === 'open', self.monotonic());
+  if (!isTracked) noteRequest(self, 'packet dropped', { why: 'nf_conntrack: table full, dropping packet' });
+  return isTracked;
 }
 
 /** Handles the end of a connection, of which its client tells. */

@@ -8,6 +8,7 @@ import { silentReporter } from '../../../lab/story/play/run-reporter.ts';
 import { momentSaver, type SavedMoment } from '../../../lab/story/play/saved-moment.ts';
 import { storyRandom } from '../../../lab/story/play/story-random.ts';
 import type { PreparedStory } from '../../../lab/story/prepared-story.ts';
+import { canStartLate } from '../../../lab/story/shared-beginning.ts';
 import { ActorStates } from '../facts/actor-states.ts';
 import { RunFacts } from '../facts/run-facts.ts';
 import { changedStory, hasRetries } from './changed-story.ts';
@@ -100,9 +101,8 @@ export class StoryReruns implements Reruns {
   }
 }
 
-/** Users' code may keep a state that no snapshot has. */
-function snapshotTimesOf({ code, story }: PreparedStory, facts: RunFacts): number[] {
-  if (code.length > 0 || story.cluster?.addons?.length) return [];
+function snapshotTimesOf(script: PreparedStory, facts: RunFacts): number[] {
+  if (!canStartLate(script)) return [];
   const events = [...facts.events.all, ...facts.events.flows.values()];
   const named = events.filter((event) => event.what !== '' && !facts.isSetUp(event));
   const times = [...new Set(named.map(({ momentMs }) => Math.floor(momentMs) - snapshotLeadMs))].sort((a, b) => a - b);

@@ -17,7 +17,7 @@ export interface SymptomTrials {
   readonly all: readonly CureTrial[];
   /** The first is the one to compare with. */
   readonly cures: readonly CureTrial[];
-  /** Cures that fail with another seed. */
+  /** Cures that may be chance. */
   readonly doubtful: readonly CureTrial[];
   /** The candidates without which the symptom stays, and those of which that is not known. */
   readonly cleared: readonly CauseCandidate[];
@@ -54,10 +54,12 @@ export function runTrials(symptom: Symptom, budget: RerunBudget): SymptomTrials 
     trials.some(({ without, result }) => result === 'failing' && without.includes(one)),
   );
   const isTried = (one: CauseCandidate) => trials.some(({ without }) => without.length === 1 && without[0] === one);
+  const isCertain = ({ again }: CureTrial) =>
+    symptom.isRare ? again?.result === 'cured' : again?.result !== 'failing';
   return {
     all: trials,
-    cures: found.filter(({ again }) => again?.result !== 'failing'),
-    doubtful: found.filter(({ again }) => again?.result === 'failing'),
+    cures: found.filter(isCertain),
+    doubtful: found.filter((one) => !isCertain(one)),
     cleared,
     untested: others.filter((one) => !cleared.includes(one) && !isTried(one)),
     withoutRetries,

@@ -6,6 +6,7 @@ import { answerOf, type NamedCause, nameEvents, type WhyAnswer } from '../answer
 import { explainEvent } from '../explain/edits.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { findDifferences } from '../observations/difference.ts';
+import { describeCreated } from '../observations/object-differences.ts';
 import { weights } from '../observations/observation.ts';
 import { graphOf, type ObservationTotal } from '../observations/run-observations.ts';
 import { chooseObservations, lineOf, linesMax } from '../observations/selection.ts';
@@ -23,6 +24,8 @@ export interface TestedAnswer extends WhyAnswer {
 
 /** What no reference connects with the symptom counts as this far from it, if it follows from a cause. */
 const unknownLinkDistance = 1.5;
+/** Where nothing warns, the answer shows the objects that its causes have created, unless there are more than this. */
+const specsMax = 2;
 
 /** Returns a function that tests one of some symptoms. They share their reruns. */
 export function symptomTester(reruns: Reruns, symptoms: readonly Symptom[], limits: RerunLimits = {}) {
@@ -113,9 +116,12 @@ function differenceOf(
   const told = sentencesOf(answer);
   // Beside a chain that leads to the only cause, a minor difference is not worth a line.
   const leastScore = answer.mechanism.length > 0 && !answer.enabledBy?.length ? weights.notable : weights.minor;
-  return chooseObservations(found, { distanceOf, sinceMs: symptom.fromMs, told, count: linesMax, leastScore }).map(
-    lineOf,
-  );
+  const chosen = chooseObservations(found, { distanceOf, sinceMs: symptom.fromMs, told, count: linesMax, leastScore });
+  const specs = chosen.some(({ weight }) => weight >= weights.warning)
+    ? []
+    : [...events].flatMap((event) => describeCreated(facts, event));
+  const lines = [...chosen, ...(specs.length <= specsMax ? specs : [])].slice(0, linesMax);
+  return lines.sort((a, b) => a.fromMs - b.fromMs).map(lineOf);
 }
 
 function counterfactualOf(

@@ -29,7 +29,9 @@ export function describeTrials(symptom: Symptom, trials: SymptomTrials): string[
   const singles = all.filter(({ without }) => without.length === 1);
   const lines = [
     ...cures.map((one) => `Proven${one.again?.result === 'cured' ? ' with two seeds' : ''}: ${resultOf(one)}.`),
-    ...doubtful.map((one) => `Not proven: ${resultOf(one)}, but not with another seed.`),
+    ...doubtful.map(
+      (one) => `Not proven: ${resultOf(one)}, but ${one.again ? 'not with another seed' : 'that may be chance'}.`,
+    ),
     ...singles.filter(({ result }) => result === 'partial').map((one) => `Partial cause: ${resultOf(one)}.`),
     ...singles
       .filter(({ result }) => result === 'unknown' && cures.length === 0)

@@ -1,17 +1,24 @@
-/** What the processes of a run have complained of: in their logs, and in their last line before they exited. */
+/** What the processes of a run have complained of: in their logs, in their replies, and in their last line before they exited. */
 
 import { madeUpEnd } from '../../../lab/story/play/warnings/crash-logs.ts';
 import { programLogged } from '../../../protocol/container-program.ts';
 import type { ProcessExited } from '../../../protocol/messages/container.ts';
+import type { Packet } from '../../../protocol/messages/network.ts';
 import { refusalMessage } from '../../../protocol/rest/logged-refusal.ts';
-import type { LineLogged, TraceRecord } from '../../../protocol/trace/records.ts';
+import type { LineLogged, RecordedMessage, TraceRecord } from '../../../protocol/trace/records.ts';
 
 export interface Complaint extends Pick<LineLogged, 'address' | 'message' | 'fields'> {
   readonly atMs: number;
+  readonly isInfo?: boolean;
 }
 
 /** The message of the complaint that has a failed program's last line as its `text`. */
 export const lastLineMessage = 'last line';
+/** That of an HTTP error for a client outside of pods, and that of an error that one component returns to another. */
+export const errorResponseMessage = 'error response';
+export const errorReplyMessage = 'error reply';
+/** The lines of the level `debug` that tell of a failure. */
+const debugMessages = new Set([refusalMessage, programLogged, 'request failed', 'packet dropped', 'sync failed']);
 /** The most complaints that are kept with one message. */
 const complaintsMax = 20_000;
 
@@ -21,16 +28,27 @@ export class ComplaintLog {
   readonly #counts = new Map<string, number>();
 
   handleRecord(record: TraceRecord, atMs: number): void {
-    if (record.what === 'line.logged') {
+    if (record.what === 'message.sent') this.#handleSent(record.message, atMs);
+    else if (record.what === 'line.logged' && (record.level !== 'debug' || debugMessages.has(record.message))) {
       const { address, level, message, fields } = record;
-      const isNoted = message === refusalMessage || message === 'request failed' || message === programLogged;
-      if (isNoted || level === 'warn' || level === 'error') this.#add({ address, message, fields, atMs });
-    } else if (record.what === 'message.sent' && record.message.type === 'process.exited') {
-      const { exitCode, log } = record.message.body as ProcessExited['body'];
+      this.#add({ address, message, fields, atMs, isInfo: level === 'info' });
+    }
+  }
+
+  #handleSent({ type, from: address, to, body }: RecordedMessage, atMs: number): void {
+    if (type === 'packet.forward') {
+      const { payload, origin } = body as Packet;
+      if (payload.kind === 'response' && payload.status >= 400 && to === origin && !to.includes('.pod.'))
+        this.#add({ address, message: errorResponseMessage, fields: { status: payload.status, to }, atMs });
+    } else if (type === 'process.exited') {
+      const { exitCode, log } = body as ProcessExited['body'];
       const text = log?.lines.findLast((line) => !madeUpEnd.test(line.text))?.text;
       // Above 128, a signal has ended it.
-      if (text === undefined || exitCode === 0 || exitCode > 128) return;
-      this.#add({ address: record.message.from, message: lastLineMessage, fields: { text }, atMs });
+      if (text !== undefined && exitCode > 0 && exitCode <= 128)
+        this.#add({ address, message: lastLineMessage, fields: { text }, atMs });
+    } else if (type.endsWith('.refused') || type.endsWith('.failed')) {
+      const text = (body as { message?: unknown } | undefined)?.message;
+      if (typeof text === 'string') this.#add({ address, message: errorReplyMessage, fields: { text, to }, atMs });
     }
   }
 

@@ -1,6 +1,7 @@
 /** What a failing run has and healthy ones lack, and the other way round. */
 
 import type { RunFacts } from '../facts/run-facts.ts';
+import { compareContainers } from './container-differences.ts';
 import { compareObjects } from './object-differences.ts';
 import { type Period, weights } from './observation.ts';
 import { type ObservationTotal, totalsOf } from './run-observations.ts';
@@ -55,7 +56,12 @@ export function findDifferences(facts: RunFacts, runs: ComparedRuns, period: Per
       ? [{ ...total, code: 'missing', origin: undefined, text: `Only in the healthy run: ${total.text}` }]
       : [];
   });
-  return [...added, ...missing, ...compareObjects(facts, healthy, failing, atMs)];
+  return [
+    ...added,
+    ...missing,
+    ...compareObjects(facts, healthy, failing, atMs),
+    ...compareContainers(facts, healthy, atMs),
+  ];
 }
 
 /** How long before a symptom a warning still counts, in ms. */

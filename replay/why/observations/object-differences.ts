@@ -1,5 +1,6 @@
 /** The writes that only a failing run has, or only the healthy ones: objects and fields that differ at one time. */
 
+import { stringify } from 'yaml';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
@@ -9,6 +10,7 @@ import type { FieldDifference } from '../../rerun/field-difference.ts';
 import { showValue } from '../explain/changed-fields.ts';
 import { editsOf, eventOf } from '../explain/edits.ts';
 import { objectAt, titleOf, type VersionList } from '../facts/object-versions.ts';
+import type { OutsideEvent } from '../facts/outside-events.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { rootObjectOf, subjectOf, weights } from './observation.ts';
 import type { ObservationTotal } from './run-observations.ts';
@@ -20,7 +22,7 @@ interface PresentObject {
 
 /** The fields that other observations cover, that only number the revisions, or that chance decides. */
 const coveredFields =
-  /conditions|ontainerStatuses|^spec.taints|phase|hash|[rR]evision|Time|IPs?\b|images|uid|nodeName|kube-api-access|^status.*[rR]eplicas$/;
+  /conditions|ontainerStatuses|^spec.taints|phase|hash|[rR]evision|Time|IPs?\b|images|uid|nodeName|labels.topology|kube-api-access|^status.*[rR]eplicas$/;
 const fieldsMax = 2;
 
 /** Returns the differences that a run has from all healthy runs, and that the other failing ones have too. */
@@ -42,7 +44,11 @@ export function compareObjects(
     if (mine === undefined)
       return isInAllHealthy && alike.length === 0 ? describeAbsence(facts, healthy[0]!, theirs[0]!, atMs) : [];
     if (theirs.length === 0) return alike.length === failing.length ? describePresence(facts, mine) : [];
-    return isInAllHealthy && mine.object.kind !== 'Secret' ? compareFields(facts, mine, theirs, alike, atMs) : [];
+    // Objects with generated names are only alike if they have one controller.
+    const hasTwin = own.get(key)?.length === 1 || rootObjectOf(facts, mine.object) !== mine.object;
+    return isInAllHealthy && hasTwin && mine.object.kind !== 'Secret'
+      ? compareFields(facts, mine, theirs, alike, atMs)
+      : [];
   });
 }
 
@@ -56,18 +62,26 @@ function objectsAt(facts: RunFacts, atMs: number): ReadonlyMap<string, readonly 
   return groupBy(present, ({ object }) => `${subjectOf(facts, object)} ${normalizeText(titleOf(object))}`);
 }
 
-/** An object that only the failing run has. What a workload does shows in its pods, but a policy only has its fields. */
+/** Describes an object that only the failing run has, unless a client has created it. */
 function describePresence(facts: RunFacts, { list, object }: PresentObject): ObservationTotal[] {
   const created = editsOf(facts, list).findLast(({ verb }) => verb === 'created');
-  const { spec } = object as { spec?: { template?: unknown; jobTemplate?: unknown } };
   if (created === undefined || rootObjectOf(facts, object) !== object) return [];
-  const origin = eventOf(facts, created);
-  const subject = subjectOf(facts, object);
-  if (origin === undefined)
-    return [once('field', subject, `Only this run has ${titleOf(object)}`, weights.notable, Math.max(0, created.atMs))];
-  if (!spec || spec.template || spec.jobTemplate || object.kind === 'Pod') return [];
-  const text = `${titleOf(object)} has the spec ${JSON.stringify(spec)}`;
-  return [{ ...once('field', subject, text, weights.problem, created.atMs), origin }];
+  if (facts.isClient(facts.origins.writeOf(created.revision)?.by ?? '')) return [];
+  const text = `Only this run has ${titleOf(object)}`;
+  return [once('field', subjectOf(facts, object), text, weights.notable, Math.max(0, created.atMs))];
+}
+
+/** Returns the spec of an object that a change has created. What a workload does shows in its pods, but a policy has only that. */
+export function describeCreated(facts: RunFacts, event: OutsideEvent): ObservationTotal[] {
+  const { kind = '', namespace, name = '' } = event.write ?? {};
+  const list = facts.objects.versions.find(kind, namespace, name);
+  const created =
+    list && editsOf(facts, list).find((edit) => edit.verb === 'created' && eventOf(facts, edit) === event);
+  const { spec } = (created?.object ?? {}) as { spec?: object };
+  if (created === undefined || !spec || ['template', 'jobTemplate', 'containers'].some((key) => key in spec)) return [];
+  const fields = stringify(spec, { collectionStyle: 'flow', flowCollectionPadding: false, lineWidth: 0 });
+  const text = `${titleOf(created.object)} has the spec ${fields}`;
+  return [once('field', subjectOf(facts, created.object), text, weights.notable, created.atMs)];
 }
 
 function describeAbsence(facts: RunFacts, cured: RunFacts, object: KubernetesObject, atMs: number): ObservationTotal[] {
@@ -136,13 +150,14 @@ function isSameDifference(a: FieldDifference, b: FieldDifference): boolean {
   return deepEqual(directionOf(a), directionOf(b));
 }
 
-function describeField({ path, one, other }: FieldDifference): string {
+export function describeField({ path, one, other }: FieldDifference): string {
   const name = path.replaceAll('[]', '');
   const healthy = `healthy run: ${other === undefined ? 'none' : showValue(other)}`;
   return one === undefined ? `no ${name} (${healthy})` : `${name} ${showValue(one)} (${healthy})`;
 }
 
-function once(
+/** Returns an observation of one moment. */
+export function once(
   code: ObservationTotal['code'],
   subject: string,
   text: string,

@@ -7,7 +7,7 @@ import type { KubernetesObject, Node, Pod } from '../../../protocol/objects.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
 import { describeSelector } from '../explain/services.ts';
 import type { ServiceCourse } from '../facts/object-courses.ts';
-import { objectAt, type Timed, titleOf } from '../facts/object-versions.ts';
+import { entryAt, objectAt, type Timed, titleOf } from '../facts/object-versions.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { type Observation, rootObjectOf, subjectOf, weights, withoutChance } from './observation.ts';
 
@@ -57,7 +57,10 @@ function observeEvents(facts: RunFacts): Observation[] {
       code: 'event',
       subject: subjectOf(facts, object),
       text: `${titleOf(object)}: ${reason}: ${message}`,
-      weight: type === 'Warning' && !isStarting(facts, involvedObject?.uid, atMs) ? weights.warning : weightOf(reason),
+      weight:
+        type === 'Warning' && !isStarting(facts, involvedObject?.uid ?? '', reason, atMs)
+          ? weights.warning
+          : weightOf(reason),
       fromMs: atMs,
     };
   });
@@ -69,10 +72,11 @@ function weightOf(reason = ''): number {
   return /^(ScalingReplicaSet|SuccessfulCreate|SuccessfulDelete)$/.test(reason) ? weights.minor : weights.notable;
 }
 
-/** Returns whether a pod is about to become ready for the first time, so that a warning about it does not matter. */
-function isStarting(facts: RunFacts, uid: string | undefined, atMs: number): boolean {
-  const readyMs = facts.objects.pods.get(uid ?? '')?.versions.find(({ value }) => isReady(value))?.atMs ?? Infinity;
-  return atMs <= readyMs && readyMs - atMs < startMs;
+/** Returns whether a warning is only about a pod that is about to become ready, or the first probe of a container. */
+function isStarting(facts: RunFacts, uid: string, reason: string | undefined, atMs: number): boolean {
+  const readyMs = facts.objects.pods.get(uid)?.versions.find(({ value }) => isReady(value))?.atMs ?? Infinity;
+  const startedMs = entryAt(facts.processes.runs.get(uid) ?? [], atMs)?.atMs ?? -Infinity;
+  return (atMs <= readyMs && readyMs - atMs < startMs) || (reason === 'Unhealthy' && atMs - startedMs < 200);
 }
 
 /** Makes an observation of each state, for as long as one version after the other has it. */

@@ -10,7 +10,7 @@ import { describeWrite } from '../../../protocol/text/api-writes.ts';
 import { describeFailure } from '../explain/tries.ts';
 import type { StateStay } from '../facts/actor-states.ts';
 import { type FailedApiRequest, isRoutine } from '../facts/api-outcomes.ts';
-import { type Complaint, lastLineMessage } from '../facts/complaint-log.ts';
+import { type Complaint, errorReplyMessage, errorResponseMessage, lastLineMessage } from '../facts/complaint-log.ts';
 import { uidOfWorker } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import type { Try } from '../facts/try-log.ts';
@@ -69,21 +69,48 @@ function observeRefusal(facts: RunFacts, request: FailedApiRequest): Observation
   ];
 }
 
-function observeComplaint(facts: RunFacts, { address, message, fields = {}, atMs }: Complaint): Observation[] {
+function observeComplaint(facts: RunFacts, { address, message, fields = {}, atMs, isInfo }: Complaint): Observation[] {
   const who = facts.nameOf(address);
-  const own = { subject: subjectOfActor(facts, address), fromMs: atMs };
-  if (message === refusalMessage) return observeForbidden(facts, fields as unknown as LoggedRefusal, atMs);
-  if (message === 'request failed') {
-    if (own.subject === controlPlane) return [];
-    const note = fields as Try['note'];
-    const text = `A call of ${who} to ${note.host} ${describeFailure(note)}`;
-    return [{ ...own, code: 'call', text, weight: note.serves === undefined ? weights.problem : weights.routine }];
+  const subject = subjectOfActor(facts, address);
+  const observe = (code: Observation['code'], weight: number, text: string) => [
+    { code, subject, text, weight, fromMs: atMs },
+  ];
+  const to = String(fields.to);
+  switch (message) {
+    case refusalMessage:
+      return observeForbidden(facts, fields as unknown as LoggedRefusal, atMs);
+    case 'request failed': {
+      const note = fields as Try['note'];
+      const weight = note.serves === undefined ? weights.problem : weights.routine;
+      return subject === controlPlane
+        ? []
+        : observe('call', weight, `A call of ${who} to ${note.host} ${describeFailure(note)}`);
+    }
+    case errorResponseMessage: {
+      const asked = facts.nameOf(to) === 'cloud' ? "the load balancer's health check" : facts.nameOf(to);
+      return facts.isClient(to)
+        ? []
+        : observe('http-error', weights.warning, `${who} answered ${asked} with HTTP ${fields.status}`);
+    }
+    case errorReplyMessage:
+      return observe('refusal', weights.notable, `${facts.nameOf(to)} got an error from ${who}: ${fields.text}`);
+    case 'packet dropped':
+      return observe('network', weights.refusal, `The kernel of ${nodeOf(address)} logged: ${fields.why}`);
+    case lastLineMessage:
+      return observe('log', weights.problem, `${who} exited after it logged: ${fields.text}`);
+    case programLogged:
+      return observe('log', weights.notable, `${who} logged: ${fields.text}`);
+    default: {
+      // A controller's sync also fails for a conflict, and an Event or a refusal mostly has the same error.
+      const isMinor = isInfo || message === 'sync failed';
+      if (/has been modified|Precondition failed/.test(String(fields.error))) return [];
+      return observe(
+        'log',
+        isMinor ? weights.notable : weights.problem,
+        `${who} logged: ${message}${describeFields(fields)}`,
+      );
+    }
   }
-  if (message === lastLineMessage)
-    return [{ ...own, code: 'log', text: `${who} exited after it logged: ${fields.text}`, weight: weights.problem }];
-  if (message === programLogged)
-    return [{ ...own, code: 'log', text: `${who} logged: ${fields.text}`, weight: weights.notable }];
-  return [{ ...own, code: 'log', text: `${who} logged: ${message}${describeFields(fields)}`, weight: weights.problem }];
 }
 
 /** The API server makes the calls for the HTTP requests of pods, so only its log tells whose they were. */

@@ -16,6 +16,9 @@ import { convincingCount, judgeIncident } from '../rerun-verdict.ts';
 import { meanLatencyOf } from '../slow-requests.ts';
 import { type Symptom, type SymptomVerdict, subjectsIn, verdictOf } from './symptom.ts';
 
+/** Fewer failed requests come and go by chance, even with two seeds. */
+const leastCount = 3;
+
 /** Returns the flows that a rerun without some candidates does not have. */
 function flowsIn(candidates: readonly CauseCandidate[]): string[] {
   return candidates.flatMap(({ flow }) => (flow === undefined || flow.isRise ? [] : flow.name));
@@ -36,7 +39,7 @@ export function incidentSymptom(failed: FailedRequests, incident: RequestInciden
     const other = new FailedRequests(rerun.facts);
     const failedWith = all.filter(isCompared).length;
     const failedWithout = other.all.filter(isCompared).length;
-    const isAsked = own.length >= convincingCount && [...clients].some((client) => other.hasClient(client));
+    const isAsked = own.length >= leastCount && [...clients].some((client) => other.hasClient(client));
     const result = isAsked ? judgeIncident(own.length, failedWith, failedWithout) : 'unknown';
     return { result, counts: { fromMs, toMs: incident.toMs, failedWith, failedWithout } };
   };
@@ -47,9 +50,9 @@ export function incidentSymptom(failed: FailedRequests, incident: RequestInciden
     // A few early failures may be chance.
     onsetMs: calls[Math.floor(calls.length / 10)]?.endedMs ?? 0,
     cure: 'the requests succeed',
+    isRare: calls.length < convincingCount,
     subjects: () => subjectsIn(facts, incident),
-    isAskedBy: (candidate) =>
-      calls.filter(({ client }) => !flowsIn([candidate]).includes(client)).length < convincingCount,
+    isAskedBy: (candidate) => calls.filter(({ client }) => !flowsIn([candidate]).includes(client)).length < leastCount,
     judge: (rerun, without) => compare(rerun, flowsIn(without), incident.fromMs),
     judgeFrom: (rerun, fromMs) => compare(rerun, [], fromMs),
   };

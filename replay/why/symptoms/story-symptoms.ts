@@ -82,7 +82,7 @@ function symptomsOfFailure(failed: FailedRequests, { headline, atMs, asks, ...te
   const own = answerOf(headline, []);
   const [answer = own, ...others] = chains;
   const subjects = () => [
-    ...lists.map(({ last }) => subjectOf(facts, last)),
+    ...(asks.length > 0 ? lists : workloadsOf(facts)).map(({ last }) => subjectOf(facts, last)),
     ...subjectsIn(facts, own),
     ...subjectsIn(facts, answer),
   ];

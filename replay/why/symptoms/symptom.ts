@@ -26,6 +26,8 @@ export interface Symptom extends Period {
   readonly cure: string;
   /** Whether a rerun must be played to the end of its story. */
   readonly needsVerdict?: boolean;
+  /** Whether it is so rare that only a cure with two seeds counts. */
+  readonly isRare?: boolean;
   /** Whether it is only a warning or a condition of an object. */
   readonly isBare?: boolean;
   /** Returns the objects that it is about, as `subjectOf` names them. */

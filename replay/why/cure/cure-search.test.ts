@@ -1,0 +1,33 @@
+/** Which candidates the search names, for runs whose results are given. */
+
+import { expect, test } from 'vitest';
+import { type CureResult, findCure } from './cure-search.ts';
+
+/** Each cure is the letters that must all be left out. After `runsMax` different reruns, no result is known. */
+function search(candidates: string, cures: readonly string[], runsMax = Infinity) {
+  const played = new Set<string>();
+  const { needed, joint } = findCure([...candidates], (left): CureResult => {
+    if (!played.has(left.join()) && played.size >= runsMax) return 'unknown';
+    played.add(left.join());
+    return cures.some((cure) => [...cure].every((one) => left.includes(one))) ? 'cured' : 'failing';
+  });
+  return { needed: needed.join(''), joint: joint.join(''), runs: played.size };
+}
+
+test.each([
+  ['one of three', 'abc', ['b'], 'b', ''],
+  ['two that are both needed', 'abc', ['a', 'c'], 'ac', ''],
+  ['two that each suffice', 'abc', ['ac'], '', 'ac'],
+  ['none', 'abc', [], '', ''],
+  ['two among many', 'abcdefghij', ['a', 'h'], 'ah', ''],
+])('it finds %s', (_, candidates, cures, needed, joint) => {
+  expect(search(candidates, cures)).toMatchObject({ needed, joint });
+});
+
+test('many harmless candidates cost one rerun together', () => {
+  expect(search('abcdefghijklmnop', ['a']).runs).toBe(3);
+});
+
+test('a cure that may still include a harmless candidate is not named', () => {
+  expect(search('abc', ['ac'], 4)).toMatchObject({ needed: '', joint: '' });
+});

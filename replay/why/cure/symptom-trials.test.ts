@@ -1,0 +1,76 @@
+/** What counts as a proof, and what reruns may cost, for runs whose results are given. */
+
+import { expect, test } from 'vitest';
+import { answerOf } from '../answers.ts';
+import type { RunFacts } from '../facts/run-facts.ts';
+import { type Symptom, verdictOf } from '../symptoms/symptom.ts';
+import { RerunBudget } from './rerun-budget.ts';
+import type { CauseCandidate, PlayedRerun, RerunPlan } from './reruns.ts';
+import { runTrials } from './symptom-trials.ts';
+import { describeTrials } from './trial-words.ts';
+
+const messageCount = 1_000_000;
+const candidates = ['a', 'b', 'c', 'd'].map(
+  (what, i): CauseCandidate => ({ events: [{ kind: 'fault', what, atMs: i, momentMs: i, untilMs: i }] }),
+);
+const last = candidates[3] as CauseCandidate;
+
+interface Scene extends Partial<Symptom> {
+  readonly isCured?: (plan: RerunPlan) => boolean;
+  readonly missed?: CauseCandidate[];
+  readonly isUnlimited?: boolean;
+  readonly hasSeeds?: boolean;
+}
+
+function play(scene: Scene) {
+  const {
+    isCured = ({ without }) => without.includes(last),
+    missed = [],
+    isUnlimited = false,
+    hasSeeds = true,
+  } = scene;
+  const plans = new Map<PlayedRerun, RerunPlan>();
+  const recorded = { facts: { messageCount } as RunFacts, cost: messageCount, failedSteps: [], missed };
+  const rerun = (plan: RerunPlan) => {
+    const played = { ...recorded };
+    plans.set(played, plan);
+    return played;
+  };
+  const symptom: Symptom = {
+    answer: answerOf('', []),
+    fromMs: 10,
+    toMs: 10,
+    onsetMs: 10,
+    cure: 'it works',
+    subjects: () => [],
+    judge: (played) => verdictOf(isCured(plans.get(played) as RerunPlan)),
+    ...scene,
+  };
+  const budget = new RerunBudget({ recorded, candidates, canMake: () => hasSeeds, play: rerun }, 10, { isUnlimited });
+  return { text: describeTrials(symptom, runTrials(symptom, budget)).join('\n'), runs: 1 + plans.size };
+}
+
+test('reruns cost five runs, of which one is kept for a second seed, and the rest is named as untested', () => {
+  const { text, runs } = play({});
+  expect(runs).toBe(5);
+  expect(text).toMatch(/^Proven with two seeds: without "d" .*\nIt still fails .*"b".*"c".*\nNot tested: "a" /);
+});
+
+test('without a limit, all are tested', () => {
+  expect(play({ isUnlimited: true }).text).toMatch(/It still fails without any one of "a" [^\n]*$/);
+});
+
+test.each<[string, Scene, RegExp]>([
+  [
+    'fails with another seed',
+    { isCured: ({ without, change }) => without.includes(last) && !change },
+    /not with another seed/,
+  ],
+  ['has lost another fault too', { missed: candidates.slice(0, 1) }, /does not get to the same point/],
+  ['has nobody who asks', { isAskedBy: (one) => one === last }, /^It still fails/],
+  ['is the only one for a rare failure', { isRare: true, hasSeeds: false }, /may be chance/],
+])('a rerun proves nothing if it %s', (_, scene, words) => {
+  const { text } = play(scene);
+  expect(text).toMatch(words);
+  expect(text).not.toContain('Proven');
+});

@@ -194,6 +194,14 @@ test('why proves nothing if the reconstruction lacks the failure', async () => {
   expect(out).not.toMatch(/Cause:|program/);
 });
 
+test('why proves the cause of a stuck object on several hosts by a reconstruction', async () => {
+  const path = join(folder, 'stuck.troupe');
+  recordHosts(path, '{ at: 12s, patch: { service/web: { spec: { selector: { app: other } } } } }');
+  const { out, err } = await troupe('trace', 'why', path, 'service/web', '--prove');
+  expect(err).toContain('The answers are about the reconstruction.');
+  expect(out).toMatch(/Proven: without "\w+ services\/web"/);
+});
+
 /** Times count from the beginning of the trace. */
 interface TimedFault {
   readonly what: string;

@@ -91,16 +91,8 @@ export const command = defineCommand({
       if (isRerunUnasked) run = cheapRunOf(given, failed);
       if (args.request !== undefined) printRequest(reader, failed, args.request, args);
       else if (isOfObjects || args.slow) {
-        const asked = askedSymptoms(failed, args);
-        if (run !== undefined || !args.prove || asked[0].length === 0) printAsked(failed, run, asked, args);
-        else {
-          const copy = reconstruct(path, rawArgs);
-          const object = args.object && stableNameOf(failed.facts, args.object);
-          const [symptoms] = askedSymptoms(copy.failed, { ...args, object }, copy.leadMs);
-          printNote(describeCopy(copy, symptoms.length > 0));
-          if (symptoms.length > 0) printAsked(copy.failed, copy.run, [symptoms, ''], args);
-          else printAsked(failed, undefined, asked, args);
-        }
+        if (args.prove && run === undefined) printReconstructed(failed, args, rawArgs);
+        else printAsked(failed, run, askedSymptoms(failed, args), args);
       } else {
         const proveGroups: ProveGroups = (groups) =>
           run ? proveOnRun(run, failed, groups) : proveByReconstruction(failed, groups, reconstruct(path, rawArgs));
@@ -120,12 +112,24 @@ export const command = defineCommand({
   },
 });
 
+interface QuestionArgs extends ObjectOptions, WhyOptions {
+  readonly trace: string;
+  readonly slow?: boolean | undefined;
+}
+
+/** Asks the same question about the reconstruction of a trace, since only that can be repeated. */
+function printReconstructed(failed: FailedRequests, args: QuestionArgs, rawArgs: readonly string[]): void {
+  const [recorded, none] = askedSymptoms(failed, args);
+  const copy = recorded.length > 0 ? reconstruct(args.trace, rawArgs) : undefined;
+  const object = args.object && stableNameOf(failed.facts, args.object);
+  const [symptoms] = copy ? askedSymptoms(copy.failed, { ...args, object }, copy.leadMs) : [[]];
+  if (copy !== undefined) printNote(describeCopy(copy, symptoms.length > 0));
+  if (copy !== undefined && symptoms.length > 0) printAsked(copy.failed, copy.run, [symptoms, none], args);
+  else printAsked(failed, undefined, [recorded, none], args);
+}
+
 /** Returns the symptoms that the command line asks about, and what to say if there are none. */
-function askedSymptoms(
-  failed: FailedRequests,
-  args: ObjectOptions & { slow?: boolean | undefined },
-  leadMs = 0,
-): [Symptom[], string] {
+function askedSymptoms(failed: FailedRequests, args: QuestionArgs, leadMs = 0): [Symptom[], string] {
   if (!args.slow) return symptomsOfObjects(failed, args, leadMs);
   const { facts } = failed;
   const answers = explainSlowRequests(facts, { leastMs: 0 });

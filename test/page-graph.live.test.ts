@@ -44,13 +44,13 @@ describe.skipIf(!hasChromium)('the page of a shop whose Redis is gone', () => {
 
   async function open(address: string, width = 1440, height = 900): Promise<void> {
     await browser.newPage(width, height);
-    await browser.goTo(address, `${card('redis')}.matches('.is-cause')`);
+    await browser.goTo(address, `${card('redis')}.matches('.is-failing')`);
   }
 
-  test('it opens with the graph, which names the cause, follows the time and keeps its places', async () => {
+  test('it opens with the graph, which says where requests fail, follows the time and keeps its places', async () => {
     await open(`${served}&at=35000`);
     expect(await browser.textOf('.run-graph > p')).toContain(
-      'Cause: redis. It has no ready endpoint (there is no pod with',
+      'Requests fail at redis: it has no ready endpoint (there is no pod with',
     );
     expect(await browser.evaluate(`${card('cart')}.ariaLabel`)).toMatch(
       /^cart; failing; 1 of 1 pods ready; all fail; calls redis \([\d.]+ requests\/s, 0\.0% answered\)$/,

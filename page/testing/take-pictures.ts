@@ -70,7 +70,7 @@ async function takeGraph(): Promise<Buffer> {
   return takePicture(
     'shop.html#&at=35000&service=default/cart',
     680,
-    'document.querySelector(".is-cause")',
+    'document.querySelector(".graph-card.is-failing")',
     async () => {},
   );
 }

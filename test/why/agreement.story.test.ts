@@ -39,7 +39,7 @@ function observe(steps: readonly object[]) {
   expect(recordFailures(story).failed.incidents()).toMatchObject([ofRun]);
   const { starts } = graphAt(linksOf(track.calls), snapshot, 31_000);
   expect(ofRun.mechanism.map(({ code }) => code)).toContain(starts[0]?.code);
-  expect(starts).toMatchObject([{ name: 'api', isCause: true }]);
+  expect(starts).toMatchObject([{ name: 'api' }]);
   return { outcome, ofRun, snapshot };
 }
 

@@ -10,7 +10,7 @@ export interface GraphNode {
   readonly id: string;
   readonly name: string;
   readonly kind: 'visitors' | 'service' | 'workload';
-  /** `cause` is where a failure begins; `failing` is what it reaches. */
+  /** `cause` is the workload that a check has disrupted. The graph of a run has none. */
   readonly state: CallState | 'cause';
   readonly pods?: readonly Pick<ShownPod, 'health' | 'runs'>[];
   /** A few words on its card: `12/s`, `40% fail`, `2 replicas`. */

@@ -1,4 +1,4 @@
-/** The graph of real runs: its calls, and which Service it calls the cause at any second. */
+/** The graph of real runs: its calls, and where it says that requests fail at any second. */
 
 import { describe, expect, test } from 'vitest';
 import type { Engine } from '../../../engine/engine.ts';
@@ -29,8 +29,7 @@ function watch(story: object) {
   };
   const { outcome, error } = runOnce(smallStory(story), silentReporter, { isWatched: false, observers: [observer] });
   if (outcome === undefined || outcome.stop !== undefined) throw error ?? new Error(outcome?.stop?.what);
-  const causes = new Set(seconds.flatMap(({ starts }) => starts.flatMap(({ name, isCause }) => (isCause ? name : []))));
-  return { seconds, track, outcome, causes: [...causes] };
+  return { seconds, track, outcome };
 }
 
 function edgesOf({ edges }: MomentGraph): string[] {
@@ -54,14 +53,14 @@ function shop(steps: readonly object[], { toDb = {}, db = {}, ...rest }: Record<
 const scaleDb = (at: string, replicas: number) => ({ at, scale: { 'deployment/db': replicas } });
 
 test('a failure goes from its cause to the clients, and ends when the cause does', () => {
-  const { seconds, causes, track, outcome } = watch(shop([scaleDb('20s', 0), scaleDb('35s', 1)], { end: '60s' }));
+  const { seconds, track, outcome } = watch(shop([scaleDb('20s', 0), scaleDb('35s', 1)], { end: '60s' }));
   expect(edgesOf(seconds[19]!)).toEqual(['cart > db well', 'visitors > web well', 'web > cart well']);
   const during = seconds[34]!;
   expect(edgesOf(during)).toEqual(['cart > db failing', 'visitors > web failing', 'web > cart failing']);
   expect(during.nodes.map(({ name, state, pods, note }) => [name, state, pods?.length, note])).toEqual([
     ['Clients', 'failing', undefined, 'all fail'],
     ['cart', 'failing', 1, 'all fail'],
-    ['db', 'cause', 0, 'down'],
+    ['db', 'failing', 0, 'down'],
     ['web', 'failing', 1, 'all fail'],
   ]);
   expect(during.starts).toMatchObject([
@@ -69,33 +68,29 @@ test('a failure goes from its cause to the clients, and ends when the cause does
   ]);
   expect(during.headline).toBe('Every request fails, and db has no ready pod');
   expect(seconds[59]!.summary).toBe('All calls are answered.');
-  expect(causes).toEqual(['db']);
   // The timeline has each request of a visitor once, not again for each call behind it.
   expect(track.parts.reduce((sum, [, failed]) => sum + failed, 0)).toBe(outcome.traffic[0]!.measured.failed);
 });
 
-describe('no Service on the way is ever called the cause', () => {
+describe('the graph names the last Service that failing calls reach', () => {
   const hang = { at: '20s', hang: { pod: { matching: 'app=db' } }, for: '12s' };
   test.each([
     ['when the node of the database dies', shop([{ at: '20s', crash: { node: { most: 'app=db' } } }])],
     ['when it hangs, and its caller waits longer than clients', shop([hang], { toDb: { timeoutMs: 30_000 } })],
     ['when a gRPC client backs off', shop([scaleDb('20s', 0)], { toDb: { client: 'grpc' }, end: '100s' })],
   ])('%s', (_, story) => {
-    const { seconds, causes } = watch(story);
-    expect(causes).toEqual(['db']);
-    expect(seconds[31]!.starts).toMatchObject([{ name: 'db', isCause: true }]);
+    const { seconds } = watch(story);
+    expect(seconds[31]!.starts).toMatchObject([{ name: 'db' }]);
   });
 
   test('when the database is only slow', () => {
     const traffic = [{ name: 'visitors', to: 'http://web/', rate: '3/s', from: '12s', timeout: '300ms' }];
-    const { seconds, causes } = watch(shop([], { db: { latencyMs: 400 }, toDb: { timeoutMs: 30_000 }, traffic }));
-    expect(causes).toEqual([]);
+    const { seconds } = watch(shop([], { db: { latencyMs: 400 }, toDb: { timeoutMs: 30_000 }, traffic }));
     expect(seconds[40]!.starts[0]!.text).toMatch(/its calls to (cart|db) take up to \d/);
   });
 
   test('when DNS is down', () => {
-    const { seconds, causes } = watch(shop([{ at: '20s', crash: { component: 'dns', replica: 'all' } }]));
-    expect(causes).toEqual([]);
+    const { seconds } = watch(shop([{ at: '20s', crash: { component: 'dns', replica: 'all' } }]));
     expect(seconds[40]!.starts).toMatchObject([{ name: 'cart', text: 'The name cart is not resolved' }]);
   });
 });
@@ -124,7 +119,7 @@ test('a proxy that calls pods directly calls their Service, and a program withou
   };
   const command = ['sh', '-c', 'while true; do wget -qO- http://db/; sleep 1; done'];
   const [poller] = workload('poller', { container: { image: 'busybox', command, readinessProbe: undefined } });
-  const { seconds, causes } = watch(
+  const { seconds } = watch(
     shop([scaleDb('25s', 0)], {
       cluster: { nodes: 3, images: images({ web: { ingressController: 'nginx' } }) },
       manifests: [admin, ingress, poller, ...workload('web'), ...workload('db')],
@@ -136,7 +131,7 @@ test('a proxy that calls pods directly calls their Service, and a program withou
     expect.stringMatching(/^workload:poller > db/),
   ]);
   expect(edgesOf(seconds[44]!)).toContain('web > db failing');
-  expect(causes).toEqual(['db']);
+  expect(seconds[44]!.starts).toMatchObject([{ name: 'db' }]);
 });
 
 test('in a mesh each call counts once, though two sidecars pass it on', () => {

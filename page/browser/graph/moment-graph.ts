@@ -7,7 +7,7 @@ import { describeTraffic, rateOf, sumRecent } from '../headline/failing-requests
 import type { DescribedCluster } from '../headline/unready-pods.ts';
 import { byName, formatRate } from '../words.ts';
 import { type CallLink, countsOn, nameOfNode } from './call-traffic.ts';
-import { type CallFacts, explainFailure, type FailureStart, isDown } from './failure-cause.ts';
+import { type CallFacts, explainFailure, type FailureStart, isDown } from './failure-start.ts';
 import type { CallState, GraphData, GraphEdge, GraphNode } from './graph-elements.ts';
 
 /** A graph, and what it says in words. */
@@ -32,14 +32,14 @@ export function graphAt(links: readonly CallLink[], cluster: DescribedCluster, a
     .filter((id) => id !== visitors)
     .flatMap((id) => explainFailure(id, { calls, pods: pods.get(id) ?? [], cluster, atMs, nameOf }) ?? [])
     .map((start) => ({ ...start, name: nameOf(start.id) }))
-    .sort((a, b) => Number(felt.has(b.id)) - Number(felt.has(a.id)) || Number(b.isCause) - Number(a.isCause));
+    .sort((a, b) => Number(felt.has(b.id)) - Number(felt.has(a.id)));
 
   const nodes = ids.map((id): GraphNode => {
     const isCalled = calls.some(({ to }) => to === id);
     const own = calls.filter(({ from, to }) => (isCalled ? to : from) === id);
     const counts = own.flatMap((call) => call.counts);
     const { answered, failed } = sumRecent(counts, atMs);
-    const isCause = starts.some((start) => start.id === id && start.isCause);
+    const isStart = starts.some((start) => start.id === id);
     const isFailing = own.some(({ state }) => state === 'failing');
     const rate = rateOf(counts, atMs);
     const traffic = failed > 0 ? describeFailed(failed / (answered + failed)) : rate > 0 ? `${formatRate(rate)}/s` : '';
@@ -47,10 +47,10 @@ export function graphAt(links: readonly CallLink[], cluster: DescribedCluster, a
       id,
       name: nameOf(id),
       kind: id === visitors ? 'visitors' : id.startsWith('workload:') ? 'workload' : 'service',
-      state: isCause ? 'cause' : isFailing ? 'failing' : rate > 0 ? 'well' : 'idle',
+      state: isFailing ? 'failing' : rate > 0 ? 'well' : 'idle',
       ...(id !== visitors && { pods: pods.get(id) ?? [] }),
       // Callers that back off send little, so the share of failures would look too small.
-      note: isCause && isDown(id, pods.get(id) ?? [], cluster) ? 'down' : traffic,
+      note: isStart && isDown(id, pods.get(id) ?? [], cluster) ? 'down' : traffic,
     };
   });
   const edges = calls.map(({ from, to, state, counts }): GraphEdge => {

@@ -23,7 +23,7 @@ const startsMax = 2;
 const links = computed(() => linksOf(seenCalls.value));
 const travel = computed(() => -((nowMs.value / shownSpeed()) * dotSpeed) % dotPeriod);
 
-/** Draws the graph, below a line that names the cause of what fails. */
+/** Draws the graph, below a line that says where requests fail. */
 export function RunGraph() {
   snapshotVersion.value;
   const { starts, summary, ...graph } = graphAt(links.value, playhead.snapshot, shownMs.value);
@@ -36,13 +36,12 @@ export function RunGraph() {
   return (
     <section class="run-graph" aria-label="Graph of Services">
       <p>
-        {starts.slice(0, startsMax).map(({ id, name, isCause, text }) => (
+        {starts.slice(0, startsMax).map(({ id, name, text }) => (
           <span key={id} class="start">
-            <b class={isCause ? 'cause' : 'wrong'}>{isCause ? `Cause: ${name}.` : `${name}:`}</b>{' '}
-            {isCause ? text : clauseOf({ text })}.{' '}
+            <b class="wrong">Requests fail at {name}:</b> {clauseOf({ text })}.{' '}
           </span>
         ))}
-        {starts.length > startsMax && `Failures also begin at ${starts.length - startsMax} more. `}
+        {starts.length > startsMax && `They also fail at ${starts.length - startsMax} more. `}
         {summary}
       </p>
       <ServiceGraph

@@ -1,4 +1,4 @@
-/** Whether failures begin at a Service, and why. A Service is called the cause only where the run shows that it is. */
+/** The last Service that failing calls reach, and what is seen there. The cause may lie elsewhere: only `why` names it. */
 
 import type { Cause } from '../../../protocol/reasons/cause.ts';
 import { detailed, presentCauses } from '../../../protocol/reasons/cause-words.ts';
@@ -18,8 +18,6 @@ export interface CallFacts extends Link {
 /** A Service whose failures no call of its own explains. */
 export interface FailureStart extends Cause {
   readonly id: string;
-  /** Unset where the cause may still lie behind it. */
-  readonly isCause: boolean;
 }
 
 interface ServiceFacts {
@@ -48,41 +46,33 @@ export function isDown(id: string, pods: readonly ShownPod[], { reasons }: Descr
 export function explainFailure(id: string, facts: ServiceFacts): FailureStart | undefined {
   const { calls, cluster, atMs, nameOf } = facts;
   const fault = faultOf(id, facts);
-  if (fault !== undefined) return { id, isCause: true, ...fault };
+  if (fault !== undefined) return { id, ...fault };
   const outgoing = calls.filter(({ from }) => from === id);
   if (outgoing.some(({ state }) => state === 'failing')) return undefined;
   const incoming = calls.flatMap((call) => (call.to === id ? call.counts : []));
   const unresolved = incoming.map((count) => ({ ...count, failed: count.unresolved ?? 0 }));
-  if (sumRecent(unresolved, atMs).failed > 0) return { id, isCause: false, ...presentCauses.unresolved(nameOf(id)) };
+  if (sumRecent(unresolved, atMs).failed > 0) return { id, ...presentCauses.unresolved(nameOf(id)) };
   const dead = [...cluster.nodes.values()].find(
     ({ name, power }) => power === 'no power' && failsOn(name, new Map([[id, incoming]]), atMs),
   );
-  if (dead !== undefined)
-    return { id, isCause: true, ...detailed(presentCauses.nodeDown(dead.name), ', and still gets requests') };
+  if (dead !== undefined) return { id, ...detailed(presentCauses.nodeDown(dead.name), ', and still gets requests') };
   const msOf = ({ counts }: CallFacts) =>
     Math.max(0, ...counts.flatMap((count) => (count.atMs >= atMs - 2 * delayMs ? count.p99Ms : [])));
   const [slowest] = outgoing.toSorted((a, b) => msOf(b) - msOf(a));
   const why = facts.pods.length === 0 ? 'Requests to it fail' : 'Requests fail although it has ready pods';
   if (slowest !== undefined && msOf(slowest) >= slowMs) {
     const slow = `its calls to ${nameOf(slowest.to)} take up to ${formatDuration(msOf(slowest))}`;
-    return { id, isCause: false, code: 'call', text: `${why}; ${slow}` };
+    return { id, code: 'call', text: `${why}; ${slow}` };
   }
   const failedMs = incoming.flatMap((count) => (count.failed > 0 ? count.atMs : []));
   const answeredMs = incoming.flatMap((count) => (count.failed === 0 ? count.atMs : []));
-  // The first calls of a Service may still be on their way.
-  const isLeaf = outgoing.length === 0 && incoming.some((count) => count.atMs < atMs - delayMs);
   const hasFailedCall = outgoing.some(({ counts }) => sumRecent(counts, atMs - delayMs).failed > 0);
   if (Math.max(...answeredMs) > Math.max(...failedMs) + 1000 || hasFailedCall)
-    return { id, isCause: isLeaf, code: 'call', text: 'Some requests failed in the last 10 seconds' };
+    return { id, code: 'call', text: 'Some requests failed in the last 10 seconds' };
   if (Math.max(...failedMs) < atMs - silenceMs)
-    return {
-      id,
-      isCause: isLeaf,
-      code: 'client',
-      text: 'Its last requests failed, and its callers have sent none since',
-    };
+    return { id, code: 'client', text: 'Its last requests failed, and its callers have sent none since' };
   const told = incoming.findLast((count) => count.cause && count.atMs >= atMs - delayMs)?.cause;
-  return { id, isCause: isLeaf || Math.min(...failedMs) < atMs - delayMs, ...(told ?? { code: 'call', text: why }) };
+  return { id, ...(told ?? { code: 'call', text: why }) };
 }
 
 /** Says what is wrong with the pods of a Service; undefined where nothing is. */

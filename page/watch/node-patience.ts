@@ -1,4 +1,4 @@
-/** What a watcher needs to know of a cluster: how long it waits for silent nodes, and its add-ons. */
+/** What a watcher needs to know of a cluster: how long it waits for silent nodes, where its DNS runs, and its add-ons. */
 
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { parseSettings } from '../../cluster/components.ts';
@@ -6,13 +6,19 @@ import type { RunWatcherOptions } from './run-watcher.ts';
 
 /** Returns the times that a cluster grants to silent nodes and to their pods, and the components of its add-ons. */
 export function watchOptionsOf({ settings, addons = [] }: ClusterSpec): Omit<RunWatcherOptions, 'epochMs'> {
-  const { 'kube-controller-manager': manager, 'kube-apiserver': server } = parseSettings({
+  const {
+    'kube-controller-manager': manager,
+    'kube-apiserver': server,
+    dns,
+  } = parseSettings({
     'kube-controller-manager': settings['kube-controller-manager'],
     'kube-apiserver': settings['kube-apiserver'],
+    dns: settings.dns,
   });
   return {
     graceMs: manager['node-monitor-grace-period'],
     evictionMs: server['default-unreachable-toleration-seconds'] * 1000,
+    hasDnsPods: dns['in-pods'],
     addons: addons.flatMap(({ components }) => components),
   };
 }

@@ -31,6 +31,7 @@ export interface RunWatcherOptions extends NodePatience {
   /** When the run began, in ms since the Unix epoch. */
   readonly epochMs: number;
   readonly addons?: readonly AddonComponent[];
+  readonly hasDnsPods?: boolean;
 }
 
 /** Called with the new and the old version of an object, and the ms since the start. */
@@ -97,7 +98,7 @@ export class RunWatcher implements Recorder {
   onWrite: ObjectWriteListener = () => {};
   #readUse: NodeUseReader | undefined;
 
-  constructor({ epochMs, addons, ...patience }: RunWatcherOptions, sink: ChangeSink) {
+  constructor({ epochMs, addons, hasDnsPods, ...patience }: RunWatcherOptions, sink: ChangeSink) {
     this.#epochMs = epochMs;
     this.#collector = new ChangeCollector(sink);
     this.#faults = new WatchedFaults(epochMs, (fault) =>
@@ -105,7 +106,7 @@ export class RunWatcher implements Recorder {
     );
     this.#pods = new WatchedPods(this.#collector);
     this.#nodes = new WatchedNodes(this.#collector, patience);
-    this.#replicas = new WatchedReplicas(this.#collector, addons);
+    this.#replicas = new WatchedReplicas(this.#collector, addons, hasDnsPods);
     this.#reasons = new WatchedReasons(this.#collector, {
       epochMs,
       pod: (uid) => this.#pods.shown(uid),

@@ -25,10 +25,13 @@ export class WatchedReplicas {
   readonly #replicas = new Map<string, WatchedReplica>();
   readonly #collector: ChangeCollector;
   readonly #addons: readonly AddonComponent[];
+  /** If pods serve DNS, the built-in servers resolve no name, and are not shown. */
+  readonly #hasDnsPods: boolean;
   /** When the page began to watch a cluster that ran already: until then it is not known since when a role lasts. */
   beganMs = -1;
 
-  constructor(collector: ChangeCollector, addons: readonly AddonComponent[] = []) {
+  constructor(collector: ChangeCollector, addons: readonly AddonComponent[] = [], hasDnsPods = false) {
+    this.#hasDnsPods = hasDnsPods;
     this.#addons = addons;
     this.#collector = collector;
   }
@@ -42,7 +45,7 @@ export class WatchedReplicas {
       ({ on, token }) => on === 'outside' && token === outsideAddress.exec(address)?.[1],
     );
     const [, component = outside?.token, index = 0] = replicaAddress.exec(address) ?? [];
-    if (component === undefined) return;
+    if (component === undefined || (component === 'dns' && this.#hasDnsPods)) return;
     const replica = { component, index: Number(index), state: undefined, role: '' };
     this.#replicas.set(address, replica);
     this.#setRole(address, replica, role);

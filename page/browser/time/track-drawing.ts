@@ -5,9 +5,10 @@ import type { RunTrack, TrackPart } from '../../snapshot/run-track.ts';
 import { colourOf, fontOf } from '../colours.ts';
 import { formatTime } from '../words.ts';
 import { ratesOf, requestScale } from './request-scale.ts';
+import { editsOf, type TrackLabel } from './track-edits.ts';
 
 /** The rows from above, with their height in px. */
-const rowHeights = { story: 18, faults: 18, requests: 44, events: 12, moved: 16, axis: 16 } as const;
+const rowHeights = { story: 18, faults: 18, edits: 16, requests: 44, events: 12, moved: 16, axis: 16 } as const;
 /** Steps between two times on the axis, in ms. */
 const axisSteps = [
   1, 5, 10, 50, 100, 500, 1000, 5000, 10_000, 30_000, 60_000, 300_000, 600_000, 1_800_000, 3_600_000, 21_600_000,
@@ -54,11 +55,17 @@ export class TrackDrawing {
     context.textBaseline = 'middle';
     this.#span = [fromMs, toMs];
     let y = 4;
-    this.#drawChapters(track, y);
+    const chapters = track.lines.filter(({ weight }) => weight === 'chapter');
+    const edits = editsOf(track.lines);
+    // The track keeps its height: edits take the row of the chapters if it is free, or else a part of the requests'.
+    const editsHeight = chapters.length > 0 && edits.length > 0 ? rowHeights.edits : 0;
+    const editsY = editsHeight === 0 ? y : y + rowHeights.story + rowHeights.faults;
+    this.#drawLabels('Story', chapters, 'ink', y);
+    this.#drawLabels('Edits', edits, 'fault', editsY);
     y += rowHeights.story;
     this.#drawFaults(track, y);
     y += rowHeights.faults;
-    this.#drawRequests(track, before, y);
+    this.#drawRequests(track, before, y + editsHeight, rowHeights.requests - editsHeight - 4);
     y += rowHeights.requests;
     this.#drawEvents(track, y);
     y += rowHeights.events;
@@ -80,15 +87,15 @@ export class TrackDrawing {
     this.#context.fillText(text, 4, y);
   }
 
-  #drawChapters({ lines, endMs }: RunTrack, y: number): void {
+  /** Draws a row of moments. The text of each has the room up to the next. */
+  #drawLabels(name: string, labels: readonly TrackLabel[], colour: 'ink' | 'fault', y: number): void {
     const context = this.#context;
-    const chapters = lines.filter(({ weight }) => weight === 'chapter');
-    if (chapters.length > 0) this.#name('Story', y + 8);
-    for (const [i, { atMs, text }] of chapters.entries()) {
+    if (labels.length > 0) this.#name(name, y + 8);
+    for (const [i, { atMs, text }] of labels.entries()) {
       const x = this.#xOf(atMs);
-      const end = this.#xOf(chapters[i + 1]?.atMs ?? endMs);
+      const end = this.#xOf(labels[i + 1]?.atMs ?? this.#span[1]);
       if (end < TrackDrawing.left || x > TrackDrawing.left + this.#width) continue;
-      context.fillStyle = colourOf('ink');
+      context.fillStyle = colourOf(colour);
       if (x >= TrackDrawing.left) context.fillRect(x, y, 2, 16);
       const from = Math.max(x, TrackDrawing.left);
       context.fillText(shortened(context, text, end - from - 12), from + 6, y + 8);
@@ -110,9 +117,8 @@ export class TrackDrawing {
     }
   }
 
-  #drawRequests(track: RunTrack, before: RunTrack | undefined, y: number): void {
+  #drawRequests(track: RunTrack, before: RunTrack | undefined, y: number, height: number): void {
     const context = this.#context;
-    const height = rowHeights.requests - 4;
     this.#name('Requests', y + height / 2);
     const rates = [track, ...(before === undefined ? [] : [before])].flatMap(ratesOf);
     const chart = requestScale(rates, height);
@@ -235,7 +241,8 @@ export class TrackDrawing {
 /** Returns as much of a text as fits; nothing where not even a word does. */
 function shortened(context: CanvasRenderingContext2D, text: string, width: number): string {
   if (context.measureText(text).width <= width) return text;
-  let end = text.length;
+  // No letter is narrower than 2 px.
+  let end = Math.min(text.length, Math.floor(width / 2));
   while (end > 3 && context.measureText(`${text.slice(0, end)}…`).width > width) end -= 2;
   return end <= 4 ? '' : `${text.slice(0, end).trimEnd()}…`;
 }

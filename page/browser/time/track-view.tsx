@@ -1,4 +1,4 @@
-/** The whole run on one line: chapters, faults, requests and events. The wheel zooms, dragging moves the moment. */
+/** The whole run on one line: chapters, edits, faults, requests and events. The wheel zooms, dragging moves the moment. */
 
 import { effect } from '@preact/signals';
 import { useLayoutEffect, useRef } from 'preact/hooks';

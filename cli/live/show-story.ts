@@ -6,7 +6,7 @@ import { StoryPage } from '../../page/recorded/story-page.ts';
 import { printLine } from '../shared/terminal.ts';
 import { openPage, type PageAccess } from './page-access.ts';
 import { whenAborted } from './start-up.ts';
-import { untilSignal } from './until-signal.ts';
+import { runUnlessInterrupted, untilSignal } from './until-signal.ts';
 
 /** Serves the page around a run. `play` returns the exit code. */
 export async function showStory(
@@ -17,8 +17,10 @@ export async function showStory(
   const { page, url } = await openPage(access.port, () => StoryPage.start(story, version(), access));
   printLine(`page  ${url}\n`);
   const code = play(page);
-  printLine('\nThe page is served until Ctrl-C.');
-  await untilSignal((signal) => whenAborted(signal));
+  if (runUnlessInterrupted(() => page.explain(story))) {
+    printLine('\nThe page is served until Ctrl-C.');
+    await untilSignal((signal) => whenAborted(signal));
+  }
   await page.close();
   return code;
 }

@@ -1,6 +1,7 @@
 /** Runs a task until the process is asked to end. */
 
 import type { Socket } from 'node:net';
+import { runInNewContext } from 'node:vm';
 import { silentLog } from '../../deploy/log/log.ts';
 
 /** The exit code of a command that Ctrl-C ended before it had a result, as in shells. */
@@ -50,5 +51,16 @@ export async function untilSignal(
     for (const signal of signals) process.off(signal, end);
     // Not closed: if the command starts again, its new process reads on.
     if (endsWithInput) (process.stdin.pause() as Partial<Socket>).unref?.();
+  }
+}
+
+/** Runs a task that never returns to the event loop, where signals are handled. Returns false if Ctrl-C has ended it. */
+export function runUnlessInterrupted(task: () => void): boolean {
+  try {
+    runInNewContext('task()', { task }, { breakOnSigint: true, displayErrors: false });
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED') return false;
+    throw error;
   }
 }

@@ -95,7 +95,7 @@ export abstract class MessageSource implements RunSource {
         to.end();
         break;
       case 'verdict':
-        showOutcome(message.outcome);
+        showOutcome(message.outcome, message.awaitsReruns);
         break;
       case 'actor':
         to.actor(message);

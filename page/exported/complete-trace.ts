@@ -18,6 +18,7 @@ import { Rerun } from '../../replay/rerun/rerun.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { ActorArchive } from '../recorded/actor-archive.ts';
+import { withAnswers } from '../recorded/story-answers.ts';
 import { storyOfTrace } from '../recorded/trace-page.ts';
 import type { ClusterChange, TrackLine } from '../snapshot/cluster-change.ts';
 import { trackLineOf } from '../watch/track-lines.ts';
@@ -82,7 +83,7 @@ function playStory(reader: TraceReader, story: PreparedStory, toMs: number): Com
   const { outcome } = runOnce(story, reporter, { observers: [observer], isWatched: !Number.isFinite(toMs) });
   return {
     reader: archive?.reader ?? reader,
-    story: { name: story.story.name, lines, outcome },
+    story: { name: story.story.name, lines, outcome: outcome && withAnswers(story, outcome) },
     ...(uses !== undefined && { uses: uses.changes }),
     close: () => archive?.remove(),
   };

@@ -3,6 +3,7 @@
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { combineRecorders, type Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
+import type { RunOutcome } from '../../lab/story/outcome.ts';
 import type { RunObserver } from '../../lab/story/play/run-observer.ts';
 import type { RunReporter } from '../../lab/story/play/run-reporter.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
@@ -14,6 +15,7 @@ import { watchOptionsOf } from '../watch/node-patience.ts';
 import { RunWatcher } from '../watch/run-watcher.ts';
 import { trackLineOf } from '../watch/track-lines.ts';
 import { ActorArchive } from './actor-archive.ts';
+import { isWorthReruns, withAnswers } from './story-answers.ts';
 
 /** Serves the page of one run of a story. */
 export class StoryPage implements RunObserver {
@@ -22,6 +24,8 @@ export class StoryPage implements RunObserver {
   #thread!: PageThread;
   #watcher: RunWatcher | undefined;
   #archive: ActorArchive | undefined;
+  /** The outcome, if the page waits for its explanation. */
+  #unexplained: RunOutcome | undefined;
 
   private constructor(spec: ClusterSpec, version: string) {
     this.#spec = spec;
@@ -64,10 +68,18 @@ export class StoryPage implements RunObserver {
         reporter.line(line);
       },
       end: (outcome) => {
-        this.#thread.tell({ is: 'verdict', outcome });
+        const awaitsReruns = isWorthReruns(outcome);
+        if (awaitsReruns) this.#unexplained = outcome;
+        this.#thread.tell({ is: 'verdict', outcome, awaitsReruns });
         reporter.end(outcome);
       },
     };
+  }
+
+  /** Finds out by reruns why the story has failed, if it has. The page shows the verdict meanwhile. */
+  explain(story: PreparedStory): void {
+    if (this.#unexplained === undefined) return;
+    this.#thread.tell({ is: 'verdict', outcome: withAnswers(story, this.#unexplained) });
   }
 
   async close(): Promise<void> {

@@ -146,7 +146,7 @@ export type ServerMessage =
   /** The run has ended: no more changes follow. */
   | { readonly is: 'end' }
   /** The story is over. */
-  | { readonly is: 'verdict'; readonly outcome: RunOutcome }
+  | { readonly is: 'verdict'; readonly outcome: RunOutcome; readonly awaitsReruns?: boolean }
   | ({ readonly is: 'actor' } & ActorReport)
   | { readonly is: 'answer'; readonly id: number; readonly answer: unknown };
 

@@ -1,7 +1,7 @@
 /** Serves the page of a trace until Ctrl-C. */
 
-import { runInNewContext } from 'node:vm';
 import { runOnce } from '../../../lab/runs/trial/run-once.ts';
+import { silentReporter } from '../../../lab/story/play/run-reporter.ts';
 import { StoryPage } from '../../../page/recorded/story-page.ts';
 import { storyOfTrace, TracePage } from '../../../page/recorded/trace-page.ts';
 import { isOwnTrace } from '../../../replay/rerun/other-troupe.ts';
@@ -10,7 +10,7 @@ import { headerOf } from '../../../replay/rerun/recorded-run.ts';
 import { TraceReader } from '../../../trace/trace-reader.ts';
 import { openPage, type PageAccess } from '../../live/page-access.ts';
 import { whenAborted } from '../../live/start-up.ts';
-import { untilSignal } from '../../live/until-signal.ts';
+import { runUnlessInterrupted, untilSignal } from '../../live/until-signal.ts';
 import { printLine, printNote } from '../../shared/terminal.ts';
 import { supplyAddons } from '../addons.ts';
 import { missingLinesUntil } from '../damage.ts';
@@ -46,7 +46,12 @@ export async function showTrace(
       }
       const { page, url } = await StoryPage.start(story, header.version, { ...access, recording });
       // The story's own sentences are not in the trace. The same story with the same seed is the same run.
-      const read = () => void runOnce(story, page.reportingTo(silentReporter), { observers: [page], isWatched: false });
+      const read = () => {
+        const reporter = page.reportingTo(silentReporter);
+        const { outcome } = runOnce(story, reporter, { observers: [page] });
+        if (outcome !== undefined) reporter.end(outcome);
+        page.explain(story);
+      };
       return { page, url, read };
     });
     try {
@@ -64,16 +69,3 @@ export async function showTrace(
     played?.remove();
   }
 }
-
-/** Runs a task that never returns to the event loop, where signals are handled. Returns false if Ctrl-C has ended it. */
-function runUnlessInterrupted(task: () => void): boolean {
-  try {
-    runInNewContext('task()', { task }, { breakOnSigint: true, displayErrors: false });
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED') return false;
-    throw error;
-  }
-}
-
-const silentReporter = { begin() {}, line() {}, table() {}, end() {} };

@@ -1,7 +1,6 @@
 /** The failed requests of the whole run, grouped by cause, and one of them with its way. */
 
 import { useEffect, useState } from 'preact/hooks';
-import { labelledParts } from '../../../protocol/reasons/answer-lines.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import type { FailedRequest } from '../../../replay/why/failed-requests.ts';
 import type { RequestIncident } from '../../../replay/why/incidents.ts';
@@ -9,8 +8,11 @@ import type { FailuresAnswer } from '../../snapshot/recording-requests.ts';
 import { Command } from '../command.tsx';
 import { showDiagram } from '../diagram/diagram-state.ts';
 import { hasEvents } from '../messages/event-loading.ts';
+import { hasVerdict } from '../outcome/outcome-offers.ts';
+import { outcome } from '../outcome/run-outcome.ts';
 import { isComplete, request, run, stayAt } from '../viewer.ts';
 import { formatCount, formatTime } from '../words.ts';
+import { AnswerParts } from './answer-parts.tsx';
 
 type Answer = FailuresAnswer | { readonly error: string };
 
@@ -75,27 +77,11 @@ function Groups() {
   );
 }
 
+/** Prefers the verdict's answer for the same incident, which has what reruns have found. */
 function IncidentParts({ incident }: { incident: RequestIncident }) {
-  return (
-    <dl class="failure-reasons">
-      {labelledParts(incident).map(([label, links]) => (
-        <div key={label}>
-          <dt>{label}</dt>
-          {links.map(({ text, event }) => (
-            <dd key={text}>
-              {event === undefined ? (
-                text
-              ) : (
-                <button type="button" class="link" onClick={() => stayAt(event.atMs)}>
-                  {text}
-                </button>
-              )}
-            </dd>
-          ))}
-        </div>
-      ))}
-    </dl>
-  );
+  const answers = hasVerdict() ? outcome.value?.causes : undefined;
+  const tested = answers?.find(({ headline }) => headline === incident.headline);
+  return <AnswerParts answer={tested ?? incident} isFinal={false} goTo={stayAt} />;
 }
 
 function OneOfGroup({ group: { requests }, close }: { group: RequestIncident; close: () => void }) {

@@ -8,13 +8,17 @@ import { narrowPage } from '../element-size.ts';
 export const outcome = signal<RunOutcome | undefined>(undefined);
 /** Whether its details are closed. */
 export const isOutcomeClosed = signal(false);
+/** Whether reruns still look for its causes. The outcome then comes again, with them. */
+export const isExplaining = signal(false);
 /** The assumptions; a cluster without steps has them too. */
 export const runAssumptions = signal<readonly AssumptionSummary[]>([]);
 
 /** Shows an outcome, or none. Its details are open if there is something to act on, and room for them. */
-export function showOutcome(ended: RunOutcome | undefined): void {
+export function showOutcome(ended: RunOutcome | undefined, awaitsReruns = false): void {
   outcome.value = ended;
-  isOutcomeClosed.value = narrowPage.matches || (ended?.passed === true && ended.warnings === undefined);
+  if (!isExplaining.value)
+    isOutcomeClosed.value = narrowPage.matches || (ended?.passed === true && ended.warnings === undefined);
+  isExplaining.value = awaitsReruns;
   runAssumptions.value = ended?.assumptions ?? [];
 }
 

@@ -2,19 +2,19 @@
 
 import { verdictSuffix } from '../../../lab/story/assumptions/wording.ts';
 import { describeImpact } from '../../../lab/story/report/impact-sentence.ts';
-import { answerLines } from '../../../protocol/reasons/answer-lines.ts';
+import { Answers } from '../failures/answer-parts.tsx';
 import { showFailures } from '../failures/failure-state.ts';
 import { experiments, fileOf, playedStory } from '../share/played-story.ts';
 import { isPlayedInTab } from '../tab-run.ts';
 import { stayAt } from '../viewer.ts';
 import { formatTime } from '../words.ts';
-import { isOutcomeClosed, judgementsOf, outcome } from './run-outcome.ts';
+import { isExplaining, isOutcomeClosed, judgementsOf, outcome } from './run-outcome.ts';
 
-/** Draws the result, with each expectation and what came out. */
+/** Draws the result: why the story has failed, then each expectation and what came out. */
 export function StoryOutcome() {
   const ended = outcome.value;
   if (ended === undefined) return null;
-  const { passed, verdicts, impact, warnings = [], crashLogs = [] } = ended;
+  const { passed, verdicts, impact, causes = [], why, warnings = [], crashLogs = [] } = ended;
   const held = verdicts.filter(({ holds }) => holds).length;
   const question = experiments.value.find(({ name }) => fileOf(name) === playedStory.value?.name)?.question;
   return (
@@ -29,6 +29,9 @@ export function StoryOutcome() {
           Close
         </button>
       </header>
+      <Answers answers={causes} isFinal={!isExplaining.value} goTo={stayAt} />
+      {isExplaining.value && <p class="waiting">Rerunning the story to test the causes…</p>}
+      {causes.length === 0 && why !== undefined && <p>{why.join(' ')}</p>}
       {question !== undefined && <p class="question">{question}</p>}
       {impact !== undefined && <p class="impact">Impact in this run: {describeImpact(impact)}.</p>}
       {warnings.map(({ text }) => (
@@ -44,12 +47,6 @@ export function StoryOutcome() {
           </li>
         ))}
       </ul>
-      {ended.causes?.slice(0, 1).map((cause) => (
-        <details key={cause.headline}>
-          <summary>{cause.headline}</summary>
-          <pre class="content">{answerLines(cause).slice(1).join('\n')}</pre>
-        </details>
-      ))}
       {crashLogs.slice(-1).map(({ pod, exitCode, lines }) => (
         <details key={pod}>
           <summary>

@@ -1,0 +1,55 @@
+/** The answers of `troupe trace why`, as the verdict, the list of failures and a lab's report draw them. */
+
+import { finalParts, labelledParts } from '../../../protocol/reasons/answer-lines.ts';
+import type { CauseChain } from '../../../protocol/reasons/cause.ts';
+
+interface ShownLink {
+  readonly text: string;
+  readonly event?: { readonly atMs: number } | undefined;
+}
+
+interface AnswerOptions {
+  /** False if reruns may still find a trigger. */
+  readonly isFinal: boolean;
+  /** Shows the moment of a fault or a change; absent where no run is shown. */
+  readonly goTo?: (atMs: number) => void;
+}
+
+/** Draws the answers of a run. Only the first is open. */
+export function Answers({ answers, ...options }: AnswerOptions & { answers: readonly CauseChain[] }) {
+  return (
+    <>
+      {answers.map((answer, i) => (
+        <details key={answer.headline} class="why-answer" open={i === 0}>
+          <summary>{answer.headline}</summary>
+          <AnswerParts answer={answer} {...options} />
+        </details>
+      ))}
+    </>
+  );
+}
+
+/** Draws an answer without its headline. */
+export function AnswerParts({ answer, isFinal, goTo }: AnswerOptions & { answer: CauseChain }) {
+  const parts: [string, readonly ShownLink[]][] = isFinal ? finalParts(answer) : labelledParts(answer);
+  return (
+    <dl class="failure-reasons">
+      {parts.map(([label, links]) => (
+        <div key={label}>
+          <dt>{label}</dt>
+          {links.map(({ text, event }) => (
+            <dd key={text}>
+              {event === undefined || goTo === undefined ? (
+                text
+              ) : (
+                <button type="button" class="link" onClick={() => goTo(event.atMs)}>
+                  {text}
+                </button>
+              )}
+            </dd>
+          ))}
+        </div>
+      ))}
+    </dl>
+  );
+}

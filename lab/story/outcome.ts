@@ -237,8 +237,8 @@ export interface RunOutcome {
   readonly faults: readonly InjectedFault[];
   readonly traffic: readonly TrafficRow[];
   /**
-   * ms from the end of the last fault until the cluster had healed; null where it had not by the end of the run,
-   * undefined where there was no fault.
+   * ms from the end of the last fault until the cluster had healed and clients were answered again, or the length of a
+   * longer outage after an edit; null where that was not so by the end of the run, undefined where there was no fault.
    */
   readonly recoveryMs: number | null | undefined;
   /** The built-in invariants: how many the run has tested, and the violations; absent where they were not checked. */

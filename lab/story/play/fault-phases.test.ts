@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { parseStory } from '../parse-story.ts';
 import { images, playSmall, workload } from '../testing/small-stories.ts';
-import { noteFaultBegin, noteRepaired, recoveryTime } from './fault-phases.ts';
+import { healingTime, noteFaultBegin, noteRepaired } from './fault-phases.ts';
 import { playStory } from './play-story.ts';
 import { phaseOf } from './request-places.ts';
 import type { ActionContext } from './run-context.ts';
@@ -34,17 +34,17 @@ test('recovery is measured from the end of the last fault, and the later return 
     nowMs = ms;
     action(scene);
   };
-  expect(recoveryTime(scene)).toBeUndefined();
+  expect(healingTime(scene)).toBeUndefined();
   at(1000, noteFaultBegin);
-  expect(recoveryTime(scene)).toBeNull();
+  expect(healingTime(scene)).toBeNull();
   at(5000, noteRepaired);
   faultPhases.healedAt = 7000;
-  expect(recoveryTime(scene)).toBe(2000);
+  expect(healingTime(scene)).toBe(2000);
   at(9000, noteRepaired);
-  expect(recoveryTime(scene)).toBe(2000);
+  expect(healingTime(scene)).toBe(2000);
   at(10_000, noteFaultBegin);
   faultPhases.healedAt = 10_500;
-  expect(recoveryTime(scene)).toBe(500);
+  expect(healingTime(scene)).toBe(500);
 });
 
 test('an old status does not heal a fault: without a controller, a Deployment is ready although its pods are gone', () => {

@@ -99,7 +99,7 @@ export function finishFaultPhases(context: Pick<ActionContext, 'faultPhases' | '
  * Returns the time from the end of the last fault until the cluster had healed, in ms: null where it had not by the end
  * of the run, undefined where there was no fault or nothing was applied.
  */
-export function recoveryTime({
+export function healingTime({
   faultPhases,
   applied,
 }: Pick<ActionContext, 'faultPhases' | 'applied'>): number | null | undefined {

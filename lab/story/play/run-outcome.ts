@@ -13,9 +13,9 @@ import type {
 import { type PreparedStory, replayCommand } from '../prepared-story.ts';
 import { injectedFaults } from './actions/fault-effect.ts';
 import type { ClaimChecker } from './claims/claim-checker.ts';
-import { recoveryTime } from './fault-phases.ts';
 import { outageImpact } from './outage-impact.ts';
 import { summarizePods } from './pod-summaries.ts';
+import { recoveryTime } from './recovery-time.ts';
 import { elapsed, type RunContext } from './run-context.ts';
 import { courseOf } from './run-course.ts';
 import { strictResult } from './story-assumptions.ts';
@@ -56,7 +56,7 @@ export function outcomeOf(
     stop,
     faults,
     traffic,
-    recoveryMs: recoveryTime(context),
+    recoveryMs: recoveryTime(context, faults),
     ...(impact !== undefined && { impact }),
     assumptions,
     ...(hasAssumptions && context.warnings.find(context, passed)),

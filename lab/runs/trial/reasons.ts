@@ -73,3 +73,6 @@ export function patternOf(text: string): string {
 export function withoutNames(text: string): string {
   return text.replace(/-(\d+|[bcdfghjklmnpqrstvwxz2456789]{5,10})\b/g, '-*');
 }
+
+/** The text of the claim that stands for all invariants. */
+export const invariantsClaim = 'no cluster invariant was violated';

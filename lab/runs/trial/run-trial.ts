@@ -19,7 +19,7 @@ import type { EndpointGap } from '../../story/timeline/service-addresses.ts';
 import { type Activity, ActivityObserver } from '../coverage/activity.ts';
 import { type Coverage, CoverageObserver } from '../coverage/coverage.ts';
 import { HistoryObserver, type ProgramHistory } from './program-histories.ts';
-import { type FailureReason, reasonsOf } from './reasons.ts';
+import { type FailureReason, invariantsClaim, reasonsOf } from './reasons.ts';
 import { InvariantViolated, type ObserverOptions, runOnce } from './run-once.ts';
 
 /** The result of one seed. Two trials with the same seed, story and code are equal. */
@@ -166,15 +166,12 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
   };
 }
 
-/** The text of the claim that stands for all invariants. */
-const invariantsClaim = 'no cluster invariant was violated';
-
-/** All invariants count as one claim, since their number does not depend on the story. */
+/** All invariants are one claim. It has no weight, since they hold in the worst outage too. */
 function claimsOf({ verdicts, stop, invariants }: RunOutcome): ClaimResult[] {
   if (stop !== undefined) return [];
   const expected = verdicts.map(({ expected, weight, holds }) => ({ what: expected, weight, holds }));
   if (invariants === undefined) return expected;
-  return [...expected, { what: invariantsClaim, weight: 1, holds: invariants.violations.length === 0 }];
+  return [...expected, { what: invariantsClaim, weight: 0, holds: invariants.violations.length === 0 }];
 }
 
 function measuresOf({ recoveryMs, traffic, measures, lostRequests }: RunOutcome): TrialMeasures {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { compareLabs } from '../compare/comparison.ts';
-import { reasonOfText } from './reasons.ts';
+import { invariantsClaim, reasonOfText } from './reasons.ts';
 import type { Trial } from './run-trial.ts';
 import { summarize } from './summary.ts';
 
@@ -130,6 +130,17 @@ test('the score is the mean share of claims that held, by weight; a story that s
       { what: 'visitors hardly notice', weight: 1, held: 2 },
     ],
   });
+});
+
+test('invariants earn no points, and a violated one loses all', () => {
+  const shareOf = (isMet: boolean, holds: boolean) => {
+    const claims = [
+      { what: 'all is ready', weight: 1, holds: isMet },
+      { what: invariantsClaim, weight: 1, holds },
+    ];
+    return summarize([trial(1, { claims, passed: isMet && holds })]).score.share;
+  };
+  expect([shareOf(true, true), shareOf(false, true), shareOf(true, false)]).toEqual([1, 0, 0]);
 });
 
 test('what failed requests have waited for is summed over all seeds, by flow', () => {

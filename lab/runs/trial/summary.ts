@@ -6,7 +6,7 @@ import type { InjectedFault, RunWarning } from '../../story/outcome.ts';
 import { describeCauses, sumCauses } from '../../story/play/causes/cause-counts.ts';
 import { commonWarnings } from '../../story/report/warning-lines.ts';
 import { type Measurement, measurementsOf } from './measurements.ts';
-import { patternOf, withoutNames } from './reasons.ts';
+import { invariantsClaim, patternOf, withoutNames } from './reasons.ts';
 import type { ClaimResult, Trial } from './run-trial.ts';
 
 /** A summary as plain data. */
@@ -216,7 +216,7 @@ function distribution(group: readonly (Measurement & MeasuredValue)[]): Distribu
 interface Score {
   /**
    * From 0 to 1: the mean over all trials of the weighted share of claims that held. A story that could not be run to
-   * its end counts as 0.
+   * its end, or has violated an invariant, counts as 0.
    */
   readonly share: number;
   /** In the order of the story. */
@@ -235,10 +235,11 @@ interface HeldClaim {
 function scoreOf(trials: readonly Trial[]): Score {
   const claims = new Map<string, HeldClaim>();
   for (const trial of trials) {
-    for (const [index, { what, weight, holds }] of trial.claims.entries()) {
+    for (const [index, claim] of trial.claims.entries()) {
+      const { what, holds } = claim;
       // Two claims may have the same text.
       const key = `${index} ${what}`;
-      claims.set(key, { what, weight, held: (claims.get(key)?.held ?? 0) + Number(holds) });
+      claims.set(key, { what, weight: weightOf([claim]), held: (claims.get(key)?.held ?? 0) + Number(holds) });
     }
   }
   const sum = trials.reduce((points, trial) => points + shareOf(trial), 0);
@@ -246,10 +247,12 @@ function scoreOf(trials: readonly Trial[]): Score {
 }
 
 function shareOf({ claims, passed }: Trial): number {
-  if (claims.length === 0) return Number(passed);
+  if (weightOf(claims) === 0) return Number(passed);
+  if (claims.some(({ what, holds }) => what === invariantsClaim && !holds)) return 0;
   return weightOf(claims.filter(({ holds }) => holds)) / weightOf(claims);
 }
 
+/** The results files of earlier releases give the invariants a weight. */
 function weightOf(claims: readonly ClaimResult[]): number {
-  return claims.reduce((sum, { weight }) => sum + weight, 0);
+  return claims.reduce((sum, { what, weight }) => sum + (what === invariantsClaim ? 0 : weight), 0);
 }

@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { componentsOf } from '../../cluster/components.ts';
 import type { Log } from '../../deploy/log/log.ts';
 import { componentCoverage } from '../../lab/runs/coverage/component-coverage.ts';
@@ -22,6 +23,8 @@ import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
 import { printWarnings } from '../../lab/story/report/warning-lines.ts';
 import { renderReport, WatchedRun } from '../../page/exported/report-file.ts';
+import { findAnswers } from '../../page/recorded/story-answers.ts';
+import { repeatedMessagesMax } from '../../replay/why/explain-run.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { secretsOf } from '../nats/options.ts';
 import { badValue, conflictOf, isTurnedOff, parseWholeNumber } from '../shared/arguments.ts';
@@ -275,11 +278,22 @@ async function writeReport(
     runs.push(run);
     return run;
   };
+  const explain = (story: PreparedStory, { messages }: Trial) =>
+    messages > repeatedMessagesMax ? [] : findAnswers(story);
   const hasPage = files.some((file) => extname(file) === '.html');
   await untilSignal(async (signal) => {
-    const options = { ...how, signal, onProgress: (text: string) => line.update(text), ...(hasPage && { watch }) };
-    for await (const report of buildReport(played, options))
+    const options = {
+      ...how,
+      signal,
+      explain,
+      onProgress: (text: string) => line.update(text),
+      ...(hasPage && { watch }),
+    };
+    for await (const report of buildReport(played, options)) {
       for (const file of files) writeFileSync(file, writers[extname(file)]?.(report, runs) ?? '');
+      // Only the event loop notices Ctrl-C.
+      await setImmediate();
+    }
   });
   line.end();
 }

@@ -1,5 +1,6 @@
 /** The steps that build a lab's report: detailed reruns of some seeds, and the smallest stories that still fail. */
 
+import type { CauseChain } from '../../../protocol/reasons/cause.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { type PreparedStory, replayCommand } from '../../story/prepared-story.ts';
 import { shrink } from '../shrink/shrink.ts';
@@ -24,16 +25,20 @@ export interface ReportOptions {
   readonly onProgress: (text: string) => void;
   /** Returns a further observer for each detailed run, in the order of `Report.runs`. */
   readonly watch?: (story: PreparedStory) => DetailObserver;
+  /** Says why a trial has failed. The story has its seed. */
+  readonly explain?: (story: PreparedStory, trial: Trial) => readonly CauseChain[];
 }
 
 /** The number of failure reasons, the most frequent first, whose story is shrunk; and the most runs for each. */
 const shrunkMax = 3;
 const budget = 100;
+/** The number of failure reasons, the most frequent first, of which a seed is explained. */
+const explainedMax = 3;
 
-/** Builds a report. Yields it as soon as it is complete, and again with each smallest story that is found. */
+/** Builds a report. Yields it as soon as it is complete, and again with each answer and each smallest story. */
 export async function* buildReport(labRun: LabRun, options: ReportOptions): AsyncGenerator<Report, void> {
   const { preparedStory, summary } = labRun;
-  const { trials, isWatched, shouldShrink, onProgress, watch } = options;
+  const { trials, isWatched, shouldShrink, signal, onProgress, watch, explain } = options;
   // A seed without a fingerprint ended the process that ran it, and would end this one too.
   const lost = new Set(trials.filter(({ fingerprint }) => fingerprint === '').map(({ seed }) => seed));
   const runs: RunDetails[] = [];
@@ -49,6 +54,14 @@ export async function* buildReport(labRun: LabRun, options: ReportOptions): Asyn
     return { ...group, replay, ...(run >= 0 && { run }), ...(contradiction && { contradiction }) };
   });
   yield createReport(labRun, failures, runs);
+  for (const [index, failure] of failures.slice(0, explainedMax).entries()) {
+    const trial = trials.find(({ seed }) => seed === failure.seeds[0]);
+    if (explain === undefined || trial === undefined || lost.has(trial.seed) || signal.aborted) continue;
+    onProgress(`explaining seed ${trial.seed}`);
+    const answers = explain({ ...preparedStory, seed: trial.seed }, trial);
+    if (answers.length > 0) failures[index] = { ...failure, answers };
+    yield createReport(labRun, failures, runs);
+  }
   for (const [index, failure] of shouldShrink ? failures.slice(0, shrunkMax).entries() : []) {
     const [seed = preparedStory.seed] = failure.seeds;
     const found = lost.has(seed) ? undefined : await findSmallest({ ...preparedStory, seed }, options);

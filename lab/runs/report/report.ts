@@ -1,6 +1,7 @@
 /** The report of a lab: everything that its page shows, as plain data. */
 
 import { version } from '../../../engine/process/version.ts';
+import type { CauseChain } from '../../../protocol/reasons/cause.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import type { FailureGroup, Summary } from '../trial/summary.ts';
 import type { ReportedContradiction } from './contradiction.ts';
@@ -37,6 +38,8 @@ export interface ReportedFailure extends FailureGroup {
   readonly replay: string;
   /** The index of that seed in `runs`; absent if it has no detailed run. */
   readonly run?: number;
+  /** Why that seed has failed, as `troupe trace why` answers; only for the most frequent reasons. */
+  readonly answers?: readonly CauseChain[];
   /** The calls of clients that contradict each other in that seed, if that is the reason. */
   readonly contradiction?: ReportedContradiction;
   /** The smallest story that fails for this reason; absent if nobody searched for it, or none was found. */

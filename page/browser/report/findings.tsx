@@ -6,6 +6,7 @@ import { verdictSuffix } from '../../../lab/story/assumptions/wording.ts';
 import { optionOf } from '../../../lab/story/variant-choice.ts';
 import type { ReportContents } from '../../exported/report-contents.ts';
 import { Command } from '../command.tsx';
+import { Answers } from '../failures/answer-parts.tsx';
 import { AssumptionList } from '../outcome/assumption-list.tsx';
 import { ContradictionFigure } from './contradiction.tsx';
 import { countOf, formatLength, formatPercent, formatValue } from './number-text.ts';
@@ -55,7 +56,7 @@ export function Verdict({ report }: ReportProps) {
       <AssumptionList assumptions={summary.assumptions} />
       <dl class="tiles">
         <Tile name="Resilience score" value={formatPercent(summary.score.share)}>
-          {countOf(summary.score.claims.length, 'expectation')}, by weight
+          {countOf(summary.score.claims.filter(({ weight }) => weight > 0).length, 'expectation')}, by weight
         </Tile>
         {recovery !== undefined && (
           <Tile name="Recovery" value={recovery.median === 0 ? 'immediately' : formatLength(recovery.median)}>
@@ -97,13 +98,14 @@ export function Failures({ report, show }: ReportProps & { show: (run: number) =
     );
   return (
     <>
-      {report.failures.map(({ what, seeds, replay, run, smallest, contradiction }) => (
+      {report.failures.map(({ what, seeds, replay, run, answers, smallest, contradiction }) => (
         <article class="failure" key={what}>
           <h3>✗ {what}</h3>
           <p>
             {countOf(seeds.length, 'seed')}: {seeds.slice(0, seedsListed).join(', ')}
             {seeds.length > seedsListed && ` and ${countOf(seeds.length - seedsListed, 'other')}`}
           </p>
+          {answers && <Answers answers={answers} isFinal />}
           {contradiction && <ContradictionFigure contradiction={contradiction} />}
           <Command text={replay} />
           {lookAt(run, `View seed ${seeds[0]}`)}
@@ -130,7 +132,7 @@ export function Expectations({ report }: ReportProps) {
   const { score, played, sometimes } = report.summary;
   const rows = score.claims.map(({ what, weight, held }) => [
     `${held === played ? '✓' : '✗'} ${what}`,
-    weight,
+    weight > 0 ? weight : '–',
     <Share key={what} part={held} whole={played} text={formatPercent(held / played)} />,
   ]);
   const shown = sometimes.map(({ what, trials }) => [

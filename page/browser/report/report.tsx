@@ -111,7 +111,7 @@ function ReportPage({ report }: { report: ReportContents }) {
       {failures.length > 0 && (
         <Section
           title="Why seeds failed"
-          about="Seeds are grouped by the reason they failed. The command repeats the smallest of them exactly."
+          about="Seeds are grouped by the reason they failed. The explanation is for the smallest of them, which the command repeats exactly."
         >
           <Failures report={report} show={show} />
         </Section>
@@ -119,7 +119,7 @@ function ReportPage({ report }: { report: ReportContents }) {
       {summary.score.claims.length > 0 && (
         <Section
           title="What was expected"
-          about="The resilience score is the weighted share of these that held, averaged over all seeds. A run that could not finish counts as 0%."
+          about="The resilience score is the weighted share of these that held, averaged over all seeds. A run that could not finish, or violated an invariant, counts as 0%."
         >
           <Expectations report={report} />
         </Section>
@@ -128,7 +128,7 @@ function ReportPage({ report }: { report: ReportContents }) {
       {summary.measures.length > 0 && (
         <Section
           title={summary.played < 2 ? 'What was measured' : 'Across all seeds'}
-          about="Recovery is the time from the end of the last fault until the cluster had healed; “never” means not before the story ended. Orange: seeds that failed."
+          about="Recovery is the time from the end of the last fault until the cluster had healed and clients were answered again; an outage after an edit counts in full. “Never” means not before the story ended. Orange: seeds that failed."
         >
           {summary.played > 1 && (
             <div class="distributions">

@@ -59,6 +59,7 @@ export const longFiles = {
     'test/outages/outage-page.live.test.ts': ['page/browser', 'cli/lab/outages'],
     'test/page-graph.live.test.ts': ['page/browser', 'page/watch'],
     'test/page.live.test.ts': ['page'],
+    'test/why/page-answer.live.test.ts': ['page/browser', 'page/recorded', 'replay/why'],
     'test/site.live.test.ts': ['page/browser', 'page/site', 'page/tab'],
   },
   'files with Go': {

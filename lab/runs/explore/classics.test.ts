@@ -116,6 +116,11 @@ test('a story chooses the kinds of faults, and files are damaged only if it asks
   expect(kindsOf({})).toEqual(new Set(searchedFaults.filter((kind) => !unusual.includes(kind))));
 });
 
+test('a full volume brings no power cut to a story that has left those out', () => {
+  const acts = drawMany(startSearch({ faults: ['full-volume'] })).flat();
+  expect(new Set(acts.map(({ act }) => kindOf(act)))).toEqual(new Set(['full-volume', 'kill']));
+});
+
 test('only a minority of the replicas has damaged files, of those that they write', () => {
   const schedules = drawMany(startSearch({ faults: ['default', 'bit-flip', 'truncation'] }));
   expect(new Set(schedules.map((schedule) => damagedPods(schedule).length))).toEqual(new Set([0, 1]));

@@ -224,7 +224,7 @@ const draws = {
     const { pod } = process.target;
     if (pod === undefined || !writesFiles(targets, process)) return undefined;
     // A kill would miss a container that has exited by itself.
-    const restart = cutPower(targets, process) ?? crash(targets, process);
+    const restart = (targets.aim.kinds.has('power-cut') && cutPower(targets, process)) || crash(targets, process);
     return restart && beforeRestart({ fill: { pod } }, targets.diskFaultMs ?? diskFaultMs, restart);
   },
   flip: ofDamage('flip'),

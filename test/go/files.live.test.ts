@@ -63,7 +63,10 @@ describe.skipIf(!hasGo)('the files of a Go program', { timeout: 300_000 }, () =>
     [['write', `${2 ** 30}`, '8191', `${2 ** 29}`], 'using more than the first 256 MiB of a mapping is not simulated'],
     [['read', `${2 ** 30}`, '8191', `${2 ** 29}`], 'using more than the first 256 MiB of a mapping is not simulated'],
   ])('end their program where a mapping cannot be used: %j', (args, message) => {
-    const lines = run(clusterWithClaim(), ['bus', ...args], mounted, claimed);
+    const cluster = clusterWithClaim();
+    const assumed = notSimulatedIn(cluster, 'programs');
+    const lines = run(cluster, ['bus', ...args], mounted, claimed);
+    expect(assumed).toHaveLength(message.startsWith('SIGBUS') ? 0 : 1);
     expect(lines.slice(0, 2)).toEqual([expect.stringMatching(/^8191 /), `fatal error: ${message}`]);
   });
 

@@ -48,12 +48,12 @@ export function run(cluster: TestCluster, args: string[], container: object = {}
 }
 
 /** Returns a list that gets what a cluster names as not simulated in its containers. */
-export function notSimulatedIn(cluster: TestCluster): string[] {
+export function notSimulatedIn(cluster: TestCluster, name: Omission['name'] = 'commands'): string[] {
   const subjects: string[] = [];
   cluster.engine.record({
     logged(_address, _level, _message, fields) {
       const omission = fields?.omission as Omission | undefined;
-      if (omission?.name === 'commands') subjects.push(omission.subject);
+      if (omission?.name === name) subjects.push(omission.subject);
     },
   });
   return subjects;

@@ -6,7 +6,7 @@
 import { bytesWithBlocks, changedPages, emptyFile, pageBytes, readPages } from '../../../../protocol/files/pages.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { checkedFrom } from '../wasm/access-checks.ts';
-import { chunkBytes, type GoInstance, mappedFrom, mappedUntil, Stop } from '../wasm/instance.ts';
+import { chunkBytes, FatalSignal, type GoInstance, mappedFrom, mappedUntil, Stop } from '../wasm/instance.ts';
 import { fail, waits } from './call-errors.ts';
 import { type FileMapping, type KnownInode, type OpenFile, openFlags, readWrite, writeOnly } from './file-state.ts';
 import type { FileTree } from './file-tree.ts';
@@ -96,9 +96,9 @@ export class Mappings {
     const { path, content } = mapping.inode;
     const range = { start: mapping.offset + start, end: mapping.offset + start + size };
     if (range.end > Math.ceil(content.size / pageBytes) * pageBytes)
-      throw new Stop(`SIGBUS for a write beyond the end of the mapped file ${path}`);
+      throw new FatalSignal(`SIGBUS for a write beyond the end of the mapped file ${path}`);
     if (this.#tree.system.isFull(path) && bytesWithBlocks(content, range) < size)
-      throw new Stop(`SIGBUS for a write to the mapped file ${path}: no space left on device`);
+      throw new FatalSignal(`SIGBUS for a write to the mapped file ${path}: no space left on device`);
     this.#mark(mapping, start, size);
   }
 

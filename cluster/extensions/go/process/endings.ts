@@ -31,6 +31,7 @@ export function endProcess(process: GoProcess, pool: InstancePool, ending: Progr
   if (ending.is === 'loop') logFatal(process, 'a goroutine never blocks', describe(process, pool, ending.stack));
   else if (ending.is === 'recursion') logFatal(process, 'stack overflow', cycleOf(process, pool, ending.stack));
   else if (ending.is === 'trap') logFatal(process, ending.message, []);
+  else if (ending.is === 'signal') logFatal(process, ending.message, [], false);
   process.exit(ending.is === 'exit' ? ending.code : fatalCode);
 }
 

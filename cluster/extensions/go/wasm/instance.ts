@@ -37,6 +37,9 @@ export class Exit extends Error {
 /** Thrown by a system call after which the program cannot be simulated any further. */
 export class Stop extends Error {}
 
+/** A stop where Linux ends the program too. */
+export class FatalSignal extends Stop {}
+
 // The addresses of mappings. They are above the largest heap, and cost nothing until they are written.
 export const mappedFrom = 2 ** 31;
 export const mappedUntil = 2 ** 32 - 2 ** 26;
@@ -47,7 +50,7 @@ export const chunkBytes = 65_536;
 export type ProgramEnd =
   | { readonly is: 'exit'; readonly code: number; readonly isOutOfMemory: boolean }
   | { readonly is: 'loop' | 'recursion'; readonly stack: StackTop }
-  | { readonly is: 'trap'; readonly message: string };
+  | { readonly is: 'trap' | 'signal'; readonly message: string };
 
 /** The part of the linear memory that can change, at one moment. It is the whole state of a program that is idle. */
 export interface Image {
@@ -153,7 +156,8 @@ export class GoInstance {
         return { is: 'recursion', stack: this.#stackTop(4 * stackBytesMax) };
       if (error instanceof wasm.RuntimeError)
         return { is: 'trap', message: `WebAssembly has trapped: ${error.message}` };
-      if (error instanceof Stop) return { is: 'trap', message: error.message };
+      if (error instanceof Stop)
+        return { is: error instanceof FatalSignal ? 'signal' : 'trap', message: error.message };
       throw error;
     }
   }

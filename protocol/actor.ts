@@ -90,6 +90,8 @@ export interface PowerCutRecord extends DamagedRecord {
     readonly seed: number;
     /** The disk was failing, so none of those records was written back, whatever its age. */
     readonly isFailing?: true;
+    /** A fault has made the disk tear writes. */
+    readonly isTearing?: true;
   };
 }
 

@@ -43,9 +43,10 @@ export function losePower(core: EngineCore, slot: ActorSlot): void {
   const random = splitRandom(core.seed, slot.low, slot.high, tearSalt + slot.disk.syncCount);
   const at = { boot: machine?.boots ?? 0, ms: machine?.monotonic(core.nowMs) ?? 0 };
   const failing = machine?.disk.failure !== undefined && { isFailing: true as const };
-  slot.disk.losePower(machine?.disk.tearsWrites ? (count) => random.below(count + 1) : undefined, (unsynced) => ({
+  const tearing = machine?.disk.tearsWrites === true && { isTearing: true as const };
+  slot.disk.losePower(tearing ? (count) => random.below(count + 1) : undefined, (unsynced) => ({
     damage: 'torn',
-    powerCut: { at, unsynced, seed: random.below(2 ** 30), ...failing },
+    powerCut: { at, unsynced, seed: random.below(2 ** 30), ...failing, ...tearing },
   }));
   reportDisk(core, slot);
 }

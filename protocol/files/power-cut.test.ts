@@ -79,6 +79,16 @@ test('names are safe after 5 s, and data after 30 s', () => {
   expect([4999, 5000, 30_000].map(after)).toEqual([['', 'a', 'missing'], ['', 'a'], ['a']]);
 });
 
+test.each([
+  ['its last write that spans pages', [], pages('abc')],
+  ['no write that is synced', [sync('db')], `${pages('abcd')}e`],
+])('a disk that tears writes cuts off %s', (_, more, text) => {
+  const files: FileTable = {};
+  const writes = [pages('ab'), pages('cd'), 'e'].map((bytes, i) => write('db', bytes, 2 * i * pageBytes));
+  survivePowerCut(files, cached([create('db'), ...writes, ...more]), () => 0, true);
+  expect(textOf(files.db)).toBe(text);
+});
+
 test('the losses name each file', () => {
   const losses = survivePowerCut(
     {},

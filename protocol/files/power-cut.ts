@@ -58,12 +58,20 @@ interface SplitWrite {
   readonly unsynced: ReadonlySet<Piece>;
 }
 
-/** Applies the changes that survive, and returns the losses, the largest first. */
-export function survivePowerCut(files: FileTable, changes: readonly CachedChange[], random: () => number): FileLoss[] {
+/**
+ * Applies the changes that survive, and returns the losses, the largest first. With `isTearing`, each file is saved up to
+ * the middle of its last unsynced write that spans pages.
+ */
+export function survivePowerCut(
+  files: FileTable,
+  changes: readonly CachedChange[],
+  random: () => number,
+  isTearing = false,
+): FileLoss[] {
   const isWorst = random() < worstShare;
   const someOf = (count: number) => (isWorst ? 0 : Math.floor(random() * (count + 1)));
   const committed = changes.findLastIndex(isCommitted) + 1;
-  const end = committed + someOf(changes.length - committed);
+  const end = isTearing ? changes.length : committed + someOf(changes.length - committed);
   const writes = splitWrites(changes.slice(0, end));
   const losses = new Map<string, FileLoss>();
   const lossOf = (path: string) => getOrCreate(losses, path, () => ({ path, writes: 0, bytes: 0, undone: [] }));
@@ -72,6 +80,15 @@ export function survivePowerCut(files: FileTable, changes: readonly CachedChange
     lossOf(path).bytes += bytes;
   };
   const fates = new Map<ReadonlySet<Piece>, (piece: Piece, size: number) => boolean>();
+  for (const { pieces, unsynced } of isTearing ? writes.values() : []) {
+    const middle = pieces[pieces.length >> 1] as Piece;
+    if (pieces.length < 2 || !unsynced.has(middle)) continue;
+    let isReached = false;
+    fates.set(unsynced, (piece) => {
+      isReached ||= piece === middle;
+      return !isReached;
+    });
+  }
   const drawFate = (count: number) => {
     let left = someOf(count);
     const isWritten = new Map<number, boolean>();

@@ -163,7 +163,7 @@ function readLog([contents = {}, ...records]: readonly unknown[]) {
     if (powerCut === undefined) continue;
     const random = randomOf(powerCut.seed);
     for (const [volume, changes] of cachedChanges(writes.splice(0), powerCut))
-      lost.push([volume, survivePowerCut(tableOf(volumes, volume), changes, random)]);
+      lost.push([volume, survivePowerCut(tableOf(volumes, volume), changes, random, powerCut.isTearing)]);
   }
   return { volumes, writes, lost };
 }

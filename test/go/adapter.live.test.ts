@@ -59,6 +59,11 @@ describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, (
     expect(troupe(cwd, repeat)).toContain('an acknowledged write is missing from a later read');
   });
 
+  test('returns half of a record that a power cut has torn', () => {
+    const options = '--runs 10 --faults power-cut --set cluster.images.1.workload.clients.valueBytes=200';
+    expect(explore(init('no-checksum'), options)).toMatch(/leave writes half done on .*\n.*cut the power/);
+  });
+
   test('loses a write whose sync has failed', () => {
     expect(explore(init('ignores-errors'), '--runs 2 --faults failed-sync')).toMatch(
       /fail each sync on .*\n.*cut the power/,

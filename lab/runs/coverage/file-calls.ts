@@ -1,6 +1,7 @@
 /** The calls by which users' programs change their volumes, by kind. The search kills a program after each kind. */
 
 import { fileCallOf } from '../../../protocol/files/changes.ts';
+import { pageBytes } from '../../../protocol/files/pages.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { VolumeWrite } from '../../../protocol/messages/container.ts';
 import { withoutValues } from './abstractions.ts';
@@ -22,6 +23,8 @@ export interface FileCall {
   isLast: boolean;
   /** How often its kind has occurred. */
   times: number;
+  /** An occurrence that a power cut can tear, since it writes to several pages. */
+  tearable?: Pick<FileCall, 'process' | 'atMs' | 'times'>;
 }
 
 /** Which occurrence of a kind is kept: the latest of these. At the first one there is often nothing to lose yet. */
@@ -54,7 +57,7 @@ export class FileCalls {
     const patternOf = (path: string) => `*${reduce(withoutValues(path)).replaceAll('#', '*')}`;
     for (const change of write.batch?.changes ?? [])
       if (change.do === 'rename') this.#newNames.set(patternOf(change.path), patternOf(change.to));
-    for (const [i, { verb, path }] of calls.entries()) {
+    for (const [i, { verb, path, spansPages }] of calls.entries()) {
       const { lastCall } = caller;
       const name = reduce(withoutValues(`${verb} ${path}`));
       const what = `${lastCall?.name ?? 'start'} > ${name}`;
@@ -69,16 +72,27 @@ export class FileCalls {
       };
       const call = getOrCreate(this.#kinds, `${process.workload} ${phase} ${what}`, make);
       if (keptOccurrences.includes(++call.times)) Object.assign(call, place, { process });
+      if (spansPages) {
+        call.tearable ??= { process, atMs, times: 0 };
+        if (keptOccurrences.includes(++call.tearable.times)) Object.assign(call.tearable, { process, atMs });
+      }
       caller.lastCall = { name, atMs, number: place.number };
     }
   }
 }
 
+interface CountedCall {
+  readonly verb: string;
+  readonly path: string;
+  readonly spansPages?: boolean;
+}
+
 /** Returns the calls of a message that `afterFileCalls` counts. A program in TypeScript writes a file whole. */
-function callsOf({ batch, isOnlySync, path, content }: VolumeWrite['body']): { verb: string; path: string }[] {
+function callsOf({ batch, isOnlySync, path, content }: VolumeWrite['body']): CountedCall[] {
   if (batch === undefined) return isOnlySync ? [] : [{ verb: content === undefined ? 'remove' : 'write', path }];
   return batch.changes.flatMap((change) => {
     const verb = fileCallOf(change);
-    return verb === undefined ? [] : { verb, path: change.path };
+    const spansPages = change.do === 'write' && (change.at % pageBytes) + change.bytes.length > pageBytes;
+    return verb === undefined ? [] : { verb, path: change.path, spansPages };
   });
 }

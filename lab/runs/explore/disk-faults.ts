@@ -14,6 +14,11 @@ export function beforePowerCut(fault: StoryAction, lengthMs: number, cut: readon
   return [{ ...fault, for: formatMs(lengthMs) }, ...cut.map((act) => ({ ...act, afterMs: lengthMs - 1 }))];
 }
 
+/** Returns a power cut that comes while a write that is about to begin is half on the disk. Its sync must not end before. */
+export function withTornWrite({ node = '' }: UserProcess, cut: readonly DrawnAction[]): DrawnAction[] {
+  return beforePowerCut({ disk: { node, fsync: '100ms', tearsWrites: true } }, 10, cut);
+}
+
 /** Returns a fault with a restart some time after its end. What the server writes in between follows a failed write. */
 export function beforeRestart(fault: StoryAction, lengthMs: number, restart: readonly DrawnAction[]): DrawnAction[] {
   return [{ ...fault, for: formatMs(lengthMs) }, ...restart.map((act) => ({ ...act, afterMs: 2 * lengthMs }))];

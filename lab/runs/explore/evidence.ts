@@ -62,6 +62,7 @@ function describeAction(act: StoryAction, name: (target: Target) => string): [wh
   if (cut) return ['cut the network', link(cut)];
   if (hold) return ['hold back the messages', link(hold)];
   if (slow) return [`add ${slow.by} to the messages`, link(slow)];
+  if (disk?.tearsWrites) return ['leave writes half done on', names(disk)];
   if (disk?.fsync) return [`slow each sync to ${disk.fsync} on`, names(disk)];
   if (disk?.failure) return ['fail each sync on', names(disk)];
   if (fill?.pod) return ['fill the volumes of', names(fill)];

@@ -44,6 +44,7 @@ export function kindOf(act: StoryAction): SearchedFault | undefined {
   const { crash, disk, decay } = act;
   if (crash?.afterFileCalls !== undefined) return 'kill-between-calls';
   if (crash) return (crash.pod ?? crash.component) === undefined ? 'power-cut' : 'kill';
+  if (disk?.tearsWrites) return 'power-cut';
   if (disk) return (disk.failure ?? disk.full) === undefined ? 'slow-disk' : 'failed-sync';
   if (decay?.pod) return decay.damage === 'truncate' ? 'truncation' : 'bit-flip';
   if (act.freeze ?? act.withhold ?? act.failWrite ?? act.refuse) return 'api';

@@ -1,6 +1,6 @@
 /**
  * The places between the file calls of the user's code, each of which gets a kill once, and a power cut where a step
- * ends. Rare ones come first: a log that is rotated, a snapshot, a recovery.
+ * ends. Each file gets a torn write. Rare ones come first: a log that is rotated, a snapshot, a recovery.
  */
 
 import type { Activity } from '../coverage/activity.ts';
@@ -12,12 +12,14 @@ import type { ScheduleCandidate } from './schedule.ts';
 /** A fault after a file call. */
 export interface SweepPoint extends KnownPlace {
   readonly call: FileCall;
-  readonly fault: 'kill' | 'power cut';
+  readonly fault: 'kill' | 'power cut' | 'torn write';
   isTried: boolean;
 }
 
 /** How much each part of a program's life matters. At its first start it has nothing to lose yet. */
 const phaseWeights: Readonly<Record<FileCall['phase'], number>> = { work: 5, recovery: 3, start: 1.5 };
+/** There are few torn writes, and every log has to deal with them. */
+const tornWeight = 10;
 /** The most times at which faults begin before a point. */
 const depthMax = 2;
 
@@ -41,15 +43,13 @@ export class FileCallSweep {
     { fileCalls = [], processes }: Activity,
     isUseful: (one: FileCall) => boolean,
   ) {
-    for (const call of fileCalls.filter(isUseful)) {
+    for (const { call, fault } of fileCalls.flatMap(faultsAt).filter(({ call }) => isUseful(call))) {
       const before = schedule.filter(({ atMs }) => atMs < call.atMs);
       if (new Set(before.map(({ atMs }) => atMs)).size > depthMax) continue;
-      for (const fault of call.isLast ? (['kill', 'power cut'] as const) : (['kill'] as const)) {
-        const key = `${call.process.workload} ${call.phase} ${fault} ${call.what}`;
-        const known = this.#points.get(key);
-        if (known === undefined || (!known.isTried && before.length < known.before.length))
-          this.#points.set(key, { call, fault, before, seed, processes, isTried: false });
-      }
+      const key = `${call.process.workload} ${call.phase} ${fault} ${fault === 'torn write' ? call.file : call.what}`;
+      const known = this.#points.get(key);
+      if (known === undefined || (!known.isTried && before.length < known.before.length))
+        this.#points.set(key, { call, fault, before, seed, processes, isTried: false });
     }
   }
 
@@ -71,8 +71,17 @@ export class FileCallSweep {
   }
 }
 
+function faultsAt(call: FileCall): Pick<SweepPoint, 'call' | 'fault'>[] {
+  return [
+    { call, fault: 'kill' },
+    ...(call.isLast ? [{ call, fault: 'power cut' } as const] : []),
+    ...(call.tearable ? [{ call: { ...call, ...call.tearable }, fault: 'torn write' } as const] : []),
+  ];
+}
+
 /** A change of a name or a size is more often a part of something that can be left half done. */
-function weightOf({ call: { what, times }, before }: SweepPoint): number {
+function weightOf({ call: { what, times }, fault, before }: SweepPoint): number {
+  if (fault === 'torn write') return tornWeight;
   const isOfNames = /(^|> )(rename|create|remove|truncate|fallocate) /.test(what);
   return (isOfNames ? 2 : 1) / (times ** 0.25 * (1 + before.length / 4));
 }

@@ -9,7 +9,7 @@ import type { Activity, Moment } from '../coverage/activity.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { Aim, reaches } from './aim.ts';
 import { type Classic, chooseBusyMoment, classicsOf, drawClassic } from './classics.ts';
-import { minorityOf, withinMinority } from './disk-faults.ts';
+import { minorityOf, withinMinority, withTornWrite } from './disk-faults.ts';
 import { faultKinds } from './fault-kinds.ts';
 import { withinLimit } from './fault-limit.ts';
 import { FileCallSweep, type SweepPoint } from './file-call-sweep.ts';
@@ -220,9 +220,10 @@ export class WorkloadSchedules {
   #sweep(): ScheduleCandidate | undefined {
     const drawn = this.sweep.draw((point) => this.#aimAtCall(point));
     if (drawn === undefined) return undefined;
-    const { call, processes } = drawn.point;
+    const { call, fault, processes } = drawn.point;
     // A recovery that leaves a torn record in place shows only at the next one.
-    const next = this.#random.oneOf(['crash', 'power', undefined, undefined] as const);
+    const next =
+      fault === 'torn write' ? 'crash' : this.#random.oneOf(['crash', 'power', undefined, undefined] as const);
     const again = next && drawNamedFault(this.#targetsOf(processes, call.atMs), next, call.process);
     const laterMs = Math.ceil(Math.max(...drawn.aimed.map(endOf))) + this.#random.ms(4000, 16_000);
     return this.#continueFrom(drawn.point, call.atMs, [...drawn.aimed, ...startAt(laterMs, again ?? [])]);
@@ -230,8 +231,9 @@ export class WorkloadSchedules {
 
   #aimAtCall({ call: { process, atMs, number }, fault, processes }: SweepPoint): ScheduledAction[] | undefined {
     const targets = this.#targetsOf(processes, atMs);
-    if (fault === 'power cut') {
+    if (fault !== 'kill') {
       const cut = drawNamedFault({ ...targets, lengthMs: 500 }, 'power', process);
+      if (fault === 'torn write') return cut && startAt(atMs - instantMs, withTornWrite(process, cut));
       return cut && startAt(atMs + instantMs, cut);
     }
     const kill = { crash: { ...process.target, afterFileCalls: number } };

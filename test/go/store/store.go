@@ -40,6 +40,9 @@ func isRecovering(folder string) bool {
 func (l *Log) Append(_ context.Context, value string) error {
 	l.Lock()
 	defer l.Unlock()
+	if l.mistake == "no-checksum" {
+		return l.appendLine(value)
+	}
 	old, _ := os.ReadFile(l.file)
 	name := l.file + ".new"
 	if l.mistake == "in-place" {
@@ -58,6 +61,16 @@ func (l *Log) Append(_ context.Context, value string) error {
 	}
 	// On ext4, any sync also saves a new name.
 	return cmp.Or(os.Rename(name, l.file), l.sync(f))
+}
+
+func (l *Log) appendLine(value string) error {
+	f, err := os.OpenFile(l.file, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = f.WriteString(value + "\n")
+	return cmp.Or(err, l.sync(f))
 }
 
 func (l *Log) sync(f *os.File) error {

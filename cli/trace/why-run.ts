@@ -8,7 +8,7 @@ import type { RequestIncident } from '../../replay/why/incidents.ts';
 import { isContributing } from '../../replay/why/proof.ts';
 import { describeProof, provedGroupOf, withProof } from '../../replay/why/proof-words.ts';
 import type { ReconstructedProof } from '../../replay/why/reconstructed-proof.ts';
-import { incidentSymptom } from '../../replay/why/symptoms/request-symptoms.ts';
+import { incidentSymptom, writeSymptoms } from '../../replay/why/symptoms/request-symptoms.ts';
 import { otherSymptoms } from '../../replay/why/symptoms/trace-symptoms.ts';
 import { printJson, printLine } from '../shared/terminal.ts';
 import { answerSymptoms, answersMax, type WhyOptions } from './why-answers.ts';
@@ -48,7 +48,7 @@ export function printWholeRun(
     printJson(JSON.stringify(jsonOf(failed, groups, answers, proofs)));
     return undefined;
   }
-  if (answers.length === 0) printLine('No request has failed in this trace, and nothing is stuck at its end.');
+  if (failed.count === 0 && writeSymptoms(facts).length === 0) printLine('No request has failed in this trace.');
   return incidents[0]?.requests[0];
 }
 

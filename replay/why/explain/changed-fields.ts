@@ -73,7 +73,7 @@ function describeField({ path, part, one, other }: ChangedField, isSecret: boole
   const name = (part ?? path)
     .replace(/^(spec\.template\.)?(spec\.|metadata\.)(containers\[[^\]]*\]\.)?/, '')
     .replaceAll('[]', '');
-  if (other === undefined) return `${name} removed`;
+  if (other === undefined) return `${part?.endsWith('[]') ? 'one of ' : ''}${name} removed`;
   if (part !== undefined) return `${name} added`;
   if (isSecret || String(other).includes('\n')) return name;
   return one === undefined

@@ -69,7 +69,9 @@ function observeEvents(facts: RunFacts): Observation[] {
 /** Returns the weight of an Event that is no warning. Every pod has some, and every rollout. */
 function weightOf(reason = ''): number {
   if (/^(Scheduled|Pulling|Pulled|Created|Started|Killing|Unhealthy)$/.test(reason)) return weights.routine;
-  return /^(ScalingReplicaSet|SuccessfulCreate|SuccessfulDelete)$/.test(reason) ? weights.minor : weights.notable;
+  return /^(ScalingReplicaSet|SuccessfulCreate|SuccessfulDelete|Completed)$/.test(reason)
+    ? weights.minor
+    : weights.notable;
 }
 
 /** Returns whether a warning is only about a pod that is about to become ready, or the first probe of a container. */

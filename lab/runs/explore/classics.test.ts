@@ -117,7 +117,7 @@ test('a story chooses the kinds of faults, and files are damaged only if it asks
 });
 
 test('a full volume brings no power cut to a story that has left those out', () => {
-  const acts = drawMany(startSearch({ faults: ['full-volume'] })).flat();
+  const acts = startSearch({ faults: ['full-volume'] }).next().schedule;
   expect(new Set(acts.map(({ act }) => kindOf(act)))).toEqual(new Set(['full-volume', 'kill']));
 });
 
@@ -125,6 +125,17 @@ test('only a minority of the replicas has damaged files, of those that they writ
   const schedules = drawMany(startSearch({ faults: ['default', 'bit-flip', 'truncation'] }));
   expect(new Set(schedules.map((schedule) => damagedPods(schedule).length))).toEqual(new Set([0, 1]));
   expect(new Set(schedules.flat().flatMap(({ act }) => act.decay?.file ?? []))).toEqual(new Set(['*.wal']));
+});
+
+test('each file soon gets each damage that is asked for', () => {
+  const search = startSearch({ faults: ['default', 'bit-flip', 'truncation'] });
+  const fileCalls = [...'abcdefg'].map((file): FileCall => {
+    const place = { atMs: 9000, number: 1, isLast: true, times: 1 };
+    return { process: processes[0] as UserProcess, what: file, file, phase: 'work', ...place };
+  });
+  search.learn({ schedule: [], seed: 1 }, { processes, moments: [], fileCalls }, true);
+  const damages = Array.from({ length: 65 }, () => search.next().schedule.flatMap(({ act }) => act.decay ?? []));
+  expect(new Set(damages.flat().map(({ file, damage }) => `${damage} ${file}`)).size).toBe(16);
 });
 
 test('each file call gets one kill, which is armed just before its step', () => {

@@ -28,6 +28,8 @@ export interface FaultTargets {
   readonly diskFaultMs?: number;
   /** The files that each workload has written, with `*` for what differs between them. */
   readonly files?: ReadonlyMap<string, ReadonlySet<string>>;
+  /** Whether a replica stops gracefully before its file is damaged; by default that is drawn. */
+  readonly stopsFirst?: boolean;
 }
 
 /** Returns the name of the link between the workloads of two processes, in either direction. */
@@ -115,7 +117,7 @@ function ofDamage(damage: 'flip' | 'truncate'): Draw {
     if (pod === undefined || file === undefined || minorityOf(process, processes) === 0) return undefined;
     if (!may(targets, process, 'crashed')) return undefined;
     const keepsName = process.workload.includes('/statefulset/');
-    const stop = (keepsName && random.chance(0.5) && remove(targets, process)) || [];
+    const stop = (keepsName && (targets.stopsFirst ?? random.chance(0.5)) && remove(targets, process)) || [];
     const afterMs = stop.length > 0 ? replacementMs : 0;
     const replicas = processes.filter(({ workload }) => workload === process.workload);
     const kills = replicas.flatMap((one) => crash(targets, one) ?? []).map((act) => ({ ...act, afterMs }));

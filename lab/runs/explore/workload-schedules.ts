@@ -9,6 +9,7 @@ import type { Activity, Moment } from '../coverage/activity.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { Aim, reaches } from './aim.ts';
 import { type Classic, chooseBusyMoment, classicsOf, drawClassic } from './classics.ts';
+import { DamageSweep } from './damage-sweep.ts';
 import { minorityOf, withinMinority, withTornWrite } from './disk-faults.ts';
 import { faultKinds } from './fault-kinds.ts';
 import { withinLimit } from './fault-limit.ts';
@@ -58,6 +59,8 @@ const lateMs = 15_000;
 const usualHintShare = 0.4;
 /** The share of runs after the classics that sweep the file calls, while there are any left. */
 const sweepShare = 0.6;
+/** The share of those runs that damage a file, if the story asks for that. They come before the sweep's share. */
+const damageShare = 0.5;
 /** The engine counts µs. */
 const instantMs = 0.001;
 
@@ -79,6 +82,7 @@ export class WorkloadSchedules {
   readonly #calmRuns = new Map<number, CalmRun>();
   readonly #links = new Set<string>();
   readonly #files = new Map<string, Set<string>>();
+  readonly #damages = new DamageSweep();
   #drawn = 0;
 
   constructor(world: Pick<PreparedStory, 'story' | 'manifests'>, random: RandomChoice, isGuided: boolean) {
@@ -126,6 +130,9 @@ export class WorkloadSchedules {
       classic.state = 'drawn';
       return classic.candidate;
     }
+    const mayDamage = this.#isGuided && (this.aim.kinds.has('bit-flip') || this.aim.kinds.has('truncation'));
+    const damaged = mayDamage && random.chance(damageShare) ? this.#damage(calm) : undefined;
+    if (damaged !== undefined) return damaged;
     const swept = this.#isGuided && random.chance(sweepShare) ? this.#sweep() : undefined;
     if (swept !== undefined) return swept;
     return (this.#isGuided && random.chance(0.9) && this.#branch(random.chance(0.5))) || this.#generate(calm);
@@ -160,6 +167,7 @@ export class WorkloadSchedules {
     // A failed run is not continued: most of its neighbours fail for the same reason.
     const isUseful = ({ process, atMs }: Pick<Moment, 'process' | 'atMs'>) =>
       hasPassed && atMs < this.#horizonMs + 60_000 && this.aim.reachOf(process) > reaches.spared;
+    this.#damages.add(activity.fileCalls ?? []);
     this.sweep.add(candidate, activity, isUseful);
     return this.corpus.add(candidate, activity, isUseful);
   }
@@ -214,6 +222,18 @@ export class WorkloadSchedules {
     const near = [moment.process, ...moment.receivers, ...(moment.sender ? [moment.sender] : [])];
     const actions = this.#follow(processes, drawn.aimed, moment.atMs, random.oneOf([0, 1, 1, 2]) ?? 0, { near });
     return this.#continueFrom(drawn.known, moment.atMs, actions);
+  }
+
+  /** Returns a run that damages the next file on one replica, late enough for it to have data. */
+  #damage({ seed, processes, startedMs }: CalmRun): ScheduleCandidate | undefined {
+    const atMs = startedMs + worthSavingMs + 1;
+    const targets = this.#targetsOf(processes, atMs);
+    const acts = this.#damages.draw(({ workload, file, fault, tries }) => {
+      const process = this.#random.oneOf(targets.processes.filter((one) => one.workload === workload));
+      const files = new Map([[workload, new Set([file])]]);
+      return process && drawNamedFault({ ...targets, files, stopsFirst: tries % 2 === 0 }, fault, process);
+    });
+    return acts && this.#continueFrom({ before: [], seed, processes }, atMs, startAt(atMs, acts));
   }
 
   /** Returns a run with a kill or a power cut after a file call that has had none; undefined if there is no such call. */

@@ -6,7 +6,7 @@ import { answerOf, type NamedCause, nameEvents, type WhyAnswer } from '../answer
 import { explainEvent } from '../explain/edits.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { findDifferences } from '../observations/difference.ts';
-import { describeCreated } from '../observations/object-differences.ts';
+import { specsAround, specsCreatedBy } from '../observations/object-specs.ts';
 import { weights } from '../observations/observation.ts';
 import { graphOf, type ObservationTotal } from '../observations/run-observations.ts';
 import { chooseObservations, lineOf, linesMax } from '../observations/selection.ts';
@@ -24,24 +24,23 @@ export interface TestedAnswer extends WhyAnswer {
 
 /** What no reference connects with the symptom counts as this far from it, if it follows from a cause. */
 const unknownLinkDistance = 1.5;
-/** Where nothing warns, the answer shows the objects that its causes have created, unless there are more than this. */
-const specsMax = 2;
 
 /** Returns a function that tests one of some symptoms. They share their reruns. */
 export function symptomTester(reruns: Reruns, symptoms: readonly Symptom[], limits: RerunLimits = {}) {
   const untilMs = Math.max(...symptoms.map(({ toMs, needsVerdict }) => (needsVerdict ? Infinity : toMs + 1000)));
   const budget = new RerunBudget(reruns, untilMs, limits);
-  return (symptom: Symptom): TestedAnswer => answerBy(reruns.recorded.facts, symptom, runTrials(symptom, budget));
+  return (symptom: Symptom): TestedAnswer => answerBy(reruns, symptom, runTrials(symptom, budget));
 }
 
-function answerBy(facts: RunFacts, symptom: Symptom, trials: SymptomTrials): TestedAnswer {
+function answerBy(reruns: Reruns, symptom: Symptom, trials: SymptomTrials): TestedAnswer {
+  const { facts } = reruns.recorded;
   const { withoutRetries, cleared } = trials;
   const retries: NamedCause[] = withoutRetries
     ? [{ code: 'client', topic: 'retries', text: describeRetries(withoutRetries) }]
     : [];
   const answer = {
     ...symptom.answer,
-    ...(trials.cures.length > 0 && causesOf(facts, symptom, trials)),
+    ...(trials.cures.length > 0 ? causesOf(facts, symptom, trials) : { trigger: uncuredTriggerOf(reruns, symptom) }),
     lasted: [...symptom.answer.lasted, ...retries],
   };
   // Without an edit or a flow, a run may fail for another reason.
@@ -53,11 +52,28 @@ function answerBy(facts: RunFacts, symptom: Symptom, trials: SymptomTrials): Tes
   // What the cured run lacks is a difference, and has been weighed as one.
   const cured = trials.cures.slice(0, 1).map(({ played }) => played.facts);
   const proof = trials.all.flatMap((trial) => counterfactualOf(trial, trials));
+  const { seen = [] } = withProblems(facts, { ...symptom, answer: { ...answer, difference } }, [...failing, ...cured]);
+  // If nothing connects the cause with the symptom, the settings around it may.
+  const isUnlinked = symptom.answer.trigger.length + difference.length + seen.length === 0;
   return {
-    ...withProblems(facts, { ...symptom, answer: { ...answer, difference } }, [...failing, ...cured]),
+    ...answer,
+    difference,
+    seen: isUnlinked ? specsAround(facts, symptom.subjects(), symptom.toMs).map(lineOf) : seen,
     reruns: describeTrials(symptom, trials).map((text) => ({ code: 'rerun', text })),
     ...(proof.length > 0 && { proof }),
   };
+}
+
+/** An object that has never worked cannot be cured by leaving it out. Its trigger is the step that has created it. */
+function uncuredTriggerOf({ candidates, recorded: { facts } }: Reruns, symptom: Symptom): readonly NamedCause[] {
+  const { trigger, question } = symptom.answer;
+  if (trigger.length > 0 || question?.about !== 'objects') return trigger;
+  const creation = candidates
+    .flatMap(({ events }) => events)
+    .find(
+      ({ what, write }) => what.startsWith('create ') && write?.kind === question.kind && write?.name === question.name,
+    );
+  return creation ? nameCandidate(facts, symptom, { events: [creation] }) : [];
 }
 
 /** The trigger is the last cause before the symptom began. The others have made it possible. */
@@ -117,10 +133,8 @@ function differenceOf(
   // Beside a chain that leads to the only cause, a minor difference is not worth a line.
   const leastScore = answer.mechanism.length > 0 && !answer.enabledBy?.length ? weights.notable : weights.minor;
   const chosen = chooseObservations(found, { distanceOf, sinceMs: symptom.fromMs, told, count: linesMax, leastScore });
-  const specs = chosen.some(({ weight }) => weight >= weights.warning)
-    ? []
-    : [...events].flatMap((event) => describeCreated(facts, event));
-  const lines = [...chosen, ...(specs.length <= specsMax ? specs : [])].slice(0, linesMax);
+  const specs = chosen.some(({ weight }) => weight >= weights.warning) ? [] : specsCreatedBy(facts, events);
+  const lines = [...chosen, ...specs].slice(0, linesMax);
   return lines.sort((a, b) => a.fromMs - b.fromMs).map(lineOf);
 }
 

@@ -202,6 +202,11 @@ export function explainNoEndpoints(facts: RunFacts, course: ServiceCourse, atMs:
   const back = endpoints[endpoints.findLastIndex((entry) => entry.atMs <= atMs && entry.value.length === 0) + 1];
   const lateMs = back !== undefined && back.atMs <= atMs ? back.atMs : undefined;
   const lost = explainLostEndpoint(facts, course, lateMs ?? atMs);
+  if (lateMs !== undefined && lost === undefined && node === undefined && atMs - lateMs > promptMs)
+    return say(
+      ['endpoints', 'unused', name],
+      `${name} had ready endpoints in the API, but the proxy used none of them.`,
+    );
   if (lateMs !== undefined) {
     const late = say(
       ['endpoints', 'late', name],

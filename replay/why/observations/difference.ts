@@ -74,6 +74,7 @@ export function findProblems(facts: RunFacts, reruns: readonly RunFacts[], sympt
     const isState = total.toMs !== undefined;
     const isPresent = !isState || (total.lastMs >= symptom.fromMs && total.lastedMs >= leastStateMs);
     const isShared = reruns.every((run) => totalsOf(run, period).has(key));
-    return total.weight >= weights.notable && isPresent && isShared ? total : [];
+    // Only a comparison tells whether the state of a component is unusual.
+    return total.code !== 'component' && total.weight >= weights.notable && isPresent && isShared ? total : [];
   });
 }

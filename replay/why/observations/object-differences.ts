@@ -1,6 +1,5 @@
 /** The writes that only a failing run has, or only the healthy ones: objects and fields that differ at one time. */
 
-import { stringify } from 'yaml';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
@@ -9,8 +8,8 @@ import { differingFields, normalizeJson, normalizeText } from '../../diff/fields
 import type { FieldDifference } from '../../rerun/field-difference.ts';
 import { showValue } from '../explain/changed-fields.ts';
 import { editsOf, eventOf } from '../explain/edits.ts';
+import { workloadKinds } from '../explain/services.ts';
 import { objectAt, titleOf, type VersionList } from '../facts/object-versions.ts';
-import type { OutsideEvent } from '../facts/outside-events.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { rootObjectOf, subjectOf, weights } from './observation.ts';
 import type { ObservationTotal } from './run-observations.ts';
@@ -22,7 +21,7 @@ interface PresentObject {
 
 /** The fields that other observations cover, that only number the revisions, or that chance decides. */
 const coveredFields =
-  /conditions|ontainerStatuses|^spec.taints|phase|hash|[rR]evision|Time|IPs?\b|images|uid|nodeName|labels.topology|kube-api-access|^status.*[rR]eplicas$/;
+  /conditions|ontainerStatuses|^spec.taints|phase|hash|[rR]evision|Time|IPs?\b|images|uid|nodeName|matchFields|template-generation|labels.topology|kube-api-access|^status.*[rR]eplicas$/;
 const fieldsMax = 2;
 
 /** Returns the differences that a run has from all healthy runs, and that the other failing ones have too. */
@@ -45,7 +44,9 @@ export function compareObjects(
       return isInAllHealthy && alike.length === 0 ? describeAbsence(facts, healthy[0]!, theirs[0]!, atMs) : [];
     if (theirs.length === 0) return alike.length === failing.length ? describePresence(facts, mine) : [];
     // Objects with generated names are only alike if they have one controller.
-    const hasTwin = own.get(key)?.length === 1 || rootObjectOf(facts, mine.object) !== mine.object;
+    const hasTwin =
+      [own, ...ofHealthy].every((objects) => objects.get(key)?.length === 1) ||
+      rootObjectOf(facts, mine.object) !== mine.object;
     return isInAllHealthy && hasTwin && mine.object.kind !== 'Secret'
       ? compareFields(facts, mine, theirs, alike, atMs)
       : [];
@@ -69,19 +70,6 @@ function describePresence(facts: RunFacts, { list, object }: PresentObject): Obs
   if (facts.isClient(facts.origins.writeOf(created.revision)?.by ?? '')) return [];
   const text = `Only this run has ${titleOf(object)}`;
   return [once('field', subjectOf(facts, object), text, weights.notable, Math.max(0, created.atMs))];
-}
-
-/** Returns the spec of an object that a change has created. What a workload does shows in its pods, but a policy has only that. */
-export function describeCreated(facts: RunFacts, event: OutsideEvent): ObservationTotal[] {
-  const { kind = '', namespace, name = '' } = event.write ?? {};
-  const list = facts.objects.versions.find(kind, namespace, name);
-  const created =
-    list && editsOf(facts, list).find((edit) => edit.verb === 'created' && eventOf(facts, edit) === event);
-  const { spec } = (created?.object ?? {}) as { spec?: object };
-  if (created === undefined || !spec || ['template', 'jobTemplate', 'containers'].some((key) => key in spec)) return [];
-  const fields = stringify(spec, { collectionStyle: 'flow', flowCollectionPadding: false, lineWidth: 0 });
-  const text = `${titleOf(created.object)} has the spec ${fields}`;
-  return [once('field', subjectOf(facts, created.object), text, weights.notable, created.atMs)];
 }
 
 function describeAbsence(facts: RunFacts, cured: RunFacts, object: KubernetesObject, atMs: number): ObservationTotal[] {
@@ -119,10 +107,10 @@ function compareFields(
       confirming.every((found) => found.some((one) => isSameDifference(field, one))),
   );
   return [...groupBy(fields, ({ path }) => path.startsWith('status'))].map(([isStatus, some]) => {
-    // A status mostly counts what other lines say.
+    // The status of a workload or a pod mostly counts what other lines say.
     const told = some.slice(0, fieldsMax);
     const text = `${titleOf(object)} has ${told.map(describeField).join(', and ')}`;
-    const weight = isStatus ? weights.minor + 0.5 : weights.problem;
+    const weight = isStatus && workloadKinds.includes(object.kind) ? weights.minor + 0.5 : weights.problem;
     return once('field', subjectOf(facts, list.last), text, weight, atMs);
   });
 }

@@ -67,11 +67,11 @@ export class ObjectGraph {
     addTo(this.#byLabel, `${namespace}`, subject);
   }
 
-  /** Follows each field whose name ends in `name` or `selector`. */
+  /** Follows each field whose name ends in `name`, `host` or `selector`. */
   #linkFields(subject: string, namespace: string, part: object): void {
     const meant = 'namespace' in part ? String(part.namespace) : namespace;
     for (const [key, value] of Object.entries(part)) {
-      if (typeof value === 'string' && /name$/i.test(key) && !('image' in part)) {
+      if (typeof value === 'string' && /(name|host)$/i.test(key) && !('image' in part)) {
         const named = [...(this.#byName.get(value) ?? [])];
         this.#link(
           subject,

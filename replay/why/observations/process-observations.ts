@@ -127,7 +127,7 @@ function observeStay(facts: RunFacts, { address, kind, state, fromMs, toMs }: St
   const owner = facts.nameOf(address);
   const text = `${owner.includes(kind) ? owner : `The ${kind} of ${owner}`} stays in the state ${state}`;
   // An actor that has nothing to do, or has just been woken for its first object, is in no trouble.
-  const isAtWork = /idle|watching|running|ready|asleep|sleeping/i.test(state.split('.').at(-1) ?? '');
+  const isAtWork = /idle|waiting|watching|running|ready|asleep|sleeping/i.test(state.split('.').at(-1) ?? '');
   const weight = isAtWork ? weights.routine : weights.notable;
-  return { code: 'state', subject: subjectOfActor(facts, address), text, weight, fromMs, toMs };
+  return { code: 'component', subject: subjectOfActor(facts, address), text, weight, fromMs, toMs };
 }

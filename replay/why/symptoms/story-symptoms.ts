@@ -3,6 +3,7 @@
 import type { EarlyStop, ExpectationResult, RunOutcome, RunQuestion } from '../../../lab/story/outcome.ts';
 import { matchesLabels, parseSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { Deployment } from '../../../protocol/objects.ts';
+import type { Cause } from '../../../protocol/reasons/cause.ts';
 import { answerOf, type WhyAnswer } from '../answers.ts';
 import type { CauseCandidate } from '../cure/reruns.ts';
 import { at } from '../explain/explanation.ts';
@@ -145,5 +146,12 @@ function chainsFor(facts: RunFacts, question: RunQuestion, headline: string, atM
   const lists = isVague ? namedIn(facts, asked, `${question.text} ${headline}`) : asked;
   const answersOf = (isPastWanted: boolean) => lists.flatMap((list) => explainObject(facts, list, atMs, isPastWanted));
   const present = answersOf(false);
-  return present.length > 0 || isVague ? present : answersOf(true);
+  return present.length > 0 || isVague ? present : answersOf(true).filter((answer) => !isReplacement(answer));
+}
+
+/** Returns whether an answer only tells that a controller has removed its own pod, as in any rollout. */
+function isReplacement({ mechanism, lasted }: WhyAnswer): boolean {
+  const isByOwner = ({ code, text }: Cause) =>
+    code === 'deleted' && /(replica|daemon|stateful)set-controller/.test(text);
+  return lasted.length === 0 && mechanism.length > 0 && mechanism.every(isByOwner);
 }

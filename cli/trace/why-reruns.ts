@@ -36,6 +36,8 @@ export function rerunsOf(run: RecordedRun, failed: FailedRequests): Reruns {
   const { header, entries } = run;
   if (header.story === undefined || header.isSupervised) return new InputReruns(run, failed);
   const script = header.changes?.length ? undefined : parseRecordedStory(header);
+  // A file of changes is one step, so only the inputs tell its edits apart.
+  if (script !== undefined && script.changes.size > 0) return new InputReruns(run, failed);
   printProgress('Playing the story again');
   const reruns = script && unlessActorFails(() => new StoryReruns(script, failed.facts));
   printProgress('');

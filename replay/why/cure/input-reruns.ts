@@ -8,6 +8,7 @@ import { missesTarget } from '../../whatif/what-if.ts';
 import { withoutCauses } from '../../whatif/without-fault.ts';
 import { nameOfClient, RunFacts } from '../facts/run-facts.ts';
 import type { FailedRequests } from '../failed-requests.ts';
+import { plannedEditFinder, withoutEdits } from './planned-changes.ts';
 import { RerunReader, unlessActorFails } from './rerun-reader.ts';
 import type { CauseCandidate, PlayedRerun, RerunPlan, Reruns } from './reruns.ts';
 
@@ -19,18 +20,21 @@ export class InputReruns implements Reruns {
   readonly candidates: readonly CauseCandidate[];
   readonly #run: RepeatedRun;
   readonly #causes = new Map<CauseCandidate, readonly RecordedCause[]>();
+  readonly #plannedEditOf: ReturnType<typeof plannedEditFinder>;
   #snapshot: { readonly atMs: number; readonly resume: StartRerun } | undefined;
 
   constructor(run: RepeatedRun, { facts, moments }: FailedRequests) {
     this.#run = run;
     this.recorded = { facts, failedSteps: [], missed: [], cost: 0 };
     const inputs = inputsOfRun(run);
+    this.#plannedEditOf = plannedEditFinder(inputs, run.header.epochMs);
     const causeOf = new Map<RecordedInput | undefined, RecordedCause>(
       findCauses(inputs).flatMap((cause) => cause.inputs.map((input) => [input, cause] as const)),
     );
     for (const events of moments) {
       const causes = new Set(events.flatMap(({ input }) => causeOf.get(inputs[input ?? -1]) ?? []));
-      if (causes.size > 0) this.#causes.set({ events: events as CauseCandidate['events'] }, [...causes]);
+      if (causes.size > 0 || events.some(this.#plannedEditOf))
+        this.#causes.set({ events: events as CauseCandidate['events'] }, [...causes]);
     }
     for (const [address, event] of facts.events.flows) {
       const input = inputs[event.input ?? -1];
@@ -49,8 +53,7 @@ export class InputReruns implements Reruns {
 
   /** @throws ReplayDivergedError */
   play({ without }: RerunPlan, untilMs: number): PlayedRerun | undefined {
-    const { change, atMs } = this.#omit(without);
-    const entries = this.#run.entries.map((entry) => change.adaptInput?.(entry) ?? entry);
+    const { entries, atMs } = this.#omit(without);
     const isFirst = this.#snapshot === undefined;
     this.#snapshot ??= this.#takeSnapshot();
     const { rerun, reader } = atMs >= this.#snapshot.atMs ? this.#snapshot.resume(entries) : this.#start(entries);
@@ -67,9 +70,17 @@ export class InputReruns implements Reruns {
     });
   }
 
-  #omit(candidates: readonly CauseCandidate[]) {
+  /** Returns the entries of the run without some candidates, and when the first of them differs. */
+  #omit(candidates: readonly CauseCandidate[]): { entries: RepeatedRun['entries']; atMs: number } {
     const causes = candidates.flatMap((one) => this.#causes.get(one) ?? []);
-    return withoutCauses('--without-fault', this.#run, causes);
+    const omission = causes.length > 0 ? withoutCauses('--without-fault', this.#run, causes) : undefined;
+    const edits = candidates.flatMap(({ events }) => events.flatMap((event) => this.#plannedEditOf(event) ?? []));
+    const entries = this.#run.entries.map((entry) => {
+      const kept = omission?.change.adaptInput?.(entry) ?? entry;
+      return 'deed' in kept ? withoutEdits(kept, edits) : kept;
+    });
+    const firstUs = edits.reduce((first, { input }) => Math.min(first, input.atUs), Infinity);
+    return { entries, atMs: Math.min(omission?.atMs ?? Infinity, Math.floor(firstUs / 1000)) };
   }
 
   readonly #start: StartRerun = (entries) => {

@@ -69,7 +69,9 @@ export class StepLog implements StepCourse {
     for (const [step, atMs] of this.begunMs) {
       const [action] = actionNamesIn(story.story?.[step - 1] ?? {});
       if (action === undefined || action === 'show') continue;
-      const [first, ...rest] = (eventsOf.get(step) ?? []).filter(({ what }) => what !== '');
+      const [first, ...later] = (eventsOf.get(step) ?? []).filter(({ what }) => what !== '');
+      // A crash with `for` ends in a restart, which is no further fault.
+      const rest = later.filter(({ command }) => command?.do !== 'restart' || first?.command?.do === 'restart');
       if (first === undefined && facts.events.all.some((event) => this.isEndedBy(event, step))) repairs.push(step);
       else {
         const what = `step ${step} (${action})`;

@@ -101,7 +101,7 @@ function objectPartsOf(facts: RunFacts, answer: WhyAnswer, list: VersionList, at
   // Its creation asks for it, and its deletion asks for it to be gone.
   const asking = editsOf(facts, list)
     .filter(({ verb }) => verb === 'created' || (verb === 'deleted' && object !== undefined && isDeleting(object)))
-    .flatMap((edit) => eventOf(facts, edit)?.input ?? []);
+    .flatMap((edit) => eventOf(facts, edit)?.atMs ?? []);
   return {
     answer,
     fromMs: atMs,
@@ -109,6 +109,7 @@ function objectPartsOf(facts: RunFacts, answer: WhyAnswer, list: VersionList, at
     onsetMs: atMs,
     cure: 'this does not happen',
     subjects: () => [subjectOf(facts, list.last), ...subjectsIn(facts, answer)],
-    isAskedBy: ({ events }: CauseCandidate) => events.some(({ input }) => asking.includes(input ?? -1)),
+    isAskedBy: ({ events }: CauseCandidate) =>
+      events.some((event) => asking.some((ms) => Math.abs(ms - event.atMs) < 0.01)),
   };
 }

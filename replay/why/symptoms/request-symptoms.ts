@@ -104,7 +104,7 @@ function writeSymptom(facts: RunFacts, key: string, attempts: readonly FailedApi
     onsetMs: first.atMs,
     cure: 'the write succeeds',
     subjects: () => subjectsIn(facts, answer),
-    isAskedBy: ({ events }) => events.some(({ input }) => attempts.some(({ origin }) => origin?.input === input)),
+    isAskedBy: ({ events }) => events.some(({ atMs }) => attempts.some(({ sentMs }) => Math.abs(sentMs - atMs) < 0.01)),
     judge({ facts: { api } }) {
       // With another seed, the step can come a little sooner.
       if ((api.acceptedMs.get(key) ?? -Infinity) >= first.sentMs - 1000) return verdictOf(true);

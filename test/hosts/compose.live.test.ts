@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { builtProgram } from '../built.ts';
-import { removeAtEnd } from './container-set.ts';
+import { removeAtEnd, troupeImage } from './container-set.ts';
 import { findDocker } from './docker.ts';
 import { eventually, hangLimitMs } from './eventually.ts';
 import { unusedPorts } from './network.ts';
@@ -63,6 +63,8 @@ afterEach(({ task }) => {
 afterAll(() => {
   for (const client of apiClients) client.close();
   run('docker-compose', 'down', '--volumes');
+  // Another test may be building the same image from the cache. With their name on it too, only this name is removed.
+  troupeImage();
   run('docker', 'image', 'rm', '--no-prune', image);
   rmSync(folder, { recursive: true });
 });

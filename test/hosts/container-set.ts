@@ -183,7 +183,7 @@ function natsImage(): string {
 }
 
 /** Returns the image of Troupe: `TROUPE_IMAGE`, or one built from this checkout. */
-function troupeImage(): string {
+export function troupeImage(): string {
   return buildOnce('troupe', () => process.env.TROUPE_IMAGE || buildImage(troupeImageSpec(root, builtProgram())));
 }
 

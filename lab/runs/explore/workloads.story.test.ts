@@ -100,7 +100,7 @@ function schedulesWith(explore: object): ScheduleCandidate['schedule'][] {
 test('it uses hints, but neither scales nor destroys what nothing replaces', () => {
   const acts = schedulesWith({}).flatMap((schedule) => schedule.map(({ act }) => act));
   const kinds = new Set(acts.flatMap((act) => Object.keys(act)));
-  expect([...kinds].sort()).toEqual(['crash', 'cut', 'delete', 'for', 'hang', 'hold', 'pause', 'skew', 'slow']);
+  expect([...kinds].sort()).toEqual(['crash', 'cut', 'delete', 'fill', 'for', 'hang', 'hold', 'pause', 'skew', 'slow']);
   const ended = acts.flatMap(({ crash, delete: deletion }) => crash ?? deletion ?? []);
   expect(new Set(ended.map((target) => (target as { pod?: string }).pod))).toEqual(new Set(['store-0', 'store-1']));
   const hangs = schedulesWith({}).map((schedule) => schedule.filter(({ act }) => act.hang));

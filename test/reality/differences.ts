@@ -15,10 +15,12 @@ export const knownDifferences: Readonly<Record<string, readonly string[]>> = {
   'cluster: generated: 2025': ['size in visitors'],
 };
 
-/** What the same causes add on a slower machine than that of `measured.json`. */
-const onSlowerMachines: typeof knownDifferences = {
+/** What the same causes add in other runs than those of `measured.json`, mostly on slower machines. */
+const inOtherRuns: typeof knownDifferences = {
   'limit of 200m, half of it is used': ['p90'],
   'a neighbour wants all cores, and has a tenth of the weight': ['p50'],
+  // Like pod 49, it is deleted during the postStart hook of its last sidecar. Real runs have ended in both ways.
+  'cluster: drawn pod: 18': ['end'],
   // A rollout with `Recreate`.
   'cluster: generated: 2005': ['size in visitors'],
 };
@@ -59,7 +61,7 @@ export function judgeComparisons(all: readonly ScenarioComparison[]): {
   counts: Record<string, number>;
 } {
   const isKnown = (name: string, difference: string) =>
-    [knownDifferences, onSlowerMachines].some((known) => known[name]?.includes(difference));
+    [knownDifferences, inOtherRuns].some((known) => known[name]?.includes(difference));
   const missing = all.filter(({ differences }) => differences === undefined);
   const atFirst = all.filter((one) => (one.firstDifferences ?? one.differences)?.length);
   const differing = all.filter(({ differences }) => differences?.length);

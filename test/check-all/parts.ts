@@ -3,7 +3,7 @@
 import { tableLines } from '../../bench/table.ts';
 
 /** The commit of the last release. Each release changes it. */
-export const lastRelease = '00db6ba1d2597df615d06c0c0e6bd508828f8a9e';
+export const lastRelease = 'e96da2f8dfe21ec4023ad62abcc6aa0c246069df';
 
 /** One check, or one row of the benchmark. */
 export interface Part {

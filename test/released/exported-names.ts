@@ -1,8 +1,9 @@
-/** Every name that 0.5.0 exports. The check of types fails if one of them is gone. */
+/** Every name that 0.6.0 exports. The check of types fails if one of them is gone. */
 
 export type {
   ActorDefinition,
   ActorTestKit,
+  Adapter,
   Addon,
   ApiReply,
   actions,
@@ -14,6 +15,7 @@ export type {
   ComponentInput,
   checkLinearizability,
   defineActor,
+  defineAdapter,
   defineAddon,
   defineProgram,
   delays,

@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { checkApplication } from '../check/check-application.ts';
+import { readApplication } from '../check/sources/read-application.ts';
 import { filesInMemory } from '../cluster/files/files.ts';
-import { readApplication } from '../lab/inputs/sources/read-application.ts';
 import { TrialPool } from '../lab/runs/trial/pool.ts';
-import { throwMistakes } from '../lab/story/parse-story.ts';
+import { throwMistakes } from '../story/parse-story.ts';
 import { manifestOf } from './pull-requests/well-built-shop.ts';
 import type { Figures } from './shared/measure.ts';
 

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runSeedsOnWorkers } from '../lab/runs/workers/run-on-workers.ts';
-import { parseStory } from '../lab/story/parse-story.ts';
+import { parseStory } from '../story/parse-story.ts';
 import { startNats } from './nats/server.ts';
 import type { Figures } from './shared/measure.ts';
 

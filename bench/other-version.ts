@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { heapOptions } from '../engine/process/heap-limit.ts';
-import { packageFolder } from '../lab/story/shipped-experiments.ts';
+import { packageFolder } from '../story/shipped-experiments.ts';
 import { measureTroupe } from './peer/main.ts';
 import { secondsOfQuietCluster } from './quiet-day.ts';
 import { handOverFigures } from './shared/hand-over.ts';

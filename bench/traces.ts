@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { packageFolder } from '../lab/story/shipped-experiments.ts';
+import { packageFolder } from '../story/shipped-experiments.ts';
 import { TraceReader } from '../trace/trace-reader.ts';
 import { measureOpening } from './first-picture.ts';
 import { type Figures, measure } from './shared/measure.ts';

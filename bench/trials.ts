@@ -7,10 +7,10 @@ import { parse } from 'yaml';
 import { runTrial } from '../lab/runs/trial/run-trial.ts';
 import { type TrialJob, withBeginnings } from '../lab/runs/trial/trial-job.ts';
 import { TrialPlayer } from '../lab/runs/trial/trial-player.ts';
-import { loadStory } from '../lab/story/load-story.ts';
-import { parseStory } from '../lab/story/parse-story.ts';
-import type { PreparedStory } from '../lab/story/prepared-story.ts';
-import { findStory } from '../lab/story/shipped-experiments.ts';
+import { loadStory } from '../story/load-story.ts';
+import { parseStory } from '../story/parse-story.ts';
+import type { PreparedStory } from '../story/prepared-story.ts';
+import { findStory } from '../story/shipped-experiments.ts';
 import { type Figures, measure } from './shared/measure.ts';
 
 const warmUpSeeds = 5;

@@ -6,11 +6,11 @@ import { externalMachine } from '../cluster/cluster-part.ts';
 import { nodesOf, singleControlPlane } from '../cluster/cluster-spec.ts';
 import { actorDefinitions, type Settings } from '../cluster/components.ts';
 import { Engine, type EngineOptions } from '../engine/engine.ts';
-import { withLargePodNetwork } from '../lab/story/story-cluster.ts';
 import type { KubernetesList, ObjectCreate, ObjectList, RequestSucceeded } from '../protocol/messages/api.ts';
 import type { TrafficInput, TrafficReport, TrafficReported } from '../protocol/messages/traffic.ts';
 import type { ReplicationController, Service } from '../protocol/objects.ts';
 import { clientAddress, controlPlaneGroup } from '../protocol/subjects.ts';
+import { withLargePodNetwork } from '../story/story-cluster.ts';
 
 /** The size of a cluster. */
 export interface Size {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { filesInMemory } from '../cluster/files/files.ts';
 import { runTrial } from '../lab/runs/trial/run-trial.ts';
-import { parseStory } from '../lab/story/parse-story.ts';
+import { parseStory } from '../story/parse-story.ts';
 import type { CheckFinding, CheckReport } from './report/check-report.ts';
 import {
   checkHere,

@@ -2,7 +2,7 @@
 
 import { dryRunManifests } from '../cluster/manifests/dry-run.ts';
 import { ManifestError } from '../cluster/manifests/manifests.ts';
-import type { DeployedWorkload } from '../lab/story/application/play/workloads.ts';
+import type { DeployedWorkload } from '../story/application/play/workloads.ts';
 import { findAssumptions, findNotTried } from './findings/caveats.ts';
 import { judge, judgeMistakes } from './findings/judge.ts';
 import { describeLuckyRuns } from './findings/lucky-runs.ts';

@@ -2,8 +2,8 @@
 
 import { describeProblem, ManifestError } from '../cluster/manifests/problem.ts';
 import type { UnreadPart } from '../cluster/manifests/render/render-options.ts';
-import { throwMistakes } from '../lab/story/parse-story.ts';
 import { plural } from '../protocol/text/counts.ts';
+import { throwMistakes } from '../story/parse-story.ts';
 import { withChangedObjects } from './changes/account.ts';
 import { type CheckInput, checkApplication } from './check-application.ts';
 import { withChartValues } from './edit/chart-values.ts';

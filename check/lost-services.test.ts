@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { manifestOf, type ShopObjects, shop } from '../bench/pull-requests/well-built-shop.ts';
 import { filesInMemory } from '../cluster/files/files.ts';
 import { withField } from '../cluster/manifests/field-values.ts';
-import { readApplication } from '../lab/inputs/sources/read-application.ts';
 import { findLostServices } from './lost-services.ts';
+import { readApplication } from './sources/read-application.ts';
 import { shopOf } from './testing/small-shop.ts';
 
 const read = (objects: unknown) =>

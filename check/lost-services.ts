@@ -1,9 +1,9 @@
 /** Finds the Services that a change has cut off. Without pods they are in no call, so no run would miss them. */
 
 import { fieldAt } from '../cluster/manifests/field-values.ts';
-import type { AppService } from '../lab/story/application/application.ts';
-import { findWorkloads } from '../lab/story/application/play/workloads.ts';
 import { fieldsOf, textsOf } from '../protocol/kubernetes/tables/fields.ts';
+import type { AppService } from '../story/application/application.ts';
+import { findWorkloads } from '../story/application/play/workloads.ts';
 import type { CheckInput } from './check-application.ts';
 import type { Obstacle } from './report/check-report.ts';
 import { findObject } from './report/object-changes.ts';

@@ -3,12 +3,12 @@
 import { expect, test } from 'vitest';
 import { manifestOf, wellBuilt } from '../bench/pull-requests/well-built-shop.ts';
 import { filesInMemory } from '../cluster/files/files.ts';
-import { readApplication } from '../lab/inputs/sources/read-application.ts';
 import type { Trial } from '../lab/runs/trial/run-trial.ts';
 import { TrialPlayer } from '../lab/runs/trial/trial-player.ts';
 import { type CheckInput, checkApplication } from './check-application.ts';
 import { checkPullRequest } from './pull-request.ts';
 import { conclusionOf } from './report/base.ts';
+import { readApplication } from './sources/read-application.ts';
 
 test('a loss that the base escaped by luck is unchanged, and equal runs are played once', async () => {
   const text = manifestOf(wellBuilt('web', 2)).replace('seconds: 10', 'seconds: 1');

@@ -2,14 +2,14 @@
 
 import { existsSync } from 'node:fs';
 import { basename, join, parse, resolve } from 'node:path';
-import { ClusterDump } from '../lab/inputs/dump/cluster-dump.ts';
-import { importDump } from '../lab/inputs/dump/import-dump.ts';
-import { readContext } from '../lab/inputs/dump/read-context.ts';
-import { isBundle, readDumpFiles } from '../lab/inputs/dump/read-files.ts';
-import { hasExperiments } from '../lab/inputs/import/chaos/read-experiments.ts';
-import { experimentsFormat, formatNames, isTrace, readRecording } from '../lab/inputs/import/formats/formats.ts';
-import { importRecording } from '../lab/inputs/import/import.ts';
-import { filesAt, importError, openSource, type RecordingFile, sourceOf } from '../lab/inputs/import/source.ts';
+import { ClusterDump } from '../check/dump/cluster-dump.ts';
+import { importDump } from '../check/dump/import-dump.ts';
+import { readContext } from '../check/dump/read-context.ts';
+import { isBundle, readDumpFiles } from '../check/dump/read-files.ts';
+import { hasExperiments } from '../story/import/chaos/read-experiments.ts';
+import { experimentsFormat, formatNames, isTrace, readRecording } from '../story/import/formats/formats.ts';
+import { importRecording } from '../story/import/import.ts';
+import { filesAt, importError, openSource, type RecordingFile, sourceOf } from '../story/import/source.ts';
 import { parseNodeGroup } from './hosts/node-group.ts';
 import { importExperiments } from './import/experiments.ts';
 import { importReport } from './import/report.ts';

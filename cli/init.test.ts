@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { workload } from '../lab/story/testing/small-stories.ts';
+import { workload } from '../story/testing/small-stories.ts';
 import { askForFacts } from './init/outage-questions.ts';
 import { triggerNames } from './init/outage-triggers.ts';
 import { captureOutput } from './testing/captured-output.ts';

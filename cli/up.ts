@@ -8,8 +8,8 @@ import { parseRoles, type RoleRequest } from '../deploy/hosts/role-claims.ts';
 import { natsOptionsOf } from '../deploy/join/machine-keys.ts';
 import { temporaryFolder } from '../deploy/live/run-file.ts';
 import type { NatsOptions } from '../engine/nats/credentials.ts';
-import type { StoryCluster } from '../lab/story/format/story.ts';
-import { dnsManifestsOf, nodeGroupsOf, withLargePodNetwork } from '../lab/story/story-cluster.ts';
+import type { StoryCluster } from '../story/format/story.ts';
+import { dnsManifestsOf, nodeGroupsOf, withLargePodNetwork } from '../story/story-cluster.ts';
 import { checkDrillOptions, defaultTraceOf, drillArgs } from './drill/drill-options.ts';
 import { servingHostName } from './hosts/earlier-name.ts';
 import {

@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { writeBellAddon } from '../lab/story/testing/bell-addon.ts';
 import { Browser, hasChromium } from '../replay/export/testing/browser.ts';
+import { writeBellAddon } from '../story/testing/bell-addon.ts';
 import { builtProgram } from './built.ts';
 
 test.skipIf(!hasChromium)('the page of a live cluster with add-ons', async () => {

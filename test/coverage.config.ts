@@ -11,8 +11,8 @@ const decidingCode = [
   'check/lost-services.ts',
   'check/report/{base,certainty,joined-reports,luck,reading-gaps}.ts',
   'lab/controller/{differences,judge}.ts',
-  'lab/story/play/claims/{claim-checker,watched-claim}.ts',
-  'lab/story/play/run-outcome.ts',
+  'story/play/claims/{claim-checker,watched-claim}.ts',
+  'story/play/run-outcome.ts',
   'replay/why/rerun-verdict.ts',
   'replay/why/cure/cure-search.ts',
   'replay/why/cure/symptom-trials.ts',
@@ -24,8 +24,8 @@ const decidingCode = [
   // Secrets.
   'check/edit/quoted-secrets.ts',
   'deploy/log/secrets.ts',
-  'lab/inputs/import/secrets.ts',
-  'lab/inputs/sources/blank-secrets.ts',
+  'story/import/secrets.ts',
+  'check/sources/blank-secrets.ts',
   'replay/why/explain/changed-fields.ts',
 ];
 

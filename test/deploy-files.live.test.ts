@@ -16,7 +16,7 @@ import { parseUsers, writeUsers } from '../deploy/nats/users.ts';
 import { NatsServer } from '../engine/nats/testing/server.ts';
 import { version } from '../engine/process/version.ts';
 import { runOnce } from '../lab/runs/trial/run-once.ts';
-import { parseStory } from '../lab/story/parse-story.ts';
+import { parseStory } from '../story/parse-story.ts';
 
 const deploy = join(import.meta.dirname, '..', 'deploy');
 const scratch = mkdtempSync(join(tmpdir(), 'troupe-deploy-'));

@@ -7,13 +7,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { recordOnSite } from '../lab/story/live/testing/recorded-site.ts';
-import { VirtualSite } from '../lab/story/live/testing/virtual-site.ts';
-import { parseStory } from '../lab/story/parse-story.ts';
-import { clusterSpecOf } from '../lab/story/story-cluster.ts';
 import { podLifeStory } from '../page/diagram/testing/pod-life.ts';
 import { findFaintTexts } from '../page/testing/faint-texts.ts';
 import { Browser, hasChromium } from '../replay/export/testing/browser.ts';
+import { recordOnSite } from '../story/live/testing/recorded-site.ts';
+import { VirtualSite } from '../story/live/testing/virtual-site.ts';
+import { parseStory } from '../story/parse-story.ts';
+import { clusterSpecOf } from '../story/story-cluster.ts';
 import { builtProgram } from './built.ts';
 
 describe.skipIf(!hasChromium)('the diagram of a trace of several hosts', () => {

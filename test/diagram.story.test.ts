@@ -8,10 +8,6 @@ import { captureOutput } from '../cli/testing/captured-output.ts';
 import { CONTROL, SYSTEM } from '../engine/core/envelope.ts';
 import type { StateValue } from '../engine/statechart/chart.ts';
 import { describeState } from '../engine/statechart/state-name.ts';
-import { recordOnSite } from '../lab/story/live/testing/recorded-site.ts';
-import { VirtualSite } from '../lab/story/live/testing/virtual-site.ts';
-import { parseStory } from '../lab/story/parse-story.ts';
-import { clusterSpecOf } from '../lab/story/story-cluster.ts';
 import { overviewMax } from '../page/diagram/overview.ts';
 import type { RunDiagrams } from '../page/diagram/run-diagrams.ts';
 import { podLifeStory } from '../page/diagram/testing/pod-life.ts';
@@ -20,6 +16,10 @@ import type { DiagramDetail, EventRow, RowDetails, ShownDiagram } from '../page/
 import { messageId } from '../protocol/message.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import { readFailedRequests } from '../replay/why/failed-requests.ts';
+import { recordOnSite } from '../story/live/testing/recorded-site.ts';
+import { VirtualSite } from '../story/live/testing/virtual-site.ts';
+import { parseStory } from '../story/parse-story.ts';
+import { clusterSpecOf } from '../story/story-cluster.ts';
 import { TraceReader } from '../trace/trace-reader.ts';
 import { runBuiltTroupe } from './built.ts';
 

@@ -9,10 +9,10 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Recorder } from '../engine/core/recorder.ts';
-import { loadStory } from '../lab/story/load-story.ts';
-import { playStory } from '../lab/story/play/play-story.ts';
 import type { ObjectChanged, RequestSucceeded } from '../protocol/messages/api.ts';
 import type { KeyChanged } from '../protocol/messages/etcd.ts';
+import { loadStory } from '../story/load-story.ts';
+import { playStory } from '../story/play/play-story.ts';
 
 const story = join(import.meta.dirname, '..', 'experiments', 'etcd-members.yaml');
 const silentReporter = { begin: () => {}, line: () => {}, table: () => {}, end: () => {} };

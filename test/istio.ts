@@ -1,10 +1,10 @@
 /** A cluster with Istio's definitions, and the applications and rules of the tests of its proxies. */
 
 import { expect } from 'vitest';
-import { definition, service } from '../lab/story/assumptions/testing/small-app.ts';
 import type { ContainerProgram } from '../protocol/container-program.ts';
 import type { TrafficInput } from '../protocol/messages/traffic.ts';
 import type { KubernetesObject, Pod } from '../protocol/objects.ts';
+import { definition, service } from '../story/assumptions/testing/small-app.ts';
 import { startTestCluster, type TestCluster } from './test-cluster.ts';
 
 export const istioDefinitions = ['Gateway', 'VirtualService', 'DestinationRule'].map((kind) =>

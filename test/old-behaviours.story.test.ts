@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { reasonsOf } from '../lab/runs/trial/reasons.ts';
 import { runOnce } from '../lab/runs/trial/run-once.ts';
-import { loadStory } from '../lab/story/load-story.ts';
 import { type OldBehaviourName, oldBehaviours } from '../protocol/old-behaviours.ts';
+import { loadStory } from '../story/load-story.ts';
 
 const root = join(import.meta.dirname, '..');
 const silentReporter = { begin: () => {}, line: () => {}, table: () => {}, end: () => {} };

@@ -8,13 +8,13 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { hasNatsServer, NatsServer } from '../engine/nats/testing/server.ts';
-import { workload } from '../lab/story/testing/small-stories.ts';
 import { PageServer } from '../page/server/page-server.ts';
 import { type ClusterChange, packPodState } from '../page/snapshot/cluster-change.ts';
 import { findFaintTexts } from '../page/testing/faint-texts.ts';
 import { largeCluster } from '../page/testing/large-cluster.ts';
 import { recordShortStory } from '../replay/diff/testing/short-story.ts';
 import { Browser, hasChromium } from '../replay/export/testing/browser.ts';
+import { workload } from '../story/testing/small-stories.ts';
 import { builtProgram } from './built.ts';
 
 const run = {

@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { runOnce } from '../lab/runs/trial/run-once.ts';
-import { loadStory } from '../lab/story/load-story.ts';
 import { packValue } from '../page/browser/share/packed-value.ts';
 import { hashOf } from '../page/site/site-files.ts';
 import {
@@ -21,6 +20,7 @@ import { Firefox, hasFirefox } from '../page/site/testing/firefox.ts';
 import { FolderServer } from '../page/site/testing/folder-server.ts';
 import { lowContrast } from '../page/site/testing/low-contrast.ts';
 import { Browser, hasChromium } from '../replay/export/testing/browser.ts';
+import { loadStory } from '../story/load-story.ts';
 import { builtProgram } from './built.ts';
 
 const parent = mkdtempSync(join(tmpdir(), 'troupe-site-'));

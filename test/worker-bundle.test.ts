@@ -8,9 +8,9 @@ import { join, relative } from 'node:path';
 import { createContext, runInContext } from 'node:vm';
 import { type Plugin, rolldown } from 'rolldown';
 import { beforeAll, expect, test } from 'vitest';
-import { parseStory } from '../lab/story/parse-story.ts';
-import { playStory } from '../lab/story/play/play-story.ts';
 import type { FromTabWorker } from '../page/tab/tab-messages.ts';
+import { parseStory } from '../story/parse-story.ts';
+import { playStory } from '../story/play/play-story.ts';
 
 const root = join(import.meta.dirname, '..');
 

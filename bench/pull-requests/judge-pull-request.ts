@@ -4,10 +4,10 @@ import { checkApplication } from '../../check/check-application.ts';
 import { checkPullRequest } from '../../check/pull-request.ts';
 import type { ComparedReport } from '../../check/report/base.ts';
 import type { CheckReport } from '../../check/report/check-report.ts';
+import { readApplication } from '../../check/sources/read-application.ts';
 import { filesInMemory } from '../../cluster/files/files.ts';
-import { readApplication } from '../../lab/inputs/sources/read-application.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
-import { throwMistakes } from '../../lab/story/parse-story.ts';
+import { throwMistakes } from '../../story/parse-story.ts';
 import { manifestOf, type ShopObjects } from './well-built-shop.ts';
 
 const player = new TrialPlayer();

@@ -5,7 +5,7 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { packageFolder } from '../../lab/story/shipped-experiments.ts';
+import { packageFolder } from '../../story/shipped-experiments.ts';
 import { describeMachine } from '../shared/measure.ts';
 import { cpuSecondsOf } from '../shared/process-cpu.ts';
 import { type PlantedBug, plantedBugs, storyOfBug } from './planted-bugs.ts';

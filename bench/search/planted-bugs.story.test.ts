@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
+import { parseStory } from '../../story/parse-story.ts';
 import { plantedBugs, storyOfBug } from './planted-bugs.ts';
 
 test.each(plantedBugs.filter(({ language }) => language === 'TypeScript'))('$name needs a fault', (bug) => {

@@ -1,7 +1,7 @@
 /** Ten bugs of published kinds in small programs, and their stories. No story names a fault. */
 
 import { join } from 'node:path';
-import { packageFolder } from '../../lab/story/shipped-experiments.ts';
+import { packageFolder } from '../../story/shipped-experiments.ts';
 
 /** A bug. Its program is the file of its name in `programs/`, and has a client that exits when an answer is wrong. */
 export interface PlantedBug {

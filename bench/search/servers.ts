@@ -6,7 +6,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { packageFolder } from '../../lab/story/shipped-experiments.ts';
+import { packageFolder } from '../../story/shipped-experiments.ts';
 
 /** How the copy of each example is fixed. */
 const fixes: Readonly<Record<string, (cwd: string) => void>> = {

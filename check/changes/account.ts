@@ -1,8 +1,8 @@
 /** Gives each object that a pull request adds, changes or deletes exactly one outcome, and adds them to a report. */
 
-import { objectNameOf } from '../../lab/story/application/play/workloads.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import { objectNameOf } from '../../story/application/play/workloads.ts';
 import type { ComparedReport } from '../report/base.ts';
 import type { RankedFinding } from '../report/certainty.ts';
 import type { ChangeResult, UnjudgedPart } from '../report/check-report.ts';

@@ -1,10 +1,10 @@
 /** The addresses at which routes and Services are reached from outside the cluster. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import { backendsOf, isForMesh } from '../../lab/story/application/learn/routes.ts';
 import type { JsonObject } from '../../protocol/json-object.ts';
 import { objectsOf, textOf, textsOf } from '../../protocol/kubernetes/tables/fields.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { backendsOf, isForMesh } from '../../story/application/learn/routes.ts';
 import { roleOf } from './kind-roles.ts';
 import type { RenderedObject } from './object-diff.ts';
 import { type ObjectReference, writtenNamespaceOf } from './object-index.ts';

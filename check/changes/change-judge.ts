@@ -1,7 +1,7 @@
 /** Chooses the outcome of each changed object of a target: by its findings, by what goes, and by the runs. */
 
-import { isHook } from '../../lab/inputs/sources/deployed-objects.ts';
 import type { RankedFinding } from '../report/certainty.ts';
+import { isHook } from '../sources/deployed-objects.ts';
 import { findingsOfHarms } from '../update/harm.ts';
 import { findPruned } from '../update/pruned-objects.ts';
 import { findRefusals } from '../update/refusals.ts';

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { filesInMemory } from '../../cluster/files/files.ts';
-import { readApplication } from '../../lab/inputs/sources/read-application.ts';
+import { readApplication } from '../sources/read-application.ts';
 import { formatPath } from '../update/changed-paths.ts';
 import { diffObjects, mayBeRandom, objectIdOf } from './object-diff.ts';
 

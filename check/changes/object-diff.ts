@@ -2,8 +2,8 @@
 
 import type { FieldPath } from '../../cluster/manifests/field-values.ts';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
-import type { ReadObject } from '../../lab/inputs/sources/rollouts.ts';
 import { groupBy } from '../../protocol/multimap.ts';
+import type { ReadObject } from '../sources/rollouts.ts';
 import { changedPaths } from '../update/changed-paths.ts';
 import { groupOf } from '../update/generated-objects.ts';
 import { isBuiltIn } from './kind-roles.ts';

@@ -1,9 +1,9 @@
 /** Looks up the objects of a commit by their names, and by what they need and refer to. */
 
-import { hasRightTypes } from '../../lab/inputs/import/recording.ts';
-import { templateOf } from '../../lab/inputs/import/templates.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { appendTo, groupBy } from '../../protocol/multimap.ts';
+import { hasRightTypes } from '../../story/import/recording.ts';
+import { templateOf } from '../../story/import/templates.ts';
 import { type GeneratedObject, generatedBy } from '../update/generated-objects.ts';
 import { dataKeysOf, needsOf } from '../update/release.ts';
 import type { RenderedObject } from './object-diff.ts';

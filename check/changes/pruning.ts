@@ -1,8 +1,8 @@
 /** Whether an object leaves the cluster when it leaves the files. */
 
 import { listIn } from '../../cluster/manifests/helm-release.ts';
-import { isHook } from '../../lab/inputs/sources/deployed-objects.ts';
 import { type Deployer, kubectlDeployer, settingsFor } from '../setup/deployer.ts';
+import { isHook } from '../sources/deployed-objects.ts';
 import type { ChangedTarget } from './changed-target.ts';
 import type { RenderedObject } from './object-diff.ts';
 import { referenceTo } from './object-index.ts';

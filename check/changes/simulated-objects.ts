@@ -1,9 +1,9 @@
 /** What the runs of a check have shown about a changed object. */
 
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
-import type { ManifestName } from '../../lab/story/application/application.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { groupBy } from '../../protocol/multimap.ts';
+import type { ManifestName } from '../../story/application/application.ts';
 import { type ComparedFinding, failingFindings } from '../report/base.ts';
 import type { ReleaseInput } from '../update/release.ts';
 import type { PlayedChange } from './changed-target.ts';

@@ -1,9 +1,9 @@
 /** Which disruption budgets cover which pods of a dump. */
 
-import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { Pod, PodDisruptionBudget } from '../../protocol/objects.ts';
+import type { ClusterTwin } from '../dump/twin.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
 
 /** Returns the budgets that select pods of a workload. */
 export function budgetsFor({ dump }: ClusterTwin, { namespace, pods }: TwinWorkload): PodDisruptionBudget[] {

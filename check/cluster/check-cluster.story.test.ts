@@ -1,13 +1,13 @@
 /** Checks of small running clusters: what the rehearsal names, and which fixes it keeps. */
 
 import { expect, test } from 'vitest';
-import { dumpOf, nodeOf, objectOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
 import { zoneLabel } from '../../protocol/kubernetes/kinds/storage/csi-drivers.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import { dumpOf, nodeOf, objectOf, runningWorkload } from '../dump/made-up-cluster.ts';
 import { describeConclusion } from '../output/sentences.ts';
 import { conclusionOf } from '../report/base.ts';
 import { type ClusterCheckInput, checkCluster } from './check-cluster.ts';

@@ -1,15 +1,15 @@
 /** Checks a running cluster from its dump: rehearses the upgrade of its nodes, takes some away, and tries fixes. */
 
-import type { ClusterDump } from '../../lab/inputs/dump/cluster-dump.ts';
-import { type ClusterTwin, twinOf } from '../../lab/inputs/dump/twin.ts';
-import { zoneOfNode } from '../../lab/inputs/dump/twin-nodes.ts';
-import { leanPod } from '../../lab/inputs/dump/twin-pods.ts';
-import { sourceKeyOf } from '../../lab/inputs/import/recording.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { TrialJob } from '../../lab/runs/trial/trial-job.ts';
-import type { Story } from '../../lab/story/format/story.ts';
-import type { PodHistory } from '../../lab/story/play/pod-history.ts';
 import { appendTo, groupBy } from '../../protocol/multimap.ts';
+import type { Story } from '../../story/format/story.ts';
+import { sourceKeyOf } from '../../story/import/recording.ts';
+import type { PodHistory } from '../../story/play/pod-history.ts';
+import type { ClusterDump } from '../dump/cluster-dump.ts';
+import { type ClusterTwin, twinOf } from '../dump/twin.ts';
+import { zoneOfNode } from '../dump/twin-nodes.ts';
+import { leanPod } from '../dump/twin-pods.ts';
 import type { CheckReport } from '../report/check-report.ts';
 import { emptyReport } from '../report/joined-reports.ts';
 import type { CheckProgress } from '../scenarios/scenario-player.ts';

@@ -1,15 +1,15 @@
 /** Makes one finding or question of all the problems that have the same key. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import { type ClusterTwin, nameSome, titleOf } from '../../lab/inputs/dump/twin.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
-import { sourceKeyOf } from '../../lab/inputs/import/recording.ts';
 import { splitKey } from '../../protocol/kubernetes/meta.ts';
 import { formatSelector, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import type { LabelSelector } from '../../protocol/objects.ts';
 import { plural } from '../../protocol/text/counts.ts';
+import { sourceKeyOf } from '../../story/import/recording.ts';
+import { type ClusterTwin, nameSome, titleOf } from '../dump/twin.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
 import { listChanges } from '../edit/fix-text.ts';
 import { type CheckFinding, clusterProblems, type ScenarioName } from '../report/check-report.ts';
 import type { TriedFixes } from './cluster-fixes.ts';

@@ -1,11 +1,11 @@
 /** Which fixes are kept, given what the runs with them show. */
 
 import { describe, expect, test } from 'vitest';
-import type { ClusterDump } from '../../lab/inputs/dump/cluster-dump.ts';
-import { nodeOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
-import { twinOf } from '../../lab/inputs/dump/twin.ts';
-import { leanPod } from '../../lab/inputs/dump/twin-pods.ts';
 import type { Node, Pod } from '../../protocol/objects.ts';
+import type { ClusterDump } from '../dump/cluster-dump.ts';
+import { nodeOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import { twinOf } from '../dump/twin.ts';
+import { leanPod } from '../dump/twin-pods.ts';
 import { tryFixes } from './cluster-fixes.ts';
 import { factsOf, type Happenings, nodeLoss, type Objects, runOf, web, zoneLoss } from './testing/made-up-runs.ts';
 

@@ -1,14 +1,14 @@
 /** Tries the fixes for a cluster's problems, and keeps those that work on its own nodes. */
 
 import { withField } from '../../cluster/manifests/field-values.ts';
-import { type ClusterDump, nameOfObject } from '../../lab/inputs/dump/cluster-dump.ts';
-import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
-import { zoneOfNode } from '../../lab/inputs/dump/twin-nodes.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
-import { sourceKeyOf } from '../../lab/inputs/import/recording.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { KubernetesObject, Node } from '../../protocol/objects.ts';
+import { sourceKeyOf } from '../../story/import/recording.ts';
+import { type ClusterDump, nameOfObject } from '../dump/cluster-dump.ts';
+import type { ClusterTwin } from '../dump/twin.ts';
+import { zoneOfNode } from '../dump/twin-nodes.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
 import { clusterProblems } from '../report/check-report.ts';
 import { judgeRun } from './doubts.ts';
 import { needsOf, type ReadyNeed, vitalPlaces } from './needs.ts';

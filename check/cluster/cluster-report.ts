@@ -1,7 +1,7 @@
 /** Makes the report of a cluster's check from its runs. */
 
-import { titleOf } from '../../lab/inputs/dump/twin.ts';
-import { versionOf, zoneOfNode } from '../../lab/inputs/dump/twin-nodes.ts';
+import { titleOf } from '../dump/twin.ts';
+import { versionOf, zoneOfNode } from '../dump/twin-nodes.ts';
 import type { CheckFinding, CheckReport, ClusterRehearsal, ScenarioResult } from '../report/check-report.ts';
 import { findingsOf, namingOf, remedyOf } from './cluster-findings.ts';
 import type { TriedFixes } from './cluster-fixes.ts';

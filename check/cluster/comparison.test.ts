@@ -1,9 +1,9 @@
 /** Where a twin differs from its dump, and which gaps in a dump keep a check from passing. */
 
 import { expect, test } from 'vitest';
-import { dumpOf, nodeOf, objectOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
-import { twinOf } from '../../lab/inputs/dump/twin.ts';
-import { leanPod } from '../../lab/inputs/dump/twin-pods.ts';
+import { dumpOf, nodeOf, objectOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import { twinOf } from '../dump/twin.ts';
+import { leanPod } from '../dump/twin-pods.ts';
 import { compareWithDump, gapOfDifferences, gapsOf } from './comparison.ts';
 import {
   budgetOf,

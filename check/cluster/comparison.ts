@@ -1,11 +1,11 @@
 /** Compares a twin with its dump before any fault, and says what the dump leaves open. */
 
-import type { ClusterDump } from '../../lab/inputs/dump/cluster-dump.ts';
-import { askedKinds } from '../../lab/inputs/dump/read-context.ts';
-import { type ClusterTwin, nameSome, titleOf } from '../../lab/inputs/dump/twin.ts';
-import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
 import type { Deployment, Pod, PodDisruptionBudget } from '../../protocol/objects.ts';
+import type { ClusterDump } from '../dump/cluster-dump.ts';
+import { askedKinds } from '../dump/read-context.ts';
+import { type ClusterTwin, nameSome, titleOf } from '../dump/twin.ts';
+import { wasPodReady } from '../dump/workloads.ts';
 import type { CheckReport, ClusterRehearsal } from '../report/check-report.ts';
 import type { TwinRun } from './twin-run.ts';
 

@@ -1,9 +1,9 @@
 /** Finds the data that a rotation erases or leaves behind: in local volumes, host paths and emptyDirs. */
 
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
-import { claimKeysOf } from '../../lab/inputs/dump/twin-volumes.ts';
-import { addsNodes } from '../../lab/story/actions/rotate.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import { addsNodes } from '../../story/actions/rotate.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
+import { claimKeysOf } from '../dump/twin-volumes.ts';
 import { type PlannedPool, poolWith } from './pools.ts';
 import type { ClusterProblem, ProblemDoubt, TwinRun } from './twin-run.ts';
 import { disksOf, hostPathsOf, nodesOfPods, storeOf, writtenVolumesOf } from './workload-facts.ts';

@@ -1,6 +1,6 @@
 /** Turns the problems of a run into questions where an operator, which is not simulated, may prevent them. */
 
-import { isUncountable, titleOf } from '../../lab/inputs/dump/twin.ts';
+import { isUncountable, titleOf } from '../dump/twin.ts';
 import { budgetsFor } from './budgets.ts';
 import type { ReadyNeed } from './needs.ts';
 import { type BudgetOperator, operatorOf } from './ownership.ts';

@@ -1,6 +1,6 @@
 /** Announces each finding as soon as it is certain, while the runs go on. */
 
-import { titleOf } from '../../lab/inputs/dump/twin.ts';
+import { titleOf } from '../dump/twin.ts';
 import { acceptanceOf, isProvidersConcern, scenarioOf } from './cluster-findings.ts';
 import type { Rehearsal } from './rehearsal.ts';
 import type { ClusterProblem, RehearsalFacts } from './twin-run.ts';

@@ -2,11 +2,11 @@
 
 import { scaledValue } from '../../actors/control-plane/controller-manager/pods/scaled-value.ts';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import { type ClusterDump, nameOfObject } from '../../lab/inputs/dump/cluster-dump.ts';
-import type { ManifestName } from '../../lab/story/application/application.ts';
-import { doNotDisrupt } from '../../lab/story/play/actions/tolerant-drain.ts';
-import { formatMs, parseMs } from '../../lab/story/value-formats.ts';
 import type { Node } from '../../protocol/objects.ts';
+import type { ManifestName } from '../../story/application/application.ts';
+import { doNotDisrupt } from '../../story/play/actions/tolerant-drain.ts';
+import { formatMs, parseMs } from '../../story/value-formats.ts';
+import { type ClusterDump, nameOfObject } from '../dump/cluster-dump.ts';
 
 /** A setting that keeps nodes from being replaced at all. */
 export interface NodeHold {

@@ -1,10 +1,6 @@
 /** What must stay ready in a cluster: a pod of each Service, and the majority of each StatefulSet. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
-import { claimKeysOf } from '../../lab/inputs/dump/twin-volumes.ts';
-import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
 import { controllerOf, objectKey } from '../../protocol/kubernetes/meta.ts';
 import {
   matchesLabels,
@@ -13,6 +9,10 @@ import {
 } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import type { LabelSelector, Pod, Service } from '../../protocol/objects.ts';
+import type { ClusterTwin } from '../dump/twin.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
+import { claimKeysOf } from '../dump/twin-volumes.ts';
+import { wasPodReady } from '../dump/workloads.ts';
 import { hasManagedPeers } from './ownership.ts';
 
 /** Workloads of which a number of pods must be ready. */

@@ -1,14 +1,14 @@
 /** Providers choose the order of the nodes. These are the orders that a check plays, so that nothing passes by luck. */
 
-import { type ClusterTwin, titleOf } from '../../lab/inputs/dump/twin.ts';
-import { isControlPlane, zoneOfNode } from '../../lab/inputs/dump/twin-nodes.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
-import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
-import { nodeBootMs } from '../../lab/story/actions/rotate.ts';
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
 import { appendTo, groupBy } from '../../protocol/multimap.ts';
 import type { Node, Pod } from '../../protocol/objects.ts';
 import { compareTexts } from '../../protocol/texts.ts';
+import { nodeBootMs } from '../../story/actions/rotate.ts';
+import { type ClusterTwin, titleOf } from '../dump/twin.ts';
+import { isControlPlane, zoneOfNode } from '../dump/twin-nodes.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
+import { wasPodReady } from '../dump/workloads.ts';
 import { clusterProblems } from '../report/check-report.ts';
 import { budgetsFor, podsUnder } from './budgets.ts';
 import { type ReadyNeed, readyPodsOf, vitalNodes } from './needs.ts';

@@ -1,11 +1,11 @@
 /** Which workloads and budgets belong to an operator or to the provider, and not to the user. */
 
-import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
-import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
-import { findRecordedKind } from '../../lab/inputs/import/recording.ts';
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject, Pod, PodDisruptionBudget } from '../../protocol/objects.ts';
+import { findRecordedKind } from '../../story/import/recording.ts';
+import type { ClusterTwin } from '../dump/twin.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
+import { wasPodReady } from '../dump/workloads.ts';
 import { budgetsFor, podsUnder } from './budgets.ts';
 
 /** An operator that manages disruption budgets. */

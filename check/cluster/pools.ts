@@ -1,11 +1,6 @@
 /** Plans how each pool is upgraded: as the user says, as the dump shows, or by its provider's defaults. */
 
 import { scaledValue } from '../../actors/control-plane/controller-manager/pods/scaled-value.ts';
-import { type NodeProvider, providerOf } from '../../lab/inputs/dump/node-providers.ts';
-import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
-import { isControlPlane, poolsOf } from '../../lab/inputs/dump/twin-nodes.ts';
-import { wasReady } from '../../lab/inputs/import/recorded-nodes.ts';
-import type { RotatedPool } from '../../lab/story/format/action-fields.ts';
 import { matchesLabels, parseSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import type { Node } from '../../protocol/objects.ts';
@@ -13,6 +8,11 @@ import { closestWord } from '../../protocol/spelling.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { compareTexts } from '../../protocol/texts.ts';
+import type { RotatedPool } from '../../story/format/action-fields.ts';
+import { wasReady } from '../../story/import/recorded-nodes.ts';
+import { type NodeProvider, providerOf } from '../dump/node-providers.ts';
+import type { ClusterTwin } from '../dump/twin.ts';
+import { isControlPlane, poolsOf } from '../dump/twin-nodes.ts';
 import { karpenterSettingsOf, type NodeHold } from './karpenter-settings.ts';
 
 /** A pool with the way it is upgraded. The name is empty for the nodes that have no pool. */

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { nodeOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { nodeOf, runningWorkload } from '../dump/made-up-cluster.ts';
 import { movesDisks } from './check-cluster.ts';
 import { needsOf } from './needs.ts';
 import { Rehearsal } from './rehearsal.ts';

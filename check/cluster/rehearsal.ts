@@ -2,16 +2,16 @@
 
 import { stringify } from 'yaml';
 import { yamlOptions } from '../../cluster/manifests/manifests.ts';
-import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
-import { leanImage } from '../../lab/inputs/dump/twin-pods.ts';
 import type { TrialJob } from '../../lab/runs/trial/trial-job.ts';
-import type { RotatedPool } from '../../lab/story/format/action-fields.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import type { Story } from '../../lab/story/format/story.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
 import { findKind, groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import type { RotatedPool } from '../../story/format/action-fields.ts';
+import type { Step } from '../../story/format/step.ts';
+import type { Story } from '../../story/format/story.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { formatMs } from '../../story/value-formats.ts';
+import type { ClusterTwin } from '../dump/twin.ts';
+import { leanImage } from '../dump/twin-pods.ts';
 import { startMsOf } from './workload-facts.ts';
 
 /** Nodes that die together: one, or those of a zone. */

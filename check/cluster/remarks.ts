@@ -1,14 +1,14 @@
 /** What the report of a cluster says besides its findings: warnings, assumptions, and what was not tried. */
 
-import { providerOf } from '../../lab/inputs/dump/node-providers.ts';
-import { assumptionsOfTwin, type ClusterTwin, nameSome, titleOf } from '../../lab/inputs/dump/twin.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
-import { guessedStartMs } from '../../lab/inputs/dump/twin-pods.ts';
-import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
-import { addsNodes, nodeBootMs } from '../../lab/story/actions/rotate.ts';
 import { matchesRequired, nodeAffinityOfTerms } from '../../protocol/kubernetes/selectors/node-terms.ts';
 import type { PersistentVolume } from '../../protocol/objects.ts';
 import { plural } from '../../protocol/text/counts.ts';
+import { addsNodes, nodeBootMs } from '../../story/actions/rotate.ts';
+import { providerOf } from '../dump/node-providers.ts';
+import { assumptionsOfTwin, type ClusterTwin, nameSome, titleOf } from '../dump/twin.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
+import { guessedStartMs } from '../dump/twin-pods.ts';
+import { wasPodReady } from '../dump/workloads.ts';
 import { budgetsFor } from './budgets.ts';
 import { describeCoveredQuestions } from './cluster-findings.ts';
 import { driftBudgetsOf } from './karpenter-settings.ts';

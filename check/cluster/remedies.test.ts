@@ -1,8 +1,8 @@
 /** Which fix is proposed for the problems of a workload. */
 
 import { expect, test } from 'vitest';
-import { type MadeUpWorkload, nodeOf, objectOf } from '../../lab/inputs/dump/made-up-cluster.ts';
 import type { Node } from '../../protocol/objects.ts';
+import { type MadeUpWorkload, nodeOf, objectOf } from '../dump/made-up-cluster.ts';
 import { describeNewNode, proposeFix } from './remedies.ts';
 import {
   blockerOf,

@@ -1,15 +1,15 @@
 /** Proposes a fix for the problems of one workload of a cluster. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import { nameOfObject } from '../../lab/inputs/dump/cluster-dump.ts';
-import { upgradePoolOf } from '../../lab/inputs/dump/node-providers.ts';
-import { type ClusterTwin, isUncountable } from '../../lab/inputs/dump/twin.ts';
-import { zoneOfNode } from '../../lab/inputs/dump/twin-nodes.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
-import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
 import { zoneLabel } from '../../protocol/kubernetes/kinds/storage/csi-drivers.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { KubernetesObject, Node, Pod, PodDisruptionBudget } from '../../protocol/objects.ts';
+import { nameOfObject } from '../dump/cluster-dump.ts';
+import { upgradePoolOf } from '../dump/node-providers.ts';
+import { type ClusterTwin, isUncountable } from '../dump/twin.ts';
+import { zoneOfNode } from '../dump/twin-nodes.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
+import { wasPodReady } from '../dump/workloads.ts';
 import type { Change } from '../report/check-report.ts';
 import { budgetsFor, hasKnownScale, podsUnder } from './budgets.ts';
 import { isManaged, isOfProvider, operatorOf } from './ownership.ts';

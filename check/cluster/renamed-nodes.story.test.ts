@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { seedOf, splitRandom } from '../../engine/hash/random.ts';
-import { dumpOf, nodeOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
+import { dumpOf, nodeOf, runningWorkload } from '../dump/made-up-cluster.ts';
 import { checkCluster } from './check-cluster.ts';
 import { poolLabels } from './testing/made-up-runs.ts';
 

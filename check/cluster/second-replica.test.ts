@@ -1,9 +1,9 @@
 /** Which workloads may have another pod. */
 
 import { expect, test } from 'vitest';
-import { type MadeUpWorkload, objectOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import { type MadeUpWorkload, objectOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
 import { fitsQuotas, scalabilityOf } from './second-replica.ts';
 import {
   edited,

@@ -7,18 +7,18 @@ import { podRequirementsOf } from '../../actors/control-plane/scheduler/pod-requ
 import { selectNode } from '../../actors/control-plane/scheduler/select-node.ts';
 import { makeStorage } from '../../actors/control-plane/scheduler/storage.ts';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
-import { edited } from '../../lab/inputs/dump/twin-pods.ts';
-import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
-import { hasEnded } from '../../lab/inputs/import/dump.ts';
-import { wasReady } from '../../lab/inputs/import/recorded-nodes.ts';
-import { templateOf } from '../../lab/inputs/import/templates.ts';
-import { databaseFile } from '../../lab/story/application/learn/roles.ts';
 import { amountsOf, podRequests } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
 import type { ResourceQuota } from '../../protocol/kubernetes/quota/scopes.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
+import { databaseFile } from '../../story/application/learn/roles.ts';
+import { hasEnded } from '../../story/import/dump.ts';
+import { wasReady } from '../../story/import/recorded-nodes.ts';
+import { templateOf } from '../../story/import/templates.ts';
+import type { ClusterTwin } from '../dump/twin.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
+import { edited } from '../dump/twin-pods.ts';
+import { wasPodReady } from '../dump/workloads.ts';
 import { isManaged, isOfProvider } from './ownership.ts';
 import { disksOf, hostPathsOf, productAtPortOf, storeOf } from './workload-facts.ts';
 

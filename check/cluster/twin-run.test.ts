@@ -1,8 +1,8 @@
 /** Which problems the history of a run shows. */
 
 import { expect, test } from 'vitest';
-import { objectOf, runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
+import { objectOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
 import {
   type Eviction,
   edited,

@@ -1,10 +1,10 @@
 /** Reads the history of a run by the workloads of its twin: what blocked, what found no node, and what was down. */
 
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
-import type { Story } from '../../lab/story/format/story.ts';
-import type { DrainBlocker, PodHistory, PodTimeline } from '../../lab/story/play/pod-history.ts';
 import { controllerOf, objectKey, splitKey } from '../../protocol/kubernetes/meta.ts';
 import { appendTo, groupBy } from '../../protocol/multimap.ts';
+import type { Story } from '../../story/format/story.ts';
+import type { DrainBlocker, PodHistory, PodTimeline } from '../../story/play/pod-history.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
 import { type CheckFinding, type ClusterProblemCode, clusterProblems } from '../report/check-report.ts';
 import type { ReadyNeed } from './needs.ts';
 import type { PlannedPool } from './pools.ts';

@@ -1,13 +1,13 @@
 /** Asks about what no run can show: how long a program takes to exit, and whether new machines get a label. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
-import { addsNodes, drainTimeoutsMs } from '../../lab/story/actions/rotate.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { matchesRequired, nodeAffinityOf } from '../../protocol/kubernetes/selectors/node-terms.ts';
 import type { Node, Pod } from '../../protocol/objects.ts';
+import { addsNodes, drainTimeoutsMs } from '../../story/actions/rotate.ts';
+import { formatMs } from '../../story/value-formats.ts';
+import type { ClusterTwin } from '../dump/twin.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
 import { type PlannedPool, poolWith } from './pools.ts';
 import type { ClusterProblem, TwinRun } from './twin-run.ts';
 import { graceMsOf, nodesOfPods } from './workload-facts.ts';

@@ -1,11 +1,11 @@
 /** Puts the problems of a cluster into words. */
 
-import { isUncountable, nameSome, titleOf } from '../../lab/inputs/dump/twin.ts';
-import { zoneOfNode } from '../../lab/inputs/dump/twin-nodes.ts';
-import { wasPodReady } from '../../lab/inputs/dump/workloads.ts';
-import { doNotDisrupt } from '../../lab/story/play/actions/tolerant-drain.ts';
-import type { DrainBlocker } from '../../lab/story/play/pod-history.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import { doNotDisrupt } from '../../story/play/actions/tolerant-drain.ts';
+import type { DrainBlocker } from '../../story/play/pod-history.ts';
+import { isUncountable, nameSome, titleOf } from '../dump/twin.ts';
+import { zoneOfNode } from '../dump/twin-nodes.ts';
+import { wasPodReady } from '../dump/workloads.ts';
 import { formatAbout } from '../output/cluster-sentences.ts';
 import { budgetsFor } from './budgets.ts';
 import type { TriedFixes } from './cluster-fixes.ts';

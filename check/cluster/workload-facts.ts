@@ -1,12 +1,12 @@
 /** What a dump says about a workload: where it keeps data, and how long its pods take to start and to stop. */
 
-import type { ClusterTwin } from '../../lab/inputs/dump/twin.ts';
-import type { TwinWorkload } from '../../lab/inputs/dump/twin-owners.ts';
-import { guessedStartMs } from '../../lab/inputs/dump/twin-pods.ts';
-import { claimKeysOf, type TwinDisk } from '../../lab/inputs/dump/twin-volumes.ts';
-import { probeDelayMsOf } from '../../lab/inputs/dump/workloads.ts';
-import { type StoreProduct, storeNamed, storeProducts, wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
 import type { Container, Pod } from '../../protocol/objects.ts';
+import { type StoreProduct, storeNamed, storeProducts, wordsOf } from '../../story/application/learn/vocabulary.ts';
+import type { ClusterTwin } from '../dump/twin.ts';
+import type { TwinWorkload } from '../dump/twin-owners.ts';
+import { guessedStartMs } from '../dump/twin-pods.ts';
+import { claimKeysOf, type TwinDisk } from '../dump/twin-volumes.ts';
+import { probeDelayMsOf } from '../dump/workloads.ts';
 
 /** Returns the disks of a workload's pods. */
 export function disksOf({ disks }: ClusterTwin, { pods }: Pick<TwinWorkload, 'pods'>): TwinDisk[] {

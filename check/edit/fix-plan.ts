@@ -3,8 +3,8 @@
 import type { Files } from '../../cluster/files/files.ts';
 import type { Manifest } from '../../cluster/manifests/object.ts';
 import { decodeBeginning, decodeTextFile } from '../../cluster/manifests/text-file.ts';
-import type { Application } from '../../lab/story/application/application.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
+import type { Application } from '../../story/application/application.ts';
 import type { Change, CheckFinding } from '../report/check-report.ts';
 import { changeKey, distinctChanges } from '../report/object-changes.ts';
 import { renderedFolderOf } from '../targets/target.ts';

@@ -3,10 +3,10 @@
 import { join } from 'node:path';
 import { fieldAt, withField } from '../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../cluster/manifests/object.ts';
-import type { ManifestName } from '../../lab/story/application/application.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
+import type { ManifestName } from '../../story/application/application.ts';
 import type { Change, FieldChange } from '../report/check-report.ts';
 import { findObject, newObjectBeside } from '../report/object-changes.ts';
 import type { RenderedSources } from '../targets/rendered-sources.ts';

@@ -1,13 +1,13 @@
 /** Finds the mechanism of a weak point, and what helps where no change of the manifests does. */
 
-import type { ServiceCall } from '../../lab/story/application/application.ts';
-import { lacksReadiness } from '../../lab/story/application/play/guesses.ts';
-import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { Deployment, PodDisruptionBudget } from '../../protocol/objects.ts';
 import type { Cause } from '../../protocol/reasons/cause.ts';
 import { detailed, presentCauses } from '../../protocol/reasons/cause-words.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import type { ServiceCall } from '../../story/application/application.ts';
+import { lacksReadiness } from '../../story/application/play/guesses.ts';
+import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
 import { keepsData } from '../fixes/choices.ts';
 import { neededWaitOf, remedies } from '../fixes/remedies.ts';
 import { isDeath } from '../report/dead-nodes.ts';

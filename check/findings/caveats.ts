@@ -1,11 +1,11 @@
 /** Says what a check has not tried, and what it has assumed. */
 
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
-import type { Application } from '../../lab/story/application/application.ts';
-import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
 import type { AssumptionName } from '../../protocol/assumptions.ts';
 import type { Service } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import type { Application } from '../../story/application/application.ts';
+import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
 import type { ScenarioResult } from '../report/check-report.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
 import { balancerLagMs } from '../setup/pod-balancers.ts';

@@ -1,10 +1,10 @@
 /** Turns losses into findings and questions, and ranks them. */
 
-import type { Application, Guesses } from '../../lab/story/application/application.ts';
-import { isSideTool, wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
-import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
-import type { PodSummary } from '../../lab/story/outcome.ts';
 import { groupBy } from '../../protocol/multimap.ts';
+import type { Application, Guesses } from '../../story/application/application.ts';
+import { isSideTool, wordsOf } from '../../story/application/learn/vocabulary.ts';
+import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
+import type { PodSummary } from '../../story/outcome.ts';
 import { listChanges } from '../edit/fix-text.ts';
 import type { VerifiedFix } from '../fixes/fix-search.ts';
 import { findGuessedChanges } from '../fixes/guessed-remedies.ts';

@@ -1,9 +1,9 @@
 /** Finds the workloads whose runs have lost nothing, although their pods do not start or end cleanly. */
 
-import { lacksReadiness, startMsOf } from '../../lab/story/application/play/guesses.ts';
-import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import { lacksReadiness, startMsOf } from '../../story/application/play/guesses.ts';
+import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
 import { waitOf } from '../fixes/remedies.ts';
 import { isSignificant } from '../scenarios/losses.ts';
 import { keyOf, type Losses } from '../scenarios/scenario-player.ts';

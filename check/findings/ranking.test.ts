@@ -2,7 +2,6 @@
 
 import pc from 'picocolors';
 import { expect, test } from 'vitest';
-import { PipelineGaps } from '../../lab/inputs/sources/pipeline-gaps.ts';
 import { summaryOf } from '../output/github.ts';
 import { printCheckReport } from '../output/terminal.ts';
 import { findingOf, reportOf } from '../output/testing/made-up-reports.ts';
@@ -10,6 +9,7 @@ import { conclusionOf } from '../report/base.ts';
 import { leadingFindings, type RankedFinding } from '../report/certainty.ts';
 import type { CheckReport } from '../report/check-report.ts';
 import { withGaps } from '../report/reading-gaps.ts';
+import { PipelineGaps } from '../sources/pipeline-gaps.ts';
 import { bedOf, lossesOf, type MadeUpLosses, onePodLosses } from '../testing/made-up-losses.ts';
 import { type ShopPart, shopOf } from '../testing/small-shop.ts';
 import { judge } from './judge.ts';

@@ -1,6 +1,6 @@
 /** Says what a weak point costs, what is open about it, and what its fix has done. */
 
-import { lacksReadiness, launchMsOf, startMsOf } from '../../lab/story/application/play/guesses.ts';
+import { lacksReadiness, launchMsOf, startMsOf } from '../../story/application/play/guesses.ts';
 import { askAboutOnePod, askAboutRecreate, type ChoiceQuestion, keepsData } from '../fixes/choices.ts';
 import type { VerifiedFix } from '../fixes/fix-search.ts';
 import { requestedPortOf } from '../fixes/remedies.ts';

@@ -1,11 +1,11 @@
 /** The weak points without a measured loss: data that is lost with a pod, wrong addresses, and probes that may never pass. */
 
 import { probedPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
-import { wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
-import { allowedStartMs, unlimitedStartMs } from '../../lab/story/application/play/guesses.ts';
-import { type DeployedWorkload, numbersInSettings, targetPortsOf } from '../../lab/story/application/play/workloads.ts';
 import { withoutVersion } from '../../protocol/image-reference.ts';
 import type { Deployment } from '../../protocol/objects.ts';
+import { wordsOf } from '../../story/application/learn/vocabulary.ts';
+import { allowedStartMs, unlimitedStartMs } from '../../story/application/play/guesses.ts';
+import { type DeployedWorkload, numbersInSettings, targetPortsOf } from '../../story/application/play/workloads.ts';
 import type { CheckFinding, MistakeIdentity } from '../report/check-report.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
 import type { TestBed } from '../setup/test-bed.ts';

@@ -2,14 +2,14 @@
 
 import { scaledValue } from '../../actors/control-plane/controller-manager/pods/scaled-value.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
+import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
+import type { LabelSelector, PodDisruptionBudget } from '../../protocol/objects.ts';
 import {
   type DeployedWorkload,
   findWorkloads,
   objectNameOf,
   ownSelectorOf,
-} from '../../lab/story/application/play/workloads.ts';
-import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
-import type { LabelSelector, PodDisruptionBudget } from '../../protocol/objects.ts';
+} from '../../story/application/play/workloads.ts';
 import type { Change } from '../report/check-report.ts';
 import type { CheckedApplication } from '../setup/test-bed.ts';
 import { setField } from './changes.ts';

@@ -2,7 +2,7 @@
 
 import type { FieldPath } from '../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import { type DeployedWorkload, objectNameOf } from '../../lab/story/application/play/workloads.ts';
+import { type DeployedWorkload, objectNameOf } from '../../story/application/play/workloads.ts';
 import type { Change } from '../report/check-report.ts';
 
 /** Formats a path as a manifest locates it: `spec.ports[0].port`. */

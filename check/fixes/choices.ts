@@ -1,9 +1,9 @@
 /** The signs that a team has chosen to run a workload as it does. A check asks about these, and no fix undoes them. */
 
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import { isSingleton, wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
-import { autoscalerSpecOf, type DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
 import type { Deployment } from '../../protocol/objects.ts';
+import { isSingleton, wordsOf } from '../../story/application/learn/vocabulary.ts';
+import { autoscalerSpecOf, type DeployedWorkload } from '../../story/application/play/workloads.ts';
 import { disksOf } from '../setup/disks.ts';
 
 /** A question to the team, and what to do after each answer. */

@@ -3,8 +3,8 @@
  * help only in pairs. What remains is verified in all scenarios, and with more seeds. All workloads share these runs.
  */
 
-import { type Guesses, guessNames } from '../../lab/story/application/application.ts';
-import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
+import { type Guesses, guessNames } from '../../story/application/application.ts';
+import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
 import type { Change } from '../report/check-report.ts';
 import { isWhollyOn } from '../scenarios/dead-machines.ts';
 import { isSignificant, type Loss } from '../scenarios/losses.ts';

@@ -1,6 +1,6 @@
 /** Finds the remedies that rest on a guess: those that would be different without the repairs of the mistakes. */
 
-import { type DeployedWorkload, findWorkloads } from '../../lab/story/application/play/workloads.ts';
+import { type DeployedWorkload, findWorkloads } from '../../story/application/play/workloads.ts';
 import type { Change } from '../report/check-report.ts';
 import { changeKey } from '../report/object-changes.ts';
 import type { CheckedApplication } from '../setup/test-bed.ts';

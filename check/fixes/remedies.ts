@@ -1,19 +1,19 @@
 /** The changes of manifests that can help a workload. Runs decide which of them do. */
 
 import { scaledValue } from '../../actors/control-plane/controller-manager/pods/scaled-value.ts';
-import { isObserver } from '../../lab/story/application/learn/vocabulary.ts';
-import { lacksReadiness } from '../../lab/story/application/play/guesses.ts';
-import { mayListen } from '../../lab/story/application/play/programs.ts';
+import { istioRoleOf } from '../../protocol/istio.ts';
+import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
+import { hostnameLabel } from '../../protocol/node-config.ts';
+import type { Container, Deployment, Service } from '../../protocol/objects.ts';
+import { isObserver } from '../../story/application/learn/vocabulary.ts';
+import { lacksReadiness } from '../../story/application/play/guesses.ts';
+import { mayListen } from '../../story/application/play/programs.ts';
 import {
   autoscalerSpecOf,
   type DeployedWorkload,
   ownSelectorOf,
   targetPortOf,
-} from '../../lab/story/application/play/workloads.ts';
-import { istioRoleOf } from '../../protocol/istio.ts';
-import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
-import { hostnameLabel } from '../../protocol/node-config.ts';
-import type { Container, Deployment, Service } from '../../protocol/objects.ts';
+} from '../../story/application/play/workloads.ts';
 import type { Change } from '../report/check-report.ts';
 import { busyRateOf } from '../scenarios/known-figures.ts';
 import type { PlayedScenario } from '../scenarios/scenario-player.ts';

@@ -1,12 +1,12 @@
 /** Finds the disruption budgets that select no pods, and the workloads that they are meant for. */
 
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import { templateOf } from '../../lab/inputs/import/templates.ts';
-import { findMeant, waitsForLabel } from '../../lab/story/application/learn/near-misses.ts';
-import { storeNamed, wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
-import { type DeployedWorkload, objectNameOf } from '../../lab/story/application/play/workloads.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { PodDisruptionBudget } from '../../protocol/objects.ts';
+import { findMeant, waitsForLabel } from '../../story/application/learn/near-misses.ts';
+import { storeNamed, wordsOf } from '../../story/application/learn/vocabulary.ts';
+import { type DeployedWorkload, objectNameOf } from '../../story/application/play/workloads.ts';
+import { templateOf } from '../../story/import/templates.ts';
 
 /** A budget that misses its workload. */
 export interface StrayBudget {

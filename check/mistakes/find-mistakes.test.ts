@@ -1,7 +1,7 @@
 /** Tests which mistakes the manifests show, and that what the files merely lack is none. */
 
 import { expect, test } from 'vitest';
-import { findWorkloads } from '../../lab/story/application/play/workloads.ts';
+import { findWorkloads } from '../../story/application/play/workloads.ts';
 import { flowsOf } from '../setup/flows.ts';
 import { claimOf, ingressTo, learntShopOf, objectOf, type ShopPart, withDisk } from '../testing/small-shop.ts';
 import { findMistakes } from './find-mistakes.ts';

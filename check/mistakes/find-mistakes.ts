@@ -1,8 +1,8 @@
 /** Finds the mistakes that are visible in the manifests, without a run. */
 
-import { ownSelectorOf } from '../../lab/story/application/play/workloads.ts';
 import { formatSelector, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { PodDisruptionBudget } from '../../protocol/objects.ts';
+import { ownSelectorOf } from '../../story/application/play/workloads.ts';
 import { correctBudget } from '../fixes/budget-remedy.ts';
 import { findStrayBudget } from '../fixes/stray-budgets.ts';
 import type { MistakeFinder, WiringMistake, WrittenApplication } from './mistake.ts';

@@ -1,7 +1,7 @@
 /** Tells by its selectors whether a peer of a NetworkPolicy is an ingress controller. */
 
-import { wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
 import type { LabelSelector } from '../../protocol/objects.ts';
+import { wordsOf } from '../../story/application/learn/vocabulary.ts';
 
 /** The selectors of a peer. */
 export interface PolicyPeer {

@@ -1,12 +1,12 @@
 /** A mistake is a weak point that needs no fault: something in the manifests that matches nothing, or cannot work. */
 
 import type { FilePosition, Manifest } from '../../cluster/manifests/manifests.ts';
-import type { ReleaseParts } from '../../lab/inputs/sources/read-application.ts';
-import type { Application } from '../../lab/story/application/application.ts';
-import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
+import type { Application } from '../../story/application/application.ts';
+import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
 import type { RankedFinding } from '../report/certainty.ts';
 import type { Change, MistakeIdentity } from '../report/check-report.ts';
 import type { Flow } from '../setup/flows.ts';
+import type { ReleaseParts } from '../sources/read-application.ts';
 
 /** A mistake, as a finding of a workload. */
 export interface WiringMistake

@@ -2,8 +2,8 @@
 
 import { type FieldPath, fieldAt } from '../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import { objectNameOf } from '../../lab/story/application/play/workloads.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import { objectNameOf } from '../../story/application/play/workloads.ts';
 import { fieldOf, setInWorkload } from '../fixes/changes.ts';
 import { contestedDisksOf, isSurelyAttached, rivalsFor } from '../setup/disks.ts';
 import { servedPortOf } from '../setup/played-objects.ts';

@@ -1,17 +1,17 @@
 /** The mistakes that keep requests from a workload: in selectors, ports and network policies. */
 
-import { isForMonitoring, wordsOf } from '../../lab/story/application/learn/vocabulary.ts';
-import { mayListen } from '../../lab/story/application/play/programs.ts';
+import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
+import type { LabelSelector, NetworkPolicy, Service } from '../../protocol/objects.ts';
+import { listWords } from '../../protocol/text/lists.ts';
+import { isForMonitoring, wordsOf } from '../../story/application/learn/vocabulary.ts';
+import { mayListen } from '../../story/application/play/programs.ts';
 import {
   type DeployedWorkload,
   objectNameOf,
   ownSelectorOf,
   targetPortOf,
   targetPortsOf,
-} from '../../lab/story/application/play/workloads.ts';
-import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
-import type { LabelSelector, NetworkPolicy, Service } from '../../protocol/objects.ts';
-import { listWords } from '../../protocol/text/lists.ts';
+} from '../../story/application/play/workloads.ts';
 import { setField, setInContainer } from '../fixes/changes.ts';
 import type { Change } from '../report/check-report.ts';
 import { admitsController, type PolicyPeer, resemblesController } from './ingress-peers.ts';

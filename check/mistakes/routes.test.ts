@@ -1,7 +1,7 @@
 /** Tests which routes surely cannot work, which may, and which do. */
 
 import { expect, test } from 'vitest';
-import { findWorkloads } from '../../lab/story/application/play/workloads.ts';
+import { findWorkloads } from '../../story/application/play/workloads.ts';
 import { flowsOf } from '../setup/flows.ts';
 import { ingressTo, learntShopOf, objectOf } from '../testing/small-shop.ts';
 import { findMistakes } from './find-mistakes.ts';

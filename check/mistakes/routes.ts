@@ -1,8 +1,8 @@
 /** The mistakes in Ingresses and routes. */
 
-import type { ListenerMismatch, WrongRoute } from '../../lab/story/application/application.ts';
 import type { Service } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import type { ListenerMismatch, WrongRoute } from '../../story/application/application.ts';
 import type { FoundMistake, MistakeFinder } from './mistake.ts';
 import { servicesOf } from './requests.ts';
 

@@ -3,12 +3,12 @@
 import { listeningPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import { templateOf } from '../../lab/inputs/import/templates.ts';
-import type { Application } from '../../lab/story/application/application.ts';
-import { type DeployedWorkload, targetPortOf } from '../../lab/story/application/play/workloads.ts';
 import { withoutVersion } from '../../protocol/image-reference.ts';
 import type { Pod, PodDisruptionBudget, Service } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import type { Application } from '../../story/application/application.ts';
+import { type DeployedWorkload, targetPortOf } from '../../story/application/play/workloads.ts';
+import { templateOf } from '../../story/import/templates.ts';
 import { setField, setInWorkload } from '../fixes/changes.ts';
 import { formatLabels, type MistakeFinder, type WiringMistake, type WrittenApplication } from './mistake.ts';
 

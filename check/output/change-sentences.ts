@@ -1,10 +1,10 @@
 /** The sentences on the objects that a pull request changes, and the lines with which a team accepts them. */
 
 import { stringify } from 'yaml';
-import { applicationFileName } from '../../lab/story/application/file/file-format.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import { applicationFileName } from '../../story/application/file/file-format.ts';
 import { type ComparedReport, failingFindings } from '../report/base.ts';
 import type { ChangeResult } from '../report/check-report.ts';
 

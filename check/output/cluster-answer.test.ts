@@ -2,7 +2,6 @@
 
 import pc from 'picocolors';
 import { expect, test } from 'vitest';
-import { runningWorkload } from '../../lab/inputs/dump/made-up-cluster.ts';
 import { reportOf } from '../cluster/cluster-report.ts';
 import { findLostData } from '../cluster/data-losses.ts';
 import {
@@ -14,6 +13,7 @@ import {
   poolOf,
   web,
 } from '../cluster/testing/made-up-runs.ts';
+import { runningWorkload } from '../dump/made-up-cluster.ts';
 import type { ClusterRehearsal } from '../report/check-report.ts';
 import { printClusterAnswer } from './cluster-answer.ts';
 

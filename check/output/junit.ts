@@ -1,6 +1,6 @@
 /** The report of a check in JUnit's format: a test case for each scenario of each workload. */
 
-import { formatJunit, type JunitCase } from '../../lab/story/report/junit-xml.ts';
+import { formatJunit, type JunitCase } from '../../story/report/junit-xml.ts';
 import { type ComparedReport, conclusionOf, failingFindings } from '../report/base.ts';
 import { describeConclusion, findingText, headlineOf, obstacleText, remarksOn } from './sentences.ts';
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { readManifestText } from '../../cluster/manifests/manifests.ts';
-import type { Application, ServiceCall } from '../../lab/story/application/application.ts';
+import type { Application, ServiceCall } from '../../story/application/application.ts';
 import { findingOf, reportOf } from '../output/testing/made-up-reports.ts';
 import { compareWithBase, conclusionOf, formerNamesOf, withCallsOf } from './base.ts';
 import type { CheckFinding, CheckReport } from './check-report.ts';

@@ -2,13 +2,8 @@
 
 import { fieldAt } from '../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../cluster/manifests/object.ts';
-import {
-  type Application,
-  type Guesses,
-  guessNames,
-  type ServiceCall,
-} from '../../lab/story/application/application.ts';
 import { listOf } from '../../protocol/kubernetes/tables/fields.ts';
+import { type Application, type Guesses, guessNames, type ServiceCall } from '../../story/application/application.ts';
 import type { CheckFinding, CheckReport, ScenarioResult } from './check-report.ts';
 import { explainWithOthers, findNewMistakes } from './new-mistakes.ts';
 import { findObject } from './object-changes.ts';

@@ -1,10 +1,10 @@
 /** The result of `troupe check` as plain data. All its outputs are made from this, and `--json` prints it. */
 
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
-import type { Application, Guesses, ManifestName } from '../../lab/story/application/application.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { Cause, CauseChain } from '../../protocol/reasons/cause.ts';
 import type { ComparedLine } from '../../protocol/text/line-diff.ts';
+import type { Application, Guesses, ManifestName } from '../../story/application/application.ts';
 
 /** What can happen to a workload, the most frequent first. `start`, `data` and `budget` are seen without a fault. */
 export const scenarioNames = [

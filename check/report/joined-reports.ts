@@ -1,8 +1,8 @@
 /** Joins the reports of several targets into the one that a command prints. */
 
-import type { Application } from '../../lab/story/application/application.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import type { Application } from '../../story/application/application.ts';
 import { type BaseCommit, type ComparedReport, conclusionOf } from './base.ts';
 import { largestFirst, leadingFindings } from './certainty.ts';
 import type { ChangeResult, CheckFinding, Obstacle, ScenarioResult } from './check-report.ts';

@@ -1,6 +1,6 @@
 /** Tells a new mistake from the old ones with the same key, whatever their objects are called and wherever they are written. */
 
-import type { Application } from '../../lab/story/application/application.ts';
+import type { Application } from '../../story/application/application.ts';
 import type { CheckFinding, IdentifiedMistake } from './check-report.ts';
 
 /** The mistakes with one key, in the application of one commit. */

@@ -1,8 +1,8 @@
 /** What the changes of a fix make of an object as its author wrote it. */
 
 import { fieldAt, withField } from '../../cluster/manifests/field-values.ts';
-import type { ManifestName } from '../../lab/story/application/application.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
+import type { ManifestName } from '../../story/application/application.ts';
 import type { Change, FieldChange, NewObject } from './check-report.ts';
 
 /** Returns changes without repetitions: several findings may share one. */

@@ -2,9 +2,9 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: they are the placeholders under test.
 
 import { expect, test } from 'vitest';
-import { type OpenValue, PipelineGaps } from '../../lab/inputs/sources/pipeline-gaps.ts';
 import { describeApplication, describeConclusion } from '../output/sentences.ts';
 import { changeOf, findingOf, reportOf } from '../output/testing/made-up-reports.ts';
+import { type OpenValue, PipelineGaps } from '../sources/pipeline-gaps.ts';
 import { conclusionOf } from './base.ts';
 import type { RankedFinding } from './certainty.ts';
 import type { CheckReport } from './check-report.ts';

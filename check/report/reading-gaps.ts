@@ -1,10 +1,10 @@
 /** Adds to a report what the files left open: unread workloads, warnings, and values that only a pipeline knows. */
 
 import type { UnreadPart } from '../../cluster/manifests/render/render-options.ts';
-import type { OpenValue, PipelineGaps } from '../../lab/inputs/sources/pipeline-gaps.ts';
-import type { ApplicationRead } from '../../lab/inputs/sources/read-application.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
+import type { OpenValue, PipelineGaps } from '../sources/pipeline-gaps.ts';
+import type { ApplicationRead } from '../sources/read-application.ts';
 import type { ComparedFinding, ComparedReport } from './base.ts';
 import type { RankedFinding } from './certainty.ts';
 import type { UnjudgedPart } from './check-report.ts';

@@ -3,11 +3,11 @@
  * other runs, whose requests take no time.
  */
 
-import { addressOf } from '../../lab/story/application/play/programs.ts';
-import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
 import type { ClientSettings } from '../../protocol/client-settings.ts';
+import { addressOf } from '../../story/application/play/programs.ts';
+import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
+import type { Step } from '../../story/format/step.ts';
+import { formatMs } from '../../story/value-formats.ts';
 import type { Change } from '../report/check-report.ts';
 import type { Flow } from '../setup/flows.ts';
 import { type CheckedApplication, TestBed, visitorTimeoutMs } from '../setup/test-bed.ts';

@@ -1,9 +1,9 @@
 /** The scenarios in which machines lose power without a word: one node, and all nodes of a zone. */
 
-import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import type { PodSummary } from '../../lab/story/outcome.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
+import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
+import type { Step } from '../../story/format/step.ts';
+import type { PodSummary } from '../../story/outcome.ts';
+import { formatMs } from '../../story/value-formats.ts';
 import { nodeNames, zoneOf } from '../setup/nodes.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import {

@@ -1,9 +1,9 @@
 /** The scenarios that need figures from the team or its telemetry: a slow dependency, and twice the load. */
 
-import type { Application } from '../../lab/story/application/application.ts';
-import { type DeployedWorkload, objectNameOf } from '../../lab/story/application/play/workloads.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
+import type { Application } from '../../story/application/application.ts';
+import { type DeployedWorkload, objectNameOf } from '../../story/application/play/workloads.ts';
+import type { Step } from '../../story/format/step.ts';
+import { formatMs } from '../../story/value-formats.ts';
 import { type Flow, isOptional } from '../setup/flows.ts';
 import { TestBed } from '../setup/test-bed.ts';
 import { runOf, type Scenario, usualRate } from './scenario.ts';

@@ -1,8 +1,8 @@
 /** Reads what a run has cost each of its workloads. Where several fail at once, a failure belongs to the first on its way. */
 
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
-import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
-import type { PodSummary } from '../../lab/story/outcome.ts';
+import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
+import type { PodSummary } from '../../story/outcome.ts';
 import type { ScenarioName } from '../report/check-report.ts';
 import { isDeath, noticedMs } from '../report/dead-nodes.ts';
 import { chainOf, type Flow } from '../setup/flows.ts';

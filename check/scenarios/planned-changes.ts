@@ -1,11 +1,11 @@
 /** The scenarios in which pods end in an orderly way: a rollout, a deleted pod, and drained nodes. */
 
-import { type DeployedWorkload, objectNameOf, ownSelectorOf } from '../../lab/story/application/play/workloads.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { Deployment, StatefulSet } from '../../protocol/objects.ts';
 import { listNames } from '../../protocol/text/lists.ts';
+import { type DeployedWorkload, objectNameOf, ownSelectorOf } from '../../story/application/play/workloads.ts';
+import type { Step } from '../../story/format/step.ts';
+import { formatMs } from '../../story/value-formats.ts';
 import { disksOf } from '../setup/disks.ts';
 import { nodeNames } from '../setup/nodes.ts';
 import type { TestBed } from '../setup/test-bed.ts';

@@ -1,11 +1,11 @@
 /** What scenarios have in common: their runs, the first steps of those, and which workloads can share a run. */
 
-import { lacksReadiness, launchMsOf, startMsOf } from '../../lab/story/application/play/guesses.ts';
-import { type DeployedWorkload, objectNameOf } from '../../lab/story/application/play/workloads.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import type { PodSummary } from '../../lab/story/outcome.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
 import type { Deployment } from '../../protocol/objects.ts';
+import { lacksReadiness, launchMsOf, startMsOf } from '../../story/application/play/guesses.ts';
+import { type DeployedWorkload, objectNameOf } from '../../story/application/play/workloads.ts';
+import type { Step } from '../../story/format/step.ts';
+import type { PodSummary } from '../../story/outcome.ts';
+import { formatMs } from '../../story/value-formats.ts';
 import { chainOf, type Flow } from '../setup/flows.ts';
 import { balancerLagMs } from '../setup/pod-balancers.ts';
 import type { Plot, TestBed } from '../setup/test-bed.ts';

@@ -2,8 +2,8 @@
 
 import { withField } from '../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import type { Application } from '../../lab/story/application/application.ts';
-import { findWorkloads, keyOfObject, objectNameOf } from '../../lab/story/application/play/workloads.ts';
+import type { Application } from '../../story/application/application.ts';
+import { findWorkloads, keyOfObject, objectNameOf } from '../../story/application/play/workloads.ts';
 
 /** Returns manifests in which such a Service also selects a label that only its servers have. */
 export function withoutBystanders(manifests: readonly Manifest[], application: Application): readonly Manifest[] {

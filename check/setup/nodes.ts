@@ -1,9 +1,9 @@
 /** The nodes of a check. They have room for all pods, so that no finding comes from a cluster that the team does not have. */
 
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
-import type { DeployedWorkload } from '../../lab/story/application/play/workloads.ts';
 import { podRequests } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
+import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
 import type { CheckCluster } from '../report/check-report.ts';
 import { firstNodeLabel } from './played-objects.ts';
 

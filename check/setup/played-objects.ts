@@ -8,9 +8,6 @@ import { listeningPorts } from '../../actors/node/pod/container-worker/config/li
 import { startsServer } from '../../actors/programs/server-commands.ts';
 import { withField } from '../../cluster/manifests/field-values.ts';
 import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts';
-import { isTrivial } from '../../lab/story/application/play/guesses.ts';
-import { referenceTest } from '../../lab/story/application/play/references.ts';
-import { type DeployedWorkload, objectNameOf, targetPortsOf } from '../../lab/story/application/play/workloads.ts';
 import { istioRoleOf } from '../../protocol/istio.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type {
@@ -21,6 +18,9 @@ import type {
   Probe,
   StatefulSet,
 } from '../../protocol/objects.ts';
+import { isTrivial } from '../../story/application/play/guesses.ts';
+import { referenceTest } from '../../story/application/play/references.ts';
+import { type DeployedWorkload, objectNameOf, targetPortsOf } from '../../story/application/play/workloads.ts';
 import { isShared, rivalsFor } from './disks.ts';
 
 export const zoneLabel = 'topology.kubernetes.io/zone';

@@ -5,21 +5,21 @@ import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { withField } from '../../cluster/manifests/field-values.ts';
 import { type Manifest, readLocated, yamlOptions } from '../../cluster/manifests/manifests.ts';
 import type { TrialJob } from '../../lab/runs/trial/trial-job.ts';
-import type { Application, Guesses } from '../../lab/story/application/application.ts';
-import { launchMsOf } from '../../lab/story/application/play/guesses.ts';
-import { addressOf, dependencyOf, programOf, withProgram } from '../../lab/story/application/play/programs.ts';
+import type { ContainerProgram, ProgramDependency } from '../../protocol/container-program.ts';
+import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
+import type { Service } from '../../protocol/objects.ts';
+import type { Application, Guesses } from '../../story/application/application.ts';
+import { launchMsOf } from '../../story/application/play/guesses.ts';
+import { addressOf, dependencyOf, programOf, withProgram } from '../../story/application/play/programs.ts';
 import {
   type DeployedWorkload,
   findWorkloads,
   keyOfObject,
   objectNameOf,
-} from '../../lab/story/application/play/workloads.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import type { Story, TrafficPlan } from '../../lab/story/format/story.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import type { ContainerProgram, ProgramDependency } from '../../protocol/container-program.ts';
-import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
-import type { Service } from '../../protocol/objects.ts';
+} from '../../story/application/play/workloads.ts';
+import type { Step } from '../../story/format/step.ts';
+import type { Story, TrafficPlan } from '../../story/format/story.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
 import type { Change, CheckCluster } from '../report/check-report.ts';
 import { withoutBystanders } from './bystanders.ts';
 import { type Flow, isOptional } from './flows.ts';

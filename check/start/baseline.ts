@@ -1,12 +1,12 @@
 /** Starts an application and sends it requests while nothing happens. Only one that works can be judged. */
 
 import type { FlowResult, Trial } from '../../lab/runs/trial/run-trial.ts';
-import type { Guesses } from '../../lab/story/application/application.ts';
-import { allowedStartMs, startMsOf } from '../../lab/story/application/play/guesses.ts';
-import { mayListen } from '../../lab/story/application/play/programs.ts';
-import { type DeployedWorkload, targetPortOf } from '../../lab/story/application/play/workloads.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
 import type { Service } from '../../protocol/objects.ts';
+import type { Guesses } from '../../story/application/application.ts';
+import { allowedStartMs, startMsOf } from '../../story/application/play/guesses.ts';
+import { mayListen } from '../../story/application/play/programs.ts';
+import { type DeployedWorkload, targetPortOf } from '../../story/application/play/workloads.ts';
+import { formatMs } from '../../story/value-formats.ts';
 import type { Obstacle } from '../report/check-report.ts';
 import { podsOf, referenceTo } from '../scenarios/scenario.ts';
 import { BrokenRun, hasOnlyTimedOut, type ScenarioPlayer } from '../scenarios/scenario-player.ts';

@@ -1,13 +1,13 @@
 /** The input of the check of one application. */
 
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import type { ReleaseParts } from '../../lab/inputs/sources/read-application.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { TrialJob } from '../../lab/runs/trial/trial-job.ts';
-import type { Application } from '../../lab/story/application/application.ts';
+import type { Application } from '../../story/application/application.ts';
 import type { CheckCluster, CheckReport } from '../report/check-report.ts';
 import type { CheckProgress } from '../scenarios/scenario-player.ts';
 import type { Deployer } from '../setup/deployer.ts';
+import type { ReleaseParts } from '../sources/read-application.ts';
 
 /** What is checked, and who plays the runs. */
 export interface CheckInput {

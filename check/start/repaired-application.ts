@@ -1,7 +1,7 @@
 /** Makes of a team's application the one that is simulated: with its mistakes repaired, and on nodes that fit it. */
 
-import type { AppWorkload } from '../../lab/story/application/application.ts';
-import { findWorkloads } from '../../lab/story/application/play/workloads.ts';
+import type { AppWorkload } from '../../story/application/application.ts';
+import { findWorkloads } from '../../story/application/play/workloads.ts';
 import { findMistakes } from '../mistakes/find-mistakes.ts';
 import { withoutStrangers } from '../mistakes/wide-selectors.ts';
 import { flowsOf } from '../setup/flows.ts';

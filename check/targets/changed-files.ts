@@ -3,7 +3,7 @@
 import { basename, dirname, join, relative } from 'node:path';
 import { kustomizeFiles } from '../../cluster/manifests/project.ts';
 import type { UnreadPart } from '../../cluster/manifests/render/render-options.ts';
-import { renderItYourself } from '../../lab/inputs/sources/pipeline-gaps.ts';
+import { renderItYourself } from '../sources/pipeline-gaps.ts';
 import type { RepositoryIndex } from './repository-index.ts';
 import type { Target } from './target.ts';
 import type { TargetChoice } from './target-choice.ts';

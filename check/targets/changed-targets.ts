@@ -2,7 +2,7 @@
 
 import { basename } from 'node:path';
 import type { UnreadPart } from '../../cluster/manifests/render/render-options.ts';
-import { applicationFileName } from '../../lab/story/application/file/file-format.ts';
+import { applicationFileName } from '../../story/application/file/file-format.ts';
 import type { ChangedTarget } from '../changes/changed-target.ts';
 import { notJudged, notJudgedWith } from '../changes/judgement.ts';
 import { orderedPartsOf } from '../update/release.ts';

@@ -2,11 +2,11 @@
 
 import { basename, dirname, join, relative } from 'node:path';
 import { chartFile } from '../../cluster/manifests/project.ts';
-import { environmentOf, wordsOf } from '../../lab/inputs/sources/environments.ts';
 import { objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { appendTo } from '../../protocol/multimap.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { environmentOf, wordsOf } from '../sources/environments.ts';
 import { sampleFolder } from './folder-targets.ts';
 import type { RepositoryIndex } from './repository-index.ts';
 import { type Contents, joinContents, type Target, unknownContents } from './target.ts';

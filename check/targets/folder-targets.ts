@@ -1,8 +1,8 @@
 /** The targets among plain files. They stay together unless they are of different environments or applications. */
 
 import { basename, dirname, relative } from 'node:path';
-import { type Environment, environmentOf, environmentOfWord, wordsOf } from '../../lab/inputs/sources/environments.ts';
 import { addToSet, appendTo, groupBy } from '../../protocol/multimap.ts';
+import { type Environment, environmentOf, environmentOfWord, wordsOf } from '../sources/environments.ts';
 import type { RepositoryIndex, SeenFile } from './repository-index.ts';
 import { joinContents, type Target } from './target.ts';
 

@@ -3,9 +3,9 @@
 import { join } from 'node:path';
 import { kustomizeFiles } from '../../cluster/manifests/project.ts';
 import { remoteAddress } from '../../cluster/manifests/render/kustomize-references.ts';
-import { environmentOf } from '../../lab/inputs/sources/environments.ts';
 import { fieldsOf, objectsOf, textOf, textsOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { addToSet } from '../../protocol/multimap.ts';
+import { environmentOf } from '../sources/environments.ts';
 import type { RepositoryIndex } from './repository-index.ts';
 import { type Contents, joinContents, type Target, unknownContents } from './target.ts';
 

@@ -1,11 +1,6 @@
 /** Tells which targets are production, and which may be. A name is weak evidence, so a doubt counts as production. */
 
-import {
-  environmentOf,
-  environmentOfWord,
-  namesOtherEnvironment,
-  wordsOf,
-} from '../../lab/inputs/sources/environments.ts';
+import { environmentOf, environmentOfWord, namesOtherEnvironment, wordsOf } from '../sources/environments.ts';
 import { sampleFolder } from './folder-targets.ts';
 import type { Target } from './target.ts';
 

@@ -5,16 +5,16 @@ import type { Files } from '../../cluster/files/files.ts';
 import { chartFile, kustomizeFiles } from '../../cluster/manifests/project.ts';
 import { readTextFile } from '../../cluster/manifests/text-file.ts';
 import { readYaml } from '../../cluster/manifests/yaml-text.ts';
-import { pointerGroups, pointerKinds } from '../../lab/inputs/sources/deployers.ts';
-import { environmentOf } from '../../lab/inputs/sources/environments.ts';
-import { manifestFileName, plainPlaceholder } from '../../lab/inputs/sources/pipeline-gaps.ts';
-import { namesIn } from '../../lab/inputs/sources/source-files.ts';
-import { isTelemetry } from '../../lab/inputs/sources/telemetry.ts';
 import { type JsonObject, tryParseJson } from '../../protocol/json-object.ts';
 import { fieldsOf, objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { addToSet } from '../../protocol/multimap.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
+import { pointerGroups, pointerKinds } from '../sources/deployers.ts';
+import { environmentOf } from '../sources/environments.ts';
+import { manifestFileName, plainPlaceholder } from '../sources/pipeline-gaps.ts';
+import { namesIn } from '../sources/source-files.ts';
+import { isTelemetry } from '../sources/telemetry.ts';
 import type { Contents, Target } from './target.ts';
 
 /** The identity of an object as it is written. */

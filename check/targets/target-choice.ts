@@ -5,21 +5,21 @@ import { type Files, withTexts } from '../../cluster/files/files.ts';
 import { projectFolderAt } from '../../cluster/manifests/project.ts';
 import type { RemoteChart, UnreadPart } from '../../cluster/manifests/render/render-options.ts';
 import { fetchChart } from '../../cluster/manifests/render/tools.ts';
+import { closestWord } from '../../protocol/spelling.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
+import { joinNames } from '../../protocol/text/lists.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { updateApplicationFile } from '../../story/application/file/update-file.ts';
+import { readApplicationFile } from '../../story/application-file.ts';
+import type { ListedTarget } from '../report/check-report.ts';
+import { joinApplications } from '../report/joined-reports.ts';
 import {
   type ApplicationOptions,
   type ApplicationRead,
   checkEntry,
   readApplication,
-} from '../../lab/inputs/sources/read-application.ts';
-import { refusedLinksNote } from '../../lab/inputs/sources/source-files.ts';
-import { updateApplicationFile } from '../../lab/story/application/file/update-file.ts';
-import { readApplicationFile } from '../../lab/story/application-file.ts';
-import { closestWord } from '../../protocol/spelling.ts';
-import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
-import { joinNames } from '../../protocol/text/lists.ts';
-import { shellQuote } from '../../protocol/text/shell-quote.ts';
-import type { ListedTarget } from '../report/check-report.ts';
-import { joinApplications } from '../report/joined-reports.ts';
+} from '../sources/read-application.ts';
+import { refusedLinksNote } from '../sources/source-files.ts';
 import { findTargets } from './find-targets.ts';
 import { sampleFolder } from './folder-targets.ts';
 import type { Checkout } from './gitops/own-repository.ts';

@@ -5,10 +5,10 @@ import type { Files } from '../../cluster/files/files.ts';
 import { flattenList } from '../../cluster/manifests/object.ts';
 import type { UnreadPart } from '../../cluster/manifests/render/render-options.ts';
 import type { LocatedValue } from '../../cluster/manifests/yaml-text.ts';
-import { PipelineGaps } from '../../lab/inputs/sources/pipeline-gaps.ts';
-import { readSourceFiles } from '../../lab/inputs/sources/source-files.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import { PipelineGaps } from '../sources/pipeline-gaps.ts';
+import { readSourceFiles } from '../sources/source-files.ts';
 import type { Target } from './target.ts';
 
 /** The objects of a target as they are applied. */

@@ -3,9 +3,9 @@
 import { join } from 'node:path';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import type { UnreadPart } from '../../cluster/manifests/render/render-options.ts';
-import type { Environment } from '../../lab/inputs/sources/environments.ts';
-import type { SourceOptions, SourcePart } from '../../lab/inputs/sources/source-files.ts';
 import type { Deployer } from '../setup/deployer.ts';
+import type { Environment } from '../sources/environments.ts';
+import type { SourceOptions, SourcePart } from '../sources/source-files.ts';
 
 /** What the files of a target show without being rendered. */
 export interface Contents {

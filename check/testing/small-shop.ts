@@ -2,12 +2,12 @@
 
 import { withField } from '../../cluster/manifests/field-values.ts';
 import { readLocated } from '../../cluster/manifests/manifests.ts';
-import { read, textOf } from '../../lab/inputs/sources/testing/small-files.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
-import type { Application, AppWorkload, ServiceCall } from '../../lab/story/application/application.ts';
-import { throwMistakes } from '../../lab/story/parse-story.ts';
+import type { Application, AppWorkload, ServiceCall } from '../../story/application/application.ts';
+import { throwMistakes } from '../../story/parse-story.ts';
 import { type CheckInput, checkApplication } from '../check-application.ts';
 import type { CheckReport } from '../report/check-report.ts';
+import { read, textOf } from '../sources/testing/small-files.ts';
 
 /** A workload with its Service and budget. */
 export interface ShopPart {

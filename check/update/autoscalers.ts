@@ -2,11 +2,11 @@
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { withField } from '../../cluster/manifests/field-values.ts';
-import type { SourceManifest } from '../../lab/story/application/learn/sources.ts';
-import { autoscalerSpecOf, type DeployedWorkload, ownSelectorOf } from '../../lab/story/application/play/workloads.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
+import type { SourceManifest } from '../../story/application/learn/sources.ts';
+import { autoscalerSpecOf, type DeployedWorkload, ownSelectorOf } from '../../story/application/play/workloads.ts';
+import type { Step } from '../../story/format/step.ts';
+import { formatMs } from '../../story/value-formats.ts';
 import type { WiringMistake } from '../mistakes/mistake.ts';
 import { replacementMs } from '../scenarios/scenario.ts';
 import { BrokenRun, hasOnlyTimedOut, type ScenarioPlayer } from '../scenarios/scenario-player.ts';

@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest';
 import { wellBuilt } from '../../bench/pull-requests/well-built-shop.ts';
 import { filesInMemory } from '../../cluster/files/files.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import { playStory } from '../../lab/story/play/play-story.ts';
-import { silentReporter } from '../../lab/story/play/run-reporter.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import { playStory } from '../../story/play/play-story.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
 import { checkSmallUpdate, inputOfObjects, withEdits } from '../../test/check/small-updates.ts';
 import { checkApplication } from '../check-application.ts';
 import { type Deployer, deployerOf, helmDeployer, kubectlDeployer } from '../setup/deployer.ts';

@@ -1,7 +1,7 @@
 /** What the check of an update reports, given how its runs end. */
 
 import { expect, test } from 'vitest';
-import type { PodSummary } from '../../lab/story/outcome.ts';
+import type { PodSummary } from '../../story/outcome.ts';
 import type { ScenarioResult } from '../report/check-report.ts';
 import type { Deployer } from '../setup/deployer.ts';
 import { checkUpdate } from './check-update.ts';

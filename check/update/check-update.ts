@@ -1,8 +1,8 @@
 /** Checks the way from the base of a pull request to its head, and back. */
 
-import type { Guesses } from '../../lab/story/application/application.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import type { Guesses } from '../../story/application/application.ts';
 import type { WiringMistake } from '../mistakes/mistake.ts';
 import { stoppedPartsOf } from '../report/base.ts';
 import type { CheckReport, DeployOutcome } from '../report/check-report.ts';

@@ -1,7 +1,7 @@
 /** The steps that deploy a release, and the reasons for which one of them hangs. */
 
 import { expect, test } from 'vitest';
-import type { PodSummary } from '../../lab/story/outcome.ts';
+import type { PodSummary } from '../../story/outcome.ts';
 import type { Deployer } from '../setup/deployer.ts';
 import { describeHang, stepsOfWaves, stuckIndexOf } from './deployment-steps.ts';
 import { actionsOf, podOf, timeoutAt, trialOf } from './testing/made-up-trials.ts';

@@ -2,10 +2,10 @@
 
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import type { Step } from '../../story/format/step.ts';
+import { formatMs } from '../../story/value-formats.ts';
 import { settingsFor } from '../setup/deployer.ts';
 import type { Harm } from './harm.ts';
 import { dataKeysOf, type Holder, idOf, isTask, mention, needsOf } from './release.ts';

@@ -1,8 +1,8 @@
 /** What goes wrong in a deployment, and how that gets into a report. */
 
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import { keyOfObject, objectNameOf } from '../../lab/story/application/play/workloads.ts';
 import { groupBy } from '../../protocol/multimap.ts';
+import { keyOfObject, objectNameOf } from '../../story/application/play/workloads.ts';
 import type { ComparedReport } from '../report/base.ts';
 import type { RankedFinding } from '../report/certainty.ts';
 import type { CheckReport } from '../report/check-report.ts';

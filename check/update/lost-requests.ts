@@ -1,10 +1,10 @@
 /** Finds the requests that an update loses beyond those of an ordinary rollout, and says why. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import type { Guesses } from '../../lab/story/application/application.ts';
-import { type DeployedWorkload, targetPortOf } from '../../lab/story/application/play/workloads.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { Service } from '../../protocol/objects.ts';
+import type { Guesses } from '../../story/application/application.ts';
+import { type DeployedWorkload, targetPortOf } from '../../story/application/play/workloads.ts';
 import { formatLabels } from '../mistakes/mistake.ts';
 import type { ScenarioResult } from '../report/check-report.ts';
 import { chainOf, type Flow, isNeeded } from '../setup/flows.ts';

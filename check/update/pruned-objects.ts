@@ -1,6 +1,6 @@
 /** What a deployer prunes, and what that means for the pods that the update replaces. */
 
-import { findWorkloads } from '../../lab/story/application/play/workloads.ts';
+import { findWorkloads } from '../../story/application/play/workloads.ts';
 import { formerNamesOf } from '../report/base.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
 import type { Harm } from './harm.ts';

@@ -1,8 +1,8 @@
 /** Which changes the API server or Helm refuses. */
 
 import { describe, expect, test } from 'vitest';
-import type { VaryingName } from '../../lab/inputs/sources/varying-names.ts';
 import type { Deployer } from '../setup/deployer.ts';
+import type { VaryingName } from '../sources/varying-names.ts';
 import { findRefusals } from './refusals.ts';
 import {
   argo,

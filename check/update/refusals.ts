@@ -5,14 +5,14 @@ import { restAfterKey, stepsOf, valueAt } from '../../cluster/manifests/field-pa
 import { type FieldPath, fieldAt, withField } from '../../cluster/manifests/field-values.ts';
 import { hookEventsOf, ownerAnnotation } from '../../cluster/manifests/helm-release.ts';
 import type { Manifest, ManifestProblem } from '../../cluster/manifests/manifests.ts';
-import { identityOf } from '../../lab/inputs/sources/dump.ts';
-import type { SourceManifest } from '../../lab/story/application/learn/sources.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import type { KubernetesObject, PersistentVolumeClaim } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import type { SourceManifest } from '../../story/application/learn/sources.ts';
 import { type Deployer, settingsFor } from '../setup/deployer.ts';
+import { identityOf } from '../sources/dump.ts';
 import { changedPaths, formatPath } from './changed-paths.ts';
 import type { Harm } from './harm.ts';
 import { idOf, isTask, mention, type Release } from './release.ts';

@@ -2,17 +2,17 @@
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts';
-import { podDependenciesOf } from '../../lab/inputs/import/placeholder-objects.ts';
-import { hasRightTypes } from '../../lab/inputs/import/recording.ts';
-import { templateOf } from '../../lab/inputs/import/templates.ts';
-import { withoutSecretValues } from '../../lab/inputs/sources/blank-secrets.ts';
-import { isHook } from '../../lab/inputs/sources/deployed-objects.ts';
-import type { ReleaseParts } from '../../lab/inputs/sources/read-application.ts';
-import type { ReadObject } from '../../lab/inputs/sources/rollouts.ts';
-import type { SourceManifest } from '../../lab/story/application/learn/sources.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import type { SourceManifest } from '../../story/application/learn/sources.ts';
+import { podDependenciesOf } from '../../story/import/placeholder-objects.ts';
+import { hasRightTypes } from '../../story/import/recording.ts';
+import { templateOf } from '../../story/import/templates.ts';
 import { type Deployer, helmDeployer, kubectlDeployer } from '../setup/deployer.ts';
+import { withoutSecretValues } from '../sources/blank-secrets.ts';
+import { isHook } from '../sources/deployed-objects.ts';
+import type { ReleaseParts } from '../sources/read-application.ts';
+import type { ReadObject } from '../sources/rollouts.ts';
 import type { CheckInput } from '../start/check-input.ts';
 import { type GeneratedObject, generatedBy } from './generated-objects.ts';
 import { isProvider, providerOf, readProvider } from './secret-providers.ts';

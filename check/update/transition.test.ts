@@ -1,7 +1,7 @@
 /** Which requests clients keep sending while one commit replaces another. */
 
 import { expect, test } from 'vitest';
-import type { ServiceCall } from '../../lab/story/application/application.ts';
+import type { ServiceCall } from '../../story/application/application.ts';
 import { flowsOf } from '../setup/flows.ts';
 import type { CheckedApplication } from '../setup/test-bed.ts';
 import { callingApi, checkedOf, type Edits, narrowerService, renamed, workload } from './testing/small-releases.ts';

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
+import { formatMs } from '../../story/value-formats.ts';
 import { readyEarlyMs } from '../scenarios/scenario.ts';
 import { BrokenRun } from '../scenarios/scenario-player.ts';
 import type { Deployer } from '../setup/deployer.ts';

@@ -2,11 +2,11 @@
 
 import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
-import type { Guesses } from '../../lab/story/application/application.ts';
-import { programOf } from '../../lab/story/application/play/programs.ts';
-import { findWorkloads } from '../../lab/story/application/play/workloads.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
+import type { Guesses } from '../../story/application/application.ts';
+import { programOf } from '../../story/application/play/programs.ts';
+import { findWorkloads } from '../../story/application/play/workloads.ts';
+import type { Step } from '../../story/format/step.ts';
+import { formatMs } from '../../story/value-formats.ts';
 import { readyEarlyMs, routeLag, usualRate, warmUpMs } from '../scenarios/scenario.ts';
 import { BrokenRun, hasOnlyTimedOut, type ScenarioPlayer } from '../scenarios/scenario-player.ts';
 import type { Flow } from '../setup/flows.ts';

@@ -1,17 +1,17 @@
 /** The check of a running cluster: finds out whether the command line names one, reads it, and checks it. */
 
 import { type ClusterCheckInput, checkCluster } from '../../check/cluster/check-cluster.ts';
+import type { ClusterDump } from '../../check/dump/cluster-dump.ts';
+import { readContext } from '../../check/dump/read-context.ts';
+import { isDumpPath, readDumpFiles } from '../../check/dump/read-files.ts';
 import type { FixPlan } from '../../check/edit/fix-plan.ts';
 import { patchesOf } from '../../check/edit/patches.ts';
 import { failingFindings } from '../../check/report/base.ts';
 import type { CheckReport } from '../../check/report/check-report.ts';
 import { distinctChanges } from '../../check/report/object-changes.ts';
-import type { ClusterDump } from '../../lab/inputs/dump/cluster-dump.ts';
-import { readContext } from '../../lab/inputs/dump/read-context.ts';
-import { isDumpPath, readDumpFiles } from '../../lab/inputs/dump/read-files.ts';
-import { openSource, sourceOf } from '../../lab/inputs/import/source.ts';
-import { readApplicationFile } from '../../lab/story/application-file.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
+import { readApplicationFile } from '../../story/application-file.ts';
+import { openSource, sourceOf } from '../../story/import/source.ts';
 import { stderrStatus } from '../lab/status-line.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { type CheckCommandOptions, filesOfCheck, standardInput } from './options.ts';

@@ -4,7 +4,7 @@ import { fstatSync, readFileSync } from 'node:fs';
 import type { UpgradeChoices } from '../../check/cluster/pools.ts';
 import type { CheckCluster } from '../../check/report/check-report.ts';
 import { type RepositoryFiles, repositoryDisk } from '../../cluster/files/repository-disk.ts';
-import { applicationFileName } from '../../lab/story/application/file/file-format.ts';
+import { applicationFileName } from '../../story/application/file/file-format.ts';
 import { jobsArg, parseJobs } from '../lab/seeds.ts';
 import { pageArgs, parsePageAccess } from '../live/page-access.ts';
 import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';

@@ -1,7 +1,7 @@
 /** The title of a report on a shipped example used to be the path of the installation. */
 
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { packageFolder } from '../../lab/story/shipped-experiments.ts';
+import { packageFolder } from '../../story/shipped-experiments.ts';
 import { titleOfPath } from './page.ts';
 
 test('outside the package, an example has the name that the user gave', () => {

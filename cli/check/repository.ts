@@ -4,9 +4,9 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, lstatSync, mkdirSync, mkdtempSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { manifestFileName } from '../../check/sources/pipeline-gaps.ts';
 import type { Checkout } from '../../check/targets/gitops/own-repository.ts';
 import { workTreeOf } from '../../cluster/files/repository-disk.ts';
-import { manifestFileName } from '../../lab/inputs/sources/pipeline-gaps.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 
 /** A repository that was unpacked or committed as files has its own configuration, which can name programs. */

@@ -13,13 +13,13 @@ import { type ComparedFinding, type ComparedReport, conclusionOf, failingFinding
 import { leadingFindings } from '../../check/report/certainty.ts';
 import { emptyReport } from '../../check/report/joined-reports.ts';
 import { version } from '../../engine/process/version.ts';
-import { packageFolder } from '../../lab/story/shipped-experiments.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { InputError } from '../../protocol/text/input-error.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
+import { packageFolder } from '../../story/shipped-experiments.ts';
 import { printJson, printNote, terminalOutput } from '../shared/terminal.ts';
 import { type CheckCommandOptions, filesOfCheck } from './options.ts';
 import { reportPageOf } from './page.ts';

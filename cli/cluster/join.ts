@@ -5,8 +5,8 @@ import { readAddonModule } from '../../cluster/extensions/typescript/load-addons
 import { parseRoles } from '../../deploy/hosts/role-claims.ts';
 import { type JoinedMachine, natsOptionsOf } from '../../deploy/join/machine-keys.ts';
 import { inboxOf } from '../../deploy/nats/permissions.ts';
-import { nodeGroupsOf } from '../../lab/story/story-cluster.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { nodeGroupsOf } from '../../story/story-cluster.ts';
 import {
   accessArgs,
   addonArg,

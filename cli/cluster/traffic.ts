@@ -7,9 +7,9 @@ import {
   type TrafficResults,
   type TrafficStarted,
 } from '../../deploy/live/live-traffic.ts';
-import { parseRate } from '../../lab/story/value-formats.ts';
 import { trafficMethods } from '../../protocol/messages/traffic.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { parseRate } from '../../story/value-formats.ts';
 import { findRun, noRunMessage } from '../live/find-runs.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { askRun, clusterArgs, isOverNats } from '../nats/reach-cluster.ts';

@@ -1,7 +1,7 @@
 /** Parses a command line before anything runs. */
 
 import { parseArgs } from 'citty';
-import { findExample } from '../../lab/story/shipped-experiments.ts';
+import { findExample } from '../../story/shipped-experiments.ts';
 import { checkArguments, mapInputs, UnknownOptionError, UsageError } from '../shared/arguments.ts';
 import type { CliCommand, CommandLine } from '../shared/cli-command.ts';
 import type { FoundCommand } from './command-tree.ts';

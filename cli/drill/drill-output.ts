@@ -2,13 +2,13 @@
 
 import type { Log } from '../../deploy/log/log.ts';
 import { version } from '../../engine/process/version.ts';
-import type { LiveStoryReporter } from '../../lab/story/live/play-live.ts';
-import type { BegunStory } from '../../lab/story/live/story-protocol.ts';
-import type { ClientChange, RunOutcome } from '../../lab/story/outcome.ts';
-import type { RunReporter } from '../../lab/story/play/run-reporter.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import type { TimelineLine } from '../../lab/story/timeline/timeline-grouping.ts';
 import { LiveStoryPage } from '../../page/live/live-story-page.ts';
+import type { LiveStoryReporter } from '../../story/live/play-live.ts';
+import type { BegunStory } from '../../story/live/story-protocol.ts';
+import type { ClientChange, RunOutcome } from '../../story/outcome.ts';
+import type { RunReporter } from '../../story/play/run-reporter.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import type { TimelineLine } from '../../story/timeline/timeline-grouping.ts';
 import { openPage, type PageAccess } from '../live/page-access.ts';
 
 /** Where a drill is shown. */

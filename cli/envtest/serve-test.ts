@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { EphemeralCluster } from '../../lab/controller/harness/cluster/ephemeral-cluster.ts';
-import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
+import { clusterSpecOf } from '../../story/story-cluster.ts';
 import { readGatewayOptions } from '../live/gateway-options.ts';
 import { readCertificates } from './certificates.ts';
 import { endWithParent } from './end-with-parent.ts';

@@ -9,17 +9,17 @@ import type { FaultError } from '../../faults/fault-error.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import { type Action, cluster } from '../../lab/controller/harness/world/cluster.ts';
 import { type LiveFault, TestFaults } from '../../lab/controller/harness/world/test-faults.ts';
-import { endFaults } from '../../lab/story/play/actions/fault-effect.ts';
-import { performAction } from '../../lab/story/play/actions/perform-action.ts';
-import { StoryRun } from '../../lab/story/play/play-story.ts';
-import { combineObservers } from '../../lab/story/play/run-observer.ts';
-import { silentReporter } from '../../lab/story/play/run-reporter.ts';
-import { setUpRun } from '../../lab/story/play/set-up-run.ts';
-import { smallStory, workload } from '../../lab/story/testing/small-stories.ts';
 import { TroupeCommands } from '../../page/tab/troupe-commands.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { stepChange } from '../../replay/whatif/change.ts';
 import { readStep } from '../../replay/whatif/requested-change.ts';
+import { endFaults } from '../../story/play/actions/fault-effect.ts';
+import { performAction } from '../../story/play/actions/perform-action.ts';
+import { StoryRun } from '../../story/play/play-story.ts';
+import { combineObservers } from '../../story/play/run-observer.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
+import { setUpRun } from '../../story/play/set-up-run.ts';
+import { smallStory, workload } from '../../story/testing/small-stories.ts';
 
 const shape = { nodes: 3, zones: ['a', 'b'], controlPlane: { 'kube-scheduler': 3, 'kube-apiserver': 2 } };
 const pod = (namespace: string, nodeName: string) => ({

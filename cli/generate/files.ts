@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageFolder } from '../../lab/story/shipped-experiments.ts';
+import { packageFolder } from '../../story/shipped-experiments.ts';
 import { refuseExtra } from '../shared/arguments.ts';
 import { defineCommand } from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';

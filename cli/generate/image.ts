@@ -5,8 +5,8 @@ import { buildImage, ImageError, type ImageSpec, imageSize, tagImage } from '../
 import { findProgram } from '../../deploy/container/image-files.ts';
 import { natsImageSpec, troupeImageSpec } from '../../deploy/container/image-specs.ts';
 import { version } from '../../engine/process/version.ts';
-import { packageFolder } from '../../lab/story/shipped-experiments.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { packageFolder } from '../../story/shipped-experiments.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { defineCommand, option } from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';

@@ -3,8 +3,8 @@
 import type { LiveHost } from '../../deploy/hosts/live-host.ts';
 import { serveJson } from '../../deploy/nats/json-service.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
-import { StoryService, storiesSubject } from '../../lab/story/live/story-service.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
+import { StoryService, storiesSubject } from '../../story/live/story-service.ts';
 
 /** Answers the runners of stories. Returns a function that ends it. */
 export function serveStories(

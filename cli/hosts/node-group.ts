@@ -1,9 +1,9 @@
 /** Parses the options for the nodes of a host, with the same checks as for the nodes of a story. */
 
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import { nodeGroupsOf } from '../../lab/story/story-cluster.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import { nodeGroupsOf } from '../../story/story-cluster.ts';
 import { badValue, parseWholeNumber } from '../shared/arguments.ts';
 
 /** The options for nodes, as on the command line. */

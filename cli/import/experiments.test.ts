@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { deployment } from '../../lab/story/assumptions/testing/small-app.ts';
-import type { PodDeletion } from '../../lab/story/format/action-fields.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import { loadStory } from '../../lab/story/load-story.ts';
+import { deployment } from '../../story/assumptions/testing/small-app.ts';
+import type { PodDeletion } from '../../story/format/action-fields.ts';
+import type { Step } from '../../story/format/step.ts';
+import { loadStory } from '../../story/load-story.ts';
 import { captureOutput } from '../testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 

@@ -3,13 +3,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
-import { formatExperimentStory } from '../../lab/inputs/import/chaos/chaos-story.ts';
-import { readExperiments } from '../../lab/inputs/import/chaos/read-experiments.ts';
-import { describeConfidential } from '../../lab/inputs/import/secrets.ts';
-import type { RecordingFile } from '../../lab/inputs/import/source.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { formatExperimentStory } from '../../story/import/chaos/chaos-story.ts';
+import { readExperiments } from '../../story/import/chaos/read-experiments.ts';
+import { describeConfidential } from '../../story/import/secrets.ts';
+import type { RecordingFile } from '../../story/import/source.ts';
 
 /** The options of the import. */
 interface ExperimentOptions {

@@ -1,12 +1,12 @@
 /** Reports what was imported, and what was left out and why. */
 
 import { defaultCapacity, type NodeGroup } from '../../cluster/cluster-spec.ts';
-import type { ImportResult } from '../../lab/inputs/import/import.ts';
-import type { ImportedRecording, ObjectVersion } from '../../lab/inputs/import/recording.ts';
-import { describeConfidential } from '../../lab/inputs/import/secrets.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import type { ImportResult } from '../../story/import/import.ts';
+import type { ImportedRecording, ObjectVersion } from '../../story/import/recording.ts';
+import { describeConfidential } from '../../story/import/secrets.ts';
 import type { WrittenImport } from './write-import.ts';
 
 /** Options of the import that the report mentions. */

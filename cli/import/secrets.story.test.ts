@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { Packr } from 'msgpackr';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { nodesOf } from '../../cluster/cluster-spec.ts';
-import { workload } from '../../lab/story/testing/small-stories.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { LiveRun } from '../../replay/incident/testing/live-run.ts';
+import { workload } from '../../story/testing/small-stories.ts';
 import { captureOutput } from '../testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 

@@ -2,8 +2,8 @@
 
 import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { ImportResult } from '../../lab/inputs/import/import.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import type { ImportResult } from '../../story/import/import.ts';
 
 /** The paths of the two files. */
 export interface ImportFiles {

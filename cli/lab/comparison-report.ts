@@ -11,11 +11,11 @@ import { formatAmount, formatDifference } from '../../lab/runs/compare/format-am
 import { seedsMin } from '../../lab/runs/compare/precision.ts';
 import { findWinner, type Winner } from '../../lab/runs/compare/winner.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
-import { commonAssumptions, linesOf } from '../../lab/story/assumptions/assumption.ts';
-import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
-import { printRows } from '../../lab/story/report/console-reporter.ts';
-import { commonWarnings, printWarnings } from '../../lab/story/report/warning-lines.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
+import { commonAssumptions, linesOf } from '../../story/assumptions/assumption.ts';
+import { printAssumptions } from '../../story/report/assumption-lines.ts';
+import { printRows } from '../../story/report/console-reporter.ts';
+import { commonWarnings, printWarnings } from '../../story/report/warning-lines.ts';
 
 /** Prints all measures, and which lab is the best by one of them. */
 export function printComparison(

@@ -6,10 +6,10 @@ import {
   type CoverageCount,
   describeTransition,
 } from '../../lab/runs/coverage/component-coverage.ts';
-import type { Story } from '../../lab/story/format/story.ts';
-import { formatTable } from '../../lab/story/tables/table.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
+import type { Story } from '../../story/format/story.ts';
+import { formatTable } from '../../story/tables/table.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { flag, option, under } from '../shared/cli-command.ts';
 

@@ -10,12 +10,6 @@ import type { Explorer } from '../../lab/runs/explore/explorer.ts';
 import type { StoredFinding } from '../../lab/runs/explore/findings.ts';
 import type { ProgramHistory } from '../../lab/runs/trial/program-histories.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
-import { type AssumptionSummary, commonAssumptions, linesOf } from '../../lab/story/assumptions/assumption.ts';
-import { clientsServed } from '../../lab/story/invariants/cluster/clients.ts';
-import type { RunWarning } from '../../lab/story/outcome.ts';
-import { describePanic } from '../../lab/story/play/warnings/panics.ts';
-import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
-import { printCalls, printCrashLogs, printWarnings, printWhy } from '../../lab/story/report/warning-lines.ts';
 import { takenAsCrash } from '../../protocol/assumptions.ts';
 import type { ProgramPanic } from '../../protocol/container-program.ts';
 import { describeLoss } from '../../protocol/files/power-cut.ts';
@@ -24,6 +18,12 @@ import { plural } from '../../protocol/text/counts.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatElapsed, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { explainStoryFile } from '../../replay/why/explain-run.ts';
+import { type AssumptionSummary, commonAssumptions, linesOf } from '../../story/assumptions/assumption.ts';
+import { clientsServed } from '../../story/invariants/cluster/clients.ts';
+import type { RunWarning } from '../../story/outcome.ts';
+import { describePanic } from '../../story/play/warnings/panics.ts';
+import { printAssumptions } from '../../story/report/assumption-lines.ts';
+import { printCalls, printCrashLogs, printWarnings, printWhy } from '../../story/report/warning-lines.ts';
 import { StatusLine, type StatusOutput } from './status-line.ts';
 
 /** The limits of an exploration: its time, and the number of runs. */

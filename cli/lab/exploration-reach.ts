@@ -4,14 +4,14 @@ import { reaches } from '../../lab/runs/explore/aim.ts';
 import { faultKinds } from '../../lab/runs/explore/fault-kinds.ts';
 import type { SilentRuns, WorkloadReach } from '../../lab/runs/explore/search-reach.ts';
 import type { WorkloadSchedules } from '../../lab/runs/explore/workload-schedules.ts';
-import { searchedFaults } from '../../lab/story/format/story.ts';
-import { printWarnings } from '../../lab/story/report/warning-lines.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { padColumns } from '../../protocol/text/columns.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { type TextOutput, wrap } from '../../protocol/text/text-output.ts';
+import { searchedFaults } from '../../story/format/story.ts';
+import { printWarnings } from '../../story/report/warning-lines.ts';
+import { formatMs } from '../../story/value-formats.ts';
 
 /** Prints a row for each workload. Its messages and writes are those of the first run, which has no faults. */
 export function printReach({ print, colours, width }: TextOutput, search: WorkloadSchedules): void {

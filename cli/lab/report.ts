@@ -2,12 +2,12 @@
 
 import { formatAmount } from '../../lab/runs/compare/format-amount.ts';
 import type { Distribution, FailureGroup, Summary } from '../../lab/runs/trial/summary.ts';
-import { type PreparedStory, replayCommand } from '../../lab/story/prepared-story.ts';
-import { printRows } from '../../lab/story/report/console-reporter.ts';
-import { optionOf } from '../../lab/story/variant-choice.ts';
 import { showControls } from '../../protocol/text/control-characters.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { formatElapsed, formatLength, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
+import { type PreparedStory, replayCommand } from '../../story/prepared-story.ts';
+import { printRows } from '../../story/report/console-reporter.ts';
+import { optionOf } from '../../story/variant-choice.ts';
 
 /** The most groups of failures that are printed. Nobody reads a hundred of them. */
 const maxGroups = 10;

@@ -16,7 +16,7 @@ import { ResultsFile } from '../../lab/runs/trial/results-file.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { TrialJob } from '../../lab/runs/trial/worker.ts';
 import type { LabWorkers } from '../../lab/runs/workers/run-on-workers.ts';
-import { printRows } from '../../lab/story/report/console-reporter.ts';
+import { printRows } from '../../story/report/console-reporter.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
 import { conflictOf } from '../shared/arguments.ts';
 import { printStoryWarnings } from '../shared/story-warnings.ts';

@@ -1,7 +1,7 @@
 /** Logs what a live cluster does not simulate, while users put objects into it. */
 
 import type { LiveCluster } from '../../deploy/live/live-cluster.ts';
-import { LiveAssumptions } from '../../lab/story/assumptions/live-assumptions.ts';
+import { LiveAssumptions } from '../../story/assumptions/live-assumptions.ts';
 import type { StartUpOutput } from './start-up.ts';
 
 /** The ms between two looks at the cluster, and the share of the time that they may take in a large one. */

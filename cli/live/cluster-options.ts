@@ -7,18 +7,18 @@ import type { ClusterSpec, NodeGroup } from '../../cluster/cluster-spec.ts';
 import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { readTextFile } from '../../cluster/manifests/manifests.ts';
 import { parseOnlyDocument } from '../../cluster/manifests/yaml-parser.ts';
-import { refuseFastForward } from '../../lab/story/fast-forward.ts';
-import type { StoryCluster } from '../../lab/story/format/story.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import { withAddonPaths } from '../../lab/story/story-addons.ts';
-import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
-import { loadImages } from '../../lab/story/story-images.ts';
-import { isNodeResource, nodeResources } from '../../lab/story/validation/node-objects.ts';
-import { suggestWord } from '../../lab/story/validation/story-validator.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { describeMistake, InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { yamlOptions } from '../../protocol/yaml.ts';
+import { refuseFastForward } from '../../story/fast-forward.ts';
+import type { StoryCluster } from '../../story/format/story.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import { withAddonPaths } from '../../story/story-addons.ts';
+import { clusterSpecOf } from '../../story/story-cluster.ts';
+import { loadImages } from '../../story/story-images.ts';
+import { isNodeResource, nodeResources } from '../../story/validation/node-objects.ts';
+import { suggestWord } from '../../story/validation/story-validator.ts';
 import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';
 
 /** What mistakes in a saved cluster have in place of a file. */

@@ -5,10 +5,10 @@ import { InUseError } from '../../deploy/live/run-file.ts';
 import { HostsError } from '../../deploy/nats/hosts-error.ts';
 import { FolderError } from '../../engine/disk/folder.ts';
 import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
-import { mistakeOfProblem } from '../../lab/story/story-manifests.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { mistakeOfProblem } from '../../story/story-manifests.ts';
 
 /** Returns an `InputError` for an expected error, and any other error unchanged. */
 export function explainError(error: unknown): unknown {

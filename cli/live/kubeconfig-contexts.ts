@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { parseSmallYaml } from '../../cluster/manifests/yaml-parser.ts';
-import { fieldsOf, findFormError, listOf, text, withoutNulls } from '../../lab/inputs/import/record-form.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { fieldsOf, findFormError, listOf, text, withoutNulls } from '../../story/import/record-form.ts';
 
 /** A context of a kubeconfig. */
 export interface KubeconfigContext {

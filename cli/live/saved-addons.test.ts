@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { DataFolder } from '../../deploy/live/data-folder.ts';
 import { LiveCluster } from '../../deploy/live/live-cluster.ts';
-import type { StoryCluster } from '../../lab/story/format/story.ts';
+import type { StoryCluster } from '../../story/format/story.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { decideClusterToStart } from './saved-cluster.ts';
 

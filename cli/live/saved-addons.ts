@@ -3,9 +3,9 @@
 import { basename } from 'node:path';
 import { componentsOf } from '../../cluster/components.ts';
 import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
-import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { ownField } from '../../protocol/copy-object.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import type { StoryCluster } from '../../story/format/story.ts';
 import { type ClusterOptions, parseClusterOptions, savedClusterName } from './cluster-options.ts';
 
 /** A saved cluster with the add-ons of this start, and what differs from the last one. */

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { HostFolder } from '../../deploy/hosts/host-folder.ts';
 import { DataFolder } from '../../deploy/live/data-folder.ts';
-import type { StoryCluster } from '../../lab/story/format/story.ts';
+import type { StoryCluster } from '../../story/format/story.ts';
 import { decideClusterToStart } from './saved-cluster.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'troupe-saved-cluster-'));

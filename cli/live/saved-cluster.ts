@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { groupMachinesMax } from '../../cluster/cluster-spec.ts';
 import { DataError, type DataFolder } from '../../deploy/live/data-folder.ts';
-import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { plural } from '../../protocol/text/counts.ts';
+import type { StoryCluster } from '../../story/format/story.ts';
 import { prepareHeapFor } from '../shared/larger-heap.ts';
 import { type ClusterOptions, parseClusterOptions, type RequestedCluster } from './cluster-options.ts';
 import { withPresentAddons } from './saved-addons.ts';

@@ -1,8 +1,8 @@
 /** `troupe run --page`: plays a story while its page is served, and goes on serving until Ctrl-C. */
 
 import { version } from '../../engine/process/version.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { StoryPage } from '../../page/recorded/story-page.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
 import { printLine } from '../shared/terminal.ts';
 import { openPage, type PageAccess } from './page-access.ts';
 import { whenAborted } from './start-up.ts';

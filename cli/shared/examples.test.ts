@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { packageFolder } from '../../lab/story/shipped-experiments.ts';
+import { packageFolder } from '../../story/shipped-experiments.ts';
 import { rootCommand } from '../commands.ts';
 import { parseCommandLine } from '../dispatch/command-line.ts';
 import { findCommand } from '../dispatch/command-tree.ts';

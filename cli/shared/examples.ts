@@ -2,8 +2,8 @@
 
 import { join, relative, resolve, sep } from 'node:path';
 import { isInside } from '../../cluster/files/repository-disk.ts';
-import { packageFolder, pathFromHere } from '../../lab/story/shipped-experiments.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { packageFolder, pathFromHere } from '../../story/shipped-experiments.ts';
 import { UsageError } from './arguments.ts';
 
 const examplesFolder = join(packageFolder, 'examples');

@@ -1,6 +1,6 @@
 /** The options that change a story: `--variant`, `--set` and `--strict`. */
 
-import { choiceOf, strictChange } from '../../lab/story/variant-choice.ts';
+import { choiceOf, strictChange } from '../../story/variant-choice.ts';
 import { flag, option, under } from './cli-command.ts';
 import { repeatedValues } from './repeated-options.ts';
 

@@ -4,8 +4,8 @@ import type { Log } from '../../deploy/log/log.ts';
 import { RunLog } from '../../deploy/log/run-log.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
-import type { RunObserver } from '../../lab/story/play/run-observer.ts';
-import type { RunReporter } from '../../lab/story/play/run-reporter.ts';
+import type { RunObserver } from '../../story/play/run-observer.ts';
+import type { RunReporter } from '../../story/play/run-reporter.ts';
 
 /** The log of one run. */
 export class StoryLog implements RunObserver {

@@ -1,7 +1,7 @@
 /** Prints the warnings that the check of a story gives. */
 
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { describeMistake } from '../../protocol/text/input-error.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
 import { printJson, printWarning } from './terminal.ts';
 
 /** Prints the warnings of a story: as text to standard error, or as JSON lines of type `warning` to standard output. */

@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { writeBellAddon } from '../../lab/story/testing/bell-addon.ts';
+import { writeBellAddon } from '../../story/testing/bell-addon.ts';
 import { builtProgram } from '../../test/built.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-trace-addons-'));

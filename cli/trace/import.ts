@@ -2,9 +2,6 @@
 
 import { rmSync } from 'node:fs';
 import { join, parse } from 'node:path';
-import { describeConfidential } from '../../lab/inputs/import/secrets.ts';
-import { describeRate } from '../../lab/story/traffic-rate.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
@@ -19,6 +16,9 @@ import {
   playImported,
 } from '../../replay/incident/trace-import.ts';
 import { headerOf } from '../../replay/rerun/recorded-run.ts';
+import { describeConfidential } from '../../story/import/secrets.ts';
+import { describeRate } from '../../story/traffic-rate.ts';
+import { formatMs } from '../../story/value-formats.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { countByKind } from '../import/report.ts';
 import { writeImport } from '../import/write-import.ts';

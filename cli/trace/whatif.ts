@@ -4,7 +4,6 @@ import { rmSync } from 'node:fs';
 import { componentsOf } from '../../cluster/components.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { version } from '../../engine/process/version.ts';
-import { StoryError } from '../../lab/story/play/story-error.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
@@ -19,6 +18,7 @@ import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-r
 import { type Branch, canBranch } from '../../replay/rerun/rerun.ts';
 import type { RunChange } from '../../replay/whatif/change.ts';
 import { type ChangedPeriod, type ChangedRun, describeMissed, RerunWithChange } from '../../replay/whatif/what-if.ts';
+import { StoryError } from '../../story/play/story-error.ts';
 import { type RecordedSetUp, type RecordingOptions, RunRecorder } from '../../trace/run-recorder.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { explainError } from '../live/expected-errors.ts';

@@ -1,6 +1,5 @@
 /** Reads which object and time `troupe trace why` is asked about. */
 
-import { kindsOf } from '../../lab/story/story-kinds.ts';
 import { findByAnyName } from '../../protocol/kubernetes/resources.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
@@ -11,6 +10,7 @@ import { rootObjectOf } from '../../replay/why/observations/observation.ts';
 import { symptomsOfObject } from '../../replay/why/symptoms/object-symptoms.ts';
 import type { Symptom } from '../../replay/why/symptoms/symptom.ts';
 import { symptomsOfCluster } from '../../replay/why/symptoms/trace-symptoms.ts';
+import { kindsOf } from '../../story/story-kinds.ts';
 import { badValue, UsageError } from '../shared/arguments.ts';
 import { parseDurationOption } from './units.ts';
 

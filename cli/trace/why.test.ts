@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
 import { summarize } from '../../lab/runs/trial/summary.ts';
-import { images, smallStory, workload } from '../../lab/story/testing/small-stories.ts';
+import { images, smallStory, workload } from '../../story/testing/small-stories.ts';
 import { captureOutput } from '../testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 

@@ -1,7 +1,7 @@
 /** Finds in the objects of a run why its workload does not go on: states of pods, Warning events, missing statuses. */
 
 import type { KubernetesEvent, KubernetesObject, Pod } from '../../protocol/objects.ts';
-import type { StoredObjects } from '../story/invariants/cluster/stored-objects.ts';
+import type { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
 import { describeValue } from './differences.ts';
 import { isOfController, isSystemObject } from './observed-objects.ts';
 import { type Workload, writtenObjects } from './workload.ts';

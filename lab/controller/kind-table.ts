@@ -4,8 +4,8 @@ import type { KindLookup } from '../../protocol/kubernetes/custom-resources/kind
 import { apiVersionOf, findByAnyName, type ResourceKind, resourceKinds } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { closestWord } from '../../protocol/spelling.ts';
-import { closestKindName, kindsOf } from '../story/story-kinds.ts';
-import { findObjectName, type ObjectName } from '../story/value-formats.ts';
+import { closestKindName, kindsOf } from '../../story/story-kinds.ts';
+import { findObjectName, type ObjectName } from '../../story/value-formats.ts';
 
 /** The built-in kinds, and those that some objects define. */
 export class KindTable {

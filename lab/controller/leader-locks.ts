@@ -1,7 +1,7 @@
 /** The objects with which the replicas of a controller elect a leader. */
 
 import type { Lease } from '../../protocol/objects.ts';
-import type { StoredObjects } from '../story/invariants/cluster/stored-objects.ts';
+import type { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
 import { isLeaderLock, leaderOf } from './observed-objects.ts';
 
 export const leaseResource = 'leases.coordination.k8s.io';

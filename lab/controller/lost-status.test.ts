@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { ClientWrite } from '../../faults/client-write.ts';
-import { StoredObjects } from '../story/invariants/cluster/stored-objects.ts';
+import { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
 import { LostStatuses } from './lost-status.ts';
 
 const update = {

@@ -4,7 +4,7 @@ import { type ClientWrite, describeWrite } from '../../faults/client-write.ts';
 import { type CustomResourceDefinition, crdResource } from '../../protocol/kubernetes/custom-resources/definition.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { RequestSucceeded } from '../../protocol/messages/api.ts';
-import type { StoredObjects } from '../story/invariants/cluster/stored-objects.ts';
+import type { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
 
 /** What of a write says something about its status. */
 interface StatusWrite {

@@ -1,7 +1,7 @@
 /** Tells whether pods start or end: then a cluster is not at rest, even if nobody writes. */
 
 import type { Pod } from '../../protocol/objects.ts';
-import type { StoredObjects } from '../story/invariants/cluster/stored-objects.ts';
+import type { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
 
 /** Why a container waits while its pod starts. */
 const startingReason = 'ContainerCreating';

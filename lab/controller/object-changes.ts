@@ -1,6 +1,6 @@
 /** Follows what writes change in the objects of a run, and which of them count. */
 
-import type { ObjectWrite } from '../story/invariants/cluster/stored-objects.ts';
+import type { ObjectWrite } from '../../story/invariants/cluster/stored-objects.ts';
 import { changedFields, maskOf } from './differences.ts';
 import { stableObject } from './stable-objects.ts';
 

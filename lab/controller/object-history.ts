@@ -1,7 +1,7 @@
 /** Follows the objects of a run: how often each was created, and in which versions something else was wanted of it. */
 
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import type { ObjectWrite } from '../story/invariants/cluster/stored-objects.ts';
+import type { ObjectWrite } from '../../story/invariants/cluster/stored-objects.ts';
 import { isObserved, isSystemObject } from './observed-objects.ts';
 import type { ObjectVersion } from './recorded-run.ts';
 import { stableKey, wantedPart } from './stable-objects.ts';

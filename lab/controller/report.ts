@@ -2,7 +2,7 @@
 
 import { appendTo } from '../../protocol/multimap.ts';
 import { plural } from '../../protocol/text/counts.ts';
-import { formatJunit, type JunitCase } from '../story/report/junit-xml.ts';
+import { formatJunit, type JunitCase } from '../../story/report/junit-xml.ts';
 import { type CommandForPlan, describeErrors } from './describe-error.ts';
 import { errorSignature, missingWrite } from './judge.ts';
 import type { Reference } from './learn.ts';

@@ -5,7 +5,7 @@ import { volumeAnnotations } from '../../protocol/kubernetes/kinds/core/volume-b
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { appendTo } from '../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import type { StoredObjects } from '../story/invariants/cluster/stored-objects.ts';
+import type { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
 import { isObserved } from './observed-objects.ts';
 
 /** Plain JSON. */

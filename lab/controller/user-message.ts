@@ -4,7 +4,7 @@ import { patchTypeFor } from '../../protocol/kubernetes/kubectl/patch-type.ts';
 import { keyOf } from '../../protocol/kubernetes/meta.ts';
 import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { Status } from '../../protocol/objects.ts';
-import type { StoredObjects } from '../story/invariants/cluster/stored-objects.ts';
+import type { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
 import type { StuckStep } from './recorded-run.ts';
 import type { UserWrite, Workload } from './workload.ts';
 

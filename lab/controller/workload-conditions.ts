@@ -2,16 +2,16 @@
 
 import type { Engine } from '../../engine/engine.ts';
 import { keyOf } from '../../protocol/kubernetes/meta.ts';
-import { describeCondition, evaluateCondition } from '../story/conditions/conditions.ts';
-import { contextOver } from '../story/conditions/object-source.ts';
-import type { Claim, Condition } from '../story/format/condition.ts';
-import { livenessProperties } from '../story/invariants/cluster/built-in.ts';
-import type { EtcdView } from '../story/invariants/cluster/etcd-view.ts';
-import type { ConditionResult } from '../story/invariants/condition-result.ts';
-import { celEnvironmentOf } from '../story/invariants/custom/environment.ts';
-import { type AppliedObjects, forgetApplied, noteApplied } from '../story/play/applied-objects.ts';
-import type { RunContext } from '../story/play/run-context.ts';
-import { kindsOf } from '../story/story-kinds.ts';
+import { describeCondition, evaluateCondition } from '../../story/conditions/conditions.ts';
+import { contextOver } from '../../story/conditions/object-source.ts';
+import type { Claim, Condition } from '../../story/format/condition.ts';
+import { livenessProperties } from '../../story/invariants/cluster/built-in.ts';
+import type { EtcdView } from '../../story/invariants/cluster/etcd-view.ts';
+import type { ConditionResult } from '../../story/invariants/condition-result.ts';
+import { celEnvironmentOf } from '../../story/invariants/custom/environment.ts';
+import { type AppliedObjects, forgetApplied, noteApplied } from '../../story/play/applied-objects.ts';
+import type { RunContext } from '../../story/play/run-context.ts';
+import { kindsOf } from '../../story/story-kinds.ts';
 import type { BrokenClaim } from './recorded-run.ts';
 import type { UserWrite, Workload } from './workload.ts';
 

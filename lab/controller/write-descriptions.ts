@@ -2,7 +2,7 @@
 
 import { type ClientWrite, describeWrite } from '../../faults/client-write.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import type { StoredObjects } from '../story/invariants/cluster/stored-objects.ts';
+import type { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
 import type { ObjectHistory } from './object-history.ts';
 import { isLeftOut, isObserved } from './observed-objects.ts';
 import { stableKey, stableName } from './stable-objects.ts';

@@ -3,7 +3,7 @@
 import type { ClientWrite } from '../../faults/client-write.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { RequestSucceeded } from '../../protocol/messages/api.ts';
-import type { ObjectWrite } from '../story/invariants/cluster/stored-objects.ts';
+import type { ObjectWrite } from '../../story/invariants/cluster/stored-objects.ts';
 import { compareObjects } from './differences.ts';
 import { HeardEvents, type WriteCause } from './heard-events.ts';
 import { type JsonValue, stableKey, stableObject } from './stable-objects.ts';

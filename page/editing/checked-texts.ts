@@ -3,9 +3,9 @@
 import { filesInMemory } from '../../cluster/files/files.ts';
 import { dryRunManifests } from '../../cluster/manifests/dry-run.ts';
 import { type ManifestProblem, readManifests } from '../../cluster/manifests/manifests.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import { mistakeOfProblem } from '../../lab/story/story-manifests.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import { mistakeOfProblem } from '../../story/story-manifests.ts';
 import type { CheckedTexts, FoundMistake } from './editing-requests.ts';
 import type { StoryFiles } from './story-files.ts';
 

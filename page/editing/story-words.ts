@@ -1,6 +1,6 @@
 /** The fields and values that a story may have at a place, by its schema. */
 
-import { type SchemaPart, schemaOfStories } from '../../lab/story/schema/validator.ts';
+import { type SchemaPart, schemaOfStories } from '../../story/schema/validator.ts';
 import type { SuggestedWord } from './manifest-words.ts';
 
 /** Follows a reference. What stands beside it describes the place better. */

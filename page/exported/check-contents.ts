@@ -15,9 +15,9 @@ import {
 } from '../../check/output/sentences.ts';
 import { type ComparedFinding, type ComparedReport, conclusionOf } from '../../check/report/base.ts';
 import { leadingFindings } from '../../check/report/certainty.ts';
-import type { Application } from '../../lab/story/application/application.ts';
-import { parseMs } from '../../lab/story/value-formats.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import type { Application } from '../../story/application/application.ts';
+import { parseMs } from '../../story/value-formats.ts';
 
 /** All that the page of a check shows. */
 export interface CheckContents extends ResultTable {

@@ -1,8 +1,8 @@
 /** A run inside an HTML file: what a server would tell the page of it. */
 
-import type { RunOutcome } from '../../lab/story/outcome.ts';
 import type { FailedRequests } from '../../replay/why/failed-requests.ts';
 import type { RequestMessages } from '../../replay/why/request-way.ts';
+import type { RunOutcome } from '../../story/outcome.ts';
 import { answerFailures } from '../rerun/shown-failures.ts';
 import type { ChunkPlace, RunDescription } from '../snapshot/page-messages.ts';
 import type { RunHistory } from '../snapshot/run-history.ts';

@@ -1,10 +1,10 @@
 /** A report as one HTML file: that of a check, or that of a lab with the page of its chosen runs. */
 
 import type { Report } from '../../lab/runs/report/report.ts';
-import type { RunObserver } from '../../lab/story/play/run-observer.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
-import type { TimelineLine } from '../../lab/story/timeline/timeline-grouping.ts';
+import type { RunObserver } from '../../story/play/run-observer.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { clusterSpecOf } from '../../story/story-cluster.ts';
+import type { TimelineLine } from '../../story/timeline/timeline-grouping.ts';
 import type { ShownAddon } from '../snapshot/page-messages.ts';
 import { RunHistory } from '../snapshot/run-history.ts';
 import { watchOptionsOf } from '../watch/node-patience.ts';

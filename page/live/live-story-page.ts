@@ -1,10 +1,10 @@
 /** The page of a story on a live cluster. It is made from what the hosts record, and is served after the story, too. */
 
-import type { BegunStory } from '../../lab/story/live/story-protocol.ts';
-import type { RunOutcome } from '../../lab/story/outcome.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
-import type { TimelineLine } from '../../lab/story/timeline/timeline-grouping.ts';
+import type { BegunStory } from '../../story/live/story-protocol.ts';
+import type { RunOutcome } from '../../story/outcome.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { clusterSpecOf } from '../../story/story-cluster.ts';
+import type { TimelineLine } from '../../story/timeline/timeline-grouping.ts';
 import { CausalMerge } from '../../trace/hosts/causal-merge.ts';
 import { type PublishedBlock, ReceivedBlocks } from '../../trace/hosts/received-blocks.ts';
 import { LiveDiagrams } from '../diagram/live-diagrams.ts';

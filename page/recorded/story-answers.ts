@@ -1,10 +1,10 @@
 /** The whole answer of `troupe trace why` for a story that has failed, as pages and reports show it. */
 
-import type { RunOutcome } from '../../lab/story/outcome.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import type { CauseChain } from '../../protocol/reasons/cause.ts';
 import { explainByReruns, readStory, repeatedMessagesMax } from '../../replay/why/explain-run.ts';
 import { hasSymptoms } from '../../replay/why/symptoms/story-symptoms.ts';
+import type { RunOutcome } from '../../story/outcome.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
 
 /** Returns whether a run has a failure to explain, and is small enough to be repeated unasked. */
 export function isWorthReruns(outcome: RunOutcome): boolean {

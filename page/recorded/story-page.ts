@@ -3,11 +3,11 @@
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { combineRecorders, type Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
-import type { RunOutcome } from '../../lab/story/outcome.ts';
-import type { RunObserver } from '../../lab/story/play/run-observer.ts';
-import type { RunReporter } from '../../lab/story/play/run-reporter.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
+import type { RunOutcome } from '../../story/outcome.ts';
+import type { RunObserver } from '../../story/play/run-observer.ts';
+import type { RunReporter } from '../../story/play/run-reporter.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { clusterSpecOf } from '../../story/story-cluster.ts';
 import { selectedAddress } from '../snapshot/selected-address.ts';
 import { PageThread } from '../thread/page-thread.ts';
 import type { PageListener } from '../thread/thread-messages.ts';

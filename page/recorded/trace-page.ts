@@ -5,13 +5,13 @@ import { isOwnFile } from '../../cluster/extensions/typescript/recorded-modules.
 import { disk } from '../../cluster/files/disk.ts';
 import { combineRecorders } from '../../engine/core/recorder.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { filesOfRecorded, isRendered } from '../../lab/story/record.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { filesOfRecorded, isRendered } from '../../story/record.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import { outlineOf } from '../../trace/outline/trace-outline.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';

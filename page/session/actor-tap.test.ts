@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { FollowedActivities } from '../../engine/activity-log.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
+import { parseStory } from '../../story/parse-story.ts';
 import { ActorTap } from './actor-tap.ts';
 
 const text = `

@@ -1,9 +1,9 @@
 /** Tests of what a story of a live cluster begins with. */
 
 import { expect, test } from 'vitest';
-import { parseStory } from '../../lab/story/parse-story.ts';
 import type { TrafficInput } from '../../protocol/messages/traffic.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { parseStory } from '../../story/parse-story.ts';
 import { writeApplied } from './applied-objects.ts';
 
 const labels = { app: 'web' };

@@ -3,14 +3,14 @@
 import { stringify } from 'yaml';
 import type { TrafficState } from '../../actors/outside/traffic/state.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { findRecordedKind, ImportedRecording } from '../../lab/inputs/import/recording.ts';
-import { selectRecordedObjects } from '../../lab/inputs/import/select-objects.ts';
-import type { TrafficPlan } from '../../lab/story/format/story.ts';
-import { writtenRateOf } from '../../lab/story/traffic-rate.ts';
 import type { TrafficInput } from '../../protocol/messages/traffic.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { clientAddress } from '../../protocol/subjects.ts';
 import { yamlOptions } from '../../protocol/yaml.ts';
+import type { TrafficPlan } from '../../story/format/story.ts';
+import { findRecordedKind, ImportedRecording } from '../../story/import/recording.ts';
+import { selectRecordedObjects } from '../../story/import/select-objects.ts';
+import { writtenRateOf } from '../../story/traffic-rate.ts';
 
 /** Kinds of which each cluster makes its own objects. */
 const ownKinds = /^(FlowSchema|PriorityLevelConfiguration|APIService|ServiceCIDR|IPAddress|Event|Lease|StorageClass)$/;

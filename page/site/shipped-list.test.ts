@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { outageNames, packageFolder } from '../../lab/story/shipped-experiments.ts';
+import { outageNames, packageFolder } from '../../story/shipped-experiments.ts';
 import { shippedExperiments } from './shipped-list.ts';
 
 test('each experiment has a theme and a question, which are those of the docs', () => {

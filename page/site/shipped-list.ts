@@ -5,10 +5,10 @@ import { dirname, relative, sep } from 'node:path';
 import { parse } from 'yaml';
 import { filesOf } from '../../cluster/manifests/files.ts';
 import { readTextFile } from '../../cluster/manifests/manifests.ts';
-import type { ManifestSources } from '../../lab/story/format/basic-values.ts';
-import type { Story } from '../../lab/story/format/story.ts';
-import { experimentNames, shippedFile } from '../../lab/story/shipped-experiments.ts';
-import { allActions } from '../../lab/story/story-actions.ts';
+import type { ManifestSources } from '../../story/format/basic-values.ts';
+import type { Story } from '../../story/format/story.ts';
+import { experimentNames, shippedFile } from '../../story/shipped-experiments.ts';
+import { allActions } from '../../story/story-actions.ts';
 
 /** All experiments of the site. Several have the same manifests. */
 export interface ShippedList {

@@ -3,7 +3,7 @@
 import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
 import type { OfferedButton } from '../../faults/commands/fault-buttons.ts';
-import type { RunOutcome } from '../../lab/story/outcome.ts';
+import type { RunOutcome } from '../../story/outcome.ts';
 import type { ChartDrawing } from './chart-drawing.ts';
 import type { ClusterChange } from './cluster-change.ts';
 import type { TrackContent } from './run-track.ts';

@@ -5,15 +5,15 @@ import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { FaultSpec } from '../../faults/commands/fault-command.ts';
 import { HostFaults, makeFaultId } from '../../faults/commands/host-faults.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
-import type { RunOutcome } from '../../lab/story/outcome.ts';
-import { StoryRun } from '../../lab/story/play/play-story.ts';
-import type { RunContext } from '../../lab/story/play/run-context.ts';
-import { ScheduledTasks } from '../../lab/story/play/scheduled-tasks.ts';
-import { setUpRun } from '../../lab/story/play/set-up-run.ts';
-import { storyRandom } from '../../lab/story/play/story-random.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
-import type { TimelineLine } from '../../lab/story/timeline/timeline-grouping.ts';
+import type { RunOutcome } from '../../story/outcome.ts';
+import { StoryRun } from '../../story/play/play-story.ts';
+import type { RunContext } from '../../story/play/run-context.ts';
+import { ScheduledTasks } from '../../story/play/scheduled-tasks.ts';
+import { setUpRun } from '../../story/play/set-up-run.ts';
+import { storyRandom } from '../../story/play/story-random.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { clusterSpecOf } from '../../story/story-cluster.ts';
+import type { TimelineLine } from '../../story/timeline/timeline-grouping.ts';
 import type { RecordingPart } from './memory-recordings.ts';
 
 /** Receives what the story tells. */

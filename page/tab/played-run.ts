@@ -3,8 +3,8 @@
 import { isTimeRequest } from '../../deploy/live/time-control.ts';
 import { faultButtons } from '../../faults/commands/fault-buttons.ts';
 import { isApplyRequest } from '../../gateway/live/answer-apply.ts';
-import { type PreparedStory, replayCommand } from '../../lab/story/prepared-story.ts';
-import { actionNamesIn, allActions } from '../../lab/story/story-actions.ts';
+import { type PreparedStory, replayCommand } from '../../story/prepared-story.ts';
+import { actionNamesIn, allActions } from '../../story/story-actions.ts';
 import type { CommandRunner, KubectlContext } from '../kubectl/kubectl-context.ts';
 import { ChangedRuns } from '../session/changed-runs.ts';
 import { appliedTo, ClusterWatch } from '../session/cluster-watch.ts';

@@ -3,9 +3,9 @@
  * only such a cluster has.
  */
 
-import type { Outage } from '../../lab/story/format/story.ts';
-import type { RunOutcome } from '../../lab/story/outcome.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';
+import type { Outage } from '../../story/format/story.ts';
+import type { RunOutcome } from '../../story/outcome.ts';
 import type { StoryFiles } from '../editing/story-files.ts';
 import type { OutputStream } from '../kubectl/kubectl-context.ts';
 import type { PageMessage, ServerMessage } from '../snapshot/page-messages.ts';

@@ -1,8 +1,8 @@
 /** Tests of the cluster in a tab, by the messages between it and the page. */
 
 import { afterEach, expect, test } from 'vitest';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import { playStory } from '../../lab/story/play/play-story.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import { playStory } from '../../story/play/play-story.ts';
 import { Kubectl } from '../kubectl/kubectl.ts';
 import { RecordedRuns } from '../rerun/recorded-runs.ts';
 import { RecordingServer } from '../rerun/recording-server.ts';

@@ -1,10 +1,10 @@
 /** Plays one story after the other for the page of the same tab. */
 
 import { filesInMemory } from '../../cluster/files/files.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { choiceOf } from '../../lab/story/variant-choice.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { choiceOf } from '../../story/variant-choice.ts';
 import { answerEditing } from '../editing/answer-editing.ts';
 import { hasAction, PlayedRun, type RunSurroundings } from './played-run.ts';
 import type { PlayRequest, StoryIntroduction, ToTabWorker } from './tab-messages.ts';

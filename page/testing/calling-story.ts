@@ -1,6 +1,6 @@
 /** Stories of Services that call each other, for the tests and the picture of the graph. */
 
-import { images, workload } from '../../lab/story/testing/small-stories.ts';
+import { images, workload } from '../../story/testing/small-stories.ts';
 
 /** What each Service calls. Visitors enter at the first. */
 type Calls = Readonly<Record<string, readonly string[]>>;

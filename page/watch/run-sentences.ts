@@ -1,18 +1,18 @@
 /** The sentences of a run without a story: what Events, elections and changes of objects say. */
 
 import type { Recorder } from '../../engine/core/recorder.ts';
-import { slicesResource } from '../../lab/story/play/cluster-view.ts';
-import { EventLog } from '../../lab/story/play/event-log.ts';
-import { exitsIn } from '../../lab/story/timeline/container-exits.ts';
-import { timelineEventOf } from '../../lab/story/timeline/events.ts';
-import { electionEventOf } from '../../lab/story/timeline/leaders.ts';
-import { ServiceAddresses } from '../../lab/story/timeline/service-addresses.ts';
-import type { TimelineEvent } from '../../lab/story/timeline/timeline-event.ts';
-import { TimelineGrouping } from '../../lab/story/timeline/timeline-grouping.ts';
 import { resourceOfKey } from '../../protocol/kubernetes/storage/storage-keys.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { KubernetesEvent, KubernetesObject, Pod } from '../../protocol/objects.ts';
+import { slicesResource } from '../../story/play/cluster-view.ts';
+import { EventLog } from '../../story/play/event-log.ts';
+import { exitsIn } from '../../story/timeline/container-exits.ts';
+import { timelineEventOf } from '../../story/timeline/events.ts';
+import { electionEventOf } from '../../story/timeline/leaders.ts';
+import { ServiceAddresses } from '../../story/timeline/service-addresses.ts';
+import type { TimelineEvent } from '../../story/timeline/timeline-event.ts';
+import { TimelineGrouping } from '../../story/timeline/timeline-grouping.ts';
 import { atOnceMs } from '../../trace/fault-reports.ts';
 import type { TrackLine } from '../snapshot/cluster-change.ts';
 import { lastTimeOf } from './reasons/shown-events.ts';

@@ -4,7 +4,6 @@ import type { AddonComponent } from '../../cluster/extensions/typescript/addon-m
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
-import { slicesResource } from '../../lab/story/play/cluster-view.ts';
 import { resourceOfKey } from '../../protocol/kubernetes/storage/storage-keys.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { KeyChanged, KeyValue, KvRanged } from '../../protocol/messages/etcd.ts';
@@ -13,6 +12,7 @@ import type { FastForwardSwitched, SendFailed } from '../../protocol/messages/sy
 import type { EndpointSlice, KubernetesEvent, KubernetesObject, Node, Pod, Service } from '../../protocol/objects.ts';
 import { nodeOf, podAddress, unescapeToken } from '../../protocol/subjects.ts';
 import type { FaultRecorded, InputEntered } from '../../protocol/trace/records.ts';
+import { slicesResource } from '../../story/play/cluster-view.ts';
 import type { HostFault } from '../../trace/outline/trace-outline.ts';
 import type { ShownPod, TrackLine } from '../snapshot/cluster-change.ts';
 import { ChangeCollector, type ChangeSink } from './change-collector.ts';

@@ -1,6 +1,6 @@
 /** The sentences of the page, made from the lines of a timeline. */
 
-import type { TimelineLine } from '../../lab/story/timeline/timeline-grouping.ts';
+import type { TimelineLine } from '../../story/timeline/timeline-grouping.ts';
 import type { TrackLine } from '../snapshot/cluster-change.ts';
 
 /** Matches what a story says at a step: `say: …`. */

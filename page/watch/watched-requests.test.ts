@@ -3,8 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Engine } from '../../engine/engine.ts';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
-import { silentReporter } from '../../lab/story/play/run-reporter.ts';
-import { images, smallStory, workload } from '../../lab/story/testing/small-stories.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
+import { images, smallStory, workload } from '../../story/testing/small-stories.ts';
 import { describeCluster } from '../browser/headline/cluster-sentence.ts';
 import type { RequestCount } from '../snapshot/cluster-change.ts';
 import { ClusterSnapshot } from '../snapshot/cluster-snapshot.ts';

@@ -1,13 +1,13 @@
 /** The timeline of a recorded run, as for a story: Events, addresses of Services, exits, elections, faults. */
 
-import { EventLog } from '../../lab/story/play/event-log.ts';
-import { exitsIn } from '../../lab/story/timeline/container-exits.ts';
-import { timelineEventOf } from '../../lab/story/timeline/events.ts';
-import { electionEventOf } from '../../lab/story/timeline/leaders.ts';
-import { ServiceAddresses } from '../../lab/story/timeline/service-addresses.ts';
-import type { LineCategory, TimelineEvent } from '../../lab/story/timeline/timeline-event.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { EventLog } from '../../story/play/event-log.ts';
+import { exitsIn } from '../../story/timeline/container-exits.ts';
+import { timelineEventOf } from '../../story/timeline/events.ts';
+import { electionEventOf } from '../../story/timeline/leaders.ts';
+import { ServiceAddresses } from '../../story/timeline/service-addresses.ts';
+import type { LineCategory, TimelineEvent } from '../../story/timeline/timeline-event.ts';
 import type { FaultMoment } from '../../trace/recorded-fault.ts';
 
 /** One thing that happened, in words. */

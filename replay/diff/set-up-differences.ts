@@ -3,9 +3,9 @@
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { componentFlags } from '../../cluster/components.ts';
 import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
-import { applyOverrides } from '../../lab/story/variants.ts';
-import { YamlSource } from '../../lab/story/yaml-source.ts';
 import { type Flag, formatDuration, parseDuration } from '../../protocol/flags.ts';
+import { applyOverrides } from '../../story/variants.ts';
+import { YamlSource } from '../../story/yaml-source.ts';
 import type { RecordedStory, TraceHeader } from '../../trace/format/header.ts';
 import { describeChanges } from '../rerun/describe-changes.ts';
 import { recorderOf } from '../rerun/other-troupe.ts';

@@ -1,24 +1,24 @@
 /** Selects what a story writes: the objects at the beginning of a trace, and what clients did to objects after that. */
 
-import { hasEnded, inCreationOrder } from '../../lab/inputs/import/dump.ts';
-import { withPlaceholders } from '../../lab/inputs/import/placeholder-objects.ts';
+import { withFields } from '../../protocol/copy-object.ts';
+import { deepEqual } from '../../protocol/deep-equal.ts';
+import { isMirror } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
+import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
+import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
+import { pauseImage } from '../../story/actions/fail-pod.ts';
+import type { Step } from '../../story/format/step.ts';
+import { hasEnded, inCreationOrder } from '../../story/import/dump.ts';
+import { withPlaceholders } from '../../story/import/placeholder-objects.ts';
 import {
   findRecordedKind,
   ignoredResources,
   keyOf,
   type ObjectVersion,
   type SkippedObjects,
-} from '../../lab/inputs/import/recording.ts';
-import { withoutNestedSecrets, withoutSecrets } from '../../lab/inputs/import/secrets.ts';
-import { isDefaultObject, isOwnerKind, systemNamespaces } from '../../lab/inputs/import/select-objects.ts';
-import { stripServerFields } from '../../lab/inputs/import/strip-server-fields.ts';
-import { pauseImage } from '../../lab/story/actions/fail-pod.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import { withFields } from '../../protocol/copy-object.ts';
-import { deepEqual } from '../../protocol/deep-equal.ts';
-import { isMirror } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
-import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
-import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
+} from '../../story/import/recording.ts';
+import { withoutNestedSecrets, withoutSecrets } from '../../story/import/secrets.ts';
+import { isDefaultObject, isOwnerKind, systemNamespaces } from '../../story/import/select-objects.ts';
+import { stripServerFields } from '../../story/import/strip-server-fields.ts';
 import { failedPodOf } from './fault-specs.ts';
 import type { Incident } from './incident.ts';
 import { isDeletion, isPresent, type LoggedChange } from './object-log.ts';

@@ -1,9 +1,9 @@
 /** Derives the expectations of an imported story: what held before the incident, and no longer did after it began. */
 
-import type { Claim, Expectation } from '../../lab/story/format/condition.ts';
-import type { Story } from '../../lab/story/format/story.ts';
 import { workloadOf } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import type { Claim, Expectation } from '../../story/format/condition.ts';
+import type { Story } from '../../story/format/story.ts';
 import { type FlowCourse, fewestOf, type RunCourse, type Series, valueAt } from './course.ts';
 import type { Incident } from './incident.ts';
 

@@ -6,9 +6,9 @@ import { componentTableOf } from '../../faults/component-table.ts';
 import { FaultError } from '../../faults/fault-error.ts';
 import type { FaultTarget } from '../../faults/fault-target.ts';
 import { isAddressPattern, type PlaceKind, parsePods, parseTarget } from '../../faults/parse-target.ts';
-import type { Target } from '../../lab/story/format/target.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { matchesSubject, unescapeToken } from '../../protocol/subjects.ts';
+import type { Target } from '../../story/format/target.ts';
 import type { Incident } from './incident.ts';
 import { findPod, podChoiceOf } from './recorded-pods.ts';
 

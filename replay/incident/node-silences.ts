@@ -1,8 +1,8 @@
 /** Finds the nodes that stopped reporting for a reason that is not in the trace, such as the death of a host that it lacks. */
 
-import { parseMs } from '../../lab/story/value-formats.ts';
 import { conditionStatus } from '../../protocol/kubernetes/conditions.ts';
 import type { Node } from '../../protocol/objects.ts';
+import { parseMs } from '../../story/value-formats.ts';
 import type { Incident } from './incident.ts';
 
 /** Nodes that were silent together. Times are ms since the beginning of the trace. */

@@ -4,14 +4,14 @@ import { type ClusterSpec, defaultCapacity, type NodeGroup, singleControlPlane }
 import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { localModuleOf } from '../../cluster/extensions/typescript/load-addons.ts';
 import { controlPlaneComponents } from '../../faults/fault-target.ts';
-import type { StoryCluster, StoryNodeGroup } from '../../lab/story/format/story.ts';
-import { formatMs } from '../../lab/story/value-formats.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { CloudNodeGroup } from '../../protocol/messages/cloud.ts';
 import { groupLabel, type NodeConfig } from '../../protocol/node-config.ts';
 import type { KubernetesObject, Node } from '../../protocol/objects.ts';
 import { listNames } from '../../protocol/text/lists.ts';
+import type { StoryCluster, StoryNodeGroup } from '../../story/format/story.ts';
+import { formatMs } from '../../story/value-formats.ts';
 import type { Incident } from './incident.ts';
 import type { Writer } from './object-log.ts';
 

@@ -1,9 +1,9 @@
 /** The pods of a trace. Those of a story have other names, so it finds them by their workloads and nodes. */
 
-import type { PodChoice } from '../../lab/story/format/target.ts';
 import { isMirror, workloadOf } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import type { PodChoice } from '../../story/format/target.ts';
 import type { Incident } from './incident.ts';
 import { isPresent } from './object-log.ts';
 

@@ -2,15 +2,15 @@
 
 import { isOwnFile } from '../../cluster/extensions/typescript/recorded-modules.ts';
 import { disk } from '../../cluster/files/disk.ts';
-import { SkippedObjects } from '../../lab/inputs/import/recording.ts';
-import { withoutNestedSecrets } from '../../lab/inputs/import/secrets.ts';
 import { inlineObjects } from '../../lab/runs/shrink/shrink.ts';
 import { storyText } from '../../lab/runs/shrink/story-text.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { filesOfRecorded } from '../../lab/story/record.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
+import { SkippedObjects } from '../../story/import/recording.ts';
+import { withoutNestedSecrets } from '../../story/import/secrets.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { filesOfRecorded } from '../../story/record.ts';
 import type { RunHeader } from '../../trace/format/header.ts';
 import type { RunCourse } from './course.ts';
 import { expectationsOf } from './expectations.ts';

@@ -2,11 +2,11 @@
 
 import { version } from '../../engine/process/version.ts';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
-import type { RunOutcome } from '../../lab/story/outcome.ts';
-import { silentReporter } from '../../lab/story/play/run-reporter.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { StoryRecorder } from '../../lab/story/record.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import type { RunOutcome } from '../../story/outcome.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { StoryRecorder } from '../../story/record.ts';
 import type { RunHeader } from '../../trace/format/header.ts';
 import { TraceError } from '../../trace/format/trace-error.ts';
 import type { RecordingOptions } from '../../trace/run-recorder.ts';

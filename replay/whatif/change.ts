@@ -5,11 +5,11 @@ import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { componentsOf, parseSettings, type Settings } from '../../cluster/components.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
-import { throwMistakes } from '../../lab/story/parse-story.ts';
-import { performAction, reportText } from '../../lab/story/play/actions/perform-action.ts';
-import type { ActionContext } from '../../lab/story/play/run-context.ts';
-import { unservedIn } from '../../lab/story/story-kinds.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { throwMistakes } from '../../story/parse-story.ts';
+import { performAction, reportText } from '../../story/play/actions/perform-action.ts';
+import type { ActionContext } from '../../story/play/run-context.ts';
+import { unservedIn } from '../../story/story-kinds.ts';
 import type { RequestedSetting, RequestedStep } from './requested-change.ts';
 
 /** A change of a run. */

@@ -4,21 +4,21 @@ import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { disk } from '../../cluster/files/disk.ts';
 import { suggestFault } from '../../faults/commands/suggest-fault.ts';
 import { controlPlaneComponents } from '../../faults/fault-target.ts';
-import type { YamlPath } from '../../lab/story/field-path.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import type { Story } from '../../lab/story/format/story.ts';
-import { fieldValueOf } from '../../lab/story/override.ts';
-import { step as stepSchema } from '../../lab/story/schema/step.ts';
-import { checkSchema } from '../../lab/story/schema-check.ts';
-import { checkKinds, kindsOf } from '../../lab/story/story-kinds.ts';
-import { readStoryManifests, type StoryManifests } from '../../lab/story/story-manifests.ts';
-import { checkCluster } from '../../lab/story/validation/cluster.ts';
-import { expandTargets } from '../../lab/story/validation/expand-targets.ts';
-import { actionNameOf, checkSteps } from '../../lab/story/validation/steps.ts';
-import { StoryValidator } from '../../lab/story/validation/story-validator.ts';
-import { YamlSource } from '../../lab/story/yaml-source.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
+import type { YamlPath } from '../../story/field-path.ts';
+import type { Step } from '../../story/format/step.ts';
+import type { Story } from '../../story/format/story.ts';
+import { fieldValueOf } from '../../story/override.ts';
+import { step as stepSchema } from '../../story/schema/step.ts';
+import { checkSchema } from '../../story/schema-check.ts';
+import { checkKinds, kindsOf } from '../../story/story-kinds.ts';
+import { readStoryManifests, type StoryManifests } from '../../story/story-manifests.ts';
+import { checkCluster } from '../../story/validation/cluster.ts';
+import { expandTargets } from '../../story/validation/expand-targets.ts';
+import { actionNameOf, checkSteps } from '../../story/validation/steps.ts';
+import { StoryValidator } from '../../story/validation/story-validator.ts';
+import { YamlSource } from '../../story/yaml-source.ts';
 
 /** Fields of a step that cannot be used here, with the reason. */
 const unusableFields: Readonly<Partial<Record<keyof Step, string>>> = {

@@ -7,14 +7,14 @@ import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.
 import { combineRecorders, type Recorder } from '../../engine/core/recorder.ts';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
 import { EngineFaults } from '../../faults/fault-context.ts';
-import type { ActionContext } from '../../lab/story/play/run-context.ts';
-import { storyRandom } from '../../lab/story/play/story-random.ts';
-import { kindsOf } from '../../lab/story/story-kinds.ts';
-import type { TimelineEvent } from '../../lab/story/timeline/timeline-event.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
 import { isWrite, type WriteBody } from '../../protocol/text/api-writes.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
+import type { ActionContext } from '../../story/play/run-context.ts';
+import { storyRandom } from '../../story/play/story-random.ts';
+import { kindsOf } from '../../story/story-kinds.ts';
+import type { TimelineEvent } from '../../story/timeline/timeline-event.ts';
 import type { RecordedSetUp, RunRecording } from '../../trace/run-recorder.ts';
 import { ObjectHistory } from '../diff/object-history.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';

@@ -1,10 +1,10 @@
 /** Sorts the links of explanations into the three parts of an answer. The result is plain data. */
 
-import type { RunQuestion } from '../../lab/story/outcome.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import type { Cause, CauseChain } from '../../protocol/reasons/cause.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
+import type { RunQuestion } from '../../story/outcome.ts';
 import { at, type CauseLink, type Explanation, gistOf, inRole } from './explain/explanation.ts';
 import { explainWorkloadWait } from './explain/pods.ts';
 import { follow } from './explain/tries.ts';

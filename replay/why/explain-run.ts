@@ -3,13 +3,13 @@
 import type { Engine } from '../../engine/engine.ts';
 import { version } from '../../engine/process/version.ts';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
-import { loadStory } from '../../lab/story/load-story.ts';
-import type { RunOutcome } from '../../lab/story/outcome.ts';
-import { silentReporter } from '../../lab/story/play/run-reporter.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { headerOfStory } from '../../lab/story/record.ts';
 import { labelledParts } from '../../protocol/reasons/answer-lines.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { loadStory } from '../../story/load-story.ts';
+import type { RunOutcome } from '../../story/outcome.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { headerOfStory } from '../../story/record.ts';
 import { streamRecords } from '../../trace/record-stream.ts';
 import type { WhyAnswer } from './answers.ts';
 import type { RerunLimits } from './cure/rerun-budget.ts';

@@ -1,7 +1,7 @@
 /** Failed requests are explained from their trace, and a rerun without the cause confirms it. */
 
 import { describe, expect, test } from 'vitest';
-import { images, smallStory, workload } from '../../lab/story/testing/small-stories.ts';
+import { images, smallStory, workload } from '../../story/testing/small-stories.ts';
 import { mermaidLines } from '../export/sequence-diagram.ts';
 import type { FailureGroup } from './failed-requests.ts';
 import { recordFailures } from './testing/recorded-failures.ts';

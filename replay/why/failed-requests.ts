@@ -1,9 +1,9 @@
 /** The failed requests of a trace, grouped by their causes, and the way of each. The result is plain data. */
 
-import { workloadOfPod } from '../../lab/story/play/causes/wait-chain.ts';
 import type { FailureKind } from '../../protocol/messages/traffic.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
+import { workloadOfPod } from '../../story/play/causes/wait-chain.ts';
 import { type OutlinedTrace, outlineOf } from '../../trace/outline/trace-outline.ts';
 import type { SequenceDiagram } from '../export/sequence-diagram.ts';
 import { type NamedEvent, nameEvents } from './answers.ts';

@@ -2,8 +2,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { machine } from '../../actors/node/container/app/machine.ts';
-import { images, smallStory, workload } from '../../lab/story/testing/small-stories.ts';
 import { answerLines } from '../../protocol/reasons/answer-lines.ts';
+import { images, smallStory, workload } from '../../story/testing/small-stories.ts';
 import type { WhyAnswer } from './answers.ts';
 import { workloadKinds } from './explain/services.ts';
 import { explainOutcome, readStory } from './explain-run.ts';

@@ -1,7 +1,7 @@
 /** A wait that is over is told as past. */
 
 import { expect, test } from 'vitest';
-import { smallStory, workload } from '../../lab/story/testing/small-stories.ts';
+import { smallStory, workload } from '../../story/testing/small-stories.ts';
 import { explainStory } from './explain-run.ts';
 import { all } from './testing/steps.ts';
 

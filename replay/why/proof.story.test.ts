@@ -1,7 +1,7 @@
 /** A proof leaves out exactly what it names, and tells needed, sufficient and partial causes apart. */
 
 import { expect, test } from 'vitest';
-import { smallStory, workload } from '../../lab/story/testing/small-stories.ts';
+import { smallStory, workload } from '../../story/testing/small-stories.ts';
 import type { FailureGroup } from './failed-requests.ts';
 import { Prover } from './proof.ts';
 import { describeProof } from './proof-words.ts';

@@ -2,11 +2,11 @@
 
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
-import { workloadOf } from '../../lab/story/play/causes/wait-chain.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ContainerInput } from '../../protocol/messages/container.ts';
 import type { RequestNotes } from '../../protocol/trace/request-notes.ts';
+import { workloadOf } from '../../story/play/causes/wait-chain.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';
 import { findCauses, inputsOfRun, type RecordedCause } from '../whatif/recorded-causes.ts';
 import { runWithChange } from '../whatif/what-if.ts';

@@ -1,6 +1,6 @@
 /** Says where the time of slow requests went, compared with the time before. */
 
-import type { LostPeriod } from '../../lab/story/outcome.ts';
+import type { LostPeriod } from '../../story/outcome.ts';
 import { normalizeText } from '../diff/fields.ts';
 import { answerOf, describePeriod, type WhyAnswer } from './answers.ts';
 import { chain, formatRough, say } from './explain/explanation.ts';

@@ -7,9 +7,9 @@ import { afterAll, expect, test } from 'vitest';
 import { defineAdapter } from '../../actors/programs/clients/adapter.ts';
 import { contradictionOf } from '../../lab/runs/report/contradiction.ts';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
-import { VirtualSite } from '../../lab/story/live/testing/virtual-site.ts';
-import { loadStory } from '../../lab/story/load-story.ts';
-import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
+import { VirtualSite } from '../../story/live/testing/virtual-site.ts';
+import { loadStory } from '../../story/load-story.ts';
+import { clusterSpecOf } from '../../story/story-cluster.ts';
 import { writeStoreStory } from './store-story.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-adapters-'));

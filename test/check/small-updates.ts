@@ -4,12 +4,12 @@ import { manifestOf, type ShopObjects } from '../../bench/pull-requests/well-bui
 import type { CheckInput } from '../../check/check-application.ts';
 import { playingOnce } from '../../check/pull-request.ts';
 import type { Deployer } from '../../check/setup/deployer.ts';
+import { readApplication } from '../../check/sources/read-application.ts';
 import { checkUpdate } from '../../check/update/check-update.ts';
 import { filesInMemory } from '../../cluster/files/files.ts';
 import { withField } from '../../cluster/manifests/field-values.ts';
-import { readApplication } from '../../lab/inputs/sources/read-application.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
-import { throwMistakes } from '../../lab/story/parse-story.ts';
+import { throwMistakes } from '../../story/parse-story.ts';
 
 const player = new TrialPlayer();
 const play = playingOnce(async (job, seed) => player.play(job, seed));

@@ -2,10 +2,10 @@
 
 import type { Recorder } from '../../engine/core/recorder.ts';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
-import { silentReporter } from '../../lab/story/play/run-reporter.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { fastForwardLogs } from '../../protocol/fast-forward.ts';
 import type { Message } from '../../protocol/message.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
 
 /** What one run has shown, by name: times in ms, and 1 for a verdict that fails. */
 type Observations = Map<string, number>;

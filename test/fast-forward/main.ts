@@ -3,9 +3,9 @@
 import { parseArgs } from 'node:util';
 import { handOverFigures } from '../../bench/shared/hand-over.ts';
 import { tuneV8 } from '../../engine/process/heap-limit.ts';
-import { whyNoFastForward } from '../../lab/story/fast-forward.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { experimentNames } from '../../lab/story/shipped-experiments.ts';
+import { whyNoFastForward } from '../../story/fast-forward.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { experimentNames } from '../../story/shipped-experiments.ts';
 import { playBothWays } from './both-ways.ts';
 import { randomStory, shippedStory, silentFailure, silentFailureNames } from './stories.ts';
 

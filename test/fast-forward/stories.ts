@@ -3,13 +3,13 @@
 import { faultKindsOn } from '../../faults/kinds/fault-catalog.ts';
 import { defaultBaseStory, loadBaseStory, scriptOf } from '../../lab/runs/explore/base-story.ts';
 import { Explorer } from '../../lab/runs/explore/explorer.ts';
-import type { Step } from '../../lab/story/format/step.ts';
-import { loadStory } from '../../lab/story/load-story.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { shippedFile } from '../../lab/story/shipped-experiments.ts';
-import { actionNamesIn, nestedActions } from '../../lab/story/story-actions.ts';
-import { smallStory, workload } from '../../lab/story/testing/small-stories.ts';
-import { parseMs } from '../../lab/story/value-formats.ts';
+import type { Step } from '../../story/format/step.ts';
+import { loadStory } from '../../story/load-story.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { shippedFile } from '../../story/shipped-experiments.ts';
+import { actionNamesIn, nestedActions } from '../../story/story-actions.ts';
+import { smallStory, workload } from '../../story/testing/small-stories.ts';
+import { parseMs } from '../../story/value-formats.ts';
 
 /** Fast-forwarding begins at most 310 s after the last disturbance. */
 const quietMs = 330_000;

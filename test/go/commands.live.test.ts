@@ -16,9 +16,9 @@ import { RestClient } from '../../lab/controller/harness/cluster/rest-client.ts'
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
 import { withBeginnings } from '../../lab/runs/trial/trial-job.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
-import { loadStory } from '../../lab/story/load-story.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { TraceReplay } from '../../replay/actor/replay.ts';
+import { loadStory } from '../../story/load-story.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { builtProgram } from '../built.ts';

@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { handOverFigures } from '../../bench/shared/hand-over.ts';
 import { startServerCluster, waitUntilHealthy } from '../../engine/nats/testing/server.ts';
-import { loadStory } from '../../lab/story/load-story.ts';
-import type { RunOutcome } from '../../lab/story/outcome.ts';
-import { experimentNames, findStory } from '../../lab/story/shipped-experiments.ts';
-import { controlPlaneOf } from '../../lab/story/story-cluster.ts';
+import { loadStory } from '../../story/load-story.ts';
+import type { RunOutcome } from '../../story/outcome.ts';
+import { experimentNames, findStory } from '../../story/shipped-experiments.ts';
+import { controlPlaneOf } from '../../story/story-cluster.ts';
 import { StoryCluster } from './story-cluster.ts';
 import { formatTally, type StoryComparison, tallyOf } from './tally.ts';
 

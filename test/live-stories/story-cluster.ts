@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { RunOutcome } from '../../lab/story/outcome.ts';
+import type { RunOutcome } from '../../story/outcome.ts';
 import { builtProgram } from '../built.ts';
 
 /** In memory, where the system has that: at ten times real time, each sync of a disk takes ten times as long. */

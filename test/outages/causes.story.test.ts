@@ -6,15 +6,15 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { readApplication } from '../../check/sources/read-application.ts';
 import { checkHere } from '../../check/testing/small-shop.ts';
-import { readApplication } from '../../lab/inputs/sources/read-application.ts';
 import { shippedOutages } from '../../lab/runs/outages/shipped-outages.ts';
-import { loadStory } from '../../lab/story/load-story.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { packageFolder } from '../../lab/story/shipped-experiments.ts';
 import type { FailureGroup } from '../../replay/why/failed-requests.ts';
 import { recordFailures } from '../../replay/why/testing/recorded-failures.ts';
+import { loadStory } from '../../story/load-story.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import type { PreparedStory } from '../../story/prepared-story.ts';
+import { packageFolder } from '../../story/shipped-experiments.ts';
 import { sample } from '../sample.ts';
 
 /** The causes, by each outage's story. */

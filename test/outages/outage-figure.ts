@@ -2,8 +2,8 @@
 
 import * as Plot from '@observablehq/plot';
 import { bottomAxis, colours, type Figure, figureWidth, lineHeight } from '../../lab/runs/figures/figure.ts';
-import type { Story } from '../../lab/story/format/story.ts';
-import { judgedFlows } from '../../lab/story/play/outage-impact.ts';
+import type { Story } from '../../story/format/story.ts';
+import { judgedFlows } from '../../story/play/outage-impact.ts';
 import type { PlayedOutage } from './played-outage.ts';
 
 const partsMax = 80;

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
-import { outageNames } from '../../lab/story/shipped-experiments.ts';
+import { outageNames } from '../../story/shipped-experiments.ts';
 import { builtProgram } from '../built.ts';
 
 const main = join(builtProgram(), 'cli', 'main.js');

@@ -4,18 +4,18 @@ import type { TrafficState } from '../../actors/outside/traffic/state.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
-import { EtcdView } from '../../lab/story/invariants/cluster/etcd-view.ts';
-import { loadStory } from '../../lab/story/load-story.ts';
-import type { RunOutcome } from '../../lab/story/outcome.ts';
-import { ClusterView } from '../../lab/story/play/cluster-view.ts';
-import type { RunObserver } from '../../lab/story/play/run-observer.ts';
-import { silentReporter } from '../../lab/story/play/run-reporter.ts';
-import type { TimelineLine } from '../../lab/story/timeline/timeline-grouping.ts';
-import { choiceOf } from '../../lab/story/variant-choice.ts';
 import { trackLineOf } from '../../page/watch/track-lines.ts';
 import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import type { TrafficSecond } from '../../protocol/messages/traffic.ts';
 import { clientAddress } from '../../protocol/subjects.ts';
+import { EtcdView } from '../../story/invariants/cluster/etcd-view.ts';
+import { loadStory } from '../../story/load-story.ts';
+import type { RunOutcome } from '../../story/outcome.ts';
+import { ClusterView } from '../../story/play/cluster-view.ts';
+import type { RunObserver } from '../../story/play/run-observer.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
+import type { TimelineLine } from '../../story/timeline/timeline-grouping.ts';
+import { choiceOf } from '../../story/variant-choice.ts';
 
 /** What was ready at a second of the run, as etcd has it, and the writes of objects until then. */
 export interface ReadyCounts {

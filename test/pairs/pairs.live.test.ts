@@ -14,8 +14,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi 
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 import { WorkerProcess } from '../../lab/runs/trial/worker-process.ts';
-import { actionDefinitions } from '../../lab/story/actions/actions.ts';
-import { storyRandom } from '../../lab/story/play/story-random.ts';
+import { actionDefinitions } from '../../story/actions/actions.ts';
+import { storyRandom } from '../../story/play/story-random.ts';
 import { builtProgram } from '../built.ts';
 import { hasGo } from '../go/has-go.ts';
 import { sample } from '../sample.ts';

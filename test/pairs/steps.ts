@@ -1,6 +1,6 @@
 /** The steps of the pairs, each with its effect: every action of stories, and a few faults. */
 
-import type { actionDefinitions } from '../../lab/story/actions/actions.ts';
+import type { actionDefinitions } from '../../story/actions/actions.ts';
 import type { FileTexts, Source, Subject } from './application.ts';
 
 /** What a step can use. */

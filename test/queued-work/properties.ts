@@ -1,11 +1,11 @@
 /** Plays drawn work on a cluster without faults, and checks what must hold of it. */
 
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
-import { EtcdView } from '../../lab/story/invariants/cluster/etcd-view.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import type { RunObserver } from '../../lab/story/play/run-observer.ts';
 import { conditionOf, conditionStatus } from '../../protocol/kubernetes/conditions.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import { EtcdView } from '../../story/invariants/cluster/etcd-view.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import type { RunObserver } from '../../story/play/run-observer.ts';
 import { silentReporter } from '../reality/simulated.ts';
 import { drawWork } from './drawn-work.ts';
 

@@ -3,8 +3,8 @@
 import { stringify } from 'yaml';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
 import { quantileMs } from '../../protocol/latency-buckets.ts';
+import { parseStory } from '../../story/parse-story.ts';
 import { type ResponseTimes, type Scenario, timeoutMs } from './scenario.ts';
 
 export const silentReporter = { begin: () => {}, line: () => {}, table: () => {}, end: () => {} };

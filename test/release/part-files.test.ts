@@ -23,7 +23,7 @@ describe('in a small project', () => {
     'test/shared.ts': ['engine/testing/actors.ts', 'test/own/main.ts'],
     'test/other/main.ts': ['check/a.ts'],
     'cli/main.ts': ['trace/a.ts'],
-    'cli/up.ts': ['page/a.ts', 'lab/inputs/import/a.ts'],
+    'cli/up.ts': ['page/a.ts', 'story/import/a.ts'],
     'page/server/worker.ts': ['replay/a.ts'],
   };
   const graph: ImportGraph = { paths: Object.keys(imports), importsOf: (path) => imports[path] ?? [] };
@@ -41,8 +41,8 @@ describe('in a small project', () => {
     ['trace/b.ts', ['up', 'whole']],
     ['replay/b.ts', ['up', 'whole']],
     ['cli/build/bundle.mjs', ['up', 'whole']],
-    ['lab/inputs/import/formats/b.ts', ['up', 'whole']],
-    ['lab/inputs/sources/b.ts', ['whole']],
+    ['story/import/formats/b.ts', ['up', 'whole']],
+    ['check/sources/b.ts', ['whole']],
     ['check/a.ts', ['whole']],
     ['package-lock.json', ['library', 'up', 'whole']],
     ['experiments/guestbook.yaml', ['library', 'up', 'whole']],
@@ -67,7 +67,7 @@ describe('in this project', () => {
 
   test.each([
     ['check/findings/caveats.ts', []],
-    ['lab/inputs/sources/playable.ts', []],
+    ['check/sources/playable.ts', []],
     ['actors/control-plane/etcd/wal.ts', limited.map(([name]) => name)],
     ['cli/up.ts', ['outages', 'hosts', 'conformance', 'other-specs']],
     ['test/conformance/failing.md', ['conformance', 'other-specs']],

@@ -42,43 +42,38 @@ function readImports(path: string): string[] {
 }
 
 /**
- * Returns the code that counts as run together with a file: its whole layer, so that data and modules that are loaded
- * by path are included. The readers in `lab/inputs` count by folder, since most commands use only one of them.
+ * Returns a part's own files, the commands that it starts and all that these import, and the layers of these files. A
+ * layer counts as run whole, so that data and modules that are loaded by path are included.
  */
-function areaOf(file: string): string {
-  return /^lab\/inputs\/[^/]+(?=\/)/.exec(file)?.[0] ?? layerOf(file);
-}
-
-/** Returns a part's own files, the commands that it starts and all that these import, and the areas of these files. */
 export function reachOf({ own, starts = [] }: Pick<Part, 'own' | 'starts'>, graph: ImportGraph) {
   const files = new Set([...graph.paths.filter((path) => own?.test(path)), ...starts]);
   if (starts.length > 0) files.add('cli/main.ts');
-  const areas = new Set<string>();
+  const layers = new Set<string>();
   // The loop also visits what is added meanwhile.
   for (const file of files) {
     for (const imported of graph.importsOf(file)) files.add(imported);
-    const area = areaOf(file);
-    if (areas.has(area)) continue;
-    areas.add(area);
-    for (const worker of workersIn(area)) files.add(worker);
+    const layer = layerOf(file);
+    if (layers.has(layer)) continue;
+    layers.add(layer);
+    for (const worker of workersIn(layer)) files.add(worker);
   }
-  return { files, areas };
+  return { files, layers };
 }
 
-/** Returns the modules of the product that an area may start by their path. They can import further layers. */
-function workersIn(area: string): string[] {
-  return innerEntries.map((entry) => `${entry}.ts`).filter((file) => isOfProduct(file) && areaOf(file) === area);
+/** Returns the modules of the product that a layer may start by their path. They can import further layers. */
+function workersIn(layer: string): string[] {
+  return innerEntries.map((entry) => `${entry}.ts`).filter((file) => isOfProduct(file) && layerOf(file) === layer);
 }
 
 /** Returns a function that tells whether a change of a file outdates the result of a part. */
 export function fileMatcherOf(part: Pick<Part, 'own' | 'starts'>, graph: ImportGraph): (file: string) => boolean {
-  const { files, areas } = reachOf(part, graph);
+  const { files, layers } = reachOf(part, graph);
   return (file) => {
     if (files.has(file) || part.own?.test(file) || file === 'test/check-all/parts.ts') return true;
     if (!isOfProduct(file)) return false;
     // Outside the layers are the packages, the examples and the experiments, which any part may read.
     const isOutsideLayers = layerOf(file) === '';
-    return part.starts === undefined || isOutsideLayers || areas.has(areaOf(file));
+    return part.starts === undefined || isOutsideLayers || layers.has(layerOf(file));
   };
 }
 

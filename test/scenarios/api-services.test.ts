@@ -1,10 +1,10 @@
 /** What stops while the server behind an APIService is gone. */
 
 import { expect, test } from 'vitest';
-import { deployment, service } from '../../lab/story/assumptions/testing/small-app.ts';
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import type { APIService } from '../../protocol/kubernetes/kinds/apiregistration/api-service.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { deployment, service } from '../../story/assumptions/testing/small-app.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 
 const apiServices = 'apiservices.apiregistration.k8s.io';

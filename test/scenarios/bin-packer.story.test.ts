@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
-import { loadStory } from '../../lab/story/load-story.ts';
+import { loadStory } from '../../story/load-story.ts';
 
 const scale = { at: '20s', scale: { 'deployment/web': 8 } };
 const scheduler = { component: 'bin-packer' };

@@ -1,13 +1,13 @@
 /** The scheduler and the controllers depend on their default roles. */
 
 import { expect, test } from 'vitest';
-import { deployment, play, textOf } from '../../lab/story/assumptions/testing/small-app.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import { ClusterInvariants } from '../../lab/story/play/cluster-invariants.ts';
-import { playStory } from '../../lab/story/play/play-story.ts';
-import { silentReporter } from '../../lab/story/play/run-reporter.ts';
 import { rbacResources } from '../../protocol/kubernetes/authorization/roles.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { deployment, play, textOf } from '../../story/assumptions/testing/small-app.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import { ClusterInvariants } from '../../story/play/cluster-invariants.ts';
+import { playStory } from '../../story/play/play-story.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 
 const { clusterRoles, clusterRoleBindings } = rbacResources;

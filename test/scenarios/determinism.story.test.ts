@@ -9,8 +9,8 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { xstateChart } from '../../engine/statechart/xstate-chart.ts';
-import { loadStory } from '../../lab/story/load-story.ts';
-import { playStory } from '../../lab/story/play/play-story.ts';
+import { loadStory } from '../../story/load-story.ts';
+import { playStory } from '../../story/play/play-story.ts';
 import { builtProgram } from '../built.ts';
 import { startTestCluster, type TestClusterOptions } from '../test-cluster.ts';
 

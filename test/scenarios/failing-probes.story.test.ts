@@ -5,8 +5,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { playSmall, workload } from '../../lab/story/testing/small-stories.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import { playSmall, workload } from '../../story/testing/small-stories.ts';
 import { playFailure, probeFailures } from '../failing-probes.ts';
 import { startTestCluster } from '../test-cluster.ts';
 

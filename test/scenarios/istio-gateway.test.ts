@@ -5,8 +5,8 @@
  */
 
 import { expect, test } from 'vitest';
-import { definition, deployment, itemsOf, play, service } from '../../lab/story/assumptions/testing/small-app.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
+import { definition, deployment, itemsOf, play, service } from '../../story/assumptions/testing/small-app.ts';
 import { createAll, failedShare, istioDefinitions, istioObject, startApp, startIstioCluster } from '../istio.ts';
 
 /** As in Istio's chart, the container does not declare the port that its Gateway opens. */

@@ -5,10 +5,10 @@
  */
 
 import { expect, test } from 'vitest';
-import { deployment, itemsOf, play } from '../../lab/story/assumptions/testing/small-app.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import { injectIstio } from '../../protocol/istio-injection.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import { deployment, itemsOf, play } from '../../story/assumptions/testing/small-app.ts';
 import { createAll, failedShare, istioObject, startApp, startIstioCluster } from '../istio.ts';
 
 const enabled = { 'istio-injection': 'enabled' };

@@ -1,7 +1,7 @@
 /** Load balancers follow the class of a Service and its health check annotations. */
 
 import { expect, test } from 'vitest';
-import { images, playSmall, workload } from '../../lab/story/testing/small-stories.ts';
+import { images, playSmall, workload } from '../../story/testing/small-stories.ts';
 
 const aws = 'service.beta.kubernetes.io/aws-load-balancer';
 const azure = 'service.beta.kubernetes.io/azure-load-balancer-health-probe';

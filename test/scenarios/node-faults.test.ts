@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
-import { silentReporter } from '../../lab/story/play/run-reporter.ts';
-import { playSmall, smallStory, workload } from '../../lab/story/testing/small-stories.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
+import { playSmall, smallStory, workload } from '../../story/testing/small-stories.ts';
 
 const ready = { when: { ready: 'all' } };
 const runtime = { component: 'container-runtime', node: 'node-1' };

@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
 import { EngineFaults } from '../../faults/fault-context.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import { shutDown } from '../../faults/node-shutdowns.ts';
-import { playSmall, workload } from '../../lab/story/testing/small-stories.ts';
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import type { Node, Pod } from '../../protocol/objects.ts';
+import { playSmall, workload } from '../../story/testing/small-stories.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 
 const settings = { kubelet: { 'shutdown-grace-period': '30s', 'shutdown-grace-period-critical-pods': '10s' } };

@@ -1,7 +1,7 @@
 /** A mount that is read-only refuses changes of modes and owners too, even from root. */
 
 import { expect, test } from 'vitest';
-import { deployment, play } from '../../lab/story/assumptions/testing/small-app.ts';
+import { deployment, play } from '../../story/assumptions/testing/small-app.ts';
 
 test.each(['chmod 700', 'chown 1000'])('%s fails only on a read-only mount', (change) => {
   const volumeMounts = [

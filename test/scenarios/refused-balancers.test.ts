@@ -1,7 +1,7 @@
 /** Load balancers are created and deleted only when the cloud agrees. */
 
 import { expect, test } from 'vitest';
-import { deployment, play, service } from '../../lab/story/assumptions/testing/small-app.ts';
+import { deployment, play, service } from '../../story/assumptions/testing/small-app.ts';
 
 const manifests = [deployment('web'), service('old', { type: 'LoadBalancer' })];
 const hasAddress = (name: string) =>

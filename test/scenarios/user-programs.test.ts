@@ -10,8 +10,8 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { cluster } from '../../lab/controller/harness/world/cluster.ts';
 import type { World } from '../../lab/controller/harness/world/world.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import { parseStory } from '../../story/parse-story.ts';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'troupe-programs-')));
 afterAll(() => rmSync(folder, { recursive: true }));

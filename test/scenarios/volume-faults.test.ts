@@ -7,11 +7,11 @@ import { afterAll, expect, test } from 'vitest';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import { cluster, type World } from '../../lab/controller/harness/testing-api.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import { playStory } from '../../lab/story/play/play-story.ts';
-import { silentReporter } from '../../lab/story/play/run-reporter.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { findCauses } from '../../replay/whatif/recorded-causes.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import { playStory } from '../../story/play/play-story.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
 import { beginFaultIn } from '../fault-words.ts';
 import { startTestCluster } from '../test-cluster.ts';
 

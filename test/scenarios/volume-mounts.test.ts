@@ -7,9 +7,9 @@
 import { describe, expect, test } from 'vitest';
 import { reasonsOf } from '../../lab/runs/trial/reasons.ts';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
-import { parseStory } from '../../lab/story/parse-story.ts';
-import { silentReporter } from '../../lab/story/play/run-reporter.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
+import { parseStory } from '../../story/parse-story.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 
 const volumeMounts = [{ name: 'v', mountPath: '/data' }];

@@ -1,6 +1,6 @@
 /** Finds folders of a layer that import each other in a circle. */
 
-import { isTest, type Source, targetOf } from './sources.ts';
+import { isTest, layerOf, type Source, targetOf } from './sources.ts';
 
 /** How deep a folder is looked at: `engine/bus` and all below it are one. */
 const depth = 2;
@@ -27,6 +27,8 @@ export function folderCircles(sources: readonly Source[]): string[] {
 }
 
 function folderOf(path: string): string {
+  // A condition or an action has its schema, its check and its behaviour in one file, so these folders use each other.
+  if (layerOf(path) === 'story') return 'story';
   return path.split('/').slice(0, -1).slice(0, depth).join('/');
 }
 

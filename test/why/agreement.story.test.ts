@@ -3,8 +3,6 @@
 import { expect, test } from 'vitest';
 import type { Engine } from '../../engine/engine.ts';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
-import { silentReporter } from '../../lab/story/play/run-reporter.ts';
-import { images, smallStory, workload } from '../../lab/story/testing/small-stories.ts';
 import { linksOf } from '../../page/browser/graph/call-traffic.ts';
 import { graphAt } from '../../page/browser/graph/moment-graph.ts';
 import { ClusterSnapshot } from '../../page/snapshot/cluster-snapshot.ts';
@@ -13,6 +11,8 @@ import { RunWatcher } from '../../page/watch/run-watcher.ts';
 import { explainStory } from '../../replay/why/explain-run.ts';
 import { recordFailures } from '../../replay/why/testing/recorded-failures.ts';
 import { all, inApp, limits } from '../../replay/why/testing/steps.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
+import { images, smallStory, workload } from '../../story/testing/small-stories.ts';
 
 /** Harms api, which web calls. Checks what all stories have in common. */
 function observe(steps: readonly object[]) {

@@ -10,10 +10,10 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
-import { images, workload } from '../../lab/story/testing/small-stories.ts';
 import { labelledParts } from '../../protocol/reasons/answer-lines.ts';
 import type { CauseChain } from '../../protocol/reasons/cause.ts';
 import { all, inApp, inPod, object, patch, policy } from '../../replay/why/testing/steps.ts';
+import { images, workload } from '../../story/testing/small-stories.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-difference-'));
 const trace = join(folder, 'run.troupe');

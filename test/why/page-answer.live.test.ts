@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { images, workload } from '../../lab/story/testing/small-stories.ts';
 import { sentencesOf } from '../../protocol/reasons/answer-lines.ts';
 import { Browser, hasChromium } from '../../replay/export/testing/browser.ts';
+import { images, workload } from '../../story/testing/small-stories.ts';
 import { builtProgram } from '../built.ts';
 
 const rules = [{ apiGroups: [''], resources: ['services', 'pods', 'namespaces'], verbs: ['list', 'watch'] }];

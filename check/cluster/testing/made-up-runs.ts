@@ -1,20 +1,14 @@
 /** Twins, runs and problems for tests that simulate nothing. Times are seconds since the first fault. */
 
 import { withField } from '../../../cluster/manifests/field-values.ts';
-import {
-  dumpOf,
-  type MadeUpWorkload,
-  nodeOf,
-  objectOf,
-  runningWorkload,
-} from '../../../lab/inputs/dump/made-up-cluster.ts';
-import { type ClusterTwin, twinOf } from '../../../lab/inputs/dump/twin.ts';
-import type { TwinWorkload } from '../../../lab/inputs/dump/twin-owners.ts';
-import { leanPod } from '../../../lab/inputs/dump/twin-pods.ts';
-import { wasPodReady } from '../../../lab/inputs/dump/workloads.ts';
-import type { DrainBlocker, PodTimeline } from '../../../lab/story/play/pod-history.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import type { DrainBlocker, PodTimeline } from '../../../story/play/pod-history.ts';
+import { dumpOf, type MadeUpWorkload, nodeOf, objectOf, runningWorkload } from '../../dump/made-up-cluster.ts';
+import { type ClusterTwin, twinOf } from '../../dump/twin.ts';
+import type { TwinWorkload } from '../../dump/twin-owners.ts';
+import { leanPod } from '../../dump/twin-pods.ts';
+import { wasPodReady } from '../../dump/workloads.ts';
 import { judgeRun } from '../doubts.ts';
 import { needsOf, type ReadyNeed } from '../needs.ts';
 import { planPools } from '../pools.ts';

@@ -1,6 +1,6 @@
 /** Reports of checks for tests, without playing anything. */
 
-import type { AppWorkload } from '../../../lab/story/application/application.ts';
+import type { AppWorkload } from '../../../story/application/application.ts';
 import type { Change, CheckFinding, CheckReport, ScenarioName } from '../../report/check-report.ts';
 
 const objectOf = (name: string) => ({ kind: 'Deployment', namespace: 'default', name });

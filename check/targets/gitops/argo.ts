@@ -1,11 +1,11 @@
 /** Reads an Application as Argo CD's repository server does. */
 
 import { dirname, join, relative } from 'node:path';
-import { renderItYourself } from '../../../lab/inputs/sources/pipeline-gaps.ts';
 import { withFields } from '../../../protocol/copy-object.ts';
 import type { JsonObject } from '../../../protocol/json-object.ts';
 import { mergePatch } from '../../../protocol/kubernetes/patch/merge-patch.ts';
 import { fieldsOf, objectsOf, textOf, textsOf } from '../../../protocol/kubernetes/tables/fields.ts';
+import { renderItYourself } from '../../sources/pipeline-gaps.ts';
 import type { TargetSource } from '../target.ts';
 import { matchesGlob } from './globs.ts';
 import { repositoryOf } from './own-repository.ts';

@@ -2,12 +2,12 @@
 
 import { dirname, join, relative } from 'node:path';
 import type { UnreadPart } from '../../../cluster/manifests/render/render-options.ts';
-import { environmentOf } from '../../../lab/inputs/sources/environments.ts';
-import { renderItYourself } from '../../../lab/inputs/sources/pipeline-gaps.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { JsonObject } from '../../../protocol/json-object.ts';
 import { findBase64Error } from '../../../protocol/kubernetes/base64.ts';
 import { fieldsOf, objectsOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
+import { environmentOf } from '../../sources/environments.ts';
+import { renderItYourself } from '../../sources/pipeline-gaps.ts';
 import { isIgnoredBy } from './globs.ts';
 import type { Pointer, PointerSite } from './pointer.ts';
 

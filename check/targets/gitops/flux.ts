@@ -2,10 +2,10 @@
 
 import { basename, join, relative } from 'node:path';
 import { valueAt } from '../../../cluster/manifests/field-path.ts';
-import type { Substitutions } from '../../../lab/inputs/sources/deployers.ts';
-import { renderItYourself } from '../../../lab/inputs/sources/pipeline-gaps.ts';
 import type { JsonObject } from '../../../protocol/json-object.ts';
 import { fieldsOf, objectsOf, textOf, textsOf } from '../../../protocol/kubernetes/tables/fields.ts';
+import type { Substitutions } from '../../sources/deployers.ts';
+import { renderItYourself } from '../../sources/pipeline-gaps.ts';
 import type { TargetSource } from '../target.ts';
 import { dataOf, folderOfSource, lookUp, type SourceFolder } from './flux-references.ts';
 import type { Pointer } from './pointer.ts';

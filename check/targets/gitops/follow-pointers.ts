@@ -1,9 +1,9 @@
 /** Follows pointers from the files and folders that have some, down to what each cluster deploys. */
 
 import { dirname } from 'node:path';
-import { environmentOf } from '../../../lab/inputs/sources/environments.ts';
-import { renderItYourself } from '../../../lab/inputs/sources/pipeline-gaps.ts';
 import { appendTo, groupBy } from '../../../protocol/multimap.ts';
+import { environmentOf } from '../../sources/environments.ts';
+import { renderItYourself } from '../../sources/pipeline-gaps.ts';
 import type { RepositoryIndex, SeenFile } from '../repository-index.ts';
 import { joinContents, pathsOf, type Target, unknownContents } from '../target.ts';
 import type { TargetDocuments } from '../target-documents.ts';

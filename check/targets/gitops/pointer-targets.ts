@@ -3,12 +3,12 @@
 import { dirname, join } from 'node:path';
 import type { FilePosition } from '../../../cluster/manifests/problem.ts';
 import type { LocatedValue } from '../../../cluster/manifests/yaml-text.ts';
-import { identityOfDocument, isPointer } from '../../../lab/inputs/sources/deployers.ts';
-import { environmentOf } from '../../../lab/inputs/sources/environments.ts';
-import type { Neighbours } from '../../../lab/inputs/sources/neighbours.ts';
-import { renderItYourself } from '../../../lab/inputs/sources/pipeline-gaps.ts';
 import { fieldsOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
 import { deployerOf } from '../../setup/deployer.ts';
+import { identityOfDocument, isPointer } from '../../sources/deployers.ts';
+import { environmentOf } from '../../sources/environments.ts';
+import type { Neighbours } from '../../sources/neighbours.ts';
+import { renderItYourself } from '../../sources/pipeline-gaps.ts';
 import { workloadKind } from '../repository-index.ts';
 import { joinContents, pathsOf, renderedFolderOf, type Target, type TargetSource, unknownContents } from '../target.ts';
 import { applicationsOf } from './application-set.ts';

@@ -10,12 +10,12 @@ import type {
   UnreadPart,
 } from '../../../cluster/manifests/render/render-options.ts';
 import { type LocatedValue, readYaml } from '../../../cluster/manifests/yaml-text.ts';
-import { renderItYourself } from '../../../lab/inputs/sources/pipeline-gaps.ts';
 import { withFields } from '../../../protocol/copy-object.ts';
 import { isJsonObject, type JsonObject } from '../../../protocol/json-object.ts';
 import { fieldsOf, objectsOf, textOf, textsOf } from '../../../protocol/kubernetes/tables/fields.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
+import { renderItYourself } from '../../sources/pipeline-gaps.ts';
 import type { Charts } from '../chart-targets.ts';
 import type { Overlays } from '../overlay-targets.ts';
 import type { RepositoryIndex } from '../repository-index.ts';

@@ -2,11 +2,11 @@
 
 import { valueAt } from '../../../cluster/manifests/field-path.ts';
 import type { Trial } from '../../../lab/runs/trial/run-trial.ts';
-import type { Step } from '../../../lab/story/format/step.ts';
-import type { Story } from '../../../lab/story/format/story.ts';
-import type { LostRequests, PodSummary } from '../../../lab/story/outcome.ts';
-import type { PreparedStory } from '../../../lab/story/prepared-story.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import type { Step } from '../../../story/format/step.ts';
+import type { Story } from '../../../story/format/story.ts';
+import type { LostRequests, PodSummary } from '../../../story/outcome.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
 import type { RankedFinding } from '../../report/certainty.ts';
 import type { ScenarioName, ScenarioResult } from '../../report/check-report.ts';
 import { usualRate } from '../../scenarios/scenario.ts';

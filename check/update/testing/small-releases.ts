@@ -1,15 +1,15 @@
 /** Small releases, written as edits of one Deployment web with its Service. */
 
 import { wellBuilt } from '../../../bench/pull-requests/well-built-shop.ts';
-import { PipelineGaps } from '../../../lab/inputs/sources/pipeline-gaps.ts';
-import { makePlayable } from '../../../lab/inputs/sources/playable.ts';
-import { learnApplication } from '../../../lab/story/application/learn/learn-application.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { learnApplication } from '../../../story/application/learn/learn-application.ts';
 import { withEdits } from '../../../test/check/small-updates.ts';
 import { ScenarioPlayer } from '../../scenarios/scenario-player.ts';
 import { type Deployer, helmDeployer, kubectlDeployer } from '../../setup/deployer.ts';
 import { type CheckedApplication, TestBed } from '../../setup/test-bed.ts';
+import { PipelineGaps } from '../../sources/pipeline-gaps.ts';
+import { makePlayable } from '../../sources/playable.ts';
 import type { CheckInput } from '../../start/check-input.ts';
 import { repairApplication } from '../../start/repaired-application.ts';
 import type { Refusals } from '../refusals.ts';

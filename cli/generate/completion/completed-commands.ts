@@ -1,6 +1,6 @@
 /** Reads from the definitions of all commands what can be typed after each. */
 
-import { experimentNames, outageNames } from '../../../lab/story/shipped-experiments.ts';
+import { experimentNames, outageNames } from '../../../story/shipped-experiments.ts';
 import { allCommands, type FoundCommand, firstSentence, movedCommands } from '../../dispatch/command-tree.ts';
 import type { Argument } from '../../shared/cli-command.ts';
 

@@ -2,7 +2,7 @@
 
 import { isAbsolute } from 'node:path';
 import { parseRoles } from '../../../deploy/hosts/role-claims.ts';
-import { isBuiltIn, parseOverride } from '../../../lab/story/override.ts';
+import { isBuiltIn, parseOverride } from '../../../story/override.ts';
 import { parseHostCount } from '../../hosts/host-options.ts';
 import { parseNodeGroup } from '../../hosts/node-group.ts';
 import { parseClusterOptions, parseConfigAndName } from '../../live/cluster-options.ts';

@@ -3,9 +3,9 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { packageFolder } from '../../../lab/story/shipped-experiments.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
+import { packageFolder } from '../../../story/shipped-experiments.ts';
 import { UsageError } from '../../shared/arguments.ts';
 import type { PreparedFile } from '../../shared/write-files.ts';
 

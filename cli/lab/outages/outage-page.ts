@@ -3,15 +3,15 @@
 import { resolve } from 'node:path';
 import { playOutage } from '../../../lab/runs/outages/outage-trials.ts';
 import type { OutageStory } from '../../../lab/runs/outages/shipped-outages.ts';
-import { printOutage } from '../../../lab/story/report/console-reporter.ts';
-import { shippedFile } from '../../../lab/story/shipped-experiments.ts';
-import { fixedVariant } from '../../../lab/story/variant-choice.ts';
 import { builtFolder } from '../../../page/server/page-files.ts';
 import { shippedExperiments } from '../../../page/site/shipped-list.ts';
 import { siteFiles } from '../../../page/site/site-files.ts';
 import { serveSite } from '../../../page/site/site-server.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
+import { printOutage } from '../../../story/report/console-reporter.ts';
+import { shippedFile } from '../../../story/shipped-experiments.ts';
+import { fixedVariant } from '../../../story/variant-choice.ts';
 import { openPage } from '../../live/page-access.ts';
 import { whenAborted } from '../../live/start-up.ts';
 import { interruptedExitCode, untilSignal } from '../../live/until-signal.ts';

@@ -3,8 +3,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type pc from 'picocolors';
 import type { RecordedInput } from '../../../engine/core/engine-input.ts';
-import { shortKind } from '../../../lab/story/timeline/events.ts';
-import type { LineCategory } from '../../../lab/story/timeline/timeline-event.ts';
 import { messageId } from '../../../protocol/message.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { asJson } from '../../../protocol/trace/as-json.ts';
@@ -17,6 +15,8 @@ import { isSameMoment, type ObjectDifference } from '../../../replay/diff/object
 import type { TimelineDifference } from '../../../replay/diff/timeline-differences.ts';
 import type { RequestCounts } from '../../../replay/diff/traffic-totals.ts';
 import type { FieldDifference } from '../../../replay/rerun/field-difference.ts';
+import { shortKind } from '../../../story/timeline/events.ts';
+import type { LineCategory } from '../../../story/timeline/timeline-event.ts';
 import { messageOf } from '../../../trace/record-filter.ts';
 import { formatColumns } from '../../shared/columns.ts';
 import { formatNamePair, formatShortValue } from '../../shared/values.ts';

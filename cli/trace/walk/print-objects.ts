@@ -1,15 +1,15 @@
 /** The command `get` of a walk: prints what `kubectl get` would have printed at that moment. */
 
 import { stringify } from 'yaml';
-import { kindsOf } from '../../../lab/story/story-kinds.ts';
-import { getTable } from '../../../lab/story/tables/get.ts';
-import { formatTable } from '../../../lab/story/tables/table.ts';
 import { findByAnyName, groupResource, storedKinds } from '../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
 import { storedObjects } from '../../../replay/walk/stored-objects.ts';
 import type { TraceCursor } from '../../../replay/walk/trace-cursor.ts';
 import { WalkError } from '../../../replay/walk/walk-error.ts';
+import { kindsOf } from '../../../story/story-kinds.ts';
+import { getTable } from '../../../story/tables/get.ts';
+import { formatTable } from '../../../story/tables/table.ts';
 import { parseWalkOptions } from './options.ts';
 
 const options = {

@@ -1,12 +1,12 @@
 /** Serves the page of a trace until Ctrl-C. */
 
 import { runOnce } from '../../../lab/runs/trial/run-once.ts';
-import { silentReporter } from '../../../lab/story/play/run-reporter.ts';
 import { StoryPage } from '../../../page/recorded/story-page.ts';
 import { storyOfTrace, TracePage } from '../../../page/recorded/trace-page.ts';
 import { isOwnTrace } from '../../../replay/rerun/other-troupe.ts';
 import { notesOnAddons } from '../../../replay/rerun/recorded-addons.ts';
 import { headerOf } from '../../../replay/rerun/recorded-run.ts';
+import { silentReporter } from '../../../story/play/run-reporter.ts';
 import { TraceReader } from '../../../trace/trace-reader.ts';
 import { openPage, type PageAccess } from '../../live/page-access.ts';
 import { whenAborted } from '../../live/start-up.ts';

@@ -2,7 +2,6 @@
 
 import { rmSync } from 'node:fs';
 import { version } from '../../../engine/process/version.ts';
-import { formatMs } from '../../../lab/story/value-formats.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
@@ -11,6 +10,7 @@ import type { IncidentFault } from '../../../replay/incident/fault-steps.ts';
 import { compareWithPlay, courseOfPlay, playImported } from '../../../replay/incident/trace-import.ts';
 import { readRecordedRun } from '../../../replay/rerun/recorded-run.ts';
 import { runWithChange } from '../../../replay/whatif/what-if.ts';
+import { formatMs } from '../../../story/value-formats.ts';
 import { type RecordingOptions, RunRecorder } from '../../../trace/run-recorder.ts';
 import { UsageError } from '../../shared/arguments.ts';
 import { printLine, printNote } from '../../shared/terminal.ts';

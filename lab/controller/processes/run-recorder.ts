@@ -1,7 +1,7 @@
 /** Records what a controller and everybody else write in a run. */
 
 import { type ClientWrite, revisionOfUpdate } from '../../../faults/client-write.ts';
-import type { ObjectWrite } from '../../story/invariants/cluster/stored-objects.ts';
+import type { ObjectWrite } from '../../../story/invariants/cluster/stored-objects.ts';
 import type { EphemeralCluster } from '../harness/cluster/ephemeral-cluster.ts';
 import { QuietWatch } from '../harness/cluster/quiet-cluster.ts';
 import { type LeaderLock, leaderLocks, leaseResource } from '../leader-locks.ts';

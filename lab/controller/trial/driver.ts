@@ -2,7 +2,7 @@
 
 import type { FrozenKindObserver } from '../../../faults/client-faults.ts';
 import type { ClientWrite } from '../../../faults/client-write.ts';
-import type { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
+import type { StoredObjects } from '../../../story/invariants/cluster/stored-objects.ts';
 import type { LeaderLock } from '../leader-locks.ts';
 import type { ObjectHistory } from '../object-history.ts';
 import type { LagPlan, StalePlan, WritePlan } from '../plan.ts';

@@ -1,6 +1,6 @@
 /** Plays a workload with a controller, undisturbed or with the faults of plans, live or in virtual time. */
 
-import { describeCondition } from '../../story/conditions/conditions.ts';
+import { describeCondition } from '../../../story/conditions/conditions.ts';
 import { restlessWrites } from '../judge.ts';
 import { findMismatches, type Reference } from '../learn.ts';
 import type { TestPlan } from '../plan.ts';

@@ -5,7 +5,7 @@ import type { RequestSucceeded } from '../../../protocol/messages/api.ts';
 import { accountFolder } from '../../../protocol/messages/tokens.ts';
 import type { ConfigMap, Service } from '../../../protocol/objects.ts';
 import { signSimulated } from '../../../protocol/rest/authentication/jwt.ts';
-import type { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
+import type { StoredObjects } from '../../../story/invariants/cluster/stored-objects.ts';
 import { TrialError } from '../trial-error.ts';
 
 /** Sends a request to the API server, and returns its reply. */

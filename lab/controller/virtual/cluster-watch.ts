@@ -1,7 +1,7 @@
 /** Follows what everybody writes in a run in virtual time, and how long nobody has written. */
 
 import type { Engine } from '../../../engine/engine.ts';
-import type { EtcdView } from '../../story/invariants/cluster/etcd-view.ts';
+import type { EtcdView } from '../../../story/invariants/cluster/etcd-view.ts';
 import { hasMovingPods } from '../moving-pods.ts';
 import { ObjectChanges } from '../object-changes.ts';
 import { ObjectHistory } from '../object-history.ts';

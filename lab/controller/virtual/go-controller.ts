@@ -3,10 +3,10 @@
 import { readGoModule } from '../../../cluster/extensions/typescript/go-modules.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
-import { findLeftOutFiles } from '../../story/assumptions/addon-scopes.ts';
-import { assumptionsOf } from '../../story/assumptions/assumption.ts';
-import { Inventory } from '../../story/assumptions/inventory.ts';
-import { findOmissions } from '../../story/assumptions/omissions.ts';
+import { findLeftOutFiles } from '../../../story/assumptions/addon-scopes.ts';
+import { assumptionsOf } from '../../../story/assumptions/assumption.ts';
+import { Inventory } from '../../../story/assumptions/inventory.ts';
+import { findOmissions } from '../../../story/assumptions/omissions.ts';
 import type { ControllerCommand } from '../controller-command.ts';
 import { controllerAnnotation } from '../observed-objects.ts';
 import { type AppliedObject, appliedObjects, type Workload } from '../workload.ts';

@@ -5,7 +5,7 @@ import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import type { ContainerInput } from '../../../protocol/messages/container.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { containerAddress } from '../../../protocol/subjects.ts';
-import type { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
+import type { StoredObjects } from '../../../story/invariants/cluster/stored-objects.ts';
 import { isOfController } from '../observed-objects.ts';
 import { userMessage } from '../user-message.ts';
 import type { ControllerPods, Launcher } from './launcher.ts';

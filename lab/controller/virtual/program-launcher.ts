@@ -11,7 +11,7 @@ import type { ExternalActor, ExternalActorHandler } from '../../../engine/extern
 import type { ContainerInput, PauseInput, ProcessStart } from '../../../protocol/messages/container.ts';
 import type { Packet, PacketForward } from '../../../protocol/messages/network.ts';
 import { childAddress, clientAddress, controlPlaneGroup } from '../../../protocol/subjects.ts';
-import type { StoredObjects } from '../../story/invariants/cluster/stored-objects.ts';
+import type { StoredObjects } from '../../../story/invariants/cluster/stored-objects.ts';
 import { expandVariables } from '../controller-command.ts';
 import { type ApiAccess, type AskServer, createAccess } from './api-access.ts';
 import { replicaAddress } from './controller-process.ts';

@@ -13,7 +13,7 @@ import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { Node } from '../../../protocol/objects.ts';
 import { clientAddress } from '../../../protocol/subjects.ts';
-import { EtcdView } from '../../story/invariants/cluster/etcd-view.ts';
+import { EtcdView } from '../../../story/invariants/cluster/etcd-view.ts';
 import { failureCauses } from '../failure-causes.ts';
 import { type Reference, renameRun } from '../learn.ts';
 import { planName, type TestPlan } from '../plan.ts';

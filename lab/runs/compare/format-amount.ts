@@ -2,7 +2,7 @@
 
 import { formatPercent } from '../../../protocol/text/counts.ts';
 import { formatLength } from '../../../protocol/text/text-output.ts';
-import { shortNumber } from '../../story/report/measure-rows.ts';
+import { shortNumber } from '../../../story/report/measure-rows.ts';
 import type { ComparedMeasure } from './comparison.ts';
 
 type Unit = ComparedMeasure['unit'];

@@ -1,8 +1,8 @@
 /** Says what differs between the inputs of two labs: the version of Troupe, the story, and the objects. */
 
+import { withoutNestedSecrets } from '../../../story/import/secrets.ts';
 import { compareObjects } from '../../controller/differences.ts';
 import type { JsonValue, StableObjects } from '../../controller/stable-objects.ts';
-import { withoutNestedSecrets } from '../../inputs/import/secrets.ts';
 import type { LabFileHeader } from '../trial/results-file.ts';
 
 /** One difference, in words; a dash stands for what is absent. */

@@ -2,12 +2,12 @@
 
 import { parseOnlyDocument } from '../../../cluster/manifests/yaml-parser.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
-import { pathOf } from '../../story/field-path.ts';
-import { loadStory } from '../../story/load-story.ts';
-import { isBuiltIn, pathFromTop } from '../../story/override.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
-import { choiceOf, isVariantChoice } from '../../story/variant-choice.ts';
-import { variantNames } from '../../story/variants.ts';
+import { pathOf } from '../../../story/field-path.ts';
+import { loadStory } from '../../../story/load-story.ts';
+import { isBuiltIn, pathFromTop } from '../../../story/override.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { choiceOf, isVariantChoice } from '../../../story/variant-choice.ts';
+import { variantNames } from '../../../story/variants.ts';
 
 /** A field with the values to try. */
 export interface VariedField {

@@ -14,7 +14,7 @@ import type { ContainerInput, VolumeWrite } from '../../../protocol/messages/con
 import type { Packet } from '../../../protocol/messages/network.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { nodeOf, podOf, unescapeToken } from '../../../protocol/subjects.ts';
-import type { RunObserver } from '../../story/play/run-observer.ts';
+import type { RunObserver } from '../../../story/play/run-observer.ts';
 import { describeEvent, describeRequest, shapeOf, withoutValues } from './abstractions.ts';
 import { type FileCall, type FileCaller, FileCalls } from './file-calls.ts';
 import { RandomNameFilter } from './random-names.ts';

@@ -1,7 +1,7 @@
 /** Transition coverage: how often each transition of each statechart was taken, as plain data that can be added up. */
 
 import type { Engine } from '../../../engine/engine.ts';
-import type { RunObserver } from '../../story/play/run-observer.ts';
+import type { RunObserver } from '../../../story/play/run-observer.ts';
 
 /**
  * For each kind of actor, how often each transition of its chart was taken, by the number of the transition.

@@ -1,7 +1,7 @@
 /** What the search knows about one process of users' code. */
 
 import type { Labels } from '../../../protocol/objects.ts';
-import type { Target } from '../../story/format/target.ts';
+import type { Target } from '../../../story/format/target.ts';
 
 /** A container of a pod, or a replica of an add-on. */
 export interface UserProcess {

@@ -1,15 +1,15 @@
 /** Generates random actions: all faults of the story format, and what users do with kubectl. */
 
 import { type FaultKind, faultCatalog, faultKinds } from '../../../faults/kinds/fault-catalog.ts';
-import type { ActionName, Step, StoryAction } from '../../story/format/step.ts';
-import type { Story } from '../../story/format/story.ts';
-import type { Target } from '../../story/format/target.ts';
-import { actionSchemas } from '../../story/schema/step.ts';
-import { isInShape } from '../../story/schema-check.ts';
-import { writtenStory } from '../../story/story-addons.ts';
-import { validateStory } from '../../story/validation/validate-story.ts';
-import { formatMs, parseMs } from '../../story/value-formats.ts';
-import { YamlSource } from '../../story/yaml-source.ts';
+import type { ActionName, Step, StoryAction } from '../../../story/format/step.ts';
+import type { Story } from '../../../story/format/story.ts';
+import type { Target } from '../../../story/format/target.ts';
+import { actionSchemas } from '../../../story/schema/step.ts';
+import { isInShape } from '../../../story/schema-check.ts';
+import { writtenStory } from '../../../story/story-addons.ts';
+import { validateStory } from '../../../story/validation/validate-story.ts';
+import { formatMs, parseMs } from '../../../story/value-formats.ts';
+import { YamlSource } from '../../../story/yaml-source.ts';
 import type { RandomChoice } from './random-choice.ts';
 import { type SchemaPart, ValueGenerator } from './value-generator.ts';
 import type { NamePool } from './world-names.ts';

@@ -2,11 +2,11 @@
 
 import { addToSet } from '../../../protocol/multimap.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
-import { matchesSelector } from '../../story/conditions/counts.ts';
-import type { StoryAction } from '../../story/format/step.ts';
-import type { SearchedFault } from '../../story/format/story.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
-import { parseObjectName } from '../../story/value-formats.ts';
+import { matchesSelector } from '../../../story/conditions/counts.ts';
+import type { StoryAction } from '../../../story/format/step.ts';
+import type { SearchedFault } from '../../../story/format/story.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { parseObjectName } from '../../../story/value-formats.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { chosenKinds, kindOf } from './fault-kinds.ts';
 

@@ -2,14 +2,14 @@
 
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import type { Claim, Expectation } from '../../story/format/condition.ts';
-import type { Story } from '../../story/format/story.ts';
-import { loadStory } from '../../story/load-story.ts';
-import { silentReporter } from '../../story/play/run-reporter.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
-import { packageFolder } from '../../story/shipped-experiments.ts';
-import { actionNamesIn, allActions } from '../../story/story-actions.ts';
-import { formatMs, parseMs } from '../../story/value-formats.ts';
+import type { Claim, Expectation } from '../../../story/format/condition.ts';
+import type { Story } from '../../../story/format/story.ts';
+import { loadStory } from '../../../story/load-story.ts';
+import { silentReporter } from '../../../story/play/run-reporter.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { packageFolder } from '../../../story/shipped-experiments.ts';
+import { actionNamesIn, allActions } from '../../../story/story-actions.ts';
+import { formatMs, parseMs } from '../../../story/value-formats.ts';
 import { runOnce } from '../trial/run-once.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { aimsAtWorkloads, workloadOf } from './aim.ts';

@@ -1,9 +1,9 @@
 /** The first runs of a search in three replicas, and how findings read. The run without faults is made up. */
 
 import { expect, test } from 'vitest';
-import { searchedFaults } from '../../story/format/story.ts';
-import { parseStory } from '../../story/parse-story.ts';
-import { parseMs } from '../../story/value-formats.ts';
+import { searchedFaults } from '../../../story/format/story.ts';
+import { parseStory } from '../../../story/parse-story.ts';
+import { parseMs } from '../../../story/value-formats.ts';
 import type { Moment } from '../coverage/activity.ts';
 import type { FileCall } from '../coverage/file-calls.ts';
 import type { UserProcess } from '../coverage/user-process.ts';

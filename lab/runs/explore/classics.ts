@@ -1,6 +1,6 @@
 /** The faults that a search tries first, each once and just after a reply to a client: those that Jepsen begins with. */
 
-import type { SearchedFault } from '../../story/format/story.ts';
+import type { SearchedFault } from '../../../story/format/story.ts';
 import type { Moment } from '../coverage/activity.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { diskFaultMs } from './disk-faults.ts';

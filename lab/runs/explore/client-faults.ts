@@ -1,7 +1,7 @@
 /** Draws the faults of one client of the API: of a resource that it has watched, or of a write that it has made. */
 
-import type { StoryAction } from '../../story/format/step.ts';
-import type { Target } from '../../story/format/target.ts';
+import type { StoryAction } from '../../../story/format/step.ts';
+import type { Target } from '../../../story/format/target.ts';
 import type { RandomChoice } from './random-choice.ts';
 
 /** Returns a fault of one of `requests`, as `describeRequest` writes them; undefined without any. */

@@ -1,7 +1,7 @@
 /** The faults of disks and files, and what a server can be asked to do after them. */
 
-import type { StoryAction } from '../../story/format/step.ts';
-import { formatMs } from '../../story/value-formats.ts';
+import type { StoryAction } from '../../../story/format/step.ts';
+import { formatMs } from '../../../story/value-formats.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { kindOf } from './fault-kinds.ts';
 import { type DrawnAction, endOf, type Schedule } from './schedule.ts';

@@ -1,8 +1,8 @@
 /** Which failures of a search are findings, and which of them are the same one. */
 
 import { expect, test } from 'vitest';
-import type { StoryAction } from '../../story/format/step.ts';
-import { clientsServed } from '../../story/invariants/cluster/clients.ts';
+import type { StoryAction } from '../../../story/format/step.ts';
+import { clientsServed } from '../../../story/invariants/cluster/clients.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { DistinctFailures, type FindingReason, noPanicClaim, reasonOfFinding } from './distinct-failures.ts';
 

@@ -1,6 +1,6 @@
 /** The failures of an exploration, one for each bug as far as that can be told, each with its shortest schedule. */
 
-import { clientsServed } from '../../story/invariants/cluster/clients.ts';
+import { clientsServed } from '../../../story/invariants/cluster/clients.ts';
 import { withoutValues } from '../coverage/abstractions.ts';
 import { describeCrash, type FailureReason, patternOf } from '../trial/reasons.ts';
 import type { Trial } from '../trial/run-trial.ts';

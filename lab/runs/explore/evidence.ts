@@ -2,9 +2,9 @@
 
 import { stringify } from 'yaml';
 import { getOrCreate } from '../../../protocol/memoize.ts';
-import type { StoryAction } from '../../story/format/step.ts';
-import type { LinkSelector, Target } from '../../story/format/target.ts';
-import type { InjectedFault } from '../../story/outcome.ts';
+import type { StoryAction } from '../../../story/format/step.ts';
+import type { LinkSelector, Target } from '../../../story/format/target.ts';
+import type { InjectedFault } from '../../../story/outcome.ts';
 import { withoutValues } from '../coverage/abstractions.ts';
 import type { ProgramHistory, TimedLine } from '../trial/program-histories.ts';
 import type { Schedule, ScheduledAction } from './schedule.ts';

@@ -12,7 +12,7 @@ import { parseSmallYaml } from '../../../cluster/manifests/yaml-parser.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
-import type { Story } from '../../story/format/story.ts';
+import type { Story } from '../../../story/format/story.ts';
 import { storyText } from '../shrink/story-text.ts';
 import { type BaseStory, manifestsText, storyOf } from './base-story.ts';
 import type { DistinctFailure } from './distinct-failures.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { loadStory } from '../../story/load-story.ts';
+import { loadStory } from '../../../story/load-story.ts';
 import { runTrial } from '../trial/run-trial.ts';
 import { defaultBaseStory, loadBaseStory, scriptOf } from './base-story.ts';
 import type { DistinctFailure } from './distinct-failures.ts';

@@ -1,7 +1,7 @@
 /** The decisions of an explorer, with made-up trials in place of real runs. */
 
 import { expect, test } from 'vitest';
-import { parseStory } from '../../story/parse-story.ts';
+import { parseStory } from '../../../story/parse-story.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { ActionGenerator } from './action-generator.ts';
 import { Explorer } from './explorer.ts';

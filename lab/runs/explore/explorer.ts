@@ -2,7 +2,7 @@
 
 import { componentsOf } from '../../../cluster/components.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { newTransitions } from '../coverage/component-coverage.ts';
 import { addCoverage, type Coverage } from '../coverage/coverage.ts';
 import type { Trial } from '../trial/run-trial.ts';

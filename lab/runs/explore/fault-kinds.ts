@@ -1,7 +1,7 @@
 /** The kinds of faults that a search in workloads knows, and which of them a story asks for. */
 
-import type { StoryAction } from '../../story/format/step.ts';
-import { type ExploreLimits, type SearchedFault, searchedFaults } from '../../story/format/story.ts';
+import type { StoryAction } from '../../../story/format/step.ts';
+import { type ExploreLimits, type SearchedFault, searchedFaults } from '../../../story/format/story.ts';
 
 /** What a fault does to a program. Two bugs with one symptom are told apart by the harms that they need. */
 export type Harm = 'kill' | 'power cut' | 'silence' | 'clock' | 'api' | 'failed sync' | 'full volume' | 'damage';

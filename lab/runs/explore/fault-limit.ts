@@ -1,8 +1,8 @@
 /** Keeps a schedule within the number of pods that may fail at once. */
 
-import type { StoryAction } from '../../story/format/step.ts';
-import type { LinkSelector, Target } from '../../story/format/target.ts';
-import { actionNamesIn } from '../../story/story-actions.ts';
+import type { StoryAction } from '../../../story/format/step.ts';
+import type { LinkSelector, Target } from '../../../story/format/target.ts';
+import { actionNamesIn } from '../../../story/story-actions.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { endOf, type Schedule, type ScheduledAction } from './schedule.ts';
 

@@ -1,11 +1,11 @@
 /** The story's own faults as hints: the search injects them too, at other times and for other pods of the same kind. */
 
 import { faultCatalog, faultKinds } from '../../../faults/kinds/fault-catalog.ts';
-import { matchesSelector } from '../../story/conditions/counts.ts';
-import type { StoryAction } from '../../story/format/step.ts';
-import type { Story } from '../../story/format/story.ts';
-import type { TargetChoice } from '../../story/format/target.ts';
-import { actionNamesIn, allActions } from '../../story/story-actions.ts';
+import { matchesSelector } from '../../../story/conditions/counts.ts';
+import type { StoryAction } from '../../../story/format/step.ts';
+import type { Story } from '../../../story/format/story.ts';
+import type { TargetChoice } from '../../../story/format/target.ts';
+import { actionNamesIn, allActions } from '../../../story/story-actions.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { reaches, workloadOf } from './aim.ts';
 import { drawLength, type FaultTargets, mayPowerOff } from './workload-faults.ts';

@@ -8,8 +8,8 @@
 
 import { expect, test } from 'vitest';
 import type { actorDefinitions } from '../../../cluster/components.ts';
-import { clusterMutants } from '../../story/invariants/cluster/testing/wrong-clusters.ts';
-import { parseStory } from '../../story/parse-story.ts';
+import { clusterMutants } from '../../../story/invariants/cluster/testing/wrong-clusters.ts';
+import { parseStory } from '../../../story/parse-story.ts';
 import { runTrial } from '../trial/run-trial.ts';
 import { type BaseStory, scriptOf } from './base-story.ts';
 import { Explorer } from './explorer.ts';

@@ -1,6 +1,6 @@
 /** Random choices for an exploration, all from one seed. */
 
-import { storyRandom } from '../../story/play/story-random.ts';
+import { storyRandom } from '../../../story/play/story-random.ts';
 
 /** Makes random choices. */
 export class RandomChoice {

@@ -1,8 +1,8 @@
 /** Generates the random schedules of a search in Kubernetes. */
 
-import type { StoryAction } from '../../story/format/step.ts';
-import { type Target, targetFields } from '../../story/format/target.ts';
-import { actionNamesIn } from '../../story/story-actions.ts';
+import type { StoryAction } from '../../../story/format/step.ts';
+import { type Target, targetFields } from '../../../story/format/target.ts';
+import { actionNamesIn } from '../../../story/story-actions.ts';
 import type { ActionGenerator } from './action-generator.ts';
 import type { RandomChoice } from './random-choice.ts';
 import { endOf, inOrder, lastMs, type Schedule, type ScheduleCandidate, type ScheduledAction } from './schedule.ts';

@@ -2,9 +2,9 @@
  * A schedule: actions with their times. Explorations generate, change and keep schedules, and convert them to stories.
  */
 
-import type { Step, StoryAction, TriggerPoint } from '../../story/format/step.ts';
-import type { Story } from '../../story/format/story.ts';
-import { formatMs, parseMs } from '../../story/value-formats.ts';
+import type { Step, StoryAction, TriggerPoint } from '../../../story/format/step.ts';
+import type { Story } from '../../../story/format/story.ts';
+import { formatMs, parseMs } from '../../../story/value-formats.ts';
 import type { WorkloadRef } from './world-names.ts';
 
 /** An action with its time. */

@@ -1,7 +1,7 @@
 /** What a search has done to the user's workloads, and what it could check. Its result names the rest. */
 
 import { getOrCreate } from '../../../protocol/memoize.ts';
-import type { SearchedFault, Story } from '../../story/format/story.ts';
+import type { SearchedFault, Story } from '../../../story/format/story.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import type { Aim } from './aim.ts';
 import { damagedPods, leavesDiskError } from './disk-faults.ts';

@@ -3,7 +3,7 @@
  * them would move the moments that the faults are aimed at.
  */
 
-import { formatMs, parseMs } from '../../story/value-formats.ts';
+import { formatMs, parseMs } from '../../../story/value-formats.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { PoolEnded } from '../trial/pool.ts';
 import { type DistinctFailure, reasonOfFinding } from './distinct-failures.ts';

@@ -4,9 +4,9 @@
  * It knows no action by name, so new actions of the story format are explored as well.
  */
 
-import { type Target, targetFields } from '../../story/format/target.ts';
-import { storySchema } from '../../story/schema/story.ts';
-import { formatMs, valuePatterns } from '../../story/value-formats.ts';
+import { type Target, targetFields } from '../../../story/format/target.ts';
+import { storySchema } from '../../../story/schema/story.ts';
+import { formatMs, valuePatterns } from '../../../story/value-formats.ts';
 import type { RandomChoice } from './random-choice.ts';
 import type { NamePool } from './world-names.ts';
 

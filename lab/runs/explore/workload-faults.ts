@@ -1,8 +1,8 @@
 /** Draws faults for the user's processes: for their containers, links, nodes, disks, clocks and calls of the API. */
 
-import type { StoryAction } from '../../story/format/step.ts';
-import type { Target } from '../../story/format/target.ts';
-import { formatMs } from '../../story/value-formats.ts';
+import type { StoryAction } from '../../../story/format/step.ts';
+import type { Target } from '../../../story/format/target.ts';
+import { formatMs } from '../../../story/value-formats.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { type Aim, reaches } from './aim.ts';
 import { drawClientFault } from './client-faults.ts';

@@ -2,9 +2,9 @@
 
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { addToSet } from '../../../protocol/multimap.ts';
-import type { StoryAction } from '../../story/format/step.ts';
-import type { SearchedFault } from '../../story/format/story.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
+import type { StoryAction } from '../../../story/format/step.ts';
+import type { SearchedFault } from '../../../story/format/story.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
 import type { Activity, Moment } from '../coverage/activity.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { Aim, reaches } from './aim.ts';

@@ -11,9 +11,9 @@ import {
 } from '../../../faults/fault-target.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';
 import type { Container, PodSpec } from '../../../protocol/objects.ts';
-import type { Target } from '../../story/format/target.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
-import { nodeGroupsOf } from '../../story/story-cluster.ts';
+import type { Target } from '../../../story/format/target.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { nodeGroupsOf } from '../../../story/story-cluster.ts';
 
 /** A workload of the base story. */
 export interface WorkloadRef {

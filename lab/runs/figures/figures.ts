@@ -8,7 +8,7 @@ import { initWasm, Resvg } from '@resvg/resvg-wasm';
 import { createDocument } from 'domino';
 import { showControls } from '../../../protocol/text/control-characters.ts';
 import { formatCsv } from '../../../protocol/text/csv.ts';
-import { escapeXml } from '../../story/report/junit-xml.ts';
+import { escapeXml } from '../../../story/report/junit-xml.ts';
 import { colours, type Figure, figureWidth, fontSize } from './figure.ts';
 import { lostOverTimeFigure } from './lost-over-time.ts';
 import { differenceFigure, distributionFigure } from './row-plots.ts';

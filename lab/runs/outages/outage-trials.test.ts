@@ -1,7 +1,7 @@
 /** Tests which runs of an outage count as surprises. */
 
 import { expect, test } from 'vitest';
-import { parseStory } from '../../story/parse-story.ts';
+import { parseStory } from '../../../story/parse-story.ts';
 import { runTrial } from '../trial/run-trial.ts';
 import { surpriseAsPublished, surpriseWithFix } from './outage-trials.ts';
 

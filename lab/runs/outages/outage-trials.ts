@@ -1,9 +1,9 @@
 /** Plays an outage as published and with its fix, and judges both: the first must fail, the second pass. */
 
-import { loadStory } from '../../story/load-story.ts';
-import { replayCommand } from '../../story/prepared-story.ts';
-import { describeImpact } from '../../story/report/impact-sentence.ts';
-import { choiceOf, fixedVariant } from '../../story/variant-choice.ts';
+import { loadStory } from '../../../story/load-story.ts';
+import { replayCommand } from '../../../story/prepared-story.ts';
+import { describeImpact } from '../../../story/report/impact-sentence.ts';
+import { choiceOf, fixedVariant } from '../../../story/variant-choice.ts';
 import { type PoolOptions, playCombinations } from '../trial/pool.ts';
 import type { Trial } from '../trial/run-trial.ts';
 

@@ -5,9 +5,9 @@ import { basename, extname } from 'node:path';
 import { parse } from 'yaml';
 import { closestWord } from '../../../protocol/spelling.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
-import type { Outage, Story } from '../../story/format/story.ts';
-import { loadStory } from '../../story/load-story.ts';
-import { outageNames, pathFromHere, shippedFile } from '../../story/shipped-experiments.ts';
+import type { Outage, Story } from '../../../story/format/story.ts';
+import { loadStory } from '../../../story/load-story.ts';
+import { outageNames, pathFromHere, shippedFile } from '../../../story/shipped-experiments.ts';
 
 /** The story of an outage. */
 export interface OutageStory {

@@ -2,7 +2,7 @@
 
 import type { CauseChain } from '../../../protocol/reasons/cause.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
-import { type PreparedStory, replayCommand } from '../../story/prepared-story.ts';
+import { type PreparedStory, replayCommand } from '../../../story/prepared-story.ts';
 import { shrink } from '../shrink/shrink.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { Distribution, Summary } from '../trial/summary.ts';

@@ -1,7 +1,7 @@
 /** What a report draws of a wrong history of clients. */
 
 import type { ShownCall } from '../../../protocol/client-history.ts';
-import type { InjectedFault } from '../../story/outcome.ts';
+import type { InjectedFault } from '../../../story/outcome.ts';
 import type { Trial } from '../trial/run-trial.ts';
 
 /** The calls that contradict each other, and the last faults before the end of them. Times are in ms since the start. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseStory } from '../../story/parse-story.ts';
+import { parseStory } from '../../../story/parse-story.ts';
 import { componentCoverage } from '../coverage/component-coverage.ts';
 import { addCoverage } from '../coverage/coverage.ts';
 import { runTrial } from '../trial/run-trial.ts';

@@ -2,7 +2,7 @@
 
 import { version } from '../../../engine/process/version.ts';
 import type { CauseChain } from '../../../protocol/reasons/cause.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
 import type { FailureGroup, Summary } from '../trial/summary.ts';
 import type { ReportedContradiction } from './contradiction.ts';
 import type { CoverageSummary } from './coverage-summary.ts';

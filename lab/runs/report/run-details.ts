@@ -4,10 +4,10 @@
  */
 
 import type { Engine } from '../../../engine/engine.ts';
-import type { InjectedFault } from '../../story/outcome.ts';
-import type { RunObserver } from '../../story/play/run-observer.ts';
-import { type PreparedStory, replayCommand } from '../../story/prepared-story.ts';
-import type { TimelineLine } from '../../story/timeline/timeline-grouping.ts';
+import type { InjectedFault } from '../../../story/outcome.ts';
+import type { RunObserver } from '../../../story/play/run-observer.ts';
+import { type PreparedStory, replayCommand } from '../../../story/prepared-story.ts';
+import type { TimelineLine } from '../../../story/timeline/timeline-grouping.ts';
 import { reasonsOf } from '../trial/reasons.ts';
 import { runOnce } from '../trial/run-once.ts';
 import { type FlowChart, FlowRecorder } from './run-details/flow-charts.ts';

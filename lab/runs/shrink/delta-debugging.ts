@@ -1,6 +1,6 @@
 /** Delta debugging: finds which parts of a story can be removed (ddmin, Zeller and Hildebrandt 2002). */
 
-import type { Story } from '../../story/format/story.ts';
+import type { Story } from '../../../story/format/story.ts';
 import type { Oracle } from './oracle.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** Shortens a story: its steps come sooner and at round times, and it ends soon after them. */
 
-import type { Story } from '../../story/format/story.ts';
-import { formatMs, parseMs } from '../../story/value-formats.ts';
+import type { Story } from '../../../story/format/story.ts';
+import { formatMs, parseMs } from '../../../story/value-formats.ts';
 import { simplerSpans } from './shrinkable-numbers.ts';
 
 /** Time between two steps, or before the end. It can be reduced, which moves everything after it. */

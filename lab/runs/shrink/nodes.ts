@@ -1,8 +1,8 @@
 /** Reduces the number of nodes in a story. Nodes that the story names stay, with the first names. */
 
 import { nodesOf } from '../../../cluster/cluster-spec.ts';
-import type { Story } from '../../story/format/story.ts';
-import { nodeGroupsOf } from '../../story/story-cluster.ts';
+import type { Story } from '../../../story/format/story.ts';
+import { nodeGroupsOf } from '../../../story/story-cluster.ts';
 
 /** Returns the story with fewer nodes, all equal, in ascending order of their number. */
 export function onFewerNodes(story: Story): Story[] {

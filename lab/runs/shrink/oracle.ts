@@ -2,11 +2,11 @@
 
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
-import type { Story } from '../../story/format/story.ts';
-import { parseStory } from '../../story/parse-story.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
-import { writtenStory } from '../../story/story-addons.ts';
-import { isFault } from '../../story/validation/step-times.ts';
+import type { Story } from '../../../story/format/story.ts';
+import { parseStory } from '../../../story/parse-story.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { writtenStory } from '../../../story/story-addons.ts';
+import { isFault } from '../../../story/validation/step-times.ts';
 import { reasonOfText } from '../trial/reasons.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { withoutFaults } from './removal.ts';

@@ -7,9 +7,9 @@
 
 import { expect, test } from 'vitest';
 import type { actorDefinitions } from '../../../cluster/components.ts';
-import { clusterMutants } from '../../story/invariants/cluster/testing/wrong-clusters.ts';
-import { parseStory } from '../../story/parse-story.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
+import { clusterMutants } from '../../../story/invariants/cluster/testing/wrong-clusters.ts';
+import { parseStory } from '../../../story/parse-story.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { runTrial } from '../trial/run-trial.ts';
 import { shrink } from './shrink.ts';
 import { chaos } from './testing/chaos.ts';

@@ -1,8 +1,8 @@
 /** Finds and removes parts of a story, level by level: whole steps and objects first, then their fields. */
 
-import { fieldOf, type YamlPath } from '../../story/field-path.ts';
-import type { Story } from '../../story/format/story.ts';
-import { isFault } from '../../story/validation/step-times.ts';
+import { fieldOf, type YamlPath } from '../../../story/field-path.ts';
+import type { Story } from '../../../story/format/story.ts';
+import { isFault } from '../../../story/validation/step-times.ts';
 
 /** Fields for names and texts. Removing them makes nothing simpler. */
 const requiredFields = new Set(['name', 'about', 'seed', 'say', 'apiVersion', 'kind']);

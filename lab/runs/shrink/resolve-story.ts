@@ -3,15 +3,15 @@
  * choices.
  */
 
-import { describeCondition, withNodes } from '../../story/conditions/conditions.ts';
-import type { Expectation } from '../../story/format/condition.ts';
-import type { Step } from '../../story/format/step.ts';
-import type { Story } from '../../story/format/story.ts';
-import type { ResolvedAction } from '../../story/play/run-reporter.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
-import { actionNamesIn } from '../../story/story-actions.ts';
-import { isFault } from '../../story/validation/step-times.ts';
-import { formatMs } from '../../story/value-formats.ts';
+import { describeCondition, withNodes } from '../../../story/conditions/conditions.ts';
+import type { Expectation } from '../../../story/format/condition.ts';
+import type { Step } from '../../../story/format/step.ts';
+import type { Story } from '../../../story/format/story.ts';
+import type { ResolvedAction } from '../../../story/play/run-reporter.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { actionNamesIn } from '../../../story/story-actions.ts';
+import { isFault } from '../../../story/validation/step-times.ts';
+import { formatMs } from '../../../story/value-formats.ts';
 import { type ObserverOptions, runOnce } from '../trial/run-once.ts';
 
 /**

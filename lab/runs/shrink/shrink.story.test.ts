@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import { actorDefinitions } from '../../../cluster/components.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
-import { clusterMutants } from '../../story/invariants/cluster/testing/wrong-clusters.ts';
-import { parseStory } from '../../story/parse-story.ts';
+import { clusterMutants } from '../../../story/invariants/cluster/testing/wrong-clusters.ts';
+import { parseStory } from '../../../story/parse-story.ts';
 import { runTrial } from '../trial/run-trial.ts';
 import { type ShrinkOptions, type ShrinkResult, shrink } from './shrink.ts';
 

@@ -1,8 +1,8 @@
 /** Reduces the numbers in a story: replicas, nodes, requests, and the duration and strength of faults. */
 
-import { fieldOf, type YamlPath } from '../../story/field-path.ts';
-import type { Story } from '../../story/format/story.ts';
-import { formatMs, parseMs, valuePatterns } from '../../story/value-formats.ts';
+import { fieldOf, type YamlPath } from '../../../story/field-path.ts';
+import type { Story } from '../../../story/format/story.ts';
+import { formatMs, parseMs, valuePatterns } from '../../../story/value-formats.ts';
 import { removablePaths } from './removal.ts';
 
 /** A number in a story, with its simpler values, the simplest first. */

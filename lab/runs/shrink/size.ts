@@ -2,8 +2,8 @@
 
 import { nodesOf } from '../../../cluster/cluster-spec.ts';
 import { plural } from '../../../protocol/text/counts.ts';
-import type { Story } from '../../story/format/story.ts';
-import { nodeGroupsOf } from '../../story/story-cluster.ts';
+import type { Story } from '../../../story/format/story.ts';
+import { nodeGroupsOf } from '../../../story/story-cluster.ts';
 
 /** The numbers that make up the size of a story. */
 export interface StorySize {

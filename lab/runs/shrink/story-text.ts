@@ -2,8 +2,8 @@
 
 import { Document, isCollection, isMap, isScalar, isSeq, type Node, Scalar, visit } from 'yaml';
 import { yamlOptions } from '../../../cluster/manifests/manifests.ts';
-import type { Story } from '../../story/format/story.ts';
-import { writtenStory } from '../../story/story-addons.ts';
+import type { Story } from '../../../story/format/story.ts';
+import { writtenStory } from '../../../story/story-addons.ts';
 
 /** Longer values have a line for each part. */
 const lineMax = 80;

@@ -1,8 +1,8 @@
 /** Formats trials as a JUnit report for CI systems: a test suite for the story, a test case for each seed. */
 
-import { assumptionsHeading } from '../../story/assumptions/wording.ts';
-import { type PreparedStory, replayCommand } from '../../story/prepared-story.ts';
-import { formatJunit, type JunitCase } from '../../story/report/junit-xml.ts';
+import { assumptionsHeading } from '../../../story/assumptions/wording.ts';
+import { type PreparedStory, replayCommand } from '../../../story/prepared-story.ts';
+import { formatJunit, type JunitCase } from '../../../story/report/junit-xml.ts';
 import type { Trial } from './run-trial.ts';
 import { type SometimesCount, summarize } from './summary.ts';
 

@@ -1,7 +1,7 @@
 /** Tests of how a pool hands out jobs. Its workers are stand-ins that finish when a test says so. */
 
 import { expect, test } from 'vitest';
-import { smallStory } from '../../story/testing/small-stories.ts';
+import { smallStory } from '../../../story/testing/small-stories.ts';
 import { PoolEnded, TrialPool } from './pool.ts';
 import type { Trial } from './run-trial.ts';
 import type { TrialJob } from './trial-job.ts';

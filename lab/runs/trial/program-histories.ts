@@ -14,7 +14,7 @@ import { isFolder } from '../../../protocol/messages/volume-files.ts';
 import { changesOf } from '../../../protocol/messages/volume-log.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { nodeOf, podOf } from '../../../protocol/subjects.ts';
-import type { RunObserver } from '../../story/play/run-observer.ts';
+import type { RunObserver } from '../../../story/play/run-observer.ts';
 
 /** A text with its time, in ms since the start. */
 export interface TimedLine {

@@ -1,7 +1,7 @@
 /** The reasons of failed runs, with the rule that decides whether two runs failed for the same one. */
 
-import type { Violation } from '../../story/invariants/cluster/violation.ts';
-import type { CrashLog, RunOutcome, TimedOutWait } from '../../story/outcome.ts';
+import type { Violation } from '../../../story/invariants/cluster/violation.ts';
+import type { CrashLog, RunOutcome, TimedOutWait } from '../../../story/outcome.ts';
 import { InvariantViolated, type RunResult } from './run-once.ts';
 
 /** A reason of a failure. */

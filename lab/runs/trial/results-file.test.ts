@@ -1,7 +1,7 @@
 /** A lab's results say what was played, without the values of Secrets. */
 
 import { expect, test } from 'vitest';
-import { smallStory } from '../../story/testing/small-stories.ts';
+import { smallStory } from '../../../story/testing/small-stories.ts';
 import { inputDifferences } from '../compare/lab-differences.ts';
 import { headerOf, type LabFileHeader } from './results-file.ts';
 

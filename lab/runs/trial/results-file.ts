@@ -7,9 +7,9 @@ import { currentFingerprint } from '../../../engine/process/code-version.ts';
 import { version } from '../../../engine/process/version.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
-import { withoutNestedSecrets } from '../../inputs/import/secrets.ts';
-import type { Story } from '../../story/format/story.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
+import type { Story } from '../../../story/format/story.ts';
+import { withoutNestedSecrets } from '../../../story/import/secrets.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
 import type { Trial } from './run-trial.ts';
 import type { TrialJob } from './worker.ts';
 

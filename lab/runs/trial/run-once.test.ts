@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Engine } from '../../../engine/engine.ts';
-import { parseStory } from '../../story/parse-story.ts';
-import type { RunObserver } from '../../story/play/run-observer.ts';
+import { parseStory } from '../../../story/parse-story.ts';
+import type { RunObserver } from '../../../story/play/run-observer.ts';
 import { reasonsOf } from './reasons.ts';
 import { runOnce } from './run-once.ts';
 

@@ -3,15 +3,15 @@
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
-import { clientInvariants, livenessProperties } from '../../story/invariants/cluster/built-in.ts';
-import type { Violation } from '../../story/invariants/cluster/violation.ts';
-import type { OutcomeOptions, RunOutcome } from '../../story/outcome.ts';
-import { ClusterInvariants } from '../../story/play/cluster-invariants.ts';
-import { newRun } from '../../story/play/play-story.ts';
-import { combineObservers, type RunObserver } from '../../story/play/run-observer.ts';
-import type { RunReporter } from '../../story/play/run-reporter.ts';
-import { type MomentRequest, momentSaver, type SavedMoment } from '../../story/play/saved-moment.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
+import { clientInvariants, livenessProperties } from '../../../story/invariants/cluster/built-in.ts';
+import type { Violation } from '../../../story/invariants/cluster/violation.ts';
+import type { OutcomeOptions, RunOutcome } from '../../../story/outcome.ts';
+import { ClusterInvariants } from '../../../story/play/cluster-invariants.ts';
+import { newRun } from '../../../story/play/play-story.ts';
+import { combineObservers, type RunObserver } from '../../../story/play/run-observer.ts';
+import type { RunReporter } from '../../../story/play/run-reporter.ts';
+import { type MomentRequest, momentSaver, type SavedMoment } from '../../../story/play/saved-moment.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
 
 /** The result of a run. */
 export interface RunResult {

@@ -1,8 +1,8 @@
 /** Runs a trial: one seed of a story, with its result as plain data. */
 
 import { quantileMs } from '../../../protocol/latency-buckets.ts';
-import type { AssumptionSummary } from '../../story/assumptions/assumption.ts';
-import type { Violation } from '../../story/invariants/cluster/violation.ts';
+import type { AssumptionSummary } from '../../../story/assumptions/assumption.ts';
+import type { Violation } from '../../../story/invariants/cluster/violation.ts';
 import type {
   CustomMeasure,
   InjectedFault,
@@ -11,11 +11,11 @@ import type {
   RunOutcome,
   RunWarning,
   TrafficRow,
-} from '../../story/outcome.ts';
-import { type CauseCounts, sumCauses } from '../../story/play/causes/cause-counts.ts';
-import { silentReporter } from '../../story/play/run-reporter.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
-import type { EndpointGap } from '../../story/timeline/service-addresses.ts';
+} from '../../../story/outcome.ts';
+import { type CauseCounts, sumCauses } from '../../../story/play/causes/cause-counts.ts';
+import { silentReporter } from '../../../story/play/run-reporter.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import type { EndpointGap } from '../../../story/timeline/service-addresses.ts';
 import { type Activity, ActivityObserver } from '../coverage/activity.ts';
 import { type Coverage, CoverageObserver } from '../coverage/coverage.ts';
 import { HistoryObserver, type ProgramHistory } from './program-histories.ts';

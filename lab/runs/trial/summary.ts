@@ -1,10 +1,10 @@
 /** Summarizes many trials. */
 
 import { groupBy } from '../../../protocol/multimap.ts';
-import { type AssumptionSummary, commonAssumptions } from '../../story/assumptions/assumption.ts';
-import type { InjectedFault, RunWarning } from '../../story/outcome.ts';
-import { describeCauses, sumCauses } from '../../story/play/causes/cause-counts.ts';
-import { commonWarnings } from '../../story/report/warning-lines.ts';
+import { type AssumptionSummary, commonAssumptions } from '../../../story/assumptions/assumption.ts';
+import type { InjectedFault, RunWarning } from '../../../story/outcome.ts';
+import { describeCauses, sumCauses } from '../../../story/play/causes/cause-counts.ts';
+import { commonWarnings } from '../../../story/report/warning-lines.ts';
 import { type Measurement, measurementsOf } from './measurements.ts';
 import { invariantsClaim, patternOf, withoutNames } from './reasons.ts';
 import type { ClaimResult, Trial } from './run-trial.ts';

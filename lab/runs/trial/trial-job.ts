@@ -1,9 +1,9 @@
 /** A job: a story to play, how to observe it, and the beginning that it shares with other jobs. */
 
-import type { Story } from '../../story/format/story.ts';
-import type { OutcomeOptions } from '../../story/outcome.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
-import { sharedMs } from '../../story/shared-beginning.ts';
+import type { Story } from '../../../story/format/story.ts';
+import type { OutcomeOptions } from '../../../story/outcome.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { sharedMs } from '../../../story/shared-beginning.ts';
 import type { Trial, TrialOptions } from './run-trial.ts';
 
 /** The story that a worker runs. */

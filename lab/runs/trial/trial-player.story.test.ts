@@ -6,8 +6,8 @@
  */
 
 import { expect, test } from 'vitest';
-import type { SavedMoment } from '../../story/play/saved-moment.ts';
-import { storyRandom } from '../../story/play/story-random.ts';
+import type { SavedMoment } from '../../../story/play/saved-moment.ts';
+import { storyRandom } from '../../../story/play/story-random.ts';
 import { ActionGenerator } from '../explore/action-generator.ts';
 import { defaultBaseStory, loadBaseStory, scriptOf } from '../explore/base-story.ts';
 import { RandomChoice } from '../explore/random-choice.ts';

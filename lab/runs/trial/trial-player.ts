@@ -1,7 +1,7 @@
 /** Plays jobs one after the other, in this process or browser tab, each from a saved moment where it can. */
 
-import type { Story } from '../../story/format/story.ts';
-import type { SavedMoment } from '../../story/play/saved-moment.ts';
+import type { Story } from '../../../story/format/story.ts';
+import type { SavedMoment } from '../../../story/play/saved-moment.ts';
 import { runTrial, type Trial } from './run-trial.ts';
 import { keptBeginnings, type TrialJob } from './trial-job.ts';
 

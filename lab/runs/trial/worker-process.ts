@@ -2,7 +2,7 @@
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { heapOptions } from '../../../engine/process/heap-limit.ts';
-import type { PodHistory } from '../../story/play/pod-history.ts';
+import type { PodHistory } from '../../../story/play/pod-history.ts';
 import { reasonOfText } from './reasons.ts';
 import type { Trial } from './run-trial.ts';
 import type { TrialJob, WorkerMessage } from './worker.ts';

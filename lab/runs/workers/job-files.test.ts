@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { functionAt } from '../../story/code/modules.ts';
-import { loadStory } from '../../story/load-story.ts';
-import { parseStory } from '../../story/parse-story.ts';
+import { functionAt } from '../../../story/code/modules.ts';
+import { loadStory } from '../../../story/load-story.ts';
+import { parseStory } from '../../../story/parse-story.ts';
 import { packJob, unpackJob } from './job-files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-job-'));

@@ -11,8 +11,8 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import type { AddonModule } from '../../../cluster/extensions/typescript/addon-module.ts';
 import { binaryOf } from '../../../cluster/extensions/typescript/go-modules.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
-import type { PreparedStory } from '../../story/prepared-story.ts';
-import { packageFolder } from '../../story/shipped-experiments.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { packageFolder } from '../../../story/shipped-experiments.ts';
 import type { TrialJob } from '../trial/worker.ts';
 
 /** A job on its way to the workers. Its paths are relative to the root folder. */

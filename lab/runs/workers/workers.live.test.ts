@@ -9,7 +9,7 @@ import { jetStreamManager } from '../../../deploy/nats/kv-bucket.ts';
 import { connectNats, type NatsClient } from '../../../engine/nats/nats-client.ts';
 import { until } from '../../../engine/nats/testing/hosts.ts';
 import { hasNatsServer, NatsServer } from '../../../engine/nats/testing/server.ts';
-import { parseStory } from '../../story/parse-story.ts';
+import { parseStory } from '../../../story/parse-story.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { lostTrial } from '../trial/worker-process.ts';
 import { LabQueue, labsOn } from './lab-queue.ts';

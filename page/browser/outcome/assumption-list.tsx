@@ -1,7 +1,7 @@
 /** Lists what a run or a lab has not simulated. */
 
-import { type AssumptionSummary, linesOf } from '../../../lab/story/assumptions/assumption.ts';
-import { assumptionsHeading, effectHeading } from '../../../lab/story/assumptions/wording.ts';
+import { type AssumptionSummary, linesOf } from '../../../story/assumptions/assumption.ts';
+import { assumptionsHeading, effectHeading } from '../../../story/assumptions/wording.ts';
 import { narrowPage } from '../element-size.ts';
 import { runAssumptions } from './run-outcome.ts';
 

@@ -1,8 +1,8 @@
 /** The outcome of the page's story. It is known when the story is over. */
 
 import { signal } from '@preact/signals';
-import type { AssumptionSummary } from '../../../lab/story/assumptions/assumption.ts';
-import type { RunOutcome } from '../../../lab/story/outcome.ts';
+import type { AssumptionSummary } from '../../../story/assumptions/assumption.ts';
+import type { RunOutcome } from '../../../story/outcome.ts';
 import { narrowPage } from '../element-size.ts';
 
 export const outcome = signal<RunOutcome | undefined>(undefined);

@@ -1,7 +1,7 @@
 /** Says whether the story has passed, once its steps are over. */
 
-import { verdictSuffix } from '../../../lab/story/assumptions/wording.ts';
-import { describeImpact } from '../../../lab/story/report/impact-sentence.ts';
+import { verdictSuffix } from '../../../story/assumptions/wording.ts';
+import { describeImpact } from '../../../story/report/impact-sentence.ts';
 import { Answers } from '../failures/answer-parts.tsx';
 import { showFailures } from '../failures/failure-state.ts';
 import { experiments, fileOf, playedStory } from '../share/played-story.ts';

@@ -1,7 +1,7 @@
 /** Switches between the variants of the story of this tab, and says which outage it is about. */
 
-import type { Outage } from '../../../lab/story/format/story.ts';
-import { fixedVariant } from '../../../lab/story/variant-choice.ts';
+import type { Outage } from '../../../story/format/story.ts';
+import { fixedVariant } from '../../../story/variant-choice.ts';
 import { playedStory, playStory } from '../share/played-story.ts';
 import { introduction } from '../tab-run.ts';
 

@@ -7,7 +7,7 @@ import { checkArguments } from '../../../cli/shared/arguments.ts';
 import { type ParsedOptions, readFaultWords } from '../../../faults/commands/fault-arguments.ts';
 import { faultButtons } from '../../../faults/commands/fault-buttons.ts';
 import { parseFaultCommand } from '../../../faults/commands/parse-command.ts';
-import { parseStory } from '../../../lab/story/parse-story.ts';
+import { parseStory } from '../../../story/parse-story.ts';
 import { packPodState } from '../../snapshot/cluster-change.ts';
 import { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';
 import type { Selection } from '../address-state.ts';

@@ -2,8 +2,8 @@
 
 import type { SeenCount } from '../../../lab/runs/report/coverage-summary.ts';
 import type { Distribution } from '../../../lab/runs/trial/summary.ts';
-import { verdictSuffix } from '../../../lab/story/assumptions/wording.ts';
-import { optionOf } from '../../../lab/story/variant-choice.ts';
+import { verdictSuffix } from '../../../story/assumptions/wording.ts';
+import { optionOf } from '../../../story/variant-choice.ts';
 import type { ReportContents } from '../../exported/report-contents.ts';
 import { Command } from '../command.tsx';
 import { Answers } from '../failures/answer-parts.tsx';

@@ -10,10 +10,10 @@ import { planAllFixes } from '../../../check/target-fixes.ts';
 import { TargetChoice } from '../../../check/targets/target-choice.ts';
 import { filesInMemory } from '../../../cluster/files/files.ts';
 import { ManifestError } from '../../../cluster/manifests/problem.ts';
-import { applicationFileName } from '../../../lab/story/application/file/file-format.ts';
-import { mistakeOfProblem } from '../../../lab/story/story-manifests.ts';
 import { plural } from '../../../protocol/text/counts.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
+import { applicationFileName } from '../../../story/application/file/file-format.ts';
+import { mistakeOfProblem } from '../../../story/story-manifests.ts';
 import { checkContentsOf } from '../../exported/check-contents.ts';
 import type { CheckDownload, CheckRequest, FromCheckWorker } from './check-messages.ts';
 

@@ -1,9 +1,9 @@
 /** A recorded short story of two nodes and a controller with three pods, for tests that read its trace. */
 
-import { parseStory } from '../../../lab/story/parse-story.ts';
-import { playStory } from '../../../lab/story/play/play-story.ts';
-import { StoryRecorder } from '../../../lab/story/record.ts';
 import type { TraceLevel } from '../../../protocol/trace/records.ts';
+import { parseStory } from '../../../story/parse-story.ts';
+import { playStory } from '../../../story/play/play-story.ts';
+import { StoryRecorder } from '../../../story/record.ts';
 
 /** What differs from the plain story. */
 export interface ShortStory {

@@ -1,9 +1,9 @@
 /** Writes the story of a rerun. All that stays in it happens at the same time as in the recorded run. */
 
-import type { Step, StoryAction } from '../../../lab/story/format/step.ts';
-import type { Story, TrafficPlan } from '../../../lab/story/format/story.ts';
-import type { PreparedStory } from '../../../lab/story/prepared-story.ts';
-import { parseRate } from '../../../lab/story/value-formats.ts';
+import type { Step, StoryAction } from '../../../story/format/step.ts';
+import type { Story, TrafficPlan } from '../../../story/format/story.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { parseRate } from '../../../story/value-formats.ts';
 import type { RerunPlan } from './reruns.ts';
 
 /** What the recorded run has done with the steps of its story, by their numbers. */

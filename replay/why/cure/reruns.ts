@@ -1,6 +1,6 @@
 /** What the search for a cure needs of a run: what can be left out of it, and a way to play it without that. */
 
-import type { RunOutcome } from '../../../lab/story/outcome.ts';
+import type { RunOutcome } from '../../../story/outcome.ts';
 import type { OutsideEvent } from '../facts/outside-events.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 

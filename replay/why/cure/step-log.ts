@@ -1,10 +1,10 @@
 /** Notes what each step of a story does in its run, and so finds the candidates for a cause. */
 
-import type { Story } from '../../../lab/story/format/story.ts';
-import { elapsed, type RunContext } from '../../../lab/story/play/run-context.ts';
-import { actionNamesIn } from '../../../lab/story/story-actions.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
+import type { Story } from '../../../story/format/story.ts';
+import { elapsed, type RunContext } from '../../../story/play/run-context.ts';
+import { actionNamesIn } from '../../../story/story-actions.ts';
 import { atOnceMs } from '../../../trace/fault-reports.ts';
 import type { OutsideEvent } from '../facts/outside-events.ts';
 import { nameOfClient, type RunFacts } from '../facts/run-facts.ts';

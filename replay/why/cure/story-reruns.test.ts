@@ -1,7 +1,7 @@
 /** A rerun differs from the recorded run only by what it leaves out. */
 
 import { beforeAll, expect, test } from 'vitest';
-import { smallStory, workload } from '../../../lab/story/testing/small-stories.ts';
+import { smallStory, workload } from '../../../story/testing/small-stories.ts';
 import { readStory } from '../explain-run.ts';
 import { RunFacts } from '../facts/run-facts.ts';
 import type { PlayedRerun } from './reruns.ts';

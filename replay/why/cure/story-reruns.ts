@@ -1,14 +1,14 @@
 /** Reruns of a story. Its steps find their targets anew, and its expectations are checked again. */
 
 import type { Engine } from '../../../engine/engine.ts';
-import type { RunOutcome } from '../../../lab/story/outcome.ts';
-import { newRun, type StoryRun } from '../../../lab/story/play/play-story.ts';
-import { elapsed } from '../../../lab/story/play/run-context.ts';
-import { silentReporter } from '../../../lab/story/play/run-reporter.ts';
-import { momentSaver, type SavedMoment } from '../../../lab/story/play/saved-moment.ts';
-import { storyRandom } from '../../../lab/story/play/story-random.ts';
-import type { PreparedStory } from '../../../lab/story/prepared-story.ts';
-import { canStartLate } from '../../../lab/story/shared-beginning.ts';
+import type { RunOutcome } from '../../../story/outcome.ts';
+import { newRun, type StoryRun } from '../../../story/play/play-story.ts';
+import { elapsed } from '../../../story/play/run-context.ts';
+import { silentReporter } from '../../../story/play/run-reporter.ts';
+import { momentSaver, type SavedMoment } from '../../../story/play/saved-moment.ts';
+import { storyRandom } from '../../../story/play/story-random.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { canStartLate } from '../../../story/shared-beginning.ts';
 import { ActorStates } from '../facts/actor-states.ts';
 import { RunFacts } from '../facts/run-facts.ts';
 import { changedStory, hasRetries } from './changed-story.ts';

@@ -2,7 +2,6 @@
 
 import { programOf } from '../../../actors/programs/process-plan.ts';
 import { defaultCpuMs, defaultLatencyMs } from '../../../actors/programs/workload/described-workload.ts';
-import { containerTitleOf } from '../../../lab/story/play/causes/wait-chain.ts';
 import { programAnnotation } from '../../../protocol/container-program.ts';
 import { cpuMilli } from '../../../protocol/kubernetes/quantity.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
@@ -10,6 +9,7 @@ import type { Bottleneck } from '../../../protocol/reasons/cause.ts';
 import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import { type ReasonInput, specInputs } from '../../../protocol/reasons/reason.ts';
 import { controlPlaneAddress, nodeOf } from '../../../protocol/subjects.ts';
+import { containerTitleOf } from '../../../story/play/causes/wait-chain.ts';
 import { type PodCourse, podAt } from '../facts/object-courses.ts';
 import { entryAt, type Timed } from '../facts/object-versions.ts';
 import { type ContainerRun, uidOf } from '../facts/process-courses.ts';

@@ -1,8 +1,8 @@
 /** Explains where a try of a request ended, and why it went there. */
 
-import { workloadOfPod } from '../../../lab/story/play/causes/wait-chain.ts';
 import { describeFailureKind, pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import { nodeOf } from '../../../protocol/subjects.ts';
+import { workloadOfPod } from '../../../story/play/causes/wait-chain.ts';
 import type { PodCourse } from '../facts/object-courses.ts';
 import { entryAt } from '../facts/object-versions.ts';
 import { type ContainerRun, uidOf } from '../facts/process-courses.ts';

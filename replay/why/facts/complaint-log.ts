@@ -1,11 +1,11 @@
 /** What the processes of a run have complained of: in their logs, in their replies, and in their last line before they exited. */
 
-import { madeUpEnd } from '../../../lab/story/play/warnings/crash-logs.ts';
 import { programLogged } from '../../../protocol/container-program.ts';
 import type { ProcessExited } from '../../../protocol/messages/container.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
 import { refusalMessage } from '../../../protocol/rest/logged-refusal.ts';
 import type { LineLogged, RecordedMessage, TraceRecord } from '../../../protocol/trace/records.ts';
+import { madeUpEnd } from '../../../story/play/warnings/crash-logs.ts';
 
 export interface Complaint extends Pick<LineLogged, 'address' | 'message' | 'fields'> {
   readonly atMs: number;

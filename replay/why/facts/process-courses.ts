@@ -10,7 +10,6 @@ import {
 } from '../../../actors/node/network/services.ts';
 import type { NetworkSelf } from '../../../actors/node/network/state.ts';
 import type { SavedActor } from '../../../engine/core/saved-actor.ts';
-import { workloadOf } from '../../../lab/story/play/causes/wait-chain.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { ContainerInput, ProcessStatus, SignalSend } from '../../../protocol/messages/container.ts';
 import type { ForwardingRule, Packet, RulesApply } from '../../../protocol/messages/network.ts';
@@ -18,6 +17,7 @@ import type { PodTerminate } from '../../../protocol/messages/pod-worker.ts';
 import { isProcess, podOf } from '../../../protocol/subjects.ts';
 import type { RecordedMessage, TraceRecord } from '../../../protocol/trace/records.ts';
 import type { RequestNotes } from '../../../protocol/trace/request-notes.ts';
+import { workloadOf } from '../../../story/play/causes/wait-chain.ts';
 import type { ObjectCourses } from './object-courses.ts';
 import type { OutsideEvent } from './outside-events.ts';
 

@@ -1,8 +1,8 @@
 /** Failed requests, slow requests and refused writes as symptoms. */
 
-import type { LostPeriod } from '../../../lab/story/outcome.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import { describeWrite, isWrite } from '../../../protocol/text/api-writes.ts';
+import type { LostPeriod } from '../../../story/outcome.ts';
 import { answerOf, describePeriod, type WhyAnswer } from '../answers.ts';
 import type { CauseCandidate, PlayedRerun } from '../cure/reruns.ts';
 import { chain } from '../explain/explanation.ts';

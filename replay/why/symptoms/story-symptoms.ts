@@ -1,9 +1,9 @@
 /** The failed expectations of a story, and the step at which it has stopped, as symptoms. */
 
-import type { EarlyStop, ExpectationResult, RunOutcome, RunQuestion } from '../../../lab/story/outcome.ts';
 import { matchesLabels, parseSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { Deployment } from '../../../protocol/objects.ts';
 import type { Cause } from '../../../protocol/reasons/cause.ts';
+import type { EarlyStop, ExpectationResult, RunOutcome, RunQuestion } from '../../../story/outcome.ts';
 import { answerOf, type WhyAnswer } from '../answers.ts';
 import type { CauseCandidate } from '../cure/reruns.ts';
 import { at } from '../explain/explanation.ts';

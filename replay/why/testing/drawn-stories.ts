@@ -1,7 +1,7 @@
 /** Stories with a known cause: a healthy application, one or two harmful steps, and a harmless one. */
 
-import { images, smallStory, workload } from '../../../lab/story/testing/small-stories.ts';
 import { answerLines } from '../../../protocol/reasons/answer-lines.ts';
+import { images, smallStory, workload } from '../../../story/testing/small-stories.ts';
 import { readStory } from '../explain-run.ts';
 import { FailedRequests } from '../failed-requests.ts';
 import { otherSymptoms } from '../symptoms/trace-symptoms.ts';

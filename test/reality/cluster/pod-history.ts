@@ -1,12 +1,12 @@
 /** Writes down what the API shows of one pod, in the same way for the real cluster and for Troupe. */
 
 import type { Engine } from '../../../engine/engine.ts';
-import { EtcdView } from '../../../lab/story/invariants/cluster/etcd-view.ts';
-import type { ObjectWrite } from '../../../lab/story/invariants/cluster/stored-objects.ts';
-import type { RunObserver } from '../../../lab/story/play/run-observer.ts';
-import type { PreparedStory } from '../../../lab/story/prepared-story.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import type { ContainerStatus, KubernetesEvent, Pod } from '../../../protocol/objects.ts';
+import { EtcdView } from '../../../story/invariants/cluster/etcd-view.ts';
+import type { ObjectWrite } from '../../../story/invariants/cluster/stored-objects.ts';
+import type { RunObserver } from '../../../story/play/run-observer.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
 
 /** A new version of an object, or its end. */
 export type WatchedChange = Pick<ObjectWrite, 'resource' | 'key' | 'now'>;

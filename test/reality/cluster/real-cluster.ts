@@ -4,11 +4,11 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ObjectSource } from '../../../lab/story/conditions/object-source.ts';
-import { slicesResource } from '../../../lab/story/play/cluster-view.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { keyOf } from '../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject, Node, Pod } from '../../../protocol/objects.ts';
+import type { ObjectSource } from '../../../story/conditions/object-source.ts';
+import { slicesResource } from '../../../story/play/cluster-view.ts';
 import { type NamespaceMachine, outputOf, toolsFolder } from './machines.ts';
 import type { WatchedChange } from './pod-history.ts';
 

@@ -3,15 +3,15 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { externalMachine } from '../../../cluster/cluster-part.ts';
-import { loadStory } from '../../../lab/story/load-story.ts';
-import { parseStory } from '../../../lab/story/parse-story.ts';
-import { newRun } from '../../../lab/story/play/play-story.ts';
-import type { RunContext } from '../../../lab/story/play/run-context.ts';
-import { combineObservers, type RunObserver } from '../../../lab/story/play/run-observer.ts';
-import type { PreparedStory } from '../../../lab/story/prepared-story.ts';
-import { choiceOf } from '../../../lab/story/variant-choice.ts';
 import type { ObjectDelete } from '../../../protocol/messages/api.ts';
 import { clientAddress } from '../../../protocol/subjects.ts';
+import { loadStory } from '../../../story/load-story.ts';
+import { parseStory } from '../../../story/parse-story.ts';
+import { newRun } from '../../../story/play/play-story.ts';
+import type { RunContext } from '../../../story/play/run-context.ts';
+import { combineObservers, type RunObserver } from '../../../story/play/run-observer.ts';
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { choiceOf } from '../../../story/variant-choice.ts';
 import { silentReporter } from '../simulated.ts';
 import { type HistoryEntry, PodHistory } from './pod-history.ts';
 

@@ -11,9 +11,9 @@ import { makeCredentials, type ServerCredentials } from '../../../../gateway/liv
 import { writeKubeconfig } from '../../../../gateway/live/kubeconfig.ts';
 import { LiveGateway, type LiveGatewayOptions } from '../../../../gateway/live/live-gateway.ts';
 import { nodesReady } from '../../../../gateway/live/readiness.ts';
+import { EtcdView } from '../../../../story/invariants/cluster/etcd-view.ts';
+import type { ObjectWrite } from '../../../../story/invariants/cluster/stored-objects.ts';
 import type { RecordingOptions } from '../../../../trace/run-recorder.ts';
-import { EtcdView } from '../../../story/invariants/cluster/etcd-view.ts';
-import type { ObjectWrite } from '../../../story/invariants/cluster/stored-objects.ts';
 import type { RestAccess } from './rest-client.ts';
 
 /** Options of an `EphemeralCluster`. */

@@ -1,6 +1,6 @@
 /** Waits until nobody writes any more in a live cluster. */
 
-import type { ObjectWrite } from '../../../story/invariants/cluster/stored-objects.ts';
+import type { ObjectWrite } from '../../../../story/invariants/cluster/stored-objects.ts';
 import { hasMovingPods } from '../../moving-pods.ts';
 import { isObserved, isSystemObject } from '../../observed-objects.ts';
 import type { EphemeralCluster } from './ephemeral-cluster.ts';

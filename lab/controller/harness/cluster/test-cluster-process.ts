@@ -2,8 +2,8 @@
 
 import { applyObject } from '../../../../gateway/live/apply-manifest.ts';
 import { InputError, type Mistake } from '../../../../protocol/text/input-error.ts';
-import type { Story } from '../../../story/format/story.ts';
-import { clusterSpecOf, dnsManifestsOf } from '../../../story/story-cluster.ts';
+import type { Story } from '../../../../story/format/story.ts';
+import { clusterSpecOf, dnsManifestsOf } from '../../../../story/story-cluster.ts';
 import { type LiveFault, TestFaults } from '../world/test-faults.ts';
 import { EphemeralCluster } from './ephemeral-cluster.ts';
 import { QuietWatch } from './quiet-cluster.ts';

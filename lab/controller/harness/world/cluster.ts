@@ -9,12 +9,12 @@ import type {
   Experiment,
   MeasureFunction,
   TrafficStats,
-} from '../../../story/code/experiment.ts';
-import type { Claim } from '../../../story/format/condition.ts';
-import type { StoryActions } from '../../../story/format/step.ts';
-import type { TrafficPlan, WrittenCluster } from '../../../story/format/story.ts';
-import type { ServerFunction, ServerFunctions } from '../../../story/play/server-functions.ts';
-import type { TimelineLine } from '../../../story/timeline/timeline-grouping.ts';
+} from '../../../../story/code/experiment.ts';
+import type { Claim } from '../../../../story/format/condition.ts';
+import type { StoryActions } from '../../../../story/format/step.ts';
+import type { TrafficPlan, WrittenCluster } from '../../../../story/format/story.ts';
+import type { ServerFunction, ServerFunctions } from '../../../../story/play/server-functions.ts';
+import type { TimelineLine } from '../../../../story/timeline/timeline-grouping.ts';
 import type { ControllerFunction } from '../../virtual/controller-function.ts';
 import { Unmet } from './unmet.ts';
 import {
@@ -26,9 +26,9 @@ import {
   World,
 } from './world.ts';
 
-export type { Claim, Condition } from '../../../story/format/condition.ts';
-export type { TrafficPlan, WrittenCluster as StoryCluster } from '../../../story/format/story.ts';
-export type { ServerFunction, ServerFunctions } from '../../../story/play/server-functions.ts';
+export type { Claim, Condition } from '../../../../story/format/condition.ts';
+export type { TrafficPlan, WrittenCluster as StoryCluster } from '../../../../story/format/story.ts';
+export type { ServerFunction, ServerFunctions } from '../../../../story/play/server-functions.ts';
 export type {
   ControllerFunction,
   ReconcileRequest,

@@ -5,17 +5,17 @@ import { stringify } from 'yaml';
 import { yamlOptions } from '../../../../cluster/manifests/manifests.ts';
 import type { KubernetesObject, Pod } from '../../../../protocol/objects.ts';
 import { InputError, type Mistake } from '../../../../protocol/text/input-error.ts';
-import type { ChangesFile } from '../../../story/changes/changes-file.ts';
-import type { Step, StoryAction } from '../../../story/format/step.ts';
-import type { Story } from '../../../story/format/story.ts';
-import { withInlineManifests } from '../../../story/inline-manifests.ts';
-import { parseStory, throwMistakes } from '../../../story/parse-story.ts';
-import type { PreparedStory } from '../../../story/prepared-story.ts';
-import { nestedActions } from '../../../story/story-actions.ts';
-import { writtenStory } from '../../../story/story-addons.ts';
-import { definitionsOf, kindsOf, unservedIn } from '../../../story/story-kinds.ts';
-import type { LeftOutObject, ValidManifest } from '../../../story/story-manifests.ts';
-import { formatMs } from '../../../story/value-formats.ts';
+import type { ChangesFile } from '../../../../story/changes/changes-file.ts';
+import type { Step, StoryAction } from '../../../../story/format/step.ts';
+import type { Story } from '../../../../story/format/story.ts';
+import { withInlineManifests } from '../../../../story/inline-manifests.ts';
+import { parseStory, throwMistakes } from '../../../../story/parse-story.ts';
+import type { PreparedStory } from '../../../../story/prepared-story.ts';
+import { nestedActions } from '../../../../story/story-actions.ts';
+import { writtenStory } from '../../../../story/story-addons.ts';
+import { definitionsOf, kindsOf, unservedIn } from '../../../../story/story-kinds.ts';
+import type { LeftOutObject, ValidManifest } from '../../../../story/story-manifests.ts';
+import { formatMs } from '../../../../story/value-formats.ts';
 
 /** A story that grows. Each part is checked before it is added, as if it came from a file. */
 export class StoryBuilder {

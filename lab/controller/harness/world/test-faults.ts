@@ -14,16 +14,16 @@ import { crdResource } from '../../../../protocol/kubernetes/custom-resources/de
 import { keyOf } from '../../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject, Node, Pod } from '../../../../protocol/objects.ts';
 import { InputError } from '../../../../protocol/text/input-error.ts';
-import type { WrittenActions } from '../../../story/format/step.ts';
-import type { Story } from '../../../story/format/story.ts';
-import { type MessageSelector, targetFields } from '../../../story/format/target.ts';
-import type { StoredObjects } from '../../../story/invariants/cluster/stored-objects.ts';
-import { resolveLinks } from '../../../story/play/actions/links.ts';
-import { resolveTargets } from '../../../story/play/actions/resolve-targets.ts';
-import type { TargetContext } from '../../../story/play/run-context.ts';
-import { StoryError } from '../../../story/play/story-error.ts';
-import { storyRandom } from '../../../story/play/story-random.ts';
-import { kindsOf } from '../../../story/story-kinds.ts';
+import type { WrittenActions } from '../../../../story/format/step.ts';
+import type { Story } from '../../../../story/format/story.ts';
+import { type MessageSelector, targetFields } from '../../../../story/format/target.ts';
+import type { StoredObjects } from '../../../../story/invariants/cluster/stored-objects.ts';
+import { resolveLinks } from '../../../../story/play/actions/links.ts';
+import { resolveTargets } from '../../../../story/play/actions/resolve-targets.ts';
+import type { TargetContext } from '../../../../story/play/run-context.ts';
+import { StoryError } from '../../../../story/play/story-error.ts';
+import { storyRandom } from '../../../../story/play/story-random.ts';
+import { kindsOf } from '../../../../story/story-kinds.ts';
 import { parseTestStory } from './story-builder.ts';
 
 /** One fault, written as in a story or with the fields of `troupe fault`: `{ crash: 'node-1' }`. */

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import pc from 'picocolors';
 import { shellQuote } from '../../../../protocol/text/shell-quote.ts';
 import { formatElapsed } from '../../../../protocol/text/text-output.ts';
-import { formatLine } from '../../../story/timeline/print.ts';
-import type { TimelineLine } from '../../../story/timeline/timeline-grouping.ts';
+import { formatLine } from '../../../../story/timeline/print.ts';
+import type { TimelineLine } from '../../../../story/timeline/timeline-grouping.ts';
 
 /** The details of the error. */
 export interface UnmetReport {

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import type { Node, Pod } from '../../../../protocol/objects.ts';
 import type { RunMarked } from '../../../../protocol/trace/records.ts';
+import { clusterMutants } from '../../../../story/invariants/cluster/testing/wrong-clusters.ts';
+import type { RunOutcome } from '../../../../story/outcome.ts';
+import { parseStory } from '../../../../story/parse-story.ts';
+import { playStory } from '../../../../story/play/play-story.ts';
 import { TraceReader } from '../../../../trace/trace-reader.ts';
-import { clusterMutants } from '../../../story/invariants/cluster/testing/wrong-clusters.ts';
-import type { RunOutcome } from '../../../story/outcome.ts';
-import { parseStory } from '../../../story/parse-story.ts';
-import { playStory } from '../../../story/play/play-story.ts';
 import { cluster, InputError, Unmet } from './cluster.ts';
 import { World } from './world.ts';
 

@@ -10,33 +10,33 @@ import { groupResource } from '../../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { InputError } from '../../../../protocol/text/input-error.ts';
 import { formatElapsed } from '../../../../protocol/text/text-output.ts';
-import type { Assumption } from '../../../story/assumptions/assumption.ts';
-import type { ObjectOf } from '../../../story/code/kinds.ts';
+import type { Assumption } from '../../../../story/assumptions/assumption.ts';
+import type { ObjectOf } from '../../../../story/code/kinds.ts';
 import {
   conditionParts,
   describeCondition,
   evaluateCondition,
   patienceFor,
-} from '../../../story/conditions/conditions.ts';
-import { matchesSelector } from '../../../story/conditions/counts.ts';
-import type { ShownTable } from '../../../story/format/action-fields.ts';
-import type { DurationText, ManifestSources } from '../../../story/format/basic-values.ts';
-import type { Condition } from '../../../story/format/condition.ts';
-import type { Step, WrittenStep } from '../../../story/format/step.ts';
-import type { Story } from '../../../story/format/story.ts';
-import { ClusterInvariants } from '../../../story/play/cluster-invariants.ts';
-import { isFollowed } from '../../../story/play/cluster-view.ts';
-import { StoryRun } from '../../../story/play/play-story.ts';
-import { elapsed, type RunContext } from '../../../story/play/run-context.ts';
-import { combineObservers, type RunObserver } from '../../../story/play/run-observer.ts';
-import type { ServerFunctions } from '../../../story/play/server-functions.ts';
-import { setUpRun } from '../../../story/play/set-up-run.ts';
-import { StoryError } from '../../../story/play/story-error.ts';
-import { printTables } from '../../../story/play/tables.ts';
-import { StoryRecorder } from '../../../story/record.ts';
-import { formatTable } from '../../../story/tables/table.ts';
-import type { TimelineLine } from '../../../story/timeline/timeline-grouping.ts';
-import { findObjectName, formatMs, maxStoryMs, parseMs } from '../../../story/value-formats.ts';
+} from '../../../../story/conditions/conditions.ts';
+import { matchesSelector } from '../../../../story/conditions/counts.ts';
+import type { ShownTable } from '../../../../story/format/action-fields.ts';
+import type { DurationText, ManifestSources } from '../../../../story/format/basic-values.ts';
+import type { Condition } from '../../../../story/format/condition.ts';
+import type { Step, WrittenStep } from '../../../../story/format/step.ts';
+import type { Story } from '../../../../story/format/story.ts';
+import { ClusterInvariants } from '../../../../story/play/cluster-invariants.ts';
+import { isFollowed } from '../../../../story/play/cluster-view.ts';
+import { StoryRun } from '../../../../story/play/play-story.ts';
+import { elapsed, type RunContext } from '../../../../story/play/run-context.ts';
+import { combineObservers, type RunObserver } from '../../../../story/play/run-observer.ts';
+import type { ServerFunctions } from '../../../../story/play/server-functions.ts';
+import { setUpRun } from '../../../../story/play/set-up-run.ts';
+import { StoryError } from '../../../../story/play/story-error.ts';
+import { printTables } from '../../../../story/play/tables.ts';
+import { StoryRecorder } from '../../../../story/record.ts';
+import { formatTable } from '../../../../story/tables/table.ts';
+import type { TimelineLine } from '../../../../story/timeline/timeline-grouping.ts';
+import { findObjectName, formatMs, maxStoryMs, parseMs } from '../../../../story/value-formats.ts';
 import type { ControllerFunction } from '../../virtual/controller-function.ts';
 import { controllerActors, startController } from '../../virtual/controller-process.ts';
 import { StoryBuilder } from './story-builder.ts';

@@ -5,10 +5,10 @@ import type { Engine } from '../../../../engine/engine.ts';
 import { quantileMs } from '../../../../protocol/latency-buckets.ts';
 import type { TrafficReported, TrafficSecond } from '../../../../protocol/messages/traffic.ts';
 import { groupBy } from '../../../../protocol/multimap.ts';
-import { type CauseCounts, describeCauses, sumCauses } from '../../../story/play/causes/cause-counts.ts';
-import { FailureCauses } from '../../../story/play/causes/failure-causes.ts';
-import type { RunObserver } from '../../../story/play/run-observer.ts';
-import { whyFailed } from '../../../story/play/traffic-rows.ts';
+import { type CauseCounts, describeCauses, sumCauses } from '../../../../story/play/causes/cause-counts.ts';
+import { FailureCauses } from '../../../../story/play/causes/failure-causes.ts';
+import type { RunObserver } from '../../../../story/play/run-observer.ts';
+import { whyFailed } from '../../../../story/play/traffic-rows.ts';
 
 /** Describes one flow of `traffic`, from its first request to its last. */
 export interface FlowChart {

@@ -8,9 +8,9 @@ import { startingStatus } from '../../../../protocol/kubernetes/kinds/core/pod/p
 import { summarizePod } from '../../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { KubernetesObject, Pod } from '../../../../protocol/objects.ts';
-import { EtcdView } from '../../../story/invariants/cluster/etcd-view.ts';
-import type { ObjectWrite } from '../../../story/invariants/cluster/stored-objects.ts';
-import type { RunObserver } from '../../../story/play/run-observer.ts';
+import { EtcdView } from '../../../../story/invariants/cluster/etcd-view.ts';
+import type { ObjectWrite } from '../../../../story/invariants/cluster/stored-objects.ts';
+import type { RunObserver } from '../../../../story/play/run-observer.ts';
 import { type HealthColor, SpanBuilder, type StateSpan, type TrackState } from './state-tracks.ts';
 
 /** Counts the pods in each state of health, from a moment on. */

@@ -3,7 +3,7 @@
 import type { Recorder } from '../../../../engine/core/recorder.ts';
 import type { Engine } from '../../../../engine/engine.ts';
 import { unescapeToken } from '../../../../protocol/subjects.ts';
-import type { RunObserver } from '../../../story/play/run-observer.ts';
+import type { RunObserver } from '../../../../story/play/run-observer.ts';
 import { regionsOf } from '../../tracks/state-regions.ts';
 import { programOf } from '../../tracks/track-groups.ts';
 import { type HealthColor, SpanBuilder, type StateSpan, type TrackState } from './state-tracks.ts';

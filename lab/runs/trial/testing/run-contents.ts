@@ -2,7 +2,7 @@
 
 import { Session } from 'node:inspector';
 import { componentsOf } from '../../../../cluster/components.ts';
-import type { SavedMoment } from '../../../story/play/saved-moment.ts';
+import type { SavedMoment } from '../../../../story/play/saved-moment.ts';
 
 /** Objects, each with its path and what it holds. */
 type Contents = Map<object, { path: string; held: unknown[] }>;

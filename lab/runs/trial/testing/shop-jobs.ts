@@ -1,6 +1,6 @@
 /** Jobs for tests that share a beginning: a shop with sidecars, an autoscaler and a database, and what happens to it. */
 
-import { images, smallStory, workload } from '../../../story/testing/small-stories.ts';
+import { images, smallStory, workload } from '../../../../story/testing/small-stories.ts';
 import { type TrialJob, withBeginnings } from '../trial-job.ts';
 
 const [database, ...databaseService] = workload('db', {

@@ -1,6 +1,6 @@
 /** The graph of an application's Services, on which the failure of a finding travels from its cause to the visitors. */
 
-import type { Application, ServiceCall } from '../../../../lab/story/application/application.ts';
+import type { Application, ServiceCall } from '../../../../story/application/application.ts';
 import type { ShownFinding } from '../../../exported/check-contents.ts';
 import type { GraphData, GraphEdge, GraphNode } from '../../graph/graph-elements.ts';
 

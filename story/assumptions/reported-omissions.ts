@@ -1,0 +1,88 @@
+/** Collects the omissions that only show while a cluster runs: from actors, from look-ups of names, and from faults. */
+
+import { isOutside } from '../../actors/network/resolver/outside-names.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
+import type { FaultBoundary } from '../../engine/core/faults.ts';
+import type { Recorder } from '../../engine/core/recorder.ts';
+import type { Engine } from '../../engine/engine.ts';
+import type { LogLevel } from '../../protocol/actor.ts';
+import { type Omission, omissionMessage, tcpProbeTimeoutMessage } from '../../protocol/assumptions.ts';
+import { fastForwardLogs } from '../../protocol/fast-forward.ts';
+import { findResource } from '../../protocol/kubernetes/resources.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
+import type { Message } from '../../protocol/message.ts';
+import type { ObjectWatch } from '../../protocol/messages/api.ts';
+import type { NameResolved } from '../../protocol/messages/network.ts';
+import { isComponent, podOf } from '../../protocol/subjects.ts';
+import { keyOfOmission } from './assumption.ts';
+
+/** The most omissions of one name that are kept. Scripts can make up any number of commands and hosts. */
+const keptMax = 1000;
+
+/** A recorder of what a run has not simulated. */
+export class ReportedOmissions implements Recorder {
+  /** The resources that clients outside the cluster have watched, and the custom ones that Go programs in pods have. */
+  readonly watched = new Set<string>();
+  private readonly byName = new Map<string, Map<string, Omission>>();
+  /** By the key of an omission: the UIDs of some pods that have reported it. */
+  private readonly pods = new Map<string, Set<string>>();
+  readonly #apiServers: number;
+  readonly #engine: Pick<Engine, 'isPaused'>;
+
+  constructor({ controlPlane }: ClusterSpec, engine: Pick<Engine, 'isPaused'>) {
+    this.#engine = engine;
+    this.#apiServers = controlPlane.apiserver;
+  }
+
+  get all(): Omission[] {
+    return [...this.byName.values()].flatMap((kept) => [...kept.values()]);
+  }
+
+  podsOf(omission: Omission): string[] {
+    return [...(this.pods.get(keyOfOmission(omission)) ?? [])];
+  }
+
+  logged(address: string, _level: LogLevel, message: string, fields: Record<string, unknown> | undefined): void {
+    if (message === omissionMessage) this.#add(fields?.omission as Omission, podOf(address)?.split('.').at(-1));
+    else if (message === fastForwardLogs.began) this.#add({ name: 'fast-forward', subject: 'heartbeats' });
+    else if (message === tcpProbeTimeoutMessage) this.#handleProbeTimeout(String(fields?.address));
+  }
+
+  #handleProbeTimeout(container: string): void {
+    if (!this.#engine.isPaused(container)) return;
+    const [podUid, , subject = ''] = container.split('.').slice(-3);
+    const text = `a TCP probe of the paused container ${subject} failed; on Linux it passes, since the kernel accepts the connection`;
+    this.#add({ name: 'protocols', subject, text }, podUid);
+  }
+
+  delivered(message: Message, receiver: string): void {
+    if (message.type === 'name.resolved') {
+      const { name, addresses } = (message as NameResolved).body;
+      if (addresses.some(isOutside) && podOf(receiver) !== undefined)
+        this.#add({ name: 'outside-servers', subject: name });
+    } else if (message.type === 'object.watch') {
+      const { resource, user, fieldSelector } = (message as ObjectWatch).body;
+      // A Go program watches from its container. Troupe's own programs have informers, and say themselves what they leave out.
+      const isGo = podOf(message.from) !== undefined && message.from.split('.').at(-2) === 'container';
+      // Operators also watch pods and Ingresses, which does not make up for what Troupe leaves out of those.
+      if (isComponent(message.from) && (!isGo || findResource(resource))) return;
+      // `kubectl wait` and `kubectl delete` watch one object, and act on none.
+      if (user !== undefined && !fieldSelector?.includes('metadata.name=')) this.watched.add(resource);
+    }
+  }
+
+  faultReported(_what: string, _atMs: number, boundary?: FaultBoundary): void {
+    if (boundary?.isOnApiPath && this.#apiServers > 1)
+      this.#add({ name: 'api-connections', subject: 'kube-apiserver' });
+  }
+
+  #add(omission: Omission, podUid?: string): void {
+    const kept = this.byName.get(omission.name) ?? new Map<string, Omission>();
+    this.byName.set(omission.name, kept);
+    const key = keyOfOmission(omission);
+    if (kept.size < keptMax) kept.set(key, omission);
+    if (podUid === undefined || !kept.has(key)) return;
+    const pods = getOrCreate(this.pods, key, () => new Set<string>());
+    if (pods.size < keptMax) pods.add(podUid);
+  }
+}

@@ -1,0 +1,57 @@
+/** The condition `event`: how often components recorded an Event. */
+
+import { plural } from '../../protocol/text/counts.ts';
+import type { EventCondition } from '../format/condition-fields.ts';
+import { count, type FieldSchemas, objectSchema, textSchema } from '../schema/schema-builders.ts';
+import { describeComparison, findObjectName, parseComparison, satisfies } from '../value-formats.ts';
+import { isSingular, joinWords } from './counts.ts';
+import { type ConditionDefinition, timePassing } from './definition.ts';
+
+export const event: ConditionDefinition<EventCondition> = {
+  schema: objectSchema(
+    'An Event was recorded.',
+    {
+      reason: textSchema('Its reason.', 'FailedScheduling'),
+      about: textSchema('The object it is about; `*` matches any text.', 'pod/frontend-*', 'node/node-1'),
+      message: textSchema('Text that its message contains.'),
+      count: count('How often; at least once by default.'),
+    } satisfies FieldSchemas<EventCondition>,
+    ['reason'],
+  ),
+
+  // Any component may record any reason.
+  check: () => {},
+
+  describe: ({ reason, about, message, count = '>= 1' }) =>
+    joinWords(
+      describeComparison(count),
+      isSingular(count) ? 'Event' : 'Events',
+      reason,
+      about && `about ${about}`,
+      message && `saying "${message}"`,
+    ),
+
+  evaluate({ events, kinds }, condition) {
+    const { about } = condition;
+    // Events name their objects by kind.
+    const named = about?.split('/').length === 2 ? findObjectName(kinds, about) : undefined;
+    const found = events.countOf(named ? { ...condition, about: `${named.kind.kind}/${named.name}` } : condition);
+    const latest = found === 0 && condition.message !== undefined ? events.latest(condition.reason) : undefined;
+    const instead = latest === undefined ? '' : `; the latest ${condition.reason} says "${latest}"`;
+    return {
+      holds: satisfies(parseComparison(condition.count ?? '>= 1'), found),
+      seen: `${plural(found, 'such Event', 'such Events')}${instead}`,
+    };
+  },
+
+  ask: ({ events }, condition) =>
+    events
+      .matching(condition)
+      .slice(0, 3)
+      .map(({ event: { involvedObject } }) => {
+        const { kind = '', namespace = '', name = '' } = involvedObject;
+        return { about: 'objects', kind, namespace, name };
+      }),
+
+  dependencies: () => timePassing(0),
+};

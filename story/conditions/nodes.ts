@@ -1,0 +1,40 @@
+/** The condition `nodes`: how many nodes have certain properties. */
+
+import { nodeStatus } from '../../protocol/kubernetes/kinds/core/node.ts';
+import type { NodesCondition } from '../format/condition-fields.ts';
+import { unservedResult } from '../play/readiness.ts';
+import { count, type FieldSchemas, objectSchema, selector, textSchema } from '../schema/schema-builders.ts';
+import { describeComparison } from '../value-formats.ts';
+import { countResult, isSingular, joinWords, matchesSelector } from './counts.ts';
+import { type ConditionDefinition, writesTo } from './definition.ts';
+
+export const nodes: ConditionDefinition<NodesCondition> = {
+  schema: objectSchema('This many nodes match.', {
+    count: count('How many; at least one by default.'),
+    matching: selector('Their labels.'),
+    status: textSchema('What kubectl shows under STATUS.', 'Ready', 'NotReady', 'Ready,SchedulingDisabled'),
+  } satisfies FieldSchemas<NodesCondition>),
+
+  check: (validator, path, { matching }) => validator.expectSelector([...path, 'matching'], matching),
+
+  describe: ({ count = '>= 1', matching, status }) =>
+    joinWords(
+      describeComparison(count),
+      isSingular(count) ? 'node' : 'nodes',
+      matching && `with ${matching}`,
+      status && `${isSingular(count) ? 'is' : 'are'} ${status}`,
+    ),
+
+  evaluate({ view, isServed }, { count = '>= 1', matching, status }) {
+    if (!isServed()) return unservedResult;
+    const found = view.nodes.filter(
+      (node) =>
+        matchesSelector(matching, node.metadata.labels) && (status === undefined || nodeStatus(node) === status),
+    );
+    return countResult(found, count, 'node');
+  },
+
+  ask: (_, { matching = '' }) => [{ about: 'objects', kind: 'Node', matching }],
+
+  dependencies: () => writesTo('nodes'),
+};

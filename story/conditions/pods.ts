@@ -1,0 +1,72 @@
+/** The condition `pods`: how many pods have certain properties. */
+
+import { isReady } from '../../protocol/kubernetes/conditions.ts';
+import { summarizePod } from '../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
+import { memoizeByObject } from '../../protocol/memoize.ts';
+import type { PodsCondition } from '../format/condition-fields.ts';
+import { unservedResult } from '../play/readiness.ts';
+import { count, type FieldSchemas, objectSchema, selector, textSchema } from '../schema/schema-builders.ts';
+import { describeComparison, parseComparison, satisfies } from '../value-formats.ts';
+import { countResult, isSingular, joinWords, matchesSelector } from './counts.ts';
+import { type ConditionDefinition, writesTo } from './definition.ts';
+
+/** Cached, since a pod is evaluated again and again while a condition is waited for. */
+const summaryOf = memoizeByObject(summarizePod);
+
+export const pods: ConditionDefinition<PodsCondition> = {
+  schema: objectSchema('This many pods match.', {
+    count: count('How many; at least one by default.'),
+    namespace: textSchema('Their namespace; any by default.', 'shop'),
+    matching: selector('Their labels.'),
+    status: textSchema('What kubectl shows under STATUS.', 'Running', 'CrashLoopBackOff', 'Pending'),
+    node: textSchema('Their node.', 'node-1'),
+    restarts: count('Their restarts.'),
+    ready: { type: 'boolean', description: 'Whether they are Ready.' },
+  } satisfies FieldSchemas<PodsCondition>),
+
+  check(validator, path, { matching, node }) {
+    validator.expectSelector([...path, 'matching'], matching);
+    if (node !== undefined) validator.expectNode([...path, 'node'], node);
+  },
+
+  describe: ({ count = '>= 1', namespace, matching, status, node, restarts, ready }) =>
+    joinWords(
+      describeComparison(count),
+      isSingular(count) ? 'pod' : 'pods',
+      namespace && `in ${namespace}`,
+      matching && `with ${matching}`,
+      node && `on ${node}`,
+      (status ?? ready) !== undefined && (isSingular(count) ? 'is' : 'are'),
+      status,
+      ready !== undefined && (ready ? 'Ready' : 'not Ready'),
+      restarts !== undefined && `restarted ${describeComparison(restarts)} times`,
+    ),
+
+  evaluate({ view, names, isServed }, { count = '>= 1', namespace, matching, status, node, restarts, ready }) {
+    if (!isServed()) return unservedResult;
+    const nodeName = names.get(node ?? '') ?? node;
+    const found = view.pods.filter((pod) => {
+      if (namespace !== undefined && pod.metadata.namespace !== namespace) return false;
+      if (!matchesSelector(matching, pod.metadata.labels)) return false;
+      if (nodeName !== undefined && pod.spec.nodeName !== nodeName) return false;
+      if (ready !== undefined && isReady(pod) !== ready) return false;
+      const summary = summaryOf(pod);
+      return (
+        (status === undefined || summary.status === status) &&
+        (restarts === undefined || satisfies(parseComparison(restarts), summary.restarts))
+      );
+    });
+    return countResult(found, count, 'pod');
+  },
+
+  ask: (_, { namespace, matching = '' }) => [
+    { about: 'objects', kind: 'Pod', matching, ...(namespace && { namespace }) },
+  ],
+
+  dependencies: () => writesTo('pods'),
+
+  withNodes(condition, names) {
+    const node = names.get(condition.node ?? '');
+    return node === undefined ? condition : { ...condition, node };
+  },
+};

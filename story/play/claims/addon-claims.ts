@@ -1,0 +1,96 @@
+/** Turns the invariants and measures of users' add-ons into claims and measures of the story. */
+
+import type { Addon, ClusterObservation } from '../../../actors/addons/addon.ts';
+import { userAddonsOf } from '../../../cluster/extensions/typescript/addon-parts.ts';
+import { keep } from '../../../cluster/saved-state.ts';
+import { deepFreeze } from '../../../engine/core/freeze.ts';
+import type { Engine } from '../../../engine/engine.ts';
+import type { Flags, FlagValues } from '../../../protocol/flags.ts';
+import type { Claim, Measure } from '../../format/condition.ts';
+import { type CheckCode, makeCheckCode } from '../../invariants/custom/check-code.ts';
+import type { RunContext } from '../run-context.ts';
+
+/** What add-ons add to a story. */
+export interface AddonClaims {
+  readonly always: Claim[];
+  readonly measure: Measure[];
+  /** The functions that these refer to. */
+  readonly code: Map<string, CheckCode>;
+  /** Returns the first error of a measure, once. The run must stop then, or its result would be silently incomplete. */
+  takeFailure(): string | undefined;
+}
+
+/** What the functions of a story can read, by name. */
+type Seen = Readonly<Record<string, never>>;
+
+type ObservingFunction = (observation: ClusterObservation<FlagValues<Flags>>) => unknown;
+
+/** Returns the claims and measures of a run's add-ons. Their names begin with that of the add-on. */
+export function addonClaimsOf({ cluster, engine, vocabulary }: RunContext): AddonClaims {
+  const state = keep(engine, { failure: undefined as string | undefined, isTaken: false });
+  const takeFailure = () => {
+    if (state.isTaken) return undefined;
+    state.isTaken = state.failure !== undefined;
+    return state.failure;
+  };
+  const claims: AddonClaims = { always: [], measure: [], code: new Map(), takeFailure };
+  for (const { addon } of userAddonsOf(cluster.spec.addons)) {
+    const observe = observerOf(engine, addon, { ...cluster.configsOf(cluster.spec.version)[addon.name] });
+    const refer = (run: ObservingFunction) => {
+      const reference = `addon.ts#${claims.code.size}`;
+      claims.code.set(
+        reference,
+        makeCheckCode((seen: Seen) => run(observe(seen)), vocabulary()),
+      );
+      return reference;
+    };
+    for (const [name, check] of Object.entries(addon.invariants ?? {}))
+      claims.always.push({ say: `${addon.name}: ${name}`, is: refer(check) });
+    for (const [name, measure] of Object.entries(addon.measures ?? {})) {
+      const say = `${addon.name}: ${name}`;
+      const [[aggregation, take]] = Object.entries(measure) as [[string, ObservingFunction]];
+      const reference = refer((observation) => {
+        try {
+          return take(observation);
+        } catch (error) {
+          state.failure ??= `the measure "${say}" failed: ${(error as Error).message}`;
+          return undefined;
+        }
+      });
+      claims.measure.push({ say, [aggregation]: reference });
+    }
+  }
+  return claims;
+}
+
+/** Returns a function that makes the argument of an add-on's functions from that of a story's. */
+function observerOf(
+  engine: Engine,
+  addon: Addon,
+  config: FlagValues<Flags>,
+): (seen: Seen) => ClusterObservation<FlagValues<Flags>> {
+  const definitions = [addon.actor ?? [], addon.children ?? []].flat();
+  const names = definitions.flatMap(({ readings = {} }) => Object.keys(readings));
+  const isOwn = (kind: string | undefined) => definitions.some((one) => one.kind === kind);
+  const addresses = new Set(engine.actors().filter((address) => isOwn(engine.summarizeActor(address)?.kind)));
+  keep(engine, addresses);
+  if (names.length > 0 && (addon.invariants ?? addon.measures) !== undefined) {
+    engine.record({
+      spawned: ({ address, kind }) => isOwn(kind) && addresses.add(address),
+      ended: ({ address }) => addresses.delete(address),
+    });
+  }
+  return (seen) => ({
+    config,
+    objects: (resource: string) => deepFreeze(seen[resource] as never),
+    now: () => Number(seen.now),
+    read<Value>(reading: string) {
+      if (!names.includes(reading))
+        throw new Error(`no actor of ${addon.name} has a reading "${reading}"; add it to "readings" in defineActor`);
+      // A function that has read the time is called again every second, also without a write.
+      Number(seen.now);
+      const values = [...addresses].sort().map((address) => engine.read(address, reading) as Value);
+      return values.filter((value) => value !== undefined);
+    },
+  });
+}

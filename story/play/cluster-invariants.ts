@@ -1,0 +1,191 @@
+/** Observes a run and checks everything that must hold in any cluster. */
+
+import { keep } from '../../cluster/saved-state.ts';
+import type { Recorder } from '../../engine/core/recorder.ts';
+import type { Engine } from '../../engine/engine.ts';
+import { shiftCalls } from '../../protocol/client-history.ts';
+import { etcdFull } from '../../protocol/exhaustion-logs.ts';
+import type { Message } from '../../protocol/message.ts';
+import { joinNames } from '../../protocol/text/lists.ts';
+import { clientInvariants, livenessProperties, safetyInvariants } from '../invariants/cluster/built-in.ts';
+import { EtcdView } from '../invariants/cluster/etcd-view.ts';
+import { FaultFreePeriods } from '../invariants/cluster/fault-free-periods.ts';
+import { ForbiddenWrites } from '../invariants/cluster/forbidden-writes.ts';
+import type {
+  Invariant,
+  InvariantContext,
+  InvariantHooks,
+  ViolationReporter,
+} from '../invariants/cluster/invariant.ts';
+import { LeaderLeases } from '../invariants/cluster/leader-leases.ts';
+import type { Violation } from '../invariants/cluster/violation.ts';
+import type { RunOutcome } from '../outcome.ts';
+import type { RunObserver } from './run-observer.ts';
+
+export type { Violation } from '../invariants/cluster/violation.ts';
+
+/**
+ * How long a healed cluster may take to recover. The longest back-offs, of images and unschedulable pods, are 5 min.
+ */
+const convergenceTimeoutMs = 600_000;
+
+/** Maximum number of violations reported for each invariant. */
+const reportedMax = 10;
+
+type MessageHandler = (message: Message, receiver: string) => void;
+
+/** Checks all invariants during one run. */
+export class ClusterInvariants implements RunObserver {
+  readonly violations: Violation[] = [];
+  /** How often each invariant was tested, by its name. */
+  readonly checked = new Map<string, number>();
+  private readonly invariants: readonly Invariant[];
+  private readonly hooks: InvariantHooks[] = [];
+  private readonly etcd = new EtcdView();
+  private readonly leaderLeases = new LeaderLeases();
+  private readonly faultFreePeriods = new FaultFreePeriods();
+  private readonly forbiddenWrites = new ForbiddenWrites();
+
+  /** By default all safety invariants are checked. Those of clients always are. */
+  constructor(invariants: readonly Invariant[] = safetyInvariants) {
+    this.invariants = [...invariants, ...clientInvariants];
+  }
+
+  /** Starts to observe a run that has not been set up yet. In a run from a saved moment, it observes already. */
+  begin(engine: Engine): Recorder {
+    if (this.hooks.length > 0) return {};
+    const heartbeats = this.leaderLeases;
+    const calm = this.faultFreePeriods;
+    const { objects, log } = this.etcd;
+    const memoryOf = (address: string) => engine.selfOf(address).state;
+    const context: InvariantContext = {
+      objects,
+      log,
+      leaderLeases: heartbeats,
+      faultFreePeriods: calm,
+      forbiddenWrites: this.forbiddenWrites,
+      now: () => engine.now(),
+      stateOf: memoryOf,
+      keep: (state) => keep(engine, state),
+    };
+    for (const invariant of this.invariants) {
+      this.checked.set(invariant.name, 0);
+      this.hooks.push(invariant.watch(context, this.#reporterOf(invariant.name, engine)));
+    }
+    return this.#recorder();
+  }
+
+  /** Reads all writes since the last call, and lets the invariants check what depends on time. */
+  afterEvent(engine: Engine): void {
+    const atMs = engine.now();
+    const hasNews = this.etcd.read(engine, (write) => {
+      this.leaderLeases.handleWrite(write, atMs);
+      for (const one of this.hooks) one.wrote?.(write);
+    });
+    if (hasNews) for (const one of this.hooks) one.passed?.();
+  }
+
+  hasViolation(): boolean {
+    return this.violations.length > 0;
+  }
+
+  /** Checks a last time. If the story has healed all its faults, it runs on until the liveness properties hold. */
+  end(engine: Engine, hasFailed: boolean): void {
+    if (hasFailed) return;
+    this.afterEvent(engine);
+    // A real cluster does not recover either while one of its components lacks permissions.
+    if (engine.actors('*.master.apiserver.*').some((server) => engine.read(server, 'restrictsComponents'))) return;
+    const endMs = engine.now() + convergenceTimeoutMs;
+    while (this.faultFreePeriods.isHealed && this.#missing(engine).length > 0 && engine.now() < endMs) {
+      for (let i = 0; i < 10; i++) {
+        engine.runFor(100);
+        this.afterEvent(engine);
+      }
+    }
+    if (!this.faultFreePeriods.isHealed) return;
+    for (const { name } of livenessProperties) this.#reporterOf(name, engine).checked();
+    for (const { name, what } of this.#missing(engine)) this.#reporterOf(name, engine).violated(what);
+  }
+
+  /** Adds the results to the outcome of a story. It passes only where all invariants held. */
+  addResults(outcome: RunOutcome): RunOutcome {
+    const tried = [...this.checked.values()].filter((times) => times > 0).length;
+    const { violations } = this;
+    const { stopped } = this.faultFreePeriods;
+    const text = `The run ended with ${joinNames(stopped)} down, so the cluster's recovery was not checked.`;
+    return {
+      ...outcome,
+      passed: outcome.passed && violations.length === 0,
+      invariants: { tried, violations },
+      ...(outcome.passed &&
+        stopped.length > 0 && { warnings: [...(outcome.warnings ?? []), { name: 'component-down', text }] }),
+    };
+  }
+
+  /** Returns the names of the liveness properties that do not hold now, with the reasons. */
+  #missing(engine: Engine): { name: string; what: string }[] {
+    const schedulers = engine.actors('*.master.scheduler.*');
+    const refused = schedulers.flatMap((address) => (engine.read(address, 'refusedByAddons') ?? []) as string[]);
+    const ofObjects = livenessProperties.map(({ name, missing }) => ({
+      name,
+      what: missing(this.etcd.objects, (uid) => this.forbiddenWrites.isHindered(uid), refused),
+    }));
+    const ofHooks = this.invariants.map(({ name }, i) => ({ name, what: this.hooks[i]?.missing?.() }));
+    return [...ofObjects, ...ofHooks].flatMap(({ name, what }) => (what === undefined ? [] : { name, what }));
+  }
+
+  #reporterOf(invariant: string, engine: Engine): ViolationReporter {
+    const reported = keep(engine, new Set<string>());
+    return {
+      checked: () => this.checked.set(invariant, (this.checked.get(invariant) ?? 0) + 1),
+      violated: (what, calls) => {
+        if (reported.size >= reportedMax || reported.has(what)) return;
+        reported.add(what);
+        const atMs = engine.now() - engine.epochMs;
+        this.violations.push({ invariant, atMs, what, ...(calls && { calls: shiftCalls(calls, atMs) }) });
+      },
+    };
+  }
+
+  #recorder(): Recorder {
+    const handlers = this.#hearers();
+    return {
+      spawned: (actor, atMs) => {
+        this.etcd.handleSpawned(actor);
+        this.faultFreePeriods.handleSpawned(actor, atMs);
+        for (const one of this.hooks) one.spawned?.(actor);
+      },
+      ended: (actor) => {
+        this.etcd.handleEnded(actor);
+        this.faultFreePeriods.handleEnded(actor);
+        for (const one of this.hooks) one.ended?.(actor);
+      },
+      delivered: (message, receiver) => {
+        const matching = handlers.get(message.type);
+        if (matching !== undefined) for (const hear of matching) hear(message, receiver);
+      },
+      logged: (address, _level, message, fields, atMs) => {
+        this.leaderLeases.handleLog(message, atMs);
+        // A full etcd stops all controllers, until somebody ends its alarm.
+        if (message === etcdFull) this.faultFreePeriods.recordFault(atMs, { id: 'nospace', is: 'begin' });
+        for (const one of this.hooks) one.logged?.(address, message, fields);
+      },
+      input: (input) => this.faultFreePeriods.handleInput(input),
+      faultReported: (_what, atMs, band) => this.faultFreePeriods.recordFault(atMs, band),
+    };
+  }
+
+  /** Returns the handlers for each message type. No invariant needs most of them. */
+  #hearers(): ReadonlyMap<string, readonly MessageHandler[]> {
+    const handlers = new Map<string, MessageHandler[]>([
+      // Messages, not engine faults, break and repair the image registry.
+      ['registry.fail', [({ sentAt }) => this.faultFreePeriods.recordFault(sentAt, { id: 'registry', is: 'begin' })]],
+      ['registry.recover', [({ sentAt }) => this.faultFreePeriods.recordFault(sentAt, { id: 'registry', is: 'end' })]],
+      ['alarm.disarm', [({ sentAt }) => this.faultFreePeriods.recordFault(sentAt, { id: 'nospace', is: 'end' })]],
+    ]);
+    for (const { delivered = {} } of [this.forbiddenWrites, ...this.hooks]) {
+      for (const [type, hear] of Object.entries(delivered)) handlers.set(type, [...(handlers.get(type) ?? []), hear]);
+    }
+    return handlers;
+  }
+}

@@ -1,0 +1,90 @@
+/** Tests whether targets answer: one request a second over the real data path, as long as a condition needs it. */
+
+import type { Cluster } from '../../cluster/cluster.ts';
+import { externalMachine } from '../../cluster/cluster-part.ts';
+import type { ExternalActor } from '../../engine/external-actor.ts';
+import type { TrafficAnswered, TrafficAsk, TrafficInput } from '../../protocol/messages/traffic.ts';
+import { controlPlaneGroup } from '../../protocol/subjects.ts';
+
+/** The last result for a target. */
+export interface ProbeAnswer {
+  /** ms since the epoch when the request was sent. */
+  askedAt: number;
+  ok: boolean;
+  /** The reason of a failure, in a word. */
+  why: string;
+  status?: number;
+}
+
+interface Probe {
+  askedAt: number;
+  request: number;
+  last?: ProbeAnswer;
+}
+
+const intervalMs = 1000;
+
+/** Probes targets. */
+export class HttpProbes {
+  private readonly cluster: Cluster;
+  private readonly probes = new Map<string, Probe>();
+  private externalActor: ExternalActor | undefined;
+
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Returns the last result for a target if it is not older than `sinceMs`. Sends a new request when one is due. */
+  resultOf(target: string, sinceMs: number): ProbeAnswer | undefined {
+    const now = this.cluster.engine.now();
+    const probe = this.probes.get(target) ?? { askedAt: Number.NEGATIVE_INFINITY, request: 0 };
+    this.probes.set(target, probe);
+    const isDue = now >= probe.askedAt + intervalMs && probe.request === 0;
+    if (isDue) {
+      probe.askedAt = now;
+      probe.request = this.#player.request<TrafficAsk>(
+        this.#address('probe'),
+        'traffic.ask',
+        { target },
+        { deadlineMs: 10_000 },
+      );
+    }
+    return probe.last !== undefined && probe.last.askedAt >= sinceMs ? probe.last : undefined;
+  }
+
+  /** The external actor that sends requests. It is created with its traffic generator on first use. */
+  get #player(): ExternalActor {
+    if (this.externalActor !== undefined) return this.externalActor;
+    const { engine, spec, nodes } = this.cluster;
+    const input: TrafficInput = {
+      name: 'probe',
+      target: '-',
+      ratePerSecond: 0,
+      nodes: nodes.map(({ name, address }) => ({ name, address })),
+      dns: controlPlaneGroup(spec.name, 'dns'),
+      startAt: engine.now(),
+    };
+    engine.spawn(this.#address('probe'), 'traffic', input, { machine: externalMachine });
+    this.externalActor = engine.addExternalActor(this.#address('prober'), (message) => this.#handleReply(message), {
+      machine: externalMachine,
+    });
+    this.externalActor.keepsReceived = false;
+    return this.externalActor;
+  }
+
+  #handleReply(message: { type: string; body: unknown; request: number }): void {
+    const probe = [...this.probes.values()].find(({ request }) => request === message.request);
+    if (probe === undefined) return;
+    const { askedAt } = probe;
+    probe.request = 0;
+    if (message.type !== 'traffic.answered') probe.last = { askedAt, ok: false, why: 'timeout' };
+    else {
+      const { ok, failure, status } = message.body as TrafficAnswered['body'];
+      probe.last = { askedAt, ok, status, why: status >= 400 ? `status ${status}` : (failure ?? '') };
+    }
+  }
+
+  #address(name: string): string {
+    return this.cluster.clientAddress(name);
+  }
+}

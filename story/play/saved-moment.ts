@@ -1,0 +1,129 @@
+/** A moment of a run, saved in memory. Each story that is the same until then can start from it. */
+
+import { componentsOf } from '../../cluster/components.ts';
+import { keptOf, SavedState } from '../../cluster/saved-state.ts';
+import type { Engine } from '../../engine/engine.ts';
+import { StoredObjects } from '../invariants/cluster/stored-objects.ts';
+import type { OutcomeOptions } from '../outcome.ts';
+import type { PreparedStory } from '../prepared-story.ts';
+import { firstActionMs, hasSameMeasures, sharedMs } from '../shared-beginning.ts';
+import type { ClaimUpdate } from './claims/claim-checker.ts';
+import { WatchedMeasure } from './claims/watched-measure.ts';
+import type { ClusterInvariants } from './cluster-invariants.ts';
+import type { StoryRun } from './play-story.ts';
+import { type ConditionContext, elapsed, type RunContext } from './run-context.ts';
+import type { RunObserver } from './run-observer.ts';
+import { resolutionMs } from './waits.ts';
+
+/** A run with its story, and the invariants that observe it. */
+export interface ObservedRun {
+  readonly run: StoryRun;
+  readonly script: PreparedStory;
+  readonly invariants: ClusterInvariants | undefined;
+}
+
+/** Asks a run for a saved moment. */
+export interface MomentRequest {
+  /** The moment is the last one before this time, in ms since the start. */
+  readonly untilMs: number;
+  /** Not called if the run has ended by then, has violated an invariant, or is in the middle of a step. */
+  onSaved(moment: SavedMoment): void;
+}
+
+/** The longest beginning whose writes are kept for the measures of other stories, in ms. */
+const historyMaxMs = 3_600_000;
+
+/** Returns the `beforePass` of `StoryRun.play` that saves a moment. */
+export function momentSaver(observed: ObservedRun, { untilMs, onSaved }: MomentRequest): (ms: number) => void {
+  const { run, script, invariants } = observed;
+  // The history has no traffic and faults, and not the cost of node groups.
+  const isPlain = untilMs <= firstActionMs(script.story) && script.story.cluster?.nodeGroups === undefined;
+  const history = isPlain && untilMs <= historyMaxMs && elapsed(run.context) === 0 ? [] : undefined;
+  run.claims.history = history;
+  let isOver = false;
+  return (ms) => {
+    const leftMs = untilMs - elapsed(run.context);
+    // While fast-forwarding, the length of a pass depends on what is due within the next second.
+    const aheadMs = run.context.engine.isFastForwarding ? Math.max(ms, 1000) : ms;
+    if (isOver || leftMs - aheadMs >= resolutionMs) return;
+    isOver = true;
+    run.claims.history = undefined;
+    if (leftMs >= resolutionMs && run.canBeSaved && invariants?.violations[0] === undefined)
+      onSaved(new SavedMoment(observed, untilMs, history));
+  };
+}
+
+/** A run that can go back to one of its moments. Several moments can be of the same run. */
+export class SavedMoment {
+  /** Its state is that of the last story until `restore`. */
+  readonly observed: ObservedRun;
+  readonly untilMs: number;
+  readonly #history: readonly ClaimUpdate[] | undefined;
+  readonly #state: SavedState;
+  /** The charts keep these where `SavedState` does not look. */
+  readonly #transitionCounts: ReadonlyMap<object, number>;
+
+  constructor(observed: ObservedRun, untilMs: number, history: readonly ClaimUpdate[] | undefined) {
+    const { run, script, invariants = {} } = observed;
+    const { engine } = run.context;
+    this.observed = observed;
+    this.untilMs = untilMs;
+    this.#history = history;
+    this.#state = new SavedState(
+      [run, invariants, keptOf(engine)],
+      [script, script.story, script.manifests, ...componentsOf(script.story.cluster?.addons).definitions],
+    );
+    this.#transitionCounts = new Map(transitionsOf(engine).map((one) => [one, one.count]));
+  }
+
+  /** Returns whether a story would have had this moment, too. */
+  isBeginningOf(script: PreparedStory): boolean {
+    const own = this.observed.script;
+    const withOwnMeasures = this.#history !== undefined && this.untilMs <= firstActionMs(script.story);
+    return sharedMs(own, script, withOwnMeasures) >= this.untilMs;
+  }
+
+  /** Takes the run back to the moment. */
+  restore(): void {
+    this.#state.restore();
+    for (const one of transitionsOf(this.observed.run.context.engine)) one.count = this.#transitionCounts.get(one) ?? 0;
+  }
+
+  /** Returns the run at the moment, ready to play the rest of a story. `observer` sees only that part. */
+  continueWith(script: PreparedStory, observer: RunObserver, options: OutcomeOptions): StoryRun {
+    const { run } = this.observed;
+    const { context } = run;
+    this.restore();
+    run.continueWith(script, { flush: () => {}, witness: observer, options });
+    context.engine.record(observer.begin(context.engine));
+    if (!hasSameMeasures(this.observed.script.story, script.story))
+      run.claims.replaceMeasures(measuresAfter(this.#history ?? [], context));
+    return run;
+  }
+}
+
+function transitionsOf(engine: Engine) {
+  return [...engine.transitionCounts().values()].flat();
+}
+
+/** Returns the measures of a story, after showing them the writes of its beginning as `ClaimChecker` would have. */
+function measuresAfter(history: readonly ClaimUpdate[], context: RunContext): WatchedMeasure[] {
+  const { measure = [] } = context.story;
+  if (measure.length === 0) return [];
+  const objects = new StoredObjects();
+  let nowMs = context.startMs;
+  // Without traffic and faults, expressions depend only on the time and the objects.
+  const past = { ...context, engine: { now: () => nowMs }, etcd: { objects } } as unknown as ConditionContext;
+  const measures = measure.map((one) => new WatchedMeasure(past, one));
+  for (const { atMs, writes } of history) {
+    nowMs = atMs;
+    for (const write of writes) {
+      objects.applyWrite(write);
+      for (const { watcher } of measures) watcher.handleWrite(write);
+    }
+    for (const one of measures) one.addElapsedTime();
+    for (const { watcher } of measures) watcher.update();
+  }
+  Object.assign(past, context);
+  return measures;
+}

@@ -1,0 +1,62 @@
+/** Follows a run for what its verdict does not tell: workloads that never served, stuck clients, and crashes. */
+
+import type { AddonModule } from '../../../cluster/extensions/typescript/addon-module.ts';
+import type { Pod } from '../../../protocol/objects.ts';
+import type { RunOutcome, RunWarning } from '../../outcome.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import type { FaultInjection } from '../fault-record.ts';
+import { CrashLogs } from './crash-logs.ts';
+import { describePanic, Panics } from './panics.ts';
+import { StuckClients } from './stuck-clients.ts';
+import { type EndOfRun, findUnserved } from './unserved-workloads.ts';
+import { isCrash, WorkloadHistories } from './workload-histories.ts';
+
+/** It only observes: the run is the same without it. */
+export class RunWarnings {
+  readonly workloads = new WorkloadHistories();
+  readonly crashLogs = new CrashLogs();
+  readonly panics = new Panics();
+  readonly clients: StuckClients;
+  private readonly ofSteps: RunWarning[] = [];
+
+  constructor(modules: readonly AddonModule[] = []) {
+    this.clients = new StuckClients(modules);
+  }
+
+  /** Adds a warning about a step. */
+  add(warning: RunWarning): void {
+    this.ofSteps.push(warning);
+  }
+
+  handlePod(view: ClusterView, now: Pod | undefined, before: Pod | undefined): void {
+    const exits = this.workloads.handleChange(view, now, before);
+    if (now === undefined) {
+      if (before !== undefined) this.crashLogs.handleDeletion(before);
+      return;
+    }
+    for (const exit of exits)
+      if (isCrash(now, exit))
+        this.crashLogs.handleCrash(this.workloads.ofPod(now.metadata.uid)?.title ?? '', now, exit);
+  }
+
+  /** Returns the parts of an outcome. A story that has failed says itself what was not ready. */
+  find(
+    context: EndOfRun & { faults: readonly FaultInjection[] },
+    hasPassed: boolean,
+  ): Pick<RunOutcome, 'warnings' | 'crashLogs'> {
+    const warnings = [
+      ...this.ofSteps,
+      ...(hasPassed ? findUnserved(context, this.workloads) : []),
+      ...this.clients.find(),
+      ...(hasPassed ? this.#findPanic(context.faults) : []),
+    ];
+    const crashLogs = hasPassed ? [] : this.crashLogs.latest;
+    return { ...(warnings.length > 0 && { warnings }), ...(crashLogs.length > 0 && { crashLogs }) };
+  }
+
+  /** An exception in TypeScript is among the assumptions already. */
+  #findPanic(faults: readonly FaultInjection[]): RunWarning[] {
+    const panic = this.panics.findUnexplained(faults).find(({ text }) => !text.startsWith('exception: '));
+    return panic === undefined ? [] : [{ name: 'panic', text: describePanic(panic) }];
+  }
+}

@@ -1,0 +1,165 @@
+/** Prints a run for people: the timeline as it happens, tables as in kubectl, and the result. */
+
+import { textOnly } from '../../engine/process/visible-text.ts';
+import { formatElapsed, formatLength, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
+import { linesOf } from '../assumptions/assumption.ts';
+import { verdictSuffix } from '../assumptions/wording.ts';
+import type { Outage } from '../format/story.ts';
+import type { InjectedFault, RunOutcome } from '../outcome.ts';
+import type { PrintedTable, RunReporter } from '../play/run-reporter.ts';
+import { explainFailures, trafficCells } from '../play/traffic-rows.ts';
+import type { PreparedStory } from '../prepared-story.ts';
+import { formatTable, type Rows } from '../tables/table.ts';
+import { formatLine } from '../timeline/print.ts';
+import { optionOf } from '../variant-choice.ts';
+import { printAssumptions } from './assumption-lines.ts';
+import { isIncomplete, printChanges, printLosses } from './drill-lines.ts';
+import { describeImpact } from './impact-sentence.ts';
+import { measureCells } from './measure-rows.ts';
+import { RepeatedLines } from './repeated-lines.ts';
+import { printCalls, printCrashLogs, printWarnings, printWhy } from './warning-lines.ts';
+
+/** Options of the console reporter. */
+export interface ConsoleReporterOptions {
+  /** Prints only the result. */
+  readonly quiet?: boolean;
+}
+
+/** Returns a reporter that prints to the terminal. */
+export function consoleReporter(output: TextOutput, { quiet = false }: ConsoleReporterOptions = {}): RunReporter {
+  const paper = textOnly(output);
+  const told = quiet ? { ...paper, print: () => {} } : paper;
+  // An empty line separates tables from what follows.
+  let isAfterTable = false;
+  let isStrict = false;
+  const lines = new RepeatedLines((line) => {
+    if (isAfterTable) told.print('');
+    isAfterTable = false;
+    told.print(formatLine(line, told));
+  });
+  return {
+    begin: (script) => {
+      isStrict = script.story.strict === true;
+      printTitle(told, script);
+    },
+    line: (line) => lines.add(line),
+    table: (table) => {
+      lines.flush();
+      printTable(told, table);
+      isAfterTable = true;
+    },
+    end: (outcome) => {
+      lines.flush();
+      if (outcome.faults.length > 0) printRows(told, faultCells(outcome.faults));
+      if (outcome.traffic.length > 0) printRows(told, trafficCells(outcome.traffic));
+      for (const line of explainFailures(outcome.traffic)) for (const part of wrap(line, told.width)) told.print(part);
+      if (outcome.measures.length > 0) printRows(told, measureCells(outcome.measures));
+      told.print('');
+      if (outcome.drill !== undefined) printChanges(paper, outcome.drill);
+      printVerdict(paper, outcome, isStrict);
+    },
+  };
+}
+
+function printTitle(output: TextOutput, { story, seed, set, file }: PreparedStory): void {
+  const { print, width, colours } = output;
+  print(
+    `${colours.bold(story.name)}  ${colours.dim([file, `seed ${seed}`, ...set.map((one) => optionOf(one))].join('  '))}`,
+  );
+  if (story.about !== undefined) for (const line of wrap(story.about, Math.min(width, 100))) print(line);
+  if (story.outage !== undefined) printOutage(output, story.outage);
+  print('');
+}
+
+/** Prints where an outage was published, and how its story differs. */
+export function printOutage({ print, width, colours }: TextOutput, outage: Outage): void {
+  const { by, date, source, cluster, standIn } = outage;
+  const facts = [`${by}, ${date}${source === undefined ? '' : `: ${source}`}`];
+  if (cluster !== undefined) facts.push(`Cluster: ${cluster}`);
+  if (standIn !== undefined) facts.push(`Placeholder: ${standIn}`);
+  print('');
+  for (const line of facts.flatMap((fact) => wrap(fact, Math.min(width, 100)))) print(colours.dim(line));
+}
+
+function printTable({ print, width, colours }: TextOutput, { title, rows }: PrintedTable): void {
+  const [header = '', ...lines] = formatTable(rows);
+  print('');
+  print(colours.dim(`$ ${title}`));
+  print(colours.bold(header.slice(0, width)));
+  for (const line of lines) print(line.slice(0, width));
+}
+
+/** Prints a table under its header. */
+export function printRows({ print, colours }: TextOutput, rows: Rows): void {
+  const [header = '', ...lines] = formatTable(rows);
+  print('');
+  print(colours.bold(header));
+  for (const line of lines) print(line);
+}
+
+function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome, isStrict: boolean): void {
+  const { verdicts, sometimes, stop, faults, passed, seed, fingerprint, virtualMs, messages, replay, invariants } =
+    outcome;
+  const { tried = 0, violations = [] } = invariants ?? {};
+  const paper = { print, width, colours };
+  for (const { expected, holds, seen, atMs } of verdicts) printJudgement(paper, holds, atMs, `${expected}: ${seen}`);
+  for (const { expected, seen, atMs } of sometimes) {
+    if (atMs !== undefined) printJudgement(paper, true, atMs, `${expected} (sometimes): ${seen}`);
+    else print(colours.yellow(`! never true in this run: ${expected}: ${seen}`));
+  }
+  for (const { what, atMs, touched } of faults) {
+    if (touched === 0) print(colours.yellow(`! ${formatElapsed(atMs)}  had no effect: ${what}`));
+  }
+  if (stop !== undefined) printJudgement(paper, false, stop.atMs, `the story could not continue: ${stop.what}`);
+  for (const { invariant, atMs, what, calls } of violations) {
+    printJudgement(paper, false, atMs, `${invariant}: ${what}`);
+    printCalls(paper, calls);
+  }
+  if (outcome.drill !== undefined) printLosses(paper, outcome, outcome.drill);
+  else if (outcome.impact !== undefined) {
+    print('');
+    const { impact, withFix } = outcome;
+    const rest = withFix?.passed === false ? ' The story fails with the fix, too.' : '';
+    const sentence = `Impact in this run: ${describeImpact(impact, withFix?.impact)}.${rest}`;
+    for (const line of wrap(sentence, width)) print(colours.bold(line));
+  }
+  const held = tried > 0 && violations.length === 0 ? `   ${tried} invariants held` : '';
+  const counts = `${messages.toLocaleString('en-US')} messages in ${formatElapsed(virtualMs)} of virtual time`;
+  if (verdicts.length > 0 || stop !== undefined || violations.length > 0) print('');
+  const { assumptions, live } = outcome;
+  printWhy(paper, outcome);
+  printCrashLogs(paper, outcome.crashLogs);
+  // Of a strict story each item has to be resolved or accepted, so all are shown.
+  printAssumptions(paper, isStrict ? assumptions.flatMap(({ items }) => items) : linesOf(assumptions));
+  printWarnings(paper, outcome.warnings);
+  for (const { text } of live?.caveats ?? []) for (const line of wrap(`! ${text}`, width)) print(colours.yellow(line));
+  const run = live ? `live at speed ${live.speed}` : `fingerprint ${fingerprint}`;
+  print(colours.dim(`seed ${seed}   ${run}   ${counts}${held}`));
+  const failure = isIncomplete(outcome) ? colours.yellow('INCOMPLETE') : colours.red('FAILED');
+  const word = colours.bold(passed ? colours.green('PASSED') : failure);
+  print(passed ? `${word}${verdictSuffix(outcome, '   ')}` : `${word}   repeat: ${replay}`);
+}
+
+function printJudgement({ print, width, colours }: TextOutput, holds: boolean, atMs: number, text: string): void {
+  const head = `${formatElapsed(atMs)}  `;
+  const indent = ' '.repeat(2 + head.length);
+  const [first = '', ...rest] = wrap(text, Math.max(30, width - indent.length));
+  print(holds ? `${colours.green('✓')} ${head}${first}` : colours.red(`✗ ${head}${first}`));
+  for (const line of rest) print(indent + (holds ? line : colours.red(line)));
+}
+
+/** Formats the faults as cells, with a header. */
+function faultCells(faults: readonly InjectedFault[]): string[][] {
+  const rows = faults.map((fault) => [formatElapsed(fault.atMs), lengthOf(fault), touchedBy(fault), fault.what]);
+  return [['FROM', 'FOR', 'TOUCHED', 'FAULT'], ...rows];
+}
+
+function lengthOf({ atMs, untilMs }: InjectedFault): string {
+  if (untilMs === undefined) return 'the rest';
+  return untilMs === atMs ? '-' : formatLength(untilMs - atMs);
+}
+
+function touchedBy({ touched, unit }: InjectedFault): string {
+  if (touched === 0) return 'nothing';
+  return `${touched.toLocaleString('en-US')} ${touched === 1 ? unit.slice(0, -1) : unit}`;
+}

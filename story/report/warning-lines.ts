@@ -1,0 +1,49 @@
+/** Prints what stands beside a verdict: warnings, why requests have failed, and the last lines of containers that have crashed. */
+
+import { textOnly } from '../../engine/process/visible-text.ts';
+import { describeCall, type ShownCall } from '../../protocol/client-history.ts';
+import { answerLines } from '../../protocol/reasons/answer-lines.ts';
+import { formatExactly, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
+import type { CrashLog, RunOutcome, RunWarning } from '../outcome.ts';
+
+/** Returns the warnings of several runs, each once. Counts differ from seed to seed, and do not make another warning. */
+export function commonWarnings(runs: readonly { readonly warnings?: readonly RunWarning[] }[]): RunWarning[] {
+  const keyOf = ({ text }: RunWarning) => text.replace(/\((once|\d+ times)/g, '(');
+  const all = runs.flatMap(({ warnings = [] }) => warnings);
+  return [...new Map(all.toReversed().map((one) => [keyOf(one), one])).values()].reverse();
+}
+
+export function printWarnings(output: TextOutput, warnings: readonly Pick<RunWarning, 'text'>[] = []): void {
+  const { print, width, colours } = textOnly(output);
+  for (const { text } of warnings)
+    for (const [i, line] of wrap(text, width - 2).entries()) print(colours.yellow(`${i === 0 ? '!' : ' '} ${line}`));
+}
+
+export function printWhy(
+  output: TextOutput,
+  { causes, why, whyHint }: Pick<RunOutcome, 'causes' | 'why' | 'whyHint'>,
+): void {
+  const { print, width } = textOnly(output);
+  const blocks = causes?.map((answer) => answerLines(answer, width)) ?? (why ? [wrap(why.join(' '), width)] : []);
+  if (whyHint !== undefined) blocks.push(wrap(whyHint, width));
+  for (const lines of blocks) for (const line of [...lines, '']) print(line);
+}
+
+export function printCrashLogs(output: TextOutput, logs: readonly CrashLog[] = []): void {
+  const { print, colours } = textOnly(output);
+  for (const { pod, container, exitCode, lines } of logs) {
+    print(`The container ${container} of pod/${pod} printed this before it exited with ${exitCode}:`);
+    for (const line of lines) print(`  ${colours.dim('|')} ${line}`);
+    print('');
+  }
+}
+
+/** Prints the calls of clients that contradict each other, each from its start to its end. */
+export function printCalls(output: TextOutput, calls: readonly ShownCall[] = []): void {
+  const { print } = textOnly(output);
+  for (const call of calls) {
+    const end = call.endMs === undefined ? '' : formatExactly(call.endMs);
+    const start = formatExactly(call.startMs);
+    print(`  ${start} - ${end.padEnd(start.length)}  ${describeCall(call)}`);
+  }
+}

@@ -1,0 +1,62 @@
+/** The add-ons of a story's cluster: paths in its text, and loaded modules once it is read. */
+
+import { relative } from 'node:path';
+import { type AddonModule, goDefaults } from '../cluster/extensions/typescript/addon-module.ts';
+import { findAddonModule } from '../cluster/extensions/typescript/load-addons.ts';
+import { InputError, type Mistake } from '../protocol/text/input-error.ts';
+import type { Story, StoryCluster } from './format/story.ts';
+import type { YamlSource } from './yaml-source.ts';
+
+/**
+ * Loads the modules that a story names, which runs their code. Their paths are relative to `folder`; those from the
+ * command line may also be relative to the working folder.
+ *
+ * @throws InputError
+ */
+export function loadAddons(source: YamlSource, folder: string): AddonModule[] {
+  const written: unknown = (source.value as { cluster?: StoryCluster } | null)?.cluster?.addons;
+  const modules: AddonModule[] = [];
+  for (const [i, path] of [written].flat().entries()) {
+    // The schema refuses what is not a path.
+    if (typeof path !== 'string') continue;
+    const place = source.mistake(['cluster', 'addons', ...(path === written ? [] : [i])], '');
+    const refuse = (what: string, fix: string): Mistake => ({ ...place, what, fix });
+    const module = findAddonModule(path, place.file === source.file ? [folder] : [folder, ''], refuse);
+    if (modules.some(({ hash }) => hash === module.hash))
+      throw new InputError([refuse(`${path} is listed twice`, 'remove one of them')]);
+    modules.push(module);
+  }
+  return modules;
+}
+
+const goDefaultTexts = new Map(Object.entries(goDefaults).map(([field, value]) => [field, `${value}`]));
+
+/** Returns a cluster as a story in `folder` writes it, with the paths of its modules; without a folder they are absolute. */
+export function withAddonPaths(cluster: StoryCluster, folder?: string): object {
+  const { addons, images, ...rest } = cluster;
+  if (addons === undefined) return cluster;
+  const pathOf = ({ file }: AddonModule) => (folder === undefined ? file : relative(folder, file));
+  const ofImages = new Set<AddonModule>();
+  const written = images?.map((image) => {
+    const { program = '' } = image.workload ?? {};
+    const module = addons.find(({ programs }) => programs?.includes(program));
+    if (module === undefined) return image;
+    ofImages.add(module);
+    if (module.go !== undefined) {
+      const written = Object.entries({ ...image.workload, go: pathOf(module) || '.' }).filter(
+        ([field, value]) => field !== 'program' && `${value}` !== goDefaultTexts.get(field),
+      );
+      return { ...image, workload: Object.fromEntries(written) };
+    }
+    return { ...image, workload: { ...image.workload, program: program.replace(/^[^#]*/, () => pathOf(module)) } };
+  });
+  const paths = addons.filter((module) => !ofImages.has(module)).map(pathOf);
+  return ofImages.size === 0
+    ? { ...cluster, addons: paths }
+    : { ...rest, images: written, ...(paths.length > 0 && { addons: paths }) };
+}
+
+/** Returns the same for a whole story. */
+export function writtenStory(story: Story, folder?: string): object {
+  return story.cluster === undefined ? story : { ...story, cluster: withAddonPaths(story.cluster, folder) };
+}

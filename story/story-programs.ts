@@ -1,0 +1,90 @@
+/** The programs that a story's images name: paths in its text, and names with loaded modules once it is read. */
+
+import { isAbsolute, join } from 'node:path';
+import { type AddonModule, programNameOf } from '../cluster/extensions/typescript/addon-module.ts';
+import { loadGoImage, readProgramModule } from '../cluster/extensions/typescript/load-addons.ts';
+import type { RegistryImage } from '../protocol/container-program.ts';
+import { InputError } from '../protocol/text/input-error.ts';
+import type { StoryCluster } from './format/story.ts';
+
+const servers = ['go', 'program', 'forward', 'ingressController', 'meshProxy', 'dnsServer', 'dnsCache'] as const;
+
+function pathIn(folder: string, path = ''): string {
+  return isAbsolute(path) ? path : join(folder, path);
+}
+
+/** @throws InputError if the clients of an image have nothing to call */
+function checkClients({ image, workload: { clients, go, program } = {} }: RegistryImage, folder: string): void {
+  if (clients === undefined || clients.adapter !== undefined) return;
+  const file = pathIn(folder, go ?? program?.split('#')[0]);
+  if ((go ?? program) === undefined) {
+    const fix = 'name it with "go" or "program" beside "clients", or name its host in "clients.adapter"';
+    throw new InputError([{ file, what: `the clients of the image ${image} have no adapter`, fix }]);
+  }
+  if (clients.servers === undefined) {
+    const fix = 'write clients: { servers: [db-0.db:8080] }';
+    throw new InputError([{ file, what: `the clients of the image ${image} have no servers`, fix }]);
+  }
+}
+
+/** Loads the modules that images name, and collects them. */
+export class ImagePrograms {
+  readonly #modules: AddonModule[] = [];
+  readonly #known: readonly AddonModule[];
+  readonly #mayLoad: ((file: string) => boolean) | undefined;
+
+  /** `known` are the modules of a story that was read before: their files are not read again. */
+  constructor(known: readonly AddonModule[] = [], mayLoad?: (file: string) => boolean) {
+    this.#known = known;
+    this.#mayLoad = mayLoad;
+  }
+
+  /** Returns an image with the name of its program in place of the path, which is relative to `folder`. @throws InputError */
+  load(image: RegistryImage, folder: string): RegistryImage {
+    const { go, program, executables } = image.workload ?? {};
+    checkClients(image, folder);
+    if ((go ?? program ?? executables) === undefined) return image;
+    let workload = { ...image.workload };
+    const [own, rival] = servers.filter((field) => workload[field] !== undefined);
+    if ((go ?? program) !== undefined && rival !== undefined) {
+      const what = `the image ${image.image} has both "${own}" and "${rival}", and only one can answer its requests`;
+      throw new InputError([{ file: pathIn(folder, go ?? program?.split('#')[0]), what, fix: 'remove one of them' }]);
+    }
+    if (go !== undefined) {
+      const context = { loaded: this.#modules, known: this.#known, mayBuild: this.#mayLoad === undefined };
+      const [module, running] = loadGoImage(pathIn(folder, go), workload, context);
+      this.#modules.push(module);
+      workload = running;
+    }
+    if (program !== undefined) workload.program = this.#loadProgram(image, program, folder);
+    if (executables !== undefined)
+      workload.executables = Object.fromEntries(
+        Object.entries(executables).map(([path, name]) => [path, this.#loadProgram(image, name, folder)]),
+      );
+    return { ...image, workload };
+  }
+
+  #loadProgram(image: RegistryImage, named: string, folder: string): string {
+    const [path = '', exported] = named.split('#', 2);
+    const file = pathIn(folder, path);
+    const known = this.#known.find(({ programs }) => programs?.includes(programNameOf(file, exported)));
+    if (known === undefined && this.#mayLoad?.(file) === false)
+      throw new InputError([{ file, what: 'may not be loaded' }]);
+    const module = known ?? readProgramModule(file);
+    const program = programNameOf(known === undefined ? module.file : file, exported);
+    if (!module.programs?.includes(program)) {
+      const what = `has no program ${exported === undefined ? 'as its default export' : `"${exported}"`}`;
+      const names = module.programs?.join(', ') ?? 'what defineProgram returns';
+      throw new InputError([{ file, what, fix: `in the image ${image.image}, name one of its programs: ${names}` }]);
+    }
+    this.#modules.push(module);
+    return program;
+  }
+
+  /** Returns a cluster that has the collected modules among its add-ons. */
+  addTo(cluster: StoryCluster): StoryCluster {
+    if (this.#modules.length === 0) return cluster;
+    const all = [...(cluster.addons ?? []), ...this.#modules];
+    return { ...cluster, addons: [...new Map(all.map((module) => [module.hash, module])).values()] };
+  }
+}

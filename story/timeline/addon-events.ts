@@ -1,0 +1,56 @@
+/** Reports what users' add-ons log, and what they write to the API. */
+
+import { addonAt } from '../../cluster/extensions/typescript/addon-at.ts';
+import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import type { Recorder } from '../../engine/core/recorder.ts';
+import { isEventResource } from '../../protocol/kubernetes/kinds/events/event-v1.ts';
+import { describeWrite, isWrite, type WriteBody } from '../../protocol/text/api-writes.ts';
+import type { LineCategory, TimelineSink } from './timeline-event.ts';
+
+/** The most lines of its log, and the most writes, of one add-on. */
+const linesMax = 50;
+
+/** Returns a recorder that tells them. Events have their own lines, and Leases are renewed all the time. */
+export function addonEvents(modules: readonly AddonModule[], startMs: number, tell: TimelineSink): Recorder {
+  const counts = new Map<string, number>();
+  const writes = new Map<string, { readonly addon: string; readonly text: string }>();
+  const add = (who: string, kind: 'lines' | 'writes', weight: LineCategory, subject: string, atMs: number) => {
+    const count = (counts.get(`${who} ${kind}`) ?? 0) + 1;
+    counts.set(`${who} ${kind}`, count);
+    const event = { atMs: atMs - startMs, who, weight, before: '' };
+    if (count <= linesMax) tell({ ...event, before: subject, subject: '' });
+    else if (count === linesMax + 1) tell({ ...event, subject: `(further ${kind} are only in a trace)` });
+  };
+  return {
+    logged(address, level, text, _fields, atMs) {
+      // The children of an add-on are Troupe's informers and elections, which have their own lines.
+      const addon =
+        level === 'debug' || /\.(informer|leader-election)\b/.test(address) ? undefined : addonAt(modules, address);
+      if (addon !== undefined)
+        add(addon, 'lines', level === 'info' ? 'plain' : 'bad', String(text).slice(0, 300), atMs);
+    },
+    delivered({ type, from, request, body }, receiver, atMs) {
+      if (isWrite(type)) {
+        const addon = addonAt(modules, from);
+        const write = body as WriteBody;
+        if (addon === undefined || isEventResource(write.resource) || String(write.resource).startsWith('leases'))
+          return;
+        const status = write.subresource === 'status' ? ' (its status)' : '';
+        writes.set(`${from} ${request}`, { addon, text: `${describeWrite(type, write)}${status}` });
+      } else if (writes.size > 0 && type.startsWith('request.')) {
+        const write = writes.get(`${receiver} ${request}`);
+        writes.delete(`${receiver} ${request}`);
+        if (write === undefined) return;
+        const isDone = type === 'request.succeeded';
+        const refusal = (body as { status?: { reason?: string } } | undefined)?.status?.reason ?? 'no answer';
+        add(
+          write.addon,
+          'writes',
+          isDone ? 'plain' : 'bad',
+          isDone ? write.text : `cannot ${write.text}: ${refusal}`,
+          atMs,
+        );
+      }
+    },
+  };
+}

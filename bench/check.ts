@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { checkApplication } from '../check/check-application.ts';
 import { readApplication } from '../check/sources/read-application.ts';
+import { manifestOf } from '../check/testing/well-built-shop.ts';
 import { filesInMemory } from '../cluster/files/files.ts';
 import { TrialPool } from '../lab/runs/trial/pool.ts';
 import { throwMistakes } from '../story/parse-story.ts';
-import { manifestOf } from './pull-requests/well-built-shop.ts';
 import type { Figures } from './shared/measure.ts';
 
 /** Returns a workload with one replica and a readiness probe, as in most demos, and its Service. */

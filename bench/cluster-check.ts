@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { type MadeUpWorkload, nodeOf, printedList, runningWorkload } from '../check/dump/made-up-cluster.ts';
+import { type MadeUpWorkload, nodeOf, printedList, runningWorkload } from '../check/dump/testing/made-up-cluster.ts';
 import type { CheckReport } from '../check/report/check-report.ts';
 import { zoneLabel } from '../protocol/kubernetes/kinds/storage/csi-drivers.ts';
 import type { Figures } from './shared/measure.ts';

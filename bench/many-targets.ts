@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { manifestOf, wellBuilt } from './pull-requests/well-built-shop.ts';
+import { manifestOf, wellBuilt } from '../check/testing/well-built-shop.ts';
 import type { Figures } from './shared/measure.ts';
 import { runWithExitCode } from './shared/program-time.ts';
 

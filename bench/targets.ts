@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
 import { TargetChoice } from '../check/targets/target-choice.ts';
+import { wellBuilt } from '../check/testing/well-built-shop.ts';
 import { repositoryDisk } from '../cluster/files/repository-disk.ts';
-import { wellBuilt } from './pull-requests/well-built-shop.ts';
 import type { Figures } from './shared/measure.ts';
 
 /** Returns the files of an application: plain, as overlays or as a chart, each with two environments. */

@@ -3,14 +3,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { manifestOf, wellBuilt } from '../bench/pull-requests/well-built-shop.ts';
 import { type FieldPath, fieldAt, withField } from '../cluster/manifests/field-values.ts';
 import { ManifestError } from '../cluster/manifests/problem.ts';
 import type { KubernetesObject } from '../protocol/objects.ts';
 import { InputError } from '../protocol/text/input-error.ts';
-import { checkChange } from '../test/check/pull-requests.ts';
-import { repoURL } from '../test/check/small-repositories.ts';
 import { type ComparedReport, conclusionOf } from './report/base.ts';
+import { checkChange } from './testing/pull-requests.ts';
+import { repoURL } from './testing/small-repositories.ts';
+import { manifestOf, wellBuilt } from './testing/well-built-shop.ts';
 
 /** The objects of a repository, by `FOLDER/KEY`. */
 type Repository = Readonly<Record<string, KubernetesObject>>;

@@ -3,7 +3,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { InputError } from '../protocol/text/input-error.ts';
-import { checkChange, checkUntilFailed } from '../test/check/pull-requests.ts';
+import { conclusionOf } from './report/base.ts';
+import { checkChange, checkUntilFailed } from './testing/pull-requests.ts';
 import {
   argo,
   choiceIn,
@@ -14,8 +15,7 @@ import {
   release,
   scaling,
   server,
-} from '../test/check/small-repositories.ts';
-import { conclusionOf } from './report/base.ts';
+} from './testing/small-repositories.ts';
 
 async function conclude(before: RepositoryTexts, edits: RepositoryTexts): Promise<string> {
   try {

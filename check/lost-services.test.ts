@@ -1,12 +1,12 @@
 /** Tests which Services count as cut off by a change. */
 
 import { expect, test } from 'vitest';
-import { manifestOf, type ShopObjects, shop } from '../bench/pull-requests/well-built-shop.ts';
 import { filesInMemory } from '../cluster/files/files.ts';
 import { withField } from '../cluster/manifests/field-values.ts';
 import { findLostServices } from './lost-services.ts';
 import { readApplication } from './sources/read-application.ts';
 import { shopOf } from './testing/small-shop.ts';
+import { manifestOf, type ShopObjects, shop } from './testing/well-built-shop.ts';
 
 const read = (objects: unknown) =>
   readApplication(['a.yaml'], { files: filesInMemory({ 'a.yaml': manifestOf(objects as ShopObjects) }) });

@@ -1,7 +1,6 @@
 /** Tests that a small loss is only new if the base does not have it with other seeds. */
 
 import { expect, test } from 'vitest';
-import { manifestOf, wellBuilt } from '../bench/pull-requests/well-built-shop.ts';
 import { filesInMemory } from '../cluster/files/files.ts';
 import type { Trial } from '../lab/runs/trial/run-trial.ts';
 import { TrialPlayer } from '../lab/runs/trial/trial-player.ts';
@@ -9,6 +8,7 @@ import { type CheckInput, checkApplication } from './check-application.ts';
 import { checkPullRequest } from './pull-request.ts';
 import { conclusionOf } from './report/base.ts';
 import { readApplication } from './sources/read-application.ts';
+import { manifestOf, wellBuilt } from './testing/well-built-shop.ts';
 
 test('a loss that the base escaped by luck is unchanged, and equal runs are played once', async () => {
   const text = manifestOf(wellBuilt('web', 2)).replace('seconds: 10', 'seconds: 1');

@@ -66,7 +66,12 @@ const programs = [
     needs: 'kubectl',
     asks: ['kubectl', 'version', '--client'],
     from: 'Debian has it as kubernetes-client',
-    files: ['test/clients/kubectl-*', 'page/kubectl/reference.live.test.ts', 'test/docs/*.live.test.ts', ...render],
+    files: [
+      'test/clients/kubectl-*',
+      'test/page-kubectl/reference.live.test.ts',
+      'test/docs/*.live.test.ts',
+      ...render,
+    ],
   },
   { needs: 'helm', asks: ['helm', 'version'], from: 'https://helm.sh has it', files: render },
   {

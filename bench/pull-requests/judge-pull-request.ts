@@ -5,10 +5,10 @@ import { checkPullRequest } from '../../check/pull-request.ts';
 import type { ComparedReport } from '../../check/report/base.ts';
 import type { CheckReport } from '../../check/report/check-report.ts';
 import { readApplication } from '../../check/sources/read-application.ts';
+import { manifestOf, type ShopObjects } from '../../check/testing/well-built-shop.ts';
 import { filesInMemory } from '../../cluster/files/files.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
 import { throwMistakes } from '../../story/parse-story.ts';
-import { manifestOf, type ShopObjects } from './well-built-shop.ts';
 
 const player = new TrialPlayer();
 const bases = new Map<string, Promise<CheckReport>>();

@@ -5,10 +5,10 @@
  */
 
 import { conclusionOf, failingFindings } from '../../check/report/base.ts';
+import { type ShopObjects, shop } from '../../check/testing/well-built-shop.ts';
 import { handOverFigures } from '../shared/hand-over.ts';
 import { judgePullRequest } from './judge-pull-request.ts';
 import { harmless, weakening, withWeakPoints } from './pull-requests.ts';
-import { type ShopObjects, shop } from './well-built-shop.ts';
 
 /** Judges some pull requests, and counts those that end as expected. */
 async function countRight(

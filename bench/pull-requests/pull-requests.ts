@@ -1,7 +1,7 @@
 /** Pull requests for the well-built shop: twenty that each weaken one thing, and twenty harmless ones. */
 
+import { type ShopObjects, wellBuilt } from '../../check/testing/well-built-shop.ts';
 import { type FieldPath, withField } from '../../cluster/manifests/field-values.ts';
-import { type ShopObjects, wellBuilt } from './well-built-shop.ts';
 
 /** Changes the objects of an application. */
 export type PullRequest = (objects: ShopObjects) => ShopObjects;

@@ -7,7 +7,7 @@ import { zoneLabel } from '../../protocol/kubernetes/kinds/storage/csi-drivers.t
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { parseStory } from '../../story/parse-story.ts';
-import { dumpOf, nodeOf, objectOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import { dumpOf, nodeOf, objectOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import { describeConclusion } from '../output/sentences.ts';
 import { conclusionOf } from '../report/base.ts';
 import { type ClusterCheckInput, checkCluster } from './check-cluster.ts';

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { TrialJob } from '../../lab/runs/trial/trial-job.ts';
-import { type MadeUpWorkload, nodeOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import { type MadeUpWorkload, nodeOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import { trialOf } from '../update/testing/made-up-trials.ts';
 import { type ClusterCheckInput, checkCluster, planLosses } from './check-cluster.ts';
 import { needsOf } from './needs.ts';

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Node, Pod } from '../../protocol/objects.ts';
 import type { ClusterDump } from '../dump/cluster-dump.ts';
-import { nodeOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import { nodeOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import { twinOf } from '../dump/twin.ts';
 import { leanPod } from '../dump/twin-pods.ts';
 import { tryFixes } from './cluster-fixes.ts';

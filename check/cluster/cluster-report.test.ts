@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { nodeOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import { nodeOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import type { TriedFixes } from './cluster-fixes.ts';
 import { reportOf } from './cluster-report.ts';
 import { type ClusterFix, proposeFix } from './remedies.ts';

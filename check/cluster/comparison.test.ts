@@ -1,7 +1,7 @@
 /** Where a twin differs from its dump, and which gaps in a dump keep a check from passing. */
 
 import { expect, test } from 'vitest';
-import { dumpOf, nodeOf, objectOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import { dumpOf, nodeOf, objectOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import { twinOf } from '../dump/twin.ts';
 import { leanPod } from '../dump/twin-pods.ts';
 import { compareWithDump, gapOfDifferences, gapsOf } from './comparison.ts';

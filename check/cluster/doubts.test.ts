@@ -1,7 +1,7 @@
 /** Which problems are an operator's decision. */
 
 import { expect, test } from 'vitest';
-import { type MadeUpWorkload, runningWorkload } from '../dump/made-up-cluster.ts';
+import { type MadeUpWorkload, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import { withDoubt } from './doubts.ts';
 import {
   blockerOf,

@@ -1,7 +1,7 @@
 /** What must stay ready in a cluster, and which places that depends on. */
 
 import { describe, expect, test } from 'vitest';
-import { objectOf } from '../dump/made-up-cluster.ts';
+import { objectOf } from '../dump/testing/made-up-cluster.ts';
 import type { TwinWorkload } from '../dump/twin-owners.ts';
 import { budgetsFor } from './budgets.ts';
 import { needsOf, vitalNodes, vitalPlaces } from './needs.ts';

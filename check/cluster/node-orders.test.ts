@@ -1,7 +1,7 @@
 /** In which orders the nodes are played. */
 
 import { expect, test } from 'vitest';
-import { type MadeUpWorkload, runningWorkload } from '../dump/made-up-cluster.ts';
+import { type MadeUpWorkload, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import { inFirstOrder, planFurtherOrders } from './node-orders.ts';
 import { factsOf, type Happenings, type Objects, poolOf, web } from './testing/made-up-runs.ts';
 

@@ -1,7 +1,7 @@
 /** Which nodes are drained, and how each pool is upgraded. */
 
 import { describe, expect, test } from 'vitest';
-import { nodeOf, objectOf } from '../dump/made-up-cluster.ts';
+import { nodeOf, objectOf } from '../dump/testing/made-up-cluster.ts';
 import { planPools } from './pools.ts';
 import { edited, type Objects, poolOf, twinWith } from './testing/made-up-runs.ts';
 

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import { nodeOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import { nodeOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import { movesDisks } from './check-cluster.ts';
 import { needsOf } from './needs.ts';
 import { Rehearsal } from './rehearsal.ts';

@@ -1,7 +1,7 @@
 /** The warnings and assumptions in the report of a cluster. */
 
 import { expect, test } from 'vitest';
-import { nodeOf, objectOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import { nodeOf, objectOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import { remarksOf } from './remarks.ts';
 import {
   edited,

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Node } from '../../protocol/objects.ts';
-import { type MadeUpWorkload, nodeOf, objectOf } from '../dump/made-up-cluster.ts';
+import { type MadeUpWorkload, nodeOf, objectOf } from '../dump/testing/made-up-cluster.ts';
 import { describeNewNode, proposeFix } from './remedies.ts';
 import {
   blockerOf,

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { seedOf, splitRandom } from '../../engine/hash/random.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
-import { dumpOf, nodeOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import { dumpOf, nodeOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import { checkCluster } from './check-cluster.ts';
 import { poolLabels } from './testing/made-up-runs.ts';
 

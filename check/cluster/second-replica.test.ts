@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Pod } from '../../protocol/objects.ts';
-import { type MadeUpWorkload, objectOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import { type MadeUpWorkload, objectOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import type { TwinWorkload } from '../dump/twin-owners.ts';
 import { fitsQuotas, scalabilityOf } from './second-replica.ts';
 import {

@@ -1,7 +1,7 @@
 /** Which problems the history of a run shows. */
 
 import { expect, test } from 'vitest';
-import { objectOf, runningWorkload } from '../dump/made-up-cluster.ts';
+import { objectOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import type { TwinWorkload } from '../dump/twin-owners.ts';
 import {
   type Eviction,

@@ -1,7 +1,7 @@
 /** When a grace period or a node's label is a question. */
 
 import { expect, test } from 'vitest';
-import { nodeOf, objectOf } from '../dump/made-up-cluster.ts';
+import { nodeOf, objectOf } from '../dump/testing/made-up-cluster.ts';
 import { edited, factsOf, type Objects, poolOf, web } from './testing/made-up-runs.ts';
 import { findLostLabels, findSlowExits } from './unsimulated-risks.ts';
 

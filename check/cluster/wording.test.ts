@@ -1,7 +1,7 @@
 /** The cause, the headline and the advice that each problem of a cluster gets. */
 
 import { expect, test } from 'vitest';
-import { nodeOf } from '../dump/made-up-cluster.ts';
+import { nodeOf } from '../dump/testing/made-up-cluster.ts';
 import {
   blockerOf,
   edited,

@@ -14,9 +14,9 @@ import { parseStory } from '../../story/parse-story.ts';
 import { playStory } from '../../story/play/play-story.ts';
 import { silentReporter } from '../../story/play/run-reporter.ts';
 import { importDump } from './import-dump.ts';
-import { dumpOf, nodeOf, objectOf, printedList, runningWorkload } from './made-up-cluster.ts';
 import { readContext } from './read-context.ts';
 import { isDumpPath, readDumpFiles } from './read-files.ts';
+import { dumpOf, nodeOf, objectOf, printedList, runningWorkload } from './testing/made-up-cluster.ts';
 import { twinOf } from './twin.ts';
 import { leanPod } from './twin-pods.ts';
 

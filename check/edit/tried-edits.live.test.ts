@@ -2,6 +2,8 @@
 
 import { relative } from 'node:path';
 import { expect, test } from 'vitest';
+import { changeOf, findingOf, reportOf } from '../output/testing/made-up-reports.ts';
+import { RenderedSources } from '../targets/rendered-sources.ts';
 import {
   choiceIn,
   flux,
@@ -10,9 +12,7 @@ import {
   release,
   scaling,
   server,
-} from '../../test/check/small-repositories.ts';
-import { changeOf, findingOf, reportOf } from '../output/testing/made-up-reports.ts';
-import { RenderedSources } from '../targets/rendered-sources.ts';
+} from '../testing/small-repositories.ts';
 import { withChartValues } from './chart-values.ts';
 import { TriedEdits } from './tried-edits.ts';
 

@@ -1,11 +1,11 @@
 /** A Service that selects too much is a mistake only where requests go astray. */
 
 import { expect, test } from 'vitest';
-import { wellBuilt } from '../../bench/pull-requests/well-built-shop.ts';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import { inputOfObjects, withEdits } from '../../test/check/small-updates.ts';
 import { kubectlDeployer } from '../setup/deployer.ts';
 import { repairApplication } from '../start/repaired-application.ts';
+import { wellBuilt } from '../testing/well-built-shop.ts';
+import { inputOfObjects, withEdits } from '../update/testing/small-updates.ts';
 
 const labels = { app: 'web', role: 'other' };
 const templateWith = (container: object, pod = {}) => ({

@@ -13,7 +13,7 @@ import {
   poolOf,
   web,
 } from '../cluster/testing/made-up-runs.ts';
-import { runningWorkload } from '../dump/made-up-cluster.ts';
+import { runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import type { ClusterRehearsal } from '../report/check-report.ts';
 import { printClusterAnswer } from './cluster-answer.ts';
 

@@ -13,7 +13,7 @@ import {
   localChart,
   type RepositoryTexts,
   release,
-} from '../../test/check/small-repositories.ts';
+} from '../testing/small-repositories.ts';
 
 const versions = { '1.0.0': { ...chartFiles(1), 'large.yaml': 'pods: 8' }, '1.1.0': chartFiles(2) };
 const source = (kind: string, spec: object) => documentOf('source.toolkit.fluxcd.io/v1', kind, spec);

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { nodeOf } from '../dump/made-up-cluster.ts';
+import { nodeOf } from '../dump/testing/made-up-cluster.ts';
 import { BrokenRun, ScenarioPlayer } from '../scenarios/scenario-player.ts';
 import type { Deployer } from '../setup/deployer.ts';
 import { TestBed } from '../setup/test-bed.ts';

@@ -1,16 +1,16 @@
 /** Changes whose two sides are both fine, and what deploying one over the other does. */
 
 import { expect, test } from 'vitest';
-import { wellBuilt } from '../../bench/pull-requests/well-built-shop.ts';
 import { filesInMemory } from '../../cluster/files/files.ts';
 import { parseStory } from '../../story/parse-story.ts';
 import { playStory } from '../../story/play/play-story.ts';
 import { silentReporter } from '../../story/play/run-reporter.ts';
-import { checkSmallUpdate, inputOfObjects, withEdits } from '../../test/check/small-updates.ts';
 import { checkApplication } from '../check-application.ts';
 import { type Deployer, deployerOf, helmDeployer, kubectlDeployer } from '../setup/deployer.ts';
+import { wellBuilt } from '../testing/well-built-shop.ts';
 import { checkInstall } from './check-install.ts';
 import { withProvider } from './testing/small-releases.ts';
+import { checkSmallUpdate, inputOfObjects, withEdits } from './testing/small-updates.ts';
 
 type Edits = Record<string, unknown>;
 

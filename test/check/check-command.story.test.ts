@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { weakening } from '../../bench/pull-requests/pull-requests.ts';
-import { manifestOf, wellBuilt } from '../../bench/pull-requests/well-built-shop.ts';
 import type { ListedTarget } from '../../check/report/check-report.ts';
+import { manifestOf, wellBuilt } from '../../check/testing/well-built-shop.ts';
 import { ShopRepository } from './shop-repository.ts';
 
 const web = wellBuilt('web', 2);

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { manifestOf, wellBuilt } from '../../bench/pull-requests/well-built-shop.ts';
+import { manifestOf, wellBuilt } from '../../check/testing/well-built-shop.ts';
 import { temporaryTree } from '../../cluster/testing/temporary-tree.ts';
 import { builtProgram } from '../built.ts';
 

@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { manifestOf, type ShopObjects } from '../../bench/pull-requests/well-built-shop.ts';
+import { manifestOf, type ShopObjects } from '../../check/testing/well-built-shop.ts';
 import { builtProgram } from '../built.ts';
 
 /** A repository in a temporary folder. Its branch `main` has the objects in `k8s/shop.yaml`. */

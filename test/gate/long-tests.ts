@@ -92,7 +92,7 @@ export const longFiles = {
     'check/check-targets.live.test.ts': [],
     'deploy/hosts/three-servers.live.test.ts': [],
     'deploy/recording/recording-outage.live.test.ts': [],
-    'page/kubectl/reference.live.test.ts': [],
+    'test/page-kubectl/reference.live.test.ts': ['page/kubectl'],
     'test/addons-on-hosts.live.test.ts': ['cluster/extensions/typescript', 'deploy/hosts'],
     'test/charts/charts.live.test.ts': ['cluster/manifests'],
     'test/commands-on-hosts.live.test.ts': ['cli/cluster', 'cli/fault'],

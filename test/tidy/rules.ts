@@ -57,12 +57,12 @@ export function checkTypeNames(sources: readonly Source[]): Refusal[] {
 }
 
 function checkLayers(source: Source): Refusal[] {
-  if (source.isTest) return [];
+  if (source.isTest) return checkHelperLayers(source);
   const allowed = [source.layer, ...(mayImport[source.layer] ?? [])];
   return source.imports.flatMap(({ from, line }) => {
     const target = targetOf(source, from);
     if (from.startsWith('.')) {
-      if (isTest(target))
+      if (isTest(target) && source.layer !== 'bench')
         return [refuse(source, line, `imports ${target}, which is for tests: move what it needs out`)];
       if (allowed.includes(layerOf(target))) return [];
       const words = mayImport[source.layer]?.join(', ') || 'nothing of ours';
@@ -74,6 +74,21 @@ function checkLayers(source: Source): Refusal[] {
     return [
       refuse(source, line, `imports "${from}": actors and protocol do no I/O; use self, or give it to the engine`),
     ];
+  });
+}
+
+/**
+ * Tests import their helpers, so a helper keeps to the layers too. It may use the layer beside its own, as an actor
+ * needs an engine. A test file may use any layer of the product, since nothing imports it.
+ */
+function checkHelperLayers(source: Source): Refusal[] {
+  if (source.layer === '') return [];
+  const isHelper = !/\.test\.tsx?$/.test(source.path);
+  return source.imports.flatMap(({ from, line }) => {
+    const target = targetOf(source, from);
+    const isAbove = target.startsWith('test/') || mayImport[layerOf(target)]?.includes(source.layer) === true;
+    if (!from.startsWith('.') || !isAbove || !(isHelper || target.startsWith('bench/'))) return [];
+    return [refuse(source, line, `imports ${target}, which is above it: move that down, or this file to test/`)];
   });
 }
 

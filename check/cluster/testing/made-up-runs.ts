@@ -4,7 +4,7 @@ import { withField } from '../../../cluster/manifests/field-values.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { DrainBlocker, PodTimeline } from '../../../story/play/pod-history.ts';
-import { dumpOf, type MadeUpWorkload, nodeOf, objectOf, runningWorkload } from '../../dump/made-up-cluster.ts';
+import { dumpOf, type MadeUpWorkload, nodeOf, objectOf, runningWorkload } from '../../dump/testing/made-up-cluster.ts';
 import { type ClusterTwin, twinOf } from '../../dump/twin.ts';
 import type { TwinWorkload } from '../../dump/twin-owners.ts';
 import { leanPod } from '../../dump/twin-pods.ts';

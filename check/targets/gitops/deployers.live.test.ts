@@ -14,7 +14,7 @@ import {
   repoURL,
   scaling,
   server,
-} from '../../../test/check/small-repositories.ts';
+} from '../../testing/small-repositories.ts';
 
 const saying = (text: string) => expect.stringContaining(text);
 const data = (kind: string, fields: object) =>

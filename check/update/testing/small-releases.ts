@@ -1,10 +1,8 @@
 /** Small releases, written as edits of one Deployment web with its Service. */
 
-import { wellBuilt } from '../../../bench/pull-requests/well-built-shop.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { learnApplication } from '../../../story/application/learn/learn-application.ts';
-import { withEdits } from '../../../test/check/small-updates.ts';
 import { ScenarioPlayer } from '../../scenarios/scenario-player.ts';
 import { type Deployer, helmDeployer, kubectlDeployer } from '../../setup/deployer.ts';
 import { type CheckedApplication, TestBed } from '../../setup/test-bed.ts';
@@ -12,12 +10,14 @@ import { PipelineGaps } from '../../sources/pipeline-gaps.ts';
 import { makePlayable } from '../../sources/playable.ts';
 import type { CheckInput } from '../../start/check-input.ts';
 import { repairApplication } from '../../start/repaired-application.ts';
+import { wellBuilt } from '../../testing/well-built-shop.ts';
 import type { Refusals } from '../refusals.ts';
 import { type Holder, idOf, type Release, type ReleaseInput, readRelease } from '../release.ts';
 import { SimulatedRelease } from '../simulated-release.ts';
 import { transitionOf } from '../transition.ts';
 import { UpdatePlayer } from '../update-player.ts';
 import { type Ending, playerOf } from './made-up-trials.ts';
+import { withEdits } from './small-updates.ts';
 
 /** Objects by any key, and fields by their paths, as `withEdits` takes them. */
 export type Edits = Readonly<Record<string, unknown>>;

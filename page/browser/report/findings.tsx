@@ -8,7 +8,7 @@ import type { ReportContents } from '../../exported/report-contents.ts';
 import { Command } from '../command.tsx';
 import { Answers } from '../failures/answer-parts.tsx';
 import { AssumptionList } from '../outcome/assumption-list.tsx';
-import { ContradictionFigure } from './contradiction.tsx';
+import { ContradictionFigure } from './contradiction-figure.tsx';
 import { countOf, formatLength, formatPercent, formatValue } from './number-text.ts';
 
 /** The number of seeds that are listed for each reason. */

@@ -1,8 +1,8 @@
 /** Draws a small application, a change of it, and the tool that deploys both. */
 
-import { wellBuilt } from '../../../bench/pull-requests/well-built-shop.ts';
+import { wellBuilt } from '../../../check/testing/well-built-shop.ts';
+import { withEdits } from '../../../check/update/testing/small-updates.ts';
 import { seedOf, splitRandom } from '../../../engine/hash/random.ts';
-import { withEdits } from '../../check/small-updates.ts';
 
 const object = (kind: string, name: string, more: object) => ({ apiVersion: 'v1', kind, metadata: { name }, ...more });
 const variables = (all: object) => Object.entries(all).map(([name, value]) => ({ name, value }));

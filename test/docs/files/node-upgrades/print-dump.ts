@@ -1,6 +1,6 @@
 /** Prints the dump that the guide checks. */
 
-import { nodeOf, objectOf, printedList, runningWorkload } from '../../../../check/dump/made-up-cluster.ts';
+import { nodeOf, objectOf, printedList, runningWorkload } from '../../../../check/dump/testing/made-up-cluster.ts';
 
 const a = 'ip-10-0-1-9';
 const b = 'ip-10-0-3-7';

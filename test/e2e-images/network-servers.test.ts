@@ -1,8 +1,8 @@
 /** The subcommands of `agnhost` that serve and test the network. */
 
 import { describe, expect, test } from 'vitest';
-import { startTestCluster } from '../../../../test/test-cluster.ts';
-import { exitCodeOf, startPod } from '../testing/image-cluster.ts';
+import { startTestCluster } from '../test-cluster.ts';
+import { exitCodeOf, startPod } from './image-cluster.ts';
 
 const cluster = startTestCluster({ nodes: 1 });
 const client = startPod(cluster, 'client').status?.podIP;

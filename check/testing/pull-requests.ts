@@ -1,13 +1,13 @@
 /** Checks small repositories and their changes in this process. Equal runs are played once. */
 
-import { TargetsCheck, type TargetsInput } from '../../check/check-targets.ts';
-import { playingOnce } from '../../check/pull-request.ts';
-import { conclusionOf } from '../../check/report/base.ts';
-import type { CheckReport } from '../../check/report/check-report.ts';
-import { findChangedTargets } from '../../check/targets/changed-targets.ts';
-import type { TargetChoice } from '../../check/targets/target-choice.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import { TargetsCheck, type TargetsInput } from '../check-targets.ts';
+import { playingOnce } from '../pull-request.ts';
+import { conclusionOf } from '../report/base.ts';
+import type { CheckReport } from '../report/check-report.ts';
+import { findChangedTargets } from '../targets/changed-targets.ts';
+import type { TargetChoice } from '../targets/target-choice.ts';
 import { choiceIn, type RepositoryTexts } from './small-repositories.ts';
 
 const player = new TrialPlayer();

@@ -1,8 +1,8 @@
 /** Makes the objects that `kubectl get` would print for a running cluster, for tests and benchmarks. */
 
-import type { KubernetesObject } from '../../protocol/objects.ts';
-import { ImportedRecording } from '../../story/import/recording.ts';
-import { ClusterDump } from './cluster-dump.ts';
+import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { ImportedRecording } from '../../../story/import/recording.ts';
+import { ClusterDump } from '../cluster-dump.ts';
 
 /** Returns an object. */
 export function objectOf(

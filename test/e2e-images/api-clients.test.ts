@@ -1,8 +1,8 @@
 /** The subcommands of agnhost that call the API server with a pod's token. */
 
 import { beforeAll, expect, test } from 'vitest';
-import { startTestCluster, type TestCluster } from '../../../../test/test-cluster.ts';
-import { exitCodeOf, startPod } from '../testing/image-cluster.ts';
+import { startTestCluster, type TestCluster } from '../test-cluster.ts';
+import { exitCodeOf, startPod } from './image-cluster.ts';
 
 let cluster: TestCluster;
 

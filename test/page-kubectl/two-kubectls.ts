@@ -3,10 +3,10 @@
 import { execFile } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { kubectlProgram, type LiveCluster } from '../../../test/clients/live-cluster.ts';
-import { Kubectl } from '../kubectl.ts';
-import type { CommandTerminal } from '../kubectl-context.ts';
-import { parseCommandLine } from '../shell/command-line.ts';
+import { Kubectl } from '../../page/kubectl/kubectl.ts';
+import type { CommandTerminal } from '../../page/kubectl/kubectl-context.ts';
+import { parseCommandLine } from '../../page/kubectl/shell/command-line.ts';
+import { kubectlProgram, type LiveCluster } from '../clients/live-cluster.ts';
 import { HttpsContext } from './https-context.ts';
 
 /** What a command printed, and its exit code. */

@@ -1,15 +1,15 @@
 /** Checks only the update between two sets of objects, without the scenarios of either side. */
 
-import { manifestOf, type ShopObjects } from '../../bench/pull-requests/well-built-shop.ts';
-import type { CheckInput } from '../../check/check-application.ts';
-import { playingOnce } from '../../check/pull-request.ts';
-import type { Deployer } from '../../check/setup/deployer.ts';
-import { readApplication } from '../../check/sources/read-application.ts';
-import { checkUpdate } from '../../check/update/check-update.ts';
-import { filesInMemory } from '../../cluster/files/files.ts';
-import { withField } from '../../cluster/manifests/field-values.ts';
-import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
-import { throwMistakes } from '../../story/parse-story.ts';
+import { filesInMemory } from '../../../cluster/files/files.ts';
+import { withField } from '../../../cluster/manifests/field-values.ts';
+import { TrialPlayer } from '../../../lab/runs/trial/trial-player.ts';
+import { throwMistakes } from '../../../story/parse-story.ts';
+import type { CheckInput } from '../../check-application.ts';
+import { playingOnce } from '../../pull-request.ts';
+import type { Deployer } from '../../setup/deployer.ts';
+import { readApplication } from '../../sources/read-application.ts';
+import { manifestOf, type ShopObjects } from '../../testing/well-built-shop.ts';
+import { checkUpdate } from '../check-update.ts';
 
 const player = new TrialPlayer();
 const play = playingOnce(async (job, seed) => player.play(job, seed));

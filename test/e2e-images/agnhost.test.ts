@@ -2,9 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { startTestCluster } from '../../../../test/test-cluster.ts';
-import { agnhostImage, exitCodeOf, startPod, statusOf } from '../testing/image-cluster.ts';
-import { subcommands } from './subcommands.ts';
+import { subcommands } from '../../actors/addons/e2e-images/agnhost/subcommands.ts';
+import { startTestCluster } from '../test-cluster.ts';
+import { agnhostImage, exitCodeOf, startPod, statusOf } from './image-cluster.ts';
 
 const cluster = startTestCluster({ nodes: 1 });
 startPod(cluster, 'client', { ports: [{ containerPort: 8080 }] });
@@ -20,7 +20,7 @@ function run(container: object): unknown[] {
 }
 
 test('docs/reference/images.md names the simulated subcommands', () => {
-  const page = readFileSync(new URL('../../../../docs/reference/images.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../docs/reference/images.md', import.meta.url), 'utf8');
   const [, row = ''] = /^\| `agnhost` +\|(.*)/m.exec(page) ?? [];
   expect(row.match(/[a-z-]+/g)).toEqual([...subcommands.keys()].sort());
 });

@@ -1,7 +1,7 @@
 /** A cluster in virtual time, for tests of the programs in the e2e images. */
 
-import type { Pod } from '../../../../protocol/objects.ts';
-import type { TestCluster } from '../../../../test/test-cluster.ts';
+import type { Pod } from '../../protocol/objects.ts';
+import type { TestCluster } from '../test-cluster.ts';
 
 export const agnhostImage = 'registry.k8s.io/e2e-test-images/agnhost:2.63.0';
 

@@ -1,8 +1,8 @@
 /** The kubelet's probes and hooks, against agnhost's servers that become unhealthy. */
 
 import { beforeAll, expect, test } from 'vitest';
-import { startTestCluster } from '../../../../test/test-cluster.ts';
-import { startPod, statusOf } from '../testing/image-cluster.ts';
+import { startTestCluster } from '../test-cluster.ts';
+import { startPod, statusOf } from './image-cluster.ts';
 
 const cluster = startTestCluster({ nodes: 1 });
 const probe = (handler: object) => ({

@@ -1,11 +1,11 @@
 /** The files of small repositories that deploy one well-built server. */
 
 import { stringify } from 'yaml';
-import { manifestOf, wellBuilt } from '../../bench/pull-requests/well-built-shop.ts';
-import { TargetChoice, type TargetOptions } from '../../check/targets/target-choice.ts';
 import { repositoryDisk } from '../../cluster/files/repository-disk.ts';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { temporaryTree } from '../../cluster/testing/temporary-tree.ts';
+import { TargetChoice, type TargetOptions } from '../targets/target-choice.ts';
+import { manifestOf, wellBuilt } from './well-built-shop.ts';
 
 export type RepositoryTexts = Record<string, string>;
 

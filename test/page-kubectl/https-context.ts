@@ -5,9 +5,9 @@ import { Agent, request as sendRequest } from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { parse } from 'yaml';
-import type { Status } from '../../../protocol/objects.ts';
-import type { HttpRequest, HttpResponse } from '../../../protocol/rest/http.ts';
-import type { ContainerSession, KubectlContext, OutputStream } from '../kubectl-context.ts';
+import type { ContainerSession, KubectlContext, OutputStream } from '../../page/kubectl/kubectl-context.ts';
+import type { Status } from '../../protocol/objects.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 
 /** Reaches the cluster of a kubeconfig. Its files are in a map, and a test sets what the editor answers. */
 export class HttpsContext implements KubectlContext {

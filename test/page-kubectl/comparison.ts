@@ -1,6 +1,6 @@
 /** Runs command lines with both kubectls, and reports where they differ. */
 
-import type { LiveCluster } from '../../../test/clients/live-cluster.ts';
+import type { LiveCluster } from '../clients/live-cluster.ts';
 import { type PrintedOutput, type TextEdit, TwoKubectls } from './two-kubectls.ts';
 
 /** A command line, with what is piped into it and what is edited. */

@@ -1,10 +1,10 @@
 /** The API server calls agnhost's webhooks, and verifies their certificates. */
 
 import { beforeAll, expect, test } from 'vitest';
-import { issueServerCertificate, makeAuthority } from '../../../../gateway/certificates/authority.ts';
-import type { ConfigMap } from '../../../../protocol/objects.ts';
-import { startTestCluster } from '../../../../test/test-cluster.ts';
-import { exitCodeOf, startPod } from '../testing/image-cluster.ts';
+import { issueServerCertificate, makeAuthority } from '../../gateway/certificates/authority.ts';
+import type { ConfigMap } from '../../protocol/objects.ts';
+import { startTestCluster } from '../test-cluster.ts';
+import { exitCodeOf, startPod } from './image-cluster.ts';
 
 const cluster = startTestCluster({ nodes: 1 });
 const lifetime = { notBeforeMs: 0, notAfterMs: 4e12 };

@@ -7,13 +7,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { LiveCluster } from '../../test/clients/live-cluster.ts';
-import { compareKubectls } from './testing/comparison.ts';
-import { describing, draining } from './testing/detail-lines.ts';
-import { reading } from './testing/reading-lines.ts';
-import { referenceFiles } from './testing/reference-files.ts';
-import { rollingOut, running, setting } from './testing/rollout-lines.ts';
-import { applying, changing, creating } from './testing/writing-lines.ts';
+import { LiveCluster } from '../clients/live-cluster.ts';
+import { compareKubectls } from './comparison.ts';
+import { describing, draining } from './detail-lines.ts';
+import { reading } from './reading-lines.ts';
+import { referenceFiles } from './reference-files.ts';
+import { rollingOut, running, setting } from './rollout-lines.ts';
+import { applying, changing, creating } from './writing-lines.ts';
 
 const writing = { applying, creating, changing, rollingOut, setting, running, draining };
 
@@ -30,7 +30,7 @@ test('reads as the real kubectl', { timeout: 300_000 }, async ({ signal }) => {
 });
 
 test('describes as the real kubectl', { timeout: 300_000 }, async ({ signal }) => {
-  const everyKind = readFileSync(join(import.meta.dirname, 'testing', 'every-kind.yaml'), 'utf8');
+  const everyKind = readFileSync(join(import.meta.dirname, 'every-kind.yaml'), 'utf8');
   await cluster.run('apply -f -', everyKind);
   await cluster.run('wait --for=condition=Available deploy --all -n kinds --timeout=60s');
   expect(await compareKubectls(cluster, 'describing', describing, referenceFiles, signal)).toEqual([]);

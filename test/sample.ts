@@ -39,8 +39,8 @@ const sizes = {
   'longest live files': 1, // 140
 } as const satisfies Record<keyof typeof longFiles | keyof typeof longCases, number> & Record<string, number>;
 
-/** The newest Node plays one of this many shards of the first tier, which takes 450 CPU seconds in all. */
-export const shardsOfNewestNode = 12;
+/** The newest Node plays one of this many shards of the first tier, which takes 260 CPU seconds in all. */
+export const shardsOfNewestNode = 6;
 
 /** The soak needs half a core, and one minute more than this. */
 export const soakMinutes = { sample: 2, whole: 5 };

@@ -43,11 +43,11 @@ function benchRow(row: string): Part {
 
 /** The parts by name, in the order in which they run. */
 export const parts: Readonly<Record<string, Part>> = {
-  test: { command: 'npm test', own: /./, minutes: 6 },
-  stories: { command: 'npm run test:stories', own: /^(?!.*\.test\.tsx?$)|\.story\.test\.ts$/, minutes: 20 },
+  test: { command: 'npm test', own: /./, minutes: 3 },
+  stories: { command: 'npm run test:stories', own: /^(?!.*\.test\.tsx?$)|\.story\.test\.ts$/, minutes: 23 },
   live: { command: 'npm run test:live', own: /^(?!.*\.test\.tsx?$)|\.live\.test\.ts$/, minutes: 24 },
   soak: { command: 'npm run test:soak', own: /^bench\/(soak\/|main\.ts$)|^test\/run\.mjs$/, minutes: 6 },
-  'newest-node': { command: 'node test/run.mjs newest-node', own: /^(?!.*\.(story|live)\.test\.ts$)/, minutes: 4 },
+  'newest-node': { command: 'node test/run.mjs newest-node', own: /^(?!.*\.(story|live)\.test\.ts$)/, minutes: 2 },
   upgrade: { command: upgrade, own: /^test\/(rolling-upgrade|run|seeded)\.|^vitest\.config\./, minutes: 2 },
   'pull-requests': { command: 'npm run bench pull-requests', own: ofBench, minutes: 15 },
   outages: {

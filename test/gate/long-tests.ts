@@ -8,6 +8,9 @@ import { posix } from 'node:path';
  */
 export const longFiles = {
   'medium story files': {
+    'lab/controller/virtual/virtual.story.test.ts': ['lab/controller', 'experiments/controller', 'actors/client-go'],
+    'test/reality/cluster.story.test.ts': ['actors', 'engine', 'story/play'],
+    'test/reality/drawn-pods.story.test.ts': ['actors/node', 'actors/programs'],
     'cli/trace/addons.story.test.ts': ['replay/rerun', 'cluster/extensions/typescript'],
     'gateway/any-object.story.test.ts': ['protocol/kubernetes', 'actors/control-plane/apiserver'],
     'lab/runs/explore/workloads.story.test.ts': [],
@@ -24,6 +27,7 @@ export const longFiles = {
   'long story files': {
     'check/changed-objects.story.test.ts': [],
     'check/update/check-update.story.test.ts': ['check'],
+    'cli/import/experiments.story.test.ts': ['cli/import.ts', 'story/import', 'story/actions', 'faults'],
     'cli/import/secrets.story.test.ts': ['story/import', 'replay/incident'],
     'cli/trace/import.story.test.ts': ['replay/incident'],
     'cli/trace/played-damage.story.test.ts': ['trace'],

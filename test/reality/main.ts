@@ -63,7 +63,7 @@ It fails if a scenario cannot be measured, or has a difference that test/reality
   WORD      Only scenarios whose names contain one of the words.
   --except  No scenario whose name contains this word.
   --seeds   The seeds of the generated applications and drawn pods, instead of those that are kept.
-  --keep    Keeps what was measured, which npm test holds Troupe against.`;
+  --keep    Keeps what was measured, which the story tier holds Troupe against.`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -20,7 +20,7 @@ Holds Troupe's decisions against Kubernetes's own functions, with random inputs.
   --count N  Inputs for each decision. The default is 2000.
   --seed N   The seed of the inputs. The default is 1.
   --show N   Differences to print for each decision. The default is 3.
-  --keep     Keeps some of the answers as samples, which npm test checks without Go.`;
+  --keep     Keeps some of the answers as samples, which the story tier checks without Go.`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

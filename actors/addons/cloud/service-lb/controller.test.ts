@@ -14,7 +14,7 @@ import {
 } from '../../../control-plane/controller-manager/testing/stage.ts';
 import { serviceBalancerReconciler } from './controller.ts';
 
-/** The controller with a cloud that agrees at once. `test/scenarios/refused-balancers.test.ts` has one that does not. */
+/** The controller with a cloud that agrees at once. `test/scenarios/refused-balancers.story.test.ts` has one that does not. */
 const rule: typeof serviceBalancerReconciler = {
   ...serviceBalancerReconciler,
   stages: Object.fromEntries(

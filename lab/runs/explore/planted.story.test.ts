@@ -2,7 +2,7 @@
  * Exploring finds planted bugs without any hint.
  *
  * That takes minutes, so only one is tried here. To try those whose description matches, run
- * `PLANTED=. npx vitest run lab/runs/explore/planted.test.ts --disable-console-intercept`. SEEDS=3 repeats
+ * `PLANTED=. npx vitest run lab/runs/explore/planted.story.test.ts --disable-console-intercept`. SEEDS=3 repeats
  * each three times.
  */
 

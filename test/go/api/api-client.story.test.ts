@@ -8,7 +8,7 @@ import { accountFolder } from '../../../protocol/messages/tokens.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { protobufType } from '../../../protocol/rest/http.ts';
 import { readEnvelope, writeEnvelope } from '../../../protocol/rest/protobuf/envelope.ts';
-import { startTestCluster } from '../../../test/test-cluster.ts';
+import { startTestCluster } from '../../test-cluster.ts';
 import { ClientPod } from './client-pod.ts';
 
 const maps = '/api/v1/namespaces/default/configmaps';

@@ -1,6 +1,6 @@
-/** The clients of `workload.clients`: their settings, how they call an adapter, and what they report in their log. */
+/** The clients of `workload.clients`: their settings, how they call an adapter, and the history that they report in their log. */
 
-/** Clients that call a server through an adapter, and check what it answers. */
+/** Clients that call a server through an adapter. The run judges what it answers. */
 export interface ClientsProgram {
   /** What the adapter connects to, in any form that it understands. Each client begins with another one. */
   servers?: readonly string[];
@@ -16,7 +16,7 @@ export interface ClientsProgram {
   valueBytes?: number;
   /** Whether a read may return a write that is not acknowledged yet, and is lost later. */
   dirtyReads?: boolean;
-  /** How long reads may miss an acknowledged write. With this, they are checked only for lost and invented writes. */
+  /** For how long after its acknowledgement reads may still miss a write. */
   staleForMs?: number;
 }
 
@@ -36,17 +36,74 @@ export interface AdapterCall {
   readonly timeoutMs: number;
 }
 
-/** The messages of the log lines by which a run follows the clients. */
+/** What an adapter calls the write and the read of each kind of data. */
+export const dataKinds = {
+  register: { write: 'write', read: 'read' },
+  set: { write: 'add', read: 'members' },
+  log: { write: 'append', read: 'entries' },
+  queue: { write: 'enqueue', read: 'dequeue' },
+} as const;
+
+export type DataKind = keyof typeof dataKinds;
+
+/** The messages of the log lines from which a run builds the history of the clients. */
 export const clientLogs = {
   /** With `target`, which names what they call. */
   started: 'clients have started',
-  /** A write and then a read of everything have succeeded. `lengthMs` is how long that took. */
-  served: 'clients were served',
-  /** With `problem`, whenever that changes. */
+  /** With `problem`, which keeps them from making any call. */
   unserved: 'clients are not served',
-  /** With the fields of a `Contradiction`, whose times count back from this line. */
-  contradicted: 'clients have seen a contradiction',
+  /** With the fields of a `ClientSetup`, before the first call. */
+  prepared: 'clients know their adapter',
+  /** With the fields of an `Invocation`. */
+  invoked: 'a client begins a call',
+  /** With the fields of a `Completion`. */
+  completed: 'a client ends its call',
 } as const;
+
+/** Returns what clients call. Two containers with the same target would see each other's writes. */
+export function targetOf({ adapter, servers }: ClientsProgram): string {
+  return `${adapter ?? ''} ${servers ?? ''}`;
+}
+
+/** What a history is about, and what it may show. */
+export interface ClientSetup extends Required<Pick<ClientsProgram, 'servers' | 'dirtyReads' | 'staleForMs'>> {
+  readonly kind: DataKind;
+  /** The names of the calls that the clients make. */
+  readonly calls: readonly string[];
+}
+
+/** The start or the end of a call. A client has one call at a time. */
+interface HistoryEvent {
+  /** Its place in the history, from 0 on. Only this orders calls, since many events have the same time. */
+  readonly order: number;
+  /** On the monotonic clock of the clients. */
+  readonly atMs: number;
+  readonly client: number;
+}
+
+export interface Invocation extends HistoryEvent {
+  readonly server: string;
+  /** As in the adapter. */
+  readonly name: string;
+  readonly key: string;
+  /** Only of a write. No two writes have the same. */
+  readonly value?: number;
+  /** The value that a compare-and-swap replaces. An earlier read has returned it. */
+  readonly old?: number;
+}
+
+/** The result of a call. It is empty for a write that was acknowledged, and for maintenance that has succeeded. */
+export interface CallOutcome {
+  readonly error?: string;
+  /** Whether a compare-and-swap has returned false. */
+  readonly isRefused?: boolean;
+  /** The values that a read has returned. A register or a queue returns at most one. */
+  readonly seen?: readonly number[];
+  /** The start and the length of a text that a read has returned, and that is not that of any value. */
+  readonly foreign?: { readonly start: string; readonly length: number };
+}
+
+export type Completion = HistoryEvent & CallOutcome;
 
 /** A call of a client, as a finding shows it. */
 export interface ShownCall {
@@ -80,4 +137,9 @@ export function shiftCalls(calls: readonly ShownCall[], byMs: number): ShownCall
 /** Describes a call without its time: `client 2 at db-0: read k1: returned 16`. */
 export function describeCall({ client, server, what, outcome }: ShownCall): string {
   return `client ${client}${server === '' ? '' : ` at ${server}`}: ${what}: ${outcome}`;
+}
+
+/** Describes why a call has failed: `write at db-0 fails: read-only`. */
+export function describeFailure(name: string, server: string, error: string): string {
+  return `${name}${server === '' ? '' : ` at ${server}`} fails: ${error}`;
 }

@@ -200,8 +200,23 @@ export interface RunWarning {
     | 'unfinished'
     | 'late-end'
     | 'component-down'
-    | 'panic';
+    | 'panic'
+    | 'excused-items'
+    | 'clients-unchecked';
   readonly text: string;
+}
+
+/** What the verdict on the clients of an adapter rests on. */
+export interface ClientEvidence {
+  /** Numbers of calls. A write or a dequeue without an answer, or with an error, may have taken effect: it is unknown. */
+  readonly succeeded: number;
+  readonly failed: number;
+  readonly unknown: number;
+  /** The items of a queue that never came out, and are put down to dequeues with an unknown outcome. */
+  readonly excused: number;
+  /** How many servers the clients call, and how many of those have answered the final reads. */
+  readonly servers: number;
+  readonly finalServers: number;
 }
 
 /** The last lines that a container printed before it crashed. */
@@ -243,6 +258,8 @@ export interface RunOutcome {
   readonly recoveryMs: number | null | undefined;
   /** The built-in invariants: how many the run has tested, and the violations; absent where they were not checked. */
   readonly invariants?: { readonly tried: number; readonly violations: readonly Violation[] };
+  /** Only for a story with the clients of an adapter, where the invariants were checked. */
+  readonly clients?: ClientEvidence;
   /** What the outage has cost; only for a story about one, and in a drill. */
   readonly impact?: OutageImpact;
   /** The same with the variant `fixed`, where that was played too. */

@@ -86,7 +86,7 @@ ${images}
 
 manifests: manifests.yaml
 
-# The clients check their history, and that they are served in the end. troupe lab explore adds the faults.
+# The run checks the clients' history, and that they are served in the end. troupe lab explore adds the faults.
 end: 40s
 expect:
   - ready: statefulset/db

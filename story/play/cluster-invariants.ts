@@ -7,7 +7,10 @@ import { shiftCalls } from '../../protocol/client-history.ts';
 import { etcdFull } from '../../protocol/exhaustion-logs.ts';
 import type { Message } from '../../protocol/message.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
+import type { Story } from '../format/story.ts';
+import { ClientRuns } from '../invariants/clients/client-runs.ts';
 import { clientInvariants, livenessProperties, safetyInvariants } from '../invariants/cluster/built-in.ts';
+import { clientsTested } from '../invariants/cluster/clients.ts';
 import { EtcdView } from '../invariants/cluster/etcd-view.ts';
 import { FaultFreePeriods } from '../invariants/cluster/fault-free-periods.ts';
 import { ForbiddenWrites } from '../invariants/cluster/forbidden-writes.ts';
@@ -19,7 +22,7 @@ import type {
 } from '../invariants/cluster/invariant.ts';
 import { LeaderLeases } from '../invariants/cluster/leader-leases.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';
-import type { RunOutcome } from '../outcome.ts';
+import type { RunOutcome, RunWarning } from '../outcome.ts';
 import type { RunObserver } from './run-observer.ts';
 
 export type { Violation } from '../invariants/cluster/violation.ts';
@@ -45,9 +48,11 @@ export class ClusterInvariants implements RunObserver {
   private readonly leaderLeases = new LeaderLeases();
   private readonly faultFreePeriods = new FaultFreePeriods();
   private readonly forbiddenWrites = new ForbiddenWrites();
+  private readonly clients: ClientRuns;
 
-  /** By default all safety invariants are checked. Those of clients always are. */
-  constructor(invariants: readonly Invariant[] = safetyInvariants) {
+  /** By default all safety invariants are checked. Those of clients always are; the story says which have to start. */
+  constructor(story?: Story, invariants: readonly Invariant[] = safetyInvariants) {
+    this.clients = new ClientRuns(story, this.etcd.objects);
     this.invariants = [...invariants, ...clientInvariants];
   }
 
@@ -64,6 +69,7 @@ export class ClusterInvariants implements RunObserver {
       leaderLeases: heartbeats,
       faultFreePeriods: calm,
       forbiddenWrites: this.forbiddenWrites,
+      clients: this.clients,
       now: () => engine.now(),
       stateOf: memoryOf,
       keep: (state) => keep(engine, state),
@@ -95,6 +101,7 @@ export class ClusterInvariants implements RunObserver {
     this.afterEvent(engine);
     // A real cluster does not recover either while one of its components lacks permissions.
     if (engine.actors('*.master.apiserver.*').some((server) => engine.read(server, 'restrictsComponents'))) return;
+    this.clients.endStory();
     const endMs = engine.now() + convergenceTimeoutMs;
     while (this.faultFreePeriods.isHealed && this.#missing(engine).length > 0 && engine.now() < endMs) {
       for (let i = 0; i < 10; i++) {
@@ -110,15 +117,25 @@ export class ClusterInvariants implements RunObserver {
   /** Adds the results to the outcome of a story. It passes only where all invariants held. */
   addResults(outcome: RunOutcome): RunOutcome {
     const tried = [...this.checked.values()].filter((times) => times > 0).length;
-    const { violations } = this;
+    const violations = [...this.violations];
+    // A fault that lasts spares the run its wait for the cluster, but not this.
+    const untested = outcome.passed && violations.length === 0 ? this.clients.findUntested() : undefined;
+    if (untested !== undefined)
+      violations.push({ invariant: clientsTested.name, atMs: outcome.virtualMs, what: untested });
+    const passed = outcome.passed && violations.length === 0;
     const { stopped } = this.faultFreePeriods;
     const text = `The run ended with ${joinNames(stopped)} down, so the cluster's recovery was not checked.`;
+    const warnings: RunWarning[] = [
+      ...(outcome.passed && stopped.length > 0 ? [{ name: 'component-down', text } as const] : []),
+      ...(passed ? this.clients.findWarnings() : []),
+    ];
+    const { evidence } = this.clients;
     return {
       ...outcome,
-      passed: outcome.passed && violations.length === 0,
+      passed,
       invariants: { tried, violations },
-      ...(outcome.passed &&
-        stopped.length > 0 && { warnings: [...(outcome.warnings ?? []), { name: 'component-down', text }] }),
+      ...(evidence !== undefined && { clients: evidence }),
+      ...(warnings.length > 0 && { warnings: [...(outcome.warnings ?? []), ...warnings] }),
     };
   }
 
@@ -158,6 +175,7 @@ export class ClusterInvariants implements RunObserver {
       ended: (actor) => {
         this.etcd.handleEnded(actor);
         this.faultFreePeriods.handleEnded(actor);
+        this.clients.handleEnded(actor.address);
         for (const one of this.hooks) one.ended?.(actor);
       },
       delivered: (message, receiver) => {
@@ -168,6 +186,7 @@ export class ClusterInvariants implements RunObserver {
         this.leaderLeases.handleLog(message, atMs);
         // A full etcd stops all controllers, until somebody ends its alarm.
         if (message === etcdFull) this.faultFreePeriods.recordFault(atMs, { id: 'nospace', is: 'begin' });
+        this.clients.handleLog(address, message, fields, this.faultFreePeriods.isFaultFree(atMs));
         for (const one of this.hooks) one.logged?.(address, message, fields);
       },
       input: (input) => this.faultFreePeriods.handleInput(input),

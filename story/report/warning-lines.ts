@@ -1,10 +1,11 @@
-/** Prints what stands beside a verdict: warnings, why requests have failed, and the last lines of containers that have crashed. */
+/** Prints what stands beside a verdict: warnings, why requests have failed, last lines of containers, and the calls of clients. */
 
 import { textOnly } from '../../engine/process/visible-text.ts';
 import { describeCall, type ShownCall } from '../../protocol/client-history.ts';
 import { answerLines } from '../../protocol/reasons/answer-lines.ts';
+import { plural } from '../../protocol/text/counts.ts';
 import { formatExactly, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
-import type { CrashLog, RunOutcome, RunWarning } from '../outcome.ts';
+import type { ClientEvidence, CrashLog, RunOutcome, RunWarning } from '../outcome.ts';
 
 /** Returns the warnings of several runs, each once. Counts differ from seed to seed, and do not make another warning. */
 export function commonWarnings(runs: readonly { readonly warnings?: readonly RunWarning[] }[]): RunWarning[] {
@@ -46,4 +47,14 @@ export function printCalls(output: TextOutput, calls: readonly ShownCall[] = [])
     const start = formatExactly(call.startMs);
     print(`  ${start} - ${end.padEnd(start.length)}  ${describeCall(call)}`);
   }
+}
+
+/** Prints what the verdict on the clients of an adapter rests on. */
+export function printEvidence({ print }: TextOutput, evidence: ClientEvidence | undefined): void {
+  if (evidence === undefined) return;
+  const { succeeded, failed, unknown, excused, servers, finalServers } = evidence;
+  const count = (calls: number) => calls.toLocaleString('en-US');
+  const calls = `${count(succeeded)} succeeded, ${count(failed)} failed, ${count(unknown)} unknown`;
+  const reads = servers > 1 ? `; final reads at ${finalServers} of ${servers} servers` : '';
+  print(`Calls: ${calls}; ${plural(excused, 'item', 'items')} excused${reads}`);
 }

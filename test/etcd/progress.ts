@@ -87,6 +87,8 @@ class Prober {
       call.endMs = engine.now();
       call.answered = { type: answer.type, body: answer.body } as NonNullable<RecordedCall['answered']>;
       this.revision = Math.max(this.revision, (answer.body as { revision: number }).revision);
+      // A call that began at this very time would count as overlapping.
+      engine.runFor(1);
       return true;
     }
     engine.runFor(stepMs);

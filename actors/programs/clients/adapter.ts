@@ -1,7 +1,7 @@
 /** Adapters in TypeScript: a program that makes the calls of `workload.clients` to a server. */
 
 import { AddonError } from '../../../protocol/addon-error.ts';
-import { type AdapterCall, adapterPort } from '../../../protocol/client-history.ts';
+import { type AdapterCall, adapterPort, dataKinds } from '../../../protocol/client-history.ts';
 import {
   type CallResult,
   defineProgram,
@@ -11,7 +11,7 @@ import {
   type Program,
   type Socket,
 } from '../program.ts';
-import { dataKinds, optionalCalls } from './calls.ts';
+import { optionalCalls } from './calls.ts';
 
 /** Text that is sent on a new TCP connection. The reply ends with `until`, a line end by default, or with the connection. */
 export interface TcpCall {

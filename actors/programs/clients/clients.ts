@@ -1,20 +1,28 @@
-/** The program behind `workload.clients`: several clients call an adapter, and each answer is checked as it arrives. */
+/** The program behind `workload.clients`: several clients call an adapter, and log each call for the run to judge. */
 
-import { type AdapterCall, adapterPort, clientLogs } from '../../../protocol/client-history.ts';
+import {
+  type AdapterCall,
+  adapterPort,
+  type ClientSetup,
+  clientLogs,
+  dataKinds,
+  type Invocation,
+  targetOf,
+} from '../../../protocol/client-history.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
 import { defineBuiltIn } from '../built-in-program.ts';
 import type { CallResult } from '../program.ts';
 import { endCall, errorOf, giveUp } from './call-results.ts';
-import { dataKinds, findDataKind, optionalCalls } from './calls.ts';
+import { findDataKind, optionalCalls } from './calls.ts';
+import { valuesReplacedBy } from './stale-registers.ts';
 import {
   type Client,
   type ClientsProcess,
   type ClientsState,
   type ClientTask,
-  historyOf,
   initialClients,
   nameOf,
-  serverOf,
+  nextEvent,
   withDefaults,
 } from './state.ts';
 import { beginTurn, nextServer, nextTurnMs } from './turns.ts';
@@ -28,9 +36,8 @@ export const checkingClients = defineBuiltIn<ClientsState, number>({
   name: 'clients',
   runsIn: ({ workload }) => workload.clients !== undefined,
   onStart(process) {
-    const { servers, adapter } = settingsOf(process);
     process.takeOverLog();
-    process.actor.log('debug', clientLogs.started, { target: `${adapter} ${servers}` });
+    process.actor.log('debug', clientLogs.started, { target: targetOf(process.workload.clients ?? {}) });
     process.setTimer(1, 0);
   },
   onTimer(process, number) {
@@ -72,8 +79,16 @@ function startClients(process: ClientsProcess, result: CallResult): void {
   const { kind } = found;
   const options = optionalCalls.filter((one) => names.includes(one) && (one === 'maintain' || kind === 'register'));
   process.state = initialClients(settingsOf(process), kind, options);
-  const calls = listWords([...Object.values(dataKinds[kind]), ...options]);
-  process.log(`${process.state.clients.length} clients check a ${kind} with ${calls}`);
+  const { servers, dirtyReads, staleForMs, count } = process.state.settings;
+  const calls = [...Object.values(dataKinds[kind]), ...options];
+  process.actor.log('debug', clientLogs.prepared, {
+    kind,
+    calls,
+    servers,
+    dirtyReads,
+    staleForMs,
+  } satisfies ClientSetup);
+  process.log(`${count} clients call a ${kind} with ${listWords(calls)} (a story judges the answers)`);
   for (const client of process.state.clients) continueTurn(process, client, undefined);
 }
 
@@ -81,8 +96,6 @@ function startClients(process: ClientsProcess, result: CallResult): void {
 function continueTurn(process: ClientsProcess, client: Client, task: ClientTask | undefined): void {
   const { state } = process;
   const random = () => process.random();
-  // They have exited.
-  if (state === undefined) return;
   if (task === undefined) {
     client.server = nextServer(state, client, random);
     process.setTimerAt(nextTurnMs(state, client, process.monotonic(), random), client.number);
@@ -91,18 +104,28 @@ function continueTurn(process: ClientsProcess, client: Client, task: ClientTask 
 
 function beginCall(process: ClientsProcess, client: Client, task: ClientTask): void {
   const { state } = process;
-  const { valueBytes, timeoutMs } = state.settings;
+  const { servers, valueBytes, timeoutMs } = state.settings;
   const { key } = task;
-  const startMs = process.monotonic();
+  const name = nameOf(state, task);
+  const server = servers[task.audit?.server ?? client.server] ?? '';
   const value = task.is === 'write' ? ++state.written : 0;
   const old = task.is === 'write' ? task.old : undefined;
-  const caller = { client: client.number, server: serverOf(state, client), key };
-  client.call = { ...task, startMs, value };
-  if (task.is !== 'maintain') historyOf(state, key).open++;
-  if (task.is === 'write')
-    historyOf(state, key).writes.set(value, { ...caller, value, old, startMs, endMs: Number.POSITIVE_INFINITY });
+  if (task.is === 'write') state.keys.add(key);
+  client.call = { ...task, server, value, replaces: valuesReplacedBy(state, task) };
+  const invocation = {
+    ...nextEvent(process, client),
+    server,
+    name,
+    key,
+    ...(value > 0 && { value }),
+    ...(old !== undefined && { old }),
+  };
+  process.actor.log('debug', clientLogs.invoked, invocation satisfies Invocation);
   const textOf = (number = 0) => (number === 0 ? '' : formatValue(number, valueBytes));
-  const body = JSON.stringify({ ...caller, value: textOf(value), old: textOf(old), timeoutMs } satisfies AdapterCall);
-  const url = urlOf(process, nameOf(state, task));
-  process.call({ url, method: 'POST', body, timeoutMs: timeoutMs + adapterDelayMs }, client.number);
+  const call: AdapterCall = { client: client.number, server, key, value: textOf(value), old: textOf(old), timeoutMs };
+  const body = JSON.stringify(call);
+  process.call(
+    { url: urlOf(process, name), method: 'POST', body, timeoutMs: timeoutMs + adapterDelayMs },
+    client.number,
+  );
 }

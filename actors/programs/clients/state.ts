@@ -1,20 +1,28 @@
-/** What the clients of one container know. */
+/** What the clients of one container know. It serves only to choose their next calls. */
 
-import type { ClientsProgram } from '../../../protocol/client-history.ts';
-import { getOrCreate } from '../../../protocol/memoize.ts';
+import { type ClientsProgram, type DataKind, dataKinds } from '../../../protocol/client-history.ts';
 import type { BuiltInProcess } from '../built-in-program.ts';
-import { type DataKind, dataKinds } from './calls.ts';
-import { emptyHistory, type KeyHistory } from './key-history.ts';
-import { emptyAccount, type QueueAccount } from './queue-account.ts';
-import type { MissedWrites } from './stale-reads.ts';
+
+/** One client reads everything at one server. */
+export interface Audit {
+  /** The index of the server. */
+  readonly server: number;
+  readonly unread: string[];
+}
 
 /** What a client does next. A write with `old` is a compare-and-swap. */
-export type ClientTask =
-  | { readonly is: 'write'; readonly key: string; readonly old?: number | undefined }
-  | { readonly is: 'read' | 'maintain'; readonly key: string };
+export type ClientTask = { readonly key: string; readonly audit?: Audit } & (
+  | { readonly is: 'write'; readonly old?: number | undefined }
+  | { readonly is: 'read' | 'maintain' }
+);
 
 /** A call that waits for its answer. */
-export type OpenCall = ClientTask & { readonly startMs: number; readonly value: number };
+export type OpenCall = ClientTask & {
+  readonly server: string;
+  readonly value: number;
+  /** The values that are stale once this write is acknowledged. */
+  readonly replaces: readonly number[];
+};
 
 export interface Client {
   /** From 1 on. */
@@ -26,12 +34,10 @@ export interface Client {
   failingSinceMs: number | undefined;
 }
 
-/** One client reads everything, after a write of its own. That shows old losses, and that the server still serves. */
-export interface Audit {
-  readonly client: number;
-  /** When that write began. */
-  readonly fromMs: number;
-  readonly unread: string[];
+/** The values that a register is known to have had, of which 0 stands for none. */
+export interface KnownValues {
+  readonly current: Set<number>;
+  readonly replaced: Set<number>;
 }
 
 export interface ClientsState {
@@ -40,22 +46,29 @@ export interface ClientsState {
   /** The optional calls that the adapter has. */
   readonly options: readonly string[];
   readonly clients: readonly Client[];
-  /** By key. All but registers have only the empty one. */
-  readonly histories: Map<string, KeyHistory>;
-  readonly queue: QueueAccount;
-  readonly missed: MissedWrites;
+  /** The keys that were written. All but registers have only the empty one. */
+  readonly keys: Set<string>;
+  /** By key; only where reads may be stale. */
+  readonly registers: Map<string, KnownValues>;
+  /** How many starts and ends of calls were logged. */
+  events: number;
   /** The number of the last write. */
   written: number;
   acknowledged: number;
-  audit: Audit | undefined;
+  audits: number;
+  /** When the audit began that is under way. */
+  auditSinceMs: number | undefined;
   auditDueMs: number;
   maintenanceDueMs: number;
-  /** The last problem that was logged since the clients were served. */
-  problem: string | undefined;
+  /** The last problem that was printed, until a call with this name succeeds. */
+  problem: { readonly name: string; readonly text: string } | undefined;
 }
 
 /** A note is the number of a client, or 0 while the adapter is asked for its calls. */
 export type ClientsProcess = BuiltInProcess<ClientsState, number>;
+
+/** Each so many acknowledged writes make the pauses longer by their first length, since reads grow with them. */
+const writesPerSlowdown = 2000;
 
 export function withDefaults(given: ClientsProgram): Required<ClientsProgram> {
   const { servers = [''], adapter = '127.0.0.1', count = Math.max(3, servers.length) } = given;
@@ -79,24 +92,27 @@ export function initialClients(
     kind,
     options,
     clients,
-    histories: new Map(),
-    queue: emptyAccount(),
-    missed: new Map(),
+    keys: new Set(),
+    registers: new Map(),
+    events: 0,
     written: 0,
     acknowledged: 0,
-    audit: undefined,
+    audits: 0,
+    auditSinceMs: undefined,
     auditDueMs: 0,
     maintenanceDueMs: 0,
     problem: undefined,
   };
 }
 
-export function historyOf({ histories }: ClientsState, key: string): KeyHistory {
-  return getOrCreate(histories, key, emptyHistory);
+/** Counts the start or the end of a call, and returns its place in the history. */
+export function nextEvent(process: ClientsProcess, client: Client) {
+  return { order: process.state.events++, atMs: process.monotonic(), client: client.number };
 }
 
-export function serverOf({ settings }: ClientsState, client: Client): string {
-  return settings.servers[client.server] ?? '';
+/** Returns how much longer than at first all pauses are. */
+export function slowdownOf({ acknowledged }: ClientsState): number {
+  return 1 + Math.floor(acknowledged / writesPerSlowdown);
 }
 
 /** Returns the name that a call has in the adapter. */

@@ -1,34 +1,34 @@
 /** Decides what a client does in its turn, when its next turn is, and which server it calls. */
 
-import { isCrowded } from './key-history.ts';
-import { type Client, type ClientsState, type ClientTask, historyOf } from './state.ts';
+import { beginAudit } from './audits.ts';
+import { type Client, type ClientsState, type ClientTask, slowdownOf } from './state.ts';
 
 /** The registers, of which two get all writes at a time. So clients meet at a key, and most keys hold old data. */
 const keyCount = 24;
 const writesPerKey = 8;
 /** The share of turns that read a set or a log. */
 const readShare = 0.2;
+/** The share of writes that their client reads at once. */
+const readBackShare = 0.1;
 const maintenanceEveryMs = 4000;
 /** Other clients stop adding to a queue that takes longer than this to empty. */
 const drainMs = 1000;
-/** Each so many acknowledged writes make the pauses longer by their first length, since reads grow with them. */
-const writesPerSlowdown = 2000;
 
 /**
  * Returns the first call of a turn; undefined if the client sits it out. A register is read before it is written, since
  * a write would hide that the one before it is lost.
  */
 export function beginTurn(state: ClientsState, nowMs: number, random: () => number): ClientTask | undefined {
-  const { kind, audit, acknowledged } = state;
+  const { kind, auditSinceMs, acknowledged } = state;
   // A server may take no more writes until it is maintained.
   const isOverdue = acknowledged > 0 && nowMs >= state.maintenanceDueMs + maintenanceEveryMs;
   const maintenance = isOverdue ? beginMaintenance(state, nowMs, random) : undefined;
   if (maintenance !== undefined) return maintenance;
-  if (kind === 'queue') return audit && nowMs > audit.fromMs + drainMs ? undefined : { is: 'write', key: '' };
-  const key = kind === 'register' ? `k${Math.floor(acknowledged / writesPerKey + 2 * random()) % keyCount}` : '';
-  const history = historyOf(state, key);
-  if (isCrowded(history)) return history.open > 0 ? undefined : { is: 'read', key };
-  return { is: kind === 'register' || random() < readShare ? 'read' : 'write', key };
+  const audit = beginAudit(state, nowMs);
+  if (audit !== undefined) return audit;
+  if (kind === 'queue') return nowMs > (auditSinceMs ?? nowMs) + drainMs ? undefined : { is: 'write', key: '' };
+  if (kind !== 'register') return { is: random() < readShare ? 'read' : 'write', key: '' };
+  return { is: 'read', key: `k${Math.floor(acknowledged / writesPerKey + 2 * random()) % keyCount}` };
 }
 
 /** Returns the maintenance, if it is due. It usually follows a write at once, which the server may still have in a buffer. */
@@ -38,24 +38,23 @@ export function beginMaintenance(state: ClientsState, nowMs: number, random: () 
   return { is: 'maintain', key: '' };
 }
 
+/** Returns the read that sometimes follows a write at once. It finds a server that acknowledges a write too early. */
+export function readAfterWrite({ kind }: ClientsState, key: string, random: () => number): ClientTask | undefined {
+  return kind !== 'queue' && random() < readBackShare ? { is: 'read', key } : undefined;
+}
+
 /** Returns the write that follows the read of a register at once. */
 export function writeAfterRead(
   state: ClientsState,
   key: string,
   seen: number | undefined,
   random: () => number,
-): ClientTask | undefined {
-  if (isCrowded(historyOf(state, key))) return undefined;
+): ClientTask {
   return { is: 'write', key, old: state.options.includes('compareAndSwap') && random() < 0.5 ? seen : undefined };
 }
 
 /** A register whose read is stale is left alone, in case its write is lost. A write to another shows whether the server works. */
 export const writeAfterStaleRead: ClientTask = { is: 'write', key: `k${keyCount}` };
-
-/** Returns how much longer than at first all pauses are. */
-export function slowdownOf({ acknowledged }: ClientsState): number {
-  return 1 + Math.floor(acknowledged / writesPerSlowdown);
-}
 
 /** Returns when a client's next turn is. Half of all turns begin on a common beat, so that calls overlap. */
 export function nextTurnMs(state: ClientsState, client: Client, nowMs: number, random: () => number): number {

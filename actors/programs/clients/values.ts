@@ -1,5 +1,7 @@
 /** The text of a value: its number, and letters that depend on it. They fill the server's files, and show damage. */
 
+import type { CallOutcome, DataKind } from '../../../protocol/client-history.ts';
+
 const filler = lettersWithoutPattern(8191);
 
 /** Returns letters that hardly compress, from Lehmer's generator. */
@@ -26,4 +28,17 @@ export function formatValue(value: number, bytesMax: number): string {
 export function parseValue(text: string, bytesMax: number): number | undefined {
   const value = Number.parseInt(text.slice(0, 16), 10);
   return value > 0 && text === formatValue(value, bytesMax) ? value : undefined;
+}
+
+/** Returns the values in an adapter's answer to a read, or the first text in it that is not a value. */
+export function parseAnswer(kind: DataKind, body: string, bytesMax: number): CallOutcome {
+  if (body === '') return { seen: [] };
+  const whole = body.endsWith('\n') ? body.slice(0, -1) : body;
+  const seen: number[] = [];
+  for (const text of kind === 'set' || kind === 'log' ? whole.split('\n') : [whole]) {
+    const value = parseValue(text, bytesMax);
+    if (value === undefined) return { foreign: { start: text.slice(0, 24), length: text.length } };
+    seen.push(value);
+  }
+  return { seen };
 }

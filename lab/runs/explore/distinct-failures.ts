@@ -1,6 +1,6 @@
 /** The failures of an exploration, one for each bug as far as that can be told, each with its shortest schedule. */
 
-import { clientsServed } from '../../../story/invariants/cluster/clients.ts';
+import { clientsServed, clientsTested } from '../../../story/invariants/cluster/clients.ts';
 import { withoutValues } from '../coverage/abstractions.ts';
 import { describeCrash, type FailureReason, patternOf } from '../trial/reasons.ts';
 import type { Trial } from '../trial/run-trial.ts';
@@ -41,7 +41,8 @@ export function reasonOfFinding(trial: Trial, schedule: Schedule = []): FindingR
   const nodeOf = (pod: unknown) =>
     trial.activity?.processes.findLast(({ target }) => target.pod === pod)?.node ??
     trial.histories?.findLast((one) => one.pod === String(pod).split('/').at(-1))?.node;
-  if ((reason.isOfStory || reason.group === clientsServed.name) && leavesDiskError(schedule, nodeOf)) return undefined;
+  const isUnserved = [clientsServed, clientsTested].some(({ name }) => name === reason.group);
+  if ((reason.isOfStory || isUnserved) && leavesDiskError(schedule, nodeOf)) return undefined;
   const withSymptom = (one: FailureReason, detail = '') => ({
     ...one,
     symptom: `${one.group}: ${withoutValues(patternOf(detail))}`,

@@ -3,6 +3,7 @@
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
+import { withUnjudgedClients } from '../../../story/invariants/clients/client-runs.ts';
 import { clientInvariants, livenessProperties } from '../../../story/invariants/cluster/built-in.ts';
 import type { Violation } from '../../../story/invariants/cluster/violation.ts';
 import type { OutcomeOptions, RunOutcome } from '../../../story/outcome.ts';
@@ -60,7 +61,7 @@ export function runOnce(
   }: ObserverOptions = {},
 ): RunResult {
   const fingerprintObserver = new FingerprintObserver();
-  const invariants = isWatched ? (moment?.observed.invariants ?? new ClusterInvariants()) : undefined;
+  const invariants = isWatched ? (moment?.observed.invariants ?? new ClusterInvariants(story.story)) : undefined;
   const checker =
     invariants && soughtFailure !== undefined ? new FirstViolationObserver(invariants, soughtFailure) : invariants;
   try {
@@ -71,7 +72,7 @@ export function runOnce(
     if (skipsStep !== undefined) run.context.skipsStep = skipsStep;
     else delete run.context.skipsStep;
     const played = run.playToEnd(saving && momentSaver({ run, script: story, invariants }, saving));
-    const outcome = invariants?.addResults(played) ?? played;
+    const outcome = invariants?.addResults(played) ?? withUnjudgedClients(played, story.story);
     return { outcome, error: undefined, fingerprint: outcome.fingerprint };
   } catch (error) {
     return { outcome: undefined, error, fingerprint: fingerprintObserver.fingerprint };

@@ -64,6 +64,8 @@ export interface Trial {
   readonly assumptions?: readonly AssumptionSummary[];
   /** As in `RunOutcome`. */
   readonly warnings?: readonly RunWarning[];
+  /** As in `RunOutcome`. */
+  readonly clients?: RunOutcome['clients'];
 }
 
 /** The result of one claim. */
@@ -161,6 +163,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     ...(outcome?.endpointGaps !== undefined && { endpointGaps: outcome.endpointGaps }),
     ...(assumptions.length > 0 && { assumptions }),
     ...(outcome?.warnings !== undefined && { warnings: outcome.warnings }),
+    ...(outcome?.clients !== undefined && { clients: outcome.clients }),
     ...(outcome?.history !== undefined && { history: outcome.history }),
     ...(outcome?.pods !== undefined && { pods: outcome.pods }),
   };

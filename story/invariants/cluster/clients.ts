@@ -1,65 +1,51 @@
-/** The invariants of `workload.clients`. The clients check their history themselves, and report in their log. */
+/** The invariants of `workload.clients`. The checkers of their history are in `story/invariants/clients/`. */
 
-import { type Contradiction, clientLogs } from '../../../protocol/client-history.ts';
-import { formatLength } from '../../../protocol/text/text-output.ts';
+import { clientLogs, shiftCalls } from '../../../protocol/client-history.ts';
 import type { Invariant } from './invariant.ts';
 
 export const clientHistory: Invariant = {
   name: "the clients' history is consistent",
   checks: 'each read of a register, set or log, for linearizability; each item of a queue, for its delivery',
-  watch({ keep }, { checked, violated }) {
-    const seen = keep({ targets: new Set<unknown>(), isShared: false });
+  watch({ clients }, { checked, violated }) {
     return {
-      logged(_address, message, fields = {}) {
-        if (message === clientLogs.served) checked();
-        if (message === clientLogs.started && seen.targets.size === seen.targets.add(fields.target).size) {
-          seen.isShared = true;
+      logged(address, message, fields) {
+        if (message === clientLogs.started && clients.isShared)
           violated('it cannot be checked, since the clients have started twice: run one pod with restartPolicy: Never');
-        }
-        if (message !== clientLogs.contradicted || seen.isShared) return;
-        const { anomaly, calls } = fields as unknown as Contradiction;
-        violated(anomaly, calls);
+        if (message !== clientLogs.completed || clients.isShared) return;
+        if (fields?.seen !== undefined) checked();
+        const contradiction = clients.runs.get(address)?.history.contradiction;
+        if (contradiction !== undefined)
+          violated(contradiction.anomaly, shiftCalls(contradiction.calls, -Number(fields?.atMs)));
       },
     };
   },
 };
 
-/** How far the clients of one container have come. Times are in ms since the epoch. */
-interface ClientProgress {
-  /** When they last began and ended to write and to read everything. */
-  served?: { readonly fromMs: number; readonly untilMs: number };
-  problem?: string;
-}
-
-/** Clients that are served log that every 3 s. */
-const servedForMs = 5000;
-
 export const clientsServed: Invariant = {
   name: 'in the end the clients are served',
-  checks: 'a write that begins after the last fault is acknowledged, and everything can be read after it',
-  watch({ keep, now, faultFreePeriods }, { checked }) {
-    const progress = keep(new Map<string, ClientProgress>());
-    const describe = ({ served, problem = 'no call has ended' }: ClientProgress) => {
-      if (served === undefined) return `they were never served: ${problem}`;
-      if (served.fromMs >= faultFreePeriods.lastFaultMs && now() - served.untilMs <= servedForMs) return undefined;
-      return `they have not been served for ${formatLength(now() - served.untilMs)}: ${problem}`;
-    };
+  checks: 'after the story, a write is acknowledged, and everything is read at each server that serves without faults',
+  watch({ clients }, { checked }) {
     return {
-      logged(address, message, fields = {}) {
-        if (message === clientLogs.started) progress.set(address, {});
-        else if (message === clientLogs.contradicted) progress.delete(address);
-        else if (message === clientLogs.unserved)
-          progress.set(address, { ...progress.get(address), problem: String(fields.problem) });
-        else if (message === clientLogs.served)
-          progress.set(address, { served: { fromMs: now() - Number(fields.lengthMs), untilMs: now() } });
-      },
-      ended({ address }) {
-        const known = progress.get(address);
-        if (known !== undefined) progress.set(address, { problem: 'their container has ended', ...known });
+      wrote({ resource, now }) {
+        if (resource === 'pods' && now !== undefined) clients.handlePod(now.metadata.name);
       },
       missing() {
-        if (progress.size > 0) checked();
-        return [...progress.values()].map(describe).find((what) => what !== undefined);
+        if (clients.evidence !== undefined) checked();
+        return clients.findUnserved();
+      },
+    };
+  },
+};
+
+export const clientsTested: Invariant = {
+  name: 'each kind of call succeeds',
+  checks: 'the clients have started, and each call of their adapter has succeeded at least once',
+  watch({ clients }, { checked }) {
+    return {
+      missing() {
+        if (clients.evidence !== undefined) checked();
+        // Clients that are not served are one finding.
+        return clients.findUnserved() === undefined ? clients.findUntested() : undefined;
       },
     };
   },

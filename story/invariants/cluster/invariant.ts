@@ -2,6 +2,7 @@
 
 import type { EndedActor, SpawnedActor } from '../../../engine/core/recorder.ts';
 import type { Message } from '../../../protocol/message.ts';
+import type { ClientRuns } from '../clients/client-runs.ts';
 import type { CommittedLog } from './committed-log.ts';
 import type { FaultFreePeriods } from './fault-free-periods.ts';
 import type { ForbiddenWrites } from './forbidden-writes.ts';
@@ -16,6 +17,7 @@ export interface InvariantContext {
   readonly leaderLeases: LeaderLeases;
   readonly faultFreePeriods: FaultFreePeriods;
   readonly forbiddenWrites: ForbiddenWrites;
+  readonly clients: ClientRuns;
   /** Returns ms since the Unix epoch, independent of the machines' clocks. */
   now(): number;
   /** Returns the state of a living actor. It is read-only. */

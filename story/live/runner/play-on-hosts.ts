@@ -5,6 +5,7 @@ import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { KubernetesEvent } from '../../../protocol/objects.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import type { PublishedBlock } from '../../../trace/hosts/received-blocks.ts';
+import { withUnjudgedClients } from '../../invariants/clients/client-runs.ts';
 import { safetyInvariants } from '../../invariants/cluster/built-in.ts';
 import { cacheConsistency } from '../../invariants/cluster/cache-consistency.ts';
 import type { RunOutcome } from '../../outcome.ts';
@@ -118,7 +119,10 @@ function play(
   const site = new LiveSite(found, feed, story.seed);
   const { engine } = site;
   const invariants = options.isWatched
-    ? new ClusterInvariants(safetyInvariants.filter((one) => one !== cacheConsistency))
+    ? new ClusterInvariants(
+        story.story,
+        safetyInvariants.filter((one) => one !== cacheConsistency),
+      )
     : undefined;
   let isOver = false;
   const lines: RunReporter = { ...reporter, begin: () => {}, line: (line) => isOver || reporter.line(line) };
@@ -169,13 +173,13 @@ function play(
     const live = { hosts, speed: feed.speed, lagMs: Math.round(feed.lagMs) };
     if (invariants !== undefined) {
       untilHostIsLost(() => invariants.end(engine, feed.failure !== undefined || feed.losses.length > 0));
-      // The clients of an adapter check their history themselves.
+      // The history of an adapter's clients comes from one host, and is judged only while it is whole.
       const late = invariants.violations.splice(violationCount);
       invariants.violations.push(...late.filter(({ calls }) => calls !== undefined));
       const unchecked = feed.losses.length > 0 ? '; nor any other after a host was lost' : '';
       caveats.push({ name: 'invariants', text: `not checked on a live cluster: ${cacheConsistency.name}${unchecked}` });
       outcome = invariants.addResults(outcome);
-    }
+    } else outcome = withUnjudgedClients(outcome, story.story);
     const stop = outcome.stop ?? (feed.failure && { atMs: engine.now() - engine.epochMs, what: feed.failure.message });
     reporter.end({ ...outcome, stop, passed: outcome.passed && stop === undefined, live: { ...live, caveats } });
   } finally {

@@ -1,6 +1,5 @@
 /** Keeps the last lines that crashed containers have printed, since a story has no `kubectl logs`. */
 
-import { clientLogs } from '../../../protocol/client-history.ts';
 import { programLogged } from '../../../protocol/container-program.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ProcessExited } from '../../../protocol/messages/container.ts';
@@ -36,17 +35,14 @@ export class CrashLogs {
   private readonly crashes = new Map<string, CrashLog>();
   /** The containers in which a user's program has printed something. */
   private readonly ownPrograms = new Set<string>();
-  /** The containers whose clients have reported why they exit. The verdict has that. */
-  private readonly explained = new Set<string>();
 
   handleLog(address: string, message: string): void {
-    if (message === clientLogs.contradicted) this.explained.add(address);
     if (message === programLogged) this.ownPrograms.add(address);
   }
 
   /** Handles a message that was sent. */
   handleMessage(message: Message): void {
-    if (message.type !== 'process.exited' || this.explained.has(message.from)) return;
+    if (message.type !== 'process.exited') return;
     const [, , , , uid = '', , container = ''] = message.from.split('.');
     const all = (message as ProcessExited).body.log?.lines ?? [];
     const isMadeUp = madeUpEnd.test(all.at(-1)?.text ?? '');

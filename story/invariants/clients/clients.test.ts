@@ -1,11 +1,9 @@
 /** The clients find nothing in a correct store, whatever happens to their calls, and name each kind of mistake. */
 
 import { describe, expect, test } from 'vitest';
-import { type DataKind, findDataKind } from './calls.ts';
+import { type DataKind, dataKinds } from '../../../protocol/client-history.ts';
 import { anomalies } from './contradictions.ts';
-import { type MissedWrites, noteMissed } from './stale-reads.ts';
-import { type Play, playClients, type Store } from './testing/play-clients.ts';
-import { formatValue, parseValue } from './values.ts';
+import { type Play, plainPass, playClients, type Store } from './testing/play-clients.ts';
 
 const kinds: readonly DataKind[] = ['register', 'set', 'log', 'queue'];
 const seeds = [11, 222, 3333, 44_444];
@@ -25,9 +23,8 @@ describe.each(kinds)('a correct %s', (kind) => {
     ['stale reads allowed', { delayMs: 100, lossShare: 0.1, settings: { staleForMs: 1 } }],
   ])('passes with %s', (_, play) => {
     for (const seed of seeds) {
-      const { contradiction, exitCode, servedMs = 0 } = playClients({ kind, seed, ...play });
-      expect([contradiction, exitCode]).toEqual([undefined, undefined]);
-      expect(servedMs).toBeGreaterThan(0);
+      const { contradiction, unserved, untested } = playClients({ kind, seed, waitMs: 600_000, ...play });
+      expect([contradiction, unserved, untested]).toEqual([undefined, undefined, undefined]);
     }
   });
 });
@@ -61,6 +58,33 @@ test('a register that loses only its latest write is found before another write 
     expect(finding.length).toBeLessThanOrEqual(4);
   }
 });
+
+test.each(['register', 'set', 'log'] as const)(
+  'a %s that shows a write a moment after its acknowledgement is found',
+  (kind) => {
+    // The next call of a single client begins at the very time of the acknowledgement, or a whole turn later.
+    let shownMs = 0;
+    let pending: (() => unknown) | undefined;
+    const delay = ({ calls }: Store) => {
+      const write = calls[dataKinds[kind].write];
+      calls.compareAndSwap = () => ['false'];
+      calls[dataKinds[kind].write] = (call) => {
+        pending = () => write?.(call);
+        return [];
+      };
+    };
+    const isUnanswered = (name: string, nowMs: number) => {
+      if (name === dataKinds[kind].read && nowMs < shownMs) return false;
+      pending?.();
+      pending = undefined;
+      shownMs = nowMs + 5;
+      return false;
+    };
+    const { anomaly, calls = [] } =
+      playClients({ kind, settings: { count: 1 }, at: { 0: delay }, isUnanswered }).contradiction ?? {};
+    expect([anomaly, calls.at(-1)?.startMs]).toEqual([anomalies.lost, calls.at(-2)?.endMs]);
+  },
+);
 
 test('a swap that ignores the old value is found', () => {
   const at = {
@@ -165,30 +189,58 @@ test.each(['register', 'set'] as const)('with staleForMs, a %s may lag behind, b
   const settings = { staleForMs: 5000 };
   const briefly = { 10000: freeze, 13000: () => thaw() };
   expect(findingOf({ kind, at: briefly })[0]).toBe(anomalies.lost);
-  expect(playClients({ kind, settings, at: briefly })).toMatchObject({ problem: undefined });
-  expect(playClients({ kind, settings, at: briefly }).contradiction).toBeUndefined();
+  expect(playClients({ kind, settings, at: briefly })).toMatchObject(plainPass);
   expect(findingOf({ kind, settings, at: { 10000: freeze } })[0]).toBe(anomalies.lost);
 });
 
-test('with staleForMs, an old write is lost if only some reads miss it, but not if one does', () => {
-  const playWith = (misses: (nth: number) => boolean, forMs: number) => {
-    let reads = 0;
-    const damage = (store: Store) => {
-      store.calls.members = () => store.values.slice(misses(reads++) ? 1 : 0);
+test.each(['register', 'set', 'log'] as const)(
+  'with staleForMs, the end of the run waits for what a %s has lost',
+  (kind) => {
+    const lose = (store: Store) => {
+      store.registers.delete('k2');
+      store.values.splice(-1);
     };
-    return playClients({ kind: 'set', settings: { staleForMs: 5000 }, at: { 10000: damage }, forMs });
-  };
-  expect(playWith((nth) => nth % 20 === 0, 60_000).contradiction?.anomaly).toBe(anomalies.lost);
-  expect(playWith((nth) => nth === 0, 60_000).problem).toMatch(/miss the write of \d+$/);
-  expect(playWith((nth) => nth === 0, 80_000)).toMatchObject({ problem: undefined });
-});
+    const play = { kind, settings: { staleForMs: 60_000 }, forMs: 10_000, at: { 9000: lose } };
+    const { contradiction, endMs } = playClients({ ...play, waitMs: 600_000 });
+    expect(contradiction).toBeDefined();
+    if (kind === 'log') return;
+    expect(contradiction?.calls.at(-1)?.outcome).toMatch(/, later than staleForMs allows$/);
+    expect(endMs).toBeGreaterThan(60_000);
+    expect(playClients(play).unserved).toMatch(/^they cannot read everything: reads miss the write of \d+$/);
+  },
+);
 
-test('a slow reply does not make a read staler', () => {
-  const all: MissedWrites = new Map();
-  const call = { client: 1, server: 'a', key: '' };
-  const write = { ...call, value: 1, startMs: 0, endMs: 1 };
-  noteMissed(all, { ...call, seen: [], startMs: 9, endMs: 10 }, write, 1000);
-  expect(noteMissed(all, { ...call, seen: [], startMs: 110, endMs: 1600 }, write, 1000)).toBe(100);
+test.each([{}, { dirtyReads: true }, { staleForMs: 5000 }, { dirtyReads: true, staleForMs: 5000 }])(
+  'a failed write that hides all later ones is found with %j',
+  (settings) => {
+    const stick = ({ calls }: Store) => {
+      const stuck = new Map<string, string>();
+      calls.read = ({ key }) => [stuck.get(key) ?? []].flat();
+      calls.write = ({ key, value }) => void (stuck.has(key) || stuck.set(key, value));
+      calls.compareAndSwap = () => ['false'];
+    };
+    const isUnanswered = (name: string, nowMs: number) => name === 'write' && nowMs < 3000;
+    const { anomaly, calls = [] } =
+      playClients({ kind: 'register', settings, at: { 0: stick }, isUnanswered }).contradiction ?? {};
+    expect([anomaly, calls.length]).toEqual([anomalies.lost, 4]);
+  },
+);
+
+test('a text that is too long for a finding is cut, and one from another key is invented', () => {
+  const answer = (read: (store: Store) => string[]) => ({
+    10000: (store: Store) => {
+      store.calls.read = () => read(store);
+    },
+  });
+  expect(findingOf({ kind: 'register', at: answer(() => ['x'.repeat(30)]) })).toEqual([
+    anomalies.invented,
+    `read kN: returned "${'x'.repeat(24)}…" (N bytes)`,
+  ]);
+  expect(findingOf({ kind: 'register', at: answer(({ registers }) => [registers.get('k2') as string]) })).toEqual([
+    anomalies.invented,
+    expect.stringMatching(/^(write|swap) kN .*: acknowledged$/),
+    'read kN: returned N',
+  ]);
 });
 
 test('one client asks all servers', () => {
@@ -203,7 +255,10 @@ test('a swap counts only if its adapter says true', () => {
   const refuse = (store: Store) => {
     store.calls.compareAndSwap = () => ['False'];
   };
-  expect(findingOf({ kind: 'register', at: { 0: refuse } })).toEqual(['nothing']);
+  expect(playClients({ kind: 'register', at: { 0: refuse } })).toMatchObject({
+    contradiction: undefined,
+    untested: 'compareAndSwap never succeeded: compareAndSwap fails: it returns false',
+  });
 });
 
 test('a queue may hold an item back for a minute, and is not served meanwhile', () => {
@@ -212,11 +267,10 @@ test('a queue may hold an item back for a minute, and is not served meanwhile', 
     11500: (store: Store) => (held = store.values.splice(0, 1)),
     72000: (store: Store) => store.values.push(...held),
   };
-  expect(playClients({ kind: 'queue', at, forMs: 70_000 }).problem).toMatch(
+  expect(playClients({ kind: 'queue', at, forMs: 60_000, waitMs: 10_000 }).unserved).toMatch(
     /^the queue is empty, but has not delivered/,
   );
-  const { servedMs, contradiction } = playClients({ kind: 'queue', at, forMs: 200_000 });
-  expect([servedMs, contradiction]).toEqual([expect.closeTo(200_000, -4), undefined]);
+  expect(playClients({ kind: 'queue', at, forMs: 200_000 })).toMatchObject(plainPass);
 });
 
 test('a queue may send an item ahead to each connection', () => {
@@ -227,24 +281,14 @@ test('a queue may send an item ahead to each connection', () => {
       return ahead.get(client)?.splice(0);
     };
   };
-  const { servedMs, contradiction } = playClients({ kind: 'queue', at: { 0: sendAhead }, forMs: 200_000 });
-  expect(contradiction).toBeUndefined();
-  expect(servedMs).toBeGreaterThan(180_000);
+  expect(playClients({ kind: 'queue', at: { 0: sendAhead }, forMs: 200_000 })).toMatchObject(plainPass);
 });
 
 test('clients whose writes fail are not served, although they can read', () => {
   const isUnanswered = (name: string, nowMs: number) => name !== 'read' && nowMs > 10_000;
-  const { servedMs, problem } = playClients({ kind: 'register', isUnanswered, forMs: 60_000 });
-  expect(servedMs).toBeLessThan(10_100);
-  expect(problem).toMatch(/^(write|compareAndSwap) fails: timeout$/);
-});
-
-test('a value has one text, and any other is not that value', () => {
-  const texts = Array.from({ length: 200 }, (_, i) => formatValue(i + 1, 10_000));
-  expect(texts.map((text) => parseValue(text, 10_000))).toEqual(texts.map((_, i) => i + 1));
-  expect(texts.map((text) => parseValue(`${text.slice(0, -1)}_`, 10_000)).filter(Boolean)).toEqual([]);
-  expect(Math.max(...texts.map(({ length }) => length))).toBeLessThan(10_005);
-  expect(formatValue(17, 0)).toBe('17');
+  expect(playClients({ kind: 'register', isUnanswered, forMs: 60_000 }).unserved).toMatch(
+    /^they have not been served for 1:\d\d\.\d: (write|compareAndSwap) fails: timeout$/,
+  );
 });
 
 test('maintenance follows a write at once, and still comes while all writes fail', () => {
@@ -261,12 +305,4 @@ test('maintenance follows a write at once, and still comes while all writes fail
   const followsWrite = (ms: number) => calls.some(({ name, atMs }) => name === 'add' && atMs < ms && ms < atMs + 5);
   expect(new Set(times.filter((ms) => ms > 4000 && ms < 20_000).map(followsWrite))).toEqual(new Set([true]));
   expect(times.at(-1)).toBeGreaterThan(21_000);
-});
-
-test('an adapter needs exactly one pair of calls', () => {
-  expect(findDataKind(['entries', 'append', 'maintain'])).toEqual({ kind: 'log' });
-  expect(findDataKind(['write'])).toEqual({ problem: expect.stringContaining('has write, but needs write and read') });
-  expect(findDataKind(['write', 'read', 'add', 'members'])).toEqual({
-    problem: expect.stringContaining('keep one pair'),
-  });
 });

@@ -1,15 +1,18 @@
-/** Runs the clients against a store in memory, whose calls take random times and can get lost. */
+/** Runs the clients against a store in memory, whose calls take random times and can get lost, and judges them. */
 
+import type { BuiltInProcess, WholeCallResult } from '../../../../actors/programs/built-in-program.ts';
+import { optionalCalls } from '../../../../actors/programs/clients/calls.ts';
+import { checkingClients } from '../../../../actors/programs/clients/clients.ts';
+import type { HttpCall } from '../../../../actors/programs/program.ts';
 import {
   type AdapterCall,
   type ClientsProgram,
-  type Contradiction,
-  clientLogs,
+  type DataKind,
+  dataKinds,
 } from '../../../../protocol/client-history.ts';
-import type { BuiltInProcess, WholeCallResult } from '../../built-in-program.ts';
-import type { HttpCall } from '../../program.ts';
-import { type DataKind, dataKinds, optionalCalls } from '../calls.ts';
-import { checkingClients } from '../clients.ts';
+import { StoredObjects } from '../../cluster/stored-objects.ts';
+import { ClientRuns } from '../client-runs.ts';
+import { randomFrom } from './drawn-histories.ts';
 
 /** A correct store. A test changes its data, or replaces one of its calls. */
 export class Store {
@@ -45,28 +48,25 @@ export interface Play {
   readonly at?: Readonly<Record<number, (store: Store) => void>>;
   /** Returns whether a call takes effect, but is never answered. */
   readonly isUnanswered?: (name: string, nowMs: number) => boolean;
+  /** Returns whether a server answers a call with an error, without any effect. */
+  readonly isRefused?: (name: string, server: string, nowMs: number) => boolean;
+  /** When the first fault is. */
+  readonly faultMs?: number;
+  /** For how long after the story the clients may go on, until they are served. */
+  readonly waitMs?: number;
+  readonly objects?: StoredObjects;
 }
 
-export interface Played {
-  contradiction?: Contradiction;
-  exitCode?: number;
-  /** When the clients were last served, and what has kept them from that since. */
-  servedMs?: number;
-  problem?: string | undefined;
-  calls: number;
-}
-
-export function playClients(play: Play): Played {
+/** Returns the verdict on the clients, and when the run has ended. */
+export function playClients(play: Play) {
   const { kind, seed = 1, settings = {}, forMs = 30_000, delayMs = 2, lossShare = 0, at = {}, isUnanswered } = play;
+  const { isRefused, faultMs = Number.POSITIVE_INFINITY, waitMs = 20_000, objects = new StoredObjects() } = play;
   const store = new Store();
-  const played: Played = { calls: 0 };
+  const runs = new ClientRuns(undefined, objects);
   const events: { readonly atMs: number; run(): void }[] = [];
+  const printed: string[] = [];
+  const random = randomFrom(seed);
   let nowMs = 0;
-  let state = seed;
-  const random = () => {
-    state = (state * 48_271) % 2_147_483_647;
-    return state / 2_147_483_647;
-  };
   const later = (ms: number, run: () => void) => {
     events.splice(events.findLastIndex(({ atMs }) => atMs <= nowMs + ms) + 1, 0, { atMs: nowMs + ms, run });
   };
@@ -77,8 +77,9 @@ export function playClients(play: Play): Played {
     const name = url.slice(url.lastIndexOf('/') + 1);
     const names = [...Object.values(dataKinds[kind]), ...optionalCalls.filter((one) => one in store.calls)];
     const perform = () => (body === undefined ? names : (store.calls[name]?.(JSON.parse(body)) ?? []));
-    played.calls++;
-    if (body !== undefined && (random() < lossShare || isUnanswered?.(name, nowMs))) {
+    if (body !== undefined && isRefused?.(name, JSON.parse(body).server, nowMs))
+      answer(delay(), note, { status: 503, body: 'not now' });
+    else if (body !== undefined && (random() < lossShare || isUnanswered?.(name, nowMs))) {
       if (isUnanswered !== undefined) later(delay(), perform);
       else if (random() < 0.5) later(random() ** 3 * 3 * timeoutMs, perform);
       answer(timeoutMs, note, { error: 'timeout' });
@@ -92,11 +93,8 @@ export function playClients(play: Play): Played {
         }),
       );
   };
-  const log = (_level: string, message: string, fields: Record<string, unknown>) => {
-    if (message === clientLogs.contradicted) played.contradiction = fields as unknown as Contradiction;
-    if (message === clientLogs.served) played.servedMs = nowMs;
-    if (message === clientLogs.served || message === clientLogs.unserved) played.problem = fields.problem as string;
-  };
+  const log = (_level: string, message: string, fields: Record<string, unknown>) =>
+    runs.handleLog('clients', message, fields, nowMs < faultMs);
   const setTimer = (ms: number, note: unknown) => later(ms, () => checkingClients.onTimer?.(process, note));
   const process = {
     workload: { clients: { valueBytes: 20, ...settings } },
@@ -107,16 +105,33 @@ export function playClients(play: Play): Played {
     setTimer,
     setTimerAt: (atMs: number, note: unknown) => setTimer(atMs - nowMs, note),
     takeOverLog() {},
-    log() {},
-    exit(code: number) {
-      played.exitCode = code;
-    },
+    log: (line: string) => printed.push(line),
   } as unknown as BuiltInProcess;
+  const contradiction = () => runs.runs.get('clients')?.history.contradiction;
+  const runUntil = (untilMs: number) => {
+    while ((events[0]?.atMs ?? Number.POSITIVE_INFINITY) <= untilMs && contradiction() === undefined) {
+      const next = events.shift();
+      nowMs = next?.atMs ?? nowMs;
+      next?.run();
+    }
+  };
   for (const [ms, change] of Object.entries(at)) later(Number(ms), () => change(store));
   checkingClients.onStart?.(process);
-  for (let next = events.shift(); next && next.atMs <= forMs && played.exitCode === undefined; next = events.shift()) {
-    nowMs = next.atMs;
-    next.run();
-  }
-  return played;
+  for (const { metadata } of objects.of('pods').values()) runs.handlePod(metadata.name);
+  runUntil(forMs);
+  runs.endStory();
+  for (let ms = 1000; ms <= waitMs && (runs.findUnserved() ?? runs.findUntested()) !== undefined; ms += 1000)
+    runUntil(forMs + ms);
+  return {
+    contradiction: contradiction(),
+    unserved: runs.findUnserved(),
+    untested: runs.findUntested(),
+    warnings: runs.findWarnings().map(({ text }) => text),
+    evidence: runs.evidence,
+    printed,
+    endMs: nowMs,
+  };
 }
+
+/** What a plain pass has. */
+export const plainPass = { contradiction: undefined, unserved: undefined, untested: undefined, warnings: [] };

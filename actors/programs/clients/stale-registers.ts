@@ -1,0 +1,32 @@
+/** Tells the clients which reads of a register are stale, so that they do not overwrite a write that may be lost. */
+
+import { getOrCreate } from '../../../protocol/memoize.ts';
+import type { ClientsState, ClientTask, KnownValues, OpenCall } from './state.ts';
+
+function knownValuesOf({ kind, settings, registers }: ClientsState, key: string): KnownValues | undefined {
+  if (kind !== 'register' || settings.staleForMs === 0) return undefined;
+  return getOrCreate(registers, key, () => ({ current: new Set([0]), replaced: new Set() }));
+}
+
+/** Returns the values that a call replaces if it begins now. */
+export function valuesReplacedBy(state: ClientsState, { is, key }: ClientTask): number[] {
+  return is === 'write' ? [...(knownValuesOf(state, key)?.current ?? [])] : [];
+}
+
+export function noteAcknowledged(state: ClientsState, { key, value, replaces }: OpenCall): void {
+  const known = knownValuesOf(state, key);
+  if (known === undefined) return;
+  for (const old of replaces) {
+    known.current.delete(old);
+    known.replaced.add(old);
+  }
+  known.current.add(value);
+}
+
+/** Notes the value that a read has returned. Returns whether it is stale. */
+export function noteRead(state: ClientsState, key: string, value = 0): boolean {
+  const known = knownValuesOf(state, key);
+  if (known?.replaced.has(value)) return true;
+  known?.current.add(value);
+  return false;
+}

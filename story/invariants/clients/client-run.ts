@@ -1,0 +1,104 @@
+/** Follows the clients of one container through their log: their history, their servers, and the counts of their calls. */
+
+import {
+  type ClientSetup,
+  type Completion,
+  describeFailure,
+  type Invocation,
+} from '../../../protocol/client-history.ts';
+import { plural } from '../../../protocol/text/counts.ts';
+import { listWords } from '../../../protocol/text/lists.ts';
+import type { ClientEvidence, RunWarning } from '../../outcome.ts';
+import { type HistoryCall, isRead, isWrite } from './calls.ts';
+import { type ClientHistory, complete, emptyHistory, invoke } from './history.ts';
+import { beginFinalCalls, findSilent, findUnserved, initialMembers, type Members, noteCall } from './members.ts';
+import { countExcused } from './queue-account.ts';
+
+export class ClientRun {
+  readonly history: ClientHistory;
+  private readonly members: Members;
+  private readonly counts = { succeeded: 0, failed: 0, unknown: 0 };
+  /** The kinds of calls that have never succeeded, each with what went wrong last. */
+  private readonly untested: Map<string, string | undefined>;
+  /** Whether an event is missing, as after the loss of a host. What follows cannot be judged. */
+  private hasGap = false;
+
+  constructor(setup: ClientSetup) {
+    this.history = emptyHistory(setup);
+    this.members = initialMembers(setup.servers);
+    this.untested = new Map(setup.calls.map((name) => [name, undefined]));
+  }
+
+  handleInvocation(invocation: Invocation): void {
+    if (this.#isNext(invocation)) invoke(this.history, invocation);
+  }
+
+  handleCompletion(completion: Completion, isFaultFree: boolean): void {
+    if (!this.#isNext(completion)) return;
+    const { error, isRefused } = completion;
+    const call = complete(this.history, completion);
+    if (error === undefined && !isRefused) {
+      this.counts.succeeded++;
+      this.untested.delete(call.name);
+    } else {
+      this.counts[error !== undefined && this.#changesData(call) ? 'unknown' : 'failed']++;
+      const problem = describeFailure(call.name, call.server, error ?? 'it returns false');
+      if (this.untested.has(call.name)) this.untested.set(call.name, problem);
+    }
+    if (!isRefused) noteCall(this.members, this.history, call, error, isFaultFree);
+  }
+
+  handleContainerEnd(): void {
+    this.members.problem = 'their container has ended';
+  }
+
+  endStory(): void {
+    beginFinalCalls(this.members, this.history);
+  }
+
+  /** Returns what the calls after the story have not shown yet. `isGone` tells whether a server was removed. */
+  findUnserved(isGone: (server: string) => boolean): string | undefined {
+    if (this.history.contradiction !== undefined) return undefined;
+    return findUnserved(this.members, this.history, isGone);
+  }
+
+  /** Returns the kinds of calls that have never succeeded, in words. */
+  findUntested(): string | undefined {
+    if (this.untested.size === 0 || this.history.contradiction !== undefined) return undefined;
+    const problem = [...this.untested.values()].find((one) => one !== undefined) ?? 'no such call has ended';
+    return `${listWords([...this.untested.keys()])} never succeeded: ${problem}`;
+  }
+
+  /** Returns what a pass does not show. */
+  findWarnings(isGone: (server: string) => boolean): RunWarning[] {
+    const unchecked = (text: string) => [{ name: 'clients-unchecked', text } as const];
+    if (this.hasGap)
+      return unchecked("A part of the clients' history was lost with a host, so the rest was not judged.");
+    if (this.findUnserved(isGone) !== undefined)
+      return unchecked('The run ended before the final reads of the clients, so a lost write may not have shown.');
+    const silent = findSilent(this.members).filter(({ server }) => !isGone(server));
+    const warnings = silent.flatMap(({ server, problem }) =>
+      unchecked(`${server} did not serve at the end, and was not seen to serve without faults: ${problem}`),
+    );
+    if (this.evidence.excused === 0) return warnings;
+    const items = plural(this.evidence.excused, 'acknowledged item', 'acknowledged items');
+    const text = `${items} never came out of the queue. Dequeues that failed may have taken them, so this is no finding.`;
+    return [...warnings, { name: 'excused-items', text }];
+  }
+
+  /** Calls that are still open are not counted. */
+  get evidence(): ClientEvidence {
+    const { all } = this.members;
+    const finalServers = all.filter(({ read }) => read.isFinal).length;
+    return { ...this.counts, excused: countExcused(this.history.queue), servers: all.length, finalServers };
+  }
+
+  #changesData(call: HistoryCall): boolean {
+    return isWrite(call) || (isRead(call) && this.history.setup.kind === 'queue');
+  }
+
+  #isNext({ order }: Invocation | Completion): boolean {
+    this.hasGap ||= order !== this.history.timesMs.length;
+    return !this.hasGap;
+  }
+}

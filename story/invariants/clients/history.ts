@@ -1,0 +1,130 @@
+/** The history of one container's clients. It is built from their events, and judged as it grows. */
+
+import {
+  type ClientSetup,
+  type Completion,
+  type Contradiction,
+  dataKinds,
+  type Invocation,
+} from '../../../protocol/client-history.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
+import {
+  type HistoryCall,
+  isAcknowledged,
+  isRead,
+  isWrite,
+  type Read,
+  type RecordedCalls,
+  type Write,
+} from './calls.ts';
+import { addCollectionRead, type KeptRead, writesMissingFrom } from './collections.ts';
+import { explainInvented, explainRepeated } from './contradictions.ts';
+import { addDequeue, addEnqueue, addFailedDequeue, emptyAccount, type QueueAccount } from './queue-account.ts';
+import { addRegisterRead, addRegisterWrite, emptyRegister, findReplacing, type Register } from './registers.ts';
+
+export interface ClientHistory extends RecordedCalls {
+  /** The time of each event, by its place. */
+  readonly timesMs: number[];
+  /** How many events are older than `staleForMs`. */
+  oldEvents: number;
+  /** By key. */
+  readonly registers: Map<string, Register>;
+  readonly keptReads: KeptRead[];
+  readonly queue: QueueAccount;
+  /** The first one. Later calls are not judged. */
+  contradiction: Contradiction | undefined;
+}
+
+export function emptyHistory(setup: ClientSetup): ClientHistory {
+  return {
+    setup,
+    writes: new Map(),
+    open: new Map(),
+    timesMs: [],
+    oldEvents: 0,
+    registers: new Map(),
+    keptReads: [],
+    queue: emptyAccount(),
+    contradiction: undefined,
+  };
+}
+
+/** Adds the start of a call. */
+export function invoke(
+  history: ClientHistory,
+  { order, atMs, client, server, name, key, value, old }: Invocation,
+): void {
+  history.timesMs.push(atMs);
+  const unknown = Number.POSITIVE_INFINITY;
+  const call: HistoryCall = { client, server, name, key, start: order, end: unknown, startMs: atMs, endMs: unknown };
+  if (value !== undefined) {
+    const write: Write = { ...call, value, old, error: undefined, seenBy: undefined };
+    history.writes.set(value, write);
+    history.open.set(client, write);
+  } else if (name === dataKinds[history.setup.kind].read) {
+    const read: Read = { ...call, from: oldestAllowed(history, order, atMs), seen: [] };
+    history.open.set(client, read);
+  } else history.open.set(client, call);
+}
+
+/** Returns the place whose state a read may still return. That of a stale read lies between two events. */
+function oldestAllowed(history: ClientHistory, order: number, atMs: number): number {
+  const { staleForMs } = history.setup;
+  if (staleForMs === 0) return order;
+  while ((history.timesMs[history.oldEvents] as number) < atMs - staleForMs) history.oldEvents++;
+  return history.oldEvents - 0.5;
+}
+
+/**
+ * Adds the end of a call, judges it, and returns the call. A refused swap may still have taken effect, since a library
+ * may have repeated one that had succeeded.
+ */
+export function complete(history: ClientHistory, completion: Completion): HistoryCall {
+  const { order, atMs, client, error, isRefused } = completion;
+  const call = history.open.get(client) as HistoryCall;
+  history.timesMs.push(atMs);
+  history.open.delete(client);
+  if (error !== undefined || isRefused) {
+    if (isWrite(call)) call.error = error ?? 'refused';
+    else if (isRead(call) && history.setup.kind === 'queue') addFailedDequeue(history.queue);
+    return call;
+  }
+  call.end = order;
+  call.endMs = atMs;
+  if (isRead(call)) history.contradiction ??= judgeRead(history, call, completion);
+  else if (isWrite(call)) history.contradiction ??= judgeWrite(history, call);
+  return call;
+}
+
+function judgeWrite(history: ClientHistory, write: Write): Contradiction | undefined {
+  const { kind } = history.setup;
+  if (kind === 'queue') addEnqueue(history.queue, write);
+  return kind === 'register' ? addRegisterWrite(history, registerOf(history, write), write) : undefined;
+}
+
+function judgeRead(history: ClientHistory, read: Read, { seen = [], foreign }: Completion): Contradiction | undefined {
+  const { setup, writes } = history;
+  if (foreign !== undefined) return explainInvented(read, foreign, writes.get(Number.parseInt(foreign.start, 10)));
+  read.seen = seen;
+  const values = new Set<number>();
+  for (const value of seen) {
+    const write = writes.get(value);
+    if (write?.key !== read.key) return explainInvented(read, value, write);
+    if (values.has(value)) return explainRepeated(read, write);
+    values.add(value);
+    if (!isAcknowledged(write)) write.seenBy ??= read;
+  }
+  if (setup.kind === 'queue') return addDequeue(history.queue, read);
+  if (setup.kind === 'register') return addRegisterRead(history, registerOf(history, read), read);
+  return addCollectionRead(history, history.keptReads, read);
+}
+
+/** Returns a write that was acknowledged before some place, and that a read of a register, set or log does not reflect. */
+export function findMissed(history: ClientHistory, read: Read, before: number): Write | undefined {
+  if (history.setup.kind === 'register') return findReplacing(history, registerOf(history, read), read, before);
+  return writesMissingFrom(history, read).find(({ end }) => end < before);
+}
+
+function registerOf({ registers }: ClientHistory, { key }: HistoryCall): Register {
+  return getOrCreate(registers, key, emptyRegister);
+}

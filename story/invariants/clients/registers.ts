@@ -1,0 +1,142 @@
+/**
+ * Checks that a register is linearizable. No two writes have the same value, so this needs no search (Gibbons and
+ * Korach, "Testing shared memories", 1997).
+ *
+ * A write and the reads of its value are a version, and a version with the swaps that follow it is a chain. Nothing can
+ * come between the calls of either. So a history is linearizable unless two versions, or two chains, each have a call
+ * that ended before a call of the other began, or two swaps have replaced the same value.
+ */
+
+import type { ClientSetup, Contradiction } from '../../../protocol/client-history.ts';
+import { isAcknowledged, isRead, proofOf, type Read, type RecordedCalls, type Write } from './calls.ts';
+import { explainMissed, explainOrder } from './contradictions.ts';
+
+interface Version {
+  /** Undefined for the empty register. */
+  readonly write: Write | undefined;
+  /** The read of its value that has to reflect the most. */
+  lastRead: Read | undefined;
+  readonly chain: Version[];
+}
+
+/** The versions of a register that have taken effect, by their values. That of the empty register is 0. */
+export type Register = Map<number, Version>;
+
+export function emptyRegister(): Register {
+  return new Map([[0, appendVersion([], undefined)]]);
+}
+
+/** Adds a write that has just been acknowledged. */
+export function addRegisterWrite(
+  { setup }: RecordedCalls,
+  register: Register,
+  write: Write,
+): Contradiction | undefined {
+  return register.has(write.value) ? undefined : addVersion(setup, register, write, undefined);
+}
+
+/** Adds a read that has returned nothing, or the value of a write to this register. */
+export function addRegisterRead(calls: RecordedCalls, register: Register, read: Read): Contradiction | undefined {
+  const { setup } = calls;
+  const [value = 0] = read.seen;
+  const version = register.get(value);
+  if (version !== undefined) {
+    if (read.from > (version.lastRead?.from ?? Number.NEGATIVE_INFINITY)) version.lastRead = read;
+    return findConflict(setup, register, version);
+  }
+  const write = calls.writes.get(value) as Write;
+  if (!setup.dirtyReads) return addVersion(setup, register, write, read);
+  // A dirty read binds no other read, but it must not hide an acknowledged write.
+  const hidden = findReplacing(calls, register, read, read.from);
+  return hidden && explainMissed(setup, read, hidden, hidden, [write, write.seenBy as Read]);
+}
+
+/** Returns a write that has replaced the value of a read, and that was acknowledged before some place. */
+export function findReplacing(calls: RecordedCalls, register: Register, read: Read, before: number): Write | undefined {
+  const seen = calls.writes.get(read.seen[0] ?? 0);
+  const proof = seen && (isAcknowledged(seen) ? proofOf(calls.setup, seen) : seen.seenBy);
+  const shownAt = proof?.end ?? -1;
+  return [...register.values()].findLast(({ write }) => write && write.start > shownAt && write.end < before)?.write;
+}
+
+function appendVersion(chain: Version[], write: Write | undefined, lastRead?: Read): Version {
+  const version = { write, lastRead, chain };
+  chain.push(version);
+  return version;
+}
+
+/** A swap from a value that only a dirty read has shown counts as a plain write. */
+function addVersion(setup: ClientSetup, register: Register, write: Write, read: Read | undefined) {
+  const old = write.old === undefined ? undefined : register.get(write.old);
+  const chain = old !== undefined && endOf(setup, old) < write.start ? old.chain : [];
+  const rival = chain[chain.indexOf(old as Version) + 1]?.write;
+  if (rival !== undefined)
+    return explainOrder(setup, [old?.write as Write, ...[rival, write].flatMap((one) => withProof(one))]);
+  const version = appendVersion(chain, write, read);
+  register.set(write.value, version);
+  return findConflict(setup, register, version);
+}
+
+function withProof(write: Write): (Write | Read)[] {
+  return isAcknowledged(write) ? [write] : [write, write.seenBy as Read];
+}
+
+/** Returns by when a version has taken effect. */
+function endOf(setup: ClientSetup, { write }: Version): number {
+  return write === undefined ? Number.NEGATIVE_INFINITY : proofOf(setup, write).end;
+}
+
+/** Returns until when a version has lasted at least. */
+function startOf({ write, lastRead }: Version): number {
+  return Math.max(write?.start ?? Number.NEGATIVE_INFINITY, lastRead?.from ?? Number.NEGATIVE_INFINITY);
+}
+
+function findConflict(setup: ClientSetup, register: Register, changed: Version): Contradiction | undefined {
+  const precedes = (one: Version, other: Version) => endOf(setup, one) < startOf(other);
+  const others = [...register.values()].filter((one) => one !== changed);
+  const conflicting = others.filter((one) => precedes(one, changed) && precedes(changed, one));
+  // The loss of an acknowledged write is the worse finding.
+  const missed = conflicting.findLast(({ write }) => write && write.end < startOf(changed)) ?? conflicting.at(-1);
+  if (missed !== undefined) return explainVersions(setup, changed, missed);
+  const { chain } = changed;
+  for (const other of others) {
+    if (other.chain === chain || other !== other.chain[0]) continue;
+    const lastOfOwn = chain.find((one) => precedes(other, one));
+    const lastOfOther = other.chain.find((one) => precedes(chain[0] as Version, one));
+    if (lastOfOwn === undefined || lastOfOther === undefined) continue;
+    const firstOf = (last: Version, opposite: Version) =>
+      upTo(last).findLast((one) => precedes(one, opposite)) as Version;
+    const callsOf = (last: Version, opposite: Version) => {
+      const first = firstOf(last, opposite);
+      const writes = upTo(last)
+        .slice(last.chain.indexOf(first))
+        .flatMap(({ write }) => (write ? withProof(write) : []));
+      return [...writes, ...orderingCalls(setup, first, opposite)];
+    };
+    return explainOrder(setup, [...callsOf(lastOfOwn, lastOfOther), ...callsOf(lastOfOther, lastOfOwn)]);
+  }
+  return undefined;
+}
+
+/** Returns the versions of a chain from its first to this one. */
+function upTo(last: Version): Version[] {
+  return last.chain.slice(0, last.chain.indexOf(last) + 1);
+}
+
+/** Returns a call of one version, and a later call of another. Writes are preferred, since they are shown anyway. */
+function orderingCalls(setup: ClientSetup, earlier: Version, later: Version): (Write | Read)[] {
+  if (earlier.write === undefined) return [];
+  const laterCalls = [later.write, later.lastRead].filter((call) => call !== undefined);
+  for (const one of [earlier.write, proofOf(setup, earlier.write)])
+    for (const other of laterCalls) if (one.end < (isRead(other) ? other.from : other.start)) return [one, other];
+  return [];
+}
+
+function explainVersions(setup: ClientSetup, changed: Version, missed: Version): Contradiction {
+  const [proof, read] = orderingCalls(setup, missed, changed);
+  const others = [changed.write ?? [], orderingCalls(setup, changed, missed)].flat();
+  const isMissed = missed.write !== undefined && proof !== undefined && read !== undefined && isRead(read);
+  return isMissed
+    ? explainMissed(setup, read, missed.write, proof, others)
+    : explainOrder(setup, [missed.write ?? [], proof ?? [], read ?? [], others].flat());
+}

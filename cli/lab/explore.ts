@@ -27,6 +27,7 @@ import { type ExplorationLimits, ExplorationProgress, printEffort, printFinding 
 import { printReach, printSilentRuns } from './exploration-reach.ts';
 import { jobsArg, parseJobs } from './seeds.ts';
 import { stderrStatus } from './status-line.ts';
+import { describeSearch, exitCodeOfSearch } from './verdict.ts';
 import { parseWorkers, workersArgs } from './workers-options.ts';
 
 /** The parsed options of the command. */
@@ -45,7 +46,7 @@ interface ExploreOptions extends ExplorationLimits {
 /** The command. */
 export const command = defineCommand({
   description:
-    'Searches for faults that break the workloads of a story, or Kubernetes itself, and builds on those that reach new behaviour. Each failure is saved as a story in the folder findings. Exit code: 0 nothing failed, 1 something failed, or bad input, 2 bad usage.',
+    'Searches for faults that break the workloads of a story, or Kubernetes itself, and builds on those that reach new behaviour. Each failure is saved as a story in the folder findings. Exit code: 0 nothing failed, 1 something failed, nothing may have a fault, or bad input, 2 bad usage, 130 stopped before a run finished.',
   examples: `EXAMPLES
 
   troupe lab explore                         breaks Kubernetes for ten minutes
@@ -196,7 +197,8 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
     }
   });
   const found = explorer.findings.all;
-  options.log.write('info', `${progress.runs} runs have failed for ${found.length} reasons`);
+  if (progress.runs === 0) options.log.write('warn', 'no run finished');
+  else options.log.write('info', `${progress.runs} runs have failed for ${found.length} reasons`);
   for (const { number, times } of found) {
     const finding = stories.get(number);
     if (finding !== undefined) printFinding(output, { ...finding, times }, world.aim);
@@ -210,18 +212,14 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
     );
   printSilentRuns(output, explorer.workloads?.reach.silent, silentFile);
   printEffort(output, progress, explorer);
-  if (progress.runs === 0) print(`${colours.bold(colours.yellow('STOPPED'))}   no run finished in that time`);
-  else if (found.length === 0 && explorer.workloads?.hasTargets === false)
-    print(`${colours.bold(colours.yellow('STOPPED'))}   no fault was injected: nothing that runs may have one`);
-  else if (found.length === 0) {
-    print(
-      `${colours.bold(colours.green('PASSED'))}   nothing failed${caveatOf(explorer)}${verdictSuffix(progress, ', ')}`,
-    );
-  } else
-    print(
-      `${colours.bold(colours.red('FAILED'))}   for ${found.length === 1 ? 'one reason' : `${found.length} reasons`}`,
-    );
-  return found.length === 0 ? 0 : 1;
+  const result = {
+    runs: progress.runs,
+    reasons: found.length,
+    hasTargets: explorer.workloads?.hasTargets !== false,
+    suffix: caveatOf(explorer) + verdictSuffix(progress, ', '),
+  };
+  print(describeSearch(colours, result));
+  return exitCodeOfSearch(result);
 }
 
 /** Returns what a search that has passed could not check. */

@@ -1,4 +1,4 @@
-/** The last line and the exit code of `troupe lab run`. */
+/** The last line and the exit code of `troupe lab run` and `troupe lab explore`. */
 
 import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { interruptedExitCode } from '../live/until-signal.ts';
@@ -29,4 +29,35 @@ export function describeResult(
 export function exitCodeOfLab({ failed, missing, unseen }: LabResult): number {
   if (failed > 0 || unseen.length > 0) return 1;
   return missing > 0 ? interruptedExitCode : 0;
+}
+
+export interface SearchResult {
+  /** How many runs have finished. The first one has no faults. */
+  readonly runs: number;
+  /** For how many reasons they have failed. */
+  readonly reasons: number;
+  /** Whether anything runs that may have a fault. */
+  readonly hasTargets: boolean;
+  /** What a pass adds about what it could not check, and about warnings and assumptions. */
+  readonly suffix: string;
+}
+
+export function describeSearch(
+  colours: TextOutput['colours'],
+  { runs, reasons, hasTargets, suffix }: SearchResult,
+): string {
+  const stopped = colours.bold(colours.yellow('STOPPED'));
+  if (reasons > 0)
+    return `${colours.bold(colours.red('FAILED'))}   for ${reasons === 1 ? 'one reason' : `${reasons} reasons`}`;
+  if (runs === 0) return `${stopped}   no run finished in that time`;
+  if (!hasTargets) return `${stopped}   no fault was injected: nothing that runs may have one`;
+  const caveat = runs === 1 ? ' in the only run, which had no faults' : '';
+  return `${colours.bold(colours.green('PASSED'))}   nothing failed${caveat}${suffix}`;
+}
+
+/** Returns the exit code. A search never passes without a finished run, or where more time would inject no fault. */
+export function exitCodeOfSearch({ runs, reasons, hasTargets }: SearchResult): number {
+  if (reasons > 0) return 1;
+  if (runs === 0) return interruptedExitCode;
+  return hasTargets ? 0 : 1;
 }

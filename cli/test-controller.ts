@@ -16,7 +16,7 @@ const patienceFactor = 5;
 /** The command. */
 export const command = defineCommand({
   description:
-    'Tests a controller with crashes between its writes, stale caches, hidden changes, errors and lost leases, each on a fresh cluster. Exit code: 0 nothing found, 1 something found, or bad input, 2 bad usage, 130 ended by Ctrl-C.',
+    'Tests a controller with crashes between its writes, stale caches, hidden changes, errors and lost leases, each on a fresh cluster. Exit code: 0 nothing found, 1 something found, no plan passed, or bad input, 2 bad usage, 130 ended by Ctrl-C.',
   examples: `EXAMPLES
 
   troupe test controller ./manager --crds config/crd --workload resize.yaml

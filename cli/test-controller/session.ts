@@ -20,17 +20,16 @@ import { GoCoverage } from '../../lab/controller/processes/go-coverage.ts';
 import type { RunPool } from '../../lab/controller/processes/run-pool.ts';
 import { SavedProgress } from '../../lab/controller/processes/saved-progress.ts';
 import type { RecordedRun } from '../../lab/controller/recorded-run.ts';
-import { controllerJunit, describeCauses, selectPatterns } from '../../lab/controller/report.ts';
+import { controllerJunit, describeCauses, selectPatterns, wordForTest } from '../../lab/controller/report.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { livenessProperties } from '../../story/invariants/cluster/built-in.ts';
 import { StatusLine, stderrStatus } from '../lab/status-line.ts';
-import { interruptedExitCode } from '../live/until-signal.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { terminalOutput } from '../shared/terminal.ts';
 import { jsonReporter } from './json-reporter.ts';
 import type { TestControllerOptions } from './options.ts';
 import { PlanProgress } from './plan-progress.ts';
-import type { TestReporter } from './test-reporter.ts';
+import { exitCodeOfTest, type TestReporter } from './test-reporter.ts';
 import { textReporter } from './text-reporter.ts';
 
 // Undisturbed runs at the beginning, and at most: more are played when something is found.
@@ -90,8 +89,7 @@ export class ControllerTestSession {
       this.#coverage?.end();
     }
     this.#reporter.end({ results, planned: plans.length, ...(coverage !== undefined && { coverage }) });
-    if (results.some(({ verdict }) => verdict === 'failed')) return 1;
-    return this.#signal.aborted ? interruptedExitCode : 0;
+    return exitCodeOfTest(wordForTest(results, plans.length), this.#signal.aborted);
   }
 
   /** Makes the place for the counters of a Go program. They are kept where users of Go have them, or with the pages. */

@@ -5,6 +5,8 @@ import type { TestPlan, TestPlans } from '../../lab/controller/plan.ts';
 import type { PlanResult } from '../../lab/controller/play.ts';
 import type { ProgramCoverage } from '../../lab/controller/processes/go-coverage.ts';
 import type { RecordedRun } from '../../lab/controller/recorded-run.ts';
+import type { wordForTest } from '../../lab/controller/report.ts';
+import { interruptedExitCode } from '../live/until-signal.ts';
 
 /** What a whole test came to. */
 export interface TestOutcome {
@@ -27,4 +29,10 @@ export interface TestReporter {
   /** `page` is the path of the page about it, if there is one. */
   result(reference: Reference, result: PlanResult, page: string | undefined): void;
   end(outcome: TestOutcome): void;
+}
+
+/** Returns the exit code for the word that a test ends with. One in which no plan has passed is no pass. */
+export function exitCodeOfTest(word: ReturnType<typeof wordForTest>, isInterrupted: boolean): number {
+  if (isInterrupted && word !== 'FAILED') return interruptedExitCode;
+  return word === 'PASSED' ? 0 : 1;
 }

@@ -67,6 +67,7 @@ export function textReporter({ print, colours }: TextOutput, again: CommandForPl
       printDim([...describeUnplayed(results), ...(coverage === undefined ? [] : describeCoverage(coverage))]);
       print(`${colours.bold(colour[word](word))}   ${describeCounts(outcome)}`);
       if (results.length < planned) print('Run the same command again to resume with the remaining plans.');
+      else if (word === 'ENDED') print('No plan passed, so this test says nothing about faults.');
     },
   };
 }

@@ -190,5 +190,5 @@ export function wordForTest(
 ): 'FAILED' | 'PASSED' | 'ENDED' {
   const has = (verdict: PlanResult['verdict']) => results.some((one) => one.verdict === verdict);
   if (has('failed')) return 'FAILED';
-  return results.length === planned && (planned === 0 || has('passed')) ? 'PASSED' : 'ENDED';
+  return results.length === planned && has('passed') ? 'PASSED' : 'ENDED';
 }

@@ -60,13 +60,15 @@ export interface ControllerTestResult {
   readonly notPlayed: readonly string[];
   /** Why not, by the names of these plans. */
   readonly reasons: Readonly<Record<string, string>>;
-  /** What the controller does in vain without a fault, such as a status that the API server drops. */
+  /** What the controller does in vain without a fault, such as a status that the API server drops, and whether no plan was played. */
   readonly warnings: readonly string[];
 }
 
 // Undisturbed runs at the beginning, and at most.
 const firstRuns = 2;
 const runsMax = 5;
+
+const noPlanPlayed = 'no plan was played, so this test says nothing about faults';
 
 /** Tests a controller with crashes, stale caches, hidden changes and errors. @throws InputError */
 export async function testController(
@@ -108,12 +110,13 @@ export async function testController(
     onResult: (result) => void results.push(result),
   });
   const notPlayed = results.filter(({ verdict }) => verdict === 'not played');
+  const played = results.length - notPlayed.length;
   return {
     findings: results.filter(({ verdict }) => verdict === 'failed').map((result) => findingOf(reference, result)),
-    played: results.length - notPlayed.length,
+    played,
     notPlayed: notPlayed.map(({ plan }) => planName(plan)),
     reasons: Object.fromEntries(notPlayed.map(({ plan, reason = '' }) => [planName(plan), reason])),
-    warnings: describeWarnings(runs.slice(0, 1)),
+    warnings: [...describeWarnings(runs.slice(0, 1)), ...(played === 0 ? [noPlanPlayed] : [])],
   };
 }
 
@@ -121,7 +124,8 @@ export async function testController(
 function checked({ controller }: VirtualTest, run: VirtualRun): VirtualRun {
   const { problem, isSettled, writes } = run;
   const restless = `the controller never settles: ${writes.at(-1) ?? 'it reads nothing'}`;
-  const what = problem ?? (isSettled ? undefined : restless);
+  const idle = writes.length === 0 ? 'the controller wrote nothing that is compared' : undefined;
+  const what = problem ?? (isSettled ? idle : restless);
   if (what === undefined) return run;
   const causes = describeCauses(run).map((line) => `\n    ${line}`);
   const [file, fix] =

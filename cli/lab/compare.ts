@@ -66,6 +66,7 @@ async function compareFiles(files: readonly FinishedLab[], options: CompareOptio
   const { until } = options;
   const precise = until === undefined ? undefined : seedsUntilPrecise(labs, measure, until);
   const comparison = compareLabs(labs, precise === undefined ? {} : { seeds: precise });
+  if (options.failsIfWorse) checkMeasured(comparison, measure);
   const played = labs.flatMap(({ trials }) => trials);
   const notes = { assumptions: commonAssumptions(played), warnings: commonWarnings(played) };
   const worse = findWorseLabs(comparison, measure);
@@ -81,6 +82,15 @@ async function compareFiles(files: readonly FinishedLab[], options: CompareOptio
   const fields = [{ name: 'lab', values: files.map(({ file }) => file) }];
   await writeStudyFiles(output, options, { labs, comparison, measure, fields }, sourceOf(files, options));
   return options.failsIfWorse && worse.length > 0 ? 1 : 0;
+}
+
+/** A lab that has not measured anything is never worse. @throws InputError where one has no value of the measure */
+export function checkMeasured({ names, measures }: Comparison, measure: string): void {
+  const { results = [] } = measures.find(({ name }) => name === measure) ?? {};
+  const file = names.find((_, i) => results[i]?.centre === undefined);
+  if (file === undefined) return;
+  const what = `has no value of "${measure}", so --fail-if-worse has nothing to compare`;
+  throw new InputError([{ file, what, fix: 'name a measure that all labs have with --measure' }]);
 }
 
 /** Returns the labs that are clearly worse than the baseline by a measure, or that clearly pass or recover less often. */

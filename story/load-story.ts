@@ -40,7 +40,7 @@ function openStory(named: readonly string[], options: StoryOptions): PreparedSto
   const text = paths.length === 1 ? readStory(file) : undefined;
   if (text !== undefined) return parseStory(text, { file, folder: dirname(file) }, options);
   const story = parseStory(stringify(storyOf(paths), yamlOptions), { file: paths.join(' '), folder: '' }, options);
-  return { ...story, command: runCommand(paths) };
+  return { ...story, command: runCommand(paths), isDefault: true };
 }
 
 /** Returns the text of a story; undefined for manifests. @throws InputError where the file cannot be read */

@@ -193,6 +193,7 @@ export interface DrillResult {
 /** Something that happened in a run, and makes its verdict say less than it seems to. */
 export interface RunWarning {
   readonly name:
+    | 'unchecked'
     | 'never-served'
     | 'refused'
     | 'addon-errors'

@@ -35,6 +35,8 @@ export interface PreparedStory {
   readonly command: string;
   /** Names in it that stand for nothing. The story can be played all the same. */
   readonly warnings: readonly Mistake[];
+  /** Whether it is the default story of manifests, whose expectations need not all apply to them. */
+  readonly isDefault?: boolean;
   /** Whether its runs have an empty fingerprint, which saves a tenth of their time. */
   readonly skipsFingerprint?: boolean;
   /** Whether its runs start from saved moments although a program or add-on in TypeScript could keep a state outside of them. */

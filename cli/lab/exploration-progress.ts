@@ -62,8 +62,10 @@ export class ExplorationProgress {
     const { messages, virtualMs } = trial;
     this.assumptions = commonAssumptions([this, trial]);
     const { warnings = [] } = trial;
-    if (trial.passed)
-      this.warnings = (this.warnings ?? warnings).filter(({ name }) => warnings.some((one) => one.name === name));
+    // Only its text says which claim has checked nothing.
+    const isRepeated = ({ name, text }: RunWarning) =>
+      warnings.some((one) => one.name === name && (name !== 'unchecked' || one.text === text));
+    if (trial.passed) this.warnings = (this.warnings ?? warnings).filter(isRepeated);
     this.runs += 1;
     this.messages += messages;
     this.virtualMs += virtualMs;

@@ -73,7 +73,9 @@ function applyManifests(context: ActionContext, manifests: readonly ValidManifes
   addToTimeline(context, 'act', `${command}: ${summarizeManifests(manifests)}`);
   const accepted: ValidManifest[] = [];
   for (const manifest of manifests) {
-    const { object, kind } = manifest;
+    const { object, kind, resource } = manifest;
+    // A story may claim that what was refused is not there.
+    context.census?.add(resource, object);
     const { namespace = '', name } = object.metadata;
     const onAccepted = () => {
       const release = !isKeptByHelm(object) && object.metadata.annotations?.[ownerAnnotation];

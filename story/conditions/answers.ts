@@ -10,6 +10,8 @@ import { textListSchema } from '../schema/schema-builders.ts';
 import { describeNames } from './counts.ts';
 import { type ConditionDefinition, type EvaluationStart, timePassing } from './definition.ts';
 
+const noService = 'there is no Service to call';
+
 export const answers: ConditionDefinition<string | readonly string[]> = {
   schema: textListSchema(
     'What must answer a request sent from outside through the data path: `all` Services, or a list of targets.',
@@ -31,7 +33,7 @@ export const answers: ConditionDefinition<string | readonly string[]> = {
       return combineResults(services.absent.map((name) => ({ holds: false, seen: `svc/${name} does not exist` })));
     const targets = [requestedTargets].flat().flatMap((target) => (target === 'all' ? services.targets : [target]));
     // A Job or a worker answers nobody.
-    if (targets.length === 0) return { holds: true, seen: 'there is no Service to call' };
+    if (targets.length === 0) return { holds: true, seen: noService };
     const parts = targets.map((target) => evaluateTarget(context, target, since, services.targets.includes(target)));
     const failed = parts.filter(({ holds }) => !holds);
     if (failed.length > 0) return combineResults(failed.map(({ holds, seen = '' }) => ({ holds, seen })));
@@ -39,6 +41,9 @@ export const answers: ConditionDefinition<string | readonly string[]> = {
     const closed = parts.flatMap((part) => part.closed ?? []);
     return { holds: true, seen: [...describeAnswering(answering), ...closed].join('; ') };
   },
+
+  whyUnchecked: (context, targets) =>
+    [targets].flat().includes('all') && serviceTargets(context).targets.length === 0 ? noService : undefined,
 
   ask: () => [{ about: 'objects' }],
 

@@ -5,6 +5,7 @@ import type { Activation } from '../invariants/custom/activation.ts';
 import type { CheckCode } from '../invariants/custom/check-code.ts';
 import { evaluateBoolean } from '../invariants/custom/evaluate.ts';
 import { compile, type Expression, type ExpressionType } from '../invariants/custom/expression.ts';
+import { whyUncheckedExpression } from '../invariants/custom/unchecked.ts';
 import type { RequestWindow } from '../outcome.ts';
 import type { ConditionContext } from '../play/run-context.ts';
 import { latencyOf } from '../play/traffic-meter.ts';
@@ -21,6 +22,11 @@ export const cel: ConditionDefinition<string> = {
   describe: (text) => text.trim().replace(/\s+/g, ' '),
   evaluate: (context, text, { requests }) =>
     evaluateBoolean(expressionOf(context, text, 'truth'), expressionInputs(context, requests)),
+  whyUnchecked: (context, text, { requests }) =>
+    whyUncheckedExpression(expressionOf(context, text, 'truth'), {
+      ...expressionInputs(context, requests),
+      identitiesOf: (resource) => context.census.of(resource),
+    }),
   ask(context, text) {
     const resources = [...expressionOf(context, text, 'truth').resources];
     const kinds = resources.flatMap((resource) => context.kinds.findByName(resource)?.kind ?? []);

@@ -17,6 +17,7 @@ import {
   evaluateParts,
   partsOf,
   timePassing,
+  whyUncheckedParts,
 } from './definition.ts';
 import { endpoints } from './endpoints.ts';
 import { nodes } from './nodes.ts';
@@ -74,6 +75,8 @@ export const clientsSee: ConditionDefinition<ClientViewCondition> = {
       }),
     );
   },
+
+  whyUnchecked: (context, seen, since) => whyUncheckedParts(partsOf(objectConditions, seen), context, since),
 
   // An API server learns of a write later than etcd.
   dependencies: () => timePassing(0),

@@ -21,6 +21,7 @@ import {
   describeParts,
   evaluateParts,
   partsOf,
+  whyUncheckedParts,
 } from './definition.ts';
 import { endpoints } from './endpoints.ts';
 import { event } from './event.ts';
@@ -98,6 +99,12 @@ export function evaluateCondition(
 ): ConditionResult {
   const requests = windowOf(context, condition, isClaim);
   return evaluateParts(conditionParts(condition), context, { answersMs: sinceMs, requests });
+}
+
+/** Returns why a condition that holds now has checked nothing; undefined where it has seen what it is about. */
+export function whyUnchecked(context: ConditionContext, condition: Condition, isClaim = false): string | undefined {
+  const requests = windowOf(context, condition, isClaim);
+  return whyUncheckedParts(conditionParts(condition), context, { answersMs: 0, requests });
 }
 
 function windowOf({ engine }: ConditionContext, { over }: Condition, isClaim: boolean): RequestWindow {

@@ -1,6 +1,11 @@
 /** What conditions on a number of objects or messages share: their selector, their result and their words. */
 
-import { matchesLabels, parseSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
+import {
+  matchesLabels,
+  meetsRequirement,
+  parseSelector,
+  type Selector,
+} from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { KubernetesObject, Labels } from '../../protocol/objects.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { byName, listNames } from '../../protocol/text/lists.ts';
@@ -11,6 +16,16 @@ import { parseComparison, satisfies } from '../value-formats.ts';
 /** Returns whether labels match a selector; without a selector all do. */
 export function matchesSelector(selector: string | undefined, labels: Labels | undefined): boolean {
   return selector === undefined || matchesLabels(parseSelector(selector), labels);
+}
+
+/**
+ * Returns the part of a selector that names objects; undefined where it has none. What only excludes, such as `!team`,
+ * is a rule for all objects.
+ */
+export function namingPartOf(selector: string | undefined): Selector | undefined {
+  const all = selector === undefined ? [] : parseSelector(selector).requirements;
+  const requirements = all.filter((requirement) => !meetsRequirement(requirement, undefined));
+  return requirements.length === 0 ? undefined : { requirements, matchesNothing: false };
 }
 
 /** Returns the result for the objects that match. A few are named. */

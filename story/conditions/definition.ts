@@ -17,6 +17,11 @@ export interface ConditionDefinition<Value> {
   describe(value: Value): string;
   /** Returns whether it holds now, and what was seen. */
   evaluate(context: ConditionContext, value: Value, since: EvaluationStart): ConditionResult;
+  /**
+   * Returns why it has checked nothing although it holds now: what it is about has never been there. Returns undefined
+   * where it has seen something, and for a condition that cannot hold otherwise.
+   */
+  whyUnchecked(context: ConditionContext, value: Value, since: EvaluationStart): string | undefined;
   /** Returns what can change its result: a claim is evaluated again only then. */
   dependencies(value: Value, context: ConditionContext): ConditionDependencies;
 
@@ -95,6 +100,16 @@ export function evaluateParts(
   since: EvaluationStart,
 ): ConditionResult {
   return combineResults(parts.map(({ definition, value }) => definition.evaluate(context, value, since)));
+}
+
+/** Returns why the first of some parts that hold has checked nothing; undefined where all have seen something. */
+export function whyUncheckedParts(
+  parts: readonly ConditionPart[],
+  context: ConditionContext,
+  since: EvaluationStart,
+): string | undefined {
+  const reasons = parts.map(({ definition, value }) => definition.whyUnchecked(context, value, since));
+  return reasons.find((why) => why !== undefined);
 }
 
 /** Describes parts in words. */

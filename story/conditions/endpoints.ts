@@ -43,6 +43,17 @@ export const endpoints: ConditionDefinition<Readonly<Record<string, CountCompari
     );
   },
 
+  whyUnchecked({ census }, counts) {
+    const services = census.of('services');
+    const unknown = Object.keys(counts).find((service) => {
+      const { namespace, name } = splitKey(service);
+      return !services.some(
+        ({ metadata }) => metadata.name === name && metadata.namespace === (namespace || 'default'),
+      );
+    });
+    return unknown && `there never was a Service ${unknown}`;
+  },
+
   ask: (_, counts) =>
     Object.keys(counts).map((service) => {
       const { namespace, name } = splitKey(service);

@@ -1,7 +1,9 @@
 /** The condition `event`: how often components recorded an Event. */
 
+import type { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import type { EventCondition } from '../format/condition-fields.ts';
+import { isAbout } from '../play/event-log.ts';
 import { count, type FieldSchemas, objectSchema, textSchema } from '../schema/schema-builders.ts';
 import { describeComparison, findObjectName, parseComparison, satisfies } from '../value-formats.ts';
 import { isSingular, joinWords } from './counts.ts';
@@ -32,16 +34,21 @@ export const event: ConditionDefinition<EventCondition> = {
     ),
 
   evaluate({ events, kinds }, condition) {
-    const { about } = condition;
-    // Events name their objects by kind.
-    const named = about?.split('/').length === 2 ? findObjectName(kinds, about) : undefined;
-    const found = events.countOf(named ? { ...condition, about: `${named.kind.kind}/${named.name}` } : condition);
+    const found = events.countOf(withKind(kinds, condition));
     const latest = found === 0 && condition.message !== undefined ? events.latest(condition.reason) : undefined;
     const instead = latest === undefined ? '' : `; the latest ${condition.reason} says "${latest}"`;
     return {
       holds: satisfies(parseComparison(condition.count ?? '>= 1'), found),
       seen: `${plural(found, 'such Event', 'such Events')}${instead}`,
     };
+  },
+
+  whyUnchecked({ events, kinds, census }, condition) {
+    const named = withKind(kinds, condition);
+    const { about } = named;
+    if (about === undefined || events.countOf(named) > 0) return undefined;
+    const hasExisted = census.some(({ kind, metadata }) => isAbout({ kind, name: metadata.name }, about));
+    return hasExisted ? undefined : `there never was a ${condition.about}`;
   },
 
   ask: ({ events }, condition) =>
@@ -55,3 +62,10 @@ export const event: ConditionDefinition<EventCondition> = {
 
   dependencies: () => timePassing(0),
 };
+
+/** Events name their objects by kind. */
+function withKind(kinds: KindLookup, condition: EventCondition): EventCondition {
+  const { about } = condition;
+  const named = about?.split('/').length === 2 ? findObjectName(kinds, about) : undefined;
+  return named ? { ...condition, about: `${named.kind.kind}/${named.name}` } : condition;
+}

@@ -7,6 +7,8 @@ import { describeComparison, parseComparison, satisfies } from '../value-formats
 import { isSingular, joinWords } from './counts.ts';
 import { type ConditionDefinition, timePassing } from './definition.ts';
 
+const noSource = 'no such container has run';
+
 export const log: ConditionDefinition<LogCondition> = {
   schema: objectSchema(
     'This many lines were logged since the start, also by containers that have ended.',
@@ -42,10 +44,12 @@ export const log: ConditionDefinition<LogCondition> = {
     const { found, last, hasSource } = logs.read(condition);
     const holds = satisfies(parseComparison(condition.count ?? '>= 1'), found);
     const lines = plural(found, 'such line', 'such lines');
-    if (!hasSource) return { holds, seen: `${lines}: no such container has run` };
+    if (!hasSource) return { holds, seen: `${lines}: ${noSource}` };
     const which = found > 0 ? 'the last' : 'the last line of all';
     return { holds, seen: last === undefined ? lines : `${lines}; ${which} is "${last.slice(0, 200)}"` };
   },
+
+  whyUnchecked: ({ logs }, condition) => (logs.read(condition).hasSource ? undefined : noSource),
 
   dependencies: () => timePassing(1000),
 

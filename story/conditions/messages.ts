@@ -1,6 +1,8 @@
 /** The condition `messages`: how many messages were delivered since the beginning of the run. */
 
+import { groupResource } from '../../protocol/kubernetes/resources.ts';
 import { plural } from '../../protocol/text/counts.ts';
+import { wildcardTest } from '../../protocol/wildcards.ts';
 import type { MessagesCondition } from '../format/condition-fields.ts';
 import { describeTarget } from '../play/triggers/describe-trigger.ts';
 import { messageTest } from '../play/triggers/message.ts';
@@ -63,6 +65,16 @@ export const messages: ConditionDefinition<MessagesCondition> = {
       holds: satisfies(parseComparison(condition.count ?? '>= 1'), found),
       seen: plural(found, 'such message', 'such messages'),
     };
+  },
+
+  whyUnchecked({ messageCounter, kinds, census }, condition) {
+    const named = condition.about === undefined ? undefined : findObjectName(kinds, condition.about);
+    if (named === undefined || messageCounter.countOf(condition) > 0) return undefined;
+    const names = wildcardTest(named.name);
+    const hasExisted = census
+      .of(groupResource(named.kind))
+      .some(({ metadata }) => names.test(metadata.name) && (metadata.namespace ?? '') === named.namespace);
+    return hasExisted ? undefined : `there never was a ${condition.about}`;
   },
 
   dependencies: () => timePassing(0),

@@ -1,11 +1,12 @@
 /** The condition `nodes`: how many nodes have certain properties. */
 
 import { nodeStatus } from '../../protocol/kubernetes/kinds/core/node.ts';
+import { matchesLabels } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { NodesCondition } from '../format/condition-fields.ts';
 import { unservedResult } from '../play/readiness.ts';
 import { count, type FieldSchemas, objectSchema, selector, textSchema } from '../schema/schema-builders.ts';
 import { describeComparison } from '../value-formats.ts';
-import { countResult, isSingular, joinWords, matchesSelector } from './counts.ts';
+import { countResult, isSingular, joinWords, matchesSelector, namingPartOf } from './counts.ts';
 import { type ConditionDefinition, writesTo } from './definition.ts';
 
 export const nodes: ConditionDefinition<NodesCondition> = {
@@ -32,6 +33,13 @@ export const nodes: ConditionDefinition<NodesCondition> = {
         matchesSelector(matching, node.metadata.labels) && (status === undefined || nodeStatus(node) === status),
     );
     return countResult(found, count, 'node');
+  },
+
+  whyUnchecked({ census }, { matching }) {
+    const selector = namingPartOf(matching);
+    if (selector === undefined) return undefined;
+    const hasExisted = census.of('nodes').some(({ metadata }) => matchesLabels(selector, metadata.labels));
+    return hasExisted ? undefined : `there never was a node with ${matching}`;
   },
 
   ask: (_, { matching = '' }) => [{ about: 'objects', kind: 'Node', matching }],

@@ -28,5 +28,10 @@ export const panics: ConditionDefinition<PanicsCondition> = {
     return { holds, seen: describePanic(first) + more };
   },
 
+  whyUnchecked: ({ cluster }) =>
+    cluster.spec.addons?.some(({ programs = [] }) => programs.length > 0)
+      ? undefined
+      : 'the story has no program in Go or TypeScript',
+
   dependencies: () => timePassing(1000),
 };

@@ -59,6 +59,8 @@ export const played: ConditionDefinition<PlaybackCondition> = {
     return combineResults(parts);
   },
 
+  whyUnchecked: ({ changes }) => (changes.startMs === undefined ? 'nothing was replayed' : undefined),
+
   dependencies: () => timePassing(1000),
 };
 

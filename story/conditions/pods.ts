@@ -2,12 +2,14 @@
 
 import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import { summarizePod } from '../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
+import { matchesLabels } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import { memoizeByObject } from '../../protocol/memoize.ts';
 import type { PodsCondition } from '../format/condition-fields.ts';
+import type { ObjectIdentity } from '../play/object-census.ts';
 import { unservedResult } from '../play/readiness.ts';
 import { count, type FieldSchemas, objectSchema, selector, textSchema } from '../schema/schema-builders.ts';
 import { describeComparison, parseComparison, satisfies } from '../value-formats.ts';
-import { countResult, isSingular, joinWords, matchesSelector } from './counts.ts';
+import { countResult, isSingular, joinWords, matchesSelector, namingPartOf } from './counts.ts';
 import { type ConditionDefinition, writesTo } from './definition.ts';
 
 /** Cached, since a pod is evaluated again and again while a condition is waited for. */
@@ -57,6 +59,20 @@ export const pods: ConditionDefinition<PodsCondition> = {
       );
     });
     return countResult(found, count, 'pod');
+  },
+
+  whyUnchecked({ census }, { count, namespace, matching, ...state }) {
+    const selector = namingPartOf(matching);
+    // That there is no pod at all is a claim about the namespace.
+    if (selector === undefined && Object.keys(state).length === 0) {
+      const isKnown = namespace === undefined || census.of('namespaces').some((one) => one.metadata.name === namespace);
+      return isKnown ? undefined : `there never was a namespace ${namespace}`;
+    }
+    const isMeant = ({ metadata }: ObjectIdentity) =>
+      (namespace === undefined || metadata.namespace === namespace) &&
+      (selector === undefined || matchesLabels(selector, metadata.labels));
+    if (census.of('pods').some(isMeant)) return undefined;
+    return joinWords('there never was a pod', namespace && `in ${namespace}`, matching && `with ${matching}`);
   },
 
   ask: (_, { namespace, matching = '' }) => [

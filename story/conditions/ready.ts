@@ -3,9 +3,12 @@
 import { slicesResource } from '../play/cluster-view.ts';
 import { checkedResources, evaluateReadiness } from '../play/readiness.ts';
 import { textListSchema } from '../schema/schema-builders.ts';
-import { findObjectName } from '../value-formats.ts';
+import { findObjectName, type ObjectName } from '../value-formats.ts';
 import { describeNames } from './counts.ts';
 import { type ConditionDefinition, writesTo } from './definition.ts';
+
+/** The workloads that are ready if they want no pod. */
+const scalableKinds = ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicationController'];
 
 export const ready: ConditionDefinition<string | readonly string[]> = {
   schema: textListSchema(
@@ -19,6 +22,16 @@ export const ready: ConditionDefinition<string | readonly string[]> = {
   },
   describe: (names) => describeNames([names].flat(), 'everything applied is ready', 'is ready', 'are ready'),
   evaluate: (context, names) => evaluateReadiness(context, names),
+  whyUnchecked({ kinds, warnings }, names) {
+    const hasNeverHadPods = ({ kind: { kind }, namespace, name }: ObjectName) =>
+      scalableKinds.includes(kind) &&
+      !warnings.workloads.all.some((one) => one.title === `${kind}/${name}` && one.namespace === namespace);
+    const idle = [names].flat().find((text) => {
+      const named = text === 'all' ? undefined : findObjectName(kinds, text);
+      return named !== undefined && hasNeverHadPods(named);
+    });
+    return idle && `${idle} never had a pod`;
+  },
   ask: ({ kinds }, names) =>
     [names].flat().map((text) => {
       const named = text === 'all' ? undefined : findObjectName(kinds, text);

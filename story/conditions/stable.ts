@@ -7,9 +7,12 @@ import { fromRfc3339 } from '../../protocol/time.ts';
 import type { DurationText } from '../format/basic-values.ts';
 import type { EventLog } from '../play/event-log.ts';
 import { evaluateReadiness } from '../play/readiness.ts';
+import type { ConditionContext } from '../play/run-context.ts';
 import { duration } from '../schema/schema-builders.ts';
 import { parseMs } from '../value-formats.ts';
 import { type ConditionDefinition, timePassing } from './definition.ts';
+
+const noPod = 'no pod was created';
 
 export const stable: ConditionDefinition<DurationText> = {
   schema: duration(
@@ -28,15 +31,22 @@ export const stable: ConditionDefinition<DurationText> = {
     if (!readiness.holds) return readiness;
     const [young] = unproven;
     if (young !== undefined) return { holds: false, seen: `${titleOf(young)} has not run for ${length} yet` };
+    if (!hasHadPods(context)) return { holds: true, seen: noPod };
     const restarted = containers.filter(({ status }) => status.restartCount > 0);
     const before = restarted.length === 0 ? '' : `; before that, ${describeRestarts(restarted, context.events)}`;
     return { holds: true, seen: `none has restarted in the last ${length}${before}` };
   },
 
+  whyUnchecked: (context) => (hasHadPods(context) ? undefined : noPod),
+
   ask: () => [{ about: 'objects', kind: 'Pod' }],
 
   dependencies: () => timePassing(1000),
 };
+
+function hasHadPods({ warnings }: ConditionContext): boolean {
+  return warnings.workloads.all.length > 0;
+}
 
 interface RunningContainer {
   readonly pod: Pod;

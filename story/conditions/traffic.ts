@@ -74,6 +74,9 @@ export const traffic: ConditionDefinition<TrafficCondition> = {
     return { holds: parts.every(({ holds }) => holds), seen: parts.map(({ seen }) => seen).join(', ') };
   },
 
+  // It does not hold without a request.
+  whyUnchecked: () => undefined,
+
   ask(context, { success, failed, p50, p99, ...which }, since) {
     const { period, measured } = countedBy(context, which, since);
     if (measured.ok + measured.failed === 0) return [{ about: 'objects' }];

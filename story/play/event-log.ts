@@ -44,7 +44,7 @@ export class EventLog {
     for (const logged of this.logged.values()) {
       const { event } = logged;
       if (event.reason !== reason) continue;
-      if (about !== undefined && !isAbout(event, about)) continue;
+      if (about !== undefined && !isAbout(event.involvedObject, about)) continue;
       if (message === undefined || event.message?.includes(message)) found.push(logged);
     }
     return found;
@@ -78,8 +78,8 @@ function occurrencesOf({ count, series }: Partial<KubernetesEvent>): number {
   return series?.count || count || 1;
 }
 
-/** Returns whether an Event is about `kind/name` (or `name`), where `*` stands for any text. */
-function isAbout({ involvedObject }: KubernetesEvent, about: string): boolean {
+/** Returns whether the object of an Event is `kind/name` (or `name`), where `*` stands for any text. */
+export function isAbout(involvedObject: KubernetesEvent['involvedObject'], about: string): boolean {
   const name = involvedObject.name ?? '';
   const qualifiedName = `${(involvedObject.kind ?? '').toLowerCase()}/${name}`;
   return wildcardTest(about, 'i').test(about.includes('/') ? qualifiedName : name);

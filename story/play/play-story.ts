@@ -6,7 +6,14 @@ import type { Node } from '../../protocol/objects.ts';
 import { applying } from '../actions/apply.ts';
 import type { Assumption } from '../assumptions/assumption.ts';
 import type { RunCourse } from '../assumptions/effects.ts';
-import { describeCondition, evaluateCondition, fetchResults, lostBy, patienceFor } from '../conditions/conditions.ts';
+import {
+  describeCondition,
+  evaluateCondition,
+  fetchResults,
+  lostBy,
+  patienceFor,
+  whyUnchecked,
+} from '../conditions/conditions.ts';
 import type { CustomMeasure, EarlyStop, ExpectationResult, OutcomeOptions, RunOutcome } from '../outcome.ts';
 import type { PreparedStory } from '../prepared-story.ts';
 import { definitionsOf } from '../story-kinds.ts';
@@ -135,6 +142,7 @@ export class StoryRun {
       if (arePhasesDue(stage)) this.#noteChanges();
       verdicts = yield* this.#during(this.#checkingExpectations());
       verdicts.push(...(yield* this.#during(this.claims.checkingEventually())));
+      this.claims.warnOfUnchecked();
     } catch (error) {
       if (error instanceof StoryError) stop = stopOf(stage, error);
       else if (!(error instanceof EndAtFailure)) throw error;
@@ -242,13 +250,10 @@ export class StoryRun {
       };
       yield* untilTrue(stage, holds, within === undefined ? patienceFor(condition) : parseMs(within));
       const lost = evidence.holds ? {} : lostBy(stage, condition);
-      results.push({
-        expected: say ?? describeCondition(condition),
-        weight,
-        ...evidence,
-        atMs: elapsed(stage),
-        ...lost,
-      });
+      const expected = say ?? describeCondition(condition);
+      if (evidence.holds && !this.preparedStory.isDefault)
+        stage.warnings.addUnchecked(expected, whyUnchecked(stage, condition));
+      results.push({ expected, weight, ...evidence, atMs: elapsed(stage), ...lost });
     }
     return results;
   }

@@ -18,6 +18,7 @@ import type { FaultInjection } from './fault-record.ts';
 import type { HttpProbes } from './http-probes.ts';
 import type { LogSearches } from './log-search.ts';
 import type { MessageCounter } from './message-counter.ts';
+import type { ObjectCensus } from './object-census.ts';
 import type { FaultPhases } from './phase-times.ts';
 import type { RunningPods } from './pod-counts.ts';
 import type { PodHistory } from './pod-history.ts';
@@ -44,6 +45,8 @@ export interface ActionContext extends Pick<RunState, 'site' | 'engine' | 'clust
   readonly meter: Pick<TrafficMeter, 'tellNodes'>;
   /** Absent where no Events are followed. */
   readonly events?: EventLog;
+  /** Absent where no verdict is given. */
+  readonly census?: ObjectCensus;
   readonly tell: TimelineSink;
   /** Random numbers for the story's own choices, from its seed. */
   readonly random: () => number;
@@ -97,6 +100,7 @@ export interface RunContext extends ActionContext, RunState {
   readonly story: Story;
   readonly view: ClusterView;
   readonly events: EventLog;
+  readonly census: ObjectCensus;
   readonly meter: TrafficMeter;
   readonly probes: HttpProbes;
   /** The files of changes that users play. */

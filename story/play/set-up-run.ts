@@ -42,6 +42,7 @@ import { EventLog } from './event-log.ts';
 import { HttpProbes } from './http-probes.ts';
 import { LogSearches } from './log-search.ts';
 import { MessageCounter } from './message-counter.ts';
+import { ObjectCensus } from './object-census.ts';
 import { RunningPods } from './pod-counts.ts';
 import { recordPod } from './pod-history.ts';
 import type { RunContext } from './run-context.ts';
@@ -147,6 +148,10 @@ export function setUpRun(
   const { addons = [] } = cluster.spec;
   if (reporter !== silentReporter && addons.some(({ components }) => components.length > 0))
     engine.record(addonEvents(addons, startMs, tell));
+  const census = new ObjectCensus();
+  // A story may claim that a node group never gets a node.
+  for (const { name, node } of cluster.spec.nodeGroups ?? [])
+    census.add('nodes', { kind: 'Node', metadata: { name, labels: node.labels } });
   const context: RunContext = {
     site,
     engine,
@@ -156,6 +161,7 @@ export function setUpRun(
     view,
     addresses,
     events,
+    census,
     meter: new TrafficMeter(cluster, site?.causes),
     tell,
     actionDone: (action) => reporter.actionDone?.(action),

@@ -15,12 +15,22 @@ export interface CheckCode {
   readonly judging: CheckFunction;
   readonly vocabulary: CelEnvironment;
   readonly resources: Set<string>;
+  /** The flows of traffic that it has read. */
+  readonly flows: Set<string>;
+  readsTime: boolean;
   isTimed: boolean;
 }
 
 /** Wraps a function that has not read anything yet. */
 export function makeCheckCode(checkFunction: CheckFunction, vocabulary: CelEnvironment): CheckCode {
-  return { judging: checkFunction, vocabulary, resources: new Set(), isTimed: false };
+  return {
+    judging: checkFunction,
+    vocabulary,
+    resources: new Set(),
+    flows: new Set(),
+    readsTime: false,
+    isTimed: false,
+  };
 }
 
 /** Evaluates a function as a condition. It holds for `true`; a text describes what was observed instead. */
@@ -55,14 +65,19 @@ function lookUp(code: CheckCode, activation: Activation, name: string): unknown 
     return [...activation.objects.of(resource).values()];
   }
   code.isTimed = true;
+  code.readsTime ||= name === 'now';
   if (name === 'now') return activation.now();
-  if (name === 'traffic') return trafficProxy(activation);
+  if (name === 'traffic') return trafficProxy(code, activation);
   const suggestion = closestWord(name, types.keys());
   throw new Error(`there is no "${name}" to read${suggestion === undefined ? '' : `: did you mean "${suggestion}"?`}`);
 }
 
-function trafficProxy({ flow }: Activation): object {
-  return new Proxy({}, { get: (_, name) => figures(flow(String(name))) });
+function trafficProxy({ flows }: CheckCode, { flow }: Activation): object {
+  const read = (name: string) => {
+    flows.add(name);
+    return figures(flow(name));
+  };
+  return new Proxy({}, { get: (_, name) => read(String(name)) });
 }
 
 function figures({ requests, failed, latencyMs }: ReturnType<Activation['flow']>): object {

@@ -11,7 +11,7 @@ import type { Expression } from './expression.ts';
 import type { Measurement } from './measurement.ts';
 
 /** Maximum cost of one evaluation, in cel-go's units: about a second. */
-const costMax = 10_000_000;
+export const costMax = 10_000_000;
 
 /** Evaluates an expression as a condition. It does not hold if the evaluation fails. */
 export function evaluateBoolean(expression: Expression | CheckCode, activation: Activation): ConditionResult {
@@ -52,7 +52,7 @@ function numberOf(value: Value): Measurement | undefined {
 }
 
 /** Returns a result, or the reason why it cannot be computed. */
-function tryEvaluate<Result>(compute: () => Result): { readonly value: Result } | string {
+export function tryEvaluate<Result>(compute: () => Result): { readonly value: Result } | string {
   try {
     return { value: compute() };
   } catch (error) {

@@ -17,6 +17,7 @@ import {
 } from '../../../protocol/kubernetes/cel/value.ts';
 import { byName, listNames } from '../../../protocol/text/lists.ts';
 import type { Variables } from './activation.ts';
+import { pathOf } from './selections.ts';
 
 /** Explains why a program evaluates to `holds`. @throws EvaluationError, CostExceeded */
 export function explainResult(
@@ -100,13 +101,6 @@ class Explanation {
     if (deciding.length > 1) return `${decidingValue ? 'true' : 'not true'} for ${listTitles(deciding)}`;
     return `${titleOf(first)}: ${this.why(one.body, { ...scope, [one.variable]: first }, decidingValue)}`;
   }
-}
-
-/** Returns a name with its fields as it was written: `p.status.phase`; undefined for other expressions. */
-function pathOf(one: Expression): string | undefined {
-  if (one.kind === 'name') return one.name;
-  const operand = one.kind === 'select' ? pathOf(one.operand) : undefined;
-  return one.kind === 'select' && operand !== undefined ? `${operand}.${one.field}` : undefined;
 }
 
 function listTitles(values: readonly Value[]): string {

@@ -76,6 +76,7 @@ export class ClaimChecker {
     stage.etcd.read(stage.engine, (write) => {
       writes?.push(write);
       stage.view.handleWrite(write);
+      stage.census.handleWrite(write);
       stage.assumptions.handleWrite(write);
       stage.warnings.clients.handleWrite(write, stage.engine.now());
       for (const one of lookouts) one.handleWrite(write);
@@ -108,9 +109,19 @@ export class ClaimChecker {
       const { name, weight, seen, trueSinceMs } = claim;
       const atMs = (trueSinceMs ?? stage.engine.now()) - stage.startMs;
       const holds = this.#hasStayed(claim);
+      if (holds) stage.warnings.addUnchecked(name, claim.whyUncheckedNow());
       results.push({ expected: name, weight, holds, seen, atMs, ...(!holds && claim.lostNow()) });
     }
     return results;
+  }
+
+  /** Warns of the `always` and `sometimes` claims that have held without checking anything, at the end of a story. */
+  warnOfUnchecked(): void {
+    const held = [
+      ...this.always.filter((claim) => this.#alwaysResult(claim).holds),
+      ...this.sometimes.filter(({ firstTrue }) => firstTrue !== undefined),
+    ];
+    for (const claim of held) this.context.warnings.addUnchecked(claim.name, claim.whyNeverChecked());
   }
 
   /** Returns the results of the `sometimes` claims. */

@@ -6,6 +6,7 @@ import {
   evaluateCondition,
   fetchResults,
   lostBy,
+  whyUnchecked,
 } from '../../conditions/conditions.ts';
 import type { Claim, Condition } from '../../format/condition.ts';
 import type { ConditionResult } from '../../invariants/condition-result.ts';
@@ -41,6 +42,8 @@ export class WatchedClaim {
   private readonly context: ConditionContext;
   private readonly condition: Condition;
   private wasEverTrue = false;
+  /** Why it has checked nothing whenever it held in a phase that counts; undefined once it has seen something. */
+  private unchecked: string | undefined = 'the run never was in its phase';
 
   private readonly warn: BrokenClaimListener | undefined;
 
@@ -66,6 +69,17 @@ export class WatchedClaim {
     return lostBy(this.context, this.condition, true);
   }
 
+  /** Returns why it has checked nothing in the whole run. A refused object is known without another evaluation. */
+  whyNeverChecked(): string | undefined {
+    const holdsNow = this.latest.holds && this.watcher.counts;
+    return this.unchecked !== undefined && holdsNow ? this.whyUncheckedNow() : this.unchecked;
+  }
+
+  /** Returns why it checks nothing now, while it holds. */
+  whyUncheckedNow(): string | undefined {
+    return whyUnchecked(this.context, this.condition, true);
+  }
+
   #evaluate(): void {
     const outlook = this.context;
     const condition = this.condition;
@@ -82,6 +96,7 @@ export class WatchedClaim {
   /** A claim need not hold from the beginning: it is violated only after it has held once. */
   #count(holds: boolean, atMs: number): void {
     this.evaluations++;
+    if (holds && this.unchecked !== undefined) this.unchecked = this.whyUncheckedNow();
     if (holds) this.firstTrue ??= { atMs, seen: this.seen };
     else if (this.wasEverTrue && this.violation === undefined) {
       this.violation = { atMs, seen: this.seen, ...this.lostNow() };

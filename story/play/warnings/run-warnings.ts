@@ -28,6 +28,11 @@ export class RunWarnings {
     this.ofSteps.push(warning);
   }
 
+  /** Adds a warning about a claim or an expectation that has held, if there is a reason why that proves nothing. */
+  addUnchecked(claim: string, why: string | undefined): void {
+    if (why !== undefined) this.add({ name: 'unchecked', text: `"${claim}" checked nothing: ${why}` });
+  }
+
   handlePod(view: ClusterView, now: Pod | undefined, before: Pod | undefined): void {
     const exits = this.workloads.handleChange(view, now, before);
     if (now === undefined) {

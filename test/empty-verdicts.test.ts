@@ -291,7 +291,12 @@ describe('commands', () => {
 });
 
 describe('testController', () => {
-  const workload = write('workload.yaml', { story: [{ apply: settings }] });
+  const isEmpty = (name: string) => `configmaps.all(c, c.metadata.name != '${name}' || !has(c.data))`;
+  const workload = write('workload.yaml', {
+    story: [{ apply: settings }],
+    always: [{ cel: isEmpty('cpoy'), say: 'always misspelled' }, { cel: isEmpty('copy') }],
+    expect: [{ cel: 'jobs.all(j, j.status.failed == 0)', say: 'no Job fails' }, { cel: isEmpty('copy') }],
+  });
   const copier = (source: string): ControllerFunction => ({
     name: 'copier',
     watches: ['configmaps'],
@@ -306,8 +311,12 @@ describe('testController', () => {
     await expect(testController(copier('setings'), { workload })).rejects.toThrow('the controller wrote nothing');
   });
 
-  test('warns where no plan was played', async () => {
+  test('warns of claims that check nothing, and where no plan was played', async () => {
     const { warnings } = await testController(copier('settings'), { workload, patterns: ['lease'] });
-    expect(warnings).toEqual([expect.stringContaining('no plan was played')]);
+    expect(warnings).toEqual([
+      '"always misspelled" checked nothing: none of the configmaps ever had the name, namespace or labels that it selects',
+      '"no Job fails" checked nothing: there never were any jobs',
+      'no plan was played, so this test says nothing about faults',
+    ]);
   });
 });

@@ -51,6 +51,8 @@ export interface RecordedRun {
   readonly longestPauseMs: number;
   /** What was claimed and is not so. */
   readonly brokenClaims: readonly BrokenClaim[];
+  /** What was claimed and has checked nothing, one claim a line. */
+  readonly uncheckedClaims?: readonly string[];
   /** Whether nobody wrote any more at the end. */
   readonly isSettled: boolean;
   /** Where somebody still wrote at the end: the field that was changed last. */

@@ -50,13 +50,14 @@ export function describeCauses({
   ];
 }
 
-/** Describes what undisturbed runs say against the controller or the test: writes in vain, omissions, writes without plans. */
+/** Describes what undisturbed runs say against the controller or the test: writes in vain, omissions, empty claims, writes without plans. */
 export function describeWarnings(runs: readonly RecordedRun[]): string[] {
   const leftOut = [...new Set(runs.flatMap((run) => run.leftOut ?? []))];
   const more = leftOut.length - shownMasks;
   const names = [...leftOut.slice(0, shownMasks), ...(more > 0 ? [`${more} more`] : [])].join(', ');
   return [
     ...new Set(runs.flatMap(({ lostStatuses = [], omissions = [] }) => [...lostStatuses, ...omissions])),
+    ...new Set(runs.flatMap(({ uncheckedClaims = [] }) => uncheckedClaims)),
     ...(leftOut.length === 0 ? [] : [`excluded from faults and comparison: ${names}`]),
   ];
 }

@@ -40,6 +40,7 @@ type RunOutcome = Pick<
   | 'isUnfair'
   | 'stuck'
   | 'brokenClaims'
+  | 'uncheckedClaims'
   | 'passed'
 >;
 
@@ -83,7 +84,7 @@ export class ControllerRecorder {
   #start = new ReplicaStart();
 
   /** `onWrite` is called after each write of anybody. */
-  constructor(cluster: EphemeralCluster, options: RecordingOptions, onWrite: () => void) {
+  constructor(cluster: EphemeralCluster, options: RecordingOptions, onWrite: (write: ObjectWrite) => void) {
     const { workload, patienceMs, ignored, speed, reference } = options;
     this.history = new ObjectHistory(workload);
     this.#patienceMs = patienceMs;
@@ -96,7 +97,7 @@ export class ControllerRecorder {
     const handleWrite = (write: ObjectWrite) => {
       const counts = this.history.note(write);
       this.#notes.noteStored(write);
-      onWrite();
+      onWrite(write);
       return counts && this.#changes.note(write);
     };
     this.watch = new QuietWatch(cluster, handleWrite, this.#clock);

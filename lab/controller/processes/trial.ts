@@ -53,7 +53,7 @@ export async function playRun(
     const kubeconfig = 'restart' in command ? command.kubeconfig : join(folder, 'kubeconfig');
     await cluster.writeKubeconfig(kubeconfig, controllerUser);
     const conditions = new WorkloadConditions(cluster.live.engine, cluster.etcd, workload);
-    const recorder = new ControllerRecorder(cluster, test, () => conditions.checkAlways());
+    const recorder = new ControllerRecorder(cluster, test, (write) => conditions.handleWrite(write));
     const replicas = makeReplicas(test, request, cluster, recorder, environmentOf(cluster, kubeconfig));
     const end = () => replicas.end();
     signal.addEventListener('abort', end);
@@ -143,6 +143,7 @@ class LiveTrial {
       isBroken: replicas.isBroken,
       lastLines: replicas.lastLines,
       brokenClaims: conditions.brokenClaims(),
+      uncheckedClaims: conditions.uncheckedClaims(),
       passed: this.#passed,
       missed: this.#missed,
     });

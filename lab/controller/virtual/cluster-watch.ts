@@ -43,7 +43,7 @@ export class ClusterWatch {
     this.etcd.read(this.#engine, (write) => {
       this.notes.noteStored(write);
       if (this.history.note(write) && this.changes.note(write)) this.noteActivity();
-      this.conditions.checkAlways();
+      this.conditions.handleWrite(write);
     });
   }
 

@@ -219,7 +219,7 @@ export class VirtualTrial {
       fingerprint: engine.fingerprint(),
       leftOut: controller.leftOut,
       lostStatuses: controller.lostStatuses,
-      ...(reference === undefined && { noted: [...notes] }),
+      ...(reference === undefined && { noted: [...notes], uncheckedClaims: watch.conditions.uncheckedClaims() }),
       ...(difference !== undefined && { difference }),
       ...(fault?.missed !== undefined && { missed: { [planName(fault.plan)]: fault.missed } }),
       ...(!end.isSettled && { lastChange: changes.last() }),

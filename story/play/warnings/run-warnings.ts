@@ -11,6 +11,11 @@ import { StuckClients } from './stuck-clients.ts';
 import { type EndOfRun, findUnserved } from './unserved-workloads.ts';
 import { isCrash, WorkloadHistories } from './workload-histories.ts';
 
+/** Says why a claim that has held proves nothing. */
+export function describeUnchecked(claim: string, why: string): string {
+  return `"${claim}" checked nothing: ${why}`;
+}
+
 /** It only observes: the run is the same without it. */
 export class RunWarnings {
   readonly workloads = new WorkloadHistories();
@@ -30,7 +35,7 @@ export class RunWarnings {
 
   /** Adds a warning about a claim or an expectation that has held, if there is a reason why that proves nothing. */
   addUnchecked(claim: string, why: string | undefined): void {
-    if (why !== undefined) this.add({ name: 'unchecked', text: `"${claim}" checked nothing: ${why}` });
+    if (why !== undefined) this.add({ name: 'unchecked', text: describeUnchecked(claim, why) });
   }
 
   handlePod(view: ClusterView, now: Pod | undefined, before: Pod | undefined): void {

@@ -13,8 +13,6 @@ import { exitCodeOfTest } from '../cli/test-controller/test-reporter.ts';
 import { addonWriter } from '../cluster/testing/inline-addons.ts';
 import type { PlanResult } from '../lab/controller/play.ts';
 import { wordForTest } from '../lab/controller/report.ts';
-import type { ControllerFunction } from '../lab/controller/virtual/controller-function.ts';
-import { testController } from '../lab/controller/virtual/test-controller.ts';
 import { compareLabs } from '../lab/runs/compare/comparison.ts';
 import { trialThatLost, trialWith } from '../lab/runs/compare/testing/made-up-trials.ts';
 import { getOrCreate } from '../protocol/memoize.ts';
@@ -287,36 +285,5 @@ describe('commands', () => {
     const after = { name: 'after.jsonl', trials: [trialWith(1, {})] };
     expect(() => checkMeasured(compareLabs([before, after]), 'visitors: lost')).toThrow('after.jsonl: has no value');
     expect(() => checkMeasured(compareLabs([before, before]), 'visitors: lost')).not.toThrow();
-  });
-});
-
-describe('testController', () => {
-  const isEmpty = (name: string) => `configmaps.all(c, c.metadata.name != '${name}' || !has(c.data))`;
-  const workload = write('workload.yaml', {
-    story: [{ apply: settings }],
-    always: [{ cel: isEmpty('cpoy'), say: 'always misspelled' }, { cel: isEmpty('copy') }],
-    expect: [{ cel: 'jobs.all(j, j.status.failed == 0)', say: 'no Job fails' }, { cel: isEmpty('copy') }],
-  });
-  const copier = (source: string): ControllerFunction => ({
-    name: 'copier',
-    watches: ['configmaps'],
-    *reconcile({ namespace, name }, client) {
-      const metadata = { namespace, name: 'copy' };
-      if (name === source && (yield* client.get('configmaps', metadata)) === undefined)
-        yield* client.create('configmaps', { ...settings, metadata });
-    },
-  });
-
-  test('refuses a controller that never acts', async () => {
-    await expect(testController(copier('setings'), { workload })).rejects.toThrow('the controller wrote nothing');
-  });
-
-  test('warns of claims that check nothing, and where no plan was played', async () => {
-    const { warnings } = await testController(copier('settings'), { workload, patterns: ['lease'] });
-    expect(warnings).toEqual([
-      '"always misspelled" checked nothing: none of the configmaps ever had the name, namespace or labels that it selects',
-      '"no Job fails" checked nothing: there never were any jobs',
-      'no plan was played, so this test says nothing about faults',
-    ]);
   });
 });

@@ -13,6 +13,14 @@ const decidingCode = [
   'lab/controller/{differences,judge}.ts',
   'story/play/claims/{claim-checker,watched-claim}.ts',
   'story/play/run-outcome.ts',
+  'story/play/{cluster-invariants,object-census}.ts',
+  'story/invariants/clients/*.ts',
+  'story/invariants/cluster/clients.ts',
+  'story/invariants/custom/{selections,unchecked}.ts',
+  'actors/programs/clients/{audits,call-results,stale-registers,values}.ts',
+  'faults/volume-faults.ts',
+  'trace/format/block-writer.ts',
+  'replay/why/symptoms/story-symptoms.ts',
   'replay/why/rerun-verdict.ts',
   'replay/why/cure/cure-search.ts',
   'replay/why/cure/symptom-trials.ts',
@@ -31,7 +39,7 @@ const decidingCode = [
 
 export default defineConfig({
   test: {
-    include: decidingCode.map((files) => `${posix.dirname(files)}/*.test.ts`),
+    include: [...decidingCode.map((files) => `${posix.dirname(files)}/*.test.ts`), 'test/empty-verdicts.test.ts'],
     exclude: ['**/*.{story,live}.test.ts'],
     isolate: false,
     setupFiles: ['test/seeded.ts'],

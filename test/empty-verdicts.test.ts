@@ -15,6 +15,7 @@ import type { PlanResult } from '../lab/controller/play.ts';
 import { wordForTest } from '../lab/controller/report.ts';
 import { compareLabs } from '../lab/runs/compare/comparison.ts';
 import { trialThatLost, trialWith } from '../lab/runs/compare/testing/made-up-trials.ts';
+import { runOnce } from '../lab/runs/trial/run-once.ts';
 import { getOrCreate } from '../protocol/memoize.ts';
 import { deployment, service } from '../story/assumptions/testing/small-app.ts';
 import type { ConditionFields } from '../story/format/condition-fields.ts';
@@ -253,6 +254,33 @@ describe('other claims', () => {
     const { verdicts, warnings } = play(settings);
     expect(verdicts.map(({ seen }) => seen).slice(1)).toEqual(['there is no Service to call', 'no pod was created']);
     expect(warnings).toBeUndefined();
+  });
+});
+
+describe('invariants', () => {
+  const run = (more: object, isWatched: boolean) => {
+    const story = loadStory([write('story.yaml', { name: 'nothing', cluster: { nodes: 1 }, end: '4s', ...more })]);
+    return runOnce(story, silentReporter, { isWatched }).outcome;
+  };
+  const lastingFault = { story: [{ at: '3s', crash: { node: 'node-1' } }] };
+  const clients = { cluster: { nodes: 1, images: [{ image: 'callers', workload: { clients: { adapter: 'db' } } }] } };
+
+  test('a run with a fault that lasts says that it has not checked the recovery', () => {
+    expect(run(lastingFault, true)).toMatchObject({ passed: true, invariants: { isRecoveryUnchecked: true } });
+    expect(run({}, true)?.invariants).toEqual({ tried: expect.any(Number), violations: [] });
+  });
+
+  test('clients that never start fail, also while a fault lasts', () => {
+    expect(run({ ...clients, ...lastingFault }, true)).toMatchObject({
+      passed: false,
+      invariants: { violations: [{ what: 'no call was made, since no container of callers has started' }] },
+    });
+  });
+
+  test('a run without them warns if it has no claim, or clients that nobody judges', () => {
+    expect(run({}, false)?.warnings).toMatchObject([{ name: 'unchecked' }]);
+    expect(run(clients, false)?.warnings).toMatchObject([{ name: 'clients-unchecked' }]);
+    expect(run({ expect: [{ nodes: { count: 1 } }] }, false)?.warnings).toBeUndefined();
   });
 });
 

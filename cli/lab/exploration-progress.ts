@@ -21,9 +21,10 @@ import { explainStoryFile } from '../../replay/why/explain-run.ts';
 import { type AssumptionSummary, commonAssumptions, linesOf } from '../../story/assumptions/assumption.ts';
 import { clientsServed } from '../../story/invariants/cluster/clients.ts';
 import type { RunWarning } from '../../story/outcome.ts';
+import { listWords } from '../../protocol/text/lists.ts';
 import { describePanic } from '../../story/play/warnings/panics.ts';
 import { printAssumptions } from '../../story/report/assumption-lines.ts';
-import { printCalls, printCrashLogs, printWarnings, printWhy } from '../../story/report/warning-lines.ts';
+import { printCalls, printCrashLogs, printEvidence, printWarnings, printWhy } from '../../story/report/warning-lines.ts';
 import { StatusLine, type StatusOutput } from './status-line.ts';
 
 /** The limits of an exploration: its time, and the number of runs. */
@@ -41,6 +42,10 @@ export class ExplorationProgress {
   assumptions: readonly AssumptionSummary[] = [];
   /** The warnings that every run that passed has had. Others come from the faults that were drawn for a run. */
   warnings: readonly RunWarning[] | undefined;
+  /** The evidence of the clients in each run. */
+  readonly evidence: Pick<Trial, 'clients'>[] = [];
+  /** The first run that has passed with fewer servers at its end than the run without faults, in words. */
+  lostServers: string | undefined;
   readonly #line: StatusLine;
   readonly #colours: StatusOutput['colours'];
   readonly #explorer: Explorer;
@@ -67,6 +72,8 @@ export class ExplorationProgress {
       warnings.some((one) => one.name === name && (name !== 'unchecked' || one.text === text));
     if (trial.passed) this.warnings = (this.warnings ?? warnings).filter(isRepeated);
     this.runs += 1;
+    if (trial.clients !== undefined) this.evidence.push({ clients: trial.clients });
+    this.lostServers ??= describeLostServers(trial, this.evidence[0]?.clients);
     this.messages += messages;
     this.virtualMs += virtualMs;
     if (found?.times === 1) {
@@ -181,7 +188,7 @@ function printHistory(output: TextOutput, history: ProgramHistory, faultMs: numb
 /** Prints what the runs have assumed, and how many runs, messages and transitions there were. */
 export function printEffort(
   output: TextOutput,
-  { runs, messages, virtualMs, assumptions, warnings }: ExplorationProgress,
+  { runs, messages, virtualMs, assumptions, warnings, evidence, lostServers }: ExplorationProgress,
   explorer: Explorer,
 ): void {
   const { print, colours } = output;
@@ -189,6 +196,8 @@ export function printEffort(
   print('');
   printAssumptions(output, linesOf(assumptions));
   printWarnings(output, warnings);
+  if (lostServers !== undefined) printWarnings(output, [{ text: lostServers }]);
+  printEvidence(output, evidence);
   if (explorer.unrepeated > 0) {
     const what = `${counted(explorer.unrepeated)} runs failed from a snapshot, but not from the start, and do not count`;
     print(colours.yellow(`${what}: a program may keep data outside of its state`));
@@ -199,4 +208,12 @@ export function printEffort(
         `${counted(countTransitions(explorer.coverage))} transitions taken, ${counted(explorer.kept)} stories kept`,
     ),
   );
+}
+
+/** A run whose faults come before its servers have served cannot tell which of them should. The search can. */
+function describeLostServers({ passed, clients, warnings = [], faults }: Trial, first: Trial['clients']) {
+  const warning = warnings.find(({ name }) => name === 'clients-unchecked');
+  if (!passed || warning === undefined || (clients?.finalServers ?? 0) >= (first?.finalServers ?? 0)) return undefined;
+  const what = listWords(faults.map((fault) => `${fault.what} at ${formatElapsed(fault.atMs)}`), 3);
+  return `After ${what}, fewer servers served than in the run without faults. ${warning.text}`;
 }

@@ -8,7 +8,7 @@ import { etcdFull } from '../../protocol/exhaustion-logs.ts';
 import type { Message } from '../../protocol/message.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import type { Story } from '../format/story.ts';
-import { ClientRuns } from '../invariants/clients/client-runs.ts';
+import { ClientRuns, clientImagesOf } from '../invariants/clients/client-runs.ts';
 import { clientInvariants, livenessProperties, safetyInvariants } from '../invariants/cluster/built-in.ts';
 import { clientsTested } from '../invariants/cluster/clients.ts';
 import { EtcdView } from '../invariants/cluster/etcd-view.ts';
@@ -37,6 +37,17 @@ const reportedMax = 10;
 
 type MessageHandler = (message: Message, receiver: string) => void;
 
+/** Adds to the outcome of a run without invariants what a pass then does not show. */
+export function withoutInvariants(outcome: RunOutcome, story: Story): RunOutcome {
+  const { passed, verdicts, drill, warnings = [] } = outcome;
+  const warn = (name: RunWarning['name'], text: string) => ({ ...outcome, warnings: [...warnings, { name, text }] });
+  if (clientImagesOf(story).size > 0)
+    return warn('clients-unchecked', "The clients' history was not judged, since this run checks no invariants.");
+  if (passed && verdicts.length === 0 && drill === undefined)
+    return warn('unchecked', 'The story claims nothing, and no invariant was checked.');
+  return outcome;
+}
+
 /** Checks all invariants during one run. */
 export class ClusterInvariants implements RunObserver {
   readonly violations: Violation[] = [];
@@ -49,6 +60,7 @@ export class ClusterInvariants implements RunObserver {
   private readonly faultFreePeriods = new FaultFreePeriods();
   private readonly forbiddenWrites = new ForbiddenWrites();
   private readonly clients: ClientRuns;
+  private hasCheckedRecovery = false;
 
   /** By default all safety invariants are checked. Those of clients always are; the story says which have to start. */
   constructor(story?: Story, invariants: readonly Invariant[] = safetyInvariants) {
@@ -110,6 +122,7 @@ export class ClusterInvariants implements RunObserver {
       }
     }
     if (!this.faultFreePeriods.isHealed) return;
+    this.hasCheckedRecovery = true;
     for (const { name } of livenessProperties) this.#reporterOf(name, engine).checked();
     for (const { name, what } of this.#missing(engine)) this.#reporterOf(name, engine).violated(what);
   }
@@ -133,7 +146,7 @@ export class ClusterInvariants implements RunObserver {
     return {
       ...outcome,
       passed,
-      invariants: { tried, violations },
+      invariants: { tried, violations, ...(passed && !this.hasCheckedRecovery && { isRecoveryUnchecked: true }) },
       ...(evidence !== undefined && { clients: evidence }),
       ...(warnings.length > 0 && { warnings: [...(outcome.warnings ?? []), ...warnings] }),
     };

@@ -100,7 +100,7 @@ export function printRows({ print, colours }: TextOutput, rows: Rows): void {
 function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome, isStrict: boolean): void {
   const { verdicts, sometimes, stop, faults, passed, seed, fingerprint, virtualMs, messages, replay, invariants } =
     outcome;
-  const { tried = 0, violations = [] } = invariants ?? {};
+  const { tried = 0, violations = [], isRecoveryUnchecked } = invariants ?? {};
   const paper = { print, width, colours };
   for (const { expected, holds, seen, atMs } of verdicts) printJudgement(paper, holds, atMs, `${expected}: ${seen}`);
   for (const { expected, seen, atMs } of sometimes) {
@@ -123,7 +123,8 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
     const sentence = `Impact in this run: ${describeImpact(impact, withFix?.impact)}.${rest}`;
     for (const line of wrap(sentence, width)) print(colours.bold(line));
   }
-  const held = tried > 0 && violations.length === 0 ? `   ${tried} invariants held` : '';
+  const caveat = isRecoveryUnchecked ? ', recovery not checked' : '';
+  const held = tried > 0 && violations.length === 0 ? `   ${tried} invariants held${caveat}` : '';
   const counts = `${messages.toLocaleString('en-US')} messages in ${formatElapsed(virtualMs)} of virtual time`;
   if (verdicts.length > 0 || stop !== undefined || violations.length > 0) print('');
   const { assumptions, live } = outcome;
@@ -133,7 +134,7 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   printAssumptions(paper, isStrict ? assumptions.flatMap(({ items }) => items) : linesOf(assumptions));
   printWarnings(paper, outcome.warnings);
   for (const { text } of live?.caveats ?? []) for (const line of wrap(`! ${text}`, width)) print(colours.yellow(line));
-  printEvidence(paper, outcome.clients);
+  printEvidence(paper, [outcome]);
   const run = live ? `live at speed ${live.speed}` : `fingerprint ${fingerprint}`;
   print(colours.dim(`seed ${seed}   ${run}   ${counts}${held}`));
   const failure = isIncomplete(outcome) ? colours.yellow('INCOMPLETE') : colours.red('FAILED');

@@ -5,6 +5,7 @@ import { describeCall, type ShownCall } from '../../protocol/client-history.ts';
 import { answerLines } from '../../protocol/reasons/answer-lines.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { formatExactly, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
+import { sumEvidence } from '../invariants/clients/client-runs.ts';
 import type { ClientEvidence, CrashLog, RunOutcome, RunWarning } from '../outcome.ts';
 
 /** Returns the warnings of several runs, each once. Counts differ from seed to seed, and do not make another warning. */
@@ -49,12 +50,14 @@ export function printCalls(output: TextOutput, calls: readonly ShownCall[] = [])
   }
 }
 
-/** Prints what the verdict on the clients of an adapter rests on. */
-export function printEvidence({ print }: TextOutput, evidence: ClientEvidence | undefined): void {
-  if (evidence === undefined) return;
-  const { succeeded, failed, unknown, excused, servers, finalServers } = evidence;
+/** Prints what the verdict on the clients of an adapter rests on, in one run or in several. */
+export function printEvidence({ print }: TextOutput, runs: readonly { readonly clients?: ClientEvidence | undefined }[]): void {
+  const all = runs.flatMap(({ clients }) => clients ?? []);
+  if (all.length === 0) return;
+  const { succeeded, failed, unknown, excused, servers, finalServers } = sumEvidence(all);
   const count = (calls: number) => calls.toLocaleString('en-US');
+  const title = all.length > 1 ? `Calls in ${count(all.length)} runs` : 'Calls';
   const calls = `${count(succeeded)} succeeded, ${count(failed)} failed, ${count(unknown)} unknown`;
-  const reads = servers > 1 ? `; final reads at ${finalServers} of ${servers} servers` : '';
-  print(`Calls: ${calls}; ${plural(excused, 'item', 'items')} excused${reads}`);
+  const reads = all.length === 1 && servers > 1 ? `; final reads at ${finalServers} of ${servers} servers` : '';
+  print(`${title}: ${calls}; ${plural(excused, 'item', 'items')} excused${reads}`);
 }

@@ -3,11 +3,10 @@
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
-import { withUnjudgedClients } from '../../../story/invariants/clients/client-runs.ts';
 import { clientInvariants, livenessProperties } from '../../../story/invariants/cluster/built-in.ts';
 import type { Violation } from '../../../story/invariants/cluster/violation.ts';
 import type { OutcomeOptions, RunOutcome } from '../../../story/outcome.ts';
-import { ClusterInvariants } from '../../../story/play/cluster-invariants.ts';
+import { ClusterInvariants, withoutInvariants } from '../../../story/play/cluster-invariants.ts';
 import { newRun } from '../../../story/play/play-story.ts';
 import { combineObservers, type RunObserver } from '../../../story/play/run-observer.ts';
 import type { RunReporter } from '../../../story/play/run-reporter.ts';
@@ -72,7 +71,7 @@ export function runOnce(
     if (skipsStep !== undefined) run.context.skipsStep = skipsStep;
     else delete run.context.skipsStep;
     const played = run.playToEnd(saving && momentSaver({ run, script: story, invariants }, saving));
-    const outcome = invariants?.addResults(played) ?? withUnjudgedClients(played, story.story);
+    const outcome = invariants?.addResults(played) ?? withoutInvariants(played, story.story);
     return { outcome, error: undefined, fingerprint: outcome.fingerprint };
   } catch (error) {
     return { outcome: undefined, error, fingerprint: fingerprintObserver.fingerprint };

@@ -8,7 +8,7 @@ import {
   targetOf,
 } from '../../../protocol/client-history.ts';
 import type { Story } from '../../format/story.ts';
-import type { ClientEvidence, RunOutcome, RunWarning } from '../../outcome.ts';
+import type { ClientEvidence, RunWarning } from '../../outcome.ts';
 import type { StoredObjects } from '../cluster/stored-objects.ts';
 import { ClientRun } from './client-run.ts';
 
@@ -130,14 +130,8 @@ export function sumEvidence(all: readonly ClientEvidence[]): ClientEvidence {
   };
 }
 
-/** Adds a warning to the outcome of a run without invariants, if its story has clients. */
-export function withUnjudgedClients(outcome: RunOutcome, story: Story): RunOutcome {
-  if (clientImagesOf(story).size === 0) return outcome;
-  const text = "The clients' history was not judged, since this run checks no invariants.";
-  return { ...outcome, warnings: [...(outcome.warnings ?? []), { name: 'clients-unchecked', text }] };
-}
-
-function clientImagesOf(story: Story | undefined): Map<string, string> {
+/** Returns the images of a story that have clients, by their targets. */
+export function clientImagesOf(story: Story | undefined): Map<string, string> {
   const images = story?.cluster?.images ?? [];
   return new Map(
     images.flatMap(({ image, workload }) => (workload?.clients ? [[targetOf(workload.clients), image]] : [])),

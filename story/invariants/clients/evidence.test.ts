@@ -4,9 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { type ClientSetup, clientLogs, dataKinds } from '../../../protocol/client-history.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { Story } from '../../format/story.ts';
-import type { RunOutcome } from '../../outcome.ts';
 import { StoredObjects } from '../cluster/stored-objects.ts';
-import { ClientRuns, withUnjudgedClients } from './client-runs.ts';
+import { ClientRuns } from './client-runs.ts';
 import { anomalies } from './contradictions.ts';
 import { type Play, plainPass, playClients, type Store } from './testing/play-clients.ts';
 
@@ -183,11 +182,5 @@ describe('in a story with clients', () => {
     runs.handleLog('a', clientLogs.completed, { ...call, order: 3, seen: [1] });
     expect(runs.runs.get('a')?.history.contradiction).toBeUndefined();
     expect(runs.findWarnings()).toMatchObject([{ text: expect.stringContaining('history was lost with a host') }]);
-  });
-
-  test('a run without invariants says that it has not judged them', () => {
-    const outcome = { passed: true } as RunOutcome;
-    expect(withUnjudgedClients(outcome, story).warnings).toMatchObject([{ name: 'clients-unchecked' }]);
-    expect(withUnjudgedClients(outcome, {} as Story)).toBe(outcome);
   });
 });

@@ -5,11 +5,10 @@ import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { KubernetesEvent } from '../../../protocol/objects.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import type { PublishedBlock } from '../../../trace/hosts/received-blocks.ts';
-import { withUnjudgedClients } from '../../invariants/clients/client-runs.ts';
 import { safetyInvariants } from '../../invariants/cluster/built-in.ts';
 import { cacheConsistency } from '../../invariants/cluster/cache-consistency.ts';
 import type { RunOutcome } from '../../outcome.ts';
-import { ClusterInvariants } from '../../play/cluster-invariants.ts';
+import { ClusterInvariants, withoutInvariants } from '../../play/cluster-invariants.ts';
 import { StoryRun } from '../../play/play-story.ts';
 import { addToTimeline, type RunContext } from '../../play/run-context.ts';
 import type { RunReporter } from '../../play/run-reporter.ts';
@@ -179,7 +178,7 @@ function play(
       const unchecked = feed.losses.length > 0 ? '; nor any other after a host was lost' : '';
       caveats.push({ name: 'invariants', text: `not checked on a live cluster: ${cacheConsistency.name}${unchecked}` });
       outcome = invariants.addResults(outcome);
-    } else outcome = withUnjudgedClients(outcome, story.story);
+    } else outcome = withoutInvariants(outcome, story.story);
     const stop = outcome.stop ?? (feed.failure && { atMs: engine.now() - engine.epochMs, what: feed.failure.message });
     reporter.end({ ...outcome, stop, passed: outcome.passed && stop === undefined, live: { ...live, caveats } });
   } finally {

@@ -259,10 +259,11 @@ export interface RunOutcome {
   readonly recoveryMs: number | null | undefined;
   /** The built-in invariants: how many the run has tested, and the violations; absent where they were not checked. */
   readonly invariants?: {
- readonly tried: number;
- readonly violations: readonly Violation[];
- /** Only for a pass in which those of the end were skipped, as when a fault lasts. */
- readonly isRecoveryUnchecked?: true };
+    readonly tried: number;
+    readonly violations: readonly Violation[];
+    /** Only for a pass in which those of the end were skipped, as when a fault lasts. */
+    readonly isRecoveryUnchecked?: true;
+  };
   /** Only for a story with the clients of an adapter, where the invariants were checked. */
   readonly clients?: ClientEvidence;
   /** What the outage has cost; only for a story about one, and in a drill. */

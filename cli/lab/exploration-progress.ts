@@ -15,16 +15,22 @@ import type { ProgramPanic } from '../../protocol/container-program.ts';
 import { describeLoss } from '../../protocol/files/power-cut.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
 import { plural } from '../../protocol/text/counts.ts';
+import { listWords } from '../../protocol/text/lists.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatElapsed, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { explainStoryFile } from '../../replay/why/explain-run.ts';
 import { type AssumptionSummary, commonAssumptions, linesOf } from '../../story/assumptions/assumption.ts';
 import { clientsServed } from '../../story/invariants/cluster/clients.ts';
 import type { RunWarning } from '../../story/outcome.ts';
-import { listWords } from '../../protocol/text/lists.ts';
 import { describePanic } from '../../story/play/warnings/panics.ts';
 import { printAssumptions } from '../../story/report/assumption-lines.ts';
-import { printCalls, printCrashLogs, printEvidence, printWarnings, printWhy } from '../../story/report/warning-lines.ts';
+import {
+  printCallCounts,
+  printCalls,
+  printCrashLogs,
+  printWarnings,
+  printWhy,
+} from '../../story/report/warning-lines.ts';
 import { StatusLine, type StatusOutput } from './status-line.ts';
 
 /** The limits of an exploration: its time, and the number of runs. */
@@ -197,7 +203,7 @@ export function printEffort(
   printAssumptions(output, linesOf(assumptions));
   printWarnings(output, warnings);
   if (lostServers !== undefined) printWarnings(output, [{ text: lostServers }]);
-  printEvidence(output, evidence);
+  printCallCounts(output, evidence);
   if (explorer.unrepeated > 0) {
     const what = `${counted(explorer.unrepeated)} runs failed from a snapshot, but not from the start, and do not count`;
     print(colours.yellow(`${what}: a program may keep data outside of its state`));
@@ -214,6 +220,9 @@ export function printEffort(
 function describeLostServers({ passed, clients, warnings = [], faults }: Trial, first: Trial['clients']) {
   const warning = warnings.find(({ name }) => name === 'clients-unchecked');
   if (!passed || warning === undefined || (clients?.finalServers ?? 0) >= (first?.finalServers ?? 0)) return undefined;
-  const what = listWords(faults.map((fault) => `${fault.what} at ${formatElapsed(fault.atMs)}`), 3);
+  const what = listWords(
+    faults.map((fault) => `${fault.what} at ${formatElapsed(fault.atMs)}`),
+    3,
+  );
   return `After ${what}, fewer servers served than in the run without faults. ${warning.text}`;
 }

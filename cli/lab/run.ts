@@ -24,7 +24,7 @@ import { verdictSuffix } from '../../story/assumptions/wording.ts';
 import { loadStory } from '../../story/load-story.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { printAssumptions } from '../../story/report/assumption-lines.ts';
-import { printEvidence, printWarnings } from '../../story/report/warning-lines.ts';
+import { printCallCounts, printWarnings } from '../../story/report/warning-lines.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { secretsOf } from '../nats/options.ts';
 import { badValue, conflictOf, isTurnedOff, parseWholeNumber } from '../shared/arguments.ts';
@@ -198,7 +198,7 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   if (suffix !== '') print('');
   printAssumptions(output, linesOf(assumptions));
   printWarnings(output, summary.warnings);
-  printEvidence(output, trials);
+  printCallCounts(output, trials);
   const result = { failed, played: trials.length, missing, unseen, suffix };
   print(describeResult(colours, result));
   return exitCodeOfLab(result);

@@ -17,7 +17,7 @@ import { isIncomplete, printChanges, printLosses } from './drill-lines.ts';
 import { describeImpact } from './impact-sentence.ts';
 import { measureCells } from './measure-rows.ts';
 import { RepeatedLines } from './repeated-lines.ts';
-import { printCalls, printCrashLogs, printEvidence, printWarnings, printWhy } from './warning-lines.ts';
+import { printCallCounts, printCalls, printCrashLogs, printWarnings, printWhy } from './warning-lines.ts';
 
 /** Options of the console reporter. */
 export interface ConsoleReporterOptions {
@@ -134,7 +134,7 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   printAssumptions(paper, isStrict ? assumptions.flatMap(({ items }) => items) : linesOf(assumptions));
   printWarnings(paper, outcome.warnings);
   for (const { text } of live?.caveats ?? []) for (const line of wrap(`! ${text}`, width)) print(colours.yellow(line));
-  printEvidence(paper, [outcome]);
+  printCallCounts(paper, [outcome]);
   const run = live ? `live at speed ${live.speed}` : `fingerprint ${fingerprint}`;
   print(colours.dim(`seed ${seed}   ${run}   ${counts}${held}`));
   const failure = isIncomplete(outcome) ? colours.yellow('INCOMPLETE') : colours.red('FAILED');

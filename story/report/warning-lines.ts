@@ -51,7 +51,10 @@ export function printCalls(output: TextOutput, calls: readonly ShownCall[] = [])
 }
 
 /** Prints what the verdict on the clients of an adapter rests on, in one run or in several. */
-export function printEvidence({ print }: TextOutput, runs: readonly { readonly clients?: ClientEvidence | undefined }[]): void {
+export function printCallCounts(
+  { print }: TextOutput,
+  runs: readonly { readonly clients?: ClientEvidence | undefined }[],
+): void {
   const all = runs.flatMap(({ clients }) => clients ?? []);
   if (all.length === 0) return;
   const { succeeded, failed, unknown, excused, servers, finalServers } = sumEvidence(all);

@@ -120,5 +120,8 @@ test('a write that the test does not look at is told', async () => {
   const condition = 'configmaps.exists(c, c.metadata.name == "a" && c.metadata.namespace == "default")';
   const options = { workload: workload('marker', condition), crds: [definition('marker', '{}')] };
   const { warnings } = await testController(marker, { ...options, patterns: ['lease'] });
-  expect(warnings).toEqual(['excluded from faults and comparison: patch configmaps/kube-root-ca.crt', 'no plan was played, so this test says nothing about faults']);
+  expect(warnings).toEqual([
+    'excluded from faults and comparison: patch configmaps/kube-root-ca.crt',
+    'no plan was played, so this test says nothing about faults',
+  ]);
 });

@@ -54,9 +54,9 @@ export const clientLogs = {
   unserved: 'clients are not served',
   /** With the fields of a `ClientSetup`, before the first call. */
   prepared: 'clients know their adapter',
-  /** With the fields of an `Invocation`. */
+  /** With the fields of a `CallInvocation`. */
   invoked: 'a client begins a call',
-  /** With the fields of a `Completion`. */
+  /** With the fields of a `CallCompletion`. */
   completed: 'a client ends its call',
 } as const;
 
@@ -81,7 +81,7 @@ interface HistoryEvent {
   readonly client: number;
 }
 
-export interface Invocation extends HistoryEvent {
+export interface CallInvocation extends HistoryEvent {
   readonly server: string;
   /** As in the adapter. */
   readonly name: string;
@@ -103,7 +103,7 @@ export interface CallOutcome {
   readonly foreign?: { readonly start: string; readonly length: number };
 }
 
-export type Completion = HistoryEvent & CallOutcome;
+export type CallCompletion = HistoryEvent & CallOutcome;
 
 /** A call of a client, as a finding shows it. */
 export interface ShownCall {

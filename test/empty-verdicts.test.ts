@@ -171,6 +171,7 @@ const conditions: {
     ],
     ['shop', `pods.filter(p, ${labelled('old')}).all(p, ${notFailed})`, 'warns: all() had no pods to test', 'passes'],
     ['shop', 'jobs.all(j, j.status.failed == 0)', 'warns: there never were any jobs'],
+    ['shop', `jobs.all(j, j.status.failed == 0) && pods.all(p, ${notFailed})`, 'passes'],
     ['shop', 'traffic.late.success >= 0.99', 'warns: no request of "late" was counted'],
     ['shop', "traffic.lost.p99 < duration('1s')", 'warns: no request of "lost" succeeded'],
     ['shop', "traffic.visitors.p99 < duration('1s') && traffic.late.requests == 0", 'passes'],

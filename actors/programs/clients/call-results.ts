@@ -1,6 +1,11 @@
 /** Logs the result of a call, and decides which call its client makes next. */
 
-import { type CallOutcome, type Completion, clientLogs, describeFailure } from '../../../protocol/client-history.ts';
+import {
+  type CallCompletion,
+  type CallOutcome,
+  clientLogs,
+  describeFailure,
+} from '../../../protocol/client-history.ts';
 import type { CallResult } from '../program.ts';
 import { continueAudit } from './audits.ts';
 import { noteAcknowledged, noteRead } from './stale-registers.ts';
@@ -27,7 +32,10 @@ export function endCall(process: ClientsProcess, client: Client, result: CallRes
   const outcome = outcomeOf(state, call, result);
   const { error, isRefused, seen } = outcome;
   client.call = undefined;
-  process.actor.log('debug', clientLogs.completed, { ...nextEvent(process, client), ...outcome } satisfies Completion);
+  process.actor.log('debug', clientLogs.completed, {
+    ...nextEvent(process, client),
+    ...outcome,
+  } satisfies CallCompletion);
   printProblem(process, call, error);
   const isAcknowledged = call.is === 'write' && error === undefined && !isRefused;
   if (isAcknowledged) {

@@ -3,10 +3,10 @@
 import {
   type AdapterCall,
   adapterPort,
+  type CallInvocation,
   type ClientSetup,
   clientLogs,
   dataKinds,
-  type Invocation,
   targetOf,
 } from '../../../protocol/client-history.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
@@ -112,7 +112,7 @@ function beginCall(process: ClientsProcess, client: Client, task: ClientTask): v
   const old = task.is === 'write' ? task.old : undefined;
   if (task.is === 'write') state.keys.add(key);
   client.call = { ...task, server, value, replaces: valuesReplacedBy(state, task) };
-  const invocation = {
+  const start = {
     ...nextEvent(process, client),
     server,
     name,
@@ -120,7 +120,7 @@ function beginCall(process: ClientsProcess, client: Client, task: ClientTask): v
     ...(value > 0 && { value }),
     ...(old !== undefined && { old }),
   };
-  process.actor.log('debug', clientLogs.invoked, invocation satisfies Invocation);
+  process.actor.log('debug', clientLogs.invoked, start satisfies CallInvocation);
   const textOf = (number = 0) => (number === 0 ? '' : formatValue(number, valueBytes));
   const call: AdapterCall = { client: client.number, server, key, value: textOf(value), old: textOf(old), timeoutMs };
   const body = JSON.stringify(call);

@@ -1,10 +1,10 @@
 /** Follows the clients of one container through their log: their history, their servers, and the counts of their calls. */
 
 import {
+  type CallCompletion,
+  type CallInvocation,
   type ClientSetup,
-  type Completion,
   describeFailure,
-  type Invocation,
 } from '../../../protocol/client-history.ts';
 import { plural } from '../../../protocol/text/counts.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
@@ -29,14 +29,14 @@ export class ClientRun {
     this.untested = new Map(setup.calls.map((name) => [name, undefined]));
   }
 
-  handleInvocation(invocation: Invocation): void {
-    if (this.#isNext(invocation)) invoke(this.history, invocation);
+  handleStart(start: CallInvocation): void {
+    if (this.#isNext(start)) invoke(this.history, start);
   }
 
-  handleCompletion(completion: Completion, isFaultFree: boolean): void {
-    if (!this.#isNext(completion)) return;
-    const { error, isRefused } = completion;
-    const call = complete(this.history, completion);
+  handleEnd(end: CallCompletion, isFaultFree: boolean): void {
+    if (!this.#isNext(end)) return;
+    const { error, isRefused } = end;
+    const call = complete(this.history, end);
     if (error === undefined && !isRefused) {
       this.counts.succeeded++;
       this.untested.delete(call.name);
@@ -97,7 +97,7 @@ export class ClientRun {
     return isWrite(call) || (isRead(call) && this.history.setup.kind === 'queue');
   }
 
-  #isNext({ order }: Invocation | Completion): boolean {
+  #isNext({ order }: CallInvocation | CallCompletion): boolean {
     this.hasGap ||= order !== this.history.timesMs.length;
     return !this.hasGap;
   }

@@ -1,10 +1,10 @@
 /** All clients of adapters in a run: those that its story has, and those that have started. */
 
 import {
+  type CallCompletion,
+  type CallInvocation,
   type ClientSetup,
-  type Completion,
   clientLogs,
-  type Invocation,
   targetOf,
 } from '../../../protocol/client-history.ts';
 import type { Story } from '../../format/story.ts';
@@ -59,10 +59,10 @@ export class ClientRuns {
         break;
       }
       case clientLogs.invoked:
-        this.runs.get(address)?.handleInvocation(fields as unknown as Invocation);
+        this.runs.get(address)?.handleStart(fields as unknown as CallInvocation);
         break;
       case clientLogs.completed:
-        this.runs.get(address)?.handleCompletion(fields as unknown as Completion, isFaultFree);
+        this.runs.get(address)?.handleEnd(fields as unknown as CallCompletion, isFaultFree);
     }
   }
 

@@ -1,11 +1,11 @@
 /** The history of one container's clients. It is built from their events, and judged as it grows. */
 
 import {
+  type CallCompletion,
+  type CallInvocation,
   type ClientSetup,
-  type Completion,
   type Contradiction,
   dataKinds,
-  type Invocation,
 } from '../../../protocol/client-history.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import {
@@ -52,7 +52,7 @@ export function emptyHistory(setup: ClientSetup): ClientHistory {
 /** Adds the start of a call. */
 export function invoke(
   history: ClientHistory,
-  { order, atMs, client, server, name, key, value, old }: Invocation,
+  { order, atMs, client, server, name, key, value, old }: CallInvocation,
 ): void {
   history.timesMs.push(atMs);
   const unknown = Number.POSITIVE_INFINITY;
@@ -79,8 +79,8 @@ function oldestAllowed(history: ClientHistory, order: number, atMs: number): num
  * Adds the end of a call, judges it, and returns the call. A refused swap may still have taken effect, since a library
  * may have repeated one that had succeeded.
  */
-export function complete(history: ClientHistory, completion: Completion): HistoryCall {
-  const { order, atMs, client, error, isRefused } = completion;
+export function complete(history: ClientHistory, end: CallCompletion): HistoryCall {
+  const { order, atMs, client, error, isRefused } = end;
   const call = history.open.get(client) as HistoryCall;
   history.timesMs.push(atMs);
   history.open.delete(client);
@@ -91,7 +91,7 @@ export function complete(history: ClientHistory, completion: Completion): Histor
   }
   call.end = order;
   call.endMs = atMs;
-  if (isRead(call)) history.contradiction ??= judgeRead(history, call, completion);
+  if (isRead(call)) history.contradiction ??= judgeRead(history, call, end);
   else if (isWrite(call)) history.contradiction ??= judgeWrite(history, call);
   return call;
 }
@@ -102,7 +102,11 @@ function judgeWrite(history: ClientHistory, write: Write): Contradiction | undef
   return kind === 'register' ? addRegisterWrite(history, registerOf(history, write), write) : undefined;
 }
 
-function judgeRead(history: ClientHistory, read: Read, { seen = [], foreign }: Completion): Contradiction | undefined {
+function judgeRead(
+  history: ClientHistory,
+  read: Read,
+  { seen = [], foreign }: CallCompletion,
+): Contradiction | undefined {
   const { setup, writes } = history;
   if (foreign !== undefined) return explainInvented(read, foreign, writes.get(Number.parseInt(foreign.start, 10)));
   read.seen = seen;

@@ -24,15 +24,14 @@ type Gaps = readonly (string | undefined)[];
 export function whyUncheckedExpression(expression: Expression | CheckCode, evidence: Evidence): string | undefined {
   if ('judging' in expression) return firstIfAll(gapsOfCode(expression, evidence));
   const { program, vocabulary } = expression;
-  // Each side of `&&` is a claim of its own.
-  return operandsOf(program.root, '_&&_')
-    .map((claim) =>
-      firstIfAll([
-        ...selectionsOf(claim, vocabulary.kinds).map((selection) => gapOfSelection(expression, selection, evidence)),
-        ...pathsOf(claim).flatMap((path) => gapsOfPath(expression, path, evidence)),
-      ]),
-    )
-    .find((why) => why !== undefined);
+  const gaps = operandsOf(program.root, '_&&_').map((claim) =>
+    firstIfAll([
+      ...selectionsOf(claim, vocabulary.kinds).map((selection) => gapOfSelection(expression, selection, evidence)),
+      ...pathsOf(claim).flatMap((path) => gapsOfPath(expression, path, evidence)),
+    ]),
+  );
+  // Each side of `&&` is a claim of its own. But one rule may be written for several kinds, of which a run has only some.
+  return gaps.find((why) => why !== undefined && !why.startsWith(noneOf(''))) ?? firstIfAll(gaps);
 }
 
 function firstIfAll(gaps: Gaps): string | undefined {

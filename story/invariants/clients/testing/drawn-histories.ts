@@ -1,18 +1,18 @@
 /** Draws small histories of clients: those of a store that is correct, lags or shows unfinished writes, with some mistakes. */
 
 import {
+  type CallCompletion,
+  type CallInvocation,
   type CallOutcome,
   type ClientSetup,
-  type Completion,
   type DataKind,
   dataKinds,
-  type Invocation,
 } from '../../../../protocol/client-history.ts';
 import { complete, emptyHistory, invoke } from '../history.ts';
 
 export interface DrawnHistory {
   readonly setup: ClientSetup;
-  readonly events: readonly (Invocation | Completion)[];
+  readonly events: readonly (CallInvocation | CallCompletion)[];
 }
 
 /** Each kind of data with each relaxation. Those do not apply to a queue. */
@@ -46,7 +46,7 @@ export function judge({ setup, events }: DrawnHistory) {
 }
 
 interface DrawnCall {
-  readonly invocation: Invocation;
+  readonly invocation: CallInvocation;
   /** Undefined until it takes effect. */
   outcome?: CallOutcome;
 }
@@ -58,7 +58,7 @@ export function drawHistory(setup: ClientSetup, seed: number, length: number): D
   const below = (count: number) => Math.floor(random() * count);
   const clients = 1 + below(5);
   const mistakeShare = (random() * 5) / length;
-  const events: (Invocation | Completion)[] = [];
+  const events: (CallInvocation | CallCompletion)[] = [];
   const open = new Map<number, DrawnCall>();
   /** The calls that have failed, and have not taken effect yet. */
   const late: DrawnCall[] = [];
@@ -93,7 +93,7 @@ export function drawHistory(setup: ClientSetup, seed: number, length: number): D
     const { write, read } = dataKinds[kind];
     const call = { ...place(client), server: '', key: '' };
     const old = kind === 'register' && random() < 0.6 ? returned.at(-1 - below(2)) : undefined;
-    const invocation: Invocation =
+    const invocation: CallInvocation =
       random() < 0.5
         ? { ...call, name: read }
         : { ...call, name: write, value: written.push(written.length + 1), ...(old !== undefined && { old }) };

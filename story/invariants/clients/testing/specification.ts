@@ -3,7 +3,7 @@
  * decides that here, and Porcupine in `test/porcupine/`.
  */
 
-import type { Completion, Invocation } from '../../../../protocol/client-history.ts';
+import type { CallCompletion, CallInvocation } from '../../../../protocol/client-history.ts';
 import type { DrawnHistory } from './drawn-histories.ts';
 
 /** A call, which takes effect at one moment between `start` and `end`. */
@@ -30,8 +30,8 @@ export interface OrderingProblem {
 function operationsOf({ setup, events }: DrawnHistory): Operation[] {
   return events.flatMap((event, at) => {
     if (!('name' in event)) return [];
-    const { client, atMs, value = 0, old = 0 } = event as Invocation;
-    const result = events.slice(at + 1).find((one) => one.client === client) as Completion;
+    const { client, atMs, value = 0, old = 0 } = event as CallInvocation;
+    const result = events.slice(at + 1).find((one) => one.client === client) as CallCompletion;
     const isUnknown = result.error !== undefined || result.isRefused === true;
     if (isUnknown && value === 0 && setup.kind !== 'queue') return [];
     const isStale = value === 0 && setup.staleForMs > 0;

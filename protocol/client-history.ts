@@ -20,6 +20,12 @@ export interface ClientsProgram {
   staleForMs?: number;
 }
 
+export function withDefaults(given: ClientsProgram): Required<ClientsProgram> {
+  const { servers = [''], adapter = '127.0.0.1', count = Math.max(3, servers.length) } = given;
+  const { intervalMs = 400, timeoutMs = 2000, valueBytes = 1000, dirtyReads = false, staleForMs = 0 } = given;
+  return { servers, adapter, count, intervalMs, timeoutMs, valueBytes, dirtyReads, staleForMs };
+}
+
 /** The port of every adapter. `GET /` lists its calls, and `POST /NAME` makes one. */
 export const adapterPort = 7070;
 
@@ -61,8 +67,9 @@ export const clientLogs = {
 } as const;
 
 /** Returns what clients call. Two containers with the same target would see each other's writes. */
-export function targetOf({ adapter, servers }: ClientsProgram): string {
-  return `${adapter ?? ''} ${servers ?? ''}`;
+export function targetOf(settings: ClientsProgram): string {
+  const { adapter, servers } = withDefaults(settings);
+  return `${adapter} ${servers}`;
 }
 
 /** What a history is about, and what it may show. */

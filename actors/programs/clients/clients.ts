@@ -8,6 +8,7 @@ import {
   clientLogs,
   dataKinds,
   targetOf,
+  withDefaults,
 } from '../../../protocol/client-history.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
 import { defineBuiltIn } from '../built-in-program.ts';
@@ -23,7 +24,6 @@ import {
   initialClients,
   nameOf,
   nextEvent,
-  withDefaults,
 } from './state.ts';
 import { beginTurn, nextServer, nextTurnMs } from './turns.ts';
 import { formatValue } from './values.ts';
@@ -37,7 +37,7 @@ export const checkingClients = defineBuiltIn<ClientsState, number>({
   runsIn: ({ workload }) => workload.clients !== undefined,
   onStart(process) {
     process.takeOverLog();
-    process.actor.log('debug', clientLogs.started, { target: targetOf(process.workload.clients ?? {}) });
+    process.actor.log('debug', clientLogs.started, { target: targetOf(settingsOf(process)) });
     process.setTimer(1, 0);
   },
   onTimer(process, number) {
@@ -112,7 +112,7 @@ function beginCall(process: ClientsProcess, client: Client, task: ClientTask): v
   const old = task.is === 'write' ? task.old : undefined;
   if (task.is === 'write') state.keys.add(key);
   client.call = { ...task, server, value, replaces: valuesReplacedBy(state, task) };
-  const start = {
+  const invocation = {
     ...nextEvent(process, client),
     server,
     name,
@@ -120,7 +120,7 @@ function beginCall(process: ClientsProcess, client: Client, task: ClientTask): v
     ...(value > 0 && { value }),
     ...(old !== undefined && { old }),
   };
-  process.actor.log('debug', clientLogs.invoked, start satisfies CallInvocation);
+  process.actor.log('debug', clientLogs.invoked, invocation satisfies CallInvocation);
   const textOf = (number = 0) => (number === 0 ? '' : formatValue(number, valueBytes));
   const call: AdapterCall = { client: client.number, server, key, value: textOf(value), old: textOf(old), timeoutMs };
   const body = JSON.stringify(call);

@@ -70,12 +70,6 @@ export type ClientsProcess = BuiltInProcess<ClientsState, number>;
 /** Each so many acknowledged writes make the pauses longer by their first length, since reads grow with them. */
 const writesPerSlowdown = 2000;
 
-export function withDefaults(given: ClientsProgram): Required<ClientsProgram> {
-  const { servers = [''], adapter = '127.0.0.1', count = Math.max(3, servers.length) } = given;
-  const { intervalMs = 400, timeoutMs = 2000, valueBytes = 1000, dirtyReads = false, staleForMs = 0 } = given;
-  return { servers, adapter, count, intervalMs, timeoutMs, valueBytes, dirtyReads, staleForMs };
-}
-
 export function initialClients(
   settings: Required<ClientsProgram>,
   kind: DataKind,

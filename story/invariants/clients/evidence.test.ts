@@ -1,7 +1,7 @@
 /** The clients pass a server only on evidence: each kind of call has succeeded, and each server is asked at the end. */
 
 import { describe, expect, test } from 'vitest';
-import { type ClientSetup, clientLogs, dataKinds } from '../../../protocol/client-history.ts';
+import { type ClientSetup, clientLogs, dataKinds, targetOf } from '../../../protocol/client-history.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { Story } from '../../format/story.ts';
 import { StoredObjects } from '../cluster/stored-objects.ts';
@@ -165,7 +165,7 @@ describe('in a story with clients', () => {
     const runs = new ClientRuns(story, new StoredObjects());
     expect(runs.findUntested()).toBe('no call was made, since no container of callers has started');
     expect(runs.evidence).toMatchObject({ succeeded: 0 });
-    runs.handleLog('a', clientLogs.started, { target: ' ' });
+    runs.handleLog('a', clientLogs.started, { target: targetOf({}) });
     runs.handleLog('a', clientLogs.unserved, { problem: 'no adapter' });
     expect([runs.findUntested(), runs.findUnserved()]).toEqual([
       'no call was made: no adapter',

@@ -53,7 +53,7 @@ function gapOfSelection(expression: Expression, selection: ObjectSelection, evid
   const isSelected = (item: Value) =>
     tests.every(({ variable, test, selects }) => valueOfPart(expression, test, { [variable]: item }) === selects);
   const identities = evidence.identitiesOf(resource);
-  if (identities.length === 0) return noneOf(kind);
+  if (identities.length === 0 && tests.length === 0) return noneOf(kind);
   if (!identities.some((identity) => isSelected(apiValue(identity, schema))))
     return `none of the ${kind} ever had the name, namespace or labels that it selects`;
   if (all === undefined) return undefined;

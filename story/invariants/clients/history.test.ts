@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Contradiction } from '../../../protocol/client-history.ts';
+import { complete, emptyHistory, invoke } from './history.ts';
 import { type DrawnHistory, describeSetup, drawHistory, judge, setups } from './testing/drawn-histories.ts';
 import { isLinearizable, problemsOf } from './testing/specification.ts';
 
@@ -45,4 +46,13 @@ describe.each(setups.map((setup) => [describeSetup(setup), setup] as const))('a 
     });
     expect(unfounded.slice(0, 3)).toEqual([]);
   });
+});
+
+test('of many reads, only those are kept that a later one can still disagree with', () => {
+  const history = emptyHistory({ kind: 'log', calls: [], servers: [''], dirtyReads: false, staleForMs: 0 });
+  for (let order = 0; order < 100; order += 2) {
+    invoke(history, { order, atMs: order, client: 1, server: '', name: 'entries', key: '' });
+    complete(history, { order: order + 1, atMs: order, client: 1, seen: [] });
+  }
+  expect(history.keptReads.map(({ read }) => read.start)).toEqual([96, 98]);
 });

@@ -21,7 +21,7 @@ export interface Member {
   readonly server: string;
   readonly write: Role;
   readonly read: Role;
-  /** Whether a read has failed here without faults, when the system was up. */
+  /** Whether a read has failed here before the first fault, when the system was up. */
   hasRefused: boolean;
   /** The same after the end of the story. */
   hasRefusedAtEnd: boolean;
@@ -35,6 +35,7 @@ export interface Members {
   readonly all: readonly Member[];
   /** The place in the history at which the story has ended. Calls that begin there or later are final. */
   endedAt: number;
+  hasHadFault: boolean;
   /** When a write was last acknowledged, on the clients' clock. */
   servedMs: number | undefined;
   problem: string | undefined;
@@ -51,7 +52,7 @@ export function initialMembers(servers: readonly string[]): Members {
     unread: new Set<string>(),
     problem: undefined,
   }));
-  return { all, endedAt: Number.POSITIVE_INFINITY, servedMs: undefined, problem: undefined };
+  return { all, endedAt: Number.POSITIVE_INFINITY, hasHadFault: false, servedMs: undefined, problem: undefined };
 }
 
 /** Notes that the story has ended. Only calls that begin from now on can show that the clients are served. */
@@ -70,6 +71,7 @@ export function noteCall(
   error: string | undefined,
   isFaultFree: boolean,
 ): void {
+  members.hasHadFault ||= !isFaultFree;
   if (!isRead(call) && !isWrite(call)) return;
   const member = members.all.find(({ server }) => server === call.server) as Member;
   const role = isRead(call) ? 'read' : 'write';
@@ -78,7 +80,7 @@ export function noteCall(
   const tellsOfReads = role === 'read' || history.setup.kind === 'queue';
   if (error !== undefined) {
     noteProblem(members, member, describeFailure(call.name, call.server, error));
-    member.hasRefused ||= isFaultFree && tellsOfReads && members.servedMs !== undefined;
+    member.hasRefused ||= !members.hasHadFault && tellsOfReads && members.servedMs !== undefined;
     member.hasRefusedAtEnd ||= isFinal && tellsOfReads;
     // No write follows a read that has failed.
     member.write.lastServed = undefined;

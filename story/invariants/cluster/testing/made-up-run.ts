@@ -5,6 +5,7 @@ import type { EndedActor, SpawnedActor } from '../../../../engine/core/recorder.
 import { storageKey } from '../../../../protocol/kubernetes/storage/storage-keys.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
+import { ClientRuns } from '../../clients/client-runs.ts';
 import { CommittedLog } from '../committed-log.ts';
 import { FaultFreePeriods } from '../fault-free-periods.ts';
 import { ForbiddenWrites } from '../forbidden-writes.ts';
@@ -21,6 +22,7 @@ export class MadeUpRun {
   readonly leaderLeases = new LeaderLeases();
   readonly faultFreePeriods = new FaultFreePeriods();
   readonly forbiddenWrites = new ForbiddenWrites();
+  readonly clients = new ClientRuns(undefined, this.objects);
   /** The states of actors, by address. */
   readonly states = new Map<string, unknown>();
   readonly violations: string[] = [];
@@ -30,17 +32,18 @@ export class MadeUpRun {
   nowMs = Date.UTC(2026, 0, 1);
 
   constructor(invariant: Invariant) {
-    const { objects, log, leaderLeases, faultFreePeriods, forbiddenWrites } = this;
-    const context = {
+    const { objects, log, leaderLeases, faultFreePeriods, forbiddenWrites, clients } = this;
+    const context: InvariantContext = {
       objects,
       log,
       leaderLeases,
       faultFreePeriods,
       forbiddenWrites,
+      clients,
       now: () => this.nowMs,
       stateOf: (address) => this.states.get(address),
       keep: (state) => state,
-    } as InvariantContext;
+    };
     this.hooks = invariant.watch(context, {
       checked: () => this.checks++,
       violated: (what) => this.violations.push(what),
@@ -77,6 +80,12 @@ export class MadeUpRun {
     const message = { type, sentAt: this.nowMs, request: 0, stream: 0, ...fields } as Message;
     this.forbiddenWrites.delivered[type]?.(message, receiver);
     this.hooks.delivered?.[type]?.(message, receiver);
+  }
+
+  /** Logs a line in the name of a container with clients. */
+  logOfClients(message: string, fields: Record<string, unknown>, address = 'clients'): void {
+    this.clients.handleLog(address, message, fields, this.faultFreePeriods.isFaultFree(this.nowMs));
+    this.hooks.logged?.(address, message, fields);
   }
 
   pass(ms = 100): void {

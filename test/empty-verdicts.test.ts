@@ -271,6 +271,16 @@ describe('invariants', () => {
     expect(run({}, true)?.invariants).toEqual({ tried: expect.any(Number), violations: [] });
   });
 
+  test.each([{}, { for: '1s' }])(
+    'a fault with %j that has ended with its process does not spare that check',
+    (length) => {
+      const skew = { at: '8s', skew: { pod: { matching: 'app=web' }, container: 'app', ahead: '1s' }, ...length };
+      const crash = { at: '8.5s', crash: { pod: { matching: 'app=web' } } };
+      const outcome = run({ manifests: [deployment('web')], story: [skew, crash], end: '10s' }, true);
+      expect([outcome?.passed, outcome?.invariants?.isRecoveryUnchecked]).toEqual([true, undefined]);
+    },
+  );
+
   test('clients that never start fail, also while a fault lasts', () => {
     expect(run({ ...clients, ...lastingFault }, true)).toMatchObject({
       passed: false,

@@ -29,8 +29,8 @@ export interface FaultEffect {
   touched?: number;
   /** On a live cluster: the fault as the trace carries it, which has no story to play again. */
   readonly spec?: FaultSpec | FailPodSpec;
-  /** The description and the ID that were written to the trace, once they were. */
-  traced?: { readonly name: string; readonly id: string };
+  /** The description and the ID that were written to the trace, until its end is written too. */
+  traced?: { readonly name: string; readonly id: string } | undefined;
   /** Whether it was healed explicitly, even if it had ended before. */
   isHealed?: boolean;
 }

@@ -19,6 +19,7 @@ import type { PreparedStory } from '../prepared-story.ts';
 import { definitionsOf } from '../story-kinds.ts';
 import { describeRate } from '../traffic-rate.ts';
 import { parseMs } from '../value-formats.ts';
+import { reportEarlyEnds } from './actions/fault-effect.ts';
 import { ClaimChecker } from './claims/claim-checker.ts';
 import { arePhasesDue, finishFaultPhases, updatePhases } from './fault-phases.ts';
 import { addToTimeline, elapsed, type RunContext } from './run-context.ts';
@@ -148,6 +149,7 @@ export class StoryRun {
       else if (!(error instanceof EndAtFailure)) throw error;
     }
     this.hooks.flush();
+    reportEarlyEnds(stage);
     finishFaultPhases(stage);
     stage.meter.read();
     this.claims.measureOverdue();

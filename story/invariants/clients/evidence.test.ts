@@ -173,6 +173,18 @@ describe('in a story with clients', () => {
     ]);
   });
 
+  test('clients that start only after its end are served by their first calls', () => {
+    const runs = new ClientRuns(undefined, new StoredObjects());
+    const call = { atMs: 0, client: 1, server: '', key: '' };
+    runs.endStory();
+    runs.handleLog('a', clientLogs.prepared, { kind: 'set', calls: [], servers: [''], staleForMs: 0 });
+    runs.handleLog('a', clientLogs.invoked, { ...call, order: 0, name: 'add', value: 1 });
+    runs.handleLog('a', clientLogs.completed, { ...call, order: 1 });
+    runs.handleLog('a', clientLogs.invoked, { ...call, order: 2, name: 'members' });
+    runs.handleLog('a', clientLogs.completed, { ...call, order: 3, seen: [1] });
+    expect(runs.findUnserved()).toBeUndefined();
+  });
+
   test('a history with a gap is not judged any further, and says so', () => {
     const runs = new ClientRuns(undefined, new StoredObjects());
     const setup: ClientSetup = { kind: 'set', calls: [], servers: [''], dirtyReads: false, staleForMs: 0 };

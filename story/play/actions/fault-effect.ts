@@ -64,7 +64,17 @@ export function endEffect(context: ActionContext, effect: FaultEffect): void {
 function reportEnd(context: ActionContext, effect: FaultEffect): void {
   if (effect.traced !== undefined)
     context.engine.reportFault(`${effect.traced.name}: healed`, { id: effect.traced.id, is: 'end' });
+  effect.traced = undefined;
   markEnded(context, effect);
+}
+
+/**
+ * Reports the effects that have ended with their process. That happens within a step of the engine, which takes no
+ * input. Until they are reported, the invariants take the cluster for broken, and do not check its recovery.
+ */
+export function reportEarlyEnds(context: ActionContext): void {
+  for (const { effects } of context.faults)
+    for (const effect of effects) if (effect.untilMs !== undefined) reportEnd(context, effect);
 }
 
 /** Records that a restart has ended the effects on these targets. Returns whether there were any. */

@@ -9,7 +9,7 @@ import type { PreparedStory } from '../../prepared-story.ts';
 import { noteFaultBegin, noteRepaired } from '../fault-phases.ts';
 import type { FaultEffect, FaultInjection } from '../fault-record.ts';
 import { type ActionContext, addToTimeline } from '../run-context.ts';
-import { endEffect, healRegistry, nameInTrace, recordFault } from './fault-effect.ts';
+import { endEffect, healRegistry, nameInTrace, recordFault, reportEarlyEnds } from './fault-effect.ts';
 import { injectFault, loseMessage, restart } from './inject-faults.ts';
 
 /** Adds the text of a step to the timeline, if it has one. */
@@ -89,6 +89,7 @@ function reportFault(context: ActionContext, verb: string, effects: readonly Fau
 
 /** Ends the effects of a fault that still last, and reports the action that does so. */
 export function endFault(context: ActionContext, { effects }: FaultInjection): void {
+  reportEarlyEnds(context);
   const lasting = effects.filter(({ untilMs }) => untilMs === undefined);
   const [first] = lasting;
   if (first?.endedBy === undefined) return;

@@ -18,7 +18,7 @@ import {
   nextEvent,
   type OpenCall,
 } from './state.ts';
-import { beginMaintenance, readAfterWrite, writeAfterRead, writeAfterStaleRead } from './turns.ts';
+import { beginMaintenance, beginTurn, readAfterWrite, writeAfterRead, writeAfterStaleRead } from './turns.ts';
 import { parseAnswer } from './values.ts';
 
 const errorLengthMax = 200;
@@ -42,7 +42,9 @@ export function endCall(process: ClientsProcess, client: Client, result: CallRes
     state.acknowledged++;
     noteAcknowledged(state, call);
   }
-  if (call.audit !== undefined) return continueAudit(state, call.audit, outcome, nowMs);
+  // The turn follows its audit. Otherwise clients with long pauses would make nothing but audits.
+  if (call.audit !== undefined)
+    return continueAudit(state, call.audit, outcome, nowMs) ?? beginTurn(state, nowMs, random);
   if (error !== undefined) client.failingSinceMs ??= nowMs;
   else if (call.is === 'write') client.failingSinceMs = undefined;
   if (isAcknowledged) return beginMaintenance(state, nowMs, random) ?? readAfterWrite(state, call.key, random);

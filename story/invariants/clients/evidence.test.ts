@@ -92,6 +92,15 @@ test('the final reads of each server count', () => {
   });
 });
 
+test.each(['register', 'set'] as const)(
+  'one client of a %s that pauses for longer than the audits do still writes',
+  (kind) => {
+    expect(
+      playClients({ kind, settings: { count: 1, intervalMs: 10_000 }, forMs: 200_000, waitMs: 100_000 }),
+    ).toMatchObject(plainPass);
+  },
+);
+
 test('a run that ends without final reads says so', () => {
   expect(playClients({ kind: 'set', forMs: 5000, waitMs: 0 }).warnings).toEqual([
     'The run ended before the final reads of the clients, so a lost write may not have shown.',

@@ -23,7 +23,7 @@ export interface Member {
   readonly read: Role;
   /** Whether a read has failed here before the first fault, when the system was up. */
   hasRefused: boolean;
-  /** The same after the end of the story. */
+  /** Whether a read has failed here after the story. */
   hasRefusedAtEnd: boolean;
   /** The keys that its final reads have yet to return. */
   unread: Set<string>;

@@ -70,8 +70,7 @@ function addVersion(setup: ClientSetup, register: Register, write: Write, read: 
   const old = write.old === undefined ? undefined : register.get(write.old);
   const chain = old !== undefined && endOf(setup, old) < write.start ? old.chain : [];
   const rival = chain[chain.indexOf(old as Version) + 1]?.write;
-  if (rival !== undefined)
-    return explainOrder(setup, [old?.write as Write, ...[rival, write].flatMap((one) => withProof(one))]);
+  if (rival !== undefined) return explainOrder(setup, [old?.write as Write, ...withProof(rival), ...withProof(write)]);
   const version = appendVersion(chain, write, read);
   register.set(write.value, version);
   return findConflict(setup, register, version);
@@ -91,36 +90,33 @@ function startOf({ write, lastRead }: Version): number {
   return Math.max(write?.start ?? Number.NEGATIVE_INFINITY, lastRead?.from ?? Number.NEGATIVE_INFINITY);
 }
 
+/** Returns whether a call of one version has ended before a call of another began. */
+function precedes(setup: ClientSetup, one: Version, other: Version): boolean {
+  return endOf(setup, one) < startOf(other);
+}
+
 function findConflict(setup: ClientSetup, register: Register, changed: Version): Contradiction | undefined {
-  const precedes = (one: Version, other: Version) => endOf(setup, one) < startOf(other);
   const others = [...register.values()].filter((one) => one !== changed);
-  const conflicting = others.filter((one) => precedes(one, changed) && precedes(changed, one));
+  const conflicting = others.filter((one) => precedes(setup, one, changed) && precedes(setup, changed, one));
   // The loss of an acknowledged write is the worse finding.
   const missed = conflicting.findLast(({ write }) => write && write.end < startOf(changed)) ?? conflicting.at(-1);
   if (missed !== undefined) return explainVersions(setup, changed, missed);
-  const { chain } = changed;
-  for (const other of others) {
-    if (other.chain === chain || other !== other.chain[0]) continue;
-    const lastOfOwn = chain.find((one) => precedes(other, one));
-    const lastOfOther = other.chain.find((one) => precedes(chain[0] as Version, one));
-    if (lastOfOwn === undefined || lastOfOther === undefined) continue;
-    const firstOf = (last: Version, opposite: Version) =>
-      upTo(last).findLast((one) => precedes(one, opposite)) as Version;
-    const callsOf = (last: Version, opposite: Version) => {
-      const first = firstOf(last, opposite);
-      const writes = upTo(last)
-        .slice(last.chain.indexOf(first))
-        .flatMap(({ write }) => (write ? withProof(write) : []));
-      return [...writes, ...orderingCalls(setup, first, opposite)];
-    };
-    return explainOrder(setup, [...callsOf(lastOfOwn, lastOfOther), ...callsOf(lastOfOther, lastOfOwn)]);
+  const head = changed.chain[0] as Version;
+  for (const otherHead of others.filter((one) => one !== head && one === one.chain[0])) {
+    const own = head.chain.find((one) => precedes(setup, otherHead, one));
+    const other = otherHead.chain.find((one) => precedes(setup, head, one));
+    if (own !== undefined && other !== undefined)
+      return explainOrder(setup, [...callsOfChain(setup, own, other), ...callsOfChain(setup, other, own)]);
   }
   return undefined;
 }
 
-/** Returns the versions of a chain from its first to this one. */
-function upTo(last: Version): Version[] {
-  return last.chain.slice(0, last.chain.indexOf(last) + 1);
+/** Returns the calls of a chain from its last version that precedes `other` to the version `last`. */
+function callsOfChain(setup: ClientSetup, last: Version, other: Version): (Write | Read)[] {
+  const versions = last.chain.slice(0, last.chain.indexOf(last) + 1);
+  const needed = versions.slice(versions.findLastIndex((one) => precedes(setup, one, other)));
+  const writes = needed.flatMap(({ write }) => (write ? withProof(write) : []));
+  return [...writes, ...orderingCalls(setup, needed[0] as Version, other)];
 }
 
 /** Returns a call of one version, and a later call of another. Writes are preferred, since they are shown anyway. */

@@ -93,8 +93,15 @@ async function bundlePages(folder) {
   }
   for (const [from, name] of copies) copyFileSync(from, join(target, name));
   for (const [name, parts] of Object.entries(styles))
-    writeFileSync(join(target, name), parts.map((part) => readFileSync(part, 'utf8')).join('\n'));
+    writeFileSync(join(target, name), parts.map(readStyles).join('\n'));
   return modules;
+}
+
+/** Returns a style sheet without its comments and its indentation, which every visit would download. */
+function readStyles(file) {
+  return readFileSync(file, 'utf8')
+    .replace(/\/\*.*?\*\//gs, '')
+    .replace(/\n\s+/g, '\n');
 }
 
 /**

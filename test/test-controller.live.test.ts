@@ -262,7 +262,7 @@ cases.set('a controller whose result depends on a transition that it may not see
   expect(ended.code).toBe(130);
   const { stdout, code } = await runCommand(args);
   expect(stdout).toMatch(
-    /^learned {2}\d+ writes from 2 runs; .*\nplans {4}2 hidden transitions\n {9}resuming after 1 of 2 plans; /,
+    /^learned {2}\d+ writes from 2 runs; .*\n.*b-disk.* checked nothing: .*\nplans {4}2 hidden transitions\n {9}resuming after 1 of 2 plans; /,
   );
   expect(stdout).toContain('✗ hidden transition: boxes.example.com default/a after step 2, until step 3\n');
   expect(stdout).toContain('      data.size   expected 3, got 2\n');

@@ -49,7 +49,8 @@ describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, (
 
   test('is killed between the two calls that leave its file empty, and the finding repeats', () => {
     const cwd = init('in-place');
-    const output = explore(cwd, '--runs 12 --faults kill-between-calls');
+    // The sweep gets about half of the runs, and draws the store's 17 places in any order.
+    const output = explore(cwd, '--runs 36 --faults kill-between-calls');
     expect(output).toContain('kill db-0 right after truncate /data/log');
     expect(output).toMatch(
       /client \d: append \d+: acknowledged\n.*client \d: entries: returned .*(nothing|without \d+)/,

@@ -55,16 +55,14 @@ export function invoke(
   { order, atMs, client, server, name, key, value, old }: CallInvocation,
 ): void {
   history.timesMs.push(atMs);
-  const unknown = Number.POSITIVE_INFINITY;
-  const call: HistoryCall = { client, server, name, key, start: order, end: unknown, startMs: atMs, endMs: unknown };
-  if (value !== undefined) {
-    const write: Write = { ...call, value, old, error: undefined, seenBy: undefined };
-    history.writes.set(value, write);
-    history.open.set(client, write);
-  } else if (name === dataKinds[history.setup.kind].read) {
-    const read: Read = { ...call, from: oldestAllowed(history, order, atMs), seen: [] };
-    history.open.set(client, read);
-  } else history.open.set(client, call);
+  const end = Number.POSITIVE_INFINITY;
+  const call: HistoryCall = { client, server, name, key, start: order, end, startMs: atMs, endMs: end };
+  // Each read of a set or a log visits all writes. Copies by a spread would differ in their hidden classes, and be slow.
+  if (value !== undefined)
+    history.writes.set(value, Object.assign(call, { value, old, error: undefined, seenBy: undefined }));
+  else if (name === dataKinds[history.setup.kind].read)
+    Object.assign(call, { from: oldestAllowed(history, order, atMs), seen: [] });
+  history.open.set(client, call);
 }
 
 /** Returns the place whose state a read may still return. That of a stale read lies between two events. */

@@ -1,4 +1,4 @@
-/** The checkers agree with brute force on drawn histories, and their findings show calls that are wrong by themselves. */
+/** The checkers agree with brute force on drawn histories, and their findings show all the calls that they need. */
 
 import { describe, expect, test } from 'vitest';
 import type { Contradiction } from '../../../protocol/client-history.ts';

@@ -8,6 +8,8 @@ import type { LeaseStore } from './lease-store.ts';
 
 /** Interval between two renewals, in ms. */
 const renewEveryMs = 2_000;
+/** The interval after a renewal that failed: an election of NATS leaves only a few seconds of the lease. */
+const retryAfterMs = 250;
 /** The interval between two calls of the holder's `maintain`. */
 const maintainEveryMs = 60_000;
 /** The interval between two changes of the server. */
@@ -141,10 +143,14 @@ export class HostLease {
 
   #scheduleRenewal(): void {
     if (this.#state !== 'kept') return;
-    this.#cancelRenewal = this.#clock.wait(this.#everyMs, async () => {
-      await this.#renew();
-      this.#scheduleRenewal();
-    });
+    const isUrgent = this.#lastError !== '' && this.isCertainlyValid();
+    this.#cancelRenewal = this.#clock.wait(
+      isUrgent ? Math.min(retryAfterMs, this.#everyMs) : this.#everyMs,
+      async () => {
+        await this.#renew();
+        this.#scheduleRenewal();
+      },
+    );
   }
 
   async #renew(): Promise<void> {

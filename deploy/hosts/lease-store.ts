@@ -43,7 +43,7 @@ export class LeaseStore {
 
   /** Connects to another server of the cluster, if there is one. */
   changeServer(): void {
-    if (this.#connection.info?.cluster !== undefined) this.#connection.reconnect().catch(() => {});
+    if (this.#connection.info?.cluster !== undefined) this.#buckets.store.changeServer();
   }
 
   /** Removes a lease, so that other hosts can take the claim at once. @throws HostsError */
@@ -90,7 +90,7 @@ export class LeaseStore {
   }
 
   #put(host: string, { id, machine, pid }: HostProcess): Promise<number> {
-    const lease = JSON.stringify({ host, machine, pid, at: this.clock.wall() });
+    const lease = JSON.stringify({ host, machine, pid, at: this.clock.wall(), server: this.#connection.getServer() });
     return this.#buckets.leases.put(keyOf(host, id), lease, renewTimeoutMs);
   }
 

@@ -55,13 +55,15 @@ export interface KeyCopies {
 }
 
 /** The server that a process is connected to. */
-export type ServerConnection = Pick<NatsConnection, 'info' | 'getServer' | 'reconnect'>;
+export type ServerConnection = Pick<NatsConnection, 'info' | 'getServer'>;
 
 /** One process's access to JetStream, with its time and its randomness. */
 export interface BucketStore {
   readonly connection: ServerConnection;
   readonly clock: Clock;
   random(): number;
+  /** Connects to another server of the cluster, if there is one. */
+  changeServer(): void;
   /**
    * Opens the buckets of a cluster, and creates them for a new one. A host also adds as many replicas as the servers
    * allow. @throws HostsError if there is no such cluster, or NATS has no JetStream

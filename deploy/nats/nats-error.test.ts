@@ -4,7 +4,7 @@ import { errors } from 'nats';
 import { expect, test } from 'vitest';
 import { explainNatsError, hasNoResponder } from './nats-error.ts';
 
-const connection = { getServer: () => 'n:4222', reconnect: async () => {} };
+const connection = { getServer: () => 'n:4222' };
 const failedRequest = (cause: Error) => new errors.RequestError(cause.message, { cause });
 
 test('a request that nobody takes differs from one that times out', () => {

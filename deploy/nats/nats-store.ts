@@ -2,6 +2,7 @@
 
 import type { NatsConnection } from 'nats';
 import { systemClock } from '../../engine/event-loop/clock.ts';
+import { changeServer } from '../../engine/nats/nats-client.ts';
 import type { BucketStore } from './bucket-store.ts';
 import { addMissingReplicas, openBuckets, removeBuckets } from './cluster-buckets.ts';
 import { publishCopies } from './cluster-keys.ts';
@@ -13,6 +14,7 @@ export function natsStore(connection: NatsConnection, clock = systemClock): Buck
     connection,
     clock,
     random: Math.random,
+    changeServer: () => changeServer(connection),
     async open(cluster, options) {
       const open = () => openBuckets(connection, cluster, options);
       const activity = `opening the buckets of cluster ${cluster}`;

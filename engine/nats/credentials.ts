@@ -11,6 +11,7 @@ import {
   usernamePasswordAuthenticator,
 } from 'nats';
 import { NatsConnectionError, type NatsErrorKind } from './connection-error.ts';
+import { readKnownServers } from './known-servers.ts';
 
 /** The address of NATS and the credentials of this host. */
 export interface NatsOptions {
@@ -18,6 +19,8 @@ export interface NatsOptions {
    * `nats://host:port` or `tls://host:port` of one or several servers of a cluster; may contain a user and password.
    */
   servers: readonly string[];
+  /** A file with further servers, to which those that the cluster announces are written. */
+  serversFile?: string;
   /** The name of this connection in the server's own lists. */
   name: string;
   user?: string;
@@ -81,7 +84,8 @@ export function readCredentials(options: NatsOptions): NatsCredentials {
   const hasTokenOfUrl = options.user === undefined && userOfUrl !== undefined && !password;
   const user = options.user ?? (hasTokenOfUrl ? undefined : userOfUrl);
   const isTls = urls.some(({ protocol }) => protocol === 'tls:');
-  const servers = urls.map(({ host, port }) => (port === '' ? `${host}:4222` : host));
+  const given = urls.map(({ host, port }) => (port === '' ? `${host}:4222` : host));
+  const servers = [...new Set([...given, ...readKnownServers(options.serversFile)])];
   return {
     servers,
     serverText: servers.join(', '),

@@ -13,6 +13,16 @@ export const bundleToken = 'bundles';
 /** ms after which a question without an answer may be asked again. */
 const answerTimeoutMs = 10_000;
 
+/** Returns the number for a question, which another host must not be able to answer without having received it. */
+export function unguessableNumber(): number {
+  return randomInt(2 ** 47, 2 ** 48 - 1);
+}
+
+/** Returns whether a subject is where the transport of any host takes bundles. */
+export function isBundleSubject(subject: string, ownInbox: string): boolean {
+  return subject.endsWith(`.${bundleToken}`) && isOfAnyTransport(subject, ownInbox);
+}
+
 /** The routes that one transport has learned. */
 export class HostRoutes {
   readonly #inbox: string;
@@ -35,8 +45,7 @@ export class HostRoutes {
   ask(address: string, nowMs: number): string | undefined {
     const node = this.#nodeOf(address);
     if (node === '' || this.#subjects.has(node)) return undefined;
-    // Another host must not be able to guess it.
-    const number = randomInt(2 ** 47, 2 ** 48 - 1);
+    const number = unguessableNumber();
     this.#subjects.set(node, undefined);
     this.#questions.set(number, { node, askedAt: nowMs });
     return `${this.#inbox}.${number}`;
@@ -45,8 +54,7 @@ export class HostRoutes {
   handleAnswer(number: number, subject: string): void {
     const question = this.#questions.get(number);
     this.#questions.delete(number);
-    if (question !== undefined && subject.endsWith(`.${bundleToken}`) && isOfAnyTransport(subject, this.#inbox))
-      this.#subjects.set(question.node, subject);
+    if (question !== undefined && isBundleSubject(subject, this.#inbox)) this.#subjects.set(question.node, subject);
   }
 
   /** Forgets the nodes of the transport with this inbox, and asks again for those without a route. */

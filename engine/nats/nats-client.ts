@@ -3,43 +3,23 @@
  * words.
  */
 
-import { connect, errors, type NatsConnection, type Status } from 'nats';
+import { connect, errors, type NatsConnection } from 'nats';
 import { type Clock, every, sleep, systemClock } from '../event-loop/clock.ts';
 import { NatsConnectionError } from './connection-error.ts';
 import { type NatsCredentials, type NatsOptions, readCredentials } from './credentials.ts';
 import { toNatsConnectionError, toRefusalError } from './explain-connection-error.ts';
+import { Failover, failoverCheckMs, type MoveReason } from './failover.ts';
 import { type Greeting, readGreeting } from './greeting.ts';
-import { setJetStreamConnection, setJetStreamDomain } from './jetstream-domain.ts';
+import { jetStreamConnectionOf, setJetStreamConnection, setJetStreamDomain } from './jetstream-domain.ts';
+import { storeKnownServers } from './known-servers.ts';
+import { type NatsEvent, toErrorEvent, toMoveEvent, toNatsEvent } from './nats-event.ts';
 import { payloadLimitOf } from './payload-limit.ts';
 import { RefusalSummary } from './refusal-summary.ts';
+import { localServersAmong, reachServers } from './server-choice.ts';
+import { addServers, serverPoolOf } from './server-pool.ts';
 
 export type { NatsOptions } from './credentials.ts';
-
-/** A change in the state of a connection. */
-export interface NatsEvent {
-  readonly what:
-    | 'waiting'
-    | 'connected'
-    | 'disconnected'
-    | 'reconnected'
-    | 'not permitted'
-    | 'lame duck'
-    | 'stale'
-    | 'error'
-    | 'closed';
-  /** A sentence for people. */
-  readonly text: string;
-  /** The server, if the event is about one. */
-  readonly server?: string;
-  /** ms for which this process was suspended, or too busy to read, shortly before the connection was lost. */
-  readonly suspendedMs?: number;
-  /** The operation that was not permitted, and how often. */
-  readonly denied?: {
-    readonly operation: 'publish' | 'subscription';
-    readonly subject: string;
-    readonly count: number;
-  };
-}
+export type { NatsEvent } from './nats-event.ts';
 
 /** The options for making and keeping a connection. */
 export interface ConnectOptions extends NatsOptions {
@@ -53,6 +33,10 @@ export interface ConnectOptions extends NatsOptions {
   connectTimeoutMs?: number;
   /** Called with every event, from the first attempt on. */
   onEvent?: (event: NatsEvent) => void;
+  /** Returns the addresses of the server that this process runs, if any. By default any on this machine is preferred. */
+  ownServer?: () => readonly string[] | undefined;
+  /** Whether it uses only the given servers, and none that they announce. */
+  isPinned?: boolean;
   /** Aborts the first connection. */
   signal?: AbortSignal;
   clock?: Clock;
@@ -65,11 +49,17 @@ const attemptTimeoutMs = 5_000;
 /** ms between two pings; after the third without an answer the connection counts as dead. */
 const pingIntervalMs = 3_000;
 
-/** ms between two checks that this process runs. A longer gap than the second value means that it was suspended. */
-const heartbeatMs = 500;
+/** A longer gap between two checks means that this process was suspended, in ms. */
 const suspendedMsMin = 1_500;
 /** ms for which a suspension can explain the loss of a connection. */
 const suspensionRelevantMs = 5_000;
+
+const failovers = new WeakMap<object, Failover>();
+
+/** Moves a connection, with its second one, to another server of its cluster, if it reaches one. */
+export function changeServer(nats: NatsConnection): void {
+  for (const one of new Set([nats, jetStreamConnectionOf(nats)])) void failovers.get(one)?.leave();
+}
 
 /** A connection to NATS that reconnects by itself. */
 export class NatsClient {
@@ -85,16 +75,33 @@ export class NatsClient {
   /** Returns how many messages were lost with the last connection, and until there was another one. */
   takeLosses: () => number = () => 0;
   #isConnected = true;
-  /** Whether this side ends the connection, to try another server. */
-  #isLeaving = false;
+  /** Set while this side ends the connection, to try another server. */
+  #move: MoveReason | undefined;
+  readonly #serversFile: string | undefined;
   #reconnects = 0;
 
-  constructor(nats: NatsConnection, clock: Clock) {
+  constructor(nats: NatsConnection, clock: Clock, options: Pick<ConnectOptions, 'serversFile' | 'ownServer'> = {}) {
     this.nats = nats;
+    this.#serversFile = options.serversFile;
     this.clock = clock;
     this.#refusals = new RefusalSummary(clock);
     this.#lastHeartbeatAt = clock.now();
-    this.#stopHeartbeat = every(clock, heartbeatMs, () => this.#checkSuspension());
+    const failover = new Failover({
+      pool: serverPoolOf(nats),
+      received: () => nats.stats().inMsgs,
+      ping: () => nats.flush(),
+      findOwn: (servers) => ownServersAmong(servers, options),
+      reach: reachServers,
+      onMove: (reason) => {
+        this.#move = reason;
+      },
+    });
+    failovers.set(nats, failover);
+    this.#stopHeartbeat = every(clock, failoverCheckMs, () => {
+      this.#checkSuspension();
+      if (this.#isConnected) void failover.check();
+    });
+    this.#storeServers();
     void this.#watch();
   }
 
@@ -135,13 +142,17 @@ export class NatsClient {
         this.#reconnects++;
       }
       if (status.type === 'error') this.#handleRefusal(status.error);
-      if (status.type === 'forceReconnect') this.#isLeaving = true;
+      if (status.type === 'update') this.#storeServers();
       const event = toNatsEvent(status);
       if (event === undefined) continue;
       this.#emit(event.what === 'disconnected' ? this.#explain(event) : this.#addLosses(event));
     }
     this.#stopHeartbeat();
     this.#refusals.close();
+  }
+
+  #storeServers(): void {
+    if (this.#serversFile !== undefined) storeKnownServers(this.#serversFile, this.nats.info?.connect_urls ?? []);
   }
 
   #emit(event: NatsEvent): void {
@@ -173,10 +184,9 @@ export class NatsClient {
    * side knows why.
    */
   #explain(event: NatsEvent): NatsEvent {
-    if (this.#isLeaving) {
-      this.#isLeaving = false;
-      return { ...event, text: `JetStream does not answer at ${event.server}: connecting to another NATS server` };
-    }
+    const move = this.#move;
+    this.#move = undefined;
+    if (move !== undefined) return toMoveEvent(event, move);
     this.#checkSuspension();
     const { at, ms } = this.#suspension;
     if (this.clock.now() - at > suspensionRelevantMs) return event;
@@ -216,10 +226,12 @@ async function openConnection(options: ConnectOptions): Promise<NatsClient> {
   let doubts = options.serverName === undefined ? 0 : doubtedRefusals;
   for (;;) {
     signal?.throwIfAborted();
-    const greeting = credentials.tls && (await readGreeting(credentials.servers));
+    const { servers, greeting } = await chooseServers(credentials, options);
     try {
       checkCertificate(credentials, greeting);
-      const client = new NatsClient(await attemptConnection(credentials, options, greeting?.isSilent === true), clock);
+      const nats = await attemptConnection({ ...credentials, servers }, options, greeting?.isSilent === true);
+      addServers(nats, credentials.servers);
+      const client = new NatsClient(nats, clock, options);
       setJetStreamDomain(client.nats, options.domain);
       client.onEvent(onEvent);
       const server = client.nats.getServer();
@@ -241,6 +253,23 @@ async function openConnection(options: ConnectOptions): Promise<NatsClient> {
   }
 }
 
+/** Returns the servers to try, in order, and with TLS how the first one greets. */
+async function chooseServers({ servers, tls }: NatsCredentials, options: ConnectOptions) {
+  if (servers.length === 1) return { servers, greeting: tls && (await readGreeting(servers)) };
+  const reached = await reachServers(servers, await ownServersAmong(servers, options));
+  return {
+    servers: reached.length === 0 ? servers : reached.map(({ server }) => server),
+    greeting: tls && reached[0]?.greeting,
+  };
+}
+
+async function ownServersAmong(
+  servers: readonly string[],
+  { ownServer }: Pick<ConnectOptions, 'ownServer'>,
+): Promise<string[]> {
+  return ownServer?.()?.filter((server) => servers.includes(server)) ?? localServersAmong(servers);
+}
+
 function attemptConnection(
   { servers, authenticator, tls }: NatsCredentials,
   options: ConnectOptions,
@@ -248,6 +277,8 @@ function attemptConnection(
 ): Promise<NatsConnection> {
   return connect({
     servers,
+    noRandomize: true,
+    ignoreClusterUpdates: options.isPinned ?? false,
     name: options.name,
     noEcho: options.noEcho ?? false,
     reconnect: true,
@@ -292,46 +323,4 @@ function timeoutError(problem: NatsConnectionError, timeoutMs: number): NatsConn
     problem.fix,
     { cause: problem.cause },
   );
-}
-
-function toNatsEvent(status: Status): NatsEvent | undefined {
-  switch (status.type) {
-    case 'disconnect':
-      return { what: 'disconnected', text: `lost the connection to NATS at ${status.server}`, server: status.server };
-    case 'reconnect':
-      return { what: 'reconnected', text: `reconnected to NATS at ${status.server}`, server: status.server };
-    case 'ldm':
-      return {
-        what: 'lame duck',
-        text: `the NATS server at ${status.server} is about to shut down`,
-        server: status.server,
-      };
-    case 'staleConnection':
-      return { what: 'stale', text: 'the NATS server has stopped responding: reconnecting' };
-    case 'close':
-      return { what: 'closed', text: 'the connection to NATS is closed' };
-    default:
-      return undefined;
-  }
-}
-
-/** Returns the event for a refusal that came `count` times. */
-function toErrorEvent(error: Error, count: number): NatsEvent {
-  if (!(error instanceof errors.PermissionViolationError)) {
-    return { what: 'error', text: describeRefusal(error.message, count) };
-  }
-  const { operation, subject } = error;
-  const subjects = count === 1 ? subject : `${subject} (and ${count - 1} more)`;
-  const text =
-    operation === 'publish'
-      ? `the NATS server does not let this host publish to ${subjects}: give its user that permission`
-      : `the NATS server does not let this host subscribe to ${subjects}: give its user that permission`;
-  return { what: 'not permitted', text, denied: { operation, subject, count } };
-}
-
-function describeRefusal(message: string, count: number): string {
-  const times = count === 1 ? '' : `, ${count} times`;
-  if (!/maximum subscriptions/.test(message)) return `the NATS server says: ${message}${times}`;
-  const subscriptions = count === 1 ? '1 subscription' : `${count} subscriptions`;
-  return `the NATS server refuses ${subscriptions} of this host, so those actors receive nothing (${message}): raise max_subscriptions, of the server or of the account, and restart the host`;
 }

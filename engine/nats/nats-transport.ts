@@ -15,6 +15,7 @@ import { every } from '../event-loop/clock.ts';
 import { FlushBatch } from './flush-batch.ts';
 import { FragmentReassembly } from './fragment-reassembly.ts';
 import { BROADCAST, BROADCAST_FRAGMENT, FRAGMENT, FrameError, LOCATE, readFragment, readFrameHeader } from './frame.ts';
+import { GroupMembers } from './group-members.ts';
 import { bundleToken, HostRoutes } from './host-routes.ts';
 import { isTransportInbox } from './inboxes.ts';
 import { lingerMsOf } from './lingering.ts';
@@ -56,6 +57,7 @@ export class NatsTransport implements Transport {
   readonly #losses: LossCounter;
   readonly #batch: FlushBatch;
   readonly #routes: HostRoutes;
+  readonly #groups: GroupMembers;
   readonly #movedNodes = new MovedNodes((address) => this.#announceMove(address));
   readonly #window: SendWindow;
   readonly #sendQueue: SendQueue;
@@ -111,6 +113,7 @@ export class NatsTransport implements Transport {
       losses: this.#losses,
       inbox,
       maxPayload: () => client.maxPayload,
+      chooseMember: (group) => this.#groups.choose(group),
       refuse: (envelope) => callEngine(() => options.refuse(envelope)),
       resend: (envelopes) => {
         for (const envelope of envelopes) this.send(envelope);
@@ -134,6 +137,9 @@ export class NatsTransport implements Transport {
     this.#replyPrefix = `${inbox}.`;
     this.#bundleSubject = `${inbox}.${bundleToken}`;
     this.#routes = new HostRoutes(inbox);
+    this.#groups = new GroupMembers(inbox, options.usualGroups ?? [], (group, reply) =>
+      this.#sendQueue.locate(group, reply),
+    );
     for (const pattern of [...options.ownSubjects, `${inbox}.*`]) this.addLocalPattern(pattern);
     this.#removeListener = client.onEvent((event) => this.#handleEvent(event));
     this.#stopMaintaining = every(client.clock, maintenanceMs, () => this.#maintain());
@@ -308,9 +314,10 @@ export class NatsTransport implements Transport {
   }
 
   #receiveReply({ headers, data }: Msg, number: number): void {
+    const subject = new TextDecoder().decode(data);
+    if (this.#groups.handleAnswer(number, subject)) return;
     if (headers?.code === 503) this.#sendQueue.handleNoResponders(number);
     else {
-      const subject = new TextDecoder().decode(data);
       this.#sendQueue.handleLocateReply(number, subject);
       // What waits for the old route must not be overtaken on the new one.
       this.flush();
@@ -346,6 +353,7 @@ export class NatsTransport implements Transport {
     this.#subscriptions.setGroupMember(this.#options.fence.isOpen() && !this.#hasLeftGroups);
     this.#sendQueue.sweep(now);
     this.#routes.sweep(now);
+    if (this.#lossReason() === undefined) this.#groups.nextRound();
     this.#losses.add('incomplete', this.#reassembly.sweep(now), 'a large frame with missing fragments');
     this.#losses.reportDue();
   }

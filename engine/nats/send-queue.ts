@@ -52,6 +52,8 @@ export interface SendQueueOptions {
   /** The prefix of the subjects for replies. */
   readonly inbox: string;
   maxPayload(): number;
+  /** Returns the subject of the member that gets a frame to a group; undefined to let NATS choose. */
+  chooseMember(group: string): string | undefined;
   /** Handles a request that has no receiver. */
   refuse(envelope: WireMessage): void;
   /** Sends envelopes that were held back. */
@@ -93,7 +95,8 @@ export class SendQueue {
   send(frame: OutgoingFrame): void {
     const { envelopes, isShared, isBroadcast } = frame;
     const { to } = envelopes[0] as WireMessage;
-    const subject = envelopes.every((one) => one.to === to) ? to : frame.subject;
+    const member = isShared && !isBroadcast ? this.#options.chooseMember(to) : undefined;
+    const subject = member ?? (envelopes.every((one) => one.to === to) ? to : frame.subject);
     if (!subjectPattern.test(subject)) {
       this.#options.losses.add('cannot be sent', envelopes.length, `"${subject}" is not a valid subject`);
       return;

@@ -26,6 +26,8 @@ export interface NatsTransportOptions {
    * no address.
    */
   isShared?: (subject: string) => boolean;
+  /** The groups whose members it knows even before its first message to them. */
+  usualGroups?: readonly string[];
   /** Nothing is sent or received unless it is open, which means that this host surely owns its actors. */
   fence: { isOpen(): boolean };
   /** Receives messages from other hosts; `Engine.arrive`. */

@@ -79,8 +79,11 @@ export class MemoryStore implements BucketStore {
     this.connection = {
       info: { ...(nats.isClustered && { cluster: 'test' }) } as ServerInfo,
       getServer: () => 'memory',
-      reconnect: async () => void this.calls.push('reconnect'),
     };
+  }
+
+  changeServer(): void {
+    this.calls.push('reconnect');
   }
 
   random(): number {

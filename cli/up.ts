@@ -210,7 +210,7 @@ export const command = defineCommand({
           first === undefined
             ? new UpSession(options, output, signal).run()
             : runFirstHost(first, options, output, signal),
-        { endsWithInput, log: output.log },
+        { endsWithInput, log: output.log, deadline: first && output },
       );
     });
   },
@@ -239,8 +239,7 @@ async function runFirstHost(
     return served;
   };
   const describe = (cluster: ReadyCluster) => {
-    const join = session.server?.joinLine;
-    output.describe?.({ ...cluster, ...(join !== undefined && { join }) });
+    output.describe?.({ ...cluster, ...session.server?.tokens?.lines });
     if (page === undefined || cluster.kubeconfig === undefined) return;
     const shown = show(page, cluster.kubeconfig);
     shown.catch((error: Error) => output.warn(`the page cannot be served: ${error.message}`));

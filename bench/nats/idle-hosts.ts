@@ -60,7 +60,8 @@ async function joinHost(url: string, host: string, roles: string) {
   const membership = await Membership.join(natsStore(connection), options);
   await membership.startRenewing({ uncertain() {}, confirmed() {}, lost() {}, changed() {} });
   const start = async () => {
-    const watch = new HostWatch(client, host, await membership.refresh(), log);
+    await membership.refresh();
+    const watch = new HostWatch(client, membership, log);
     const engine = new Engine({ seed: 1, definitions: [] });
     const traffic = () => ({ in: 0, out: 0, dropped: 0 });
     const agent = new HostAgent({ connection, membership, engine, traffic, warn: () => {} });

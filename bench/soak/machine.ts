@@ -65,6 +65,16 @@ export class SoakMachine {
     await run('ip', ['link', 'set', this.#port, 'up']);
   }
 
+  /** Drops all packets from and to an address, or any, and tells no sender. Returns the function that ends it. */
+  async silence(address = '0.0.0.0/0'): Promise<() => Promise<void>> {
+    const change = async (operation: '-A' | '-D') => {
+      await this.#exec('iptables', ['-w', operation, 'OUTPUT', '-o', 'eth0', '-d', address, '-j', 'DROP']);
+      await this.#exec('iptables', ['-w', operation, 'INPUT', '-i', 'eth0', '-s', address, '-j', 'DROP']);
+    };
+    await change('-A');
+    return () => change('-D');
+  }
+
   /** Drops a share of the packets that arrive; all of them for a machine that can only speak. */
   async lose(share: number): Promise<void> {
     await this.#dropArriving('-A', share);

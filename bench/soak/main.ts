@@ -2,6 +2,7 @@
  * The soak: a cluster on five machines that break all the time, with clients that write and a recording throughout.
  *
  *   npm run bench soak -- --minutes 60 --seed 7
+ *   npm run bench soak -- --mishaps 30           one mishap at a time, on a cluster from join lines
  *
  * It runs in network, mount and process namespaces of its own, so that nothing is left of it, however it ends.
  */
@@ -14,6 +15,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { runSoak } from './run.ts';
+import { runMishaps } from './served/mishap-run.ts';
 
 const program = fileURLToPath(new URL('../main.js', import.meta.url));
 const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
@@ -21,6 +23,7 @@ const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mo
 const options = {
   minutes: { type: 'string', default: '60' },
   seed: { type: 'string', default: String(Date.now() % 100_000) },
+  mishaps: { type: 'string' },
   folder: { type: 'string' },
   'in-namespace': { type: 'boolean' },
 } as const;
@@ -29,10 +32,15 @@ const options = {
 export async function soak(args: string[]): Promise<number> {
   try {
     const { values } = parseArgs({ args, options });
-    const minutes = Number(values.minutes);
-    if (!Number.isInteger(minutes) || minutes < 1) throw new Error(`--minutes ${values.minutes} is not a whole number`);
+    for (const name of ['minutes', 'mishaps'] as const)
+      if (!/^[1-9]\d*$/.test(values[name] ?? '1')) throw new Error(`--${name} ${values[name]} is not a whole number`);
     if (values['in-namespace'] !== true) return await enterNamespaces(args, values.seed);
-    return await runInNamespace(minutes, values.seed, values.folder);
+    const { minutes, mishaps, seed } = values;
+    const run = (folder: string) =>
+      mishaps === undefined
+        ? runSoak({ minutes: Number(minutes), seed, folder })
+        : runMishaps(Number(mishaps), seed, folder);
+    return await runInNamespace(run, values.folder);
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n    fix: npm run bench soak -- --minutes 60 --seed 7\n`);
     return 2;
@@ -40,11 +48,14 @@ export async function soak(args: string[]): Promise<number> {
 }
 
 /** Runs the soak and ends this process, whatever still runs. */
-async function runInNamespace(minutes: number, seed: string, givenFolder: string | undefined): Promise<never> {
+async function runInNamespace(
+  run: (folder: string) => Promise<boolean>,
+  givenFolder: string | undefined,
+): Promise<never> {
   process.stdin.once('end', () => process.exit(1)).resume();
   const folder = resolve(givenFolder ?? mkdtempSync(join(tmpdir(), 'troupe-soak-')));
   mkdirSync(folder, { recursive: true });
-  const isGood = await runSoak({ minutes, seed, folder }).catch((error: Error) => {
+  const isGood = await run(folder).catch((error: Error) => {
     console.log(`FAILED: ${error.stack}`);
     return false;
   });

@@ -13,7 +13,7 @@ const app = (name: string, kind: 'Deployment' | 'StatefulSet') => ({
     ...(kind === 'StatefulSet' && { serviceName: name, podManagementPolicy: 'Parallel' }),
     template: {
       metadata: { labels: { app: name } },
-      spec: { containers: [{ name, image: 'nginx' }] },
+      spec: { containers: [{ name, image: 'nginx', ports: [{ containerPort: 80 }] }] },
     },
   },
 });

@@ -12,7 +12,9 @@ import {
 import { type ClusterDocument, describeNodes, describeRoles } from '../../deploy/hosts/cluster-document.ts';
 import { type HostReport, queryHosts, relativeClocks } from '../../deploy/hosts/query-hosts.ts';
 import { describeSlowdown } from '../../deploy/hosts/speed-meter.ts';
+import { type ClusterNeed, describeSurvival, neededFor, needsOf } from '../../deploy/hosts/survival.ts';
 import { upgradeProgress } from '../../deploy/hosts/version-skew.ts';
+import { readBucketReplicas } from '../../deploy/nats/bucket-replicas.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
@@ -21,12 +23,12 @@ import { withCluster } from '../nats/visit.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, jsonLines, option, under } from '../shared/cli-command.ts';
 import { formatColumns } from '../shared/columns.ts';
-import { printJson, printLine, printWarning } from '../shared/terminal.ts';
+import { printJson, printLine, printNote, printWarning } from '../shared/terminal.ts';
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Lists the hosts of a cluster on NATS, what each runs, and its health. Exit code: 0 all are healthy or have left, 1 a host does not answer, or an error, 2 bad usage.',
+    'Lists the hosts of a cluster on NATS, what each runs, its health, and which loss the cluster would not survive. Exit code: 0 all are healthy or have left, 1 a host does not answer, or an error, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe cluster hosts --nats nats://10.0.0.1:4222  all hosts
@@ -90,14 +92,18 @@ async function listHosts({ nats }: NatsClient, cluster: string, asJson: boolean)
   const living = await liveHosts(nats, document);
   const reports = await queryHosts(nats, document, living);
   const clocks = relativeClocks(reports);
-  if (asJson) for (const host of reports) printJson(JSON.stringify(hostJson(cluster, host, clocks.get(host.name))));
+  const needs = needsOf(reports, document.frame.controlPlane.etcd, await readBucketReplicas(nats, cluster));
+  if (asJson)
+    for (const host of reports) printJson(JSON.stringify(hostJson(cluster, host, clocks.get(host.name), needs)));
   else if (reports.length === 0) printLine(`cluster ${cluster} has no host`);
   else {
     const head = 'NAME STATUS ROLES NODES ACTORS VERSION CPU MEM CLOCK RTT SINCE'.split(' ');
     for (const line of formatColumns([head, ...reports.map((host) => hostRow(document, host, clocks.get(host.name)))]))
       printLine(line);
     for (const module of document.frame.addons ?? []) printLine(`add-on ${describeModule(module)}`);
+    printNote(describeSurvival(needs));
   }
+  for (const warning of new Set(reports.flatMap(describeCutLinks))) printWarning(warning);
   for (const [name, clock] of clocks) {
     if (Math.abs(clock.offsetMs) - clock.uncertaintyMs <= clockOffsetMaxMs) continue;
     printWarning(`the clock of host ${name} is off by ${describeOffset(clock)}: synchronize it with NTP`);
@@ -112,13 +118,28 @@ async function listHosts({ nats }: NatsClient, cluster: string, asJson: boolean)
   return reports.every(({ status }) => status === 'joined' || status === 'left') ? 0 : 1;
 }
 
+function describeCutLinks({ name, health }: HostReport): string[] {
+  const cutFrom = health?.ownServer?.cutFrom;
+  if (cutFrom !== undefined)
+    return [`the link between ${cutFrom} and ${name} is cut: ${name} has stopped its NATS server until it is back`];
+  return (health?.unreachableServers ?? []).map(
+    (server) =>
+      `check the link between the NATS servers ${[health?.nats.server, server].sort().join(' and ')}: their hosts do not reach each other`,
+  );
+}
+
 type Clock = ReturnType<typeof relativeClocks> extends Map<string, infer Offset> ? Offset | undefined : never;
 
-function hostJson(cluster: string, { name, status, entry, health }: HostReport, clock: Clock): object {
+function hostJson(
+  cluster: string,
+  { name, status, entry, health }: HostReport,
+  clock: Clock,
+  needs: readonly ClusterNeed[],
+): object {
   const { roles, nodes, joinedAt, leftAt, starts, machine, pid } = entry;
   const version = entry.code?.version ?? health?.version;
   const summary = { cluster, name, status, version, roles, nodes, joinedAt, leftAt, starts, machine, pid };
-  return { ...summary, clock, health };
+  return { ...summary, neededFor: neededFor(needs, `host ${name}`), clock, health };
 }
 
 function hostRow(document: ClusterDocument, { name, status, entry, health }: HostReport, clock: Clock): string[] {

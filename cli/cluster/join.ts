@@ -21,6 +21,7 @@ import { HostSession } from '../hosts/host-session.ts';
 import type { HostOptions } from '../hosts/host-settings.ts';
 import { parseNodeGroup } from '../hosts/node-group.ts';
 import { partArg, partOfNodes } from '../hosts/node-part.ts';
+import { parseServeNats } from '../hosts/serve-nats-option.ts';
 import { parseClusterOptions } from '../live/cluster-options.ts';
 import { explainErrors } from '../live/expected-errors.ts';
 import { parseAdvertisedHost, parseListenHost } from '../live/listen-address.ts';
@@ -86,6 +87,10 @@ export const command = defineCommand({
     ...under('access', {
       port: option('PORT', 'The port of the API server (default: any free port)'),
       ...accessArgs,
+      'serve-nats': option(
+        'HOST[:PORT]',
+        'With a control token: the address for the NATS server of this machine (default: the one from which it reaches the others)',
+      ),
       reach: option('HOST', 'Another machine that webhooks and forwarded traffic may reach; may be repeated'),
     }),
     ...natsArgs,
@@ -107,6 +112,8 @@ export const command = defineCommand({
     const usualNodes = String(3 * (hostCount ?? 1));
     const firstNodes = line !== undefined && asksNothing ? [parseNodeGroup({ ...args, nodes: usualNodes })] : undefined;
     if (line?.token?.role === 'nodes' && roles.length > 0) throw noRoleError('this token');
+    const serveNats = parseServeNats(args)?.listen;
+    if (serveNats !== undefined && line === undefined) throw serverNeedsTokenError();
     const options = {
       roles,
       modules,
@@ -149,6 +156,7 @@ export const command = defineCommand({
           const host = machine.name;
           if (role === 'operator') return printOperatorHint(machine, output);
           if (role === 'nodes' && roles.length > 0) throw noRoleError(`the key of ${host}`);
+          if (role === 'nodes' && serveNats !== undefined) throw serverNeedsTokenError();
           if ((args.cluster ?? cluster) !== cluster)
             throw new UsageError(`the cluster at ${machine.server} is ${cluster}`, 'omit --cluster');
           output.log.bind({ host });
@@ -162,16 +170,22 @@ export const command = defineCommand({
             cluster,
             admittedAs: role === 'control' ? role : 'nodes',
             joinedServer: machine.server,
+            machine: role === 'control' ? machine : undefined,
+            serveNats,
             admitChild: (name) => provideChild(source, machine, name, output, signal),
             nodes: named(nodes),
             firstNodes: firstNodes && named(firstNodes),
           });
         },
-        { log: output.log },
+        { log: output.log, deadline: output },
       ),
     );
   },
 });
+
+function serverNeedsTokenError(): UsageError {
+  return new UsageError('--serve-nats needs a token for control hosts', 'use the line of troupe cluster token control');
+}
 
 async function parseOwnNats(args: NatsArgs & { name?: string | undefined }) {
   const host = args.name ?? (await defaultHostName(args));

@@ -1,11 +1,11 @@
-/** `troupe cluster token`: makes tokens for the NATS server that a first host serves, lists them, and revokes machines. */
+/** `troupe cluster token`: makes tokens for a served NATS, lists them, and revokes machines. */
 
 import { describeNodes } from '../../deploy/hosts/cluster-document.ts';
 import type { Admissions, Revocation } from '../../deploy/join/admissions.ts';
 import { formatTime, machineRoles } from '../../deploy/join/join-token.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
-import type { MadeToken, TokenRequest } from '../hosts/serve-nats.ts';
-import { type ClusterRun, findRuns, type RunArgs, runArgs } from '../live/find-runs.ts';
+import type { MadeToken, TokenRequest } from '../hosts/server-tokens.ts';
+import { type ClusterRun, findServingHosts, type RunArgs, runArgs } from '../live/find-runs.ts';
 import { askRun } from '../nats/reach-cluster.ts';
 import { badValue, conflictOf, refuseExtra, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, jsonLines, option, under } from '../shared/cli-command.ts';
@@ -22,7 +22,7 @@ const lifetimeMaxMs = 3650 * 86_400_000;
 /** The command. */
 export const command = defineCommand({
   description:
-    'Prints a command with a new token, which adds any number of machines until it expires. Run it on the machine of troupe up --serve-nats. Exit code: 0 done, 1 an error, 2 bad usage.',
+    'Prints a command with a new token, which adds any number of machines until it expires. Run it on the machine of troupe up --serve-nats, or on any of three control machines. Exit code: 0 done, 1 an error, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe cluster token                  for hosts that run only nodes
@@ -33,7 +33,7 @@ export const command = defineCommand({
 ROLES
 
   nodes     a host that may run only nodes
-  control   a host that may also run replicas of the control plane
+  control   a host that may also run replicas of the control plane, and a NATS server
   worker    a lab worker, without access to the cluster
   operator  runs commands, stories and labs from another machine
 `,
@@ -58,7 +58,7 @@ ROLES
     const lifetimeMs = parseDurationOption('ttl', args.ttl ?? '24h');
     if (lifetimeMs < 1000 || lifetimeMs > lifetimeMaxMs)
       throw badValue('ttl', 'from 1s to 3650d', String(args.ttl), 'write, for example, 1h');
-    const run = findFirstHost(args);
+    const run = findServingHost(args);
     const ask = <Answer>(request: TokenRequest) => askRun<Answer>(run, name, request, timeoutMs);
     const asJson = args.json === true;
     if (args.list === true) printList(await ask({ do: 'token.list' }), asJson);
@@ -73,14 +73,14 @@ ROLES
   },
 });
 
-function findFirstHost(args: RunArgs): ClusterRun {
-  const [run, another] = findRuns(args).filter(({ servedNats }) => servedNats !== undefined);
+function findServingHost(args: RunArgs): ClusterRun {
+  const [run, another] = findServingHosts(args);
   if (run !== undefined && another === undefined) return run;
   const mistake =
     run === undefined
       ? {
           what: 'no troupe up --serve-nats is running here',
-          fix: 'run it on the first host; for a systemd service, add --data-dir /var/lib/troupe/NAME/host',
+          fix: 'run it on the first host, or on any of three control machines; for a systemd service, add --data-dir /var/lib/troupe/NAME/host',
         }
       : { what: 'several clusters serve NATS here', fix: 'select one with --cluster, --port or --data-dir' };
   throw new InputError([{ file: name, ...mistake }]);

@@ -117,7 +117,7 @@ async function tokenVariables({ address, token }: JoinLine, { role, root }: { ro
   if (token === undefined)
     throw new UsageError(
       'the service needs a token to join',
-      'add --token; troupe cluster token makes one on the first host',
+      'add --token; troupe cluster token makes one on a host that serves NATS',
     );
   if (token.role === 'nodes' && role !== undefined) throw noRoleError('this token');
   if (root === undefined) await checkToken(address, token).catch((error) => Promise.reject(explainError(error)));

@@ -35,7 +35,7 @@ async function runHost(options: HostOptions, { log }: CommandOutput): Promise<nu
     return session.run();
   };
   try {
-    return await untilSignal(run, { log });
+    return await untilSignal(run, { log, deadline: output });
   } catch (error) {
     const unexpected = [{ file: `host ${options.host}`, what: describeError(error) }];
     await send({ is: 'failed', mistakes: error instanceof InputError ? error.mistakes : unexpected });

@@ -43,6 +43,8 @@ export function openHostBridge({ client, nats, host, membership, warn }: Bridged
     connection,
     hasApiServer,
     isValid: () => membership.isCertainlyValid(),
+    process: membership.process.id,
+    hasLease: (name, process) => membership.readLease(name, process).then(Boolean, () => true),
     olderHosts: () =>
       Object.entries(membership.document.hosts)
         .filter(([, { leftAt, code }]) => leftAt === undefined && /^0\.[012]\./.test(code?.version ?? '0.1.0'))
@@ -51,7 +53,7 @@ export function openHostBridge({ client, nats, host, membership, warn }: Bridged
   });
   void bridge.start();
   const removeListener = client.onEvent(({ what }) => {
-    if (what === 'reconnected') void bridge.adoptWatches();
+    if (what === 'reconnected') bridge.handleReconnect();
   });
   return () => {
     removeListener();

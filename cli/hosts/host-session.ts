@@ -5,26 +5,22 @@ import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { externalMachine } from '../../cluster/cluster-part.ts';
 import { groupMachinesMax } from '../../cluster/cluster-spec.ts';
-import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
-import { clockOf, speedOf } from '../../deploy/hosts/cluster-clock.ts';
-import { addonHashesOf, describeNodes, describeRoles, nodesOfHost } from '../../deploy/hosts/cluster-document.ts';
+import { nodesOfHost } from '../../deploy/hosts/cluster-document.ts';
 import { defaultHostFolder, HostFolder } from '../../deploy/hosts/host-folder.ts';
 import { checkKeyRights } from '../../deploy/hosts/key-rights.ts';
 import { LiveHost } from '../../deploy/hosts/live-host.ts';
 import { Membership } from '../../deploy/hosts/membership.ts';
 import { checkNoNodes, totalNodes } from '../../deploy/hosts/node-claims.ts';
-import { findNoFreeReplica } from '../../deploy/hosts/role-claims.ts';
 import { requestNodes, whenRevoked } from '../../deploy/join/join-server.ts';
-import { natsOptionsOf } from '../../deploy/join/machine-keys.ts';
+import { type JoinedMachine, natsOptionsOf } from '../../deploy/join/machine-keys.ts';
 import { type RunFile, runFolder } from '../../deploy/live/run-file.ts';
 import { publishCopies } from '../../deploy/nats/cluster-keys.ts';
 import { HostsError } from '../../deploy/nats/hosts-error.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
-import { inboxOf } from '../../deploy/nats/permissions.ts';
 import type { DiskFolder } from '../../engine/disk/folder.ts';
 import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
-import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
+import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { currentCode } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
 import { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
@@ -38,24 +34,28 @@ import { readGatewayOptions } from '../live/gateway-options.ts';
 import { describeApiReach } from '../live/listen-address.ts';
 import { LiveSession } from '../live/live-session.ts';
 import type { ProcessMonitor } from '../live/serve-metrics.ts';
-import { checkDisks, formatCount, measureSyncMs } from '../live/start-up.ts';
+import { checkDisks, measureSyncMs } from '../live/start-up.ts';
 import { prepareHeapFor, watchHeap } from '../shared/larger-heap.ts';
 import { answerForCluster } from './answer-for-cluster.ts';
 import { ChildHosts } from './child-hosts.ts';
 import { describeEarlierHosts } from './earlier-name.ts';
 import { handOver } from './hand-over.ts';
-import { describeBridgeRefusal, openHostBridge } from './host-bridge.ts';
+import { openHostBridge } from './host-bridge.ts';
+import { connectHost, leaveInTime } from './host-connection.ts';
 import type { OpenGateway } from './host-gateway.ts';
+import type { HostServer, HostServerOptions } from './host-server.ts';
 import type { HostOptions } from './host-settings.ts';
 import { serveStories } from './host-stories.ts';
-import type { FirstHostServer } from './serve-nats.ts';
+import { reportJoin } from './join-report.ts';
 
 /** Runs one host. */
 export class HostSession extends LiveSession<HostOptions> {
   /** Answers a request about the whole cluster, as on the control socket, once the host runs. */
   answer: ((request: unknown) => unknown) | undefined;
-  /** The NATS server that this host has started, if any. */
-  server: FirstHostServer | undefined;
+  /** Of a control host on a served NATS. */
+  server: HostServer | undefined;
+  /** Whether that NATS can have several servers. */
+  #takesServers = false;
   /** Another process has taken over the part of this host, or its key is revoked, so it does not leave the cluster at the end. */
   #isLost = false;
   /** Called with the line that says what this host has claimed. */
@@ -69,12 +69,13 @@ export class HostSession extends LiveSession<HostOptions> {
     if (this.options.isNameDefault) this.#reportEarlierName();
     const { nats, link, state, folder } = await this.#openNats();
     const { options, server } = this;
-    const admit = server ? (name: string) => server.served.admitChild(name) : options.admitChild;
+    const served = server?.served;
+    const admit = options.admitChild ?? (served && ((name: string) => served.admitChild(name)));
     const children = new ChildHosts({ options, nats, connection: link.nats, folder: folder?.path, admit }, this.output);
     const membership = await this.#join(link, folder, children);
     const joined = {
       foundedAt: membership.document.foundedAt,
-      natsServer: this.options.joinedServer ?? this.server?.served.host.server ?? link.nats.getServer(),
+      natsServer: this.options.joinedServer ?? served?.host.server ?? link.nats.getServer(),
     };
     for (const file of [state, folder?.lock]) file?.update(joined);
     const disks = await this.#openDisks(membership, folder);
@@ -87,6 +88,7 @@ export class HostSession extends LiveSession<HostOptions> {
       print,
       warn,
       log,
+      ownServer: () => server?.health,
       tracePropagation: tracer,
       flight: this.claimFlightFolder(state, membership.cluster, membership.host),
       ...(disks.size > 0 && folder !== undefined && { disks, fsyncMs: measureSyncMs(folder) }),
@@ -97,7 +99,7 @@ export class HostSession extends LiveSession<HostOptions> {
     this.atEnd(() => handOver(host, membership));
     tracer?.attach(host.liveCluster.engine);
     const gateway = await this.#openGateway(link, host, state, folder, tracer);
-    const revoked = this.options.admittedAs ? [whenRevoked(link, nats)] : [];
+    const revoked = options.admittedAs || server ? [whenRevoked(link, nats)] : [];
     const running = Promise.race([host.start(), ...revoked]).catch((error) => {
       this.#isLost = (error instanceof HostsError && error.code === 'lost') || error instanceof NatsConnectionError;
       throw error;
@@ -108,9 +110,15 @@ export class HostSession extends LiveSession<HostOptions> {
     this.answer = (request) => answerForCluster({ nats: link.nats, membership, host, client: access.link }, request);
     await this.#serveControl(state, membership, host, children);
     this.#observe(monitor, membership, host, gateway, access.link);
-    if (!('isPrivate' in options.nats)) await server?.printJoinLine();
+    if ('listen' in options.nats && !options.nats.isPrivate)
+      await server?.tokens?.printJoinLines(membership.document, this.output);
     this.atEnd(() => children.stop());
-    const startRest = () => this.#startRest(membership, children, access.link);
+    const wantsServer = served !== undefined || options.serveNats !== undefined || disks.size > 0;
+    const startRest = async () => {
+      const names = await this.#startRest(membership, children, access.link);
+      if (wantsServer && this.#takesServers) await server?.joinServers(link.nats);
+      return names;
+    };
     await this.serve(
       running,
       { ...access, startRest, dataVersion: disks.size > 0 ? folder?.version : undefined },
@@ -163,35 +171,35 @@ export class HostSession extends LiveSession<HostOptions> {
 
   /** Connects to NATS and locks the data folder. A server of this host keeps its data there, so it starts in between. */
   async #openNats() {
-    const given = this.options.nats;
-    const host = this.options.host;
-    if ('servers' in given) return { nats: given, link: await this.#connect(given), ...this.#claimData() };
+    const { nats: given, host, machine } = this.options;
+    if ('servers' in given && machine === undefined)
+      return { nats: given, link: await this.#connect(given), ...this.#claimData() };
     const { state, folder } = this.#claimData();
-    const { FirstHostServer } = await import('./serve-nats.ts');
-    const server = new FirstHostServer(given, (folder as HostFolder).path, this.options, this.output);
-    this.atEnd(() => server.served.stop());
-    await server.served.start();
+    const server = folder && (await this.#startServer(state, folder));
+    const nats =
+      'servers' in given ? given : natsOptionsOf(server?.served?.host as JoinedMachine, 'cluster', `troupe up ${host}`);
+    const link = await this.#connect(nats);
+    await server?.waitForMajority(link.nats, this.signal);
+    return { nats, link, state, folder };
+  }
+
+  async #startServer(state: RunFile, folder: HostFolder): Promise<HostServer> {
+    const { nats } = this.options;
+    const { HostServer } = await import('./host-server.ts');
+    const onOpen: HostServerOptions['onOpen'] = (servedNats) => {
+      for (const file of [state, folder.lock]) file.update({ servedNats });
+    };
+    const serveNats = 'listen' in nats ? nats.listen : this.options.serveNats;
+    const server = new HostServer({ ...this.options, serveNats, dataFolder: folder.path, onOpen }, this.output);
+    this.atEnd(() => server.stop());
     this.server = server;
-    for (const file of [state, folder?.lock]) file?.update({ servedNats: server.access });
-    const nats = natsOptionsOf(server.served.host, 'cluster', `troupe up ${host}`);
-    return { nats, link: await this.#connect(nats), state, folder };
+    await server.start();
+    return server;
   }
 
   async #connect(nats: NatsOptions): Promise<NatsClient> {
-    const { print, warn } = this.output;
-    const link = await connectNats({
-      ...nats,
-      inboxPrefix: inboxOf(this.options.host),
-      noEcho: true,
-      signal: this.signal,
-      onEvent: (event) => {
-        const { what, text } = event;
-        const note = describeBridgeRefusal(event);
-        if (note !== undefined || what === 'connected' || what === 'reconnected') print(note ?? text);
-        // At the end this process closes the connection itself.
-        else if (what !== 'closed' || !this.isEnding) warn(text);
-      },
-    });
+    const options = { ...nats, signal: this.signal, ownServer: () => this.server?.served?.addresses };
+    const link = await connectHost(this.options.host, options, this.output, () => this.isEnding);
     this.atEnd(() => link.close());
     return link;
   }
@@ -204,7 +212,7 @@ export class HostSession extends LiveSession<HostOptions> {
     // What a host of the control plane keeps there outlives a loss of the data of NATS.
     const keeps = ['etcd', 'apiserver'];
     const hasData = roles.some((role) => role === 'control-plane' || keeps.includes(role.component));
-    const isKept = existsSync(path) || hasData || 'listen' in nats;
+    const isKept = existsSync(path) || hasData || 'listen' in nats || this.options.serveNats !== undefined;
     const shown = { cluster, ...(isKept && !isDataTemporary && { dataDir: path }), ...(parent && { parent }) };
     return this.claim(shown, (state) =>
       dataDir !== undefined || isKept ? new HostFolder(path, { cluster, host }, version(), state) : undefined,
@@ -212,7 +220,7 @@ export class HostSession extends LiveSession<HostOptions> {
   }
 
   async #join(client: NatsClient, folder: HostFolder | undefined, children: ChildHosts): Promise<Membership> {
-    const { cluster, host, newCluster, roles, nodes, isNodeCountDefault, seed, takeOver, releasesAtEnd } = this.options;
+    const { cluster, host, newCluster, roles, nodes, isNodeCountDefault, takeOver, releasesAtEnd } = this.options;
     const { firstNodes, admittedAs, hostCount, parent } = this.options;
     const data = folder?.memberData() ?? {};
     const saved = folder?.readDocument();
@@ -228,7 +236,8 @@ export class HostSession extends LiveSession<HostOptions> {
       checkClaim: async (entry, shares) => {
         if (wantsNoNodes) checkNoNodes(host, entry.nodes);
         await children.prepare(shares);
-        if (admittedAs || this.server !== undefined) await requestNodes(client.nats, host, entry.nodes);
+        if (admittedAs || this.server !== undefined)
+          this.#takesServers = await requestNodes(client.nats, host, entry.nodes);
         await checkKeyRights(client.nats, cluster, host, entry);
       },
       onLoss: async () => {
@@ -240,38 +249,18 @@ export class HostSession extends LiveSession<HostOptions> {
       if (this.#isLost) return membership.lease.stop();
       // The first host keeps the control plane, and releases only its children.
       const release = releasesAtEnd && newCluster === undefined;
-      await membership
+      const leaving = membership
         .leave({ release })
-        .then(() => (release && admittedAs ? requestNodes(client.nats, host, []) : undefined))
-        .catch((error) => this.output.warn((error as Error).message));
+        .then(() => release && admittedAs && requestNodes(client.nats, host, []));
+      await leaveInTime(leaving, release, this.output);
     });
-    const { entry, document } = membership;
-    if (seed !== undefined && seed !== String(document.seed))
-      this.output.warn(`--seed ${seed} has no effect: cluster ${cluster} already has the seed ${document.seed}`);
-    const speed = speedOf(newCluster ?? {});
-    if (speed !== 1 && speed !== speedOf(clockOf(document)))
-      this.output.warn(`--speed has no effect: cluster ${cluster} already exists; use troupe cluster speed ${speed}`);
-    if (saved !== undefined && addonHashesOf(saved.frame) !== addonHashesOf(document.frame))
-      this.output.warn('the add-ons have changed since the last start of this host; all hosts need the same versions');
-    const noReplica = roles.length > 0 && describeRoles(entry.roles) === '' ? findNoFreeReplica(document) : undefined;
-    if (noReplica !== undefined) this.output.warn(`${noReplica.subject} ${noReplica.what}; ${noReplica.fix}`);
-    const parts = [
-      `cluster ${cluster}`,
-      `host ${host}`,
-      describeRoles(entry.roles, document.frame) || 'no replica of the control plane',
-      entry.nodes.length === 0 ? 'no nodes' : describeNodes(entry.nodes),
-      ...(folder === undefined || parent || this.options.isDataTemporary ? [] : [`data in ${folder.path}`]),
-      ...(entry.starts > 1 ? [`start ${entry.starts}`] : []),
-    ];
-    const line = `joined  ${parts.join('  ')}`;
-    this.output.print(line);
+    const line = reportJoin(
+      membership,
+      this.options,
+      { saved, folder: folder?.path, children: children.names },
+      this.output,
+    );
     this.onJoined?.(line);
-    for (const module of this.options.modules) this.output.print(`add-on ${describeModule(module)}`);
-    const otherHosts = Object.keys(document.hosts)
-      .filter((name) => name !== host && !children.names.includes(name))
-      .sort();
-    if (otherHosts.length > 0)
-      this.output.print(`with ${formatCount(otherHosts.length, 'other host')}: ${otherHosts.join(', ')}`);
     return membership;
   }
 
@@ -298,8 +287,9 @@ export class HostSession extends LiveSession<HostOptions> {
     tracer: RequestTracer | undefined,
   ) {
     const { port, listen, advertise, reachableHosts = [] } = this.options;
+    const servesNats = 'listen' in this.options.nats || this.options.serveNats !== undefined;
     if ((part.masters.apiserver ?? []).length === 0) {
-      for (const name of ['kubeconfig', 'listen', ...(this.server ? [] : (['advertise'] as const))] as const)
+      for (const name of ['kubeconfig', 'listen', ...(servesNats ? [] : (['advertise'] as const))] as const)
         if (this.options[name] !== undefined) this.output.warn(`--${name} has no effect: this host has no API server`);
       openEgress(liveCluster.cluster, { allowedHosts: reachableHosts });
       return undefined;
@@ -307,7 +297,7 @@ export class HostSession extends LiveSession<HostOptions> {
     // Hosts that only have nodes start sooner without it.
     const { openHostEgress, openHostGateway } = await import('./host-gateway.ts');
     if (this.options.parent !== undefined) return openHostEgress(client, liveCluster.cluster, reachableHosts);
-    const address = { listen, advertise, servesNats: this.server !== undefined };
+    const address = { listen, advertise, servesNats };
     const reach = await describeApiReach(address);
     if (reach !== undefined) this.output.warn(reach);
     const { close, ...files } = readGatewayOptions(this.options);
@@ -347,7 +337,7 @@ export class HostSession extends LiveSession<HostOptions> {
     await this.serveControl(
       state.control,
       status,
-      (request) => this.server?.answer(request, membership.document) ?? this.answer?.(request),
+      (request) => this.server?.tokens?.answer(request, membership.document) ?? this.answer?.(request),
     );
   }
 

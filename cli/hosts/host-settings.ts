@@ -5,6 +5,7 @@ import type { AddonModule } from '../../cluster/extensions/typescript/addon-modu
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import type { InitialCluster } from '../../deploy/hosts/cluster-document.ts';
 import type { parseRoles } from '../../deploy/hosts/role-claims.ts';
+import type { ServerAddress } from '../../deploy/join/join-token.ts';
 import type { JoinedMachine } from '../../deploy/join/machine-keys.ts';
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
 import type { RecordingOptions } from '../../trace/run-recorder.ts';
@@ -23,6 +24,10 @@ export interface HostOptions extends GatewayFiles, ListenOptions {
   readonly admittedAs?: 'nodes' | 'control';
   /** The `HOST:PORT` under which this machine keeps its keys for that server. */
   readonly joinedServer?: string;
+  /** What the command's own host has joined as, if it is a control host. It may then run a NATS server. */
+  readonly machine?: JoinedMachine | undefined;
+  /** The address for that server. With it, the host runs one even without a member of etcd. */
+  readonly serveNats?: ServerAddress | undefined;
   readonly cluster: string;
   readonly host: string;
   /** Neither the user nor a token has named the host. */

@@ -1,19 +1,14 @@
-/** `troupe up --serve-nats`: the NATS server of a first host, its join line, and the answers to `troupe cluster token`. */
+/** The tokens of a host that serves NATS: its join lines, and the answers to `troupe cluster token`. */
 
-import { join } from 'node:path';
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { ClusterDocument } from '../../deploy/hosts/cluster-document.ts';
-import { findNoFreeReplica } from '../../deploy/hosts/role-claims.ts';
+import { findNoFreeReplica, freeOf } from '../../deploy/hosts/role-claims.ts';
 import type { Admissions, Revocation } from '../../deploy/join/admissions.ts';
-import { formatServerAddress, type MachineRole } from '../../deploy/join/join-token.ts';
-import { ServedNats } from '../../deploy/join/served-nats.ts';
-import { findServerProgram } from '../../deploy/join/server-process.ts';
-import type { RunState } from '../../deploy/live/run-file.ts';
-import { issueServerCertificate, makeAuthority } from '../../gateway/certificates/authority.ts';
-import { describeNatsReach, type ListenOptions, listenAddressOf } from '../live/listen-address.ts';
+import type { MachineRole } from '../../deploy/join/join-token.ts';
+import { serversWanted } from '../../deploy/join/member-servers.ts';
+import type { ServedNats } from '../../deploy/join/served-nats.ts';
+import { formatCount } from '../live/start-up.ts';
 import { formatJoinLine } from '../nats/join-line.ts';
 import type { CommandOutput } from '../shared/command-log.ts';
-import type { NatsToServe } from './serve-nats-option.ts';
 
 /** The requests of `troupe cluster token` on the control socket. */
 export type TokenRequest =
@@ -31,75 +26,39 @@ export interface MadeToken {
   readonly warnings?: readonly string[];
 }
 
-/** What the server needs to know of its host. */
-interface FirstHostNames extends ListenOptions {
-  readonly cluster: string;
-  readonly host: string;
-  readonly modules: readonly AddonModule[];
-}
-
 const dayMs = 86_400_000;
 
-/** The server of a first host. */
-export class FirstHostServer {
-  readonly served: ServedNats;
-  /** The address in join lines. */
-  readonly #advertised: string;
-  /** The warning that other machines cannot reach it, if so. */
-  readonly #reach: Promise<string | undefined>;
-  readonly #output: CommandOutput;
-  /** The command that adds a machine, once it is printed. */
-  joinLine: string | undefined;
+/** Makes, lists and revokes the tokens of a server. */
+export class ServerTokens {
+  /** The commands that add a machine, once they are printed. */
+  readonly lines: { join?: string; joinControl?: string } = {};
+  readonly #served: ServedNats;
+  readonly #reach: Promise<string | undefined> | undefined;
 
-  /** `dataFolder` is locked by this process. */
-  constructor({ listen }: NatsToServe, dataFolder: string, options: FirstHostNames, output: CommandOutput) {
-    const { cluster, host, modules, advertise } = options;
-    const { kubeconfigHost = listen.host } = listenAddressOf({ listen: listen.host, advertise });
-    // Other machines' clocks may be behind.
-    const lifetime = { notBeforeMs: Date.now() - 30 * dayMs, notAfterMs: Date.now() + 3650 * dayMs };
-    const isIp = /^[\d.]+$|:/.test(kubeconfigHost);
-    this.#advertised = formatServerAddress({ ...listen, host: kubeconfigHost.toLowerCase() });
-    this.#reach = describeNatsReach({ listen: listen.host, advertise });
-    this.#output = output;
-    this.served = new ServedNats({
-      program: findServerProgram(),
-      listen,
-      cluster,
-      host,
-      print: output.print,
-      warn: output.warn,
-      folder: join(dataFolder, 'nats'),
-      addons: modules.flatMap(({ names }) => names),
-      makeAuthority: () => makeAuthority('troupe-nats-ca', lifetime),
-      issueCertificate: (authority, name) =>
-        issueServerCertificate(
-          authority,
-          isIp ? [name] : [name, kubeconfigHost],
-          isIp ? [kubeconfigHost] : [],
-          lifetime,
-        ),
-    });
+  /** `reach` is the warning that other machines cannot reach the server, if so. */
+  constructor(served: ServedNats, reach: Promise<string | undefined> | undefined) {
+    this.#served = served;
+    this.#reach = reach;
   }
 
-  /** What the commands on this machine need to connect. */
-  get access(): NonNullable<RunState['servedNats']> {
-    const { server, folder } = this.served.operator;
-    return { addresses: [this.#advertised, server], keys: folder };
-  }
-
-  /** Makes a token for nodes, and prints its line. No log gets it. @throws HostsError, DataError */
-  async printJoinLine(): Promise<void> {
-    const { advise, warn } = this.#output;
+  /** Prints a line for nodes, and one for the control machines that are missing. No log gets them. @throws HostsError, DataError */
+  async printJoinLines(document: ClusterDocument, { advise, warn }: CommandOutput): Promise<void> {
     const { command, warnings = [] } = await this.#makeToken('nodes', dayMs);
-    this.joinLine = command;
+    const members = document.frame.controlPlane.etcd;
+    const missing = freeOf(document, 'etcd', members).length;
+    const paragraphs = ['To add a machine, run this on it within 24 hours:', `  ${command}`];
+    this.lines.join = command;
+    if (missing > 0) {
+      this.lines.joinControl = (await this.#makeToken('control', dayMs)).command;
+      const waiting = `The cluster is waiting for ${formatCount(missing, 'more control machine')}.`;
+      paragraphs.push(`${waiting} Install nats-server there, and run:`, `  ${this.lines.joinControl}`);
+    }
     for (const warning of warnings) warn(warning);
-    advise('');
-    advise('To add a machine, run this on it within 24 hours:');
-    advise('');
-    advise(`  ${this.joinLine}`);
+    for (const line of paragraphs.flatMap((paragraph) => ['', paragraph])) advise(line);
     advise('');
     advise('troupe cluster token makes tokens for control hosts, lab workers and operators.');
-    advise('The cluster needs this machine. To survive its loss, use your own NATS servers: --nats.');
+    if (members < serversWanted)
+      advise('The cluster needs this machine. One with --control-plane 3 survives the loss of any.');
     advise('');
   }
 
@@ -110,18 +69,18 @@ export class FirstHostServer {
       const full = asked.role === 'control' ? findNoFreeReplica(document) : undefined;
       return this.#makeToken(asked.role, asked.lifetimeMs, full && `${full.subject} ${full.what}; ${full.fix}`);
     }
-    if (asked.do === 'token.revoke') return this.served.revoke(asked.name);
-    return asked.do === 'token.list' ? Promise.resolve(this.served.admissions) : undefined;
+    if (asked.do === 'token.revoke') return this.#served.revoke(asked.name);
+    return asked.do === 'token.list' ? Promise.resolve(this.#served.admissions) : undefined;
   }
 
   async #makeToken(role: MachineRole, lifetimeMs: number, warning?: string): Promise<MadeToken> {
-    const token = await this.served.makeToken(role, lifetimeMs);
+    const token = await this.#served.makeToken(role, lifetimeMs);
     const warnings = [await this.#reach, warning].filter((one) => one !== undefined);
     return {
       id: token.id,
       role,
       expiresAt: token.expiresAt,
-      command: formatJoinLine(this.#advertised, token),
+      command: formatJoinLine(this.#served.addresses[1], token),
       warnings,
     };
   }

@@ -58,9 +58,7 @@ export function findRun(args: RunArgs, command: string): ClusterRun | undefined 
   const current = all.filter((run) => run.server === server);
   if (current.length === 1) return current[0];
   // Any host answers for its whole cluster. Those with an API server come first.
-  const runs = all
-    .toSorted((a, b) => Number(a.server === '') - Number(b.server === ''))
-    .filter((run, i, sorted) => !sorted.slice(0, i).some((other) => areHostsOfOneCluster(run, other)));
+  const runs = onePerCluster(all.toSorted((a, b) => Number(a.server === '') - Number(b.server === '')));
   if (runs.length === 1) return runs[0];
   const port = runs.map(portOf).find((one) => one !== '');
   const example = port === undefined ? '' : `, such as --port ${port}`;
@@ -68,6 +66,16 @@ export function findRun(args: RunArgs, command: string): ClusterRun | undefined 
   throw new InputError([
     { file: command, what: `${runs.length} clusters are running: ${runs.map(describeRun).join('; ')}`, fix },
   ]);
+}
+
+/** Keeps the first host of each cluster. */
+function onePerCluster(runs: readonly ClusterRun[]): ClusterRun[] {
+  return runs.filter((run, i) => !runs.slice(0, i).some((other) => areHostsOfOneCluster(run, other)));
+}
+
+/** Returns a host that serves NATS for each of the clusters that the options choose. @throws InputError, UsageError */
+export function findServingHosts(args: RunArgs): ClusterRun[] {
+  return onePerCluster(findRuns(args).filter(({ servedNats }) => servedNats !== undefined));
 }
 
 function areHostsOfOneCluster(a: ClusterRun, b: ClusterRun): boolean {

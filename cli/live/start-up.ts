@@ -32,6 +32,8 @@ export interface ReadyCluster {
   readonly version?: string;
   /** With `--serve-nats`: the command that adds a machine. */
   readonly join?: string;
+  /** The same for a control machine, while one is missing. */
+  readonly joinControl?: string;
   /** The process. SIGINT ends it. */
   readonly pid: number;
 }

@@ -2,13 +2,24 @@
 
 import type { Socket } from 'node:net';
 import { runInNewContext } from 'node:vm';
-import { silentLog } from '../../deploy/log/log.ts';
+import { type Log, silentLog } from '../../deploy/log/log.ts';
 
 /** The exit code of a command that Ctrl-C ended before it had a result, as in shells. */
 export const interruptedExitCode = 130;
 
 /** ms in which a second signal is the same one: `timeout` and npm send it to the process and to its group. */
 const repeatedMs = 300;
+
+/** How long a host may take to end, in ms. systemd kills it after 60 s. */
+const deadlineMs = 45_000;
+
+/** How a task ends. */
+interface EndOptions {
+  readonly endsWithInput?: boolean;
+  readonly log?: Log;
+  /** With this, the process exits with 1 and a warning if the task takes too long after the signal. */
+  readonly deadline?: { warn(line: string): void } | undefined;
+}
 
 /**
  * Runs a task with a signal that fires at SIGINT or SIGTERM. A second one ends the process at once. With `endsWithInput`
@@ -18,14 +29,21 @@ const repeatedMs = 300;
  */
 export async function untilSignal(
   run: (signal: AbortSignal) => Promise<void> | Promise<number>,
-  { endsWithInput = false, log = silentLog } = {},
+  { endsWithInput = false, log = silentLog, deadline }: EndOptions = {},
 ): Promise<number> {
   const controller = new AbortController();
   let askedAt = 0;
+  let hasEnded = false;
+  // After the task, a connection attempt to a silent machine can still keep the process alive.
+  const giveUp = () => {
+    if (!hasEnded) deadline?.warn(`the shutdown has not finished after ${deadlineMs / 1000} s: exiting now`);
+    process.exit(hasEnded ? process.exitCode : 1);
+  };
   const ask = (by: string) => {
     if (controller.signal.aborted) return;
     askedAt = performance.now();
     log.write('info', `asked to end by ${by}`);
+    if (deadline !== undefined) setTimeout(giveUp, deadlineMs).unref();
     controller.abort();
   };
   const end = (by: NodeJS.Signals) => {
@@ -48,6 +66,7 @@ export async function untilSignal(
     const { explainError } = await import('./expected-errors.ts');
     throw explainError(error);
   } finally {
+    hasEnded = true;
     for (const signal of signals) process.off(signal, end);
     // Not closed: if the command starts again, its new process reads on.
     if (endsWithInput) (process.stdin.pause() as Partial<Socket>).unref?.();

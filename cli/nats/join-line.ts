@@ -18,11 +18,14 @@ import {
   type JoinedMachine,
   joinedFolder,
   joinedMachines,
+  knowsServer,
   natsOptionsOf,
   readMachine,
+  serversFileOf,
   storeMachine,
 } from '../../deploy/join/machine-keys.ts';
 import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
+import { readKnownServers } from '../../engine/nats/known-servers.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { badValue, conflictOf, refuseExtra, UsageError } from '../shared/arguments.ts';
@@ -97,7 +100,7 @@ export function parseJoinLine(args: JoinArgs & NatsArgs, roles: readonly Machine
     throw new UsageError('the token is incomplete, or not one of Troupe', 'copy all of it again');
   if (token !== undefined && !roles.includes(token.role)) {
     const [noun, command] = uses[token.role];
-    const fix = `use it with ${command}, or make another one on the first host: troupe cluster token ${roles[0]}`;
+    const fix = `use it with ${command}, or make another one on a host that serves NATS: troupe cluster token ${roles[0]}`;
     throw new UsageError(`this token is for ${noun}`, fix);
   }
   // Every user of the machine can read a command line for as long as its process runs.
@@ -107,7 +110,7 @@ export function parseJoinLine(args: JoinArgs & NatsArgs, roles: readonly Machine
 
 /** Returns the error for `--role` with a token or a key that is only for nodes. */
 export function noRoleError(subject: string): UsageError {
-  const fix = 'omit --role, or make a token on the first host: troupe cluster token control';
+  const fix = 'omit --role, or make a token on a host that serves NATS: troupe cluster token control';
   return new UsageError(`${subject} is only for nodes, and gives no role in the control plane`, fix);
 }
 
@@ -180,7 +183,7 @@ export async function provideChild(
   const known = stored && { ...stored, server: parent.server };
   if (token === undefined) {
     if (known !== undefined) return known;
-    const fix = `add --token; on the first host, troupe cluster token ${parent.role} makes one`;
+    const fix = `add --token; on a host that serves NATS, troupe cluster token ${parent.role} makes one`;
     throw new InputError([{ file: '--hosts', what: `the new host ${name} needs a token to join`, fix }]);
   }
   if (known !== undefined && !(await isAdmitted(known, output, signal))) rmSync(folder, { recursive: true });
@@ -200,12 +203,12 @@ function findMachine(
   name: string | undefined,
   role: MachineRole,
 ): JoinedMachine {
-  const there = machines.filter((one) => one.server === server);
+  const there = machines.filter((one) => knowsServer(one, server));
   const names = [...new Set(there.map((one) => one.name))];
   const isUnnamed = ({ folder }: JoinedMachine) => folder.endsWith(`.${kindOf(role)}`);
   const found = there.find((one) => (name === undefined ? names.length === 1 || isUnnamed(one) : one.name === name));
   if (found !== undefined) return found;
-  const tokenFix = `add --token; on the first host, troupe cluster token${role === 'nodes' ? '' : ` ${role}`} makes one`;
+  const tokenFix = `add --token; on a host that serves NATS, troupe cluster token${role === 'nodes' ? '' : ` ${role}`} makes one`;
   const mistake =
     names.length === 0
       ? { what: `this machine has not joined it as a ${kindOf(role)}`, fix: tokenFix }
@@ -216,13 +219,22 @@ function findMachine(
 async function isAdmitted(machine: JoinedMachine, { warn }: CommandOutput, signal: AbortSignal): Promise<boolean> {
   const { connectNats } = await import('../../engine/nats/nats-client.ts');
   const options = natsOptionsOf(machine, machine.role === 'worker' ? 'labs' : 'cluster', 'troupe join');
+  // When all machines start at once, the others may be waiting for the server of this one.
+  const mayServe = machine.role === 'control' && readKnownServers(serversFileOf(machine.folder)).length > 0;
+  const patience = mayServe && { connectTimeoutMs: 0 };
   try {
     await (
-      await connectNats({ ...options, signal, onEvent: ({ what, text }) => what === 'waiting' && warn(text) })
+      await connectNats({
+        ...options,
+        ...patience,
+        signal,
+        onEvent: ({ what, text }) => what === 'waiting' && warn(text),
+      })
     ).close();
     return true;
   } catch (error) {
     if (error instanceof NatsConnectionError && error.kind === 'credentials') return false;
+    if (error instanceof NatsConnectionError && mayServe) return true;
     throw error;
   }
 }

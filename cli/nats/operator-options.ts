@@ -1,14 +1,20 @@
 /** The connection of a command that acts on a cluster or runs a lab: by its options, or with a key that a token gave it. */
 
 import { formatServerAddress, parseServerAddress } from '../../deploy/join/join-token.ts';
-import { type JoinedMachine, joinedMachines, natsOptionsOf, readMachine } from '../../deploy/join/machine-keys.ts';
+import {
+  type JoinedMachine,
+  joinedMachines,
+  knowsServer,
+  natsOptionsOf,
+  readMachine,
+} from '../../deploy/join/machine-keys.ts';
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
-import { type ClusterRun, findRuns, type RunArgs } from '../live/find-runs.ts';
+import { type ClusterRun, findRuns, findServingHosts, type RunArgs } from '../live/find-runs.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { isOnNats, type NatsArgs, parseNatsOptions } from './options.ts';
 
-const operatorFix = 'run it on the first host, or make a token there: troupe cluster token operator';
+const operatorFix = 'run it on a host that serves NATS, or make a token there: troupe cluster token operator';
 
 /**
  * Reads the options, as `parseNatsOptions` does. Where they have no credentials and name a served NATS, the operator's key
@@ -30,11 +36,11 @@ export function operatorNatsOptions(
   const address = servers.length === 1 ? parseServerAddress(servers[0] ?? '') : undefined;
   if (address === undefined || Object.keys(credentials).length > 0) return options;
   const server = formatServerAddress(address);
-  const own = findRuns({}).flatMap(({ servedNats }) => (servedNats?.addresses.includes(server) ? servedNats.keys : []));
-  const machines = [
-    ...own.flatMap((keys) => readMachine(keys) ?? []),
-    ...joinedMachines().filter((one) => one.server === server),
-  ];
+  const own = findRuns({}).flatMap(({ servedNats }) => {
+    const machine = servedNats && readMachine(servedNats.keys);
+    return machine && (servedNats.addresses.includes(server) || knowsServer(machine, server)) ? machine : [];
+  });
+  const machines = [...own, ...joinedMachines().filter((one) => knowsServer(one, server))];
   const operator = machines.find(({ role }) => role === 'operator');
   if (operator !== undefined) return natsOptionsOf(operator, account, name);
   if (machines.length === 0) return options;
@@ -54,13 +60,13 @@ export function isOnServedNats({ servedNats, natsServer }: ClusterRun): boolean 
  */
 function findOperator(args: RunArgs): JoinedMachine | undefined {
   const runs = findRuns(args);
-  const own = runs.flatMap(({ servedNats }) => (servedNats && readMachine(servedNats.keys)) ?? []);
+  const own = findServingHosts(args).flatMap(({ servedNats }) => (servedNats && readMachine(servedNats.keys)) ?? []);
   if (own.length === 1) return own[0];
   const machines = joinedMachines().filter(({ cluster }) => cluster === (args.cluster ?? cluster));
   const running = runs.flatMap(({ natsServer }) => natsServer ?? []);
   const servers = [...new Set(running.length > 0 ? running : machines.map(({ server }) => server))];
   if (servers.length === 0) return undefined;
-  const joined = servers.length === 1 ? machines.filter(({ server }) => server === servers[0]) : [];
+  const joined = servers.length === 1 ? machines.filter((one) => knowsServer(one, servers[0])) : [];
   const operator = joined.find(({ role }) => role === 'operator');
   if (operator !== undefined && running.length > 0) return operator;
   if (operator === undefined && joined.length > 0)

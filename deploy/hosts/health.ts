@@ -36,8 +36,18 @@ export interface HostHealth {
   readonly slowdown?: Slowdown;
   readonly lease: { readonly isValid: boolean; readonly ageMs: number };
   readonly nats: { readonly server: string; readonly roundTripMs: number };
+  readonly ownServer?: OwnServer | undefined;
+  /** The NATS servers whose hosts renew their leases, but do not answer this one. */
+  readonly unreachableServers?: readonly string[];
   /** The offsets of the other hosts' clocks from this one's. */
   readonly clocks: Readonly<Record<string, MeasuredOffset>>;
+}
+
+/** The NATS server that a host runs. */
+export interface OwnServer {
+  readonly name: string;
+  /** The host to whose server the link is cut, while this one is stopped for that. */
+  readonly cutFrom?: string;
 }
 
 /** Envelopes to and from other hosts until now. */

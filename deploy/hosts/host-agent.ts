@@ -39,6 +39,7 @@ export interface AgentOptions {
   /** Answers the requests about the cluster's time. */
   readonly time?: Pick<HostClock, 'answer'>;
   readonly slowdown?: () => HostHealth['slowdown'];
+  readonly servers?: () => Pick<HostHealth, 'ownServer' | 'unreachableServers'>;
   /** Returns the envelopes to and from other hosts until now. */
   readonly traffic: () => EnvelopeCounts;
   readonly warn: (line: string) => void;
@@ -106,6 +107,7 @@ export class HostAgent {
     return {
       ...healthOf(membership, engineHealth, this.#usage.rates, nats, this.clocks.offsets),
       ...(slowdown && { slowdown }),
+      ...this.#options.servers?.(),
     };
   }
 

@@ -17,7 +17,7 @@ test('a host joins, falls silent, answers again, starts again, and leaves', asyn
   let isAlive = true;
   const request = () => (isAlive ? Promise.resolve() : Promise.reject(new Error('no responders')));
   const client = { isConnected: true, clock, nats: { request } } as unknown as NatsClient;
-  const watch = new HostWatch(client, 'a', documentWith({}), log);
+  const watch = new HostWatch(client, { host: 'a', document: documentWith({}), readLease: async () => undefined }, log);
   watch.start();
   watch.handleDocument(documentWith({ b: entry }));
   await clock.pass(60_000);
@@ -39,6 +39,28 @@ test('a host joins, falls silent, answers again, starts again, and leaves', asyn
     'host b is responding again',
     'host b has restarted (start 2) with etcd 1',
     'host b has left cleanly',
+  ]);
+});
+
+test('names the link to the server of a host that renews its lease and does not answer', async () => {
+  const clock = new VirtualTime();
+  const lines: string[] = [];
+  const log: Log = { isOn: () => true, write: (_level, line) => void lines.push(line), bind: () => {} };
+  const nats = { request: () => Promise.reject(new Error('timeout')), getServer: () => 'n1', info: { cluster: 'x' } };
+  const client = { isConnected: true, clock, nats } as unknown as NatsClient;
+  // The lease of the dead host has not expired yet.
+  const readLease = async (host: string) => ({
+    value: JSON.stringify({ server: `of-${host}` }),
+    revision: host === 'dead' ? 1 : clock.now(),
+    writtenAt: 0,
+  });
+  const watch = new HostWatch(client, { host: 'a', document: documentWith({ b: entry, dead: entry }), readLease }, log);
+  watch.start();
+  await clock.pass(25_000);
+  expect(watch.unreachableServers).toEqual(['of-b']);
+  expect(lines).toEqual([
+    expect.stringMatching(/^host b .* between the NATS servers n1 and of-b$/),
+    expect.stringMatching(/^host dead .* has exited/),
   ]);
 });
 

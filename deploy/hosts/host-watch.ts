@@ -2,9 +2,11 @@
 
 import { every } from '../../engine/event-loop/clock.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
+import { tryParseJson } from '../../protocol/json-object.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
 import type { Log } from '../log/log.ts';
 import { type ClusterDocument, describeNodes, describeRoles, type HostEntry } from './cluster-document.ts';
+import type { Membership } from './membership.ts';
 
 /** Interval between two rounds of questions, and how long an answer may take, in ms. */
 const askEveryMs = 10_000;
@@ -26,22 +28,32 @@ export function hostsWatchedBy({ hosts }: ClusterDocument, host: string): string
 export class HostWatch {
   readonly #client: NatsClient;
   readonly #host: string;
+  readonly #membership: Pick<Membership, 'readLease'>;
   readonly #log: Log;
   #document: ClusterDocument;
   /** How many questions in a row a host has not answered. */
   readonly #missed = new Map<string, number>();
+  /** The revision of a host's lease when it last missed a question. */
+  readonly #revisions = new Map<string, number | undefined>();
+  /** The server of each host that renews its lease, but does not answer. */
+  readonly #cutOff = new Map<string, string>();
   #stopAsking = () => {};
 
-  constructor(client: NatsClient, host: string, document: ClusterDocument, log: Log) {
+  constructor(client: NatsClient, membership: Pick<Membership, 'host' | 'document' | 'readLease'>, log: Log) {
     this.#client = client;
-    this.#host = host;
-    this.#document = document;
+    this.#host = membership.host;
+    this.#document = membership.document;
+    this.#membership = membership;
     this.#log = log;
   }
 
-  /** Asks the other hosts from now on, unless nobody reads the log. */
+  /** The NATS servers that are alive, but to which the server of this host has no link. */
+  get unreachableServers(): string[] {
+    return [...new Set(this.#cutOff.values())];
+  }
+
+  /** Asks the other hosts from now on. */
   start(): void {
-    if (!this.#log.isOn('warn')) return;
     this.#stopAsking = every(this.#client.clock, askEveryMs, () => void this.#askAll());
   }
 
@@ -58,6 +70,7 @@ export class HostWatch {
       const change = describeChange(before[name], document.hosts[name]);
       if (change === undefined) continue;
       this.#missed.delete(name);
+      this.#cutOff.delete(name);
       this.#log.write('info', `host ${name} ${change}`, { otherHost: name });
     }
   }
@@ -78,9 +91,26 @@ export class HostWatch {
     this.#missed.set(name, isAnswered ? 0 : missed + 1);
     const fields = { otherHost: name };
     if (isAnswered && missed >= missedMax) this.#log.write('info', `host ${name} is responding again`, fields);
+    const server = isAnswered ? undefined : await this.#findOtherServer(name, missed > 0);
+    if (server === undefined) this.#cutOff.delete(name);
+    else this.#cutOff.set(name, server);
     if (isAnswered || missed + 1 !== missedMax) return;
-    const why = 'its process has exited or is suspended, or it is cut off';
+    const why =
+      server === undefined
+        ? 'its process has exited or is suspended, or it is cut off'
+        : `it renews its lease, so check the link between the NATS servers ${this.#client.nats.getServer()} and ${server}`;
     this.#log.write('warn', `host ${name} has stopped responding: ${why}`, fields);
+  }
+
+  /** Returns the server through which a host has renewed its lease between two missed questions, unless it is this host's. */
+  async #findOtherServer(name: string, hasMissedBefore: boolean): Promise<string | undefined> {
+    const lease = await this.#membership.readLease(name).catch(() => undefined);
+    const before = hasMissedBefore ? this.#revisions.get(name) : undefined;
+    this.#revisions.set(name, lease?.revision);
+    if (lease === undefined || before === undefined || lease.revision === before) return undefined;
+    const { server } = Object(tryParseJson(lease.value));
+    const { nats } = this.#client;
+    return nats.info?.cluster && typeof server === 'string' && server !== nats.getServer() ? server : undefined;
   }
 }
 

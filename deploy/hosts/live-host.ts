@@ -14,7 +14,7 @@ import { ClientFaults } from '../../faults/client-faults.ts';
 import { acrossHosts } from '../../faults/commands/across-hosts.ts';
 import { HostFaults } from '../../faults/commands/host-faults.ts';
 import { SharedCounters } from '../../faults/commands/shared-counters.ts';
-import { hostAddress } from '../../protocol/subjects.ts';
+import { controlPlaneGroup, hostAddress } from '../../protocol/subjects.ts';
 import type { FlightOptions } from '../../trace/flight/flight-folder.ts';
 import { FlightRecorder } from '../../trace/flight/flight-recorder.ts';
 import { flightAnswers } from '../../trace/flight/flight-sources.ts';
@@ -28,7 +28,7 @@ import { announceCloudMachines, cloudMachinesOf } from './cloud-machines.ts';
 import { hasCommonTime } from './cluster-clock.ts';
 import { type ClusterDocument, nodesOfHost, specOf } from './cluster-document.ts';
 import { hostsIn, inventoryOfDocument } from './document-inventory.ts';
-import type { EnvelopeCounts } from './health.ts';
+import type { EnvelopeCounts, OwnServer } from './health.ts';
 import { HostAgent } from './host-agent.ts';
 import { HostClock } from './host-clock.ts';
 import type { HostPacer } from './host-pacer.ts';
@@ -51,6 +51,7 @@ export interface LiveHostOptions
   readonly membership: Membership;
   /** The modules with which it has joined. */
   readonly addons?: readonly AddonModule[] | undefined;
+  readonly ownServer?: () => OwnServer | undefined;
   readonly flight?: FlightOptions | undefined;
   /** Lets traces go on at other hosts. */
   readonly tracePropagation?: TracePropagation | undefined;
@@ -146,7 +147,7 @@ export class LiveHost {
       return own?.go === undefined ? (own ?? []) : { ...module, file: own.file };
     });
     const frame = { ...document.frame, ...(addons && { addons }) };
-    this.#others = new HostWatch(natsClient, host, document, options.log);
+    this.#others = new HostWatch(natsClient, membership, options.log);
     this.part = { host, masters: entry.roles, nodes, isNew: entry.starts === 1 };
     const placement = new AddressPlacement(cluster, this.part);
     const isHere = (address: string) => placement.isLocal(address);
@@ -163,6 +164,7 @@ export class LiveHost {
         hostsIn(membership.document)
           .filter((name) => name !== host)
           .map((name) => hostAddress(cluster, name, 'wire')),
+      usualGroups: [controlPlaneGroup(cluster, 'apiserver'), controlPlaneGroup(cluster, 'dns')],
       fence: { isOpen: () => membership.isCertainlyValid() },
       arrive: (envelopes) =>
         this.liveCluster.engine.receiveFromHosts(
@@ -247,6 +249,7 @@ export class LiveHost {
       engine: this.liveCluster.engine,
       time: this.clock,
       slowdown,
+      servers: () => ({ ownServer: options.ownServer?.(), unreachableServers: this.#others.unreachableServers }),
       traffic,
       warn,
     });

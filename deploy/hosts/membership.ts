@@ -3,7 +3,7 @@
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import type { Clock } from '../../engine/event-loop/clock.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
-import type { BucketStore, ClusterBuckets } from '../nats/bucket-store.ts';
+import type { BucketEntry, BucketStore, ClusterBuckets } from '../nats/bucket-store.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { findLostClaim, hostLostError, leaveHost, releaseHost, setCloudMachines, startMember } from './claims.ts';
 import { clusterTimeOf } from './cluster-clock.ts';
@@ -19,6 +19,7 @@ import {
 import type { DocumentStore, DocumentVersion } from './document-store.ts';
 import type { HostLease, LeaseObserver } from './host-lease.ts';
 import { addKnown, type DocumentCopy, type JoinOptions, type JoinResult, joinCluster } from './join-cluster.ts';
+import { LeaseStore } from './lease-store.ts';
 import { restoresCluster } from './saved-document.ts';
 
 /** Observes the lease of a host and the cluster's document. */
@@ -42,6 +43,7 @@ export class Membership {
    * before, under any name, also where NATS has lost the cluster since.
    */
   readonly joinedAtChange: number;
+  readonly #leases: LeaseStore;
   readonly #placement: DocumentStore;
   readonly #restoreStore: () => Promise<void>;
   readonly #copy: DocumentCopy | undefined;
@@ -59,6 +61,7 @@ export class Membership {
     this.replicas = buckets.replicas;
     this.process = joinResult.process;
     this.lease = joinResult.lease;
+    this.#leases = new LeaseStore(buckets);
     this.#placement = joinResult.documentStore;
     this.#restoreStore = joinResult.restoreStore;
     this.#version = joinResult.version;
@@ -121,6 +124,11 @@ export class Membership {
   async startRenewing(observer: MembershipObserver): Promise<void> {
     this.#observer = observer;
     await this.lease.startRenewing(observer, () => void this.#tryRefresh());
+  }
+
+  /** Returns the lease of another host's process, by default of its latest; undefined without one. @throws HostsError */
+  async readLease(host: string, process = this.document.hosts[host]?.id): Promise<BucketEntry | undefined> {
+    return process === undefined ? undefined : this.#leases.find(host, process);
   }
 
   /** Reads the document now. It is also read after each renewal. @throws HostsError */

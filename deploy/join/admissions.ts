@@ -1,5 +1,6 @@
 /** The tokens and machines that a served NATS knows, and the decisions that change them. All functions are pure. */
 
+import { deepEqual } from '../../protocol/deep-equal.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { formatTime, type MachineRole } from './join-token.ts';
 
@@ -36,16 +37,39 @@ export interface AdmittedMachine {
   readonly keys: PublicKeys;
   /** The ID of the token that it came with; absent for the first host and its operator. */
   readonly token?: string;
-  /** The machine that starts this one with `--hosts`, and with which it is revoked. */
+  /** The machine with which it is revoked: the one that starts it with `--hosts`, or whose operator it is. */
   readonly parent?: string;
   readonly joinedAt: number;
   readonly nodes: readonly NodeNames[];
+}
+
+/** The NATS server on a control machine. */
+export interface MemberServer {
+  readonly host: string;
+  /** `HOST:PORT` for clients, and for the other servers. */
+  readonly address: string;
+  readonly route: string;
+  /** The SHA-256 of the public key in its certificate. The others accept routes only from these. */
+  readonly pin: string;
+  /** Its host's keys for talking to its peers, and for keeping the cluster's streams. */
+  readonly keys: { readonly peers: string; readonly streams: string };
 }
 
 /** All who may connect. */
 export interface Admissions {
   readonly tokens: readonly IssuedToken[];
   readonly machines: readonly AdmittedMachine[];
+  /** In the order in which they came; absent until a second one does. */
+  readonly servers?: readonly MemberServer[];
+  /** Set for good once three servers have formed a cluster. */
+  readonly isReplicated?: true;
+  /** How often they were changed. */
+  readonly changes?: number;
+}
+
+/** The outcome of a change. */
+export interface Decision {
+  readonly admissions: Admissions;
 }
 
 /** What a machine sends with a token. */
@@ -64,7 +88,18 @@ const machinesMax = 5_000;
 const nodesMax = 65_533;
 
 /** The fix for any token that no longer works. */
-export const newTokenFix = 'make a new one on the first host: troupe cluster token';
+export const newTokenFix = 'make a new one on a host that serves NATS: troupe cluster token';
+
+/** Counts a decision as a change, unless it leaves everything as it was. */
+export function withNextCount<Result extends Decision>(before: Admissions, result: Result): Result {
+  if (deepEqual(result.admissions, before)) return result;
+  return { ...result, admissions: { ...result.admissions, changes: (before.changes ?? 0) + 1 } };
+}
+
+/** Returns the admissions with more changes; the first if they have as many. */
+export function laterOf(first: Admissions, second: Admissions): Admissions {
+  return (second.changes ?? 0) > (first.changes ?? 0) ? second : first;
+}
 
 /** Returns a token that is still valid. @throws HostsError with the reason */
 export function validToken({ tokens }: Admissions, id: string, nowMs: number): IssuedToken {
@@ -78,7 +113,8 @@ export function validToken({ tokens }: Admissions, id: string, nowMs: number): I
 
 /** Adds a token, and forgets those that have expired. */
 export function addToken(admissions: Admissions, token: IssuedToken, nowMs: number): Admissions {
-  return { ...admissions, tokens: [...admissions.tokens.filter(({ expiresAt }) => expiresAt > nowMs), token] };
+  const others = admissions.tokens.filter(({ id, expiresAt }) => id !== token.id && expiresAt > nowMs);
+  return { ...admissions, tokens: [...others, token] };
 }
 
 /**
@@ -131,7 +167,7 @@ function freeName(machines: readonly AdmittedMachine[], { name, isNameChosen }: 
   const taken = new Set(machines.map((one) => one.name));
   if (!taken.has(name)) return name;
   if (isNameChosen) {
-    const fix = `choose another --name; to replace that machine, run on the first host: troupe cluster token --revoke ${name}`;
+    const fix = `choose another --name; to replace that machine, run on a host that serves NATS: troupe cluster token --revoke ${name}`;
     throw new HostsError('in-use', `the name ${name}`, 'belongs to another machine', fix);
   }
   let number = 2;
@@ -148,7 +184,7 @@ export function assignNodes(admissions: Admissions, host: string, nodes: readonl
     const { name } = machine;
     const [shared] = nodes.flatMap((own) => machine.nodes.flatMap((other) => firstShared(own, other) ?? []));
     if (shared === undefined) continue;
-    const fix = `choose another --prefix; if ${name} is gone for good, run on the first host: troupe cluster token --revoke ${name}`;
+    const fix = `choose another --prefix; if ${name} is gone for good, run on a host that serves NATS: troupe cluster token --revoke ${name}`;
     throw new HostsError('had', `node ${shared}`, `belongs to the machine ${name}`, fix);
   }
   return { ...admissions, machines: admissions.machines.map((one) => (one.name === host ? { ...one, nodes } : one)) };
@@ -168,7 +204,7 @@ export interface Revocation {
 }
 
 /**
- * Revokes a token by its ID, or a machine by its name, with its children. They could join again with their tokens, so
+ * Revokes a token by its ID, or a machine by its name, with its children and its server. They could join again with their tokens, so
  * those go too.
  *
  * @throws HostsError
@@ -179,8 +215,14 @@ export function revoke(admissions: Admissions, name: string, nowMs: number): Rev
   const machine = admissions.machines.find((one) => one.name === name);
   if (machine === undefined && named === undefined)
     throw new HostsError('bad-ask', name, 'is neither a machine nor a token', 'troupe cluster token --list shows both');
-  if (machine !== undefined && machine.token === undefined)
+  const hasServer = admissions.isReplicated && admissions.servers?.some(({ host }) => host === name);
+  if (machine !== undefined && machine.token === undefined && !hasServer)
     throw new HostsError('bad-ask', name, 'belongs to the first host', 'revoke only machines that have joined');
+  const servers = admissions.servers?.filter(({ host }) => host !== name);
+  if (hasServer && servers?.length === 1) {
+    const fix = 'first add a control machine: troupe cluster token control';
+    throw new HostsError('in-use', name, 'runs one of the last two NATS servers, and the cluster needs both', fix);
+  }
   const leaving = admissions.machines.filter((one) => machine && (one === machine || one.parent === name));
   const ending = admissions.tokens.filter(
     (one) =>
@@ -188,5 +230,9 @@ export function revoke(admissions: Admissions, name: string, nowMs: number): Rev
   );
   const tokens = admissions.tokens.map((one) => (ending.includes(one) ? { ...one, isRevoked: true as const } : one));
   const machines = admissions.machines.filter((one) => !leaving.includes(one));
-  return { admissions: { tokens, machines }, machine, token: named ?? ending[0] };
+  return {
+    admissions: { ...admissions, tokens, machines, ...(servers && { servers }) },
+    machine,
+    token: named ?? ending[0],
+  };
 }

@@ -7,6 +7,7 @@ import { createConnection } from 'node:net';
 import { connect, type DetailedPeerCertificate } from 'node:tls';
 import { type NatsConnection, nkeys } from 'nats';
 import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
+import { storeKnownServers } from '../../engine/nats/known-servers.ts';
 import { connectNats, type NatsClient, type NatsOptions } from '../../engine/nats/nats-client.ts';
 import { DataError } from '../live/data-error.ts';
 import { HostsError, type HostsErrorCode } from '../nats/hosts-error.ts';
@@ -23,11 +24,19 @@ import {
   type ServerAddress,
   tokenIdOf,
 } from './join-token.ts';
-import { type JoinedMachine, keyFileOf, storeMachine, storePrivately } from './machine-keys.ts';
+import { type JoinedMachine, keyFileOf, serversFileOf, storeMachine, storePrivately } from './machine-keys.ts';
+import type { Enrolment } from './member-servers.ts';
 import { requestSubject } from './server-config.ts';
 
 /** The answer to a machine that is admitted. */
-export type Admission = Pick<JoinedMachine, 'cluster' | 'name' | 'role'>;
+export type Admission = Pick<JoinedMachine, 'cluster' | 'name' | 'role'> & { readonly servers?: readonly string[] };
+
+/** The answer to a host that wants to run a server. */
+export interface EnrolmentAnswer {
+  /** The hosts that have one now. */
+  readonly hosts: readonly string[];
+  readonly answeredBy: string;
+}
 
 /** The answer to a request that is refused. */
 export interface JoinRefusal {
@@ -48,9 +57,10 @@ export async function joinServer(
   const authority = await fetchAuthority(address, token);
   // The keys are on disk before the server knows them, so that a request whose answer is lost can be repeated.
   const admit = () => ({ ...naming, keys: provideKeys(folder, token.role) });
-  const { cluster, name, role } = await askWithToken<Admission>(address, token, authority, admit);
+  const { cluster, name, role, servers = [] } = await askWithToken<Admission>(address, token, authority, admit);
   const machine = { folder, server: formatServerAddress(address), cluster, name, role, joinedAt: Date.now() };
   storePrivately(folder, 'ca.pem', authority);
+  storeKnownServers(serversFileOf(folder), servers);
   storeMachine(machine);
   return machine;
 }
@@ -62,26 +72,38 @@ export async function checkToken(address: ServerAddress, token: JoinToken): Prom
 
 /** Returns the public keys that a role needs, and makes those that the folder lacks. @throws DataError */
 export function provideKeys(folder: string, role: MachineRole): PublicKeys {
-  const entries = keysOfRole[role].map((name) => {
-    const path = keyFileOf(folder, name);
-    if (!existsSync(path)) storePrivately(folder, `${name}.nk`, Buffer.from(nkeys.createUser().getSeed()).toString());
-    try {
-      return [name, nkeys.fromSeed(Buffer.from(readFileSync(path, 'utf8').trim())).getPublicKey()];
-    } catch {
-      throw new DataError(path, 'is not a key that this user can read', 'restore it from a backup, or remove it');
-    }
-  });
-  return Object.fromEntries(entries);
+  return Object.fromEntries(keysOfRole[role].map((name) => [name, provideKey(folder, name)]));
 }
 
-/** Asks for the rights to these nodes, in place of those that the host had. @throws HostsError */
+/** Does the same for one key. @throws DataError */
+export function provideKey(folder: string, name: string): string {
+  const path = keyFileOf(folder, name);
+  if (!existsSync(path)) storePrivately(folder, `${name}.nk`, Buffer.from(nkeys.createUser().getSeed()).toString());
+  try {
+    return nkeys.fromSeed(Buffer.from(readFileSync(path, 'utf8').trim())).getPublicKey();
+  } catch {
+    throw new DataError(path, 'is not a key that this user can read', 'restore it from a backup, or remove it');
+  }
+}
+
+/**
+ * Asks for the rights to these nodes, in place of those that the host had. Returns whether it may call `requestServer`,
+ * which a first host up to Troupe 0.6 does not know.
+ *
+ * @throws HostsError
+ */
 export async function requestNodes(
   connection: NatsConnection,
   host: string,
   nodes: readonly NodeNames[],
-): Promise<void> {
+): Promise<boolean> {
   const names = nodes.map(({ prefix, first, count }) => ({ prefix, first, count }));
-  await ask(connection, requestSubject('nodes', host), names);
+  return 'takesServers' in (await ask<object>(connection, requestSubject('nodes', host), names));
+}
+
+/** Asks for a place among the servers. @throws HostsError */
+export function requestServer(connection: NatsConnection, enrolment: Enrolment): Promise<EnrolmentAnswer> {
+  return ask(connection, requestSubject('server', enrolment.server.host), enrolment);
 }
 
 /** Rejects once the server no longer takes the key of a connection. */
@@ -129,21 +151,22 @@ function idOf({ seed }: JoinToken): string {
 }
 
 async function ask<Answer>(connection: NatsConnection, subject: string, request: object): Promise<Answer> {
-  const untilMs = performance.now() + connectTimeoutMs;
+  const startedAt = performance.now();
   for (;;) {
     try {
-      const message = await connection.request(subject, JSON.stringify(request), { timeout: answerTimeoutMs });
+      const message = await connection.request(subject, JSON.stringify(request), { timeout: connectTimeoutMs });
       const answer = message.json<object>();
       if (!('refusal' in answer)) return answer as Answer;
       const { refusal } = answer as JoinRefusal;
       throw new HostsError(refusal.code, refusal.subject, refusal.what, refusal.fix);
     } catch (error) {
       if (error instanceof HostsError) throw error;
-      if (!hasNoResponder(error) || performance.now() > untilMs) {
-        const fix = 'check that troupe up --serve-nats still runs there, and try again';
-        throw new HostsError('nats', `the first host at ${connection.getServer()}`, 'does not answer', fix);
+      const patienceMs = hasNoResponder(error) ? connectTimeoutMs : answerTimeoutMs;
+      if (connection.isClosed() || performance.now() - startedAt > patienceMs) {
+        const fix = 'check that it still runs, and try again';
+        throw new HostsError('nats', `the control host at ${connection.getServer()}`, 'does not answer', fix);
       }
-      // After a restart of NATS, the first host may connect later than this machine.
+      // A restart of NATS loses a request, and its host may connect later than this one. All requests can be repeated.
       await new Promise((resolve) => setTimeout(resolve, 250));
     }
   }
@@ -173,7 +196,8 @@ async function fetchAuthority(address: ServerAddress, token: JoinToken): Promise
   } catch (error) {
     if (error instanceof HostsError) throw error;
     const reason = signal.aborted ? 'no answer' : (error as Error).message || (error as NodeJS.ErrnoException).code;
-    const fix = 'check that troupe up --serve-nats runs there, and that no firewall blocks the port';
+    const fix =
+      'check that troupe up --serve-nats runs there, and that no firewall blocks the port; with three control machines, the address of any will do';
     throw refuse(`cannot be reached (${reason})`, fix);
   } finally {
     socket.destroy();

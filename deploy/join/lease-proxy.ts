@@ -1,7 +1,7 @@
 /**
  * The service that writes the leases of hosts with only nodes. All leases are in one bucket, and NATS has no permission
  * for headers or sizes: whoever writes to it can clear it with a rollup, or fill it. So the server diverts their writes
- * to the first host, which passes on the value or the deletion alone, within a quota. The hosts notice nothing of it.
+ * to its own host, which passes on the value or the deletion alone, within a quota. The hosts notice nothing of it.
  */
 
 import { headers, type Msg, type NatsConnection } from 'nats';
@@ -21,17 +21,20 @@ const rollupHeader = 'Nats-Rollup';
 export class LeaseQuota {
   readonly #entries = new Map<string, readonly { key: string; bytes: number; atMs: number }[]>();
 
-  /** Counts a write in place of the last one of its key. Returns false, and counts nothing, if it does not fit. */
-  reserve(host: string, key: string, bytes: number, atMs: number): boolean {
+  /**
+   * Counts a write in place of the last one of its key. Returns false, and counts nothing, if it does not fit. A host can
+   * write through each of the `servers`, so they divide its quota.
+   */
+  reserve(host: string, key: string, bytes: number, atMs: number, servers = 1): boolean {
     const others = this.#entries.get(host)?.filter((one) => one.key !== key && atMs - one.atMs < leaseMaxAgeMs) ?? [];
-    if (others.reduce((sum, one) => sum + one.bytes, bytes) > quotaBytes) return false;
+    if (others.reduce((sum, one) => sum + one.bytes, bytes) > quotaBytes / servers) return false;
     this.#entries.set(host, [...others, { key, bytes, atMs }]);
     return true;
   }
 }
 
 /** Serves the diverted writes until the connection closes. Only that host's account can reach a host's subjects. */
-export function proxyLeases(connection: NatsConnection, cluster: string): void {
+export function proxyLeases(connection: NatsConnection, cluster: string, countServers: () => number): void {
   const quota = new LeaseQuota();
   const write = async (message: Msg): Promise<Uint8Array | string> => {
     const key = message.subject.slice(leaseProxySubject.length + 1);
@@ -40,7 +43,8 @@ export function proxyLeases(connection: NatsConnection, cluster: string): void {
     // Troupe 0.4 releases a lease with a rollup of its own key, for which a deletion does as well.
     if ((message.headers?.get(rollupHeader) || 'sub') !== 'sub' || !/^[\w-]{1,64}$/.test(id))
       return refusal('a host may change only its own lease');
-    if (!quota.reserve(host, key, Buffer.byteLength(subject) + message.data.length + overheadBytes, performance.now()))
+    const bytes = Buffer.byteLength(subject) + message.data.length + overheadBytes;
+    if (!quota.reserve(host, key, bytes, performance.now(), countServers()))
       return refusal(`host ${host} has used up its space for leases, which expire after ${leaseMaxAgeMs / 1000} s`);
     const deletion = message.headers?.has(operationHeader) ? headers() : undefined;
     deletion?.set(operationHeader, 'DEL');

@@ -3,6 +3,7 @@
  *
  *   machine.json   its name and role, the cluster and the server; written once it is admitted
  *   ca.pem         the server's certificate authority
+ *   servers.txt    the addresses of all servers, once there are several
  *   <account>.nk   its keys, which never leave the folder
  *   <name>-h2/     the same for each further host of `--hosts`
  */
@@ -10,14 +11,14 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
+import { readKnownServers } from '../../engine/nats/known-servers.ts';
 import { DataError, writeBelow } from '../live/data-error.ts';
 import { writeAtomically } from '../live/data-folder.ts';
 import { runFolder } from '../live/run-file.ts';
 import { serverName } from '../nats/leader-election.ts';
-import type { KeyName } from './admissions.ts';
 import type { MachineRole } from './join-token.ts';
 
-const format = 1;
+const firstFormat = 1;
 
 /** A machine that a server has admitted. */
 export interface JoinedMachine {
@@ -52,8 +53,8 @@ export function storeMachine({ folder, ...machine }: JoinedMachine): void {
   storeVersioned(folder, 'machine.json', machine);
 }
 
-/** Reads a JSON file of this format; undefined where there is none. @throws DataError with `fix` for a damaged one */
-export function readVersioned(path: string, fix: string): object | undefined {
+/** Reads a JSON file, without its format; undefined where there is none. @throws DataError with `fix` for a damaged one */
+export function readVersioned(path: string, fix: string, newestFormat = firstFormat): object | undefined {
   if (!existsSync(path)) return undefined;
   let content: { format?: unknown };
   try {
@@ -61,13 +62,14 @@ export function readVersioned(path: string, fix: string): object | undefined {
   } catch (error) {
     throw new DataError(path, `cannot be read: ${(error as Error).message}`, fix);
   }
-  if (content.format === format) return content;
-  const what = `has format ${content.format}, but this version of Troupe reads format ${format}`;
+  const { format, ...rest } = content;
+  if (format === firstFormat || format === newestFormat) return rest;
+  const what = `has format ${format}, but this version of Troupe reads format ${newestFormat}`;
   throw new DataError(path, what, 'use the version that wrote it');
 }
 
 /** Stores a JSON file with its format. @throws DataError */
-export function storeVersioned(folder: string, name: string, content: object): void {
+export function storeVersioned(folder: string, name: string, content: object, format = firstFormat): void {
   storePrivately(folder, name, `${JSON.stringify({ format, ...content }, undefined, 2)}\n`);
 }
 
@@ -80,8 +82,18 @@ export function storePrivately(folder: string, name: string, text: string): void
 }
 
 /** Returns the path of a machine's key. */
-export function keyFileOf(folder: string, key: KeyName): string {
+export function keyFileOf(folder: string, key: string): string {
   return join(folder, `${key}.nk`);
+}
+
+/** Returns the path of a machine's list of servers. */
+export function serversFileOf(folder: string): string {
+  return join(folder, 'servers.txt');
+}
+
+/** Returns whether an address is that of the server which a machine has joined, or of one of its peers. */
+export function knowsServer({ server, folder }: JoinedMachine, address: string | undefined): boolean {
+  return [server, ...readKnownServers(serversFileOf(folder))].some((known) => known === address);
 }
 
 /** Returns the options with which a machine connects to its cluster, or to the labs. `name` names the connection. */
@@ -89,8 +101,9 @@ export function natsOptionsOf(machine: JoinedMachine, account: 'cluster' | 'labs
   const { folder, server, role } = machine;
   return {
     servers: [`tls://${server}`],
+    serversFile: serversFileOf(folder),
     name,
-    // The authority signs no other certificate, so the address may be any that leads there.
+    // The authority signs only the certificates of these servers, so the address may be any that leads there.
     serverName,
     caFile: join(folder, 'ca.pem'),
     nkeyFile: keyFileOf(folder, account),
@@ -98,7 +111,7 @@ export function natsOptionsOf(machine: JoinedMachine, account: 'cluster' | 'labs
     refusals: {
       credentials: [
         `the NATS server at ${server} refuses the key of ${machine.name}, which has been revoked`,
-        'join again with a new token; troupe cluster token makes one on the first host',
+        'join again with a new token; troupe cluster token makes one on a host that serves NATS',
       ],
       tls: [
         `the NATS server at ${server} has another certificate authority than when ${machine.name} joined`,

@@ -1,5 +1,6 @@
 /** The configuration of a served NATS: its accounts, and a user for each token and each key of a machine. */
 
+import { join } from 'node:path';
 import { escapeToken } from '../../protocol/subjects.ts';
 import { bucketName, escapeKey } from '../nats/cluster-buckets.ts';
 import { serverName } from '../nats/leader-election.ts';
@@ -14,33 +15,40 @@ import {
   workerPermissions,
 } from '../nats/permissions.ts';
 import { formatUser } from '../nats/users.ts';
-import type { Admissions, AdmittedMachine } from './admissions.ts';
-import { formatServerAddress, type ServerAddress } from './join-token.ts';
+import type { Admissions, AdmittedMachine, MemberServer } from './admissions.ts';
+import { formatServerAddress } from './join-token.ts';
 import { leaseProxySubject } from './lease-proxy.ts';
+import { natsNameOf } from './member-servers.ts';
+import type { ServerPlace } from './server-folder.ts';
 import { healthSubjects } from './store-watch.ts';
+import { removePeerSubject } from './stream-upkeep.ts';
 
 /** What does not change while a server runs. */
 export interface ServerSettings {
-  readonly listen: ServerAddress;
+  readonly place: ServerPlace;
+  /** The host that runs it, and whether that has founded the cluster. */
+  readonly host: string;
+  readonly isFirst: boolean;
   readonly cluster: string;
   /** The names of the users' add-ons. */
   readonly addons: readonly string[];
-  readonly certificateFile: string;
-  readonly keyFile: string;
-  readonly storeFolder: string;
+  readonly folder: string;
+  readonly pin: string;
   /** How much all streams together may reserve. */
   readonly storeBytesMax: number;
   readonly publicKeyOf: (service: ServerService) => string;
 }
 
-/** What the first host does for its server, each with a user of its own. */
-export type ServerService = JoinRequestKind | 'leases' | 'health';
+/** What a host does for its server, each with a user of its own. */
+export type ServerService = JoinRequestKind | 'leases' | 'system';
 
 /** The inbox prefix of these users. No machine can have this name. */
 export const serviceInbox = '_INBOX._services';
 
-/** A token asks for admission, and a host for the rights to its nodes. */
-export type JoinRequestKind = 'admit' | 'nodes';
+/** A token asks for admission, a host for the rights to its nodes, and a control host to run a server. */
+export type JoinRequestKind = 'admit' | 'nodes' | 'server';
+
+const text = JSON.stringify;
 
 /** Returns the subject of a request. Only one user may publish to it, so it says who asks. */
 export function requestSubject(kind: JoinRequestKind, sender: string | undefined): string {
@@ -48,39 +56,49 @@ export function requestSubject(kind: JoinRequestKind, sender: string | undefined
 }
 
 /** Formats the server's configuration. It has no secret. */
-export function formatServerConfig(settings: ServerSettings, { tokens, machines }: Admissions): string {
-  const { listen, cluster, publicKeyOf } = settings;
-  const text = JSON.stringify;
+export function formatServerConfig(settings: ServerSettings, admissions: Admissions): string {
+  const { place, cluster, folder, isFirst, publicKeyOf } = settings;
+  const { servers = [], isReplicated } = admissions;
+  const isAlone = isFirst && !isReplicated;
+  // A server that stands by has a store of its own, which no host may use beside that of the first.
+  const { tokens, machines } = isFirst || isReplicated ? admissions : { tokens: [], machines: [] };
+  // A host that is busy with its start may take longer than the default of two seconds.
+  const tls = `cert_file: ${text(join(folder, 'server.pem'))}, key_file: ${text(join(folder, 'server-key.pem'))}, timeout: 10`;
   const ofServices: Record<ServerService, Permissions> = {
     admit: allow(['_INBOX.>'], [requestSubject('admit', undefined)]),
     nodes: allow(['_INBOX.>'], [requestSubject('nodes', undefined)]),
+    server: allow(['_INBOX.>'], [requestSubject('server', undefined)]),
     leases: allow([`$KV.${bucketName(cluster, 'leases')}.>`, '_R_.>'], [`${leaseProxySubject}.>`, `${serviceInbox}.>`]),
-    health: allow(healthSubjects, [`${serviceInbox}.>`]),
+    system: allow([...healthSubjects, removePeerSubject], [`${serviceInbox}.>`]),
   };
-  const service = (name: ServerService) => formatUser('the first host', publicKeyOf(name), ofServices[name]);
+  const service = (name: ServerService) => formatUser('this host', publicKeyOf(name), ofServices[name]);
   const usersWith = (key: 'cluster' | 'labs', permissionsOf: (machine: AdmittedMachine) => Permissions) =>
     machines.flatMap((one) => (one.keys[key] ? formatUser(one.name, one.keys[key], permissionsOf(one)) : []));
+  const ofServers = (key: keyof MemberServer['keys'], permissions: Permissions) =>
+    servers.map(({ host, keys }) => formatUser(`the server of ${host}`, keys[key], permissions));
   const ofTokens = tokens.map(({ id, publicKey }) =>
     formatUser(`token ${id}`, publicKey, allow([requestSubject('admit', id)], [`${inboxOf(id)}.>`])),
   );
   const exported = ['$JS.API.>', '$KV.>', `${leaseProxySubject}.>`, `${escapeToken(cluster)}.host.*.trace.blocks`];
   return [
-    '# Written by `troupe up --serve-nats` at each start and each change.',
-    `server_name: ${text(serverName)}`,
-    `listen: ${text(formatServerAddress(listen))}`,
-    // A host that is busy with its start may take longer than the default of two seconds.
-    `tls: { cert_file: ${text(settings.certificateFile)}, key_file: ${text(settings.keyFile)}, timeout: 10 }`,
-    `jetstream: { store_dir: ${text(settings.storeFolder)}, max_file_store: ${settings.storeBytesMax} }`,
+    '# Written by Troupe at each start and each change.',
+    ...(isAlone ? [`server_name: ${text(serverName)}`] : clusterLines(settings, servers, tls)),
+    `listen: ${text(formatServerAddress(place.listen))}`,
+    `tls: { ${tls} }`,
+    `jetstream: { store_dir: ${text(isAlone ? folder : join(folder, 'replica'))}, max_file_store: ${settings.storeBytesMax} }`,
     'system_account: SYS',
     'accounts: {',
-    account('SYS', [], [service('health')]),
+    account('SYS', [], [service('system')]),
+    account('SERVERS', ['jetstream: enabled'], ofServers('peers', allow(['>'], ['>']))),
     account('JOIN', [], [service('admit'), ...ofTokens]),
     account(
       'TROUPE',
       ['jetstream: enabled', `exports: [${exported.map((one) => `{ service: ${text(one)} }`).join(', ')}]`],
       [
         service('nodes'),
+        service('server'),
         service('leases'),
+        ...ofServers('streams', allow(['$JS.>'], ['_INBOX.>'])),
         ...usersWith('cluster', (machine) => clusterPermissions(settings, machine)),
       ],
     ),
@@ -95,6 +113,33 @@ export function formatServerConfig(settings: ServerSettings, { tokens, machines 
   ].join('\n');
 }
 
+function clusterLines(
+  { place, host, pin, folder }: ServerSettings,
+  servers: readonly MemberServer[],
+  tls: string,
+): string[] {
+  const { listen, advertisedHost, routePort } = place;
+  const at = (name: string, port: number) => text(formatServerAddress({ host: name, port }));
+  const ownOnly = '{ deny: ["troupe-join.>"] }';
+  return [
+    `server_name: ${text(natsNameOf({ host, pin }))}`,
+    `client_advertise: ${at(advertisedHost, listen.port)}`,
+    // A silent route or client is dropped after about as long as a lease lasts, instead of after minutes.
+    'ping_interval: "5s"',
+    'ping_max: 3',
+    'cluster: {',
+    'name: troupe',
+    `listen: ${at(listen.host, routePort)}`,
+    `advertise: ${at(advertisedHost, routePort)}`,
+    `routes: ${text(servers.map(({ route }) => `nats://${route}`))}`,
+    // Every server has had the authority's key, so only the pins keep out one that has been revoked.
+    `tls: { ${tls}, ca_file: ${text(join(folder, 'ca.pem'))}, pinned_certs: ${text(servers.map((one) => one.pin))} }`,
+    // Each host answers the requests to its own server, so that exactly one does, and never one that is gone.
+    `permissions: { import: ${ownOnly}, export: ${ownOnly} }`,
+    '}',
+  ];
+}
+
 function clusterPermissions({ cluster, addons }: ServerSettings, { name, role, nodes }: AdmittedMachine): Permissions {
   if (role === 'operator') return operatorPermissions(cluster);
   const isControl = role === 'control';
@@ -104,7 +149,8 @@ function clusterPermissions({ cluster, addons }: ServerSettings, { name, role, n
   // Node groups and stories add nodes to a control host while it runs.
   const host = { name, isControl, nodes: isControl ? ('all' as const) : names, addons, hasStoreAccount: !isControl };
   const permissions = hostPermissions(cluster, host, []);
-  return { ...permissions, publish: [...permissions.publish, requestSubject('nodes', name)] };
+  const requests = [requestSubject('nodes', name), ...(isControl ? [requestSubject('server', name)] : [])];
+  return { ...permissions, publish: [...permissions.publish, ...requests] };
 }
 
 /**

@@ -19,6 +19,8 @@ const startTimeoutMs = 60_000;
 const reloadTimeoutMs = 15_000;
 /** The timeout of a graceful stop. */
 const stopTimeoutMs = 10_000;
+/** The same where its clients wait for it to go, and the other servers have its data. */
+const suspendTimeoutMs = 1_000;
 const restartDelayMs = 1_000;
 /** A larger log is moved to `server.log.1`. */
 const logBytesMax = 8 * 1024 * 1024;
@@ -47,6 +49,7 @@ export class ServerProcess {
   #restarted: ChildProcess | undefined;
   /** Settles when the latest start has. */
   #started: Promise<void> = Promise.resolve();
+  #isSuspended = false;
   readonly #stopping = new AbortController();
 
   constructor(program: string, folder: string, warn: (line: string) => void) {
@@ -89,10 +92,18 @@ export class ServerProcess {
     await this.#end();
   }
 
-  async #end(): Promise<void> {
+  /** Stops the server until this is called with false. */
+  async setSuspended(isSuspended: boolean): Promise<void> {
+    this.#isSuspended = isSuspended;
+    if (!isSuspended) return;
+    this.#restarted = this.#child;
+    await this.#end(suspendTimeoutMs);
+  }
+
+  async #end(timeoutMs = stopTimeoutMs): Promise<void> {
     const child = this.#child;
     if (child === undefined) return;
-    const timer = setTimeout(() => child.kill('SIGKILL'), stopTimeoutMs);
+    const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
     child.kill('SIGINT');
     await once(child, 'close');
     clearTimeout(timer);
@@ -112,6 +123,7 @@ export class ServerProcess {
       }
       await sleep(restartDelayMs, undefined, { signal }).catch(() => {});
       if (signal.aborted) return;
+      if (this.#isSuspended) continue;
       await this.#spawn().catch(({ message }: Error) => {
         if (message !== lastProblem && !signal.aborted) this.#warn(`${message}; retrying`);
         lastProblem = message;
@@ -203,6 +215,7 @@ export class ServerProcess {
 
   #explainEnd(reason: string): HostsError {
     const [, address] = /Error listening on port: (\S+),/.exec(reason) ?? [];
+    if (address === undefined) return this.#error(`has ended: ${reason}`);
     const subject = `--serve-nats ${address}`;
     if (reason.includes('address already in use')) {
       const fix = "name another port, as in HOST:14222; Debian's package starts a nats-server.service on port 4222";

@@ -10,6 +10,7 @@ function watchedServer() {
   const watch = new StoreWatch({
     findProblem: async () => now.server,
     findDiskProblem: async () => now.disk,
+    isAlone: () => true,
     restart: async () => void restarts.push(now.check),
     warn: (line) => lines.push(line),
   });

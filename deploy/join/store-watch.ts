@@ -10,7 +10,7 @@ import { errors, type NatsConnection } from 'nats';
 import { isFullDiskError } from '../../engine/disk/file-operations.ts';
 
 /** The server's `/healthz` and `/jsz`, for a user of the system account. */
-export const healthSubjects = ['$SYS.REQ.SERVER.PING.HEALTHZ', '$SYS.REQ.SERVER.PING.JSZ'] as const;
+export const healthSubjects = ['$SYS.REQ.SERVER.*.HEALTHZ', '$SYS.REQ.SERVER.*.JSZ'] as const;
 /** A problem counts once this many checks in a row have found it: a stream that is being created looks broken, too. */
 const failureThreshold = 3;
 /** So a server counts as hung after about as long as a lease is valid. In ms. */
@@ -28,6 +28,8 @@ export interface WatchedServer {
   findProblem(): Promise<string | undefined>;
   /** Returns why its folder cannot be written; undefined if it can. */
   findDiskProblem(): Promise<string | undefined>;
+  /** Returns whether the hosts have no other server. */
+  isAlone(): boolean;
   restart(): Promise<void>;
   warn(line: string): void;
 }
@@ -56,8 +58,8 @@ export class StoreWatch {
     }
     const isLasting = problem !== undefined && this.#failures >= failureThreshold;
     const ofDisk = isLasting ? await this.#server.findDiskProblem() : undefined;
-    if (ofDisk !== undefined)
-      this.#warnOnce(`nats-server cannot store data, which cuts the hosts off from each other: ${ofDisk}`);
+    const effect = this.#server.isAlone() ? 'which cuts the hosts off from each other' : 'so the other two are needed';
+    if (ofDisk !== undefined) this.#warnOnce(`nats-server cannot store data, ${effect}: ${ofDisk}`);
     if (!isLasting || ofDisk !== undefined) this.#backoff = { restarts: 0, checks: 0 };
     else if (this.#backoff.checks-- <= 0) {
       const { restarts } = this.#backoff;
@@ -77,18 +79,24 @@ export class StoreWatch {
 /** Asks a server for its health, as `WatchedServer.findProblem` does. */
 export async function findServerProblem(connection: NatsConnection): Promise<string | undefined> {
   const [health, streams] = healthSubjects;
+  const { server_id: id, cluster } = connection.info ?? {};
+  if (id === undefined) throw new Error('the server is starting');
   const askedAt = performance.now();
   const ask = (subject: string, options: object) =>
-    connection.request(subject, JSON.stringify(options), { timeout: timeoutMs });
+    connection.request(subject.replace('*', id), JSON.stringify(options), { timeout: timeoutMs });
   try {
     // The state of the streams does not come if one of them hangs.
-    const [answer] = await Promise.all([
+    const [answer, state] = await Promise.all([
       ask(health, { details: true }),
       ask(streams, { accounts: true, streams: true }),
     ]);
     // NATS 2.9 has no details, and names only the first problem.
     const { data } = answer.json<{ data: { error?: string; errors?: { error: string }[] } }>();
-    return data.error ?? data.errors?.map(({ error }) => error).join('; ');
+    const problem = data.error ?? data.errors?.map(({ error }) => error).join('; ');
+    if (cluster === undefined) return problem;
+    if (state.json<{ data: { disabled?: boolean } }>().data.disabled) return 'JetStream is disabled';
+    // In a cluster, a server is also unhealthy during an election and while it catches up. A restart would prolong both.
+    return /write error|no space/i.test(problem ?? '') ? problem : undefined;
   } catch (error) {
     // A timer that is late shows that this process has stalled, and the answer may be waiting in its socket.
     if (!(error instanceof errors.TimeoutError) || performance.now() - askedAt > 1.2 * timeoutMs) throw error;

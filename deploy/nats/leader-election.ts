@@ -43,18 +43,33 @@ export async function retryWhileElecting<Result>(
   connection: ServerConnection,
   activity: string,
   request: () => Promise<Result>,
+  options: RetryOptions = {},
+): Promise<Result> {
+  try {
+    return await repeatWhileElecting(connection, request, options);
+  } catch (error) {
+    throw explainNatsError(error, connection, activity, options);
+  }
+}
+
+/** Does the same for a caller that explains the errors of NATS itself. */
+export async function repeatWhileElecting<Result>(
+  connection: ServerConnection,
+  request: () => Promise<Result>,
   { isWrite = false, isOpen = false, clock = systemClock }: RetryOptions = {},
 ): Promise<Result> {
   const startedAt = clock.now();
+  // Nothing is known of the server while the connection moves to another.
+  let { info } = connection;
   for (;;) {
     try {
       return await request();
     } catch (error) {
       const mayPass = isElecting(error) || (!isWrite && error instanceof Error && error.name === 'TimeoutError');
-      const mayPause = connection.info?.cluster !== undefined || connection.info?.server_name === serverName;
+      info = connection.info ?? info;
+      const mayPause = info?.cluster !== undefined || info?.server_name === serverName;
       const maxMs = hasNoResponder(error) && !isOpen ? startMaxMs : electionMaxMs;
-      if (!mayPause || !mayPass || clock.now() - startedAt > maxMs)
-        throw explainNatsError(error, connection, activity, { isOpen });
+      if (!mayPause || !mayPass || clock.now() - startedAt > maxMs) throw error;
       await sleep(clock, retryDelayMs);
     }
   }

@@ -7,6 +7,7 @@ import { blockPattern, retryForMs } from '../../trace/hosts/recording-protocol.t
 import { escapeKey } from '../nats/cluster-buckets.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { addReplicas, jetStreamManager, undefinedIfNotFound, withReplication } from '../nats/kv-bucket.ts';
+import { repeatWhileElecting } from '../nats/leader-election.ts';
 import { explainNatsError, serverOf } from '../nats/nats-error.ts';
 
 /** The limits of the stream; the oldest records are discarded first. */
@@ -40,7 +41,7 @@ export async function openTraceStream(
 ): Promise<StreamInfo> {
   const name = traceStreamName(cluster);
   const { bytesMax, ageMaxMs } = limits ?? defaultStreamLimits;
-  try {
+  const open = async () => {
     const manager = await jetStreamManager(connection);
     const { streams } = manager;
     const existing = await streams.info(name).catch(undefinedIfNotFound);
@@ -63,9 +64,8 @@ export async function openTraceStream(
     return await save(Math.min(retryForMs, ageMaxMs)).catch((error: Error) =>
       error.message.includes('duplicates window') ? save(0) : Promise.reject(error),
     );
-  } catch (error) {
-    throw explainStreamError(error, connection);
-  }
+  };
+  return repeatWhileElecting(connection, open).catch((error) => Promise.reject(explainStreamError(error, connection)));
 }
 
 /** Returns an error that explains JetStream's refusal, and how to fix it. */

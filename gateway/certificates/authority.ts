@@ -4,7 +4,8 @@
  * Keys are ECDSA P-256. Those in kubeconfigs are RSA, as from kubeadm: some client libraries for Java know no others.
  */
 
-import { webcrypto } from 'node:crypto';
+import { createPublicKey, webcrypto } from 'node:crypto';
+import { isIP } from 'node:net';
 import 'reflect-metadata';
 import * as x509 from '@peculiar/x509';
 import { alternativeNames, usageExtensions } from './signers.ts';
@@ -65,6 +66,25 @@ export async function issueServerCertificate(
     extensions: [
       new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
       new x509.SubjectAlternativeNameExtension(alternatives),
+    ],
+  });
+}
+
+/** Issues a certificate for an existing key, to a server that also connects to its peers. `hosts` are names or addresses. */
+export function issuePeerCertificate(
+  authority: KeyedCertificate,
+  key: string,
+  hosts: readonly string[],
+  lifetime: CertificateLifetime,
+): Promise<string> {
+  const publicKey = createPublicKey(key).export({ type: 'spki', format: 'pem' });
+  return sign(authority, new x509.PublicKey(String(publicKey)), {
+    subject: distinguishedName(hosts[0] ?? '', []),
+    lifetime,
+    extensions: [
+      ...usageExtensions(['digital signature', 'server auth', 'client auth']),
+      new x509.BasicConstraintsExtension(false, undefined, true),
+      new x509.SubjectAlternativeNameExtension(hosts.map((value) => ({ type: isIP(value) ? 'ip' : 'dns', value }))),
     ],
   });
 }

@@ -17,27 +17,24 @@ import type { Engine } from '../../engine/engine.ts';
 import { every } from '../../engine/event-loop/clock.ts';
 import { isInbox } from '../../engine/nats/inboxes.ts';
 import { visibleText } from '../../engine/process/visible-text.ts';
-import { isJsonObject, tryParseJson } from '../../protocol/json-object.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
 import { actorNameForm, readMessage } from './allowed-messages.ts';
-import type { IncomingMessage, RequestOutcome } from './connection.ts';
+import { answerTimeoutMs, BridgeLeadership, type LeadershipOptions, readAnswer } from './bridge-leadership.ts';
+import type { IncomingMessage } from './connection.ts';
 import { type BridgingHost, JoinedActor, type ReplyTo } from './joined-actor.ts';
 import { MessageWatches, type WatchedHost } from './message-watches.ts';
 import { checkFields, decodePayload, encode, formatOf, RefusalError, shorten } from './payloads.ts';
 
 /** The options of a bridge. */
-export interface BridgeOptions extends BridgingHost, WatchedHost {
+export interface BridgeOptions extends BridgingHost, WatchedHost, LeadershipOptions {
   readonly engine: Pick<Engine, 'addExternalActor' | 'stop' | 'processOf' | 'record' | 'now' | 'lagMs'>;
   /** Only a host with an API server may vouch for a user, so only such a host takes joined actors. */
   readonly hasApiServer: boolean;
-  /** Returns whether the host surely owns its actors. */
-  isValid(): boolean;
   warn(line: string): void;
 }
 
-/** ms between two checks of the leader and of idle actors, and how long another host may take to answer. */
+/** ms between two checks of the leader and of idle actors. */
 const checkMs = 2_000;
-const answerTimeoutMs = 1_500;
 /** An actor without a mailbox, request or stream ends after this many ms. */
 const idleMaxMs = 30_000;
 const actorsMax = 1_000;
@@ -54,8 +51,7 @@ export class Bridge {
   readonly #watches: MessageWatches;
   readonly #actors = new Map<string, JoinedActor>();
   readonly #cleanups: (() => void)[] = [];
-  /** Set while this host has the joined actors. */
-  #leadership: { readonly sinceMs: number; readonly unsubscribe: readonly (() => void)[] } | undefined;
+  readonly #leadership: BridgeLeadership;
   #warnedAtMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
@@ -63,6 +59,11 @@ export class Bridge {
     this.#options = options;
     this.#c = escapeToken(options.cluster);
     this.#watches = new MessageWatches(options);
+    this.#leadership = new BridgeLeadership(`${this.#c}.master.bridge.leader`, options, {
+      subscribe: (queue) =>
+        this.#subscribe(`${this.#c}.actor.*.>`, (message) => this.#handleActorMessage(message), queue),
+      onResigned: (reason) => this.#stopActors(reason),
+    });
   }
 
   /** Subscribes. Resolves when it is decided whether this host takes the joined actors. */
@@ -76,10 +77,15 @@ export class Bridge {
       connection.serveHosts(`${this.#c}.master.bridge.watches`, watches),
       every(clock, checkMs, () => {
         this.#stopUnused();
-        void this.#elect();
+        void this.#leadership.elect();
       }),
     );
-    await this.#elect();
+    await this.#leadership.elect();
+  }
+
+  handleReconnect(): void {
+    this.#leadership.handleReconnect();
+    void this.adoptWatches();
   }
 
   /** Starts the watches that were requested while this host was away. */
@@ -96,36 +102,11 @@ export class Bridge {
   stop(): void {
     this.#isStopped = true;
     for (const cleanup of this.#cleanups.splice(0)) cleanup();
-    this.#resign('host stopped');
+    this.#leadership.stop();
     this.#watches.stop();
   }
 
-  /**
-   * Keeps the joined actors on one host, so that each has one address and its messages stay in order. Two leaders for a
-   * moment do no harm, because a queue gives each message to only one of them. The later one resigns.
-   */
-  async #elect(): Promise<void> {
-    const { connection, clock, host, isValid } = this.#options;
-    const subject = `${this.#c}.master.bridge.leader`;
-    const other = readAnswer(await connection.askHosts(subject, answerTimeoutMs));
-    if (this.#isStopped) return;
-    if (!isValid()) this.#resign('host cut off');
-    else if (this.#leadership !== undefined) {
-      const lead = isJsonObject(other) ? this.#leadership.sinceMs - Number(other.sinceMs) : -1;
-      if (lead > 0 || (lead === 0 && isJsonObject(other) && String(other.host) < host)) this.#resign('host changed');
-    } else if (other === undefined) {
-      const sinceMs = clock.wall();
-      const unsubscribe = [
-        connection.serveHosts(subject, () => encode({ host, sinceMs }, 'json')),
-        this.#subscribe(`${this.#c}.actor.*.>`, (message) => this.#handleActorMessage(message), 'bridge'),
-      ];
-      this.#leadership = { sinceMs, unsubscribe };
-    }
-  }
-
-  #resign(reason: string): void {
-    for (const unsubscribe of this.#leadership?.unsubscribe ?? []) unsubscribe();
-    this.#leadership = undefined;
+  #stopActors(reason: string): void {
     for (const actor of this.#actors.values()) actor.stop(reason);
     this.#actors.clear();
   }
@@ -201,7 +182,7 @@ export class Bridge {
   /** Returns an actor, which is spawned by its first message. @throws RefusalError if the host cannot take it now */
   #actorNamed(name: string): JoinedActor {
     const { clock, host, isValid } = this.#options;
-    if (this.#leadership === undefined || !isValid())
+    if (!this.#leadership.isLeader || !isValid())
       throw new RefusalError(`host ${host}`, 'is cut off from the other hosts', 'retry in a few seconds');
     let actor = this.#actors.get(name);
     if (actor?.isAlive !== true) {
@@ -229,8 +210,4 @@ function missingInbox(): RefusalError {
     'is missing',
     'subscribe to an inbox, and publish with it as the reply subject',
   );
-}
-
-function readAnswer(outcome: RequestOutcome): unknown {
-  return typeof outcome === 'string' ? undefined : tryParseJson(new TextDecoder().decode(outcome));
 }

@@ -118,7 +118,8 @@ export class NatsBridgeConnection implements BridgeConnection {
       // An error of a subscription is reported as an event of the connection.
       callback: (error, message) => (error === null ? handle(message) : undefined),
     });
-    return () => subscription.unsubscribe();
+    // What is under way to a member of a queue goes to no other.
+    return () => (queue === undefined ? subscription.unsubscribe() : void subscription.drain().catch(() => {}));
   }
 }
 

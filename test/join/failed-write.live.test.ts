@@ -9,8 +9,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { FirstHostServer } from '../../cli/hosts/serve-nats.ts';
+import { HostServer } from '../../cli/hosts/host-server.ts';
 import { natsOptionsOf } from '../../deploy/join/machine-keys.ts';
+import type { ServedNats } from '../../deploy/join/served-nats.ts';
 import { silentLog } from '../../deploy/log/log.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
 import { inboxOf } from '../../deploy/nats/permissions.ts';
@@ -25,9 +26,13 @@ describeOnEachServer('a served NATS whose write has failed', () => {
     const say = (line: string) => void lines.push(line);
     const listen = { host: '127.0.0.1', port: await reservePort() };
     const output = { print: say, advise: say, warn: say, log: silentLog };
-    const { served } = new FirstHostServer({ listen }, folder, { cluster: 'c', host: 'a', modules: [] }, output);
-    onTestFinished(() => served.stop().then(() => rmSync(folder, { recursive: true })));
-    await served.start();
+    const server = new HostServer(
+      { cluster: 'c', host: 'a', modules: [], serveNats: listen, dataFolder: folder },
+      output,
+    );
+    onTestFinished(() => server.stop().then(() => rmSync(folder, { recursive: true })));
+    await server.start();
+    const served = server.served as ServedNats;
     const client = await connectNats({ ...natsOptionsOf(served.host, 'cluster', 'test'), inboxPrefix: inboxOf('a') });
     onTestFinished(() => client.close());
     const { placement, leases } = await natsStore(client.nats).open('c', { isFounding: true, isHost: true });

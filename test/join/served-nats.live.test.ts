@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Kvm } from '@nats-io/kv';
 import { headers, nkeys } from 'nats';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { FirstHostServer } from '../../cli/hosts/serve-nats.ts';
+import { HostServer } from '../../cli/hosts/host-server.ts';
 import { forbiddenAmong } from '../../deploy/hosts/key-rights.ts';
 import { checkToken, joinServer, requestNodes, whenRevoked } from '../../deploy/join/join-server.ts';
 import type { JoinToken, MachineRole, ServerAddress } from '../../deploy/join/join-token.ts';
@@ -27,7 +27,7 @@ import { eventually } from '../hosts/eventually.ts';
 
 describeOnEachServer('a served NATS', () => {
   const root = mkdtempSync(join(tmpdir(), 'troupe-served-'));
-  const servers = [] as ServedNats[];
+  const servers = [] as HostServer[];
   const clients = [] as NatsClient[];
   const lines = [] as string[];
   const say = (line: string) => void lines.push(line);
@@ -36,15 +36,11 @@ describeOnEachServer('a served NATS', () => {
 
   async function serve(name: string, listen: ServerAddress): Promise<ServedNats> {
     const output = { print: say, advise: say, warn: say, log: silentLog };
-    const server = new FirstHostServer(
-      { listen },
-      join(root, name),
-      { cluster: 'c', host: 'first', modules: [] },
-      output,
-    );
-    servers.push(server.served);
-    await server.served.start();
-    return server.served;
+    const options = { cluster: 'c', host: 'first', modules: [], serveNats: listen, dataFolder: join(root, name) };
+    const server = new HostServer(options, output);
+    servers.push(server);
+    await server.start();
+    return server.served as ServedNats;
   }
 
   const tokenFor = (role: MachineRole) => served.makeToken(role, 3_600_000);

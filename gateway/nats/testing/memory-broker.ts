@@ -34,6 +34,8 @@ export class MemoryBroker {
   maxPayload = 1 << 20;
   /** How long the server takes to confirm what a bridge has published, in ms. */
   flushMs = 0;
+  /** The hosts without power, whose subscriptions stay. */
+  readonly silent = new Set<unknown>();
   readonly #subscribers = new Set<Subscriber>();
   #inboxes = 0;
 
@@ -45,8 +47,10 @@ export class MemoryBroker {
       host,
       engine,
       clock: this.time,
-      connection: this.#connect(),
+      connection: this.#connect(host),
       hasApiServer: true,
+      process: host,
+      hasLease: async () => true,
       isValid: () => true,
       olderHosts: () => [],
       warn: (line: string) => void this.warnings.push(line),
@@ -61,8 +65,10 @@ export class MemoryBroker {
     const text = typeof payload === 'string' ? payload : JSON.stringify(payload);
     const data = payload instanceof Uint8Array ? payload : Buffer.from(text);
     const all = [...this.#subscribers].filter((one) => one.owner !== sender && matchesSubject(one.pattern, subject));
-    const member = all.find(({ queue }) => queue !== undefined);
-    for (const one of all) if (one.queue === undefined || one === member) one.handle({ subject, data, inbox });
+    const receivers = all.filter(
+      (one) => one.queue === undefined || one === all.find(({ queue }) => queue === one.queue),
+    );
+    for (const one of receivers) if (!this.silent.has(one.owner)) one.handle({ subject, data, inbox });
     return all.length > 0;
   }
 
@@ -93,8 +99,7 @@ export class MemoryBroker {
     return () => this.#subscribers.delete(subscriber);
   }
 
-  #connect(): BridgeConnection {
-    const owner = {};
+  #connect(owner: string): BridgeConnection {
     const request = async (subject: string, data: Uint8Array, timeoutMs: number) => {
       const inbox = `_INBOX.${++this.#inboxes}`;
       let unsubscribe = () => {};

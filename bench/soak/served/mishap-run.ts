@@ -1,0 +1,137 @@
+/**
+ * Mishaps on a cluster from join lines, one at a time. No acknowledged write may be lost, no healthy host may be fenced
+ * off, and writes must go on. Each mishap is recorded under traffic, and `troupe trace why` is asked about it.
+ */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { type JoinedMachine, joinedFolder, joinedMachines, natsOptionsOf } from '../../../deploy/join/machine-keys.ts';
+import { seedOf, splitRandom } from '../../../engine/hash/random.ts';
+import { connectNats } from '../../../engine/nats/nats-client.ts';
+import { ApiClient } from '../api-client.ts';
+import { Audit } from '../audit.ts';
+import { names } from '../hosts.ts';
+import { inTime } from '../in-time.ts';
+import { createNetwork } from '../machine.ts';
+import { startWorkloads, untilWorkloadsAreReady } from '../workloads.ts';
+import { describeMishap, type Mishap, planMishaps } from './mishap-plan.ts';
+import { ServedCluster, untilPrinted } from './served-cluster.ts';
+
+const everyone = [...names.control, ...names.workers];
+const configMaps = '/api/v1/namespaces/default/configmaps';
+const probeEveryMs = 250;
+/** The longest pause of writes after the loss of a machine. */
+const pauseMaxMs = 6_000;
+
+/** Runs the mishaps and prints the result. Returns whether nothing was wrong. */
+export async function runMishaps(count: number, seed: string, folder: string): Promise<boolean> {
+  await createNetwork();
+  const ownEnds: string[] = [];
+  const cluster = new ServedCluster(folder, (problem) => ownEnds.push(problem));
+  await inTime('all machines join', cluster.start());
+  const clients = names.control.map((name) => new ApiClient(join(cluster.get(name).machine.folder, 'kubeconfig')));
+  await inTime('the workloads are created', startWorkloads(clients));
+  const service = { metadata: { name: 'web' }, spec: { selector: { app: 'web' }, ports: [{ port: 80 }] } };
+  await clients[0]?.call('POST', '/api/v1/namespaces/default/services', service);
+  const [operator] = joinedMachines(joinedFolder(cluster.operator));
+  const nats = await connectNats(natsOptionsOf(operator as JoinedMachine, 'cluster', 'soak'));
+  const audit = new Audit({
+    clients,
+    nats,
+    hosts: everyone,
+    random: splitRandom(seedOf(seed), 1, 0, 0),
+    print: console.log,
+  });
+  await audit.start();
+  const untilWhole = () =>
+    inTime(
+      'the cluster is whole',
+      untilWorkloadsAreReady(clients, everyone.length).then(() => cluster.untilWhole()),
+    );
+  let servers = await untilWhole();
+
+  for (const [i, drawn] of planMishaps(seed, count, names.control, names.workers).entries()) {
+    // A machine with only nodes needs no other link than that to its server.
+    const mishap =
+      drawn.other && names.workers.includes(drawn.machine)
+        ? { ...drawn, other: servers.get(drawn.machine) ?? '' }
+        : drawn;
+    const text = `${i + 1}: ${describeMishap(mishap)}`;
+    const healthy = everyone.filter((name) => name !== mishap.machine || !isLossOfMachine(mishap));
+    const fences = healthy.map((name) => countFences(cluster, name));
+    const recorder = cluster.startCommand(`record-${i + 1}`, [
+      'trace',
+      'record',
+      '-o',
+      join(folder, `${i + 1}.troupe`),
+    ]);
+    const sender = healthy.findLast((name) => names.control.includes(name)) as string;
+    const traffic = cluster.startCommand(`traffic-${i + 1}`, [
+      'cluster',
+      'traffic',
+      'http://web/',
+      '--rate',
+      '10/s',
+      '--timeout',
+      '1s',
+      '--host',
+      sender,
+    ]);
+    for (const name of everyone)
+      await inTime('all hosts record', untilPrinted(recorder, new RegExp(`host ${name} records`)));
+    await inTime('the traffic flows', untilPrinted(traffic, /%/));
+
+    console.log(`${new Date().toISOString().slice(11, 19)}  ${text}`);
+    const end = await cluster.begin(mishap);
+    const pauseMs = await longestPause(
+      clients.filter((_, n) => healthy.includes(names.control[n] ?? '')),
+      mishap.seconds * 1000,
+    );
+    await end();
+    const endedMs = performance.now();
+    servers = await untilWhole();
+    console.log(
+      `  writes paused for ${formatSeconds(pauseMs)}; whole again ${formatSeconds(performance.now() - endedMs)} after its end`,
+    );
+    await Promise.all([traffic.end('SIGTERM'), recorder.end('SIGTERM')]);
+    const fenced = healthy.filter((name, n) => countFences(cluster, name) !== fences[n]);
+    audit.report([...ownEnds, ...fenced.map((name) => `the healthy host ${name} was fenced off in ${text}`)]);
+    if (isLossOfMachine(mishap) && pauseMs > pauseMaxMs) audit.report([`writes paused for too long in ${text}`]);
+  }
+
+  await audit.finish();
+  await nats.close();
+  await cluster.stop();
+  console.log(
+    `seed ${seed}: ${count} mishaps, ${audit.ledger.count('acknowledged')} acknowledged writes, ${audit.problems.size} problems`,
+  );
+  return audit.problems.size === 0;
+}
+
+function isLossOfMachine({ kind }: Mishap): boolean {
+  return kind !== 'cut' && kind !== 'freeze-nats';
+}
+
+function countFences(cluster: ServedCluster, name: string): number {
+  return readFileSync(cluster.get(name).host.output, 'utf8').split('cut off from the other hosts').length;
+}
+
+/** Keeps starting writes on these API servers for a while. Returns the longest time in which none was acknowledged. */
+async function longestPause(clients: readonly ApiClient[], forMs: number): Promise<number> {
+  const times = [performance.now()];
+  const untilMs = performance.now() + forMs;
+  for (let i = 0; performance.now() < untilMs; i++) {
+    const write = clients[i % clients.length]?.call('POST', configMaps, { metadata: { generateName: 'probe-' } });
+    write?.then(
+      () => times.push(performance.now()),
+      () => {},
+    );
+    await pause(probeEveryMs);
+  }
+  return Math.max(...times.map((atMs, i) => (times[i + 1] ?? untilMs) - atMs));
+}
+
+function formatSeconds(ms: number): string {
+  return `${(ms / 1000).toFixed(1)} s`;
+}

@@ -1,0 +1,222 @@
+/** The NATS server of a control host: the first host always runs one, and two more join it for a cluster of three. */
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NatsConnection } from 'nats';
+import type { OwnServer } from '../../deploy/hosts/health.ts';
+import { provideKeys } from '../../deploy/join/join-server.ts';
+import { parseServerAddress, type ServerAddress } from '../../deploy/join/join-token.ts';
+import type { JoinedMachine } from '../../deploy/join/machine-keys.ts';
+import { natsNameOf, serversWanted } from '../../deploy/join/member-servers.ts';
+import { ServedNats } from '../../deploy/join/served-nats.ts';
+import { ServerFolder, type ServerPlace } from '../../deploy/join/server-folder.ts';
+import { chooseListenAddress, chooseRoutePort } from '../../deploy/join/server-place.ts';
+import { findServerProgram } from '../../deploy/join/server-process.ts';
+import type { RunState } from '../../deploy/live/run-file.ts';
+import { readBucketReplicas } from '../../deploy/nats/bucket-replicas.ts';
+import { HostsError } from '../../deploy/nats/hosts-error.ts';
+import { jetStreamManager } from '../../deploy/nats/kv-bucket.ts';
+import { serverName } from '../../deploy/nats/leader-election.ts';
+import { issuePeerCertificate, makeAuthority } from '../../gateway/certificates/authority.ts';
+import { listWords } from '../../protocol/text/lists.ts';
+import { describeNatsReach, listenAddressOf } from '../live/listen-address.ts';
+import type { CommandOutput } from '../shared/command-log.ts';
+import type { HostOptions } from './host-settings.ts';
+import { ServerTokens } from './server-tokens.ts';
+
+/** What a server needs to know of its host. */
+export interface HostServerOptions extends Pick<HostOptions, 'cluster' | 'host' | 'modules' | 'advertise' | 'machine'> {
+  /** The value of `--serve-nats`, which a host that has joined need not have. */
+  readonly serveNats?: ServerAddress | undefined;
+  /** A data folder that this process has locked. */
+  readonly dataFolder: string;
+  /** Called once the commands on this machine can use the server. */
+  readonly onOpen?: (access: NonNullable<RunState['servedNats']>) => void;
+}
+
+const dayMs = 86_400_000;
+const pollMs = 500;
+/** The interval between two attempts to become a server, in ms. */
+const enrolEveryMs = 5_000;
+/** For how many ms the start of the third server waits for the cluster to form. */
+const formingMaxMs = 45_000;
+
+/** The server of a control host, if it gets one. */
+export class HostServer {
+  served: ServedNats | undefined;
+  tokens: ServerTokens | undefined;
+  readonly #options: HostServerOptions;
+  readonly #output: CommandOutput;
+  readonly #folder: ServerFolder;
+  readonly #stopping = new AbortController();
+  #warning = '';
+
+  constructor(options: HostServerOptions, output: CommandOutput) {
+    this.#options = options;
+    this.#output = output;
+    this.#folder = new ServerFolder(join(options.dataFolder, 'nats'));
+  }
+
+  /** The server, for the host's health. */
+  get health(): OwnServer | undefined {
+    const { admissions, cutFrom } = this.served ?? {};
+    const own = admissions?.servers?.find(({ host }) => host === this.#options.host);
+    if (own !== undefined && admissions?.isReplicated) return { name: natsNameOf(own), ...(cutFrom && { cutFrom }) };
+    return this.#options.machine === undefined ? { name: serverName } : undefined;
+  }
+
+  /** Starts the server of the first host, or of one that has had one. Call `stop` also if it fails. @throws HostsError, DataError */
+  async start(): Promise<void> {
+    const { machine } = this.#options;
+    if (machine === undefined || this.#hasServed(machine)) await this.#start(await this.#create());
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.served?.stop();
+  }
+
+  /** Returns when JetStream has a leader, for which one of three servers needs another. @throws the reason of the signal */
+  async waitForMajority(nats: NatsConnection, signal: AbortSignal): Promise<void> {
+    const { isReplicated, servers = [] } = this.served?.admissions ?? {};
+    if (!isReplicated) return;
+    const others = servers.map(({ host }) => host).filter((host) => host !== this.#options.host);
+    for (let attempt = 1; (await jetStreamManager(nats).catch(() => undefined)) === undefined; attempt++) {
+      if (attempt === 1) this.#output.print(`waiting for ${others.join(' or ')}: NATS needs two of its three servers`);
+      await sleep(pollMs);
+      signal.throwIfAborted();
+    }
+  }
+
+  /**
+   * Becomes one of three servers, now or when a place is free. The third returns when they have formed a cluster. A
+   * failure is only a warning, since the host works without a server of its own.
+   */
+  async joinServers(nats: NatsConnection): Promise<void> {
+    const { admissions } = this.served ?? {};
+    const isAlone = this.#options.machine === undefined && !admissions?.isReplicated;
+    const isEnrolled = isAlone || (await this.#enrol(nats));
+    const formed = this.#followForming(nats, isEnrolled).catch(() => {});
+    const isThird = admissions === undefined && this.served?.admissions.servers?.length === serversWanted;
+    if (!isThird || (await Promise.race([formed.then(() => true), sleep(formingMaxMs, false, { ref: false })]))) return;
+    this.#output.warn('the NATS servers have not formed a cluster yet: check that they reach each other on both ports');
+  }
+
+  /** Waits until this host has a server, and all three have the cluster's buckets. @throws when the host ends */
+  async #followForming(nats: NatsConnection, isEnrolled: boolean): Promise<void> {
+    const pause = (ms: number) => sleep(ms, undefined, { signal: this.#stopping.signal });
+    if (!isEnrolled)
+      do await pause(enrolEveryMs);
+      while (!(await this.#enrol(nats)));
+    const served = this.served as ServedNats;
+    while (!served.admissions.isReplicated) await pause(pollMs);
+    this.#open(served);
+    const isComplete = async () => {
+      const buckets = await readBucketReplicas(nats, this.#options.cluster);
+      return buckets.every(({ current }) => current.length === serversWanted);
+    };
+    while (!(await isComplete().catch(() => false))) await pause(pollMs);
+    const hosts = served.admissions.servers?.map(({ host }) => host) ?? [];
+    this.#output.print(`NATS runs on ${listWords(hosts)}, and needs any two of them`);
+  }
+
+  /** Returns whether this host is one of the servers now. */
+  async #enrol(nats: NatsConnection): Promise<boolean> {
+    const { host } = this.#options;
+    try {
+      const served = this.served ?? (await this.#create());
+      const hosts = await served.enrol(nats);
+      this.#stopping.signal.throwIfAborted();
+      if (!hosts.includes(host)) {
+        const fix = 'to replace one that is gone for good, run troupe cluster token --revoke NAME';
+        return this.#warnOnce(`this host runs no NATS server, since ${listWords(hosts)} do; ${fix}`);
+      }
+      if (this.served !== undefined) return true;
+      await this.#start(served);
+      const own = served.admissions.servers?.find((one) => one.host === host);
+      this.#output.print(
+        `NATS server ${hosts.length} of ${serversWanted}  for hosts ${own?.address}  for servers ${own?.route}`,
+      );
+      return true;
+    } catch (error) {
+      const fix = error instanceof HostsError ? `; ${error.fix}` : '';
+      return this.#warnOnce(`this host cannot be one of the three NATS servers yet: ${(error as Error).message}${fix}`);
+    }
+  }
+
+  #warnOnce(warning: string): false {
+    if (warning !== this.#warning && !this.#stopping.signal.aborted) this.#output.warn(warning);
+    this.#warning = warning;
+    return false;
+  }
+
+  /** Returns whether the folder has this machine's server. One from before the machine was revoked is removed. */
+  #hasServed({ name, folder }: JoinedMachine): boolean {
+    const stored = this.#folder.readAdmissions();
+    if (stored === undefined) return false;
+    const { cluster: key } = provideKeys(folder, 'control');
+    if (stored.machines.some(({ keys }) => keys.cluster === key)) return true;
+    if (!this.#folder.hasAuthorityOf(folder)) {
+      const fix = `use another --data-dir, or another --name than ${name}`;
+      throw new HostsError('differs', this.#folder.path, 'has the NATS server of another cluster', fix);
+    }
+    rmSync(this.#folder.path, { recursive: true });
+    return false;
+  }
+
+  async #start(served: ServedNats): Promise<void> {
+    this.served = served;
+    try {
+      await served.start();
+    } catch (error) {
+      this.served = undefined;
+      await served.stop();
+      throw error;
+    }
+    if (this.#options.machine === undefined || served.admissions.isReplicated) this.#open(served);
+  }
+
+  #open(served: ServedNats): void {
+    const { serveNats, advertise, onOpen } = this.#options;
+    this.tokens ??= new ServerTokens(served, serveNats && describeNatsReach({ listen: serveNats.host, advertise }));
+    served.storeServers();
+    onOpen?.({ addresses: served.addresses.toReversed(), keys: served.operator.folder });
+  }
+
+  async #create(): Promise<ServedNats> {
+    const { cluster, host, modules, machine } = this.#options;
+    const place = await this.#choosePlace();
+    // Other machines' clocks may be behind.
+    const lifetime = { notBeforeMs: Date.now() - 30 * dayMs, notAfterMs: Date.now() + 3650 * dayMs };
+    return new ServedNats({
+      program: findServerProgram(),
+      place,
+      cluster,
+      host,
+      joined: machine,
+      print: this.#output.print,
+      warn: this.#output.warn,
+      folder: this.#folder,
+      addons: modules.flatMap(({ names }) => names),
+      makeAuthority: () => makeAuthority('troupe-nats-ca', lifetime),
+      issueCertificate: (authority, key, name) =>
+        issuePeerCertificate(authority, key, [name, place.advertisedHost], lifetime),
+    });
+  }
+
+  /** Returns the place that the options name, or else the earlier one, or else a new one. */
+  async #choosePlace(): Promise<ServerPlace> {
+    const { serveNats, advertise, machine } = this.#options;
+    const earlier = this.#folder.readPlace();
+    if (earlier !== undefined && serveNats === undefined) return earlier;
+    const listen = serveNats ?? (await chooseListenAddress(parseServerAddress(machine?.server ?? '') as ServerAddress));
+    // Without --serve-nats, --advertise is meant for the API server alone.
+    const { kubeconfigHost = listen.host } = listenAddressOf({
+      listen: listen.host,
+      advertise: serveNats && advertise,
+    });
+    const routePort = earlier?.listen.port === listen.port ? earlier.routePort : await chooseRoutePort(listen);
+    return { listen, advertisedHost: kubeconfigHost.toLowerCase(), routePort };
+  }
+}

@@ -1,0 +1,174 @@
+/** The `nats-server` on this machine, kept in line with the admissions, and the users that serve its clients. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type NatsConnection, nkeys } from 'nats';
+import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
+import { serverName } from '../nats/leader-election.ts';
+import type { Admissions, AdmittedMachine } from './admissions.ts';
+import { serveRequests } from './join-requests.ts';
+import { formatServerAddress } from './join-token.ts';
+import { proxyLeases } from './lease-proxy.ts';
+import { storePrivately } from './machine-keys.ts';
+import { serversWanted } from './member-servers.ts';
+import {
+  formatServerConfig,
+  type JoinRequestKind,
+  type ServerService,
+  type ServerSettings,
+  serviceInbox,
+} from './server-config.ts';
+import type { ServerFolder } from './server-folder.ts';
+import { localAddressOf } from './server-place.ts';
+import { ServerProcess } from './server-process.ts';
+import { checkEveryMs, findDiskProblem, findServerProblem, StoreWatch } from './store-watch.ts';
+import { takeTurns } from './turn-queue.ts';
+
+/** The options of the server on this machine. */
+export interface LocalServerOptions extends Pick<ServerSettings, 'place' | 'cluster' | 'addons' | 'host' | 'isFirst'> {
+  /** The path of nats-server. */
+  readonly program: string;
+  readonly folder: ServerFolder;
+  readonly answers: Record<JoinRequestKind, (sender: string, request: unknown) => Promise<object>>;
+  readonly warn: (line: string) => void;
+}
+
+/** The server on this machine. It starts with the first admissions that have a use for it. */
+export class LocalServer {
+  readonly #options: LocalServerOptions;
+  readonly #process: ServerProcess;
+  readonly #serviceKeys = {
+    admit: nkeys.createUser(),
+    nodes: nkeys.createUser(),
+    server: nkeys.createUser(),
+    leases: nkeys.createUser(),
+    system: nkeys.createUser(),
+  };
+  readonly #services = new Map<ServerService, NatsClient>();
+  readonly #inTurn = takeTurns();
+  #storeBytesMax: number | undefined;
+  #admissions: Admissions | undefined;
+  #state: 'new' | 'started' | 'stopped' = 'new';
+
+  constructor(options: LocalServerOptions) {
+    this.#options = options;
+    this.#process = new ServerProcess(options.program, options.folder.path, options.warn);
+  }
+
+  /** Those that are in force. */
+  get admissions(): Admissions {
+    return this.#admissions ?? { tokens: [], machines: [] };
+  }
+
+  get serviceKeys(): string[] {
+    return Object.values(this.#serviceKeys).map((key) => key.getPublicKey());
+  }
+
+  /** The connection of the system account, once the server runs. */
+  get system(): NatsConnection | undefined {
+    return this.#services.get('system')?.nats;
+  }
+
+  /** Puts admissions on disk and into force, unless it has later ones. If that fails, the old ones stay. @throws HostsError, DataError */
+  apply(admissions: Admissions): Promise<void> {
+    return this.#inTurn(async () => {
+      const before = this.#admissions;
+      if (this.#state === 'stopped' || (before && (admissions.changes ?? 0) <= (before.changes ?? 0))) return;
+      try {
+        this.#store(admissions);
+        await (before && this.#state === 'started' ? this.#reconfigure(before, admissions) : this.#start());
+      } catch (error) {
+        if (before !== undefined) this.#store(before);
+        await this.#process.reload();
+        throw error;
+      }
+    });
+  }
+
+  /** Stops the server for a while, or lets it start again. */
+  setSuspended(isSuspended: boolean): Promise<void> {
+    return this.#process.setSuspended(isSuspended);
+  }
+
+  async stop(): Promise<void> {
+    this.#state = 'stopped';
+    await this.#closeServices();
+    await this.#inTurn(() => this.#closeServices());
+    await this.#process.stop();
+  }
+
+  async #closeServices(): Promise<void> {
+    await Promise.all([...this.#services.values()].map((client) => client.close()));
+  }
+
+  async #start(): Promise<void> {
+    const { isFirst, cluster, answers } = this.#options;
+    const { servers = [], isReplicated } = this.admissions;
+    // JetStream takes the size of a new cluster from the number of routes.
+    if (!isFirst && !isReplicated && servers.length < serversWanted) return;
+    await this.#process.start();
+    if (this.#state === 'stopped') return;
+    this.#state = 'started';
+    const leases = await this.#connect('leases');
+    proxyLeases(leases, cluster, () => (this.admissions.isReplicated ? serversWanted : 1));
+    await leases.flush();
+    void this.#watchStore(await this.#connect('system'));
+    for (const kind of ['admit', 'nodes', 'server'] as const)
+      await serveRequests(await this.#connect(kind), kind, answers[kind]);
+  }
+
+  async #reconfigure(before: Admissions, admissions: Admissions): Promise<void> {
+    const isNewCluster = admissions.isReplicated && !before.isReplicated;
+    if (isNewCluster && this.#options.isFirst) return this.#process.restart();
+    await this.#process.reload();
+    // NATS 2.9 puts the imports of a new account into force only at the next reload.
+    const isNewAccount = ({ keys }: AdmittedMachine) =>
+      keys.store !== undefined && (isNewCluster || !before.machines.some((one) => one.keys.store === keys.store));
+    if (admissions.machines.some(isNewAccount)) await this.#process.reload();
+  }
+
+  #store(admissions: Admissions): void {
+    const { folder } = this.#options;
+    this.#storeBytesMax ??= folder.storeBytesMax();
+    const settings = {
+      ...this.#options,
+      folder: folder.path,
+      pin: folder.pin(),
+      storeBytesMax: this.#storeBytesMax,
+      publicKeyOf: (service: ServerService) => this.#serviceKeys[service].getPublicKey(),
+    };
+    folder.storeAdmissions(admissions);
+    this.#admissions = admissions;
+    storePrivately(folder.path, 'server.conf', formatServerConfig(settings, admissions));
+  }
+
+  async #watchStore(connection: NatsConnection): Promise<void> {
+    const { folder, warn } = this.#options;
+    const watch = new StoreWatch({
+      findProblem: () => findServerProblem(connection),
+      findDiskProblem: () => findDiskProblem(folder.path),
+      isAlone: () => !this.admissions.isReplicated,
+      restart: () => this.#process.restart(),
+      warn,
+    });
+    while (!connection.isClosed()) {
+      // Never during a reload, in which JetStream misses requests.
+      if (await this.#process.isUp()) await this.#inTurn(() => watch.check()).catch(() => {});
+      await sleep(checkEveryMs, undefined, { ref: false });
+    }
+  }
+
+  async #connect(service: ServerService): Promise<NatsConnection> {
+    const { place, folder } = this.#options;
+    const client = await connectNats({
+      servers: [`tls://${formatServerAddress(localAddressOf(place.listen))}`],
+      isPinned: true,
+      name: `troupe join ${service}`,
+      inboxPrefix: serviceInbox,
+      serverName,
+      caFile: `${folder.path}/ca.pem`,
+      nkeySeed: Buffer.from(this.#serviceKeys[service].getSeed()).toString(),
+    });
+    this.#services.set(service, client);
+    return client.nats;
+  }
+}

@@ -1,0 +1,119 @@
+/**
+ * The folder of one server of a served NATS.
+ *
+ *   admissions.json          the tokens, machines and servers, with their public keys
+ *   ca.json, server*.pem     the certificate authority, and the server's certificate and key
+ *   member.json, *.nk        its addresses and keys as one of several servers
+ *   server.conf, server.log  the server's configuration, made from the admissions, and its log
+ *   jetstream/, replica/     its data as the only server, and as one of three
+ *   host/, operator/         the keys of the first host, and of the commands on this machine
+ */
+
+import { createHash, createPublicKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { existsSync, readFileSync, statfsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Admissions, MemberServer } from './admissions.ts';
+import { provideKey } from './join-server.ts';
+import { formatServerAddress, type ServerAddress } from './join-token.ts';
+import { readVersioned, storePrivately, storeVersioned } from './machine-keys.ts';
+
+/** A certificate and its private key, in PEM. */
+export interface CertificateWithKey {
+  readonly certificate: string;
+  readonly key: string;
+}
+
+/** Where a server listens, and how other machines reach it. */
+export interface ServerPlace {
+  readonly listen: ServerAddress;
+  readonly advertisedHost: string;
+  /** The port for the other servers. */
+  readonly routePort: number;
+}
+
+/** The format of the admissions once they name servers. It keeps out earlier releases, which would serve alone. */
+const formatWithServers = 2;
+const backupFix = 'restore it from a backup, or remove its folder and join all machines again';
+
+/** The files of a server. All methods throw DataError. */
+export class ServerFolder {
+  readonly path: string;
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  readAdmissions(): Admissions | undefined {
+    return this.#read('admissions.json', formatWithServers);
+  }
+
+  storeAdmissions(admissions: Admissions): void {
+    storeVersioned(this.path, 'admissions.json', admissions, admissions.servers && formatWithServers);
+  }
+
+  readAuthority(): CertificateWithKey | undefined {
+    return this.#read('ca.json');
+  }
+
+  storeAuthority(authority: CertificateWithKey): void {
+    storeVersioned(this.path, 'ca.json', authority);
+  }
+
+  /** Returns whether the machine with this folder of keys has joined the same servers. */
+  hasAuthorityOf(keys: string): boolean {
+    const fingerprint = (pem: string | Buffer) => new X509Certificate(pem).fingerprint256;
+    const own = this.readAuthority();
+    return own !== undefined && fingerprint(own.certificate) === fingerprint(readFileSync(join(keys, 'ca.pem')));
+  }
+
+  readPlace(): ServerPlace | undefined {
+    return this.#read('member.json');
+  }
+
+  /** Returns the server's private key in PEM, and makes it at the first call. The other servers know it by this key. */
+  provideServerKey(): string {
+    const file = join(this.path, 'server-key.pem');
+    if (!existsSync(file)) {
+      const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+      storePrivately(this.path, 'server-key.pem', String(privateKey.export({ type: 'pkcs8', format: 'pem' })));
+    }
+    return readFileSync(file, 'utf8');
+  }
+
+  /** Returns the hash by which NATS pins that key. */
+  pin(): string {
+    const publicKey = createPublicKey(this.provideServerKey()).export({ type: 'spki', format: 'der' });
+    return createHash('sha256').update(publicKey).digest('hex');
+  }
+
+  storeCertificate(certificate: string, authority: string): void {
+    // With the authority in the chain, a token needs only its fingerprint.
+    storePrivately(this.path, 'server.pem', `${certificate}\n${authority}\n`);
+    storePrivately(this.path, 'ca.pem', authority);
+  }
+
+  /** Returns what the other servers need to know of this one, and keeps its place for later starts. */
+  provideMember(host: string, place: ServerPlace): MemberServer {
+    storeVersioned(this.path, 'member.json', place);
+    return {
+      host,
+      address: formatServerAddress({ host: place.advertisedHost, port: place.listen.port }),
+      route: formatServerAddress({ host: place.advertisedHost, port: place.routePort }),
+      pin: this.pin(),
+      keys: { peers: provideKey(this.path, 'peers'), streams: provideKey(this.path, 'streams') },
+    };
+  }
+
+  /**
+   * Returns NATS's default limit, three quarters of the free space, but at least enough for a cluster's buckets. NATS
+   * would measure it again at each restart, and on a disk that is nearly full it would not open the streams that it has.
+   */
+  storeBytesMax(): number {
+    const { bavail, bsize } = statfsSync(this.path);
+    return Math.min(Math.max(Math.floor(bavail * bsize * 0.75), 32 * 1024 * 1024), Number.MAX_SAFE_INTEGER);
+  }
+
+  #read<Content>(name: string, newestFormat?: number): Content | undefined {
+    return readVersioned(join(this.path, name), backupFix, newestFormat) as Content | undefined;
+  }
+}

@@ -220,8 +220,10 @@ export class Cluster {
         this.engine.spawn(address, kind, ownInput, { machine: controlPlaneMachine(i) });
       }
     };
+    const here = this.#replicas('etcd');
+    const ownMember = here.length === 1 && members.length > 1 && { ownMember: here[0] };
     start('etcd', 'etcd', { members });
-    start('apiserver', 'kube-apiserver', { etcd: members, ...this.#ownEgress() });
+    start('apiserver', 'kube-apiserver', { etcd: members, ...this.#ownEgress(), ...ownMember });
     start('controller-manager', 'kube-controller-manager', { apiserver: this.apiserver });
     start('scheduler', 'kube-scheduler', { apiserver: this.apiserver, ...this.#pluginInput() });
     start('dns', 'dns', { apiserver: this.apiserver });

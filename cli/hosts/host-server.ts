@@ -8,7 +8,7 @@ import type { OwnServer } from '../../deploy/hosts/health.ts';
 import { provideKeys } from '../../deploy/join/join-server.ts';
 import { parseServerAddress, type ServerAddress } from '../../deploy/join/join-token.ts';
 import type { JoinedMachine } from '../../deploy/join/machine-keys.ts';
-import { natsNameOf, serversWanted } from '../../deploy/join/member-servers.ts';
+import { serversWanted } from '../../deploy/join/member-servers.ts';
 import { ServedNats } from '../../deploy/join/served-nats.ts';
 import { ServerFolder, type ServerPlace } from '../../deploy/join/server-folder.ts';
 import { chooseListenAddress, chooseRoutePort } from '../../deploy/join/server-place.ts';
@@ -62,7 +62,7 @@ export class HostServer {
   get health(): OwnServer | undefined {
     const { admissions, cutFrom } = this.served ?? {};
     const own = admissions?.servers?.find(({ host }) => host === this.#options.host);
-    if (own !== undefined && admissions?.isReplicated) return { name: natsNameOf(own), ...(cutFrom && { cutFrom }) };
+    if (own !== undefined && admissions?.isReplicated) return { name: own.name, ...(cutFrom && { cutFrom }) };
     return this.#options.machine === undefined ? { name: serverName } : undefined;
   }
 

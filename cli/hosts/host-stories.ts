@@ -13,9 +13,9 @@ export function serveStories(
   print: (line: string) => void,
   hasFixedNodes: boolean,
 ): () => void {
-  const { liveCluster, faults, counters, transport } = host;
+  const { liveCluster, faults, counters, transport, pacer, watchNotes } = host;
   const { cluster } = liveCluster;
-  const stories = new StoryService({ cluster, faults, counters, hasFixedNodes, print, pacer: host.pacer });
+  const stories = new StoryService({ cluster, faults, counters, hasFixedNodes, print, pacer, watchNotes });
   const subscription = serveJson(nats, storiesSubject(cluster.spec.name, faults.host), (text) => {
     // The users and the traffic of a story have these addresses.
     transport.addLocalPattern(`${hostAddress(cluster.spec.name, faults.host, 'actor')}.*`);

@@ -117,6 +117,11 @@ export class HostPacer {
     return this.#meter.slowdown;
   }
 
+  /** The hosts that should report to it, each with its last report, unless that was long ago. */
+  get reports(): Map<string, PaceReport | undefined> {
+    return new Map(this.#names.map((name) => [name, this.#peers.get(name)?.report]));
+  }
+
   /** Sets the hosts to exchange reports with, and the size of the cluster. */
   setPeers(names: readonly string[], nodeCount: number): void {
     this.#names = names;

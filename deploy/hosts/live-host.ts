@@ -14,16 +14,18 @@ import { ClientFaults } from '../../faults/client-faults.ts';
 import { acrossHosts } from '../../faults/commands/across-hosts.ts';
 import { HostFaults } from '../../faults/commands/host-faults.ts';
 import { SharedCounters } from '../../faults/commands/shared-counters.ts';
-import { controlPlaneGroup, hostAddress } from '../../protocol/subjects.ts';
+import { controlPlaneGroup, escapeToken, hostAddress } from '../../protocol/subjects.ts';
 import type { FlightOptions } from '../../trace/flight/flight-folder.ts';
 import { FlightRecorder } from '../../trace/flight/flight-recorder.ts';
 import { flightAnswers } from '../../trace/flight/flight-sources.ts';
+import type { WatchNotes } from '../../trace/hosts/host-notes.ts';
 import { LiveCluster, type LiveClusterOptions, numbersPerIncarnation } from '../live/live-cluster.ts';
 import { newestRevisionOfHost } from '../live/newest-revision.ts';
 import type { Log } from '../log/log.ts';
 import type { HostNetwork } from '../metrics/host-view.ts';
 import { extractTraces, type TracePropagation, traceTransport } from '../metrics/traced-transport.ts';
 import { HostRecorder } from '../recording/host-recorder.ts';
+import { notesOf } from '../recording/network-notes.ts';
 import { announceCloudMachines, cloudMachinesOf } from './cloud-machines.ts';
 import { hasCommonTime } from './cluster-clock.ts';
 import { type ClusterDocument, nodesOfHost, specOf } from './cluster-document.ts';
@@ -77,6 +79,7 @@ export class LiveHost {
   /** How this host is joined to the others, for its metrics. */
   readonly network: HostNetwork;
   readonly pacer: HostPacer;
+  readonly watchNotes: WatchNotes;
   readonly #recorder: HostRecorder;
   readonly #flight: FlightRecorder | undefined;
   #servedFaults: ServedFaults | undefined;
@@ -230,7 +233,25 @@ export class LiveHost {
       log: (line) => print(`fault ${line}`),
     });
     const code = (entry.code ?? document.code).fingerprint;
-    const recorded = { clock: membership.clock, host, version: options.version, code, seed, warn };
+    this.watchNotes = notesOf({
+      address: `${escapeToken(cluster)}.host.${escapeToken(host)}`,
+      machine: entry.machine,
+      client: natsClient,
+      now: () => engine.now(),
+      reports: () => this.pacer.reports,
+      ownServer: () => options.ownServer?.(),
+      isFenced: () => !membership.isCertainlyValid(),
+      isUnwritable: () => this.liveCluster.unwritableFolders().length > 0,
+    });
+    const recorded = {
+      clock: membership.clock,
+      host,
+      version: options.version,
+      code,
+      seed,
+      warn,
+      watchNotes: this.watchNotes,
+    };
     const describe = () => describeCluster(membership.document);
     this.#flight =
       options.flight &&

@@ -46,6 +46,8 @@ export interface AdmittedMachine {
 /** The NATS server on a control machine. */
 export interface MemberServer {
   readonly host: string;
+  /** Its name in NATS. */
+  readonly name: string;
   /** `HOST:PORT` for clients, and for the other servers. */
   readonly address: string;
   readonly route: string;

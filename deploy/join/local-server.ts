@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type NatsConnection, nkeys } from 'nats';
+import { readGreeting } from '../../engine/nats/greeting.ts';
 import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
 import { serverName } from '../nats/leader-election.ts';
 import type { Admissions, AdmittedMachine } from './admissions.ts';
@@ -41,7 +42,7 @@ export class LocalServer {
     nodes: nkeys.createUser(),
     server: nkeys.createUser(),
     leases: nkeys.createUser(),
-    system: nkeys.createUser(),
+    health: nkeys.createUser(),
   };
   readonly #services = new Map<ServerService, NatsClient>();
   readonly #inTurn = takeTurns();
@@ -63,16 +64,12 @@ export class LocalServer {
     return Object.values(this.#serviceKeys).map((key) => key.getPublicKey());
   }
 
-  /** The connection of the system account, once the server runs. */
-  get system(): NatsConnection | undefined {
-    return this.#services.get('system')?.nats;
-  }
-
   /** Puts admissions on disk and into force, unless it has later ones. If that fails, the old ones stay. @throws HostsError, DataError */
   apply(admissions: Admissions): Promise<void> {
     return this.#inTurn(async () => {
       const before = this.#admissions;
       if (this.#state === 'stopped' || (before && (admissions.changes ?? 0) <= (before.changes ?? 0))) return;
+      if (admissions.servers?.every(({ host }) => host !== this.#options.host)) return this.#retire(admissions);
       try {
         this.#store(admissions);
         await (before && this.#state === 'started' ? this.#reconfigure(before, admissions) : this.#start());
@@ -96,6 +93,14 @@ export class LocalServer {
     await this.#process.stop();
   }
 
+  get #isAlone(): boolean {
+    return this.#options.isFirst && !this.admissions.isReplicated;
+  }
+
+  get #address(): string {
+    return formatServerAddress(localAddressOf(this.#options.place.listen));
+  }
+
   async #closeServices(): Promise<void> {
     await Promise.all([...this.#services.values()].map((client) => client.close()));
   }
@@ -103,7 +108,6 @@ export class LocalServer {
   async #start(): Promise<void> {
     const { isFirst, cluster, answers } = this.#options;
     const { servers = [], isReplicated } = this.admissions;
-    // JetStream takes the size of a new cluster from the number of routes.
     if (!isFirst && !isReplicated && servers.length < serversWanted) return;
     await this.#process.start();
     if (this.#state === 'stopped') return;
@@ -111,19 +115,31 @@ export class LocalServer {
     const leases = await this.#connect('leases');
     proxyLeases(leases, cluster, () => (this.admissions.isReplicated ? serversWanted : 1));
     await leases.flush();
-    void this.#watchStore(await this.#connect('system'));
+    if (this.#isAlone) await this.#connect('health');
+    void this.#watchStore();
     for (const kind of ['admit', 'nodes', 'server'] as const)
       await serveRequests(await this.#connect(kind), kind, answers[kind]);
   }
 
   async #reconfigure(before: Admissions, admissions: Admissions): Promise<void> {
     const isNewCluster = admissions.isReplicated && !before.isReplicated;
-    if (isNewCluster && this.#options.isFirst) return this.#process.restart();
+    if (isNewCluster && this.#options.isFirst) {
+      await this.#services.get('health')?.close();
+      return this.#process.restart();
+    }
     await this.#process.reload();
     // NATS 2.9 puts the imports of a new account into force only at the next reload.
     const isNewAccount = ({ keys }: AdmittedMachine) =>
       keys.store !== undefined && (isNewCluster || !before.machines.some((one) => one.keys.store === keys.store));
     if (admissions.machines.some(isNewAccount)) await this.#process.reload();
+  }
+
+  /** Stops the server of a machine that has been revoked. Its host learns of that from the other servers. */
+  async #retire(admissions: Admissions): Promise<void> {
+    this.#state = 'stopped';
+    this.#admissions = admissions;
+    this.#options.folder.storeAdmissions(admissions);
+    await this.#process.stop();
   }
 
   #store(admissions: Admissions): void {
@@ -132,7 +148,6 @@ export class LocalServer {
     const settings = {
       ...this.#options,
       folder: folder.path,
-      pin: folder.pin(),
       storeBytesMax: this.#storeBytesMax,
       publicKeyOf: (service: ServerService) => this.#serviceKeys[service].getPublicKey(),
     };
@@ -141,26 +156,33 @@ export class LocalServer {
     storePrivately(folder.path, 'server.conf', formatServerConfig(settings, admissions));
   }
 
-  async #watchStore(connection: NatsConnection): Promise<void> {
+  async #watchStore(): Promise<void> {
     const { folder, warn } = this.#options;
     const watch = new StoreWatch({
-      findProblem: () => findServerProblem(connection),
+      findProblem: () => this.#findProblem(),
       findDiskProblem: () => findDiskProblem(folder.path),
-      isAlone: () => !this.admissions.isReplicated,
+      isAlone: () => this.#isAlone,
       restart: () => this.#process.restart(),
       warn,
     });
-    while (!connection.isClosed()) {
+    while (this.#state === 'started') {
       // Never during a reload, in which JetStream misses requests.
       if (await this.#process.isUp()) await this.#inTurn(() => watch.check()).catch(() => {});
       await sleep(checkEveryMs, undefined, { ref: false });
     }
   }
 
+  /** One of three servers is also unhealthy during an election and while it catches up, so its health says too little. */
+  async #findProblem(): Promise<string | undefined> {
+    if (this.#isAlone) return findServerProblem((this.#services.get('health') as NatsClient).nats);
+    const isHung = !this.#services.get('leases')?.isConnected && (await readGreeting([this.#address]))?.isSilent;
+    return isHung ? 'it does not answer' : this.#process.writeFailure;
+  }
+
   async #connect(service: ServerService): Promise<NatsConnection> {
-    const { place, folder } = this.#options;
+    const { folder } = this.#options;
     const client = await connectNats({
-      servers: [`tls://${formatServerAddress(localAddressOf(place.listen))}`],
+      servers: [`tls://${this.#address}`],
       isPinned: true,
       name: `troupe join ${service}`,
       inboxPrefix: serviceInbox,

@@ -1,21 +1,20 @@
 /** Which control machines run a server of a served NATS. All functions are pure. */
 
 import { HostsError } from '../nats/hosts-error.ts';
+import { serverName } from '../nats/leader-election.ts';
 import type { Admissions, MemberServer, PublicKeys } from './admissions.ts';
 
 /** How many servers a cluster has: JetStream keeps three replicas, of which it needs two. */
 export const serversWanted = 3;
 
+/** A server before it has its place. */
+export type UnnamedServer = Omit<MemberServer, 'name'>;
+
 /** What a control machine sends to become a server. */
 export interface Enrolment {
-  readonly server: MemberServer;
+  readonly server: UnnamedServer;
   /** The keys for the commands on that machine. */
   readonly operator: PublicKeys;
-}
-
-/** Returns a server's name in NATS. One that replaces it under the same host name is another peer of JetStream. */
-export function natsNameOf({ host, pin }: Pick<MemberServer, 'host' | 'pin'>): string {
-  return `${host.replace(/[^\w-]/g, '_')}-${pin.slice(0, 6)}`;
 }
 
 /** Returns the name of the key for the commands on a server's machine. No machine that joins can have it. */
@@ -23,11 +22,17 @@ export function operatorNameOf(host: string, isFirst: boolean): string {
   return isFirst ? '(operator)' : `(operator of ${host})`;
 }
 
-/** Adds a server, or updates that of its host. */
-export function withServer(admissions: Admissions, server: MemberServer): Admissions {
+/**
+ * Adds a server, or updates that of its host. A new one gets the first free name. So one that replaces another is the same
+ * peer to JetStream, which fills its empty store from the other two.
+ */
+export function withServer(admissions: Admissions, server: UnnamedServer): Admissions {
   const { servers = [] } = admissions;
-  const index = servers.findIndex(({ host }) => host === server.host);
-  return { ...admissions, servers: index < 0 ? [...servers, server] : servers.with(index, server) };
+  if (servers.some(({ host }) => host === server.host))
+    return { ...admissions, servers: servers.map((one) => (one.host === server.host ? { ...one, ...server } : one)) };
+  const names = Array.from({ length: serversWanted }, (_, i) => `${serverName}-${i + 1}`);
+  const name = names.find((free) => servers.every((one) => one.name !== free)) as string;
+  return { ...admissions, servers: [...servers, { ...server, name }] };
 }
 
 /** Adds the server and the operator of a control machine, unless there are enough servers. @throws HostsError */

@@ -28,7 +28,7 @@ import { type Admission, type EnrolmentAnswer, provideKeys, requestServer } from
 import { fingerprintOf, formatServerAddress, type JoinToken, type MachineRole, tokenIdOf } from './join-token.ts';
 import { LocalServer, type LocalServerOptions } from './local-server.ts';
 import { type JoinedMachine, serversFileOf, storeMachine, storePrivately } from './machine-keys.ts';
-import { enrolServer, operatorNameOf, withServer } from './member-servers.ts';
+import { enrolServer, operatorNameOf, type UnnamedServer, withServer } from './member-servers.ts';
 import type { CertificateWithKey } from './server-folder.ts';
 import { ServerGroup } from './server-group.ts';
 import { askPeer, connectAsServer, type SharedState, withConnection } from './server-peers.ts';
@@ -217,7 +217,7 @@ export class ServedNats {
     return withConnection(connecting, (nats) => askPeer<SharedState>(nats, host, 'state'));
   }
 
-  #member(): MemberServer {
+  #member(): UnnamedServer {
     const { folder, host, place } = this.#options;
     return folder.provideMember(host, place);
   }

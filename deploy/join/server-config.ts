@@ -18,10 +18,8 @@ import { formatUser } from '../nats/users.ts';
 import type { Admissions, AdmittedMachine, MemberServer } from './admissions.ts';
 import { formatServerAddress } from './join-token.ts';
 import { leaseProxySubject } from './lease-proxy.ts';
-import { natsNameOf } from './member-servers.ts';
 import type { ServerPlace } from './server-folder.ts';
 import { healthSubjects } from './store-watch.ts';
-import { removePeerSubject } from './stream-upkeep.ts';
 
 /** What does not change while a server runs. */
 export interface ServerSettings {
@@ -33,14 +31,13 @@ export interface ServerSettings {
   /** The names of the users' add-ons. */
   readonly addons: readonly string[];
   readonly folder: string;
-  readonly pin: string;
   /** How much all streams together may reserve. */
   readonly storeBytesMax: number;
   readonly publicKeyOf: (service: ServerService) => string;
 }
 
 /** What a host does for its server, each with a user of its own. */
-export type ServerService = JoinRequestKind | 'leases' | 'system';
+export type ServerService = JoinRequestKind | 'leases' | 'health';
 
 /** The inbox prefix of these users. No machine can have this name. */
 export const serviceInbox = '_INBOX._services';
@@ -69,7 +66,7 @@ export function formatServerConfig(settings: ServerSettings, admissions: Admissi
     nodes: allow(['_INBOX.>'], [requestSubject('nodes', undefined)]),
     server: allow(['_INBOX.>'], [requestSubject('server', undefined)]),
     leases: allow([`$KV.${bucketName(cluster, 'leases')}.>`, '_R_.>'], [`${leaseProxySubject}.>`, `${serviceInbox}.>`]),
-    system: allow([...healthSubjects, removePeerSubject], [`${serviceInbox}.>`]),
+    health: allow(healthSubjects, [`${serviceInbox}.>`]),
   };
   const service = (name: ServerService) => formatUser('this host', publicKeyOf(name), ofServices[name]);
   const usersWith = (key: 'cluster' | 'labs', permissionsOf: (machine: AdmittedMachine) => Permissions) =>
@@ -82,13 +79,15 @@ export function formatServerConfig(settings: ServerSettings, admissions: Admissi
   const exported = ['$JS.API.>', '$KV.>', `${leaseProxySubject}.>`, `${escapeToken(cluster)}.host.*.trace.blocks`];
   return [
     '# Written by Troupe at each start and each change.',
-    ...(isAlone ? [`server_name: ${text(serverName)}`] : clusterLines(settings, servers, tls)),
+    ...(isAlone
+      ? [`server_name: ${text(serverName)}`, 'system_account: SYS']
+      : clusterLines(settings, admissions, tls)),
     `listen: ${text(formatServerAddress(place.listen))}`,
     `tls: { ${tls} }`,
     `jetstream: { store_dir: ${text(isAlone ? folder : join(folder, 'replica'))}, max_file_store: ${settings.storeBytesMax} }`,
-    'system_account: SYS',
     'accounts: {',
-    account('SYS', [], [service('system')]),
+    // With a system account in its file, NATS 2.9 forgets at a reload what JetStream has to tell a returning peer.
+    ...(isAlone ? [account('SYS', [], [service('health')])] : []),
     account('SERVERS', ['jetstream: enabled'], ofServers('peers', allow(['>'], ['>']))),
     account('JOIN', [], [service('admit'), ...ofTokens]),
     account(
@@ -114,15 +113,17 @@ export function formatServerConfig(settings: ServerSettings, admissions: Admissi
 }
 
 function clusterLines(
-  { place, host, pin, folder }: ServerSettings,
-  servers: readonly MemberServer[],
+  { place, host, folder }: ServerSettings,
+  { servers = [], isReplicated }: Admissions,
   tls: string,
 ): string[] {
   const { listen, advertisedHost, routePort } = place;
   const at = (name: string, port: number) => text(formatServerAddress({ host: name, port }));
+  // A new JetStream cluster waits for as many servers as it has routes, and the first host's comes last.
+  const peers = isReplicated ? servers : servers.slice(1);
   const ownOnly = '{ deny: ["troupe-join.>"] }';
   return [
-    `server_name: ${text(natsNameOf({ host, pin }))}`,
+    `server_name: ${text(servers.find((one) => one.host === host)?.name)}`,
     `client_advertise: ${at(advertisedHost, listen.port)}`,
     // A silent route or client is dropped after about as long as a lease lasts, instead of after minutes.
     'ping_interval: "5s"',
@@ -131,7 +132,7 @@ function clusterLines(
     'name: troupe',
     `listen: ${at(listen.host, routePort)}`,
     `advertise: ${at(advertisedHost, routePort)}`,
-    `routes: ${text(servers.map(({ route }) => `nats://${route}`))}`,
+    `routes: ${text(peers.map(({ route }) => `nats://${route}`))}`,
     // Every server has had the authority's key, so only the pins keep out one that has been revoked.
     `tls: { ${tls}, ca_file: ${text(join(folder, 'ca.pem'))}, pinned_certs: ${text(servers.map((one) => one.pin))} }`,
     // Each host answers the requests to its own server, so that exactly one does, and never one that is gone.

@@ -12,10 +12,11 @@
 import { createHash, createPublicKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Admissions, MemberServer } from './admissions.ts';
+import type { Admissions } from './admissions.ts';
 import { provideKey } from './join-server.ts';
 import { formatServerAddress, type ServerAddress } from './join-token.ts';
 import { readVersioned, storePrivately, storeVersioned } from './machine-keys.ts';
+import type { UnnamedServer } from './member-servers.ts';
 
 /** A certificate and its private key, in PEM. */
 export interface CertificateWithKey {
@@ -81,7 +82,7 @@ export class ServerFolder {
   }
 
   /** Returns the hash by which NATS pins that key. */
-  pin(): string {
+  #pin(): string {
     const publicKey = createPublicKey(this.provideServerKey()).export({ type: 'spki', format: 'der' });
     return createHash('sha256').update(publicKey).digest('hex');
   }
@@ -93,13 +94,13 @@ export class ServerFolder {
   }
 
   /** Returns what the other servers need to know of this one, and keeps its place for later starts. */
-  provideMember(host: string, place: ServerPlace): MemberServer {
+  provideMember(host: string, place: ServerPlace): UnnamedServer {
     storeVersioned(this.path, 'member.json', place);
     return {
       host,
       address: formatServerAddress({ host: place.advertisedHost, port: place.listen.port }),
       route: formatServerAddress({ host: place.advertisedHost, port: place.routePort }),
-      pin: this.pin(),
+      pin: this.#pin(),
       keys: { peers: provideKey(this.path, 'peers'), streams: provideKey(this.path, 'streams') },
     };
   }

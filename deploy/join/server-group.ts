@@ -24,7 +24,7 @@ import {
   servePeers,
   withConnection,
 } from './server-peers.ts';
-import { copyStream, removeReplacedServers, replicateStreams } from './stream-upkeep.ts';
+import { copyStream, replicateStreams } from './stream-upkeep.ts';
 
 /** What a server needs to take part. */
 export interface GroupOptions {
@@ -43,7 +43,7 @@ export interface GroupOptions {
 }
 
 /** The pauses between two runs of each task, in ms. */
-const pausesMs = { form: 500, follow: 2_000, links: 250, streams: 3_000 };
+const pausesMs = { form: 500, follow: 2_000, links: 250, streams: 2_000 };
 /** Servers that start need some seconds to find each other, so a problem is reported only after this many ms. */
 const patienceMs = 15_000;
 
@@ -174,8 +174,8 @@ export class ServerGroup {
   }
 
   async #keepStreams(): Promise<void> {
-    const { system } = this.#options.local;
-    if (system === undefined || !(await removeReplacedServers(system, this.#servers))) return;
+    // Two changes of a stream at once could give it two groups of replicas.
+    if (this.#servers[0]?.host !== this.#options.host) return;
     await replicateStreams(await this.#peers());
     await replicateStreams(await this.#streams());
   }

@@ -22,6 +22,8 @@ const stopTimeoutMs = 10_000;
 /** The same where its clients wait for it to go, and the other servers have its data. */
 const suspendTimeoutMs = 1_000;
 const restartDelayMs = 1_000;
+/** A line about a client begins with its address, so no client can forge one of these. */
+const writeFailureForm = /^\[\d+\] \S+ \S+ \[ERR\] (?:JetStream|RAFT|Filestore).*(?:DISABLED|[Cc]ritical write error)/;
 /** A larger log is moved to `server.log.1`. */
 const logBytesMax = 8 * 1024 * 1024;
 
@@ -39,6 +41,8 @@ export function findServerProgram(candidates: readonly string[] = programs): str
 
 /** A NATS server whose configuration is `server.conf` in its folder. */
 export class ServerProcess {
+  /** The line in which the running server has first said that it could not store something. */
+  writeFailure: string | undefined;
   readonly #program: string;
   readonly #folder: string;
   readonly #warn: (line: string) => void;
@@ -141,9 +145,11 @@ export class ServerProcess {
     const log = new EventEmitter().on('error', () => {});
     this.#child = child;
     this.#log = log;
+    this.writeFailure = undefined;
     let lastLine = '';
     createInterface(child.stderr).on('line', (line) => {
       lastLine = line;
+      if (writeFailureForm.test(line)) this.writeFailure ??= withoutStamp(line);
       this.#writeLog(line);
       log.emit('line', line);
     });

@@ -10,7 +10,7 @@ import { errors, type NatsConnection } from 'nats';
 import { isFullDiskError } from '../../engine/disk/file-operations.ts';
 
 /** The server's `/healthz` and `/jsz`, for a user of the system account. */
-export const healthSubjects = ['$SYS.REQ.SERVER.*.HEALTHZ', '$SYS.REQ.SERVER.*.JSZ'] as const;
+export const healthSubjects = ['$SYS.REQ.SERVER.PING.HEALTHZ', '$SYS.REQ.SERVER.PING.JSZ'] as const;
 /** A problem counts once this many checks in a row have found it: a stream that is being created looks broken, too. */
 const failureThreshold = 3;
 /** So a server counts as hung after about as long as a lease is valid. In ms. */
@@ -79,24 +79,18 @@ export class StoreWatch {
 /** Asks a server for its health, as `WatchedServer.findProblem` does. */
 export async function findServerProblem(connection: NatsConnection): Promise<string | undefined> {
   const [health, streams] = healthSubjects;
-  const { server_id: id, cluster } = connection.info ?? {};
-  if (id === undefined) throw new Error('the server is starting');
   const askedAt = performance.now();
   const ask = (subject: string, options: object) =>
-    connection.request(subject.replace('*', id), JSON.stringify(options), { timeout: timeoutMs });
+    connection.request(subject, JSON.stringify(options), { timeout: timeoutMs });
   try {
     // The state of the streams does not come if one of them hangs.
-    const [answer, state] = await Promise.all([
+    const [answer] = await Promise.all([
       ask(health, { details: true }),
       ask(streams, { accounts: true, streams: true }),
     ]);
     // NATS 2.9 has no details, and names only the first problem.
     const { data } = answer.json<{ data: { error?: string; errors?: { error: string }[] } }>();
-    const problem = data.error ?? data.errors?.map(({ error }) => error).join('; ');
-    if (cluster === undefined) return problem;
-    if (state.json<{ data: { disabled?: boolean } }>().data.disabled) return 'JetStream is disabled';
-    // In a cluster, a server is also unhealthy during an election and while it catches up. A restart would prolong both.
-    return /write error|no space/i.test(problem ?? '') ? problem : undefined;
+    return data.error ?? data.errors?.map(({ error }) => error).join('; ');
   } catch (error) {
     // A timer that is late shows that this process has stalled, and the answer may be waiting in its socket.
     if (!(error instanceof errors.TimeoutError) || performance.now() - askedAt > 1.2 * timeoutMs) throw error;

@@ -2,44 +2,16 @@
 
 import { createInbox, type NatsConnection } from 'nats';
 import { addReplicas, jetStreamManager, undefinedIfNotFound } from '../nats/kv-bucket.ts';
-import type { MemberServer } from './admissions.ts';
-import { natsNameOf, serversWanted } from './member-servers.ts';
 
-/** The subject on which the system account removes a server from JetStream. */
-export const removePeerSubject = '$JS.API.SERVER.REMOVE';
 const timeoutMs = 5_000;
 /** NATS checks all of a stream before it answers the last part of a backup. */
 const restoreTimeoutMs = 120_000;
 
-/** JetStream's own group of servers, as its leader sees it. */
-interface MetaGroup {
-  readonly leader?: string;
-  readonly replicas?: readonly { readonly name: string; readonly peer: string; readonly current: boolean }[];
-}
-
-/**
- * Removes the servers from JetStream that have been replaced, whose replicas NATS then moves. Only JetStream's leader does
- * so. Returns whether this server is the leader of exactly the listed servers.
- */
-export async function removeReplacedServers(
-  system: NatsConnection,
-  servers: readonly MemberServer[],
-): Promise<boolean> {
-  const { server_id: id, server_name: name } = system.info ?? {};
-  const { data } = await call<{ data: { meta_cluster?: MetaGroup } }>(system, `$SYS.REQ.SERVER.${id}.JSZ`, {});
-  const { leader, replicas = [] } = data.meta_cluster ?? {};
-  const listed = servers.map(natsNameOf);
-  const followers = replicas.filter((one) => one.current && listed.includes(one.name));
-  if (leader !== name || followers.length < serversWanted - 1) return false;
-  const replaced = replicas.find((one) => !followers.includes(one));
-  if (replaced !== undefined) await call(system, removePeerSubject, { peer_id: replaced.peer });
-  return replaced === undefined;
-}
-
 /** Adds the missing replicas to all streams of an account. */
 export async function replicateStreams(connection: NatsConnection): Promise<void> {
   const manager = await jetStreamManager(connection);
-  for await (const info of manager.streams.list()) await addReplicas(manager, info);
+  // A list with the streams' states would hold up JetStream while one of them has no leader.
+  for await (const name of manager.streams.names()) await addReplicas(manager, await manager.streams.info(name));
 }
 
 /** Copies a stream, if it exists, to other servers with NATS's backup and restore. */

@@ -15,6 +15,7 @@ import { type Clock, every } from '../../engine/event-loop/clock.ts';
 import { isInbox } from '../../engine/nats/inboxes.ts';
 import { hostStopped, type TraceLevel, traceLevels } from '../../protocol/trace/records.ts';
 import type { BlockLimits } from '../../trace/format/block-writer.ts';
+import { recordHostNotes, type WatchNotes } from '../../trace/hosts/host-notes.ts';
 import {
   blockSubject,
   decodeCommand,
@@ -23,7 +24,6 @@ import {
   type TraceCommand,
   traceSubject,
 } from '../../trace/hosts/recording-protocol.ts';
-import { watchStalls } from '../../trace/hosts/stall-watch.ts';
 import { TraceRecorder } from '../../trace/trace-recorder.ts';
 import { BlockPublisher } from './block-publisher.ts';
 import { BlockQueue } from './block-queue.ts';
@@ -48,6 +48,7 @@ export interface HostRecorderOptions {
   /** How many bytes may wait for NATS; 64 MB by default. */
   readonly bufferBytesMax?: number;
   readonly clock: Clock;
+  readonly watchNotes?: WatchNotes;
   /** Answers the commands for the host's flight recorder; undefined for any other. */
   readonly answerFlight?: (command: string) => Promise<Uint8Array | string> | undefined;
 }
@@ -236,8 +237,7 @@ export class HostRecorder {
       .map((address) => [address, this.#engine.summarizeActor(address)?.kind ?? ''] as const);
     trace.begin({ version, code, seed, epochMs, level, actors }, this.#engine.now());
     const stopRecording = this.#engine.record(trace);
-    const runMs = () => this.#engine.now();
-    const stopWatching = watchStalls(this.#options.clock, runMs, (words) => trace.faultReported(words, runMs()));
+    const stopWatching = recordHostNotes(this.#options, () => this.#engine.now(), trace);
     const off = () => {
       stopRecording();
       stopWatching();

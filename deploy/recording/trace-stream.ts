@@ -46,6 +46,8 @@ export async function openTraceStream(
     const { streams } = manager;
     const existing = await streams.info(name).catch(undefinedIfNotFound);
     if (existing !== undefined && limits === undefined) return existing;
+    if (existing?.config.max_bytes === bytesMax && existing.config.max_age === ageMaxMs * 1e6)
+      return addReplicas(manager, existing);
     const save = async (duplicatesMs: number) => {
       const settings = { max_bytes: bytesMax, max_age: ageMaxMs * 1e6, duplicate_window: duplicatesMs * 1e6 };
       if (existing !== undefined)

@@ -13,7 +13,7 @@ import type { EndpointSlice, KubernetesEvent, KubernetesObject, Node, Pod, Servi
 import { nodeOf, podAddress, unescapeToken } from '../../protocol/subjects.ts';
 import type { FaultRecorded, InputEntered } from '../../protocol/trace/records.ts';
 import { slicesResource } from '../../story/play/cluster-view.ts';
-import type { HostFault } from '../../trace/outline/trace-outline.ts';
+import type { HostFault } from '../../trace/outline/outage.ts';
 import type { ShownPod, TrackLine } from '../snapshot/cluster-change.ts';
 import { ChangeCollector, type ChangeSink } from './change-collector.ts';
 import { PlacedMessageCounter } from './message-counter.ts';

@@ -4,7 +4,7 @@ import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { FaultRecorded, InputEntered } from '../../protocol/trace/records.ts';
 import { atOnceMs, isCrashCommand, stepMs } from '../../trace/fault-reports.ts';
 import { FaultSpans } from '../../trace/fault-spans.ts';
-import type { HostFault } from '../../trace/outline/trace-outline.ts';
+import type { HostFault } from '../../trace/outline/outage.ts';
 import type { FaultSpan } from '../../trace/recorded-fault.ts';
 import type { ShownFault } from '../snapshot/cluster-change.ts';
 

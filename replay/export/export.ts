@@ -55,6 +55,7 @@ export function exportTrace(reader: TraceReader, request: ExportRequest): Iterab
     fromMs: Math.max(fromMs, startMs),
     toMs: Math.min(toMs, span?.toMs ?? startMs),
     faults: format.isDrawn ? outlineOf(reader).faults : [],
+    moments: format.isDrawn ? outlineOf(reader).moments : [],
     subjects: selection.subjects ?? [],
     isSelective: Boolean(selection.subjects?.length || selection.types?.length),
     isCausal: (selection.cause ?? selection.why) !== undefined,

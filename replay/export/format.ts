@@ -2,7 +2,7 @@
 
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
-import type { FaultSpan } from '../../trace/recorded-fault.ts';
+import type { FaultMoment, FaultSpan } from '../../trace/recorded-fault.ts';
 
 /** Describes the trace to a format, apart from its records. */
 export interface ExportContext {
@@ -17,6 +17,8 @@ export interface ExportContext {
   readonly toMs: number;
   /** All faults of the trace, also those of hosts. */
   readonly faults: readonly FaultSpan[];
+  /** Their beginnings and ends, in words. */
+  readonly moments: readonly FaultMoment[];
   /** The selected addresses, as subject patterns; empty for all. */
   readonly subjects: readonly string[];
   /** Whether addresses or types were selected, and whether the causes or effects of a message were. */

@@ -11,7 +11,8 @@ import { trackGroupOf } from '../../lab/runs/tracks/track-groups.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import { messageId } from '../../protocol/message.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
-import type { FaultRecorded, MessageDelivered, MessageDropped, TimerFired } from '../../protocol/trace/records.ts';
+import type { MessageDelivered, MessageDropped, TimerFired } from '../../protocol/trace/records.ts';
+import type { FaultMoment } from '../../trace/recorded-fault.ts';
 import { type ExportContext, ExportError, type ExportFormat } from './format.ts';
 import { resourceOf } from './otlp/resources.ts';
 import { isTransport, joinHops } from './packet-journeys.ts';
@@ -46,15 +47,26 @@ export const mermaid: ExportFormat = {
   lacksStates: true,
   *write(records, context) {
     const diagram = new Diagram(context);
+    // Each host tells its own part of a fault, and none an outage. The outline has both, once.
+    const moments =
+      context.header?.source === 'hosts'
+        ? context.moments.filter(({ atMs }) => atMs >= context.fromMs).sort((a, b) => a.atMs - b.atMs)
+        : undefined;
+    const addMoments = (untilMs: number) => {
+      while (moments?.[0] !== undefined && moments[0].atMs <= untilMs) diagram.addFault(moments.shift() as FaultMoment);
+    };
     for (const record of diagram.showsHops ? records : joinHops(records)) {
       diagram.pods.addFrom(record);
-      if (record.what === 'fault.told' && record.clockMs >= context.fromMs) diagram.addFault(record);
+      addMoments(record.clockMs);
+      if (record.what === 'fault.told' && !moments && record.clockMs >= context.fromMs)
+        diagram.addFault({ what: record.fault, atMs: record.clockMs });
       else if (record.what === 'message.delivered' || record.what === 'message.dropped') diagram.addMessage(record);
       else if (record.what === 'timer.fired' && context.isCausal) {
         diagram.addWait(record);
         diagram.addTime(messageId({ from: record.address, seq: record.seq }), record.clockMs);
       }
     }
+    addMoments(context.toMs);
     yield* mermaidLines(diagram.finish());
   },
 };
@@ -75,10 +87,10 @@ class Diagram {
     this.showsHops = context.subjects.some(isTransport);
   }
 
-  addFault({ fault, clockMs }: FaultRecorded): void {
-    this.#addPause(clockMs);
+  addFault({ what, atMs }: FaultMoment): void {
+    this.#addPause(atMs);
     this.#steps.push({
-      note: fault.replace(/\.pod\.([\w-]+)/g, (_, uid: string) => `.pod.${this.pods.get(uid)?.name ?? uid}`),
+      note: what.replace(/\.pod\.([\w-]+)/g, (_, uid: string) => `.pod.${this.pods.get(uid)?.name ?? uid}`),
     });
   }
 

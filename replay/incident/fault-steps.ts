@@ -6,7 +6,9 @@ import { componentTableOf } from '../../faults/component-table.ts';
 import { FaultError } from '../../faults/fault-error.ts';
 import { isPlace } from '../../faults/fault-target.ts';
 import { faultCatalog, formOf } from '../../faults/kinds/fault-catalog.ts';
+import { groupBy } from '../../protocol/multimap.ts';
 import { matchesSubject, nodeOf } from '../../protocol/subjects.ts';
+
 import { listNames } from '../../protocol/text/lists.ts';
 import type { Step } from '../../story/format/step.ts';
 import type { LinkSide, NodeChoice, Target } from '../../story/format/target.ts';
@@ -14,7 +16,7 @@ import { formatMs } from '../../story/value-formats.ts';
 import { withoutRepeats } from '../../trace/fault-repeats.ts';
 import { stayingDownOf } from '../../trace/fault-reports.ts';
 import { keepsActors } from '../../trace/outline/host-log.ts';
-import type { HostFault } from '../../trace/outline/trace-outline.ts';
+import type { HostAbsence, HostFault } from '../../trace/outline/outage.ts';
 import type { FaultOrigin } from '../../trace/recorded-fault.ts';
 import { failedPodOf, specOf } from './fault-specs.ts';
 import { parseRecordedTarget, recordedReplicas, targetsOf } from './fault-targets.ts';
@@ -34,6 +36,9 @@ export interface IncidentFault {
 
 /** How long before the trace begins, in ms, a story injects what was in force by then. Nodes are NotReady after that. */
 export const earlierMs = 60_000;
+
+/** How much later than the outage itself a host can notice it, in ms. */
+const sameMomentMs = 6_000;
 
 /** Why the outage of a host has no steps, and needs none. */
 export const idleHost = 'it has no nodes and no replicas';
@@ -88,21 +93,41 @@ function injectedFault(incident: Incident, origin: FaultOrigin): IncidentFault {
   }
 }
 
-function outageFault(incident: Incident, { what, host, how, toMs, ...outage }: HostFault): IncidentFault {
+/** An outage is one fault, with a step for each host that it hit at once. The moments in which hosts move later are left out. */
+function outageFault(incident: Incident, { what, toMs, absences, ...outage }: HostFault): IncidentFault {
   const fromMs = Math.max(outage.fromMs, -earlierMs);
-  const whom = `host/${host}`;
-  const { nodes, replicas } = incident.hosts.partOf(host);
-  if (nodes.length + replicas.length === 0) return { what, fromMs, toMs, steps: [], problem: idleHost };
+  const steps = [...groupBy(absences, ({ host }) => host).values()].flatMap(([first, ...later]) => {
+    if (first === undefined || first.fromMs > fromMs + sameMomentMs) return [];
+    // A host that was away for long is still fenced off when it returns.
+    const untilMs = later.reduce(
+      (until, one) => (until !== undefined && one.fromMs <= until ? one.toMs && Math.max(until, one.toMs) : until),
+      first.toMs,
+    );
+    const spec = specOfAbsence(incident, first);
+    return spec === undefined ? [] : stepsOf(incident, spec, fromMs, untilMs);
+  });
+  const distinct = [...new Map(steps.map((step) => [JSON.stringify(step), { say: what, ...step }])).values()];
+  return { what, fromMs, toMs, steps: distinct, ...(steps.length === 0 && { problem: idleHost }) };
+}
+
+function specOfAbsence(
+  { hosts, flows }: Incident,
+  { host, how, fromMs, toMs, others }: HostAbsence,
+): FaultSpec | undefined {
+  const placesOf = (names: readonly string[]) =>
+    names.filter((name) => Object.values(hosts.partOf(name)).flat().length > 0).map((name) => `host/${name}`);
+  const [whom] = placesOf([host]);
+  if (whom === undefined) return undefined;
+  if (how === 'unwritable') return { kind: 'disk', whom, full: true };
+  if (!keepsActors({ how })) return { kind: 'crash', whom };
   // In a story, all traffic comes from one machine, which is on the side of "everything else".
-  const hasTraffic = incident.flows.some(
-    (flow) => flow.host === host && flow.fromMs < (toMs ?? Infinity) && fromMs < (flow.toMs ?? Infinity),
-  );
-  const others = incident.hosts.hosts.filter((other) => other !== host).map((other) => `host/${other}`);
+  const sendsTraffic = (name: string) =>
+    flows.some((flow) => flow.host === name && flow.fromMs < (toMs ?? Infinity) && fromMs < (flow.toMs ?? Infinity));
+  const lost = placesOf(others ?? hosts.hosts.filter((other) => other !== host));
+  if (lost.length === 0 && (others !== undefined || sendsTraffic(host))) return undefined;
+  if (sendsTraffic(host)) return { kind: 'cut', a: lost, b: '*' };
   // To all others, a stalled host looks like one that is cut off.
-  const spec: FaultSpec = keepsActors({ how })
-    ? { kind: 'cut', a: hasTraffic ? others : whom, b: '*' }
-    : { kind: 'crash', whom };
-  return { what, fromMs, toMs, steps: stepsOf(incident, spec, fromMs, toMs).map((step) => ({ say: what, ...step })) };
+  return { kind: 'cut', a: whom, b: others === undefined || others.some(sendsTraffic) ? '*' : lost };
 }
 
 /** Returns crashes for the replicas of hosts that were dead throughout, if no other host is missing from the trace. */

@@ -11,7 +11,8 @@ import type { TraceRecord } from '../../protocol/trace/records.ts';
 import type { RunHeader } from '../../trace/format/header.ts';
 import { type LeftOutFields, leftOutLine, resultsLine } from '../../trace/left-out.ts';
 import type { HostLog } from '../../trace/outline/host-log.ts';
-import { type HostFault, outlineOf } from '../../trace/outline/trace-outline.ts';
+import type { HostFault } from '../../trace/outline/outage.ts';
+import { outlineOf } from '../../trace/outline/trace-outline.ts';
 import type { FaultOrigin, FaultSpan } from '../../trace/recorded-fault.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { TraceCursor } from '../walk/trace-cursor.ts';
@@ -111,7 +112,7 @@ export function readIncident(reader: TraceReader, header: RunHeader, beginMs = r
     Object.assign(flow, { lastMs: atMs, position, hasEnded: record.what === 'actor.ended' });
   }
 
-  const sinceBegin = <Fault extends FaultSpan>(fault: Fault): Fault => ({
+  const sinceBegin = <Fault extends Omit<FaultSpan, 'what'>>(fault: Fault): Fault => ({
     ...fault,
     fromMs: fault.fromMs - beginMs,
     toMs: fault.toMs === undefined ? undefined : fault.toMs - beginMs,
@@ -124,7 +125,7 @@ export function readIncident(reader: TraceReader, header: RunHeader, beginMs = r
     nodeConfigs,
     hosts,
     faults: origins.map(sinceBegin),
-    hostFaults: hostFaults.map(sinceBegin),
+    hostFaults: hostFaults.map((fault) => sinceBegin({ ...fault, absences: fault.absences.map(sinceBegin) })),
     starts,
     flows: flows.map((flow) => finishFlow(flow, cursor, beginMs, endMs)),
   };

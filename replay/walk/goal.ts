@@ -7,6 +7,8 @@ import { messageId } from '../../protocol/message.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { bitsOf } from '../../trace/format/trace-index.ts';
+import { outlineOf } from '../../trace/outline/trace-outline.ts';
+import type { FaultMoment } from '../../trace/recorded-fault.ts';
 import { activitiesOf } from '../actor/older-actors.ts';
 import { findActorIn } from './addresses.ts';
 import { receiverOf } from './record-index.ts';
@@ -22,6 +24,8 @@ export const goalWords = [
   ['fault', 'a fault begins or ends'],
 ] as const;
 
+/** A walk stops this many ms after a fault's time, so that its records have happened. */
+const momentMs = 0.001;
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
 /** Moves the cursor to a goal. Times and messages may lie behind it. @throws WalkError where it is not found */
@@ -36,7 +40,7 @@ export function walkUntil(cursor: TraceCursor, goal: string): void {
 function isReached(cursor: TraceCursor, goal: string): boolean {
   const [, sign = '', number, unit = 's'] = /^([+-]?)(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(goal) ?? [];
   if (number !== undefined) return cursor.goTo(timeOf(cursor, sign, Number(number) * (unitMs[unit] ?? 1)));
-  if (goal === 'fault') return cursor.next(({ what }) => what === 'fault.told', hasFaults);
+  if (goal === 'fault') return walkToFault(cursor);
   const [, from, seq] = /^(\S+)#(\d+)$/.exec(goal) ?? [];
   if (from !== undefined) return walkToMessage(cursor, from, Number(seq));
   const [, actor = '', verb, pattern = ''] = /^(\S+)\s+(enters|takes)\s+(\S.*)$/.exec(goal) ?? [];
@@ -54,6 +58,26 @@ function timeOf({ beginMs, nowMs }: TraceCursor, sign: string, ms: number): numb
 }
 
 const hasFaults = ({ kinds }: { readonly kinds: number }) => (kinds & bitsOf(['fault.told'])) !== 0;
+
+/** Returns the beginnings and ends of the faults in a trace of several hosts, as `troupe trace info` lists them. */
+export function faultMomentsOf({ header, records }: TraceCursor): FaultMoment[] | undefined {
+  if (header.source !== 'hosts') return undefined;
+  const { moments } = outlineOf(records.reader);
+  return moments
+    .map(({ what, atMs }) => ({ what, atMs: Math.max(atMs, header.epochMs) + momentMs }))
+    .sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Each host records its own part of a fault, and none records an outage, so their traces go by the outline. */
+function walkToFault(cursor: TraceCursor): boolean {
+  const moments = faultMomentsOf(cursor);
+  if (moments === undefined) return cursor.next(({ what }) => what === 'fault.told', hasFaults);
+  const next = moments.find(({ atMs }) => atMs > cursor.nowMs);
+  if (next === undefined) return false;
+  cursor.goTo(next.atMs);
+  cursor.nowMs = next.atMs;
+  return true;
+}
 
 function walkToState(cursor: TraceCursor, address: string, state: string): boolean {
   let before: ReadonlySet<unknown> | undefined;

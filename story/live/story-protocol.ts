@@ -15,6 +15,7 @@ import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { TrafficSecond } from '../../protocol/messages/traffic.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { TraceLevel } from '../../protocol/trace/records.ts';
+import type { WatchNotes } from '../../trace/hosts/host-notes.ts';
 import type { PublishedBlock } from '../../trace/hosts/received-blocks.ts';
 import type { CauseCounts } from '../play/causes/cause-counts.ts';
 
@@ -29,6 +30,7 @@ export interface StoryHost {
   readonly counters?: Pick<SharedCounters, 'open'>;
   /** Tells how late the messages of other hosts are. Absent in a cluster that is one process. */
   readonly pacer?: { onDelay: (host: string, delayMs: number) => void };
+  readonly watchNotes?: WatchNotes;
   /** Whether NATS lets it run only the nodes that it has. */
   readonly hasFixedNodes?: boolean;
   /** Called with a sentence when a story begins and ends. */

@@ -11,6 +11,7 @@ import type { Engine } from '../../engine/engine.ts';
 import type { Clock } from '../../engine/event-loop/clock.ts';
 import { hostStopped } from '../../protocol/trace/records.ts';
 import { mergedHeader, type SegmentDescription, type TraceHeader } from '../format/header.ts';
+import { recordHostNotes, type WatchNotes } from '../hosts/host-notes.ts';
 import type { TraceFile } from '../trace-file.ts';
 import { FlightFolder, type FlightOptions, NoRoomError } from './flight-folder.ts';
 import { InitialStates } from './initial-states.ts';
@@ -32,6 +33,8 @@ export interface RecordedHost {
   /** Returns the whole cluster as it is now. */
   readonly describe: () => Pick<TraceHeader, 'cluster' | 'seed'> & Pick<SegmentDescription, 'foundedAt' | 'hosts'>;
   readonly clock: Clock;
+  /** Of one of several hosts. */
+  readonly watchNotes?: WatchNotes;
   /** Called with problems, in words for people. */
   readonly warn: (line: string) => void;
 }
@@ -185,6 +188,8 @@ export class FlightRecorder {
         messages,
         plainBytesMax,
         onActivity,
+        recordNotes: (recorder) =>
+          this.#host.watchNotes ? recordHostNotes(this.#host, () => engine.now(), recorder) : () => {},
         onBlock,
         onFailure,
       });

@@ -32,6 +32,8 @@ export interface SegmentOptions {
   readonly onActivity: () => void;
   /** Called instead of throwing, since a write may happen in the middle of an event. The segment has ended then. */
   readonly onFailure: (error: Error) => void;
+  /** Records what the host knows of its machine, until the returned function is called. */
+  readonly recordNotes: (recorder: Recorder) => () => void;
   /** Called after a block of messages was written. */
   readonly onBlock: () => void;
 }
@@ -47,7 +49,7 @@ export class OpenSegment {
   readonly #keepAlives = new Set<Message>();
   /** Actors that were restarted. What they inherit from their earlier incarnation may be older than the segment. */
   readonly #restarted = new Set<string>();
-  readonly #removeRecorder: () => void;
+  readonly #stops: readonly (() => void)[];
   #isOpen = true;
   #markedMs: number;
   #packetsSinceFlush = 0;
@@ -69,7 +71,8 @@ export class OpenSegment {
       this.#queue.drain();
       this.#trace.logged?.(address, 'info', line, { ...fields }, engine.now());
     });
-    this.#removeRecorder = engine.record(this.#hooks());
+    const hooks = this.#hooks();
+    this.#stops = [engine.record(hooks), options.recordNotes(hooks)];
   }
 
   recordInput(input: RecordedInput): void {
@@ -109,7 +112,7 @@ export class OpenSegment {
   /** Stops recording, and leaves the files as they are. */
   abandon(): void {
     this.#isOpen = false;
-    this.#removeRecorder();
+    for (const stop of this.#stops) stop();
     this.#options.states.abandon();
     this.#options.messages.abandon();
   }

@@ -41,6 +41,7 @@ function outagesOf({ runs = () => true, delay = () => 0, more = [], isDelayed = 
   const inSeconds = (ms: number | undefined) => ms && Math.round(ms / 1000);
   return log
     .outages(0, 60_000, () => isDelayed)
+    .flatMap(({ absences }) => absences)
     .map(({ host, how, fromMs, toMs }) => [host, how, inSeconds(fromMs), inSeconds(toMs)]);
 }
 
@@ -91,16 +92,16 @@ test.each([
 });
 
 test.each(['a', 'b'] as const)('lost messages are blamed on the host that all of them have in common: %s', (host) => {
-  expect(outagesOf({ delay: during(10, 30, host) })).toEqual([[host, 'cut off', 10, 30]]);
+  expect(outagesOf({ delay: during(10, 30, host) })).toEqual([[host, 'no contact', 10, 30]]);
 });
 
 test.each([
-  [22, [['b', 'cut off', 10, 30]]],
+  [22, [['b', 'no contact', 10, 30]]],
   [
     25,
     [
-      ['b', 'cut off', 10, 20],
-      ['b', 'cut off', 25, 30],
+      ['b', 'no contact', 10, 20],
+      ['b', 'no contact', 25, 30],
     ],
   ],
 ])('a link that is back from second 20 to %i', (second, outages) => {
@@ -110,6 +111,6 @@ test.each([
 
 test('messages that TCP delivers when the link is back show a cut too, unless a fault delays them', () => {
   const delay = (hosts: readonly Host[], second: number) => during(10, 30, 'c', 30 - second)(hosts, second);
-  expect(outagesOf({ delay })).toEqual([['c', 'cut off', 10, 30]]);
+  expect(outagesOf({ delay })).toEqual([['c', 'no contact', 10, 30]]);
   expect(outagesOf({ delay, isDelayed: true })).toEqual([]);
 });

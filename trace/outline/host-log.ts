@@ -9,40 +9,16 @@ import {
   type MessageDropped,
   type TraceRecord,
 } from '../../protocol/trace/records.ts';
+import { hostNoteIn } from '../hosts/host-notes.ts';
 import { lossReasons } from '../hosts/loss-reasons.ts';
 import { stallIn } from '../hosts/stall-watch.ts';
-
-/** A period in which a host was down or unreachable, in ms on the common clock. */
-export interface HostOutage {
-  readonly host: string;
-  /**
-   * `silent`: its records end, and it never came back; it may have died or lost its link. `unreachable`: the same process
-   * came back, but without the records that would tell a stall from a lost link.
-   */
-  readonly how: 'died' | 'stopped' | 'silent' | 'cut off' | 'stalled' | 'unreachable';
-  /** -Infinity where it began before the trace. */
-  readonly fromMs: number;
-  /** Undefined where it lasted to the end. */
-  readonly toMs: number | undefined;
-}
-
-const outageWords = {
-  died: 'died',
-  stopped: 'was stopped',
-  silent: 'died or lost its link',
-  'cut off': 'lost its link',
-  stalled: 'stalled',
-  unreachable: 'stalled or lost its link',
-} as const;
-
-/** `host bravo lost its link` */
-export function describeOutage({ host, how }: HostOutage): string {
-  return `host ${host} ${outageWords[how]}`;
-}
+import { findFaults, includes } from './network-faults.ts';
+import { NetworkLog } from './network-log.ts';
+import { faultOfHost, type HostAbsence, type HostFault } from './outage.ts';
 
 /** Returns whether the actors of a host have outlived its outage. */
-export function keepsActors({ how }: Pick<HostOutage, 'how'>): boolean {
-  return how === 'cut off' || how === 'stalled' || how === 'unreachable';
+export function keepsActors({ how }: Pick<HostAbsence, 'how'>): boolean {
+  return how !== 'died' && how !== 'stopped' && how !== 'silent';
 }
 
 /** One process of a host. */
@@ -85,7 +61,8 @@ export class HostLog {
   readonly #contacts = new Map<string, Set<number>>();
 
   /** The stalls that the hosts have noticed themselves, and the gaps after which the same process went on. */
-  readonly #absences: (HostOutage & { readonly toMs: number })[] = [];
+  readonly #absences: (HostAbsence & { readonly toMs: number })[] = [];
+  readonly #network = new NetworkLog();
   #lateMinMs = pacedOutageMinMs;
 
   get hosts(): string[] {
@@ -113,6 +90,7 @@ export class HostLog {
     if (record.what === 'host.begun') {
       const { epochMs, actors, version = '' } = record.about;
       if (!isPacedVersion(version)) this.#lateMinMs = outageMinMs;
+      this.#network.handleBeginning(host, atMs);
       const lives = getOrCreate(this.#lives, host, () => []);
       const last = lives.at(-1);
       if (last?.epochMs === epochMs && last.why === lossReasons.gone)
@@ -125,7 +103,9 @@ export class HostLog {
     if (life === undefined) return;
     life.lastMs = Math.max(life.lastMs, atMs);
     life.why = record.what === 'host.ended' || record.what === 'records.lost' ? record.why : undefined;
-    if (record.what === 'actor.spawned') this.#place(record.address, host);
+    const note = hostNoteIn(record);
+    if (note !== undefined) this.#network.handleNote(host, note, atMs);
+    else if (record.what === 'actor.spawned') this.#place(record.address, host);
     else if (record.what === 'fault.told') this.#addStall(host, record.fault, atMs);
     else if (record.what === 'message.sent')
       this.#underway.set(messageId(record.message), { host, to: record.message.to, sentMs: atMs });
@@ -134,10 +114,23 @@ export class HostLog {
   }
 
   /** Returns all outages in order. `isDelayed` tells whether a fault that delays messages was in force at a time. */
-  outages(beginMs: number, endMs: number, isDelayed: (atMs: number) => boolean): HostOutage[] {
+  outages(beginMs: number, endMs: number, isDelayed: (atMs: number) => boolean): HostFault[] {
     const ends = this.hosts.flatMap((host) => this.#endsOf(host, endMs));
     const absences = this.#absences.map((one) => (one.toMs < endMs ? one : { ...one, toMs: undefined }));
-    return [...ends, ...absences, ...this.#lostLinks(beginMs, endMs, isDelayed)].sort((a, b) => a.fromMs - b.fromMs);
+    const noted = findFaults(this.#network, {
+      absences: [...ends, ...absences],
+      isControl: (host) => this.#replicas(host) > 0,
+      isRecorded: (host, atMs) =>
+        (this.#lives.get(host) ?? []).some(({ fromMs, lastMs }) => fromMs <= atMs && atMs <= lastMs),
+    });
+    // Where the hosts have kept notes, late messages around a fault are its effect.
+    const known = noted
+      .flatMap((fault) => fault.absences)
+      .filter(({ host, how }) => how !== 'unwritable' && this.#network.hosts.includes(host));
+    const isExplained = ({ hosts, sentMs }: Crossing) =>
+      known.some((one) => hosts.includes(one.host) && includes(one, sentMs, outageMinMs));
+    const guessed = this.#lostLinks(beginMs, endMs, (one) => isDelayed(one.sentMs) || isExplained(one));
+    return [...noted, ...guessed.map(faultOfHost)].sort((a, b) => a.fromMs - b.fromMs);
   }
 
   /** Returns the host of an address, or one with a member of a group such as `c.master.apiserver`. */
@@ -179,9 +172,9 @@ export class HostLog {
       for (const one of crossing.hosts) getOrCreate(this.#contacts, one, () => new Set()).add(Math.floor(atMs / 100));
   }
 
-  #endsOf(host: string, endMs: number): HostOutage[] {
+  #endsOf(host: string, endMs: number): HostAbsence[] {
     const lives = this.#lives.get(host) ?? [];
-    const ends = lives.flatMap(({ lastMs, why }, i): HostOutage[] => {
+    const ends = lives.flatMap(({ lastMs, why }, i): HostAbsence[] => {
       const toMs = lives[i + 1]?.fromMs;
       const outage = { host, fromMs: Math.min(lastMs, toMs ?? lastMs), toMs };
       // Hosts that are stopped together at the end are no incident.
@@ -203,10 +196,10 @@ export class HostLog {
   }
 
   /**
-   * A host has lost its link where messages from or to it were lost or late, and none got through. Such a message has
-   * two hosts, so the period that explains the most of them is taken first.
+   * A host has lost contact where messages from or to it were lost or late, and none got through. Such a message has
+   * two hosts, so the period that explains the most of them is taken first. They do not tell what has failed.
    */
-  #lostLinks(beginMs: number, endMs: number, isDelayed: (atMs: number) => boolean): HostOutage[] {
+  #lostLinks(beginMs: number, endMs: number, isExplained: (crossing: Crossing) => boolean): HostAbsence[] {
     const lost = [...this.#underway.values()].flatMap(({ host, to, sentMs }): Crossing[] => {
       const receiver = this.hostOf(to);
       return receiver === undefined || receiver === host ? [] : [{ hosts: [host, receiver], sentMs }];
@@ -214,10 +207,10 @@ export class HostLog {
     const isUp = (host: string, atMs: number) =>
       this.#lives.get(host)?.some(({ fromMs, lastMs }) => fromMs + outageMinMs < atMs && atMs + outageMinMs < lastMs);
     let open = [...lost, ...this.#late].filter(
-      (one) => !isDelayed(one.sentMs) && !this.#isInAbsence(one) && one.hosts.every((host) => isUp(host, one.sentMs)),
+      (one) => !isExplained(one) && !this.#isInAbsence(one) && one.hosts.every((host) => isUp(host, one.sentMs)),
     );
     const silences = this.hosts.flatMap((host) => this.#silencesOf(host, beginMs, endMs));
-    const found: HostOutage[] = [];
+    const found: HostAbsence[] = [];
     for (;;) {
       const [best] = silences
         .map((silence) => ({ ...silence, explained: open.filter((one) => isWithin(one, silence)) }))
@@ -226,7 +219,7 @@ export class HostLog {
         .sort((a, b) => b.explained.length - a.explained.length || this.#replicas(a.host) - this.#replicas(b.host));
       if (best === undefined) return joinOutages(found);
       const { host, toMs, explained } = best;
-      found.push({ host, how: 'cut off', fromMs: firstOf(explained), toMs: toMs < endMs ? toMs : undefined });
+      found.push({ host, how: 'no contact', fromMs: firstOf(explained), toMs: toMs < endMs ? toMs : undefined });
       open = open.filter((one) => !isWithin(one, best));
     }
   }
@@ -244,8 +237,8 @@ export class HostLog {
 }
 
 /** Joins the outages of a host that follow each other closely. While a link comes back, single messages get through. */
-function joinOutages(outages: readonly HostOutage[]): HostOutage[] {
-  const joined: HostOutage[] = [];
+function joinOutages(outages: readonly HostAbsence[]): HostAbsence[] {
+  const joined: HostAbsence[] = [];
   for (const outage of outages.toSorted((a, b) => a.fromMs - b.fromMs)) {
     const i = joined.findLastIndex(({ host }) => host === outage.host);
     const last = joined[i];

@@ -12,5 +12,4 @@ export class HostLog implements Pick<Original.HostLog, 'handleRecord' | 'hostOf'
   }
 }
 
-export const describeOutage = (() => '') satisfies typeof Original.describeOutage;
 export const keepsActors = (() => true) satisfies typeof Original.keepsActors;

@@ -9,13 +9,8 @@ import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { FaultSpans, faultKinds } from '../fault-spans.ts';
 import type { FaultMoment, FaultOrigin, FaultSpan } from '../recorded-fault.ts';
 import type { TraceRecords } from '../trace-range.ts';
-import { describeOutage, HostLog, type HostOutage } from './host-log.ts';
-
-/** What has happened to a real machine. It stands beside the injected faults. */
-export interface HostFault extends FaultSpan {
-  readonly host: string;
-  readonly how: HostOutage['how'];
-}
+import { HostLog } from './host-log.ts';
+import type { HostFault } from './outage.ts';
 
 /** The outline of a trace. Times are ms since the Unix epoch, on the common clock. */
 export interface TraceOutline {
@@ -87,9 +82,7 @@ class OutlineReader {
     const delays = origins.filter(delaysMessages);
     const isDelayed = (atMs: number) =>
       delays.some(({ fromMs, toMs = Number.POSITIVE_INFINITY }) => fromMs - 1000 <= atMs && atMs <= toMs);
-    const hostFaults = this.#hosts
-      .outages(beginMs, this.#endMs, isDelayed)
-      .map((outage) => ({ what: describeOutage(outage), ...outage }));
+    const hostFaults = this.#hosts.outages(beginMs, this.#endMs, isDelayed);
     const shown = hostFaults.map((fault) => ({ ...fault, fromMs: Math.max(fault.fromMs, beginMs) }));
     return {
       openingObjects: this.#opening.objects,
@@ -114,9 +107,9 @@ class OutlineReader {
 }
 
 /** Returns the beginning of a host's fault, and its end. */
-function momentsOf({ what, host, fromMs, toMs }: HostFault): FaultMoment[] {
+function momentsOf({ what, ending, fromMs, toMs }: HostFault): FaultMoment[] {
   const begin = { what, atMs: fromMs };
-  return toMs === undefined ? [begin] : [begin, { what: `host ${host} is back`, atMs: toMs }];
+  return toMs === undefined ? [begin] : [begin, { what: ending, atMs: toMs }];
 }
 
 /** Reads the objects from the first saved state of an etcd member that is older than the trace. */

@@ -48,7 +48,7 @@ import {
 } from './request/run-request.ts';
 import { type ApiServerSelf, initialState } from './state.ts';
 import { claimCompaction, compact, compactionNote } from './storage/compaction.ts';
-import { switchMember } from './storage/etcd-client.ts';
+import { probeOwnMember, switchMember, turnToOwnMember } from './storage/etcd-client.ts';
 import { leaseNote } from './storage/event-lease.ts';
 import { isHealthNote } from './verbs/component-health.ts';
 import { requestStages } from './verbs/verb-stages.ts';
@@ -176,6 +176,8 @@ export const apiserver = defineActor({
       grantServerLease,
       registerServer,
       renewServerLease,
+      probeOwnMember,
+      turnToOwnMember,
       revokeServerLease,
       claimCompaction,
       compact,
@@ -192,6 +194,7 @@ export const apiserver = defineActor({
       isOfDefinitions: (_self, event) => event.note === definitionsNote,
       hasDueDefinitions: (self) => self.state.definitions.due.size > 0,
       isOfFollowing: (_self, event) => event.note === cacheNote,
+      isOfOwnMember: (_self, event) => event.note === 'own member',
       isOfCompaction: (_self, event) => event.note === compactionNote,
       isOfRequest: (_self, event) => typeof event.note === 'number',
       isOfHealth: (_self, event) => isHealthNote(event.note),

@@ -36,6 +36,7 @@ export type ServerCallNote =
   | 'definitions'
   | 'availability'
   | 'follow'
+  | 'own member'
   | 'compaction'
   | 'event-lease'
   | number

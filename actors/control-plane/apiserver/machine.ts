@@ -105,6 +105,7 @@ export const machine = setup({
       'resumeWebhook',
       'convertEvents',
     ),
+    ...actions('probeOwnMember', 'turnToOwnMember'),
     ...actions('beginClientFault', 'noteCount', 'endClientFault'),
     ...actions('servePod', 'refusePod', 'serveToken', 'resumePodRequest', 'askKubelet'),
     ...actions('openWatch', 'refuseWatch', 'dropWatch', 'endWatches'),
@@ -126,7 +127,7 @@ export const machine = setup({
     ...guards('isBootstrapped', 'isListed', 'isOfBootstrap', 'isOfFollowing', 'isOfCompaction'),
     ...guards('isOfDefinitions', 'hasDueDefinitions'),
     ...guards('isOfRequest', 'isOfHealth', 'isOfLease', 'isOfPresence', 'isPresent', 'compacts', 'hasNoRequests'),
-    ...guards('isOfWebhook', 'isOfPod', 'isFromClient'),
+    ...guards('isOfOwnMember', 'isOfWebhook', 'isOfPod', 'isFromClient'),
   },
   delays: { ...delays('untilNextDue', 'compactionInterval', 'requestTimeout', 'presenceInterval', 'retry') },
 }).createMachine({
@@ -206,6 +207,7 @@ export const machine = setup({
                 'key.changed': { actions: 'handleRevision' },
                 'watch.compacted': 'relisting',
                 'stream.broken': 'connecting',
+                'kv.ranged': { guard: 'isOfOwnMember', target: 'connecting', actions: 'turnToOwnMember' },
               },
             },
             resting: { entry: 'turnToNextMember', after: { retry: 'connecting' } },
@@ -276,7 +278,7 @@ export const machine = setup({
             },
             present: { after: { presenceInterval: 'renewing' } },
             renewing: {
-              entry: 'renewServerLease',
+              entry: ['renewServerLease', 'probeOwnMember'],
               on: {
                 'lease.described': [
                   { guard: 'isPresent', target: 'present' },

@@ -25,6 +25,8 @@ import type { Watcher } from './watch/watcher-index.ts';
 export interface ApiServerInput {
   /** The addresses of the etcd members. */
   readonly etcd: readonly string[];
+  /** The index of the member on this server's host, which it prefers. */
+  readonly ownMember?: number;
   readonly config: ApiServerConfig;
   /** The egress of this server's host. By default the cluster has only one. */
   readonly egress?: string;
@@ -79,6 +81,8 @@ export interface ApiServerState {
   readonly members: readonly string[];
   /** The index of the member in use. */
   member: number;
+  /** The member on this server's host, and whether its calls or its watch may have gone to another. */
+  readonly ownMember?: { readonly index: number; isLeft: boolean };
 
   /** The custom resources that are served, from the cached CustomResourceDefinitions. */
   readonly kinds: CustomKinds;
@@ -160,7 +164,8 @@ export function initialState(input: ApiServerInput): ApiServerState {
     serviceIps: parseAddressRange(config['service-cluster-ip-range']),
     nodePorts: parsePortRange(config['service-node-port-range']),
     members: input.etcd,
-    member: 0,
+    member: input.ownMember ?? 0,
+    ...(input.ownMember !== undefined && { ownMember: { index: input.ownMember, isLeft: false } }),
     kinds: new Map(),
     definitions: makeDefinitionQueue(),
     caches: new Map(

@@ -20,7 +20,7 @@ import { ServedCluster, untilPrinted } from './served-cluster.ts';
 
 const everyone = [...names.control, ...names.workers];
 const configMaps = '/api/v1/namespaces/default/configmaps';
-const probeEveryMs = 250;
+const probeEveryMs = 400;
 /** The longest pause of writes after the loss of a machine. */
 const pauseMaxMs = 6_000;
 
@@ -84,20 +84,19 @@ export async function runMishaps(count: number, seed: string, folder: string): P
 
     console.log(`${new Date().toISOString().slice(11, 19)}  ${text}`);
     const end = await cluster.begin(mishap);
-    const pauseMs = await longestPause(
-      clients.filter((_, n) => healthy.includes(names.control[n] ?? '')),
-      mishap.seconds * 1000,
-    );
+    const surviving = clients.filter((_, n) => healthy.includes(names.control[n] ?? ''));
+    const pausesMs = await Promise.all(surviving.map((client) => longestPause(client, mishap.seconds * 1000)));
     await end();
     const endedMs = performance.now();
     servers = await untilWhole();
     console.log(
-      `  writes paused for ${formatSeconds(pauseMs)}; whole again ${formatSeconds(performance.now() - endedMs)} after its end`,
+      `  writes paused for ${pausesMs.map(formatSeconds).join(', ')}; whole again ${formatSeconds(performance.now() - endedMs)} after its end`,
     );
     await Promise.all([traffic.end('SIGTERM'), recorder.end('SIGTERM')]);
     const fenced = healthy.filter((name, n) => countFences(cluster, name) !== fences[n]);
     audit.report([...ownEnds, ...fenced.map((name) => `the healthy host ${name} was fenced off in ${text}`)]);
-    if (isLossOfMachine(mishap) && pauseMs > pauseMaxMs) audit.report([`writes paused for too long in ${text}`]);
+    if (isLossOfMachine(mishap) && Math.min(...pausesMs) > pauseMaxMs)
+      audit.report([`writes paused for too long in ${text}`]);
   }
 
   await audit.finish();
@@ -117,13 +116,13 @@ function countFences(cluster: ServedCluster, name: string): number {
   return readFileSync(cluster.get(name).host.output, 'utf8').split('cut off from the other hosts').length;
 }
 
-/** Keeps starting writes on these API servers for a while. Returns the longest time in which none was acknowledged. */
-async function longestPause(clients: readonly ApiClient[], forMs: number): Promise<number> {
+/** Keeps starting writes on an API server for a while. Returns the longest time in which none was acknowledged. */
+async function longestPause(client: ApiClient, forMs: number): Promise<number> {
   const times = [performance.now()];
   const untilMs = performance.now() + forMs;
-  for (let i = 0; performance.now() < untilMs; i++) {
-    const write = clients[i % clients.length]?.call('POST', configMaps, { metadata: { generateName: 'probe-' } });
-    write?.then(
+  while (performance.now() < untilMs) {
+    const write = client.call('POST', configMaps, { metadata: { generateName: 'probe-' } });
+    write.then(
       () => times.push(performance.now()),
       () => {},
     );

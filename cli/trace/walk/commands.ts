@@ -18,7 +18,7 @@ import { printActor } from './print-actor.ts';
 import { printCauseChain, printEffects } from './print-causes.ts';
 import { printLogs } from './print-logs.ts';
 import { printObjects } from './print-objects.ts';
-import { printReceived, printStep } from './print-step.ts';
+import { printFault, printReceived, printStep } from './print-step.ts';
 
 /** A command; `run` returns the lines to print. @throws WalkError */
 interface Command {
@@ -39,8 +39,9 @@ const commands: Readonly<Record<string, Command>> = {
     usage: 'until GOAL',
     does: 'goes to a time, a message, a state... (help until)',
     run: (walk, words) => {
-      walkUntil(walk, words.join(' '));
-      return printStep(walk);
+      const goal = words.join(' ');
+      walkUntil(walk, goal);
+      return goal === 'fault' ? printFault(walk) : printStep(walk);
     },
   },
   next: {

@@ -1,6 +1,7 @@
 /** Prints a step of a walk: what an actor received, and what it did then. */
 
 import type { TraceRecord } from '../../../protocol/trace/records.ts';
+import { faultMomentsOf } from '../../../replay/walk/goal.ts';
 import type { TraceCursor } from '../../../replay/walk/trace-cursor.ts';
 import { describeRecord, formatRecordLine, formatRecordTime, recordData, recordVerb } from '../record-line.ts';
 import { shortValue } from '../short-value.ts';
@@ -14,6 +15,13 @@ export function printStep(cursor: TraceCursor): string[] {
   if (first === undefined)
     return [`${formatRecordTime({ clockMs: cursor.nowMs }, cursor.beginMs)}  nothing has happened yet`];
   return [printReceived(first, cursor.beginMs), ...others.map((one) => printEffect(one))];
+}
+
+/** Returns the lines about the faults that begin or end here. */
+export function printFault(cursor: TraceCursor): string[] {
+  const time = formatRecordTime({ clockMs: cursor.nowMs }, cursor.beginMs);
+  const here = faultMomentsOf(cursor)?.filter(({ atMs }) => atMs === cursor.nowMs);
+  return here?.map(({ what }) => `${time}  fault   ${what}`) ?? printStep(cursor);
 }
 
 /** Returns a line about an event that an actor received, with the body of a message. */

@@ -170,7 +170,10 @@ function troubleOf(
 ): { why: Explanation; state: string } | undefined {
   const { lives, machines } = facts.processes;
   const outage = outageAt(facts, address, atMs);
-  if (outage !== undefined) return { why: explainEvent(facts, outage), state: `was away with host ${outage.host}` };
+  if (outage !== undefined) {
+    const state = `${outage.how === 'unwritable' ? 'could not write on' : 'was away with'} host ${outage.host}`;
+    return { why: explainEvent(facts, outage.outage), state };
+  }
   const life = entryAt(lives.get(address) ?? [], atMs);
   const onDisk =
     component === 'etcd'

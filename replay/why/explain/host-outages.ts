@@ -19,20 +19,25 @@ const absences = {
   'cut off': 'could not reach the other hosts',
   stalled: 'stood still',
   unreachable: 'could not be reached',
+  'no contact': 'had lost contact with other hosts',
+  unwritable: 'could not write',
 } as const;
 
 /** Returns the outage of the host of an actor that overlaps a period. */
 export function outageAt(facts: RunFacts, address: string, fromMs: number, toMs = fromMs): HostOutageEvent | undefined {
   const host = facts.hostOf(address);
+  // Requests do not wait for the data folder, but etcd does.
+  const isHit = (event: HostOutageEvent) =>
+    event.host === host && (event.how !== 'unwritable' || address.includes('.master.etcd.'));
   return facts.events.ofHosts.findLast(
-    (event) => event.host === host && event.atMs - outageErrorMs <= toMs && fromMs <= event.untilMs,
+    (event) => isHit(event) && event.atMs - outageErrorMs <= toMs && fromMs <= event.untilMs,
   );
 }
 
 /** Says that the host of something was away. */
 export function explainAbsence(facts: RunFacts, event: HostOutageEvent, whose: string): Explanation {
   const text = `${whose} ran on host ${event.host}, which ${absences[event.how]}.`;
-  return chain(say(['node-down', 'host', event.host], text), explainEvent(facts, event));
+  return chain(say(['node-down', 'host', event.host], text), explainEvent(facts, event.outage));
 }
 
 /** Explains the time that a request has spent between some actors, if the host of one of them was away meanwhile. */
@@ -64,7 +69,7 @@ export function explainRestartedHost(facts: RunFacts, pod: PodCourse, atMs: numb
   if (hasServed) return undefined;
   if (atMs <= event.untilMs) return explainAbsence(facts, event, `${nameOf(pod)} on ${node}`);
   const text = `${nameOf(pod)} had ended with host ${event.host}, and was starting again.`;
-  return chain(say(['node-down', 'restarted', event.host], text), explainEvent(facts, event));
+  return chain(say(['node-down', 'restarted', event.host], text), explainEvent(facts, event.outage));
 }
 
 function isBackBy(runs: readonly { atMs: number }[], { untilMs }: HostOutageEvent, atMs: number): boolean {

@@ -44,7 +44,7 @@ export function explainAbsentHost(facts: RunFacts, tried: Try, subject: string):
 
 /** Returns whether the programs of a host could work until a time. A host knows exactly when it began to stall. */
 function wasWorking({ how, atMs }: HostOutageEvent, untilMs: number): boolean {
-  return how === 'cut off' || (how === 'stalled' && untilMs < atMs);
+  return how === 'cut off' || how === 'no contact' || (how === 'stalled' && untilMs < atMs);
 }
 
 const placeOf = (facts: RunFacts, address: string) => nodeOf(address) ?? facts.nameOf(address);
@@ -71,11 +71,11 @@ export function explainReturnedHost(facts: RunFacts, { hops, note, endedMs }: Tr
   const hosts = hops.flatMap(({ from, to }) => [facts.hostOf(from), facts.hostOf(to)]);
   const event = facts.events.ofHosts.findLast(({ host, how, untilMs }) => {
     const lastMs = untilMs + recoveryMs[keepsActors({ how }) ? 'reconnected' : 'restarted'];
-    return hosts.includes(host) && untilMs <= endedMs && first.atMs <= lastMs;
+    return how !== 'unwritable' && hosts.includes(host) && untilMs <= endedMs && first.atMs <= lastMs;
   });
   if (event === undefined) return undefined;
   const text = `Host ${event.host} had only just ${keepsActors(event) ? 'returned' : 'started again'}.`;
-  return chain(say(['node-down', 'returned', event.host], text), explainEvent(facts, event));
+  return chain(say(['node-down', 'returned', event.host], text), explainEvent(facts, event.outage));
 }
 
 /** Explains a packet between two hosts that was late without any fault; undefined for any other. */

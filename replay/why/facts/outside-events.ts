@@ -7,7 +7,7 @@ import { describeWrite, type WriteBody } from '../../../protocol/text/api-writes
 import type { TraceRecord } from '../../../protocol/trace/records.ts';
 import { atOnceMs, isFaultCommand } from '../../../trace/fault-reports.ts';
 import { FaultSpans } from '../../../trace/fault-spans.ts';
-import type { HostFault } from '../../../trace/outline/trace-outline.ts';
+import type { HostAbsence, HostFault } from '../../../trace/outline/outage.ts';
 import { ChangeStarts, nameOfInjection } from '../../whatif/outside-inputs.ts';
 
 /** A fault, a write of a client to the API, the restart of a component with new settings, a flow of traffic, or the outage of a host. */
@@ -32,13 +32,15 @@ export interface OutsideEvent {
   readonly input?: number | undefined;
 }
 
-/** The outage of a real machine. */
-export interface HostOutageEvent extends OutsideEvent, Pick<HostFault, 'host' | 'how'> {}
+/** A period in which a host was away, with the outage that it was away for. */
+export interface HostOutageEvent extends Pick<OutsideEvent, 'atMs' | 'untilMs'>, Pick<HostAbsence, 'host' | 'how'> {
+  readonly outage: OutsideEvent;
+}
 
 /** Collects the events. It handles the records of a trace in their order. */
 export class OutsideEvents {
   readonly all: OutsideEvent[] = [];
-  /** Those of them that are outages of hosts, in their order. */
+  /** What the outages among them did to each host, in their order. */
   readonly ofHosts: HostOutageEvent[] = [];
   /** The starts of the flows of traffic, by their addresses. They are not among the others. */
   readonly flows = new Map<string, OutsideEvent>();
@@ -127,12 +129,16 @@ export class OutsideEvents {
     });
   }
 
-  /** Adds the outage of a host. */
-  addHostFault({ what, host, how, fromMs, toMs = Number.POSITIVE_INFINITY }: HostFault): void {
-    const atMs = Math.max(-1, fromMs - this.#beginMs);
-    const event = { kind: 'host', atMs, momentMs: atMs, what, untilMs: toMs - this.#beginMs, host, how } as const;
-    this.ofHosts.push(event);
-    this.#add(event);
+  /** Adds the outage of a host, a machine, a server or a link. */
+  addHostFault(fault: HostFault): void {
+    const periodOf = ({ fromMs, toMs = Number.POSITIVE_INFINITY }: HostFault | HostAbsence) => ({
+      atMs: Math.max(-1, fromMs - this.#beginMs),
+      untilMs: toMs - this.#beginMs,
+    });
+    const period = periodOf(fault);
+    const outage = this.#add({ kind: 'host', what: fault.what, momentMs: period.atMs, ...period });
+    // The last one that fits a time counts, and the first of a fault says the most.
+    for (const absence of fault.absences.toReversed()) this.ofHosts.push({ ...absence, ...periodOf(absence), outage });
   }
 
   /** Gives the faults their names and ends, once all records are handled. An input without a name has healed something. */

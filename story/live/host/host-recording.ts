@@ -1,10 +1,12 @@
 /** Records a host while a story plays. Its blocks go to the runner, which merges those of all hosts. */
 
 import type { Engine } from '../../../engine/engine.ts';
+import { systemClock } from '../../../engine/event-loop/clock.ts';
 import { currentCode } from '../../../engine/process/code-version.ts';
 import { version } from '../../../engine/process/version.ts';
 import type { TraceLevel } from '../../../protocol/trace/records.ts';
 import { encodeBlock } from '../../../trace/format/frame.ts';
+import { recordHostNotes, type WatchNotes } from '../../../trace/hosts/host-notes.ts';
 import type { PublishedBlock } from '../../../trace/hosts/received-blocks.ts';
 import { TraceRecorder } from '../../../trace/trace-recorder.ts';
 import { realNow, recordingNameOf } from '../story-protocol.ts';
@@ -25,7 +27,7 @@ export class HostRecording {
   /** The first block goes at once, so that the trace knows what ran on a host that dies early. */
   #flushedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(engine: Engine, host: string, level: TraceLevel, returns?: number) {
+  constructor(engine: Engine, host: string, level: TraceLevel, returns?: number, watchNotes?: WatchNotes) {
     const { seed, epochMs } = engine;
     this.#engine = engine;
     this.#host = host;
@@ -49,7 +51,13 @@ export class HostRecording {
     const actors = engine.actors().map((address) => [address, engine.summarizeActor(address)?.kind ?? ''] as const);
     const code = currentCode(version()).fingerprint;
     this.#trace.begin({ version: version(), code, seed, epochMs, level, actors }, engine.now());
-    this.#stop = engine.record(this.#trace);
+    const stopRecording = engine.record(this.#trace);
+    const stopNotes =
+      watchNotes && recordHostNotes({ clock: systemClock, watchNotes }, () => engine.now(), this.#trace);
+    this.#stop = () => {
+      stopRecording();
+      stopNotes?.();
+    };
   }
 
   /** Returns the blocks since the last call. */

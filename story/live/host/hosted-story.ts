@@ -40,7 +40,8 @@ export class HostedStory {
       this.#pacer.onDelay = (other, delayMs) => {
         if (delayMs >= lagMinMs) this.#lags.push({ atMs: cluster.engine.now(), delayMs, host: other });
       };
-    this.#recording = plan.level && new HostRecording(cluster.engine, faults.host, plan.level, plan.returns);
+    this.#recording =
+      plan.level && new HostRecording(cluster.engine, faults.host, plan.level, plan.returns, host.watchNotes);
     this.#restoreImages = useImages(cluster, plan.images);
     if (plan.hasCertificates) reissueCertificates(cluster.engine, cluster.spec.certificates ?? {});
     this.#observer = new HostObserver(cluster.engine, plan);

@@ -135,7 +135,15 @@ export class LiveSite implements RunSite {
     const targets = [...new Set(results.flatMap((one) => one.targets))];
     const { detail } = results.find((one) => one.detail !== undefined) ?? {};
     const isAffected = (i: number) => targets.length === 0 || results[i]?.targets.length !== 0;
-    const count = () => feed.call(undefined, 'countImpact', id).reduce((sum, n, i) => sum + (isAffected(i) ? n : 0), 0);
+    // A host that is lost later cannot tell what it has counted, and a crash has hit at least its targets.
+    let most = kind === 'crash' && !('afterFileCalls' in parameters) ? targets.length : 0;
+    const count = () => {
+      most = Math.max(
+        most,
+        feed.call(undefined, 'countImpact', id).reduce((sum, n, i) => sum + (isAffected(i) ? n : 0), 0),
+      );
+      return most;
+    };
     const end = () => {
       feed.call(undefined, 'endFault', id);
       this.engine.catchUp();

@@ -212,7 +212,7 @@ function handleCallFailure(self: ApiServerSelf, request: InFlightRequest, event:
   const refusal = callRefusal(state, event);
   const again = shouldRetry(state, request, event) ? request.call : undefined;
   // All requests leave a member that does not answer, not only those whose calls may be sent again.
-  if (request.askedOf === state.member && isMemberFailure(event)) switchMember(state);
+  if (request.askedOf === state.member && isMemberFailure(state, event)) switchMember(state);
   if (again === undefined) refuseRequest(self, request, refusal);
   else {
     request.tries++;

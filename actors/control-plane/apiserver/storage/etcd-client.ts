@@ -21,6 +21,24 @@ export function currentMember(state: Pick<ApiServerState, 'members' | 'member'>)
 /** Switches to the next member. */
 export function switchMember(state: ApiServerState): void {
   state.member = (state.member + 1) % state.members.length;
+  if (state.ownMember) state.ownMember.isLeft = true;
+}
+
+/**
+ * Asks the member on this server's host whether it serves again. As with kubeadm's stacked etcd, a server should not
+ * depend on the member of another real machine.
+ */
+export function probeOwnMember(self: ApiServerSelf): void {
+  const { members, ownMember } = self.state;
+  if (ownMember?.isLeft)
+    self.request(members[ownMember.index] as string, 'kv.range', { key: 'health' }, { note: 'own member' });
+}
+
+/** Returns to that member. */
+export function turnToOwnMember({ state }: ApiServerSelf): void {
+  if (state.ownMember === undefined) return;
+  state.member = state.ownMember.index;
+  state.ownMember.isLeft = false;
 }
 
 /** Sends a call, whose reply comes back with this note. Returns the request's number. */
@@ -68,11 +86,12 @@ export function shouldRetry(state: ApiServerState, request: InFlightRequest, cal
 }
 
 /** Returns whether a failure is due to the member that was called, so that another member may succeed. */
-export function isMemberFailure(callFailure: CallFailure): boolean {
+export function isMemberFailure(state: ApiServerState, callFailure: CallFailure): boolean {
   if (callFailure.type === 'request.expired') return true;
-  return ['NoLeader', 'NotLeader', 'Stopped', 'Corrupt', 'Timeout', 'TimeoutDueToLeaderFail'].includes(
-    callFailure.body.code,
-  );
+  // A timeout shows that the member is alive. The next one may be the leader whose machine has just died.
+  if (['Timeout', 'TimeoutDueToLeaderFail'].includes(callFailure.body.code))
+    return state.member !== state.ownMember?.index;
+  return ['NoLeader', 'NotLeader', 'Stopped', 'Corrupt'].includes(callFailure.body.code);
 }
 
 /** Returns the error for a failed call, in the words of kube-apiserver. */

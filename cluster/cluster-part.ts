@@ -13,6 +13,8 @@ export interface ClusterPart {
   readonly nodes: readonly NodeConfig[];
   /** Whether the host joins for the first time, so that its nodes have yet to register. */
   readonly isNew?: boolean;
+  /** The add-ons that this host has brought to the running cluster. Each runs once, outside of it. */
+  readonly ownActors?: readonly string[];
 }
 
 /**
@@ -94,7 +96,7 @@ export class AddressPlacement {
       }
     }
     for (const name of hostActors) subjects.push(hostAddress(this.#name, host, name));
-    for (const { name } of runsOutsideAddons(this.#part) ? addons.filter((one) => placeOf(one) === 'outside') : []) {
+    for (const { name } of outsideAddonsOf(this.#part, addons)) {
       const address = hostAddress(this.#name, host, name);
       subjects.push(address, `${address}.>`);
     }
@@ -105,6 +107,12 @@ export class AddressPlacement {
 /** Returns whether a part has the add-ons outside the cluster, such as the cloud: they run with the first controller manager. */
 export function runsOutsideAddons({ masters }: ClusterPart): boolean {
   return masters['controller-manager']?.includes(0) === true;
+}
+
+/** Returns the add-ons that a part runs outside the cluster; without a part, all that run there. */
+export function outsideAddonsOf(part: ClusterPart | undefined, addons: readonly Addon[]): Addon[] {
+  const hasAll = part === undefined || runsOutsideAddons(part);
+  return addons.filter((one) => part?.ownActors?.includes(one.name) || (hasAll && placeOf(one) === 'outside'));
 }
 
 /** Returns the machine that replica `index` of every control-plane component runs on. */

@@ -23,6 +23,7 @@ import {
   controlPlaneMachine,
   externalMachine,
   type hostActors,
+  outsideAddonsOf,
   runsOutsideAddons,
 } from './cluster-part.ts';
 import type { ClusterSpec, ControlPlane } from './cluster-spec.ts';
@@ -149,7 +150,7 @@ export class Cluster {
     const registry = { images: this.spec.images, config: this.configsOf().registry };
     // The registry keeps no state, so every host has one, as a mirror near its nodes.
     this.engine.spawn(this.hostActorAddress('registry'), 'registry', registry, { machine: externalMachine });
-    if (this.#part === undefined || runsOutsideAddons(this.#part)) this.#startOutside();
+    this.#startOutside();
     for (const [i, node] of nodes.entries()) this.bootNode(node, i);
   }
 
@@ -204,8 +205,8 @@ export class Cluster {
   /** Starts the hypervisor, which starts machines, and the add-ons that run outside the cluster. */
   #startOutside(): void {
     const hypervisor = this.outsideAddress('hypervisor');
-    startHypervisor(this, hypervisor);
-    for (const addon of this.#addonsOn('outside'))
+    if (this.#part === undefined || runsOutsideAddons(this.#part)) startHypervisor(this, hypervisor);
+    for (const addon of outsideAddonsOf(this.#part, this.#components.addons))
       this.#startAddon(addon, this.outsideAddress(addon.name), externalMachine, { hypervisor });
   }
 

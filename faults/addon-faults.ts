@@ -6,11 +6,12 @@ import { ownField } from '../protocol/copy-object.ts';
 import { FlagError, parseFlags } from '../protocol/flags.ts';
 import { closestWord } from '../protocol/spelling.ts';
 import type { ActorFault } from './actor-faults.ts';
+import type { ComponentEntry } from './component-table.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext } from './fault-context.ts';
 import { FaultError } from './fault-error.ts';
 import type { FaultTarget } from './fault-target.ts';
 import { type Assignments, readAssignments } from './field-formats.ts';
-import { affectActors } from './match-targets.ts';
+import { affectActors, matchProcesses } from './match-targets.ts';
 
 /** The name of an add-on's fault, and its parameters as users write them. */
 export interface AddonFaultChoice {
@@ -51,7 +52,13 @@ export function readAddonFault(modules: readonly AddonModule[] | undefined, choi
 
 /** Begins a fault in the actors of a target whose add-on has it. @throws FaultError */
 export function beginAddonFault(context: FaultContext, target: FaultTarget, choice: AddonFaultChoice): ActiveFault {
-  const all = readAddonFault(context.inventory.addons, choice).map((fault) => affectActors(context, target, fault));
+  const { addons, components } = context.inventory;
+  // Only the host that has brought an add-on knows its faults.
+  const isElsewhere = ({ name, isOnOwnHost }: ComponentEntry) =>
+    isOnOwnHost && !addons?.some(({ names }) => names.includes(name));
+  if ([...components.values()].some(isElsewhere) && matchProcesses(context, target).length === 0)
+    return activeFaultOn([]);
+  const all = readAddonFault(addons, choice).map((fault) => affectActors(context, target, fault));
   const end = () => {
     for (const active of all) active.end();
   };

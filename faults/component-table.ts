@@ -14,6 +14,8 @@ export interface ComponentEntry {
   /** The token that stands for it in addresses. */
   readonly token: string;
   readonly on: NonNullable<Addon['on']>;
+  /** Whether hosts have brought it to the running cluster. Only they have its module. */
+  readonly isOnOwnHost?: true;
   /** The add-on that brings it. */
   readonly addon?: Addon;
 }

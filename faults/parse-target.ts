@@ -59,9 +59,9 @@ export function parseTarget(names: TargetNames, text: string, field: string): Fa
  * @throws FaultError for a component of nodes, and for a mistyped name
  */
 function componentPattern({ components, outside = 'client' }: TargetNames, text: string, field: string) {
-  const { on, token } = components.get(text) ?? {};
+  const { on, token, isOnOwnHost } = components.get(text) ?? {};
   if (on === 'control-plane') return `master.${token}.*`;
-  if (on === 'outside') return `${outside}.${token}`;
+  if (on === 'outside') return `${isOnOwnHost ? 'host.*' : outside}.${token}`;
   if (on === 'nodes')
     throw new FaultError(field, `every node has a ${text}`, `write node.NODE.${token}, or 'node.*.${token}' for all`);
   // A name that ends with a number may be that of a node that joins later.

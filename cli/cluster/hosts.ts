@@ -9,7 +9,13 @@ import {
   readCluster,
   releaseHostOf,
 } from '../../deploy/hosts/cluster-admin.ts';
-import { type ClusterDocument, describeNodes, describeRoles } from '../../deploy/hosts/cluster-document.ts';
+import {
+  type ClusterDocument,
+  describeNodes,
+  describeRoles,
+  ownActorsOf,
+  specOf,
+} from '../../deploy/hosts/cluster-document.ts';
 import { type HostReport, queryHosts, relativeClocks } from '../../deploy/hosts/query-hosts.ts';
 import { describeSlowdown } from '../../deploy/hosts/speed-meter.ts';
 import { type ClusterNeed, describeSurvival, neededFor, needsOf } from '../../deploy/hosts/survival.ts';
@@ -100,7 +106,7 @@ async function listHosts({ nats }: NatsClient, cluster: string, asJson: boolean)
     const head = 'NAME STATUS ROLES NODES ACTORS VERSION CPU MEM CLOCK RTT SINCE'.split(' ');
     for (const line of formatColumns([head, ...reports.map((host) => hostRow(document, host, clocks.get(host.name)))]))
       printLine(line);
-    for (const module of document.frame.addons ?? []) printLine(`add-on ${describeModule(module)}`);
+    for (const module of specOf(document).addons ?? []) printLine(`add-on ${describeModule(module)}`);
     printNote(describeSurvival(needs));
   }
   for (const warning of new Set(reports.flatMap(describeCutLinks))) printWarning(warning);
@@ -147,7 +153,7 @@ function hostRow(document: ClusterDocument, { name, status, entry, health }: Hos
   return [
     name,
     status,
-    describeRoles(roles, document.frame) || '-',
+    [describeRoles(roles, document.frame), ...ownActorsOf(entry)].filter((one) => one !== '').join(', ') || '-',
     describeNodes(nodes) || '-',
     health === undefined ? '-' : String(health.actors),
     entry.code?.version ?? health?.version ?? '-',

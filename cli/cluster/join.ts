@@ -3,9 +3,8 @@
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { parseRoles } from '../../deploy/hosts/role-claims.ts';
-import { type JoinedMachine, natsOptionsOf } from '../../deploy/join/machine-keys.ts';
+import { natsOptionsOf } from '../../deploy/join/machine-keys.ts';
 import { inboxOf } from '../../deploy/nats/permissions.ts';
-import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { nodeGroupsOf } from '../../story/story-cluster.ts';
 import {
   accessArgs,
@@ -30,10 +29,11 @@ import { untilSignal } from '../live/until-signal.ts';
 import { findCluster } from '../nats/find-cluster.ts';
 import { defaultHostName } from '../nats/host-name.ts';
 import { joinArgs, noRoleError, parseJoinLine, provideChild, provideMachine } from '../nats/join-line.ts';
+import { printClientHint, printOperatorHint } from '../nats/key-hints.ts';
 import { type NatsArgs, natsArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
 import { isTurnedOff, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, input, option, under } from '../shared/cli-command.ts';
-import { type CommandOutput, logArgs, runWithLog } from '../shared/command-log.ts';
+import { logArgs, runWithLog } from '../shared/command-log.ts';
 import { parsePort } from '../shared/ports.ts';
 import { parseRecordingOptions, recordingArgs } from '../shared/recording.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
@@ -56,6 +56,7 @@ export const command = defineCommand({
   troupe cluster join --nodes 8000 --hosts 4   on four cores of this machine
   troupe cluster join --role control-plane     one unclaimed replica of each component
   troupe cluster join --role etcd=2,apiserver  etcd member 2 and any API server
+  troupe cluster join --addon my-operator.ts   adds your own actor to the running cluster
   troupe cluster join --name b                 restarts host b with its nodes and roles
   troupe cluster join --name c --take-over b   replaces host b, which is gone for good
 `,
@@ -97,7 +98,7 @@ export const command = defineCommand({
     ...under('output', { quiet: quietArg, ...recordingArgs, ...flightArgs, ...logArgs, ...metricsArgs }),
   },
   async run({ args, rawArgs }) {
-    const line = parseJoinLine(args, ['nodes', 'control', 'operator']);
+    const line = parseJoinLine(args, ['nodes', 'control', 'operator', 'addon', 'actor', 'watcher']);
     const source = line ?? (await parseOwnNats(args));
     const modules = [...new Set(repeatedValues(rawArgs, 'addon').map((path) => readAddonModule(path)))];
     const roles = explainErrors(() => parseRoles(repeatedValues(rawArgs, 'role').join(','), modules));
@@ -112,6 +113,15 @@ export const command = defineCommand({
     const usualNodes = String(3 * (hostCount ?? 1));
     const firstNodes = line !== undefined && asksNothing ? [parseNodeGroup({ ...args, nodes: usualNodes })] : undefined;
     if (line?.token?.role === 'nodes' && roles.length > 0) throw noRoleError('this token');
+    const checkAddonHost = () => {
+      if (modules.length === 0) throw new UsageError('the host of an add-on needs its module', 'add --addon FILE');
+      if (!asksNothing || hostCount !== undefined)
+        throw new UsageError(
+          'the host of an add-on may run nothing else',
+          'omit the options for nodes, roles and hosts',
+        );
+    };
+    if (line?.token?.role === 'addon') checkAddonHost();
     const serveNats = parseServeNats(args)?.listen;
     if (serveNats !== undefined && line === undefined) throw serverNeedsTokenError();
     const options = {
@@ -155,8 +165,10 @@ export const command = defineCommand({
           const { role, cluster } = machine;
           const host = machine.name;
           if (role === 'operator') return printOperatorHint(machine, output);
+          if (role === 'actor' || role === 'watcher') return printClientHint(machine, output);
+          if (role === 'addon') checkAddonHost();
           if (role === 'nodes' && roles.length > 0) throw noRoleError(`the key of ${host}`);
-          if (role === 'nodes' && serveNats !== undefined) throw serverNeedsTokenError();
+          if (role !== 'control' && serveNats !== undefined) throw serverNeedsTokenError();
           if ((args.cluster ?? cluster) !== cluster)
             throw new UsageError(`the cluster at ${machine.server} is ${cluster}`, 'omit --cluster');
           output.log.bind({ host });
@@ -168,13 +180,13 @@ export const command = defineCommand({
             nats,
             host,
             cluster,
-            admittedAs: role === 'control' ? role : 'nodes',
+            admittedAs: role === 'control' || role === 'addon' ? role : 'nodes',
             joinedServer: machine.server,
             machine: role === 'control' ? machine : undefined,
             serveNats,
             admitChild: (name) => provideChild(source, machine, name, output, signal),
             nodes: named(nodes),
-            firstNodes: firstNodes && named(firstNodes),
+            firstNodes: role === 'addon' ? undefined : firstNodes && named(firstNodes),
           });
         },
         { log: output.log, deadline: output },
@@ -190,11 +202,4 @@ function serverNeedsTokenError(): UsageError {
 async function parseOwnNats(args: NatsArgs & { name?: string | undefined }) {
   const host = args.name ?? (await defaultHostName(args));
   return { host, nats: parseNatsOptions(args, `troupe host ${host}`) };
-}
-
-function printOperatorHint({ server, cluster }: JoinedMachine, { advise }: CommandOutput): void {
-  advise(`This machine is an operator of cluster ${cluster}. To use it:`);
-  advise('');
-  advise(`  export NATS_URL=${shellQuote(server)}`);
-  advise('  troupe cluster hosts');
 }

@@ -36,9 +36,16 @@ ROLES
   control   a host that may also run replicas of the control plane, and a NATS server
   worker    a lab worker, without access to the cluster
   operator  runs commands, stories and labs from another machine
+  addon     a host that may run only add-ons; add --addon FILE to its line
+  actor     a NATS client in any language that joins as an actor; add --name NAME
+  watcher   a NATS client that watches all messages
 `,
   args: {
-    role: { type: 'positional', required: false, description: 'nodes (default), control, worker or operator' },
+    role: {
+      type: 'positional',
+      required: false,
+      description: 'nodes (default), control, worker, operator, addon, actor or watcher',
+    },
     ...under('token', {
       ttl: option('TIME', 'How long machines can join with it (default: 24h)'),
       list: flag('Lists the machines and the valid tokens instead'),
@@ -108,7 +115,7 @@ function printRevocation({ machine, token }: Revocation, asJson: boolean): void 
   else if (machine === undefined) printLine(`token ${token?.id} is revoked; machines that joined with it stay`);
   else {
     printLine(`machine ${machine.name} is revoked${token === undefined ? '' : `, and so is its token ${token.id}`}`);
-    if (machine.role === 'nodes' || machine.role === 'control')
+    if (['nodes', 'control', 'addon'].includes(machine.role))
       printLine(`to free its nodes and roles once it is gone: troupe cluster hosts --release ${machine.name}`);
   }
   if (machine?.role === 'control' || machine?.role === 'operator')

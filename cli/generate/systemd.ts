@@ -69,7 +69,7 @@ function serviceCommand(name: 'up' | 'host', command: CliCommand): CliCommand {
         throw new UsageError('--end-with-stdin would stop the service immediately', 'omit it');
       // What is wrong with an option, an address or a key is said now, and not in the journal.
       checkValues(name, args as Record<string, string | undefined>, rawArgs);
-      const line = name === 'host' ? parseJoinLine(given, ['nodes', 'control']) : undefined;
+      const line = name === 'host' ? parseJoinLine(given, ['nodes', 'control', 'addon']) : undefined;
       const serves = parseServeNats(given) !== undefined;
       const usesOwnNats = line === undefined && !serves;
       if (usesOwnNats && (name === 'host' || isOnNats(given))) readCredentials(parseNatsOptions(given, name));

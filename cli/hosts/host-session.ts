@@ -105,7 +105,7 @@ export class HostSession extends LiveSession<HostOptions> {
       throw error;
     });
     this.atEnd(openHostBridge({ client: link, nats, host, membership, warn }));
-    this.atEnd(serveStories(link, host, print, this.options.admittedAs === 'nodes'));
+    this.atEnd(serveStories(link, host, print, (options.admittedAs ?? 'control') !== 'control'));
     const access = this.#accessTo(host, gateway);
     this.answer = (request) => answerForCluster({ nats: link.nats, membership, host, client: access.link }, request);
     await this.#serveControl(state, membership, host, children);
@@ -224,6 +224,7 @@ export class HostSession extends LiveSession<HostOptions> {
     const { firstNodes, admittedAs, hostCount, parent } = this.options;
     const data = folder?.memberData() ?? {};
     const saved = folder?.readDocument();
+    const asksForNodes = this.server !== undefined || (admittedAs !== undefined && admittedAs !== 'addon');
     const wantsNoNodes = nodes.length === 0 && isNodeCountDefault === false;
     const membership = await Membership.join(natsStore(client.nats, client.clock), {
       cluster,
@@ -236,8 +237,7 @@ export class HostSession extends LiveSession<HostOptions> {
       checkClaim: async (entry, shares) => {
         if (wantsNoNodes) checkNoNodes(host, entry.nodes);
         await children.prepare(shares);
-        if (admittedAs || this.server !== undefined)
-          this.#takesServers = await requestNodes(client.nats, host, entry.nodes);
+        if (asksForNodes) this.#takesServers = await requestNodes(client.nats, host, entry.nodes);
         await checkKeyRights(client.nats, cluster, host, entry);
       },
       onLoss: async () => {
@@ -251,7 +251,7 @@ export class HostSession extends LiveSession<HostOptions> {
       const release = releasesAtEnd && newCluster === undefined;
       const leaving = membership
         .leave({ release })
-        .then(() => release && admittedAs && requestNodes(client.nats, host, []));
+        .then(() => release && asksForNodes && requestNodes(client.nats, host, []));
       await leaveInTime(leaving, release, this.output);
     });
     const line = reportJoin(

@@ -21,7 +21,7 @@ export interface HostOptions extends GatewayFiles, ListenOptions {
   readonly metrics?: MetricsAddress | undefined;
   readonly nats: NatsOptions | NatsToServe;
   /** The role with which a token has admitted it to a served NATS. */
-  readonly admittedAs?: 'nodes' | 'control';
+  readonly admittedAs?: 'nodes' | 'control' | 'addon';
   /** The `HOST:PORT` under which this machine keeps its keys for that server. */
   readonly joinedServer?: string;
   /** What the command's own host has joined as, if it is a control host. It may then run a NATS server. */

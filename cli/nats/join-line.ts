@@ -67,6 +67,9 @@ const uses: Readonly<Record<MachineRole, readonly [noun: string, command: string
   control: ['a control host', 'troupe cluster join', ' --role control-plane'],
   worker: ['a lab worker', 'troupe lab worker', ''],
   operator: ['an operator', 'troupe cluster join', ''],
+  addon: ['the host of an add-on', 'troupe cluster join', ''],
+  actor: ['a NATS client that acts', 'troupe cluster join', ''],
+  watcher: ['a NATS client that watches', 'troupe cluster join', ''],
 };
 
 /** Formats the command with which a machine uses a token. */
@@ -139,7 +142,9 @@ export async function provideMachine(
   const server = formatServerAddress(address);
   const kind = kindOf(token?.role ?? usual);
   const ofKind = joinedMachines().filter(({ role }) => kindOf(role) === kind);
-  if (token === undefined) return findMachine(ofKind, server, name, usual);
+  // Beside a machine's host, that of an add-on has a folder and a name of its own.
+  const ofAddons = kind === 'host' ? joinedMachines().filter(({ role }) => role === 'addon') : [];
+  if (token === undefined) return findMachine([...ofKind, ...ofAddons], server, name, usual);
   const unnamed = join(joinedFolder(), `${Buffer.from(token.authority, 'base64url').toString('hex', 0, 6)}.${kind}`);
   const known = ofKind.find((one) =>
     name ? one.name === name && one.folder.startsWith(unnamed) : one.folder === unnamed,

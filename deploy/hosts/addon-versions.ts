@@ -1,19 +1,22 @@
 /**
- * The users' add-ons of a cluster on several hosts: all hosts run the same versions of the same modules.
+ * The users' add-ons of a cluster on several hosts: all hosts run the same versions of the same modules. A host may
+ * also bring add-ons of its own, if they need nothing of the others.
  *
  * The document names the modules, but a host only loads those that its own options name.
  */
 
 import { basename } from 'node:path';
+import type { Addon } from '../../actors/addons/addon.ts';
 import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import { addonsOfModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import type { ClusterDocument, HostEntry } from './cluster-document.ts';
 import { replicasOf } from './role-claims.ts';
 
 const howToChange = 'to change its version, stop all hosts, and start the first one with troupe up and the new file';
 
-/** Checks that a host has the modules of its cluster, and no others. @throws HostsError */
-export function checkAddons({ frame }: ClusterDocument, own: readonly AddonModule[]): void {
+/** Checks that a host has the modules of its cluster. Returns those that it has besides. @throws HostsError */
+export function checkAddons({ frame }: ClusterDocument, own: readonly AddonModule[]): AddonModule[] {
   const { name, addons = [] } = frame;
   const refuse = (what: string, fix: string) => new HostsError('differs', `cluster ${name}`, what, fix);
   const extra = own.filter(({ hash }) => !addons.some((one) => one.hash === hash));
@@ -33,8 +36,44 @@ export function checkAddons({ frame }: ClusterDocument, own: readonly AddonModul
       );
     throw refuse(`${uses}, but ${other.file} has the hash ${other.hash}`, `${copy}; ${howToChange}`);
   }
-  if (extra[0] !== undefined)
-    throw refuse(`was created without the add-on ${nameOf(extra[0])}`, 'omit it: only a new cluster can get an add-on');
+  return extra;
+}
+
+/** Checks that a host can bring these modules to a running cluster. `troupe up` cannot. @throws HostsError */
+export function checkOwnAddons(
+  { frame, hosts }: ClusterDocument,
+  host: string,
+  modules: readonly AddonModule[],
+  isFounder: boolean,
+): void {
+  const refuse = (what: string, fix: string) => new HostsError('differs', `cluster ${frame.name}`, what, fix);
+  for (const module of modules) {
+    const lacks = `was created without the add-on ${nameOf(module)}`;
+    const reason = addonsOfModule(module)
+      .map(whyNotAlone)
+      .find((one) => one !== undefined);
+    if (reason !== undefined)
+      throw refuse(`${lacks}, which ${reason}`, 'omit it: only a new cluster can get such an add-on');
+    if (isFounder) throw refuse(lacks, `give it a host of its own: troupe cluster join --addon ${nameOf(module)}`);
+    const isOtherVersion = (one: AddonModule) =>
+      one.hash !== module.hash && one.names.some((name) => module.names.includes(name));
+    const rival = Object.keys(hosts).find((name) => name !== host && hosts[name]?.ownAddons?.some(isOtherVersion));
+    if (rival !== undefined)
+      throw refuse(
+        `has another version of the add-on ${nameOf(module)} on host ${rival}`,
+        `stop that host, and run troupe cluster hosts --release ${rival}`,
+      );
+  }
+}
+
+/** Returns what an add-on would change on the running hosts; undefined if nothing. */
+function whyNotAlone({ actor, replaces, on, controllers, programs, schedulerPlugins }: Addon): string | undefined {
+  if (replaces !== undefined) return `replaces ${replaces} on the running hosts`;
+  if (on === 'nodes') return 'runs on the nodes of all hosts';
+  if (controllers?.length) return 'adds to the running controller manager';
+  if (schedulerPlugins !== undefined) return 'adds plugins to the running scheduler';
+  if (programs?.length) return 'has programs for the containers of all hosts';
+  return actor === undefined ? 'has no actor' : undefined;
 }
 
 /** Returns whether modules have the names of the cluster's, and at least one of them is another version. */
@@ -58,6 +97,20 @@ export function withAddons(document: ClusterDocument, addons: readonly AddonModu
     frame,
     hosts: Object.fromEntries(Object.entries(document.hosts).map(([name, entry]) => [name, withValidRoles(entry)])),
   };
+}
+
+/** Returns the cluster's modules in the cluster's order, but at their paths on this machine, and then the host's own. */
+export function localModulesOf(
+  { frame }: ClusterDocument,
+  { ownAddons }: HostEntry,
+  loaded: readonly AddonModule[],
+): AddonModule[] | undefined {
+  const shared = frame.addons?.flatMap((module) => {
+    const own = loaded.find(({ hash }) => hash === module.hash);
+    // The cluster has chosen the name of a Go program.
+    return own?.go === undefined ? (own ?? []) : { ...module, file: own.file };
+  });
+  return ownAddons === undefined ? shared : [...(shared ?? []), ...ownAddons];
 }
 
 function nameOf({ file, go, names }: AddonModule): string {

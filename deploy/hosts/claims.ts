@@ -32,6 +32,7 @@ export interface JoinRequest {
   readonly hostCount?: number | undefined;
   /** Of each of the further hosts: the one that starts it. */
   readonly parent?: string | undefined;
+  readonly ownAddons?: HostEntry['ownAddons'];
   /** Hosts that are gone, whose roles and nodes this host takes over. */
   readonly takeOver: readonly string[];
   /** The IDs of the etcd data in its data folder. */
@@ -66,6 +67,7 @@ export function addHost(
     ...(startedTicks !== undefined && { startedTicks }),
     ...(code !== undefined && { code }),
     ...(addons !== undefined && { addons }),
+    ...(request.ownAddons?.length && { ownAddons: request.ownAddons }),
     joinedAt: atMs,
     starts: (before?.starts ?? 0) + 1,
     returns: 0,

@@ -3,6 +3,7 @@
  */
 
 import { type ClusterSpec, type NodeGroup, nodeOfGroup } from '../../cluster/cluster-spec.ts';
+import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { CodeVersion } from '../../engine/process/code-version.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { ControlPlaneComponent } from '../../protocol/subjects.ts';
@@ -82,6 +83,8 @@ export interface HostEntry extends HostProcess {
   readonly parent?: string;
   /** The hashes of the modules that the process runs, if it has any. */
   readonly addons?: string;
+  /** The modules that it has brought to the running cluster. Their actors run on this host alone. */
+  readonly ownAddons?: readonly AddonModule[];
   /** The machines of node groups that run on this process now. */
   readonly cloudMachines?: readonly CloudMachine[];
 }
@@ -182,9 +185,12 @@ function nodesOfRange(range: NodeRange): NodeConfig[] {
   );
 }
 
-/** Returns the specification of the whole cluster, with the nodes of all hosts. */
+/** Returns the specification of the whole cluster, with the nodes and the add-ons of all hosts. */
 export function specOf({ frame, hosts }: ClusterDocument): ClusterSpec {
-  return { ...frame, nodes: nodesOfHost({ nodes: Object.values(hosts).flatMap(({ nodes }) => nodes) }) };
+  const entries = Object.values(hosts);
+  const own = new Map(entries.flatMap(({ ownAddons = [] }) => ownAddons).map((module) => [module.hash, module]));
+  const addons = own.size > 0 && { addons: [...(frame.addons ?? []), ...own.values()] };
+  return { ...frame, ...addons, nodes: nodesOfHost({ nodes: entries.flatMap(({ nodes }) => nodes) }) };
 }
 
 /** Returns the host that has a replica; undefined where none has it. */
@@ -204,6 +210,11 @@ export function describeRoles(roles: HostRoles, frame?: ClusterSettings): string
     .filter(([, indexes = []]) => indexes.length > 0)
     .map(([component, indexes = []]) => `${nameOf(component)} ${indexes.join(' and ')}`)
     .join(', ');
+}
+
+/** Returns the names of the actors that a host has brought. */
+export function ownActorsOf({ ownAddons = [] }: HostEntry): string[] {
+  return ownAddons.flatMap(({ components }) => components.map(({ name }) => name));
 }
 
 /** Describes nodes for people: `node-4..node-503 (500)`. */

@@ -1,9 +1,10 @@
 /** The inventory that faults choose their targets from, read from the document of a cluster on several hosts. */
 
 import type { ClusterInventory, InventoryMachine } from '../../faults/cluster-inventory.ts';
+import type { ComponentEntry } from '../../faults/component-table.ts';
 import { makeInventory } from '../../faults/make-inventory.ts';
 import type { TrafficNode } from '../../protocol/messages/traffic.ts';
-import { type ClusterDocument, nodesOfHost, specOf } from './cluster-document.ts';
+import { type ClusterDocument, nodesOfHost, ownActorsOf, specOf } from './cluster-document.ts';
 import { olderHosts } from './version-skew.ts';
 
 /** Returns the inventory of a cluster from its document. */
@@ -14,8 +15,12 @@ export function inventoryOfDocument(document: ClusterDocument): ClusterInventory
   const ofCloud = entries.flatMap(([host, { cloudMachines = [] }]) =>
     cloudMachines.map(({ name, zone }) => [name, { zone, hosts: [host], isOfCloud: true }] as const),
   );
+  const brought = entries
+    .flatMap(([, entry]) => ownActorsOf(entry))
+    .map((name) => [name, { name, token: name, on: 'outside', isOnOwnHost: true }] as const);
   return {
     ...inventory,
+    components: new Map<string, ComponentEntry>([...inventory.components, ...brought]),
     machines: new Map<string, InventoryMachine>([...inventory.machines, ...ofCloud]),
     olderHosts: olderHosts(document),
   };

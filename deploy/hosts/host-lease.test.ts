@@ -121,11 +121,11 @@ test('a lease outlasts an election of 9 s', async () => {
   expect([a.isValid, a.events, hosts.document?.restoredFrom]).toEqual([true, [], undefined]);
 });
 
-test('a host tries another server after half of the lease without a renewal, and then once a minute', async () => {
+test('a host tries another server after three quarters of the lease without a renewal, and then once a minute', async () => {
   const hosts = Object.assign(new VirtualHosts(), { isClustered: true });
   const a = await hosts.found();
   await lastRenewal(hosts, a, {});
-  await hosts.time.pass(validMs / 2 - 1);
+  await hosts.time.pass(validMs * 0.75 - 1);
   expect(a.store.calls).toEqual([]);
   await hosts.time.pass(60_000);
   expect(a.store.calls).toEqual(['reconnect']);

@@ -12,7 +12,8 @@ const renewEveryMs = 2_000;
 const retryAfterMs = 250;
 /** The interval between two calls of the holder's `maintain`. */
 const maintainEveryMs = 60_000;
-/** The interval between two changes of the server. */
+/** After this share of a lease's time without a renewal, a host changes its server, and then at this interval. */
+const changeServerShare = 0.75;
 const changeServerEveryMs = 60_000;
 /**
  * The part of a lease's duration that does not count as valid: the clocks of NATS's servers may differ by that much.
@@ -167,6 +168,7 @@ export class HostLease {
       if (this.#state !== 'kept' || this.#ageMs(sentAt) >= this.#validMs) return;
       this.#renewedAt = sentAt;
       this.#uncertainSince = undefined;
+      this.#changedServerAt = Number.NEGATIVE_INFINITY;
       this.#scheduleExpiry();
       if (uncertainSince !== undefined) this.#observer?.confirmed(this.#clock.now() - uncertainSince);
       this.#onRenewed?.();
@@ -202,12 +204,12 @@ export class HostLease {
   }
 
   /**
-   * Connects to another NATS server when half of the lease's time has passed without a renewal. The present one may be
-   * cut off from the others, which this host can still reach.
+   * Connects to another NATS server when renewals have failed for longer than an election takes. The present one may be
+   * cut off from the others, which this host can still reach. A move loses messages, so it comes no sooner.
    */
   #changeServer(): void {
     const now = this.#clock.now();
-    if (this.ageMs < this.#validMs / 2 || now - this.#changedServerAt < changeServerEveryMs) return;
+    if (this.ageMs < this.#validMs * changeServerShare || now - this.#changedServerAt < changeServerEveryMs) return;
     this.#changedServerAt = now;
     this.#leases.changeServer();
   }

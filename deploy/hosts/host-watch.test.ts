@@ -56,11 +56,10 @@ test('names the link to the server of a host that renews its lease and does not 
   });
   const watch = new HostWatch(client, { host: 'a', document: documentWith({ b: entry, dead: entry }), readLease }, log);
   watch.start();
-  await clock.pass(25_000);
+  await clock.pass(45_000);
   expect(watch.unreachableServers).toEqual(['of-b']);
-  expect(lines).toEqual([
-    expect.stringMatching(/^host b .* between the NATS servers n1 and of-b$/),
-    expect.stringMatching(/^host dead .* has exited/),
+  expect(lines.slice(2)).toEqual([
+    'host b still renews its lease: check the link between the NATS servers n1 and of-b',
   ]);
 });
 

@@ -91,14 +91,15 @@ export class HostWatch {
     this.#missed.set(name, isAnswered ? 0 : missed + 1);
     const fields = { otherHost: name };
     if (isAnswered && missed >= missedMax) this.#log.write('info', `host ${name} is responding again`, fields);
-    const server = isAnswered ? undefined : await this.#findOtherServer(name, missed > 0);
+    const server = isAnswered ? undefined : await this.#findOtherServer(name, missed >= missedMax);
+    if (server !== undefined && !this.#cutOff.has(name)) {
+      const link = `the link between the NATS servers ${this.#client.nats.getServer()} and ${server}`;
+      this.#log.write('warn', `host ${name} still renews its lease: check ${link}`, fields);
+    }
     if (server === undefined) this.#cutOff.delete(name);
     else this.#cutOff.set(name, server);
     if (isAnswered || missed + 1 !== missedMax) return;
-    const why =
-      server === undefined
-        ? 'its process has exited or is suspended, or it is cut off'
-        : `it renews its lease, so check the link between the NATS servers ${this.#client.nats.getServer()} and ${server}`;
+    const why = 'its process has exited or is suspended, or it is cut off';
     this.#log.write('warn', `host ${name} has stopped responding: ${why}`, fields);
   }
 

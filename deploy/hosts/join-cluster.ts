@@ -5,7 +5,7 @@ import { sleep } from '../../engine/event-loop/clock.ts';
 import type { CodeVersion } from '../../engine/process/code-version.ts';
 import type { ClusterBuckets, KeyCopies } from '../nats/bucket-store.ts';
 import { clusterNotFound } from '../nats/cluster-buckets.ts';
-import { areOtherVersions, checkAddons, withAddons } from './addon-versions.ts';
+import { areOtherVersions, checkAddons, checkOwnAddons, withAddons } from './addon-versions.ts';
 import {
   addHost,
   checkClusterSettings,
@@ -177,7 +177,8 @@ async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext):
     const document = saved === undefined ? latest : addSavedDocument(latest, saved, copy?.path ?? host);
     // Only `troupe up` changes the versions of add-ons, and only while no other host runs.
     const changesAddons = initialCluster !== undefined && areOtherVersions(document, addons);
-    if (!changesAddons) checkAddons(document, addons);
+    const ownAddons = changesAddons ? [] : checkAddons(document, addons);
+    checkOwnAddons(document, host, ownAddons, initialCluster !== undefined);
     if (initialCluster !== undefined) checkClusterSettings(document, initialCluster.frame);
     for (const name of [host, ...request.takeOver]) await awaitLeaseExpiry(leases, document, name, host);
     const others = Object.keys(document.hosts).filter((name) => name !== host);
@@ -194,7 +195,9 @@ async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext):
     checkVersionSkew(document, host, process.code, new Set(strangers.filter((name) => living.has(name))));
     if (changesAddons && strangers.some((name) => living.has(name))) checkAddons(document, addons);
     const current = changesAddons ? withAddons(document, addons) : document;
-    const joined = await checked(addHost({ ...current, code }, host, process, request, living, store.clock.wall()));
+    const joined = await checked(
+      addHost({ ...current, code }, host, process, { ...request, ownAddons }, living, store.clock.wall()),
+    );
     // Waiting for other hosts may have taken long.
     if (lease.ageMs > leases.maxAgeMs / 4) await lease.acquire();
     return joined;

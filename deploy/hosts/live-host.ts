@@ -26,9 +26,10 @@ import type { HostNetwork } from '../metrics/host-view.ts';
 import { extractTraces, type TracePropagation, traceTransport } from '../metrics/traced-transport.ts';
 import { HostRecorder } from '../recording/host-recorder.ts';
 import { notesOf } from '../recording/network-notes.ts';
+import { localModulesOf } from './addon-versions.ts';
 import { announceCloudMachines, cloudMachinesOf } from './cloud-machines.ts';
 import { hasCommonTime } from './cluster-clock.ts';
-import { type ClusterDocument, nodesOfHost, specOf } from './cluster-document.ts';
+import { type ClusterDocument, nodesOfHost, ownActorsOf, specOf } from './cluster-document.ts';
 import { hostsIn, inventoryOfDocument } from './document-inventory.ts';
 import type { EnvelopeCounts, OwnServer } from './health.ts';
 import { HostAgent } from './host-agent.ts';
@@ -143,15 +144,16 @@ export class LiveHost {
     this.#lost = lost;
     const { tracePropagation } = options;
     const { host, cluster, document, entry, nodes } = membership;
-    // The cluster's modules in the cluster's order, but at their paths on this machine.
-    const addons = document.frame.addons?.flatMap((module) => {
-      const own = options.addons?.find(({ hash }) => hash === module.hash);
-      // The cluster has chosen the name of a Go program.
-      return own?.go === undefined ? (own ?? []) : { ...module, file: own.file };
-    });
+    const addons = localModulesOf(document, entry, options.addons ?? []);
     const frame = { ...document.frame, ...(addons && { addons }) };
     this.#others = new HostWatch(natsClient, membership, options.log);
-    this.part = { host, masters: entry.roles, nodes, isNew: entry.starts === 1 };
+    this.part = {
+      host,
+      masters: entry.roles,
+      nodes,
+      isNew: entry.starts === 1,
+      ...(entry.ownAddons && { ownActors: ownActorsOf(entry) }),
+    };
     const placement = new AddressPlacement(cluster, this.part);
     const isHere = (address: string) => placement.isLocal(address);
     const machineOf = (address: string) => placement.machineOf(address);

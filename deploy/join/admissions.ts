@@ -10,6 +10,9 @@ export const keysOfRole = {
   control: ['cluster'],
   worker: ['labs'],
   operator: ['cluster', 'labs'],
+  addon: ['cluster', 'store'],
+  actor: ['cluster'],
+  watcher: ['cluster'],
 } as const satisfies Record<MachineRole, readonly string[]>;
 export type KeyName = (typeof keysOfRole)[MachineRole][number];
 export type PublicKeys = Readonly<Partial<Record<KeyName, string>>>;
@@ -30,7 +33,7 @@ export interface NodeNames {
   readonly count: number;
 }
 
-/** A host, lab worker or operator that may connect. */
+/** A host, lab worker, operator or client that may connect. */
 export interface AdmittedMachine {
   readonly name: string;
   readonly role: MachineRole;

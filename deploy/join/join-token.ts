@@ -2,8 +2,11 @@
 
 import { createHash, type X509Certificate } from 'node:crypto';
 
-/** What a token makes of a machine: a host with only nodes, a host of the control plane, a lab worker or an operator. */
-export const machineRoles = ['nodes', 'control', 'worker', 'operator'] as const;
+/**
+ * What a token makes of a machine: a host with only nodes, a host of the control plane, a lab worker, an operator, a host
+ * with only add-ons, or a stock NATS client that acts or watches.
+ */
+export const machineRoles = ['nodes', 'control', 'worker', 'operator', 'addon', 'actor', 'watcher'] as const;
 export type MachineRole = (typeof machineRoles)[number];
 
 /** The contents of a token. Only the seed is secret, and the server relies on none of the rest. */
@@ -23,7 +26,8 @@ export interface ServerAddress {
   readonly port: number;
 }
 
-const tokenForm = /^(nodes|control|worker|operator)\.([\da-z]{1,9})\.([\w-]{43})\.(SU[A-Z2-7]{56})$/;
+const tokenForm =
+  /^(nodes|control|worker|operator|addon|actor|watcher)\.([\da-z]{1,9})\.([\w-]{43})\.(SU[A-Z2-7]{56})$/;
 const addressForm = /^(?:\[([\da-f:.]+)\]|([\da-z][\w.-]*))(?::(\d{1,5}))?$/i;
 const defaultPort = 4222;
 

@@ -6,9 +6,15 @@
 
 import { headers, type Msg, type NatsConnection } from 'nats';
 import { bucketName, leaseMaxAgeMs } from '../nats/cluster-buckets.ts';
+import { hasNoResponder } from '../nats/nats-error.ts';
 
 /** A diverted write has this subject, followed by its key: `HOST.PROCESS`. */
 export const leaseProxySubject = 'troupe-join.lease';
+/**
+ * With three servers, their other writes have this prefix, and are passed on unchanged. After a reload, NATS 2.9 does not
+ * tell a returning peer where the answers to another account go, so these answers must not cross a route.
+ */
+export const relaySubject = 'troupe-join.relay';
 /** What a host may have in the bucket: enough for about 20 processes. */
 const quotaBytes = 4096;
 /** The most that JetStream adds to an entry. */
@@ -16,6 +22,8 @@ const overheadBytes = 80;
 const timeoutMs = 5_000;
 const operationHeader = 'KV-Operation';
 const rollupHeader = 'Nats-Rollup';
+/** JetStream's answer during an election. */
+const noLeader = JSON.stringify({ error: { code: 503, err_code: 10008, description: 'the stream has no leader' } });
 
 /** Counts the bytes of each host's entries until they expire. */
 export class LeaseQuota {
@@ -51,11 +59,26 @@ export function proxyLeases(connection: NatsConnection, cluster: string, countSe
     const options = { timeout: timeoutMs, ...(deletion && { headers: deletion }) };
     return (await connection.request(subject, message.data, options)).data;
   };
-  const handle = async (message: Msg) => message.respond(await write(message));
-  connection.subscribe(`${leaseProxySubject}.*.*`, {
-    // If JetStream does not answer, the host gets no answer either, and retries.
-    callback: (error, message) => void (error ?? handle(message).catch(() => {})),
-  });
+  const relay = async ({ subject, data, headers }: Msg) =>
+    (
+      await connection.request(subject.slice(relaySubject.length + 1), data, {
+        timeout: timeoutMs,
+        ...(headers && { headers }),
+      })
+    ).data;
+  serve(connection, `${leaseProxySubject}.*.*`, write);
+  serve(connection, `${relaySubject}.>`, relay);
+}
+
+function serve(
+  connection: NatsConnection,
+  subject: string,
+  write: (message: Msg) => Promise<Uint8Array | string>,
+): void {
+  const explain = (error: Error) => (hasNoResponder(error) ? noLeader : Promise.reject(error));
+  const handle = async (message: Msg) => message.respond(await write(message).catch(explain));
+  // If JetStream does not answer, the host gets no answer either, and retries.
+  connection.subscribe(subject, { callback: (error, message) => void (error ?? handle(message).catch(() => {})) });
 }
 
 /** Returns JetStream's answer to a bad request. */

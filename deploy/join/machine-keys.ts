@@ -107,7 +107,7 @@ export function natsOptionsOf(machine: JoinedMachine, account: 'cluster' | 'labs
     serverName,
     caFile: join(folder, 'ca.pem'),
     nkeyFile: keyFileOf(folder, account),
-    ...(role === 'nodes' && { jetStreamNkeyFile: keyFileOf(folder, 'store') }),
+    ...((role === 'nodes' || role === 'addon') && { jetStreamNkeyFile: keyFileOf(folder, 'store') }),
     refusals: {
       credentials: [
         `the NATS server at ${server} refuses the key of ${machine.name}, which has been revoked`,

@@ -5,6 +5,8 @@ import { escapeToken } from '../../protocol/subjects.ts';
 import { bucketName, escapeKey } from '../nats/cluster-buckets.ts';
 import { serverName } from '../nats/leader-election.ts';
 import {
+  actorPermissions,
+  addonHostPermissions,
   hostPermissions,
   inboxOf,
   labPermissions,
@@ -12,12 +14,13 @@ import {
   operatorPermissions,
   type Permissions,
   storeSubjects,
+  watcherPermissions,
   workerPermissions,
 } from '../nats/permissions.ts';
 import { formatUser } from '../nats/users.ts';
 import type { Admissions, AdmittedMachine, MemberServer } from './admissions.ts';
 import { formatServerAddress } from './join-token.ts';
-import { leaseProxySubject } from './lease-proxy.ts';
+import { leaseProxySubject, relaySubject } from './lease-proxy.ts';
 import type { ServerPlace } from './server-folder.ts';
 import { healthSubjects } from './store-watch.ts';
 
@@ -61,11 +64,15 @@ export function formatServerConfig(settings: ServerSettings, admissions: Admissi
   const { tokens, machines } = isFirst || isReplicated ? admissions : { tokens: [], machines: [] };
   // A host that is busy with its start may take longer than the default of two seconds.
   const tls = `cert_file: ${text(join(folder, 'server.pem'))}, key_file: ${text(join(folder, 'server-key.pem'))}, timeout: 10`;
+  const blocks = `${escapeToken(cluster)}.host.*.trace.blocks`;
+  const writes = [blocks, ...(['leases', 'placement'] as const).map((one) => `$KV.${bucketName(cluster, one)}.>`)];
+  const proxied = [`${leaseProxySubject}.>`, `${relaySubject}.>`];
+  const actors = machines.filter(({ role }) => role === 'actor').map(({ name }) => name);
   const ofServices: Record<ServerService, Permissions> = {
     admit: allow(['_INBOX.>'], [requestSubject('admit', undefined)]),
     nodes: allow(['_INBOX.>'], [requestSubject('nodes', undefined)]),
     server: allow(['_INBOX.>'], [requestSubject('server', undefined)]),
-    leases: allow([`$KV.${bucketName(cluster, 'leases')}.>`, '_R_.>'], [`${leaseProxySubject}.>`, `${serviceInbox}.>`]),
+    leases: allow([...writes, '_R_.>'], [...proxied, `${serviceInbox}.>`]),
     health: allow(healthSubjects, [`${serviceInbox}.>`]),
   };
   const service = (name: ServerService) => formatUser('this host', publicKeyOf(name), ofServices[name]);
@@ -76,7 +83,7 @@ export function formatServerConfig(settings: ServerSettings, admissions: Admissi
   const ofTokens = tokens.map(({ id, publicKey }) =>
     formatUser(`token ${id}`, publicKey, allow([requestSubject('admit', id)], [`${inboxOf(id)}.>`])),
   );
-  const exported = ['$JS.API.>', '$KV.>', `${leaseProxySubject}.>`, `${escapeToken(cluster)}.host.*.trace.blocks`];
+  const exported = ['$JS.API.>', '$KV.>', ...proxied, blocks];
   return [
     '# Written by Troupe at each start and each change.',
     ...(isAlone
@@ -98,7 +105,7 @@ export function formatServerConfig(settings: ServerSettings, admissions: Admissi
         service('server'),
         service('leases'),
         ...ofServers('streams', allow(['$JS.>'], ['_INBOX.>'])),
-        ...usersWith('cluster', (machine) => clusterPermissions(settings, machine)),
+        ...usersWith('cluster', (machine) => clusterPermissions(settings, machine, actors)),
       ],
     ),
     account(
@@ -106,7 +113,7 @@ export function formatServerConfig(settings: ServerSettings, admissions: Admissi
       ['jetstream: enabled'],
       usersWith('labs', ({ role }) => (role === 'worker' ? workerPermissions : labPermissions)),
     ),
-    ...machines.flatMap((machine) => storeAccount(cluster, machine)),
+    ...machines.flatMap((machine) => storeAccount(cluster, machine, isAlone)),
     '}',
     '',
   ].join('\n');
@@ -141,15 +148,22 @@ function clusterLines(
   ];
 }
 
-function clusterPermissions({ cluster, addons }: ServerSettings, { name, role, nodes }: AdmittedMachine): Permissions {
+function clusterPermissions(
+  { cluster, addons }: ServerSettings,
+  { name, role, nodes }: AdmittedMachine,
+  actors: readonly string[],
+): Permissions {
   if (role === 'operator') return operatorPermissions(cluster);
+  if (role === 'actor') return actorPermissions(cluster, name);
+  if (role === 'watcher') return watcherPermissions(cluster, name);
+  if (role === 'addon') return addonHostPermissions(cluster, name, actors);
   const isControl = role === 'control';
   const names = nodes.flatMap(({ prefix, first, count }) =>
     Array.from({ length: count }, (_, i) => `${prefix}${first + i}`),
   );
   // Node groups and stories add nodes to a control host while it runs.
   const host = { name, isControl, nodes: isControl ? ('all' as const) : names, addons, hasStoreAccount: !isControl };
-  const permissions = hostPermissions(cluster, host, []);
+  const permissions = hostPermissions(cluster, host, actors);
   const requests = [requestSubject('nodes', name), ...(isControl ? [requestSubject('server', name)] : [])];
   return { ...permissions, publish: [...permissions.publish, ...requests] };
 }
@@ -159,15 +173,15 @@ function clusterPermissions({ cluster, addons }: ServerSettings, { name, role, n
  * with only nodes reaches JetStream from an account of its own: the answers stay there, where nothing else is. Its
  * leases go through `lease-proxy.ts`.
  */
-function storeAccount(cluster: string, { name, keys }: AdmittedMachine): string[] {
+function storeAccount(cluster: string, { name, keys }: AdmittedMachine, isAlone: boolean): string[] {
   if (keys.store === undefined) return [];
   const subjects = storeSubjects(cluster, name);
   const serviceAt = (subject: string) => `service: { account: TROUPE, subject: ${JSON.stringify(subject)} }`;
-  const imports = subjects.map((one) =>
-    one === leaseSubject(cluster, name)
-      ? `  { ${serviceAt(`${leaseProxySubject}.${escapeKey(name)}.*`)}, to: ${JSON.stringify(one)} }`
-      : `  { ${serviceAt(one)} }`,
-  );
+  const divert = (from: string, to: string) => `  { ${serviceAt(to)}, to: ${text(from)} }`;
+  const imports = subjects.map((one) => {
+    if (one === leaseSubject(cluster, name)) return divert(one, `${leaseProxySubject}.${escapeKey(name)}.*`);
+    return isAlone || one.startsWith('$JS.API.') ? `  { ${serviceAt(one)} }` : divert(one, `${relaySubject}.${one}`);
+  });
   const user = formatUser(name, keys.store, allow(subjects, [`${inboxOf(name)}.>`]));
   return [account(`"STORE-${name}"`, ['imports: [', ...imports, ']'], [user])];
 }

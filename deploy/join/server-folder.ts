@@ -32,8 +32,9 @@ export interface ServerPlace {
   readonly routePort: number;
 }
 
-/** The format of the admissions once they name servers. It keeps out earlier releases, which would serve alone. */
-const formatWithServers = 2;
+/** The format of admissions with servers or newer roles. It keeps out the releases that would misread them. */
+const secondFormat = 2;
+const rolesOfFirstFormat: readonly string[] = ['nodes', 'control', 'worker', 'operator'];
 const backupFix = 'restore it from a backup, or remove its folder and join all machines again';
 
 /** The files of a server. All methods throw DataError. */
@@ -45,11 +46,13 @@ export class ServerFolder {
   }
 
   readAdmissions(): Admissions | undefined {
-    return this.#read('admissions.json', formatWithServers);
+    return this.#read('admissions.json', secondFormat);
   }
 
   storeAdmissions(admissions: Admissions): void {
-    storeVersioned(this.path, 'admissions.json', admissions, admissions.servers && formatWithServers);
+    const { tokens, machines, servers } = admissions;
+    const isFirstFormat = !servers && [...tokens, ...machines].every(({ role }) => rolesOfFirstFormat.includes(role));
+    storeVersioned(this.path, 'admissions.json', admissions, isFirstFormat ? undefined : secondFormat);
   }
 
   readAuthority(): CertificateWithKey | undefined {

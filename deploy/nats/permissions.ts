@@ -135,6 +135,23 @@ export function hostPermissions(cluster: string, host: PermittedHost, actors: re
   };
 }
 
+/**
+ * Returns the permissions of a host that runs only add-ons of its own, on a served NATS. Of all components, it reaches only
+ * the API servers and DNS. The subjects for its add-on have the host's name.
+ */
+export function addonHostPermissions(cluster: string, name: string, actors: readonly string[]): Permissions {
+  const c = escapeToken(cluster);
+  const permissions = hostPermissions(cluster, { name, isControl: false, nodes: [], hasStoreAccount: true }, actors);
+  const ofAddon = [`${c}.addon.${name}`, `${c}.addon.${name}.>`];
+  const services = ['apiserver', 'apiserver.*', 'dns', 'bridge.watches'].map((one) => `${c}.master.${one}`);
+  const rest = permissions.publish.filter((one) => !one.startsWith(`${c}.master.`) && !one.startsWith(`${c}.node.`));
+  return {
+    ...permissions,
+    publish: [...services, ...ofAddon, ...rest],
+    subscribe: [...permissions.subscribe, ...ofAddon],
+  };
+}
+
 /** Returns the permissions of an operator who uses `troupe cluster hosts`, `actors`, `fault` and `record`. */
 export function operatorPermissions(cluster: string): Permissions {
   const c = escapeToken(cluster);

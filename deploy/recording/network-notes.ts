@@ -24,7 +24,7 @@ export interface NotedHost {
 
 const checkEveryMs = 250;
 /** After so many checks without a sign of life, a server or a host counts as silent. */
-const silentChecks = 5;
+const silentChecks = 6;
 
 /** Counts the checks since a value last changed. */
 class Pulse {

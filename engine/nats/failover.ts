@@ -13,7 +13,7 @@ export const failoverCheckMs = 500;
 /** After so many checks without a message or a pong, the other servers are asked. */
 const silentChecksMax = 4;
 /** The checks between two looks at the server on this machine, and before the first one after it was of no use. */
-const returnChecks = { usual: 4, afterLeaving: 60 };
+const returnChecks = { usual: 4, afterLeaving: 40, most: 1_200 };
 
 /** Why this side has ended a connection. */
 export type MoveReason = 'silent' | 'no JetStream' | 'own server';
@@ -39,6 +39,7 @@ export class Failover {
   /** The server for which the connection was ended. */
   #next: string | undefined;
   #losses = 0;
+  #leaves = 0;
   #isLooking = false;
 
   constructor(options: FailoverOptions) {
@@ -68,7 +69,9 @@ export class Failover {
       const own = await findOwn(pool.all());
       const others = await this.#reach(pool.all().filter((server) => server !== pool.current()));
       const other = others.find(({ server }) => !own.includes(server)) ?? others[0];
-      if (other !== undefined) this.#checksUntilReturn = returnChecks.afterLeaving;
+      if (other === undefined) return undefined;
+      // A server announces a peer for minutes after their link is cut, so each return in vain doubles the wait.
+      this.#checksUntilReturn = Math.min(returnChecks.afterLeaving * 2 ** this.#leaves++, returnChecks.most);
       return other;
     });
   }

@@ -5,11 +5,13 @@
     python3 labeller.py nats://127.0.0.1:4222
 
 With a key from `troupe generate nats-users`, install 'nats-py[nkeys]' and set NATS_NKEY=users/labeller.nk.
+The line of `troupe cluster token actor`, with `--name labeller`, prints that variable and NATS_CA.
 """
 
 import asyncio
 import json
 import os
+import ssl
 import sys
 
 import nats
@@ -81,9 +83,11 @@ async def label(nc, pod):
 
 
 async def main(url):
+    ca = os.environ.get("NATS_CA")
     nc = await nats.connect(
         url,
         inbox_prefix=f"_INBOX.{NAME}",
+        tls=ssl.create_default_context(cafile=ca) if ca else None,
         nkeys_seed=os.environ.get("NATS_NKEY"),
         max_reconnect_attempts=-1,
     )

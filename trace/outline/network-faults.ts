@@ -137,7 +137,7 @@ class Diagnosis {
     for (const cut of this.#log.cuts) {
       const { host, other } = cut;
       const [server, otherServer] = [host, other].map((one) => this.#log.connectionOf(one, cut.fromMs)?.ownServer);
-      const fromMs = this.#silenceOf(host, other, cut.fromMs - silenceMinMs / 2)?.fromMs ?? cut.fromMs;
+      const fromMs = this.#silenceOf(host, other, cut.fromMs, silenceMinMs)?.fromMs ?? cut.fromMs;
       const period = spanOf([{ ...cut, fromMs }]);
       const isAcross = (loss: LostConnection) =>
         loss.lost.server === server || (loss.host === host && loss.lost.server === otherServer);
@@ -159,8 +159,7 @@ class Diagnosis {
 
   /** A server has failed if all its hosts have lost it. If some have not, the others have lost their way to it. */
   #findLostServers(): void {
-    const isFailure = ({ how, fromMs, toMs }: LostConnection) =>
-      how === 'closed' || (how === 'silent' && toMs - fromMs >= silenceMinMs);
+    const isFailure = ({ how }: LostConnection) => how !== 'moved';
     for (let first = this.#open.find(isFailure); first !== undefined; first = this.#open.find(isFailure)) {
       const { lost, fromMs, how } = first;
       const losses = this.#take(
@@ -282,8 +281,8 @@ class Diagnosis {
     );
   }
 
-  #silenceOf(host: string, other: string, atMs: number): NotedPeriod | undefined {
-    return this.#log.silences.find((one) => one.host === host && one.other === other && includes(one, atMs));
+  #silenceOf(host: string, other: string, atMs: number, marginMs = 0): NotedPeriod | undefined {
+    return this.#log.silences.find((one) => one.host === host && one.other === other && includes(one, atMs, marginMs));
   }
 
   #machineOf(host: string, atMs: number): string | undefined {

@@ -29,8 +29,10 @@ export function outageAt(facts: RunFacts, address: string, fromMs: number, toMs 
   // Requests do not wait for the data folder, but etcd does.
   const isHit = (event: HostOutageEvent) =>
     event.host === host && (event.how !== 'unwritable' || address.includes('.master.etcd.'));
+  // The other servers learn a moment later that a host has connected.
+  const endOf = ({ how, untilMs }: HostOutageEvent) => untilMs + (how === 'no contact' ? outageErrorMs : 0);
   return facts.events.ofHosts.findLast(
-    (event) => isHit(event) && event.atMs - outageErrorMs <= toMs && fromMs <= event.untilMs,
+    (event) => isHit(event) && event.atMs - outageErrorMs <= toMs && fromMs <= endOf(event),
   );
 }
 

@@ -34,7 +34,7 @@ export function explainAbsentHost(facts: RunFacts, tried: Try, subject: string):
     return undefined;
   for (const address of [hop.to, hop.from]) {
     const event = outageAt(facts, address, hop.atMs, endedMs);
-    if (event === undefined || (!isHeldUp && wasWorking(event, endedMs))) continue;
+    if (event === undefined || (!isHeldUp && couldAnswer(event, endedMs, isBetweenHosts(facts, hop)))) continue;
     const reached = isHeldUp || hop.arrivedMs === undefined ? hop.from : hop.to;
     const went = detail(`${subject} was last seen at ${placeOf(facts, reached)}.`);
     return chain(went, explainAbsence(facts, event, describeEnd(facts, address, hop)));
@@ -42,9 +42,10 @@ export function explainAbsentHost(facts: RunFacts, tried: Try, subject: string):
   return undefined;
 }
 
-/** Returns whether the programs of a host could work until a time. A host knows exactly when it began to stall. */
-function wasWorking({ how, atMs }: HostOutageEvent, untilMs: number): boolean {
-  return how === 'cut off' || how === 'no contact' || (how === 'stalled' && untilMs < atMs);
+/** Returns whether an answer could have come until a time. A host knows exactly when it began to stall. */
+function couldAnswer({ how, atMs }: HostOutageEvent, untilMs: number, isFromOtherHost: boolean): boolean {
+  if (how === 'cut off' || how === 'no contact') return !isFromOtherHost;
+  return how === 'stalled' && untilMs < atMs;
 }
 
 const placeOf = (facts: RunFacts, address: string) => nodeOf(address) ?? facts.nameOf(address);

@@ -121,6 +121,7 @@ export const longFiles = {
     'test/hosts/compose.live.test.ts': ['deploy/compose', 'deploy/container'],
     'test/hosts/five-hosts.live.test.ts': ['deploy/hosts', 'engine/nats'],
     'test/hosts/mishaps.live.test.ts': ['trace/outline', 'trace/hosts', 'replay/why/explain'],
+    'test/join/three-machines.live.test.ts': ['deploy/join', 'engine/nats'],
     'test/packed.live.test.ts': ['cli/build', 'lab/controller/harness', 'package.json'],
   },
 } satisfies Record<string, Record<string, string[]>>;

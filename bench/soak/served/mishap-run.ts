@@ -9,6 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type JoinedMachine, joinedFolder, joinedMachines, natsOptionsOf } from '../../../deploy/join/machine-keys.ts';
 import { seedOf, splitRandom } from '../../../engine/hash/random.ts';
 import { connectNats } from '../../../engine/nats/nats-client.ts';
+import { groupBy } from '../../../protocol/multimap.ts';
 import { ApiClient } from '../api-client.ts';
 import { Audit } from '../audit.ts';
 import { names } from '../hosts.ts';
@@ -17,6 +18,7 @@ import { createNetwork } from '../machine.ts';
 import { startWorkloads, untilWorkloadsAreReady } from '../workloads.ts';
 import { describeMishap, type Mishap, planMishaps } from './mishap-plan.ts';
 import { ServedCluster, untilPrinted } from './served-cluster.ts';
+import { judgeWhy } from './why-check.ts';
 
 const everyone = [...names.control, ...names.workers];
 const configMaps = '/api/v1/namespaces/default/configmaps';
@@ -50,6 +52,7 @@ export async function runMishaps(count: number, seed: string, folder: string): P
       untilWorkloadsAreReady(clients, everyone.length).then(() => cluster.untilWhole()),
     );
   let servers = await untilWhole();
+  const done: Mishap[] = [];
 
   for (const [i, drawn] of planMishaps(seed, count, names.control, names.workers).entries()) {
     // A machine with only nodes needs no other link than that to its server.
@@ -58,6 +61,7 @@ export async function runMishaps(count: number, seed: string, folder: string): P
         ? { ...drawn, other: servers.get(drawn.machine) ?? '' }
         : drawn;
     const text = `${i + 1}: ${describeMishap(mishap)}`;
+    done.push(mishap);
     const healthy = everyone.filter((name) => name !== mishap.machine || !isLossOfMachine(mishap));
     const fences = healthy.map((name) => countFences(cluster, name));
     const recorder = cluster.startCommand(`record-${i + 1}`, [
@@ -102,10 +106,23 @@ export async function runMishaps(count: number, seed: string, folder: string): P
   await audit.finish();
   await nats.close();
   await cluster.stop();
+  audit.report(await askWhy(cluster, done, folder));
   console.log(
     `seed ${seed}: ${count} mishaps, ${audit.ledger.count('acknowledged')} acknowledged writes, ${audit.problems.size} problems`,
   );
   return audit.problems.size === 0;
+}
+
+/** Asks why each recorded mishap has cost requests or writes, and prints the score. Returns the wrong answers. */
+async function askWhy(cluster: ServedCluster, mishaps: readonly Mishap[], folder: string): Promise<string[]> {
+  const answers = [];
+  for (const [i, mishap] of mishaps.entries()) {
+    const text = await cluster.run(['trace', 'why', '--all', join(folder, `${i + 1}.troupe`)]);
+    answers.push({ number: i + 1, text, verdict: judgeWhy(text, mishap, everyone) });
+  }
+  for (const [verdict, all] of groupBy(answers, (one) => one.verdict))
+    console.log(`why, ${verdict}: ${all.length} (${all.map(({ number }) => number).join(', ')})`);
+  return answers.filter(({ verdict }) => verdict === 'wrong').map(({ number, text }) => `why in ${number}:\n${text}`);
 }
 
 function isLossOfMachine({ kind }: Mishap): boolean {

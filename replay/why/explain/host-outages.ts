@@ -3,6 +3,7 @@
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { nodeAddress, nodeOf } from '../../../protocol/subjects.ts';
 import { keepsActors } from '../../../trace/outline/host-log.ts';
+import type { FailedApiRequest } from '../facts/api-outcomes.ts';
 import type { PodCourse } from '../facts/object-courses.ts';
 import type { HostOutageEvent } from '../facts/outside-events.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
@@ -53,6 +54,21 @@ export function explainAbsenceOnWay(
     const event = outageAt(facts, address, fromMs, toMs);
     const node = nodeOf(address);
     if (event !== undefined) return explainAbsence(facts, event, node ? `The node ${node}` : 'Their client');
+  }
+  return undefined;
+}
+
+/** Explains a write that etcd did not complete, if the host of its client or of a member was away meanwhile. */
+export function explainLostWrite(
+  facts: RunFacts,
+  { client, status, call, sentMs, atMs }: FailedApiRequest,
+): Explanation | undefined {
+  if (call !== undefined || (status?.code ?? 500) < 500) return undefined;
+  const members = [...facts.processes.lives.keys()].filter((address) => /\.master\.etcd\.\d+$/.test(address));
+  for (const address of [client, ...members]) {
+    const event = outageAt(facts, address, sentMs, atMs);
+    if (event !== undefined)
+      return explainAbsence(facts, event, address === client ? 'The client' : 'A member of etcd');
   }
   return undefined;
 }

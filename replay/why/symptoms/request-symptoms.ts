@@ -7,6 +7,7 @@ import { answerOf, describePeriod, type WhyAnswer } from '../answers.ts';
 import type { CauseCandidate, PlayedRerun } from '../cure/reruns.ts';
 import { chain } from '../explain/explanation.ts';
 import { explainOutage } from '../explain/faults.ts';
+import { explainLostWrite } from '../explain/host-outages.ts';
 import { explainTry } from '../explain/tries.ts';
 import { type FailedApiRequest, isRoutine, writeKeyOf } from '../facts/api-outcomes.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
@@ -93,7 +94,7 @@ function writeSymptom(facts: RunFacts, key: string, attempts: readonly FailedApi
   const { type, target, status, call, atMs } = attempts.at(-1) as FailedApiRequest;
   const period = describePeriod(facts, first.sentMs, atMs, false);
   const why = status?.message?.replace(/\.$/, '') ?? 'the API server did not answer';
-  const outage = status === undefined && explainOutage(facts, 'apiserver', atMs);
+  const outage = (status === undefined && explainOutage(facts, 'apiserver', atMs)) || explainLostWrite(facts, first);
   const answer = answerOf(`A client could not ${describeWrite(type, target)} ${period}: ${why}.`, [
     chain(call && explainTry(facts, call, 'The call'), outage),
   ]);

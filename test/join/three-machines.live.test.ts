@@ -1,0 +1,122 @@
+/**
+ * Goal: a cluster from join lines does all that it did while its first machine has no power, and can replace it.
+ *
+ * Method: the built program on loopback. Each machine is a home folder of its own. SIGSTOP stands for a power cut, since
+ * it leaves the sockets open and silent.
+ */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
+import { afterAll, expect, test } from 'vitest';
+import { describeOnEachServer } from '../../engine/nats/testing/each-server.ts';
+import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
+import { eventually } from '../hosts/eventually.ts';
+import { loopbackMachines } from './loopback-machines.ts';
+
+describeOnEachServer('three control machines', () => {
+  const { root, start, run } = loopbackMachines();
+  const hosts = new Map<string, ReturnType<typeof start> & { line: string }>();
+  const frozen: number[] = [];
+  const host = (name: string) => hosts.get(name) as ReturnType<typeof start> & { line: string };
+  const namespace = 'default';
+
+  function startHost(name: string, line: string) {
+    hosts.set(name, { ...start(name, `${line} --name ${name} --data-dir ${name}/data`), line });
+    return host(name);
+  }
+
+  function cutPower(name: string): void {
+    const server = JSON.parse(readFileSync(join(root, name, 'data', 'nats', 'process.json'), 'utf8'));
+    frozen.push(server.pid, host(name).child.pid as number);
+    for (const pid of frozen) process.kill(pid, 'SIGSTOP');
+  }
+
+  function killFrozen(): void {
+    for (const pid of frozen.splice(0)) process.kill(pid, 'SIGKILL');
+  }
+  afterAll(killFrozen);
+
+  function apiOf(name: string): CoreV1Api {
+    const config = new KubeConfig();
+    config.loadFromFile(join(root, name, 'data', 'kubeconfig'));
+    return config.makeApiClient(CoreV1Api);
+  }
+
+  const acknowledged: string[] = [];
+  async function write(name: string): Promise<void> {
+    const create = () =>
+      apiOf(name).createNamespacedConfigMap({ namespace, body: { metadata: { generateName: 'x-' } } });
+    acknowledged.push((await eventually('a write', () => create().catch(() => undefined))).metadata?.name ?? '');
+  }
+
+  const untilListed = (machine: string, pattern: RegExp) =>
+    eventually(`${pattern}`, async () => pattern.test((await start(machine, 'cluster hosts').ended).text) || undefined);
+
+  test('form a cluster from the printed line, which keeps what the first server had recorded', async () => {
+    const first = startHost(
+      'a',
+      `up --serve-nats 127.0.0.1:${await reservePort()} --control-plane 3 --nodes 0 --port 0`,
+    );
+    const printed = await first.until(/waiting for 2 more control machines[\s\S]*Ctrl-C/);
+    const [line = ''] = /troupe cluster join .*control-plane/.exec(printed) ?? [];
+    expect(await run('a', 'cluster hosts')).toContain('The cluster lacks a majority of etcd.');
+    await startHost('b', line).until(/Ctrl-C/);
+    await write('b');
+    expect(await run('a', 'cluster hosts')).toContain(
+      'would not survive the loss of host a (NATS, etcd) or host b (etcd).',
+    );
+    await run('a', 'trace record -o before.troupe --for 1s');
+    await startHost('c', line).until(/NATS runs on a, b and c[\s\S]*Ctrl-C/);
+    await untilListed('c', /survives the loss of any one host, but not of machine/);
+    expect(await run('c', 'trace record -o fetched.troupe --since 1h')).toMatch(/\d+ messages of 2 hosts/);
+  });
+
+  test('without the first take writes, machines, faults and recordings, and revoke', async () => {
+    cutPower('a');
+    await write('b');
+    const nodes = startHost('n', `${await run('b', 'cluster token')} --nodes 1`);
+    await nodes.until(/nodes ready 1\/1/);
+    await untilListed(
+      'c',
+      /^a +gone[\s\S]*would not survive the loss of host b \(NATS, etcd, dns\) or host c \(NATS, etcd\)/m,
+    );
+    expect((await start('c', 'fault cut n-1 --for 1s').ended).text).toContain('n: in force');
+    expect(await run('c', 'trace record -o during.troupe --for 2s')).toMatch(/messages of 3 hosts/);
+    await run('c', 'cluster token --revoke n');
+    expect(await nodes.ended).toMatchObject({ code: 1, text: expect.stringContaining('has been revoked') });
+  });
+
+  test('replace the first, which cannot come back', async () => {
+    await run('b', 'cluster token --revoke a');
+    expect((await start('b', 'cluster token --revoke c').ended).text).toContain('one of the last two NATS servers');
+    await run('b', 'cluster hosts --forget-etcd 0');
+    await startHost('d', `${await run('b', 'cluster token control')} --take-over a`).until(/NATS runs on b, c and d/);
+    await untilListed('d', /survives the loss of any one host/);
+    killFrozen();
+    await host('a').ended;
+    expect(await startHost('a', host('a').line).ended).toMatchObject({
+      code: 1,
+      text: expect.stringContaining('machine a: has been revoked'),
+    });
+  });
+
+  test('survive the loss of another one', async () => {
+    await write('d');
+    cutPower('b');
+    await write('d');
+    await run('d', 'cluster token worker');
+    killFrozen();
+  });
+
+  test('end together, and any two start again with all acknowledged writes', async () => {
+    for (const name of ['c', 'd']) host(name).child.kill('SIGTERM');
+    for (const name of ['c', 'd']) expect(await host(name).ended).toMatchObject({ code: 0 });
+    await startHost('c', host('c').line).until(/waiting for b or d/);
+    await startHost('d', host('d').line).until(/Ctrl-C/);
+    await host('c').until(/Ctrl-C/);
+    await write('c');
+    const { items } = await apiOf('c').listNamespacedConfigMap({ namespace });
+    expect(items.map(({ metadata }) => metadata?.name)).toEqual(expect.arrayContaining(acknowledged));
+  });
+});

@@ -10,8 +10,8 @@ import { parseServerAddress, type ServerAddress } from '../../deploy/join/join-t
 import type { JoinedMachine } from '../../deploy/join/machine-keys.ts';
 import { serversWanted } from '../../deploy/join/member-servers.ts';
 import { ServedNats } from '../../deploy/join/served-nats.ts';
-import { ServerFolder, type ServerPlace } from '../../deploy/join/server-folder.ts';
-import { chooseListenAddress, chooseRoutePort } from '../../deploy/join/server-place.ts';
+import { ServerFolder } from '../../deploy/join/server-folder.ts';
+import { chooseListenAddress, chooseRoutePort, type ServerPlace } from '../../deploy/join/server-place.ts';
 import { findServerProgram } from '../../deploy/join/server-process.ts';
 import type { RunState } from '../../deploy/live/run-file.ts';
 import { readBucketReplicas } from '../../deploy/nats/bucket-replicas.ts';

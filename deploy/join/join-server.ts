@@ -4,6 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type DetailedPeerCertificate } from 'node:tls';
 import { type NatsConnection, nkeys } from 'nats';
 import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
@@ -46,6 +47,7 @@ export interface JoinRefusal {
 const connectTimeoutMs = 10_000;
 /** An answer includes a reload of the server. */
 const answerTimeoutMs = 30_000;
+const revocationCheckMs = 1_000;
 
 /** Joins with a token, and stores the machine in a folder. @throws HostsError, NatsConnectionError, DataError */
 export async function joinServer(
@@ -107,16 +109,20 @@ export function requestServer(connection: NatsConnection, enrolment: Enrolment):
 }
 
 /** Rejects once the server no longer takes the key of a connection. */
-export function whenRevoked(client: NatsClient, options: NatsOptions): Promise<never> {
-  return new Promise((_resolve, reject) => {
-    client.onEvent(({ what, text }) => {
-      if (what !== 'error' || !/authorization violation/i.test(text)) return;
-      connectNats({ ...options, connectTimeoutMs: 0 }).then(
-        (other) => other.close(),
-        (error) => error instanceof NatsConnectionError && error.kind === 'credentials' && reject(error),
-      );
-    });
+export async function whenRevoked(client: NatsClient, options: NatsOptions): Promise<never> {
+  await new Promise<void>((resolve) => {
+    client.onEvent(({ what, text }) => what === 'error' && /authorization violation/i.test(text) && resolve());
   });
+  // Servers learn of a revocation one after the other, so one that still takes the key settles nothing.
+  while (!client.nats.isClosed()) {
+    try {
+      if (!client.isConnected) await (await connectNats({ ...options, connectTimeoutMs: 0 })).close();
+    } catch (error) {
+      if (error instanceof NatsConnectionError && error.kind === 'credentials') throw error;
+    }
+    await sleep(revocationCheckMs, undefined, { ref: false });
+  }
+  return new Promise(() => {});
 }
 
 async function askWithToken<Answer>(
@@ -167,7 +173,7 @@ async function ask<Answer>(connection: NatsConnection, subject: string, request:
         throw new HostsError('nats', `the control host at ${connection.getServer()}`, 'does not answer', fix);
       }
       // A restart of NATS loses a request, and its host may connect later than this one. All requests can be repeated.
-      await new Promise((resolve) => setTimeout(resolve, 250));
+      await sleep(250);
     }
   }
 }

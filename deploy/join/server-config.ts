@@ -21,7 +21,7 @@ import { formatUser } from '../nats/users.ts';
 import type { Admissions, AdmittedMachine, MemberServer } from './admissions.ts';
 import { formatServerAddress } from './join-token.ts';
 import { leaseProxySubject, relaySubject } from './lease-proxy.ts';
-import type { ServerPlace } from './server-folder.ts';
+import type { ServerPlace } from './server-place.ts';
 import { healthSubjects } from './store-watch.ts';
 
 /** What does not change while a server runs. */

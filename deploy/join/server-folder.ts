@@ -14,22 +14,15 @@ import { existsSync, readFileSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Admissions } from './admissions.ts';
 import { provideKey } from './join-server.ts';
-import { formatServerAddress, type ServerAddress } from './join-token.ts';
+import { formatServerAddress } from './join-token.ts';
 import { readVersioned, storePrivately, storeVersioned } from './machine-keys.ts';
 import type { UnnamedServer } from './member-servers.ts';
+import type { ServerPlace } from './server-place.ts';
 
 /** A certificate and its private key, in PEM. */
 export interface CertificateWithKey {
   readonly certificate: string;
   readonly key: string;
-}
-
-/** Where a server listens, and how other machines reach it. */
-export interface ServerPlace {
-  readonly listen: ServerAddress;
-  readonly advertisedHost: string;
-  /** The port for the other servers. */
-  readonly routePort: number;
 }
 
 /** The format of admissions with servers or newer roles. It keeps out the releases that would misread them. */

@@ -7,6 +7,14 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { ServerAddress } from './join-token.ts';
 
+/** Where a server listens, and how other machines reach it. */
+export interface ServerPlace {
+  readonly listen: ServerAddress;
+  readonly advertisedHost: string;
+  /** The port for the other servers. */
+  readonly routePort: number;
+}
+
 /** NATS's own defaults are 4222 for clients, and 6222 for routes. */
 const routePortOffset = 2_000;
 /** Ports below those that systems give to outgoing connections, so that one is still free after a restart. */

@@ -34,11 +34,16 @@ export class GroupMembers {
   readonly #probes = new Map<number, { readonly group: ProbedGroup; readonly round: number }>();
   #round = 0;
 
-  /** The groups in `usual` are probed even before their first message. */
+  /** The groups in `usual` are probed even before their first message, and are suspect until their first probes are judged. */
   constructor(inbox: string, usual: readonly string[], probe: (group: string, reply: string) => void) {
     this.#inbox = inbox;
     this.#probe = probe;
-    for (const subject of usual) this.#groupOf(subject).usedIn = Number.POSITIVE_INFINITY;
+    for (const subject of usual)
+      this.#groups.set(subject, {
+        members: new Map(),
+        suspectUntil: answerRounds + 1,
+        usedIn: Number.POSITIVE_INFINITY,
+      });
   }
 
   /** Returns the subject of the member that gets the next frame; undefined to let NATS choose. */

@@ -16,7 +16,7 @@ import { type NatsEvent, toErrorEvent, toMoveEvent, toNatsEvent } from './nats-e
 import { payloadLimitOf } from './payload-limit.ts';
 import { RefusalSummary } from './refusal-summary.ts';
 import { localServersAmong, reachServers } from './server-choice.ts';
-import { addServers, serverPoolOf } from './server-pool.ts';
+import { addServers, discardAttempt, followAnnouncements, serverPoolOf } from './server-pool.ts';
 
 export type { NatsOptions } from './credentials.ts';
 export type { NatsEvent } from './nats-event.ts';
@@ -136,6 +136,8 @@ export class NatsClient {
 
   async #watch(): Promise<void> {
     for await (const status of this.nats.status()) {
+      // The library reports each attempt that a server refuses as another loss, and later as another return.
+      if (status.type === (this.#isConnected ? 'reconnect' : 'disconnect')) continue;
       if (status.type === 'disconnect' || status.type === 'close') this.#isConnected = false;
       if (status.type === 'reconnect') {
         this.#isConnected = true;
@@ -149,6 +151,7 @@ export class NatsClient {
     }
     this.#stopHeartbeat();
     this.#refusals.close();
+    void this.nats.closed().then(() => discardAttempt(this.nats));
   }
 
   #storeServers(): void {
@@ -231,6 +234,7 @@ async function openConnection(options: ConnectOptions): Promise<NatsClient> {
       checkCertificate(credentials, greeting);
       const nats = await attemptConnection({ ...credentials, servers }, options, greeting?.isSilent === true);
       addServers(nats, credentials.servers);
+      if (!options.isPinned) followAnnouncements(nats);
       const client = new NatsClient(nats, clock, options);
       setJetStreamDomain(client.nats, options.domain);
       client.onEvent(onEvent);
@@ -278,7 +282,8 @@ function attemptConnection(
   return connect({
     servers,
     noRandomize: true,
-    ignoreClusterUpdates: options.isPinned ?? false,
+    // Until it is connected: the timeout at an announced server that is down would hide why the others refuse it.
+    ignoreClusterUpdates: true,
     name: options.name,
     noEcho: options.noEcho ?? false,
     reconnect: true,

@@ -141,6 +141,7 @@ export class NatsTransport implements Transport {
       this.#sendQueue.locate(group, reply),
     );
     for (const pattern of [...options.ownSubjects, `${inbox}.*`]) this.addLocalPattern(pattern);
+    this.#groups.nextRound();
     this.#removeListener = client.onEvent((event) => this.#handleEvent(event));
     this.#stopMaintaining = every(client.clock, maintenanceMs, () => this.#maintain());
   }

@@ -7,8 +7,15 @@ import type { NatsConnection } from 'nats';
 
 interface LibraryProtocol {
   /** The library dials the first of these next. */
-  readonly servers: { getServers(): { readonly listen: string; gossiped: boolean }[]; addServer(server: string): void };
-  readonly transport: { close(): Promise<void> };
+  readonly servers: {
+    getServers(): { readonly listen: string; gossiped: boolean }[];
+    addServer(server: string): void;
+    update(info: unknown): void;
+  };
+  readonly transport: { close(): Promise<void>; discard(): void };
+  readonly options: { ignoreClusterUpdates: boolean };
+  /** Set while it is dialing. */
+  readonly connectPromise: unknown;
   dialLoop(): Promise<void>;
 }
 
@@ -37,6 +44,18 @@ export function addServers(nats: NatsConnection, addresses: readonly string[]): 
   }
 }
 
+/** Lets a connection use the servers that its cluster announces, from now on. */
+export function followAnnouncements(nats: NatsConnection): void {
+  const { options, servers } = protocolOf(nats);
+  options.ignoreClusterUpdates = false;
+  servers.update(nats.info ?? {});
+}
+
+/** Ends the attempt of a closed connection that still waits for a greeting. It would keep the process alive. */
+export function discardAttempt(nats: NatsConnection): void {
+  protocolOf(nats).transport.discard();
+}
+
 /** Returns the pool of a connection. */
 export function serverPoolOf(nats: NatsConnection): ServerPool {
   const protocol = protocolOf(nats);
@@ -49,6 +68,8 @@ export function serverPoolOf(nats: NatsConnection): ServerPool {
     chooseBy(choose) {
       const dial = protocol.dialLoop.bind(protocol);
       protocol.dialLoop = async () => {
+        // Each attempt that a server refuses counts as another loss.
+        if (protocol.connectPromise) return dial();
         const chosen = await choose();
         protocol.servers.getServers().sort((a, b) => Number(b.listen === chosen) - Number(a.listen === chosen));
         return dial();

@@ -181,6 +181,23 @@ test('one host has the actors; when it stops it tells their clients, and another
   expect((await nats.request('c.actor.me.join', '')).body.address).toBe('c.host.b.actor.me');
 });
 
+test('a host without power keeps its share of the messages only until its lease has expired', async () => {
+  const nats = new MemoryBroker();
+  let hasLease = true;
+  for (const host of ['a', 'b'])
+    await nats.addHost(new Engine({ seed: 1, definitions: [] }), host, {
+      hasLease: async (other) => other !== 'a' || hasLease,
+    });
+  nats.silent.add('a');
+  await nats.time.pass(10_000);
+  // It may only be frozen, and would then carry out the same message.
+  const early = nats.open('c.actor.me.join', '');
+  hasLease = false;
+  await nats.time.pass(4_000);
+  expect(early.messages()).toEqual([]);
+  expect((await nats.request('c.actor.me.join', '')).body.address).toBe('c.host.b.actor.me');
+});
+
 test('of two hosts that both took the actors, the later one resigns; so does one that is cut off', async () => {
   const nats = new MemoryBroker();
   const valid = { a: true, b: true };

@@ -1,5 +1,5 @@
 /**
- * Goal: the guide from one laptop to five machines is right: its commands, typed as they are written, print what it
+ * Goal: the guide from one laptop to several machines is right: its commands, typed as they are written, print what it
  * shows.
  *
  * Method: containers with a shell are the machines. They have 10 nodes each instead of 100, which would only take longer.
@@ -19,13 +19,9 @@ const outputs = new Map<TranscriptStep, readonly string[]>();
 const chapters = [...new Set(examples.map(({ chapter }) => chapter))];
 /** The page's name for the terminal outside the machines, where they are switched off and on. */
 const outsideMachines = 'outside';
-/** The NATS servers that the reader of a chapter has already. */
-const existingServers = ['nats-1', 'nats-2', 'nats-3'];
-/** The number of nodes of a host, their names, and the folder of the examples. */
+/** The number of nodes of a host, and the folder of the examples. */
 const onMachines: readonly [written: string, here: string][] = [
   ['--nodes 100', '--nodes 10'],
-  ['machine-4-100', 'machine-4-10'],
-  ['machine-5-100', 'machine-5-10'],
   ['examples/', '/opt/troupe/examples/'],
 ];
 const containers = useContainers();
@@ -56,16 +52,6 @@ function withToken(command: string): string {
   const printed = [...terminals.values()].flat().map(({ output }) => output);
   const token = [...printed.join('\n').matchAll(/--token ([^\s…]+)/g)].at(-1)?.[1];
   return command.replace('--token …', `--token ${token}`);
-}
-
-/** Starts the servers that an example names, with the user on the page. */
-async function startExistingServers(chapter: readonly Transcript[]): Promise<void> {
-  const commands = chapter.flatMap(({ steps }) => steps.map(({ command = '' }) => command));
-  if (!commands.some((command) => command.includes('//nats-1'))) return;
-  const routes = existingServers.map((name) => `nats://${name}:6222`).join(',');
-  const words = ['--cluster_name', 'nats', '--cluster', 'nats://0.0.0.0:6222', '--routes', routes];
-  const user = ['--user', 'troupe', '--pass', 'secret'];
-  await Promise.all(existingServers.map((name) => containers.nats(name, [...words, ...user])));
 }
 
 async function openTerminal(name: string): Promise<Terminal> {
@@ -114,7 +100,6 @@ afterAll(() => Promise.all([...terminals.values()].flat().map((terminal) => term
 
 test.each(chapters)('%s', async (chapter) => {
   const ofChapter = examples.filter((example) => example.chapter === chapter);
-  await startExistingServers(ofChapter);
   // All machines get their addresses before the first command names them.
   for (const name of new Set(ofChapter.flatMap((example) => example.machines)))
     if (name !== outsideMachines) await startedMachine(name);

@@ -104,6 +104,7 @@ export const longFiles = {
     'test/flight-recorder.live.test.ts': ['trace/flight', 'deploy/recording'],
     'test/join/failed-write.live.test.ts': ['deploy/join'],
     'test/join/join-line.live.test.ts': ['deploy/join', 'cli/cluster'],
+    'test/join/own-actor.live.test.ts': ['deploy/join', 'deploy/hosts'],
     'test/join/served-nats.live.test.ts': ['deploy/join', 'deploy/nats'],
     'test/join/several-hosts.live.test.ts': ['cli/hosts'],
     'test/lab-workers.live.test.ts': ['lab/runs/workers'],

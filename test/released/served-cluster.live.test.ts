@@ -1,10 +1,11 @@
 /**
  * Goal: both machines of a cluster that an earlier release served start again on their folders, without a new token.
+ * Its NATS can then grow to three servers.
  *
  * Method: the built program on loopback. `first` is the data folder of host a, and `joined` the home folder of host b.
  */
 
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -71,6 +72,21 @@ test.skipIf(!hasNatsServer).each(served)('the cluster of $name keeps its objects
   await expect
     .poll(() => api.readNamespacedPod({ namespace, name: 'new' }))
     .toMatchObject({ spec: { nodeName: 'b-1' }, status: { phase: 'Running' } });
+  // Its one member of etcd stays where it is, so the further machines ask for a server by its address.
+  const env = { PATH: process.env.PATH, HOME: join(cwd, 'home') };
+  const line = execFileSync(process.execPath, [join(builtProgram(), 'cli', 'main.js'), 'cluster', 'token', 'control'], {
+    env,
+    stdio: 'pipe',
+  });
+  const [words] = /cluster join \S+ --token \S+/.exec(String(line)) ?? [];
+  const more = [];
+  for (const name of ['c', 'd'])
+    more.push(
+      await startHost(cwd, name, `${words} --name ${name} --nodes 1 --serve-nats 127.0.0.1:${await reservePort()}`),
+    );
+  expect(more[1]?.printed).toContain('NATS runs on a, c and d');
   await joined.stop();
+  await (await startHost(cwd, 'joined', `cluster join ${address} --nodes 1`)).stop();
+  await Promise.all(more.map(({ stop }) => stop()));
   await first.stop();
 });

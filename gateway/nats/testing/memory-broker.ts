@@ -64,6 +64,7 @@ export class MemoryBroker {
   publish(subject: string, payload: unknown, inbox?: string, sender?: unknown): boolean {
     const text = typeof payload === 'string' ? payload : JSON.stringify(payload);
     const data = payload instanceof Uint8Array ? payload : Buffer.from(text);
+    if (this.silent.has(sender)) return false;
     const all = [...this.#subscribers].filter((one) => one.owner !== sender && matchesSubject(one.pattern, subject));
     const receivers = all.filter(
       (one) => one.queue === undefined || one === all.find(({ queue }) => queue === one.queue),

@@ -54,7 +54,9 @@ export function findMisfits(story: Story, found: FoundCluster): Misfit[] {
   const { spec, hosts } = found;
   const misfits = [...nodeMisfits(story, wanted, spec), ...controlPlaneMisfits(wanted, found)];
   const refuse = (field: string, what: string, fix?: string) => misfits.push({ field, what, ...(fix && { fix }) });
-  if (story.date !== undefined) refuse('date', 'a story cannot set the clock of a live cluster', inVirtualTime);
+  // The date of recorded changes says when they happened. Any other story has chosen its date, and depends on it.
+  if (story.date !== undefined && allActions(story).every(([, { play }]) => play === undefined))
+    refuse('date', 'a story cannot set the clock of a live cluster', inVirtualTime);
   if (story.cluster?.servers !== undefined)
     refuse('cluster.servers', 'a live cluster calls real servers, not functions of a story', inVirtualTime);
   if (allConditions(story).some(({ log }) => log !== undefined && log.addon === undefined))
@@ -118,6 +120,11 @@ export function findDifferences(story: Story, { spec, hosts, etcd }: FoundCluste
   const caveats: Caveat[] = [];
   if (extras.length > 0)
     caveats.push({ name: 'cluster', text: `the cluster had what the story does not describe: ${extras.join(', ')}` });
+  if (story.date !== undefined)
+    caveats.push({
+      name: 'date',
+      text: "the cluster has its own clock, not the story's date, so schedules such as those of CronJobs were shifted",
+    });
   if (wanted.certificates !== undefined)
     caveats.push({
       name: 'certificates',

@@ -39,6 +39,13 @@ test('a host that dies is a caveat of the verdict, and a fault in the trace', ()
   expect(seconds).toBeCloseTo(70, 0);
 });
 
+test('a crash has had its effect, although its host dies before it can say so', () => {
+  const site = newSite();
+  site.at(5_000, () => site.kill('b'));
+  const story = storyOf('story: [{ at: 2s, crash: { component: kubelet, node: node-2 }, for: 10s }]\nend: 20s');
+  expect(site.play(story, { isWatched: false }).faults[0]?.touched).toBeGreaterThan(0);
+});
+
 test('a host that answers again takes part again', () => {
   const site = newSite();
   site.at(2_000, () => site.unreachable.add('b'));

@@ -1,6 +1,8 @@
 /** Stories on three hosts, in virtual time: the verdict, what ends with a story, and what is refused. */
 
+import { resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { filesInMemory } from '../../../cluster/files/files.ts';
 import { parseStory } from '../../parse-story.ts';
 import { clusterSpecOf } from '../../story-cluster.ts';
 import { VirtualSite } from '../testing/virtual-site.ts';
@@ -167,6 +169,13 @@ story: [{ renew: { node: node-2 } }]
           fix: start a cluster that fits: troupe up --config test.yaml --nats URL; on another machine: troupe cluster join --role control-plane --name control-2 --nats URL]
     `);
     expect(inputs()).toEqual(before);
+  });
+
+  test('plays recorded changes at the date of the cluster, and says so', () => {
+    const files = filesInMemory({ [resolve('changes.jsonl')]: '{"at":"0s","nodes":{}}' });
+    const text = 'name: test\ndate: 2030-01-01T00:00:00Z\nstory: [{ play: changes.jsonl }]';
+    const story = parseStory(text, { file: 'test.yaml', folder: resolve(), files });
+    expect(siteFor().play(story, { isWatched: false }).live?.caveats).toMatchObject([{ name: 'date' }]);
   });
 
   test('names what the cluster has beyond the story', () => {

@@ -24,7 +24,7 @@ import { type FurtherOrder, inFirstOrder, planFurtherOrders } from './node-order
 import { type PlannedPool, planPools, type UpgradeChoices } from './pools.ts';
 import { type MachineLoss, Rehearsal } from './rehearsal.ts';
 import { type ClusterProblem, type RehearsalFacts, TwinRun } from './twin-run.ts';
-import { findLostLabels, findSlowExits } from './unsimulated-risks.ts';
+import { findLostLabels, findReturningPods, findSlowExits } from './unsimulated-risks.ts';
 import { disksOf } from './workload-facts.ts';
 
 /** What is checked, and who runs the stories. */
@@ -95,11 +95,13 @@ async function rehearse(input: ClusterCheckInput): Promise<RehearsalFacts> {
   const { orders, unordered } = planFurtherOrders(first, pools, needs, judgeRun(first, needs));
   const ofOrders = await Promise.all(orders.map((order) => playOrder(input, rehearsal, order)));
   announce(ofOrders.flat());
+  const seen = runs.flatMap((one) => judgeRun(one, needs));
   const problems = [
-    ...runs.flatMap((one) => judgeRun(one, needs)),
+    ...seen,
     ...ofOrders.flat(),
     ...findLostData(first, pools),
     ...findSlowExits(first, pools),
+    ...findReturningPods(first, pools, seen),
     ...findLostLabels(first, pools),
   ];
   return { runs, pools, needs, problems, untried, unordered, seed, accepted };

@@ -19,6 +19,15 @@ const local = web(['n1'], { disks: [localDisk] });
 const folder = { hostPath: { path: '/srv' } };
 const timeZone = { hostPath: { path: '/etc/localtime' }, readOnly: true };
 const writing = (...words: Parameters<typeof mounting>) => web(['n1'], { pod: mounting(...words) });
+const withTmp = (containerPort: number) => {
+  const main = {
+    name: 'main',
+    image: 'app',
+    ports: [{ containerPort }],
+    volumeMounts: [{ name: 'a', mountPath: '/tmp' }],
+  };
+  return web(['n1'], { pod: { containers: [main], volumes: [{ name: 'a', emptyDir: {} }] } });
+};
 const gke = poolOf('gke');
 const drain = { drained: ['n1'] };
 
@@ -52,6 +61,10 @@ test.each<[string, string[], Objects, Happenings?]>([
   ],
   ['a host path whose pod returns', [], writing('postgres', folder), { ...drain, evictions: [{ to: 'n1' }] }],
   ['an emptyDir beside the time zone', ['finding'], writing('postgres', { emptyDir: {} }, timeZone)],
+  ['an emptyDir of an unknown image', ['empty-dir'], writing('app', { emptyDir: {} })],
+  ['a read-only one', [], writing('app', { emptyDir: {}, readOnly: true })],
+  ['one for temporary files', [], withTmp(8080)],
+  ["the same behind a database's port", ['empty-dir'], withTmp(27_017)],
 ])('%s gives %j', (_, outcomes, objects, happenings) => {
   const { runs, pools } = factsOf(objects, happenings);
   expect(findLostData(runs[0], pools).map(({ doubt }) => doubt?.asks ?? 'finding')).toEqual(outcomes);

@@ -6,7 +6,7 @@ import type { TwinWorkload } from '../dump/twin-owners.ts';
 import { claimKeysOf } from '../dump/twin-volumes.ts';
 import { type PlannedPool, poolWith } from './pools.ts';
 import type { ClusterProblem, ProblemDoubt, TwinRun } from './twin-run.ts';
-import { disksOf, hostPathsOf, nodesOfPods, storeOf, writtenVolumesOf } from './workload-facts.ts';
+import { disksOf, emptyDirPathsOf, hostPathsOf, nodesOfPods, storeOf, writtenVolumesOf } from './workload-facts.ts';
 
 type DataLoss = Pick<ClusterProblem, 'places' | 'cause' | 'doubt'>;
 
@@ -20,9 +20,9 @@ export function findLostData(run: TwinRun, pools: readonly PlannedPool[]): Clust
         workload,
       })),
     );
-  const inEmptyDirs = run.withEmptyDir
-    .filter(({ workload }) => keepsData(workload) && !workload.pods.some(hasLastingVolume))
-    .map(({ workload, nodes }) => ({ workload, places: nodes }));
+  const inEmptyDirs = run.withEmptyDir.flatMap(({ workload, nodes }) =>
+    inEmptyDir(workload, nodes).map((loss) => ({ ...loss, workload })),
+  );
   return [...onNodes, ...inEmptyDirs].map((loss) => ({ ...loss, code: 'data', run }));
 }
 
@@ -48,6 +48,19 @@ const ofPlacement: ProblemDoubt = {
   ...ofContents,
   question: 'Does it keep data there, and can its operator start it on another node?',
 };
+
+const ofEmptyDir: ProblemDoubt = {
+  asks: 'empty-dir',
+  question: 'Does it keep data there?',
+  advice: 'If it does, give it a persistent volume.',
+};
+
+function inEmptyDir(workload: TwinWorkload, places: readonly string[]): DataLoss[] {
+  if (keepsData(workload) && !workload.pods.some(hasLastingVolume)) return [{ places }];
+  // A Job starts its work anew.
+  const [path] = workload.kind === 'Job' ? [] : workload.pods.flatMap(emptyDirPathsOf);
+  return path === undefined ? [] : [{ places, cause: `its emptyDir at ${path} goes with the pod`, doubt: ofEmptyDir }];
+}
 
 function inLocalVolumes(run: TwinRun, pools: readonly PlannedPool[], workload: TwinWorkload): DataLoss[] {
   const localOf = (pods: readonly Pod[]) =>

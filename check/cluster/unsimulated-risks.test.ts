@@ -1,9 +1,9 @@
-/** When a grace period or a node's label is a question. */
+/** When a grace period, a toleration or a node's label is a question. */
 
 import { expect, test } from 'vitest';
 import { nodeOf, objectOf } from '../dump/testing/made-up-cluster.ts';
 import { edited, factsOf, type Objects, poolOf, web } from './testing/made-up-runs.ts';
-import { findLostLabels, findSlowExits } from './unsimulated-risks.ts';
+import { findLostLabels, findReturningPods, findSlowExits } from './unsimulated-risks.ts';
 
 test.each([
   ['eks', 900, 0],
@@ -31,4 +31,15 @@ test.each<[string, number, Objects]>([
 ])('a label that %s gives %i questions', (_, count, nodes) => {
   const { runs, pools } = factsOf([...nodes, web(['n1'], { pod: { nodeSelector: { role: 'front' } } })]);
   expect(findLostLabels(runs[0], pools)).toHaveLength(count);
+});
+
+test.each([
+  ['Deployment', undefined, 1],
+  ['Deployment', 'node.kubernetes.io/unschedulable', 1],
+  ['Deployment', 'gpu', 0],
+  ['DaemonSet', undefined, 0],
+])('a %s that tolerates the key %s gives %i questions', (kind, key, count) => {
+  const pod = { tolerations: [{ operator: 'Exists', ...(key && { key }) }] };
+  const { runs, pools } = factsOf([poolOf('eks'), web(['n1'], { kind, pod })]);
+  expect(findReturningPods(runs[0], pools, [])).toHaveLength(count);
 });

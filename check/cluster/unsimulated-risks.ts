@@ -1,9 +1,10 @@
-/** Asks about what no run can show: how long a program takes to exit, and whether new machines get a label. */
+/** Asks about what no run settles: how long a program takes to exit, where a pod lands, and which labels machines get. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { matchesRequired, nodeAffinityOf } from '../../protocol/kubernetes/selectors/node-terms.ts';
 import type { Node, Pod } from '../../protocol/objects.ts';
+import { toleratesCordon } from '../../story/actions/drain.ts';
 import { addsNodes, drainTimeoutsMs } from '../../story/actions/rotate.ts';
 import { formatMs } from '../../story/value-formats.ts';
 import type { ClusterTwin } from '../dump/twin.ts';
@@ -27,6 +28,26 @@ export function findSlowExits(run: TwinRun, pools: readonly PlannedPool[]): Clus
     };
     const cause = `its grace period is ${formatMs(graceMsOf(pod))}`;
     return [{ code: 'blocked', workload, run, places: nodesOfPods(slow), cause, doubt }];
+  });
+}
+
+/** Returns a question for each workload whose pods can return to a drained node, unless a run has `seen` that. */
+export function findReturningPods(
+  run: TwinRun,
+  pools: readonly PlannedPool[],
+  seen: readonly ClusterProblem[],
+): ClusterProblem[] {
+  const returned = new Set(seen.flatMap(({ workload, blocker }) => (blocker?.cause === 'returns' ? workload : [])));
+  return evictedWorkloads(run.rehearsal.twin).flatMap((workload): ClusterProblem[] => {
+    const pods = workload.pods.filter((pod) => toleratesCordon(pod) && poolWith(pools, pod.spec.nodeName));
+    if (pods.length === 0 || workload.kind === 'Pod' || returned.has(workload)) return [];
+    const doubt = {
+      asks: 'cordon',
+      question: 'Does your upgrade wait until the node is empty? EKS does, and fails if a pod comes back.',
+      advice: 'Let it tolerate only the taints that it needs, and not node.kubernetes.io/unschedulable.',
+    };
+    const cause = 'it tolerates the cordon, and can come back';
+    return [{ code: 'blocked', workload, run, places: nodesOfPods(pods), cause, doubt }];
   });
 }
 

@@ -1,5 +1,6 @@
 /** What a dump says about a workload: where it keeps data, and how long its pods take to start and to stop. */
 
+import { istioRoleOf } from '../../protocol/istio.ts';
 import type { Container, Pod } from '../../protocol/objects.ts';
 import { type StoreProduct, storeNamed, storeProducts, wordsOf } from '../../story/application/learn/vocabulary.ts';
 import type { ClusterTwin } from '../dump/twin.ts';
@@ -58,6 +59,25 @@ export function hostPathsOf(pod: Pod): string[] {
     .filter(({ type }) => type !== 'Socket' && type !== 'CharDevice')
     .map(({ path }) => path)
     .filter((path) => !datalessPaths.some((one) => `${path}/`.startsWith(`${one}/`)));
+}
+
+/** The words for folders that a program fills anew at each start. */
+const scratchWord = /^(tmp|temp|scratch|cache|run|shm|socket|log|etc|conf|config|cert|secret|bin|plugin)s?$/;
+
+/** Returns where a pod can keep data in an emptyDir. The port of a store counts for more than the name of a folder. */
+export function emptyDirPathsOf({ spec: { containers, volumes = [] } }: Pod): string[] {
+  const names = volumes.flatMap(({ name, emptyDir }) => (emptyDir ? name : []));
+  const hasClaim = volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim);
+  return containers
+    .filter((container) => istioRoleOf(container) === undefined)
+    .flatMap((container) => {
+      const written = (container.volumeMounts ?? []).filter(({ name, readOnly }) => names.includes(name) && !readOnly);
+      const lasting = written.filter(
+        ({ name, mountPath }) => !wordsOf(`${name} ${mountPath}`).some((word) => scratchWord.test(word)),
+      );
+      return lasting.length === 0 && !hasClaim && productAtPortOf(container) ? written : lasting;
+    })
+    .map(({ mountPath }) => mountPath);
 }
 
 /** Returns the nodes of some pods. */

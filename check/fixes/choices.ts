@@ -92,6 +92,15 @@ export function askAboutOnePod(workload: DeployedWorkload): ChoiceQuestion | und
   };
 }
 
+/** Says how several pods can get at the same data. The locks of a database's files are unsafe on network file systems. */
+export function adviceOnSharing(workloads: readonly DeployedWorkload[]): string {
+  if (workloads.some(({ role }) => role === 'store'))
+    return "use the database's own replication, with a disk for each pod.";
+  const setting = workloads.find(({ localDatabase }) => localDatabase !== undefined)?.localDatabase;
+  if (setting !== undefined) return `move its embedded database (${setting}) to a database server.`;
+  return 'move the data to a database server or an object store. A ReadWriteMany volume is safe only for plain files, not for an embedded database.';
+}
+
 /** Returns the question about a rollout that stops all old pods first, if the team has chosen that. */
 export function askAboutRecreate(
   workload: DeployedWorkload,
@@ -104,8 +113,7 @@ export function askAboutRecreate(
       isLossCertain: true,
       asks: 'gap',
       question: `Is that gap acceptable for ${name}?`,
-      advice:
-        'Keep Recreate: a rolling update would hang on its disk. To close the gap, move its data to shared storage.',
+      advice: `Keep Recreate: a rolling update would hang on its disk. To close the gap, ${adviceOnSharing([workload])}`,
     };
   const reason = workload.localDatabase && whyOnlyOne(workload);
   return {

@@ -5,6 +5,7 @@ import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { objectNameOf } from '../../story/application/play/workloads.ts';
 import { fieldOf, setInWorkload } from '../fixes/changes.ts';
+import { adviceOnSharing } from '../fixes/choices.ts';
 import { contestedDisksOf, isSurelyAttached, rivalsFor } from '../setup/disks.ts';
 import { servedPortOf } from '../setup/played-objects.ts';
 import type { MistakeFinder } from './mistake.ts';
@@ -129,8 +130,7 @@ export const findContestedDisk: MistakeFinder = (workload, { manifests, workload
       headline: `${who} share the claim ${name}, which only one node can mount.`,
       explanation:
         'Nothing keeps them on one node. A pod that lands on another never starts, so rollouts and drains hang.',
-      advice:
-        'Use storage with ReadWriteMany, or keep the pods on one node with a required pod affinity. A claim cannot change its access mode, so the data has to be copied.',
+      advice: `Keep the pods on one node with a required pod affinity, or ${adviceOnSharing(rivals)}`,
       ...(!isSurelyAttached(claim) && { question: `Is ${name} a disk that gets attached to a node?` }),
       position: claim.locate('spec.accessModes'),
     };

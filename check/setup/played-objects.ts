@@ -5,9 +5,12 @@
 
 import { isPlainServer } from '../../actors/node/pod/container-worker/config/known-servers.ts';
 import { listeningPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
+import { findImage } from '../../actors/outside/registry/catalogue.ts';
+import { controllerOf, hasProxyMark } from '../../actors/programs/ingress/known-controllers.ts';
 import { startsServer } from '../../actors/programs/server-commands.ts';
 import { withField } from '../../cluster/manifests/field-values.ts';
 import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts';
+import type { ContainerProgram } from '../../protocol/container-program.ts';
 import { istioRoleOf } from '../../protocol/istio.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type {
@@ -196,6 +199,7 @@ function playedContainer(workload: DeployedWorkload, container: Container): Cont
   const played: Container = { ...kept, ...(env && { env: env.filter(({ name }) => hookWords.includes(name)) }) };
   // The team has put such an image on its nodes.
   if (played.imagePullPolicy === 'Never') played.imagePullPolicy = 'IfNotPresent';
+  if (plainProgramOf(container) !== undefined) played.image = 'troupe/plain-server';
   // A port that only a flag names is open, too.
   if (container !== workload.main && (command ?? args) !== undefined)
     played.ports = [...listeningPorts(workload.pod, container)];
@@ -213,6 +217,17 @@ function playedContainer(workload: DeployedWorkload, container: Container): Cont
     if (probe?.exec !== undefined) played[name] = withoutCommand(probe, port);
   }
   return played;
+}
+
+/**
+ * Returns the program of an ingress controller without its routing; undefined for other containers. The built-in one
+ * would exit, since a check applies neither its arguments nor its roles.
+ */
+export function plainProgramOf(container: Container): ContainerProgram | undefined {
+  const { workload = {} } = findImage([], container.image ?? '');
+  const { ingressController, ...plain } = workload;
+  const known = ingressController && !istioRoleOf(container) && controllerOf(workload, container);
+  return known && hasProxyMark(known, []) ? plain : undefined;
 }
 
 /** A command such as `pg_isready` is taken to succeed once the program listens. */

@@ -24,7 +24,7 @@ import type { Change, CheckCluster } from '../report/check-report.ts';
 import { withoutBystanders } from './bystanders.ts';
 import { type Flow, isOptional } from './flows.ts';
 import { zoneOf } from './nodes.ts';
-import { besides, playedWorkload, supportingObjects } from './played-objects.ts';
+import { besides, plainProgramOf, playedWorkload, supportingObjects } from './played-objects.ts';
 import { balancerAddressOf, balancerServiceOf } from './pod-balancers.ts';
 
 /** What all test beds of a check have in common. */
@@ -163,6 +163,7 @@ export class TestBed {
 
   #played(workload: DeployedWorkload, own?: ContainerProgram): Manifest {
     const program: ContainerProgram = {
+      ...plainProgramOf(workload.main),
       ...programOf(workload, this.guesses),
       launchMs: launchMsOf(workload, this.guesses),
       cpuMsPerRequest: 0,

@@ -126,6 +126,19 @@ export class EarlierCommit {
     throw refuse('there is no such branch, tag or commit', 'check its name, or run git fetch');
   }
 
+  /** Returns its parent, and then the commit before each earlier edit of the files that now differ from it. */
+  earlierVersions(count: number): string[] {
+    const changed = git(this.#root, ['diff-index', '--name-only', '-z', this.commit]).text.split('\0').slice(0, -1);
+    const words = ['rev-list', '--first-parent', `--max-count=${count}`, this.commit, '--', ...changed];
+    const edits = git(this.#root, ['--literal-pathspecs', ...words])
+      .text.split('\n')
+      .slice(0, -1);
+    const parents = [this.commit, ...edits].map((one) =>
+      git(this.#root, ['rev-parse', '--verify', `${one}^`]).text.trim(),
+    );
+    return [...new Set(parents)].filter((one) => one !== '').slice(0, count);
+  }
+
   /** Calls `read` while a copy of the commit exists. What git does not track is the same on both sides. */
   read<Result>(paths: readonly string[], read: (copy: CommitCopy) => Result): Result {
     const temporary = mkdtempSync(join(tmpdir(), 'troupe-base-'));

@@ -12,8 +12,8 @@ if [ -n "$base" ]; then
   # A pull request is checked out as its merge into the target branch, which may have moved on since the event.
   read -r first second < <(git cat-file commit HEAD | sed -n '/^$/q; s/^parent //p' | xargs) || true
   if [ -n "$second" ] && [ "$second" = "${PULL_REQUEST_HEAD:-}" ]; then base=$first; fi
-  # If this fails, troupe says what to do.
-  git cat-file -e "$base^{commit}" 2>/dev/null || git fetch --quiet --no-tags --depth=1 origin "$base" || true
+  # If this fails, troupe says what to do. The commits before the base are needed if that is invalid.
+  git cat-file -e "$base^{commit}" 2>/dev/null || git fetch --quiet --no-tags --depth=6 origin "$base" || true
   words+=(--base "$base")
 fi
 

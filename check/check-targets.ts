@@ -24,6 +24,8 @@ import { orderedPartsOf } from './update/release.ts';
 /** How targets are checked. */
 export interface TargetsInput extends Pick<CheckInput, 'seed' | 'cluster' | 'play' | 'onProgress'> {
   readonly changes?: (ChangedTargets & { readonly commit: BaseCommit }) | undefined;
+  /** Whether a change that was not simulated keeps the check from passing. */
+  readonly isStrict?: boolean;
   /** Whether fixes are searched for in every target, and not only in the worst ones. */
   readonly fixesAll?: boolean;
   /** Called with what has been found, before fixes are searched for. */
@@ -231,6 +233,7 @@ export class TargetsCheck {
     };
     return {
       ...withUnjudged(joined, this.#unjudged, choice.accepted),
+      ...(this.#input.isStrict && { isStrict: true }),
       coverage,
       assumptions: [...new Set([...joined.assumptions, ...choice.fetched])],
       notTried: [...this.#notTried, ...joined.notTried],

@@ -13,7 +13,7 @@ import { printNote } from './shared/terminal.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Simulates rollouts, drains and the loss of pods, nodes and zones on your manifests. Reports what fails for how long, and fixes that it has tried. Exit code: 0 nothing found, 1 findings, 2 bad usage, 3 could not judge or bad input.',
+    'Simulates rollouts, drains and the loss of pods, nodes and zones on your manifests. Reports what fails for how long, and fixes that it has tried. With --base, it finds lost availability, deletions and refused updates. It does not know what your program does with a setting. Exit code: 0 nothing found, 1 findings, 2 bad usage, 3 could not judge or bad input.',
   examples: `EXAMPLES
 
   troupe check .                              finds what the repository deploys, and its weakest point

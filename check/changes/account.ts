@@ -1,25 +1,22 @@
 /** Gives each object that a pull request adds, changes or deletes exactly one outcome, and adds them to a report. */
 
+import type { FieldPath } from '../../cluster/manifests/field-values.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { objectNameOf } from '../../story/application/play/workloads.ts';
 import type { ComparedReport } from '../report/base.ts';
 import type { RankedFinding } from '../report/certainty.ts';
-import type { ChangeResult, UnjudgedPart } from '../report/check-report.ts';
+import type { ChangeResult, UnjudgedPart, UnsimulatedChange } from '../report/check-report.ts';
 import { withOpenParts } from '../report/reading-gaps.ts';
 import { formatPath } from '../update/changed-paths.ts';
 import { withDeployment } from '../update/harm.ts';
 import { mention } from '../update/release.ts';
-import { ChangeJudge } from './change-judge.ts';
+import { ChangeJudge, type JudgedChange } from './change-judge.ts';
+import { nameField } from './changed-fields.ts';
 import type { ChangedTarget, PlayedChange } from './changed-target.ts';
-import type { ChangeJudgement, Removal } from './judgement.ts';
+import { type ChangeJudgement, changeKeyOf, deletionKeyOf, kindKeyOf, type Removal } from './judgement.ts';
 import type { ObjectChange, RenderedObject } from './object-diff.ts';
-
-/** A change with its outcome. */
-interface JudgedChange {
-  readonly change: ObjectChange;
-  readonly judgement: ChangeJudgement;
-}
+import type { FieldAccount } from './simulated-fields.ts';
 
 /** What goes comes before all other findings. */
 const removalWeight = 1e13;
@@ -33,7 +30,7 @@ export function withChangedObjects(
   played: readonly PlayedChange[],
 ): ComparedReport {
   const judge = new ChangeJudge(target, played);
-  const judged = target.changes.map((change) => ({ change, judgement: judge.judge(change) }));
+  const judged = target.changes.map((change) => judge.judge(change));
   const { accepted } = target.input;
   const reasonFor = (keys: readonly string[]) =>
     keys.flatMap((key) => (Object.hasOwn(accepted, key) ? accepted[key] : []))[0];
@@ -86,7 +83,7 @@ function findingOf(
   };
 }
 
-function resultOf({ change, judgement }: JudgedChange, reasonFor: ReasonLookup): ChangeResult {
+function resultOf({ change, judgement, fields }: JudgedChange, reasonFor: ReasonLookup): ChangeResult {
   const { action, subject } = change;
   const { apiVersion, kind, metadata } = subject.object;
   const described = {
@@ -94,6 +91,7 @@ function resultOf({ change, judgement }: JudgedChange, reasonFor: ReasonLookup):
     object: { apiVersion, kind, ...(metadata.namespace && { namespace: metadata.namespace }), name: metadata.name },
     position: positionOf(subject),
     ...(change.action === 'changed' && { fields: change.paths.slice(0, fieldsMax).map(formatPath) }),
+    ...(fields && nameFields(change, fields, reasonFor)),
   };
   switch (judgement.outcome) {
     case 'simulated':
@@ -113,6 +111,25 @@ function resultOf({ change, judgement }: JudgedChange, reasonFor: ReasonLookup):
       };
     }
   }
+}
+
+/** Fields of several containers or items can have one name. It is simulated only if all of them are. */
+function nameFields(
+  { action, subject }: ObjectChange,
+  account: FieldAccount,
+  reasonFor: ReasonLookup,
+): Pick<ChangeResult, 'simulated' | 'notSimulated'> {
+  const objectKey = action === 'deleted' ? deletionKeyOf(subject) : changeKeyOf(subject);
+  const widerKeys = action === 'deleted' ? [] : [objectKey, kindKeyOf(subject)];
+  const entryOf = (path: FieldPath): UnsimulatedChange => {
+    const { fieldClass, name } = nameField(path);
+    const entry = path.length === 0 ? { key: objectKey } : { field: name, key: `field/${fieldClass}` };
+    const accepted = reasonFor([entry.key, ...widerKeys]);
+    return { ...entry, ...(accepted !== undefined && { accepted }) };
+  };
+  const open = new Map(account.unsimulated.map(entryOf).map((one) => [one.field, one]));
+  const simulated = new Set(account.simulated.flatMap((path) => entryOf(path).field ?? []));
+  return { simulated: [...simulated].filter((name) => !open.has(name)), notSimulated: [...open.values()] };
 }
 
 const verbs = { added: 'adds', changed: 'edits', deleted: 'deletes' } as const;

@@ -161,12 +161,12 @@ const api = { 'deployment/api': null, 'service/api': null };
 const apiRoute = { route: ingress(['api.example.com'], 'api') };
 
 test.each<[string, Edits, Edits, string, Circumstances?]>([
-  ['a renamed claim', withClaim('a'), withClaim('b'), 'finding, simulated, harmless'],
+  ['a renamed claim', withClaim('a'), withClaim('b'), 'finding, named, harmless'],
   [
     'a claim whose volume may be taken over',
     withClaim('a'),
     { ...withClaim('b'), ...bound },
-    'question, simulated, harmless',
+    'question, named, harmless',
   ],
   [
     'a claim that Flux creates anew',
@@ -176,9 +176,9 @@ test.each<[string, Edits, Edits, string, Circumstances?]>([
     { deployer: { ...flux, recreates: true } },
   ],
   ['a ConfigMap that becomes an early hook', withConfig('a'), withConfig('a', early), 'finding'],
-  ['one that a later hook brings back', withConfig('a'), withConfig('a', hookAt('post-upgrade')), 'simulated'],
+  ['one that a later hook brings back', withConfig('a'), withConfig('a', hookAt('post-upgrade')), 'named'],
   ['a SecretProviderClass of pods', withProvider('a'), { provider: null }, 'finding'],
-  ['a StatefulSet with claims', withDisks, renamed, 'finding, simulated'],
+  ['a StatefulSet with claims', withDisks, renamed, 'finding, named'],
   ['a workload with its Service', workload('api'), api, 'simulated, simulated'],
   [
     'the same with its route',

@@ -10,6 +10,7 @@ import {
   flux,
   job,
   mounting,
+  narrowerService,
   newImage,
   objectOf,
   readingKey,
@@ -41,19 +42,20 @@ test.each<[string, unknown, string, Circumstances?]>([
   ['a kind that can turn requests away', policy, 'blocks'],
   ['a monitor', monitor, 'harmless'],
   ['a ConfigMap', configMap('a'), 'harmless'],
-  ['a budget', budget, 'simulated'],
+  ['a budget without pods', budget, 'named'],
   ['a budget in a target that is not simulated', budget, 'blocks', unplayed],
-  ['a pod that runs once', objectOf('Pod', 'a', { spec: { restartPolicy: 'Never' } }), 'harmless'],
+  ['a pod that runs once', objectOf('Pod', 'a', { spec: { restartPolicy: 'Never' } }), 'named'],
 ])('adding %s', (_, a, outcome, circumstances) => {
   expect(outcomesOf({}, { a }, circumstances)).toBe(outcome);
 });
 
+const morePods = { 'web.spec.replicas': 2 };
 const twoKeys = { a: configMap('a'), 'a.data.B': '2' };
 const withTls = { route, 'route.spec.tls': [{ secretName: 'a' }] };
 const notStarted = { report: { leftOut: undefined as never } };
 
 test.each<[string, Edits, Edits, string, Circumstances?]>([
-  ['a workload', {}, newImage, 'simulated'],
+  ['a workload', {}, morePods, 'simulated'],
   ['one that does not start', {}, newImage, 'blocks', { report: { leftOut: [{ name: 'web', what: 'a', fix: 'b' }] } }],
   ['one of an application that does not start', {}, newImage, 'blocks', notStarted],
   [
@@ -75,7 +77,7 @@ test.each<[string, Edits, Edits, string, Circumstances?]>([
     'finding',
     unplayed,
   ],
-  ['a ConfigMap of pods', withConfig('a'), { 'config.data.A': '2' }, 'simulated'],
+  ['a ConfigMap of pods', withConfig('a'), { 'config.data.A': '2' }, 'named'],
   ['a ConfigMap of something else', twoKeys, { 'a.data.A': '2' }, 'named'],
   ['a ConfigMap of the cluster', { ...twoKeys, 'a.metadata.namespace': 'kube-system' }, { 'a.data.A': '2' }, 'blocks'],
   ['a dashboard', { ...twoKeys, 'a.metadata.labels.grafana_dashboard': '1' }, { 'a.data.A': '2' }, 'harmless'],
@@ -85,12 +87,7 @@ test.each<[string, Edits, Edits, string, Circumstances?]>([
   ['what it creates', { external, ...needingSecret }, { 'external.spec.target.name': 'b' }, 'finding'],
   ['the schema of a definition', { definition }, { 'definition.spec.names.shortNames': ['or'] }, 'harmless'],
   ['its versions', { definition }, { 'definition.spec.versions.0.served': false }, 'blocks'],
-  [
-    'the port of a route',
-    { route },
-    { 'route.spec.rules.0.http.paths.0.backend.service.port.number': 81 },
-    'simulated',
-  ],
+  ['the port of a route', { route }, { 'route.spec.rules.0.http.paths.0.backend.service.port.number': 81 }, 'named'],
   ['an annotation of a route', { route }, { 'route.metadata.annotations.timeout': '9' }, 'named'],
   [
     'an annotation of a route, and its port',
@@ -115,7 +112,7 @@ test.each<[string, Edits, Edits, string, Circumstances?]>([
   ['its class', { route, 'route.spec.ingressClassName': 'a' }, { 'route.spec.ingressClassName': 'b' }, 'blocks'],
   ['its certificate', withTls, { 'route.spec.tls.0.secretName': 'b' }, 'named'],
   ['whether it has one', withTls, { 'route.spec.tls': null }, 'blocks'],
-  ['the selector of a Service', {}, { 'service/web.spec.selector.tier': 'a' }, 'simulated'],
+  ['the selector of a Service', {}, narrowerService, 'simulated, simulated'],
   ['who may reach its load balancer', {}, { 'service/web.spec.loadBalancerSourceRanges': ['10.0.0.0/8'] }, 'named'],
   [
     'an external name',
@@ -134,14 +131,14 @@ test.each([
 ] as const)('a workload whose finding is %s has the outcome %s', (sinceBase, outcome) => {
   const object = { kind: 'Deployment', namespace: 'default', name: 'web' };
   const findings = [{ ...findingOf('rollout/web'), object, sinceBase }];
-  expect(outcomesOf({}, newImage, { report: { findings } })).toBe(outcome);
+  expect(outcomesOf({}, morePods, { report: { findings } })).toBe(outcome);
 });
 
 test('a new finding about another object is not the outcome of this one', () => {
   const object = { kind: 'Deployment', namespace: 'default', name: 'api' };
   const position = { file: 'api.yaml', line: 1, column: 1 };
   const findings = [{ ...findingOf('rollout/api'), object, position, sinceBase: 'new' as const }];
-  expect(outcomesOf({}, newImage, { report: { findings } })).toBe('simulated');
+  expect(outcomesOf({}, morePods, { report: { findings } })).toBe('simulated');
 });
 
 test('one line accepts the changes of a kind, and the report shows no value', () => {
@@ -217,12 +214,24 @@ const withDisks = {
   'web.spec.volumeClaimTemplates': [{ metadata: { name: 'data' }, spec: claimSpec() }],
   'container.volumeMounts': [{ name: 'data', mountPath: '/data' }],
 };
+const withFolders = {
+  ...withClaim('a'),
+  'container.volumeMounts': ['cache', 'pages'].map((subPath) => ({
+    name: 'data',
+    mountPath: `/data/${subPath}`,
+    subPath,
+  })),
+};
+const withSidecar = {
+  ...withClaim('a'),
+  'pod.spec.containers.1': { name: 'backup', image: 'a', volumeMounts: [{ name: 'data', mountPath: '/source' }] },
+};
 const deletingDisks = { ...withDisks, 'web.spec.persistentVolumeClaimRetentionPolicy.whenScaled': 'Delete' };
 
 test.each<[string, Edits, Edits, string, Circumstances?]>([
   ['an emptyDir replaces a claim', withClaim('a'), mounting({ emptyDir: {} }), 'question'],
   ['another folder of it is mounted', withClaim('a'), { 'container.volumeMounts.0.subPath': 'b' }, 'question'],
-  ['its path gets a slash', withClaim('a'), { 'container.volumeMounts.0.mountPath': '/data/' }, 'simulated'],
+  ['its path gets a slash', withClaim('a'), { 'container.volumeMounts.0.mountPath': '/data/' }, 'named'],
   [
     'it is renamed, and not pruned',
     withClaim('a'),
@@ -230,11 +239,20 @@ test.each<[string, Edits, Edits, string, Circumstances?]>([
     'harmless, question, harmless',
     { deployer: { ...flux, prunes: false } },
   ],
-  ['an emptyDir is no longer mounted', mounting({ emptyDir: {} }), { 'container.volumeMounts': [] }, 'simulated'],
+  ['an emptyDir is no longer mounted', mounting({ emptyDir: {} }), { 'container.volumeMounts': [] }, 'named'],
+  ['one of two folders is no longer mounted', withFolders, { 'container.volumeMounts.1': null }, 'question'],
+  [
+    'one mount replaces both',
+    withFolders,
+    { 'container.volumeMounts': [{ name: 'data', mountPath: '/data' }] },
+    'named',
+  ],
+  ['a sidecar goes with its mount', withSidecar, { 'pod.spec.containers.1': null }, 'named'],
+  ['only the sidecar keeps its mount', withSidecar, { 'container.volumeMounts': [] }, 'question'],
   ['a StatefulSet no longer mounts its claims', withDisks, { 'container.volumeMounts': [] }, 'question'],
   ['it shrinks and keeps them', withDisks, { 'web.spec.replicas': 2 }, 'simulated'],
   ['it shrinks and deletes them', deletingDisks, { 'web.spec.replicas': 2 }, 'question'],
-  ['it keeps its size', deletingDisks, newImage, 'simulated'],
+  ['it keeps its size', deletingDisks, newImage, 'named'],
 ])('data: %s', (_, before, change, outcomes, circumstances) => {
   expect(outcomesOf(before, change, circumstances)).toBe(outcomes);
 });

@@ -3,24 +3,28 @@
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import type { FieldPath } from '../../cluster/manifests/field-values.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
+import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import { listOf, objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { groupBy } from '../../protocol/multimap.ts';
+import type { NetworkPolicy } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { formatPath } from '../update/changed-paths.ts';
 import { generatedBy, generatedKeysOf } from '../update/generated-objects.ts';
 import { mention } from '../update/release.ts';
+import { isDescriptive } from './changed-fields.ts';
 import type { ChangedTarget } from './changed-target.ts';
 import {
   type ChangeJudgement,
   changeKeyOf,
   deletionKeyOf,
-  found,
   foundBeside,
   harmless,
   kindKeyOf,
   notJudged,
+  onlyDescribed,
   onlyNamed,
   type Removal,
+  unplayedTask,
 } from './judgement.ts';
 import { type KindRole, roleOf } from './kind-roles.ts';
 import { describeLost, findLostAddresses } from './lost-addresses.ts';
@@ -28,7 +32,7 @@ import { findLostData } from './lost-claims.ts';
 import { judgedByItsObjects, judgePointerEdit } from './moved-pointers.ts';
 import { findDependents, findMissedKeys, judgeMissing } from './needed-objects.ts';
 import type { RenderedObject } from './object-diff.ts';
-import { referenceTo, writtenNamespaceOf } from './object-index.ts';
+import { dataKeysIn, mayBeSame, podOf, referenceTo, writtenNamespaceOf } from './object-index.ts';
 import { judgePermissions } from './permissions.ts';
 
 /** A new object, and what is known about it. */
@@ -57,11 +61,11 @@ const always = (judgement: ChangeJudgement): EditRules => ({ added: () => judgem
 
 const rules: Readonly<Record<KindRole, EditRules>> = {
   workload: { added: asSimulated, changed: judgeWorkload },
-  rule: { added: asSimulated, changed: asSimulated },
-  task: always(harmless('it serves no requests')),
+  rule: { added: judgeNewRule, changed: asSimulated },
+  task: { added: () => unplayedTask, changed: (edit) => judgeWorkload({ ...edit, byRuns: unplayedTask }) },
   service: { added: asSimulated, changed: (edit) => foundBeside(removedAddresses(edit), judgeService(edit)) },
   route: { added: asSimulated, changed: (edit) => foundBeside(removedAddresses(edit), judgeRoute(edit)) },
-  settings: { added: asNew, changed: judgeSettings },
+  settings: { added: judgeNewSettings, changed: judgeSettings },
   generator: { added: asNew, changed: judgeGenerator },
   account: { added: asNew, changed: () => onlyNamed('the identities and credentials of pods are not simulated') },
   permission: {
@@ -86,16 +90,9 @@ export function judgeAddition(addition: Addition): ChangeJudgement {
 
 /** Returns the outcome of a changed object. */
 export function judgeEdit(edit: ObjectEdit): ChangeJudgement {
-  const paths = edit.paths.filter((path) => !isDescriptive(path));
+  const paths = edit.paths.filter((path) => path[0] !== 'metadata' || !isDescriptive(path));
   if (paths.length > 0) return rules[roleOf(edit.subject.object)].changed({ ...edit, paths });
-  return harmless('only labels and annotations change that describe it, or tell the deployer how to apply it');
-}
-
-const descriptiveKeys =
-  /^(chart|heritage|helm\.sh\/(chart|resource-policy)|app\.kubernetes\.io\/(version|managed-by)|kubernetes\.io\/(change-cause|description)|controller-gen\.kubebuilder\.io\/version|argocd\.argoproj\.io\/(sync-options|sync-wave|compare-options)|kustomize\.toolkit\.fluxcd\.io\/prune|troupe\/.*)$/;
-
-function isDescriptive([top, , key]: FieldPath): boolean {
-  return top === 'metadata' && descriptiveKeys.test(String(key));
+  return onlyDescribed;
 }
 
 const listPaths = (paths: readonly FieldPath[]) => listWords(paths.map(formatPath), 2);
@@ -103,6 +100,24 @@ const listPaths = (paths: readonly FieldPath[]) => listWords(paths.map(formatPat
 function judgeUnknown({ subject }: Addition): ChangeJudgement {
   const reason = 'Troupe does not simulate this kind, which may carry traffic or data';
   return notJudged(reason, kindKeyOf(subject), changeKeyOf(subject));
+}
+
+/** A new policy isolates the pods that it selects. Those that an operator makes are in no file, and in no run. */
+function judgeNewRule({ subject, target, byRuns }: Addition): ChangeJudgement {
+  if (subject.object.kind !== 'NetworkPolicy' || byRuns.outcome !== 'simulated') return byRuns;
+  const selector = selectorFromLabelSelector((subject.object as NetworkPolicy).spec?.podSelector ?? {});
+  const pods = target.after.objects
+    .filter((one) => mayBeSame(writtenNamespaceOf(one), writtenNamespaceOf(subject)))
+    .flatMap((one) => podOf(one) ?? []);
+  // A target without pods lends its objects to one that has them.
+  const isLent = !target.after.objects.some((one) => podOf(one));
+  if (isLent || pods.some(({ metadata }) => matchesLabels(selector, metadata.labels))) return byRuns;
+  return notJudged('it selects no pod of these files, so no run shows whom it shuts out', changeKeyOf(subject));
+}
+
+function judgeNewSettings({ subject, target }: Addition): ChangeJudgement {
+  const isInUse = target.before.dependentsOf(referenceTo(subject)).length > 0;
+  return isInUse ? onlyNamed('it may replace the values that pods read now') : asNew();
 }
 
 function judgeWorkload({ before, subject, target, byRuns }: ObjectEdit): ChangeJudgement {
@@ -124,14 +139,10 @@ function removedAddresses({ before, subject, target }: ObjectEdit): Removal[] {
   }));
 }
 
-function judgeService({ subject, paths, byRuns }: ObjectEdit): ChangeJudgement {
+function judgeService({ subject, byRuns }: ObjectEdit): ChangeJudgement {
   if (valueAt(subject.object, 'spec.selector') === undefined)
     return notJudged('it leads to something outside the files', changeKeyOf(subject));
-  const unplayed = paths.filter(
-    ([top, field]) => (top === 'metadata' && field === 'annotations') || /^(loadBalancer|external)/.test(String(field)),
-  );
-  if (byRuns.outcome !== 'simulated' || unplayed.length === 0) return byRuns;
-  return onlyNamed(`what other programs do with ${listPaths(unplayed)} is not simulated`);
+  return byRuns;
 }
 
 /** The fields that say which controller or listener takes a route, and for which hosts it has a certificate. */
@@ -171,9 +182,6 @@ function judgeRoute({ before, subject, paths, byRuns }: ObjectEdit): ChangeJudge
   return byRuns.outcome === 'simulated' || unplayed.length === paths.length ? onlyNamed(reason) : byRuns;
 }
 
-const dataKeysIn = ({ object }: RenderedObject) =>
-  ['data', 'stringData', 'binaryData'].flatMap((field) => Object.keys(valueAt(object, field) ?? {}));
-
 function judgeSettings({ before, subject, target, byRuns }: ObjectEdit): ChangeJudgement {
   const kept = new Set(dataKeysIn(subject));
   const removed = dataKeysIn(before).filter((key) => !kept.has(key));
@@ -210,7 +218,7 @@ function judgeGenerator({ before, subject, target }: ObjectEdit): ChangeJudgemen
   const readers = removed.length === 0 ? [] : made.flatMap((one) => findDependents(one, target));
   const question = mayHaveMore ? 'Does the Secret get this key in another way?' : undefined;
   const removals = findMissedKeys(subject, removed, readers).map((removal) => ({ ...removal, question }));
-  return removals.length > 0 ? found(...removals) : onlyNamed('the values that it leads to are not in the files');
+  return foundBeside(removals, onlyNamed('the values that it leads to are not in the files'));
 }
 
 function judgeNamespace({ paths, byRuns }: ObjectEdit): ChangeJudgement {

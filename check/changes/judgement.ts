@@ -49,7 +49,9 @@ export function found(...removals: Removal[]): ChangeJudgement {
 
 /** Returns the judgement of an edit that may take something away, and has another outcome apart from that. */
 export function foundBeside(removals: readonly Removal[], rest: ChangeJudgement): ChangeJudgement {
-  return removals.length > 0 ? { outcome: 'finding', removals, reported: [], rest } : rest;
+  if (removals.length === 0) return rest;
+  if (rest.outcome === 'finding') return { ...rest, removals: [...removals, ...rest.removals] };
+  return { outcome: 'finding', removals, reported: [], rest };
 }
 
 /** Returns the judgement of a change that is not simulated, and keeps the check from passing. */
@@ -66,6 +68,12 @@ export function notJudgedWith(part: string, reason: string): ChangeJudgement {
 export function onlyNamed(reason: string): ChangeJudgement {
   return { outcome: 'not-judged', reason, keys: [] };
 }
+
+export const onlyDescribed = harmless(
+  'only labels and annotations change that describe it, or tell the deployer how to apply it',
+);
+
+export const unplayedTask = onlyNamed('the programs of Jobs and hooks are not simulated');
 
 /** Accepts the deletion of one object: `delete/shop/persistentvolumeclaim/backups`. */
 export const deletionKeyOf = (one: RenderedObject) => `delete/${objectIdOf(one)}`;

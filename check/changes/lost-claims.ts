@@ -1,7 +1,7 @@
 /** Finds the data that a changed workload loses. No run shows that, since simulated programs keep none. */
 
+import { posix } from 'node:path';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import { deepEqual } from '../../protocol/deep-equal.ts';
 import { objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { listWords } from '../../protocol/text/lists.ts';
@@ -9,11 +9,12 @@ import { mention } from '../update/release.ts';
 import type { ChangedTarget } from './changed-target.ts';
 import { deletionKeyOf, type Removal } from './judgement.ts';
 import type { RenderedObject } from './object-diff.ts';
-import { writtenNamespaceOf } from './object-index.ts';
+import { podOf, writtenNamespaceOf } from './object-index.ts';
 import { pruningOf } from './pruning.ts';
 
 /** Where a container sees a claim, or the claims of a template. */
 interface ClaimMount {
+  readonly container: string;
   readonly claim: string;
   readonly path: string;
   readonly subPath: string;
@@ -43,9 +44,17 @@ function findScaledAway(before: RenderedObject, after: RenderedObject): Removal[
 
 function findUnmounted(before: RenderedObject, after: RenderedObject, target: ChangedTarget): Removal[] {
   const remaining = claimMountsOf(after);
-  const isKept = (mount: ClaimMount) => remaining.some((one) => deepEqual(one, mount));
-  return [...groupBy(claimMountsOf(before), ({ claim }) => claim)]
-    .filter(([claim, mounts]) => !mounts.some(isKept) && !isPruned(claim, before, target))
+  const former = claimMountsOf(before);
+  const containers = podOf(after)?.spec.containers.map(({ name }) => name) ?? [];
+  const isKept = (mount: ClaimMount) => {
+    if (containers.includes(mount.container))
+      return remaining.some((one) => one.container === mount.container && covers(one, mount));
+    // A container that goes needs no data, but the pod must still have the claim in one of its places.
+    return former.some((other) => other.claim === mount.claim && remaining.some((one) => covers(one, other)));
+  };
+  const lost = former.filter((mount) => !isKept(mount));
+  return [...groupBy(lost, ({ claim }) => claim)]
+    .filter(([claim]) => !isPruned(claim, before, target))
     .map(([claim, mounts]) => {
       const paths = listWords([...new Set(mounts.map(({ path }) => path))], 3);
       return {
@@ -56,6 +65,15 @@ function findUnmounted(before: RenderedObject, after: RenderedObject, target: Ch
         question: 'Does the program still get all the data that it needs?',
       };
     });
+}
+
+/** Returns whether a path is a folder or lies in it. */
+export const isBelow = (path: string, folder: string) => `${path}/`.startsWith(`${folder}/`);
+
+/** Returns whether a mount shows the data of a former one at the same path. */
+function covers(mount: ClaimMount, { claim, path, subPath }: ClaimMount): boolean {
+  if (mount.claim !== claim || !isBelow(path, mount.path)) return false;
+  return posix.join('/', mount.subPath, path.slice(mount.path.length), '/') === posix.join('/', subPath, '/');
 }
 
 /** A claim that the update deletes has a finding of its own. */
@@ -70,14 +88,15 @@ const replicasOf = ({ object }: RenderedObject) => Number(valueAt(object, 'spec.
 const claimTemplatesIn = ({ object }: RenderedObject) =>
   objectsOf(valueAt(object, 'spec.volumeClaimTemplates')).map((one) => valueAt(one, 'metadata.name'));
 
-function claimMountsOf(workload: RenderedObject): ClaimMount[] {
-  const pod = valueAt(workload.object, workload.object.kind === 'Pod' ? 'spec' : 'spec.template.spec');
-  const volumes = objectsOf(valueAt(pod, 'volumes'));
-  const mounts = objectsOf(valueAt(pod, 'containers')).flatMap(({ volumeMounts }) => objectsOf(volumeMounts));
-  return mounts.flatMap(({ name, mountPath, subPath, subPathExpr }) => {
-    const volume = volumes.find((one) => one.name === name);
-    const claim = claimTemplatesIn(workload).includes(name) ? name : valueAt(volume, 'persistentVolumeClaim.claimName');
-    if (typeof claim !== 'string') return [];
-    return { claim, path: textOf(mountPath).replace(/\/$/, ''), subPath: textOf(subPath ?? subPathExpr) };
-  });
+/** Returns where the containers of a workload or task see claims. */
+export function claimMountsOf(workload: RenderedObject): ClaimMount[] {
+  const { containers = [], volumes = [] } = podOf(workload)?.spec ?? {};
+  return containers.flatMap(({ name: container, volumeMounts = [] }) =>
+    volumeMounts.flatMap(({ name, mountPath, subPath, subPathExpr }) => {
+      const volume = volumes.find((one) => one.name === name);
+      const claim = claimTemplatesIn(workload).includes(name) ? name : volume?.persistentVolumeClaim?.claimName;
+      if (claim === undefined) return [];
+      return { container, claim, path: textOf(mountPath).replace(/\/$/, ''), subPath: textOf(subPath ?? subPathExpr) };
+    }),
+  );
 }

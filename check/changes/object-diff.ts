@@ -73,7 +73,7 @@ export const byId = (objects: readonly RenderedObject[]) => new Map(objects.map(
 const nameWithKind = (one: Named) => `${kindIdOf(one)}/${one.object.metadata.name}`;
 
 /** Returns what a deployer applies of an object. */
-function contentOf({ object, sopsMac }: RenderedObject): object {
+export function contentOf({ object, sopsMac }: RenderedObject): object {
   const { labels, annotations, finalizers, ownerReferences } = object.metadata;
   return {
     ...object,
@@ -84,7 +84,7 @@ function contentOf({ object, sopsMac }: RenderedObject): object {
 }
 
 /** Charts make a new certificate for their webhooks each time they are rendered. */
-const isGeneratedAnew = (path: FieldPath) => path.at(-1) === 'caBundle';
+export const isGeneratedAnew = (path: FieldPath) => path.at(-1) === 'caBundle';
 
 /** Returns whether a change may only come from the passwords that a chart generates each time it is rendered. */
 export function mayBeRandom(change: ObjectChange): boolean {

@@ -1,7 +1,11 @@
 /** Looks up the objects of a commit by their names, and by what they need and refer to. */
 
+import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
+import { fieldsOf } from '../../protocol/kubernetes/tables/fields.ts';
+import { memoizeByObject } from '../../protocol/memoize.ts';
 import { appendTo, groupBy } from '../../protocol/multimap.ts';
+import type { Pod } from '../../protocol/objects.ts';
 import { hasRightTypes } from '../../story/import/recording.ts';
 import { templateOf } from '../../story/import/templates.ts';
 import { type GeneratedObject, generatedBy } from '../update/generated-objects.ts';
@@ -37,6 +41,22 @@ export function mayBeSame(one: string | undefined, other: string | undefined): b
   return one === undefined || other === undefined || one === other;
 }
 
+/** Returns the pod that an object makes; undefined if it makes none, or is malformed. */
+export const podOf = memoizeByObject(({ object: written }: RenderedObject): Pod | undefined => {
+  const object = written.kind === 'Rollout' ? { ...written, apiVersion: 'apps/v1', kind: 'Deployment' } : written;
+  const template = templateOf(object);
+  if (template === undefined || !hasRightTypes(object)) return undefined;
+  const metadata = { ...object.metadata, labels: template.metadata?.labels ?? {} };
+  return { apiVersion: 'v1', kind: 'Pod', metadata, spec: template.spec };
+});
+
+/** Returns the keys of a ConfigMap or Secret. */
+export function dataKeysIn({ object }: RenderedObject): string[] {
+  return ['data', 'stringData', 'binaryData'].flatMap((field) => Object.keys(valueAt(object, field) ?? {}));
+}
+
+const selectorOf = ({ object }: RenderedObject) => Object.entries(fieldsOf(valueAt(object, 'spec.selector')));
+
 const keyOf = ({ kind, name }: Pick<ObjectReference, 'kind' | 'name'>) => `${kind}/${name}`;
 
 /** Some objects. Each lookup table is made when it is first used. */
@@ -46,6 +66,7 @@ export class ObjectIndex {
   #dependents: Map<string, DependentObject[]> | undefined;
   #generators: Map<string, { generator: RenderedObject; made: GeneratedObject }[]> | undefined;
   #referrers: Map<string, RenderedObject[]> | undefined;
+  #services: Map<string, RenderedObject[]> | undefined;
 
   constructor(objects: readonly RenderedObject[]) {
     this.objects = objects;
@@ -75,6 +96,19 @@ export class ObjectIndex {
     return all.filter(({ user }) => mayBeSame(writtenNamespaceOf(user), reference.namespace));
   }
 
+  /** Returns the Services that select the pods of an object. */
+  servicesOf(owner: RenderedObject): RenderedObject[] {
+    this.#services ??= groupBy(
+      this.objects.filter(({ object }) => object.kind === 'Service'),
+      (one) => String(selectorOf(one)[0]),
+    );
+    const labels = podOf(owner)?.metadata.labels ?? {};
+    return Object.entries(labels)
+      .flatMap((label) => this.#services?.get(String(label)) ?? [])
+      .filter((one) => mayBeSame(writtenNamespaceOf(one), writtenNamespaceOf(owner)))
+      .filter((one) => selectorOf(one).every(([key, value]) => labels[key] === value));
+  }
+
   /** Returns the objects that name one in a field for such references, like the `secretName` of an Ingress. */
   referrersOf(reference: ObjectReference): RenderedObject[] {
     this.#referrers ??= indexReferrers(this.objects);
@@ -86,9 +120,8 @@ export class ObjectIndex {
 function indexDependents(objects: readonly RenderedObject[]): Map<string, DependentObject[]> {
   const dependents = new Map<string, DependentObject[]>();
   for (const user of objects) {
-    const object =
-      user.object.kind === 'Rollout' ? { ...user.object, apiVersion: 'apps/v1', kind: 'Deployment' } : user.object;
-    if (templateOf(object) === undefined || !hasRightTypes(object)) continue;
+    const object = podOf(user);
+    if (object === undefined) continue;
     for (const need of needsOf({ object })) {
       const { kind, metadata } = need.object;
       appendTo(dependents, keyOf({ kind, name: metadata.name }), { user, keys: dataKeysOf(need) });

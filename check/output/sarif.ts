@@ -1,9 +1,10 @@
 /** The report of a check in SARIF 2.1.0, with the properties that GitHub's code scanning requires. */
 
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
-import { type ComparedFinding, type ComparedReport, failingFindings } from '../report/base.ts';
+import { type ComparedFinding, type ComparedReport, failingFindings, needsReview } from '../report/base.ts';
 import { largestFirst } from '../report/certainty.ts';
-import { scenarioNames } from '../report/check-report.ts';
+import { type Obstacle, scenarioNames } from '../report/check-report.ts';
+import { describeUnsimulated } from './change-sentences.ts';
 import { describeConclusion, findingText, levelOf, obstacleText, remarksOn, scenarioRules } from './sentences.ts';
 
 /** What a SARIF log needs besides the report. */
@@ -64,9 +65,12 @@ export function sarifOf(report: ComparedReport, { version, path, pathInRepositor
     })),
     ...[...report.notTried, ...remarksOn(report)].map((text) => ({ level: 'note', message: messageOf(text) })),
   ];
-  const isJudged = report.verdict !== 'not-judged';
+  const isJudged = report.verdict !== 'not-judged' && !needsReview(report);
+  const review: Obstacle[] = needsReview(report)
+    ? [{ what: describeUnsimulated(report), fix: 'review or accept these changes' }]
+    : [];
   // GitHub refuses a log without results, and an empty list would say that nothing was found.
-  const obstacles = (isJudged ? [] : report.obstacles).map((one, i) => ({
+  const obstacles = (isJudged ? [] : [...report.obstacles, ...review]).map((one, i) => ({
     ruleId: obstacleRule.id,
     ruleIndex: rules.length,
     level: 'error',

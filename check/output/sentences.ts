@@ -4,11 +4,18 @@ import { groupBy } from '../../protocol/multimap.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { describeFix, formatLine } from '../edit/fix-text.ts';
-import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings, isPartial } from '../report/base.ts';
+import {
+  type ComparedFinding,
+  type ComparedReport,
+  conclusionOf,
+  failingFindings,
+  isPartial,
+  needsReview,
+} from '../report/base.ts';
 import { isCertain, type RankedFinding } from '../report/certainty.ts';
 import type { DeployOutcome, ListedTarget, Obstacle, ScenarioName, ScenarioResult } from '../report/check-report.ts';
 import { isDeath, noticedMs } from '../report/dead-nodes.ts';
-import { describeAcceptance, describeChanges, describeOnlyNamed, isDeletionKey } from './change-sentences.ts';
+import { describeAcceptance, describeChanges, describeUnsimulated, isRemovalKey } from './change-sentences.ts';
 import { describeRehearsal, describeTwin } from './cluster-sentences.ts';
 
 /** Each scenario as a rule: what a finding of it means, and what is played. */
@@ -101,17 +108,27 @@ export function describeChoice(targets: readonly ListedTarget[] = [], namesMax =
 /** Returns the sentences that a report lists besides its findings, for the outputs that have one list for them. */
 export function remarksOn(report: ComparedReport): string[] {
   const { targets, unread = [], warnings = [], assumptions } = report;
-  const unjudged = [...unread.map(({ what }) => `${what}.`), ...describeOnlyNamed(report)];
-  return [...describeChoice(targets), ...unjudged.map((text) => `Not judged: ${text}`), ...warnings, ...assumptions];
+  const unjudged = unread.map(({ what }) => `Not judged: ${what}.`);
+  return [...describeChoice(targets), ...unjudged, ...warnings, ...assumptions];
 }
 
-/** Returns the result in a sentence or two. */
+/** Returns the result, followed by the changes that it does not cover. */
 export function describeConclusion(report: ComparedReport): string {
+  return `${describeResult(report)} ${describeUnsimulated(report)}`.trimEnd();
+}
+
+const hasUnsimulated = ({ changes = [] }: ComparedReport) =>
+  changes.some(({ outcome, notSimulated }) => outcome === 'not-judged' || notSimulated?.length);
+
+/** Returns the result in a sentence or two. */
+export function describeResult(report: ComparedReport): string {
   if (report.rehearsal) return describeRehearsal(report, report.rehearsal);
   const skipped = namesOf(report.targets?.filter(({ isSkipped }) => isSkipped) ?? []);
   const label =
     report.base === undefined ? 'Also production, and not checked' : 'Changed, but not production and not checked';
+  const isHeldBack = needsReview(report) && conclusionOf(report) === 'not-judged';
   return (
+    (isHeldBack ? 'With --strict, this change needs a review. ' : '') +
     describeVerdict(report) +
     describeUpdates(report) +
     (skipped.length === 0 ? '' : ` ${label}: ${listWords(skipped, report.base ? skipped.length : 3)}.`)
@@ -124,7 +141,7 @@ function describeUpdates(report: ComparedReport): string {
   const harmOf = ({ end, lostSeconds = 0 }: DeployOutcome) => (end === 'completes' ? 0 : 1e6) + lostSeconds;
   const [worst] = updates.toSorted((a, b) => harmOf(b) - harmOf(a));
   // The runs count requests, and know nothing of the data or the addresses that go.
-  const takesAway = failingFindings(report).some(({ key }) => isDeletionKey(key));
+  const takesAway = failingFindings(report).some(({ key }) => isRemovalKey(key));
   if (worst === undefined || (takesAway && worst.end === 'completes')) return '';
   const describe = ({ end, lostSeconds }: DeployOutcome) => {
     const cost = lostSeconds
@@ -133,7 +150,8 @@ function describeUpdates(report: ComparedReport): string {
     return (end === 'refused' ? 'is refused' : end) + (lostSeconds === undefined ? '' : cost);
   };
   const { deployer, target, rollback } = worst;
-  return ` With ${deployer}, the update${target ? ` of ${target}` : ''} ${describe(worst)}${rollback ? `; a rollback ${describe(rollback)}` : ''}.`;
+  const update = hasUnsimulated(report) ? 'simulated update' : 'update';
+  return ` With ${deployer}, the ${update}${target ? ` of ${target}` : ''} ${describe(worst)}${rollback ? `; a rollback ${describe(rollback)}` : ''}.`;
 }
 
 function describeVerdict(report: ComparedReport): string {
@@ -188,7 +206,8 @@ function describeVerdict(report: ComparedReport): string {
   };
   const listed = Object.entries(counts).flatMap(([word, n]) => (n > 0 ? [`${n} ${word}`] : []));
   if (failing.length > 0) return `Worse than ${name}: ${listed.join(', ')}.`;
-  return `Nothing is new or clearly worse than at ${name}, in ${played}${listed.length > 0 ? `: ${listed.join(', ')}` : ''}.`;
+  const nothing = hasUnsimulated(report) ? 'Nothing that was simulated' : 'Nothing';
+  return `${nothing} is new or clearly worse than at ${name}, in ${played}${listed.length > 0 ? `: ${listed.join(', ')}` : ''}.`;
 }
 
 /** Formats what some scenarios cost, from the least to the most: `5 to 29 s`. */
@@ -230,7 +249,7 @@ function describeGrowth({ scenario, sinceBase, baseLoss, loss }: ComparedFinding
 /** Returns the sentences that follow the fix of a finding. */
 export function remarksOf({ key, fix, advice, accepted, workload }: ComparedFinding): string[] {
   const inFlight = fix?.needsGracefulShutdown && describeInFlight([workload]);
-  const acceptance = accepted === undefined ? isDeletionKey(key) && describeAcceptance(key) : `Accepted: ${accepted}`;
+  const acceptance = accepted === undefined ? isRemovalKey(key) && describeAcceptance(key) : `Accepted: ${accepted}`;
   return [fix?.result, inFlight, advice, acceptance].filter((one): one is string => Boolean(one));
 }
 

@@ -13,14 +13,14 @@ import {
   acceptanceOf,
   describeChanges,
   describeEachChange,
-  describeOnlyNamed,
+  describeUnsimulated,
   openKeysOf,
 } from './change-sentences.ts';
 import { printClusterAnswer } from './cluster-answer.ts';
 import { type FindingGroup, groupFindings } from './finding-groups.ts';
 import { printLabelled, printParagraph, printYaml } from './paragraphs.ts';
 import { matrixOf, recovers } from './result-table.ts';
-import { describeChoice, describeConclusion, describeCoverage, detailsOf, headlineOf } from './sentences.ts';
+import { describeChoice, describeCoverage, describeResult, detailsOf, headlineOf } from './sentences.ts';
 
 /** What the short report shows at most. */
 const shown = { gaps: 3, rows: 5, groups: 4, names: 3, keys: 6, sentences: 3 } as const;
@@ -79,7 +79,9 @@ export function printCheckReport(output: TextOutput, report: ComparedReport, opt
   const { red, green, yellow, bold } = output.colours;
   const paint = { passed: green, failed: red, 'not-judged': yellow }[conclusionOf(report)];
   output.print('');
-  printParagraph(output, describeConclusion(report), 0, (text) => bold(paint(text)));
+  printParagraph(output, describeResult(report), 0, (text) => bold(paint(text)));
+  const unsimulated = describeUnsimulated(report);
+  if (unsimulated !== '') printParagraph(output, unsimulated, 0, yellow);
   return printer.hasOmitted;
 }
 
@@ -213,23 +215,22 @@ class ReportPrinter {
     printYaml(this.#output, acceptanceOf(keys), 0);
   }
 
-  /** Names all objects that were not judged; with `--all`, every one that differs. */
+  /** With `--all`, prints the outcome of each object that differs. */
   changes(): void {
-    const { showsAll } = this.#options;
-    const sentences = showsAll ? describeEachChange(this.#report) : describeOnlyNamed(this.#report);
-    this.hasOmitted ||= !showsAll && (this.#report.changes?.length ?? 0) > 0;
-    if (sentences.length > 0)
-      this.#heading(showsAll ? 'Objects that differ:' : 'Not judged, which does not fail the check:');
-    for (const sentence of sentences) this.#paragraph(sentence, 2);
+    if (this.#options.showsAll) this.sentences('Objects that differ:', describeEachChange(this.#report));
+    else this.hasOmitted ||= (this.#report.changes?.length ?? 0) > 0;
   }
 
   accepted(): void {
-    const { findings, questions, unread = [] } = this.#report;
-    const all = [...findings, ...questions, ...unread.map((one) => ({ ...one, key: one.key ?? `unread/${one.name}` }))];
-    this.sentences(
-      'Accepted:',
-      all.flatMap(({ key, accepted }) => (accepted === undefined ? [] : `${key}: ${accepted}`)),
-    );
+    const { findings, questions, unread = [], changes = [] } = this.#report;
+    const all = [
+      ...findings,
+      ...questions,
+      ...unread.map((one) => ({ ...one, key: one.key ?? `unread/${one.name}` })),
+      ...changes.flatMap(({ notSimulated = [] }) => notSimulated),
+    ];
+    const lines = all.flatMap(({ key, accepted }) => (accepted === undefined ? [] : `${key}: ${accepted}`));
+    this.sentences('Accepted:', [...new Set(lines)]);
   }
 
   otherTargets(): void {

@@ -4,7 +4,7 @@ import { fieldAt } from '../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../cluster/manifests/object.ts';
 import { listOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { type Application, type Guesses, guessNames, type ServiceCall } from '../../story/application/application.ts';
-import type { CheckFinding, CheckReport, ScenarioResult } from './check-report.ts';
+import type { ChangeResult, CheckFinding, CheckReport, ScenarioResult, UnsimulatedChange } from './check-report.ts';
 import { explainWithOthers, findNewMistakes } from './new-mistakes.ts';
 import { findObject } from './object-changes.ts';
 
@@ -254,7 +254,18 @@ export function conclusionOf(report: ComparedReport): 'passed' | 'failed' | 'not
   if (verdict === 'not-judged')
     return base?.verdict === 'found' || base?.verdict === 'nothing-found' ? 'failed' : verdict;
   if (base?.verdict === 'not-judged' && findings.some(({ accepted }) => accepted === undefined)) return base.verdict;
-  return failingFindings(report).length > 0 ? 'failed' : 'passed';
+  if (failingFindings(report).length > 0) return 'failed';
+  return needsReview(report) ? 'not-judged' : 'passed';
+}
+
+/** Returns what was not simulated of a change, without what the team accepts. */
+export function unreviewedIn({ notSimulated = [] }: ChangeResult): UnsimulatedChange[] {
+  return notSimulated.filter(({ accepted }) => accepted === undefined);
+}
+
+/** Returns whether a strict check has such changes. */
+export function needsReview({ isStrict, changes = [] }: CheckReport): boolean {
+  return isStrict === true && changes.some((one) => unreviewedIn(one).length > 0);
 }
 
 /** Returns whether all that could be read was played, but not all could be read. */

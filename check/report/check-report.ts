@@ -44,6 +44,8 @@ export interface CheckReport {
   readonly updates?: readonly UpdateResult[];
   /** With a base: each object that differs, with its outcome. */
   readonly changes?: readonly ChangeResult[];
+  /** Set if a change that was not simulated keeps the check from passing. */
+  readonly isStrict?: true;
   /**
    * The workloads and Services that do not work, and that clients are not known to need. Each is among the assumptions.
    * Absent if nothing could be started.
@@ -85,9 +87,21 @@ export type ChangeResult = ChangeOutcome & {
   readonly position: FilePosition;
   /** The first of the fields that differ, without their values. */
   readonly fields?: readonly string[];
+  /** The short names of the fields whose values the runs could have told apart. */
+  readonly simulated?: readonly string[];
+  readonly notSimulated?: readonly UnsimulatedChange[];
   /** Set in a report on several targets. */
   readonly target?: string;
 };
+
+/** A change that no run has put to the test. It fails only a strict check. */
+export interface UnsimulatedChange {
+  /** `env PGDATA`, `args`. Absent for a whole object that is added or deleted. */
+  readonly field?: string;
+  /** What accepts it in the application file: `field/env`. */
+  readonly key: string;
+  readonly accepted?: string;
+}
 
 type ChangeOutcome =
   | { readonly outcome: 'simulated' }

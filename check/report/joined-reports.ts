@@ -123,7 +123,9 @@ function keyIn(key: string, target: string): string {
   return isOfObject ? `${key} in ${target}` : key;
 }
 
-function changeIn(change: ChangeResult, target: string): ChangeResult {
+function changeIn(own: ChangeResult, target: string): ChangeResult {
+  const notSimulated = own.notSimulated?.map((one) => ({ ...one, key: keyIn(one.key, target) }));
+  const change = { ...own, ...(notSimulated && { notSimulated }) };
   if (change.outcome === 'finding')
     return { ...change, target, findings: change.findings.map((key) => `${key} in ${target}`) };
   if (change.outcome === 'not-judged' && change.key !== undefined)

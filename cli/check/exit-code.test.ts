@@ -1,13 +1,16 @@
 /** `troupe check` exits with 0 only if it has judged everything, and nothing is left to fix. */
 
 import { expect, test } from 'vitest';
+import { reportOn } from '../../check/changes/testing/small-changes.ts';
 import { findingOf, reportOf } from '../../check/output/testing/made-up-reports.ts';
 import type { CheckReport } from '../../check/report/check-report.ts';
+import { newImage } from '../../check/update/testing/small-releases.ts';
 import { type CheckEnding, exitCodeOfCheck } from './exit-code.ts';
 
 const clean = reportOf([]);
 const weak = reportOf([findingOf('pod/ui', 5, 9), findingOf('pod/db', 5, 9)]);
 const obstacle = { what: 'it is a template', fix: 'render it' };
+const { changes = [] } = reportOn({}, newImage);
 const allFixed = { fixed: { count: 2, of: 2 } };
 
 test.each<[string, CheckReport, Partial<CheckEnding>, number]>([
@@ -17,6 +20,7 @@ test.each<[string, CheckReport, Partial<CheckEnding>, number]>([
   ['a report that could not be written', clean, { isWritten: false }, 3],
   ['an interrupted check', clean, { isInterrupted: true, isWritten: false }, 130],
   ['all findings fixed', weak, allFixed, 0],
+  ['all fixed, but a strict check has a new image', { ...weak, changes, isStrict: true }, allFixed, 3],
   ['one of two fixed', weak, { fixed: { count: 1, of: 2 } }, 1],
   ['findings that no target has fixes for', weak, { fixed: { count: 0, of: 0 } }, 1],
   ['all fixed, but a target does not start', { ...weak, obstacles: [obstacle] }, allFixed, 1],

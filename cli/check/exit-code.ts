@@ -1,6 +1,6 @@
 /** The exit code of `troupe check`. */
 
-import { type ComparedReport, conclusionOf, isPartial } from '../../check/report/base.ts';
+import { type ComparedReport, conclusionOf, isPartial, needsReview } from '../../check/report/base.ts';
 import { interruptedExitCode } from '../live/until-signal.ts';
 
 /** The exit code where nothing could be judged, also for bad input: a CI can tell it from a finding. */
@@ -22,5 +22,6 @@ export function exitCodeOfCheck(report: ComparedReport, { isInterrupted, isWritt
   if (!isWritten) return notJudgedExitCode;
   const isAllJudged = report.obstacles.length === 0 && report.verdict !== 'not-judged' && !isPartial(report);
   const isAllFixed = fixed !== undefined && fixed.of > 0 && fixed.count === fixed.of;
-  return isAllJudged && isAllFixed ? 0 : exitCodes[conclusionOf(report)];
+  if (!isAllJudged || !isAllFixed) return exitCodes[conclusionOf(report)];
+  return needsReview(report) ? notJudgedExitCode : 0;
 }

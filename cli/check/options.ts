@@ -44,6 +44,7 @@ export const checkArgs = {
   ...under('check', {
     fix: flag('Writes the fixes into the manifests; prints patches for overlays, charts and dumps'),
     base: option('REF', 'Fails only for what is new or clearly worse than at this git commit'),
+    strict: flag('With --base, exits with 3 if a changed field was not simulated and is not accepted'),
     nodes: option('N', 'The number of simulated nodes (default: 6)'),
     zones: option('N', 'The number of their zones (default: 3)'),
     seed: option('N', 'The random seed; the same seed gives the same report (default: 1)'),
@@ -75,6 +76,7 @@ export interface CheckCommandOptions {
   readonly isOffline: boolean;
   readonly writesFixes: boolean;
   readonly base: string | undefined;
+  readonly isStrict: boolean;
   readonly cluster: Partial<CheckCluster>;
   readonly seed: number;
   readonly jobs: number;
@@ -118,6 +120,7 @@ export function parseCheckOptions({ args, rawArgs }: CommandLine<typeof checkArg
     isOffline: args.offline === true,
     writesFixes: args.fix === true,
     base,
+    isStrict: args.strict === true,
     cluster: parseCluster(parseWholeNumber('nodes', args.nodes, 1), parseWholeNumber('zones', args.zones, 1)),
     seed: parseWholeNumber('seed', args.seed, 0) ?? 1,
     jobs: parseJobs(args.jobs),

@@ -36,6 +36,8 @@ export async function runCheck(options: CheckCommandOptions, runner: Runner, pag
   const progress = new CheckProgressBar(stderrStatus);
   try {
     for (const file of [options.junit, options.sarif, options.report]) checkOutputFile(file);
+    // The GitHub Action has the same arguments for a push, which has no base.
+    if (options.isStrict && options.base === undefined) printWarning('--strict has no effect without --base');
     progress.begin(options.context === undefined ? 'files' : 'cluster');
     const dump = await readCluster(options);
     if (dump === undefined) return await checkAndReport(options, runner, progress, page);
@@ -64,6 +66,7 @@ function readTargets(options: CheckCommandOptions, runner: Runner, progress: Che
     seed,
     cluster: Object.keys(cluster).length > 0 ? cluster : undefined,
     changes: base === undefined ? undefined : readChanges(base, choice, { ...options, checkout }),
+    isStrict: options.isStrict,
     fixesAll: options.writesFixes || options.showsAll,
     isPiped: [...paths, ...options.values].some((path) => path === standardInput || isSpecialFile(path)),
     cached: cachedReport,

@@ -51,6 +51,8 @@ export const longFiles = {
     'check/cluster/check-cluster.story.test.ts': ['check/dump', 'story/actions'],
     'check/cluster/renamed-nodes.story.test.ts': ['check/dump'],
     'check/check-application.story.test.ts': ['story/application'],
+    'test/check/ordinary-commits.story.test.ts': ['check', 'cli/check'],
+    'check/changed-fields.story.test.ts': [],
     'test/check/check-command.story.test.ts': ['check', 'cli/check'],
     'test/flight-recorder.story.test.ts': ['trace/flight'],
     'test/lab.story.test.ts': ['lab/runs', 'cli/lab'],

@@ -1,10 +1,13 @@
 name: Troupe
-description: Finds the weakest point of Kubernetes manifests, or tests a controller, on a simulated cluster.
+description: Finds lost availability, deletions and refused updates in Kubernetes manifests, or tests a controller.
 branding: { icon: play, color: blue }
 
 inputs:
   check:
-    description: The arguments of `troupe check`, such as manifests/. A pull request fails only for what is new or clearly worse.
+    description: >-
+      The arguments of `troupe check`, such as manifests/. A pull request fails only for what is new or clearly worse.
+      The check does not know what your program does with a setting. It names the changed fields that it has not
+      simulated, and fails for them only with --strict.
     default: ""
   tests:
     description: The arguments of `go test`, such as ./internal/controller/... Empty for no tests. With `check`, the default runs none.

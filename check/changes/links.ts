@@ -1,6 +1,6 @@
 /** The links of a pod: the values in its settings that lead to something else in the manifests. */
 
-import { posix } from 'node:path';
+import { cleanPath } from '../../actors/node/pod/volumes/mounts.ts';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { ownField } from '../../protocol/copy-object.ts';
 import { fieldsOf, objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
@@ -168,7 +168,7 @@ function pathsOf(place: ContainerPlace): Link[] {
   return settingsOf(place).flatMap(({ setting, value: text }): Link[] => {
     const [, written] = /^(?:jdbc:)?(?:file:|sqlite3?:)?(\/[^?]*)/.exec(text) ?? [];
     if (written === undefined) return [];
-    const value = posix.normalize(written);
+    const value = `/${cleanPath(written)}`;
     const folder = innermostFirst.find((one) => isBelow(value, one));
     const claim = claims.find(({ path }) => path === folder)?.claim;
     const existsIn = (other: ContainerPlace) => claimsIn(other).some((one) => one.claim === claim);

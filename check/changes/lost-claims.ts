@@ -1,6 +1,6 @@
 /** Finds the data that a changed workload loses. No run shows that, since simulated programs keep none. */
 
-import { posix } from 'node:path';
+import { cleanPath } from '../../actors/node/pod/volumes/mounts.ts';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { groupBy } from '../../protocol/multimap.ts';
@@ -73,7 +73,7 @@ export const isBelow = (path: string, folder: string) => `${path}/`.startsWith(`
 /** Returns whether a mount shows the data of a former one at the same path. */
 function covers(mount: ClaimMount, { claim, path, subPath }: ClaimMount): boolean {
   if (mount.claim !== claim || !isBelow(path, mount.path)) return false;
-  return posix.join('/', mount.subPath, path.slice(mount.path.length), '/') === posix.join('/', subPath, '/');
+  return cleanPath(mount.subPath + path.slice(mount.path.length)) === cleanPath(subPath);
 }
 
 /** A claim that the update deletes has a finding of its own. */

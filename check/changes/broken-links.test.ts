@@ -77,6 +77,7 @@ describe.each<[string, (fields: object) => Edits]>([
 const listening = (port: number) => inWeb({ args: [`--port=${port}`] });
 const asking = { 'container.readinessProbe.httpGet.port': 9090, 'service/web.spec.ports.0.targetPort': 9090 };
 const calling = (port: string) => inWeb(env({ A_HOST: 'example.com', A_PORT: port }));
+const serving = (PORT: string) => inWeb(env({ HOST: 'example.com', PORT }));
 const backup = { backup: cronJob({}, host('db:80')) };
 
 test.each<[string, string, Edits, Edits, Circumstances?]>([
@@ -84,6 +85,7 @@ test.each<[string, string, Edits, Edits, Circumstances?]>([
   ['an address to listen on', 'finding', inWeb(env({ ADDR: ':8080' })), inWeb(env({ ADDR: ':80' }))],
   ['a port that is left behind', 'finding', listening(8080), asking],
   ['a port that moves with its probe and Service', 'nothing', listening(8080), { ...listening(9090), ...asking }],
+  ['a port beside its public name', 'finding', serving('8080'), serving('9090')],
   ['the port of another program', 'nothing', calling('8080'), calling('9090')],
   [
     'a host in a ConfigMap',

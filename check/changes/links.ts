@@ -128,11 +128,7 @@ function portsOf(place: ContainerPlace): Link[] {
   const asked = askedPortsOf(place);
   return settings.flatMap(({ setting, value }): Link[] => {
     const [, address, digits] = /^((?:https?:\/\/)?(?:|0\.0\.0\.0|\[::\]|[*+]):)?(\d{1,5})$/.exec(value) ?? [];
-    // With a DB_HOST, DB_PORT is the port of another program.
-    const isOwn = /port$/i.test(setting)
-      ? !remote.has(setting.toLowerCase().replace(/port$/, 'host'))
-      : /( -p|listen)$/i.test(setting);
-    if (digits === undefined || (address === undefined && !isOwn)) return [];
+    if (digits === undefined || (address === undefined && !isOwnPort(setting.toLowerCase(), remote))) return [];
     const title = asked.find(({ port }) => port === Number(digits))?.title;
     // A proxy beside it may take the requests to a declared port.
     const isDeclared = place.container.ports?.some(({ containerPort }) => containerPort === Number(digits));
@@ -140,6 +136,12 @@ function portsOf(place: ContainerPlace): Link[] {
     const existsIn = (other: ContainerPlace) => askedPortsOf(other).some((one) => one.title === title);
     return [{ kind: 'port', setting, value: digits, end: title === undefined ? undefined : { title, existsIn } }];
   });
+}
+
+/** Returns whether a setting is a port to listen on. With a `remote` DB_HOST, DB_PORT is that of another program. */
+function isOwnPort(setting: string, remote: ReadonlySet<string>): boolean {
+  if (/( -p|listen| -{0,2}((app|http|listen|server)[_.-])?port)$/.test(setting)) return true;
+  return setting.endsWith('port') && !remote.has(setting.replace(/port$/, 'host'));
 }
 
 /** Returns the ports that a container's probes and the Services of its pod connect to. */

@@ -91,7 +91,8 @@ describeOnEachServer('three control machines', () => {
     await run('b', 'cluster token --revoke a');
     expect((await start('b', 'cluster token --revoke c').ended).text).toContain('one of the last two NATS servers');
     await run('b', 'cluster hosts --forget-etcd 0');
-    await startHost('d', `${await run('b', 'cluster token control')} --take-over a`).until(/NATS runs on b, c and d/);
+    const [line] = /^troupe .*/m.exec(await run('b', 'cluster token control')) ?? [];
+    await startHost('d', `${line} --take-over a`).until(/NATS runs on b, c and d/);
     await untilListed('d', /survives the loss of any one host/);
     killFrozen();
     await host('a').ended;

@@ -191,7 +191,7 @@ test('why proves nothing if the reconstruction lacks the failure', async () => {
   // Too short to count as an outage, so that the story of the trace has no step for it.
   const { out } = await troupe('trace', 'why', recordHoldUp(800, '100ms'), '--prove');
   expect(out).toContain('Not proven: the reconstruction lacks this failure.');
-  expect(out).not.toMatch(/Cause:|program/);
+  expect(out).not.toMatch(/Proven|program/);
 });
 
 test('why proves the cause of a stuck object on several hosts by a reconstruction', async () => {

@@ -5,6 +5,7 @@ import { deepEqual } from '../../protocol/deep-equal.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { explainRerunError } from '../../replay/rerun/other-troupe.ts';
 import type { RecordedRun } from '../../replay/rerun/recorded-run.ts';
+import { InputReruns } from '../../replay/why/cure/input-reruns.ts';
 import type { RerunPlan } from '../../replay/why/cure/reruns.ts';
 import { symptomTester, type TestedAnswer } from '../../replay/why/cure/tested-answers.ts';
 import { describePlan } from '../../replay/why/cure/trial-words.ts';
@@ -80,13 +81,18 @@ function testSymptoms(
   const ofStory = isOfWholeRun && outcome ? symptomsOfStory(failed, outcome, failedSteps[0]) : [];
   const all = mergeSymptoms(symptoms, ofStory);
   const ofVerdict = all.filter(({ needsVerdict }) => needsVerdict);
-  // The verdict is tested first. Beside it, what else is stuck needs no proof of its own.
-  const isAside = ({ answer }: Symptom) => ofVerdict.length > 0 && !options.prove && answer.question !== undefined;
+  // The verdict is tested first. Beside it, what else is stuck needs no proof of its own, unless it is printed first.
+  const isAside = ({ answer }: Symptom) =>
+    ofVerdict.length > 0 &&
+    !options.prove &&
+    answer.question !== undefined &&
+    (printDraft !== undefined || answer !== all[0]?.answer);
   const tested = [...new Set([...ofVerdict, ...all.filter((symptom) => !isAside(symptom))])];
   const inOrder = printDraft ? [...new Set([...ofVerdict, ...all])] : all;
   if (inOrder[0] !== undefined) printDraft?.(inOrder[0].answer);
   const onRerun = (plan: RerunPlan, number: number) => printProgress(`Rerun ${number}: ${describePlan(plan)}`);
-  const test = symptomTester(reruns, tested, { isUnlimited: options.prove === true, onRerun });
+  const ofTargets = options.prove ? new InputReruns(run, failed, 'target') : undefined;
+  const test = symptomTester(reruns, tested, { isUnlimited: options.prove === true, onRerun }, ofTargets);
   const answers = new Map(tested.map((symptom) => [symptom, test(symptom)]));
   printProgress('');
   return inOrder.map((symptom) => answers.get(symptom) ?? symptom.answer);

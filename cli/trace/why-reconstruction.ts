@@ -6,7 +6,7 @@ import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { playImported } from '../../replay/incident/trace-import.ts';
 import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { type FailedRequests, readFailedRequests } from '../../replay/why/failed-requests.ts';
-import type { ReconstructedProof, Reconstruction } from '../../replay/why/reconstructed-proof.ts';
+import type { Reconstruction } from '../../replay/why/reconstructed-proof.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { printNote } from '../shared/terminal.ts';
 import { describeCaveats, describeTrouble, importTraceFile } from './import.ts';
@@ -43,16 +43,4 @@ export function describeCopy({ leadMs }: Reconstruction, hasSymptom: boolean): s
   return hasSymptom
     ? `The answers are about the reconstruction. Its times are ${formatElapsed(leadMs)} later than those of the trace.`
     : 'Not proven: the reconstruction lacks this failure. The answers are from the trace alone.';
-}
-
-/** Returns what a reconstruction adds to the lines of a proof. */
-export function describeReconstruction({
-  recorded,
-  reconstructed,
-  hasFailure,
-}: ReconstructedProof['reconstruction']): string {
-  const counts = `${reconstructed} requests fail in this period, and in the recording ${recorded}`;
-  return hasFailure
-    ? `In the reconstruction, ${counts}.`
-    : `Not proven: the reconstruction lacks this failure. In it, ${counts}.`;
 }

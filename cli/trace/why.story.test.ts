@@ -46,7 +46,7 @@ test('a failed story and its trace name the same cause', async () => {
 
 test('--prove says how many fail without the cause', async () => {
   expect((await why('--prove')).replace(/\s+/g, ' ')).toMatch(
-    /Rerun without it, 0 requests fail from .* instead of \d+\. /,
+    /without "hang [^"]*" at 0:15\.0, 0 requests fail instead of \d+\. /,
   );
 });
 
@@ -118,7 +118,7 @@ test('a proof names the registry', async () => {
     ],
     { manifests },
   );
-  expect(await read('why', '--prove')).toContain('Also needed: registry unavailable at 0:10.0.');
+  expect(await read('why', '--prove')).toContain('Proven with two seeds: without "registry unavailable" at 0:10.0');
 });
 
 test('a reboot ends the faults of what ran on the node, but no cut', async () => {

@@ -11,9 +11,7 @@ import { mermaidLines } from '../../replay/export/sequence-diagram.ts';
 import { describeVersions } from '../../replay/rerun/other-troupe.ts';
 import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { ReplayedNotes } from '../../replay/why/facts/replayed-notes.ts';
-import { type FailedRequests, type FailureGroup, readFailedRequests } from '../../replay/why/failed-requests.ts';
-import { Prover } from '../../replay/why/proof.ts';
-import { proveByReconstruction } from '../../replay/why/reconstructed-proof.ts';
+import { type FailedRequests, readFailedRequests } from '../../replay/why/failed-requests.ts';
 import { explainSlowRequests } from '../../replay/why/slow-requests.ts';
 import type { Symptom } from '../../replay/why/symptoms/symptom.ts';
 import { symptomsOfAnswers } from '../../replay/why/symptoms/trace-symptoms.ts';
@@ -32,7 +30,7 @@ import { requestLines } from './why-lines.ts';
 import { type ObjectOptions, stableNameOf, symptomsOfObjects } from './why-objects.ts';
 import { describeCopy, reconstruct } from './why-reconstruction.ts';
 import { cheapRunOf, singleRunOf } from './why-reruns.ts';
-import { type GroupProofs, type ProveGroups, printWholeRun } from './why-run.ts';
+import { printWholeRun } from './why-run.ts';
 
 /** The command. */
 export const command = defineCommand({
@@ -94,9 +92,8 @@ export const command = defineCommand({
         if (args.prove && run === undefined) printReconstructed(failed, args, rawArgs);
         else printAsked(failed, run, askedSymptoms(failed, args), args);
       } else {
-        const proveGroups: ProveGroups = (groups) =>
-          run ? proveOnRun(run, failed, groups) : proveByReconstruction(failed, groups, reconstruct(path, rawArgs));
-        const first = printWholeRun(failed, run, args.prove ? proveGroups : undefined, args);
+        const needsCopy = args.prove && run === undefined;
+        const first = printWholeRun(failed, run, needsCopy ? () => reconstruct(path, rawArgs) : undefined, args);
         // The numbers of another run are not those of the recorded requests.
         const isRecorded = played?.note === undefined || given.header?.level === 'inputs';
         if (first !== undefined && isRecorded)
@@ -193,9 +190,4 @@ function provableRunOf(given: TraceReader): RecordedRun | undefined {
   const run = singleRunOf(given);
   if (run !== undefined) componentsOf(run.header.cluster.addons);
   return run;
-}
-
-function proveOnRun(run: RecordedRun, failed: FailedRequests, groups: readonly FailureGroup[]): GroupProofs {
-  const prover = new Prover(run, failed, groups);
-  return new Map(groups.map((group) => [group, { proof: prover.prove(group, 'all') }]));
 }

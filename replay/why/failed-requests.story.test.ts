@@ -49,7 +49,7 @@ describe('a dead node', () => {
 
   test('a rerun confirms the fault, and clears the change before it', () => {
     expect(failed.events).toHaveLength(2);
-    expect(prove(group, 'all')).toEqual(['power off node-1']);
+    expect(prove(group)).toEqual(['power off node-1']);
   });
 
   test('the way of a request ends with its lost packet, and its diagram has the wait', () => {

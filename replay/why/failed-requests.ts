@@ -85,7 +85,7 @@ export class FailedRequests {
     return findIncidents(this.facts, this.#explainAll().filter(isCounted), this.events[0]?.atMs ?? 0);
   }
 
-  /** Returns the groups, the largest first. A proof compares the requests of one group. */
+  /** Returns the groups, the largest first. */
   groups(): FailureGroup[] {
     // What fails during the set-up must not stand for what a fault does later.
     const firstEventMs = this.events[0]?.atMs ?? 0;

@@ -1,9 +1,18 @@
 /** Proves the causes in a trace of several hosts, whose run cannot be repeated, on a run of its imported story. */
 
 import type { RecordedRun } from '../rerun/recorded-run.ts';
-import type { NamedEvent } from './answers.ts';
-import type { FailedRequests, FailureGroup } from './failed-requests.ts';
-import { type Counterfactual, Prover } from './proof.ts';
+import { answerOf, type NamedEvent, nameEvents } from './answers.ts';
+import { counterfactualsOf } from './cure/counterfactuals.ts';
+import { InputReruns } from './cure/input-reruns.ts';
+import { RerunBudget } from './cure/rerun-budget.ts';
+import { runTrials } from './cure/symptom-trials.ts';
+import type { TestedAnswer } from './cure/tested-answers.ts';
+import { describeTrials } from './cure/trial-words.ts';
+import { explainEvent } from './explain/edits.ts';
+import type { OutsideEvent } from './facts/outside-events.ts';
+import type { FailedRequests } from './failed-requests.ts';
+import type { RequestIncident } from './incidents.ts';
+import { incidentSymptom } from './symptoms/request-symptoms.ts';
 
 /** A run of the story that was made from a trace. */
 export interface Reconstruction {
@@ -13,16 +22,15 @@ export interface Reconstruction {
   readonly leadMs: number;
 }
 
-/** What a reconstruction says about a group of recorded failures. Its times and names are those of the trace. */
-export interface ReconstructedProof {
+/** An incident with what a reconstruction says about it. Its times and names are those of the trace. */
+export interface ReconstructedAnswer extends TestedAnswer {
   readonly reconstruction: {
-    /** How many requests to the same target failed in the group's period. */
+    /** How many requests to the same targets failed in the incident's period. */
     readonly recorded: number;
     readonly reconstructed: number;
+    /** Nothing is proven without it. */
     readonly hasFailure: boolean;
   };
-  /** Undefined if the reconstruction lacks the failure. Nothing is proven then. */
-  readonly proof: readonly Counterfactual[] | undefined;
 }
 
 /** How far a fault or a failure of the story can be from the recorded one, in ms. */
@@ -33,63 +41,83 @@ function hasFailure(recorded: number, reconstructed: number): boolean {
   return reconstructed > 0 && 2 * reconstructed >= recorded;
 }
 
-/** Tests some groups of a trace. @throws ReplayDivergedError */
-export function proveByReconstruction(
-  recorded: FailedRequests,
-  groups: readonly FailureGroup[],
-  { run, failed, leadMs }: Reconstruction,
-): Map<FailureGroup, ReconstructedProof> {
-  const matches = groups.map((group) => {
-    const own = alikeIn(recorded, group, 0);
-    const alike = alikeIn(failed, group, leadMs);
-    const counts = { recorded: totalOf(own), reconstructed: totalOf(alike) };
-    const [largest] = alike.toSorted((a, b) => b.count - a.count);
-    return { group, counts, twin: hasFailure(counts.recorded, counts.reconstructed) ? largest?.group : undefined };
-  });
-  const prover = new Prover(run, failed, [...new Set(matches.flatMap(({ twin }) => twin ?? []))]);
-  const translate = translatorOf(recorded.events, leadMs);
-  return new Map(
-    matches.map(({ group, counts, twin }) => [
-      group,
-      {
-        reconstruction: { ...counts, hasFailure: twin !== undefined },
-        proof: twin && translate(prover.prove(twin, 'all')),
-      },
-    ]),
-  );
+/** Returns a function that tests an incident of a trace, and throws ReplayDivergedError. */
+export function reconstructionTester(recorded: FailedRequests, { run, failed, leadMs }: Reconstruction) {
+  const untilMs = (failed.all.at(-1)?.endedMs ?? 0) + 1000;
+  const budget = new RerunBudget(new InputReruns(run, failed), untilMs, { isUnlimited: true });
+  const originalOf = (events: readonly OutsideEvent[]) => findOriginal(recorded, nameEvents(events), leadMs);
+  const nameOf = (events: readonly OutsideEvent[]): NamedEvent => {
+    const originals = [...new Set(events.flatMap((event) => originalOf([event])))];
+    const own = nameEvents(events);
+    return originals.length > 0 ? nameEvents(originals) : { ...own, atMs: Math.max(0, own.atMs - leadMs) };
+  };
+  return (incident: RequestIncident): ReconstructedAnswer => {
+    const numbers = new Set(incident.requests);
+    const groups = recorded.groups().filter(({ requests }) => requests.some((number) => numbers.has(number)));
+    const targets = new Set(groups.map(({ target }) => target));
+    const own = alikeIn(recorded, targets, incident, 0);
+    const alike = alikeIn(failed, targets, incident, leadMs);
+    const reconstruction = {
+      recorded: own.size,
+      reconstructed: alike.size,
+      hasFailure: hasFailure(own.size, alike.size),
+    };
+    const linesOf = (texts: readonly string[]) =>
+      [...texts, describeReconstruction(reconstruction)].map((text) => ({ code: 'rerun' as const, text }));
+    const sharedBy = ({ requests }: RequestIncident) => requests.filter((number) => alike.has(number)).length;
+    const [twin] = failed.incidents().sort((a, b) => sharedBy(b) - sharedBy(a));
+    if (twin === undefined || !reconstruction.hasFailure) return { ...incident, reconstruction, reruns: linesOf([]) };
+    const symptom = incidentSymptom(failed, twin);
+    const trials = runTrials(symptom, budget);
+    const causes = trials.cures.flatMap(({ without }) => without.flatMap(({ events }) => originalOf(events)));
+    const explained = causes.map((event) => explainEvent(recorded.facts, event));
+    return {
+      ...incident,
+      trigger: incident.trigger.length > 0 ? incident.trigger : answerOf('', explained).trigger,
+      reconstruction,
+      reruns: linesOf(describeTrials(symptom, trials, nameOf)),
+      proof: counterfactualsOf(trials, nameOf).map((one) => ({
+        ...one,
+        fromMs: one.fromMs - leadMs,
+        toMs: one.toMs - leadMs,
+      })),
+    };
+  };
 }
 
-/** Returns the groups of a run with the target of another group, and how many of their requests are in its period. */
-function alikeIn(failed: FailedRequests, { target, fromMs, toMs }: FailureGroup, leadMs: number) {
-  const { all } = failed;
+/** Returns the numbers of the requests of a run that have failed in the period of an incident, and have one of its targets. */
+function alikeIn(
+  failed: FailedRequests,
+  targets: ReadonlySet<string>,
+  { fromMs, toMs }: RequestIncident,
+  leadMs: number,
+) {
   const isInPeriod = (number: number) => {
-    const sentMs = (all[number - 1]?.sentMs ?? Number.NaN) - leadMs;
+    const sentMs = (failed.all[number - 1]?.sentMs ?? Number.NaN) - leadMs;
     return sentMs >= fromMs - toleranceMs && sentMs <= toMs + toleranceMs;
   };
-  return failed
-    .groups()
-    .filter((group) => group.target === target)
-    .map((group) => ({ group, count: group.requests.filter(isInPeriod).length }));
+  const groups = failed.groups().filter(({ target }) => targets.has(target));
+  return new Set(groups.flatMap(({ requests }) => requests.filter(isInPeriod)));
 }
 
-const totalOf = (groups: readonly { count: number }[]) => groups.reduce((sum, { count }) => sum + count, 0);
-
-/** Returns a function that gives reruns the times of the trace, and the names of its faults and changes. */
-function translatorOf(recorded: readonly NamedEvent[], leadMs: number) {
-  const nameOf = (event: NamedEvent): NamedEvent => {
-    const atMs = Math.max(0, event.atMs - leadMs);
-    const distanceOf = (one: NamedEvent) => Math.abs(Math.max(0, one.atMs) - atMs);
-    const isAlike = ({ kind }: NamedEvent) => kind === event.kind || (kind === 'host' && event.kind === 'fault');
-    const [nearest] = recorded.filter(isAlike).sort((a, b) => distanceOf(a) - distanceOf(b));
-    return nearest !== undefined && distanceOf(nearest) <= toleranceMs ? nearest : { ...event, atMs };
+/** Returns the faults or changes of the trace that an event of the reconstruction stands for. */
+function findOriginal({ moments }: FailedRequests, event: NamedEvent, leadMs: number): readonly OutsideEvent[] {
+  const atMs = Math.max(0, event.atMs - leadMs);
+  const distanceOf = (moment: readonly OutsideEvent[]) => {
+    const { kind, momentMs } = moment[0] as OutsideEvent;
+    const isAlike = kind === event.kind || (kind === 'host' && event.kind === 'fault');
+    return isAlike ? Math.abs(Math.max(0, momentMs) - atMs) : Infinity;
   };
-  return (reruns: readonly Counterfactual[]): Counterfactual[] =>
-    reruns.map(({ event, fromMs, toMs, among, missed, ...counts }) => ({
-      ...counts,
-      event: nameOf(event),
-      fromMs: fromMs - leadMs,
-      toMs: toMs - leadMs,
-      ...(among && { among: { ...among, all: nameOf(among.all) } }),
-      ...(missed && { missed: nameOf(missed) }),
-    }));
+  return moments.filter((one) => distanceOf(one) <= toleranceMs).sort((a, b) => distanceOf(a) - distanceOf(b))[0] ?? [];
+}
+
+function describeReconstruction({
+  recorded,
+  reconstructed,
+  hasFailure,
+}: ReconstructedAnswer['reconstruction']): string {
+  const counts = `${reconstructed} requests fail in this period, and in the recording ${recorded}`;
+  return hasFailure
+    ? `In the reconstruction, ${counts}.`
+    : `Not proven: the reconstruction lacks this failure. In it, ${counts}.`;
 }

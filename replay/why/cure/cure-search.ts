@@ -14,6 +14,8 @@ type TryWithout<Candidate> = (left: readonly Candidate[]) => CureResult;
 
 /** Up to this many candidates are left out one by one. Of more, all but the first two are tried in halves. */
 const singlesMax = 4;
+/** The most that are left out one by one after that. Each rerun stays in memory. */
+const completedMax = 32;
 
 /** Searches among candidates, of which the likeliest comes first. A suspect that is not needed may be one of two causes. */
 export function findCure<Candidate>(
@@ -33,6 +35,21 @@ export function findCure<Candidate>(
   const others = candidates.filter((one) => !needed.includes(one));
   const isOpen = needed.length === 0 || others.some((one) => isSuspect(one) && tryWithout([one]) === 'failing');
   return { needed, joint: isOpen ? findJoint(others, tryWithout) : [] };
+}
+
+/**
+ * Leaves out the likeliest candidates one by one, and adds those that cure. A group that still fails clears none of its
+ * members: it may hold the cause, and also a step that a healthy run needs.
+ */
+export function completeCure<Candidate>(
+  candidates: readonly Candidate[],
+  tryWithout: TryWithout<Candidate>,
+  found: FoundCure<Candidate>,
+): FoundCure<Candidate> {
+  const needed = candidates.filter(
+    (one, i) => found.needed.includes(one) || (i < completedMax && tryWithout([one]) === 'cured'),
+  );
+  return { needed, joint: found.joint.some((one) => needed.includes(one)) ? [] : found.joint };
 }
 
 function findJoint<Candidate>(candidates: readonly Candidate[], tryWithout: TryWithout<Candidate>): Candidate[] {

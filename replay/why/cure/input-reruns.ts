@@ -1,6 +1,7 @@
 /** Reruns of a recording without a story. Its inputs come again at their times, for the same targets. */
 
 import type { RecordedInput } from '../../../engine/core/engine-input.ts';
+import { groupBy } from '../../../protocol/multimap.ts';
 import type { RecordedRun } from '../../rerun/recorded-run.ts';
 import { canBranch, Rerun } from '../../rerun/rerun.ts';
 import { findCauses, inputsOfRun, type RecordedCause } from '../../whatif/recorded-causes.ts';
@@ -23,7 +24,8 @@ export class InputReruns implements Reruns {
   readonly #plannedEditOf: ReturnType<typeof plannedEditFinder>;
   #snapshot: { readonly atMs: number; readonly resume: StartRerun } | undefined;
 
-  constructor(run: RepeatedRun, { facts, moments }: FailedRequests) {
+  /** A candidate is all that happens at one moment, or what happens to one target then. */
+  constructor(run: RepeatedRun, { facts, moments }: FailedRequests, unit: 'moment' | 'target' = 'moment') {
     this.#run = run;
     this.recorded = { facts, failedSteps: [], missed: [], cost: 0 };
     const inputs = inputsOfRun(run);
@@ -31,7 +33,8 @@ export class InputReruns implements Reruns {
     const causeOf = new Map<RecordedInput | undefined, RecordedCause>(
       findCauses(inputs).flatMap((cause) => cause.inputs.map((input) => [input, cause] as const)),
     );
-    for (const events of moments) {
+    const byTarget = () => groupBy(moments.flat(), (event) => causeOf.get(inputs[event.input ?? -1]) ?? event).values();
+    for (const events of unit === 'moment' ? moments : byTarget()) {
       const causes = new Set(events.flatMap(({ input }) => causeOf.get(inputs[input ?? -1]) ?? []));
       if (causes.size > 0 || events.some(this.#plannedEditOf))
         this.#causes.set({ events: events as CauseCandidate['events'] }, [...causes]);

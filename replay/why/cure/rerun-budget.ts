@@ -29,6 +29,10 @@ export class RerunBudget {
     this.#left = limits.isUnlimited ? Infinity : costFactor * (facts.messageCount + startCost) - cost;
   }
 
+  get isUnlimited(): boolean {
+    return this.#left === Infinity;
+  }
+
   /** Returns undefined for a rerun that cannot be played, or after which less than `spare` whole runs would be left. */
   play(plan: RerunPlan, spare = 0): PlayedRerun | undefined {
     const { candidates, recorded } = this.reruns;

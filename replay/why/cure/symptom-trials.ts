@@ -2,7 +2,7 @@
 
 import type { NamedCause } from '../answers.ts';
 import type { Symptom, SymptomVerdict } from '../symptoms/symptom.ts';
-import { findCure } from './cure-search.ts';
+import { completeCure, findCure } from './cure-search.ts';
 import type { RerunBudget } from './rerun-budget.ts';
 import type { CauseCandidate, PlayedRerun } from './reruns.ts';
 
@@ -15,13 +15,14 @@ export interface CureTrial extends SymptomVerdict {
 
 export interface SymptomTrials {
   readonly all: readonly CureTrial[];
-  /** The first is the one to compare with. */
   readonly cures: readonly CureTrial[];
   /** Cures that may be chance. */
   readonly doubtful: readonly CureTrial[];
-  /** The candidates without which the symptom stays, and those of which that is not known. */
+  /** The candidates that were left out alone, while the symptom stayed, and those that never were left out alone. */
   readonly cleared: readonly CauseCandidate[];
   readonly untested: readonly CauseCandidate[];
+  /** Whether the reruns had no budget. */
+  readonly isUnlimited: boolean;
   /** If the symptom outlasts its causes, but not without the clients' retries: the verdict on its last part. */
   readonly withoutRetries: SymptomVerdict | undefined;
 }
@@ -29,8 +30,15 @@ export interface SymptomTrials {
 /** A symptom outlasts its causes if it ends this many ms after them. */
 const aftermathMs = 10_000;
 
-export function runTrials(symptom: Symptom, budget: RerunBudget): SymptomTrials {
-  const candidates = candidatesFor(symptom, budget.reruns.candidates);
+interface TrialScope {
+  /** By default, all candidates of the run. */
+  readonly among?: readonly CauseCandidate[];
+  /** Whether it splits no group that still fails, and so leaves the rest of the budget to other symptoms. */
+  readonly isBrief?: boolean;
+}
+
+export function runTrials(symptom: Symptom, budget: RerunBudget, { among, isBrief }: TrialScope = {}): SymptomTrials {
+  const candidates = candidatesFor(symptom, among ?? budget.reruns.candidates);
   const all = new Map<PlayedRerun, CureTrial>();
   const tryWithout = (without: readonly CauseCandidate[]) => {
     // Once there is a cure, a run is kept for its second seed.
@@ -41,9 +49,11 @@ export function runTrials(symptom: Symptom, budget: RerunBudget): SymptomTrials 
     all.set(played, trial);
     return trial.result;
   };
-  const { needed, joint } = findCure(candidates, tryWithout, (one) => isNamedBy(symptom, one));
+  const first = findCure(candidates, tryWithout, (one) => isNamedBy(symptom, one));
+  const { needed, joint } = isBrief ? first : completeCure(candidates, tryWithout, first);
+  // A rerun with only one of them tells whether that one suffices.
+  if (!isBrief && joint.length > 1) for (const kept of joint) tryWithout(joint.filter((one) => one !== kept));
   const withoutRetries = tryRetries(symptom, [...needed, ...joint], budget);
-  // Without the earliest step, the later ones still do what they normally do, so that is no difference.
   needed.sort((a, b) => Number(Boolean(a.flow)) - Number(Boolean(b.flow)) || a.events[0].atMs - b.events[0].atMs);
   const groups = [...needed.map((one) => [one]), ...(joint.length > 0 ? [joint] : [])];
   const found = groups.map((without): CureTrial => {
@@ -52,20 +62,30 @@ export function runTrials(symptom: Symptom, budget: RerunBudget): SymptomTrials 
   });
   const trials = [...all.values()];
   const others = candidates.filter((one) => !needed.includes(one) && !joint.includes(one) && !symptom.isSetUpBy?.(one));
-  const cleared = others.filter((one) =>
-    trials.some(({ without, result }) => result === 'failing' && without.includes(one)),
-  );
-  const isTried = (one: CauseCandidate) => trials.some(({ without }) => without.length === 1 && without[0] === one);
   const isCertain = ({ again }: CureTrial) =>
     symptom.isRare ? again?.result === 'cured' : again?.result !== 'failing';
   return {
     all: trials,
     cures: found.filter(isCertain),
     doubtful: found.filter((one) => !isCertain(one)),
-    cleared,
-    untested: others.filter((one) => !cleared.includes(one) && !isTried(one)),
+    cleared: others.filter((one) => trialWithout(trials, [one])?.result === 'failing'),
+    untested: others.filter((one) => trialWithout(trials, [one]) === undefined),
+    isUnlimited: budget.isUnlimited,
     withoutRetries,
   };
+}
+
+/** Returns the rerun that has left out exactly these candidates, if it was played. */
+export function trialWithout(all: readonly CureTrial[], left: readonly CauseCandidate[]): CureTrial | undefined {
+  return all.find(({ without }) => without.length === left.length && left.every((one) => without.includes(one)));
+}
+
+/** For a candidate that cures only together with others: returns that cure, and the rerun without those others. */
+export function jointTrialsOf({ all, cures }: SymptomTrials, candidate: CauseCandidate) {
+  const cure = cures.find(({ without }) => without.includes(candidate));
+  const others = cure?.without.filter((one) => one !== candidate) ?? [];
+  const alone = trialWithout(all, others);
+  return cure && alone && { cure, alone };
 }
 
 /** Returns whether a sentence names an event of a candidate. */

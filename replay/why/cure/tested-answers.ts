@@ -1,5 +1,6 @@
 /** Completes the answers for symptoms by reruns: their causes, and what only the failing run has. */
 
+import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { sentencesOf } from '../../../protocol/reasons/answer-lines.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { answerOf, type NamedCause, nameEvents, type WhyAnswer } from '../answers.ts';
@@ -10,8 +11,8 @@ import { specsAround, specsCreatedBy } from '../observations/object-specs.ts';
 import { weights } from '../observations/observation.ts';
 import { graphOf, type ObservationTotal } from '../observations/run-observations.ts';
 import { chooseObservations, lineOf, linesMax } from '../observations/selection.ts';
-import type { Counterfactual } from '../proof.ts';
 import { type Symptom, withProblems } from '../symptoms/symptom.ts';
+import { type Counterfactual, counterfactualsOf } from './counterfactuals.ts';
 import { RerunBudget, type RerunLimits } from './rerun-budget.ts';
 import type { CauseCandidate, Reruns } from './reruns.ts';
 import { type CureTrial, namesCandidate, runTrials, type SymptomTrials } from './symptom-trials.ts';
@@ -25,11 +26,51 @@ export interface TestedAnswer extends WhyAnswer {
 /** What no reference connects with the symptom counts as this far from it, if it follows from a cause. */
 const unknownLinkDistance = 1.5;
 
-/** Returns a function that tests one of some symptoms. They share their reruns. */
-export function symptomTester(reruns: Reruns, symptoms: readonly Symptom[], limits: RerunLimits = {}) {
+/** The targets of a cause are not told apart if it has more. */
+const targetsMax = 8;
+
+/**
+ * Returns a function that tests one of some symptoms. They share their reruns. `ofTargets` are reruns that can leave out
+ * single targets of a step.
+ */
+export function symptomTester(
+  reruns: Reruns,
+  symptoms: readonly Symptom[],
+  limits: RerunLimits = {},
+  ofTargets?: Reruns,
+) {
   const untilMs = Math.max(...symptoms.map(({ toMs, needsVerdict }) => (needsVerdict ? Infinity : toMs + 1000)));
   const budget = new RerunBudget(reruns, untilMs, limits);
-  return (symptom: Symptom): TestedAnswer => answerBy(reruns, symptom, runTrials(symptom, budget));
+  const targetBudget = ofTargets && new RerunBudget(ofTargets, untilMs, limits);
+  for (const symptom of symptoms) runTrials(symptom, budget, { isBrief: true });
+  return (symptom: Symptom): TestedAnswer => {
+    const trials = runTrials(symptom, budget);
+    const answer = answerBy(reruns, symptom, trials);
+    if (targetBudget === undefined || answer.proof === undefined) return answer;
+    return trials.cures.reduce((known, cure) => withTargets(known, symptom, cure, targetBudget), answer);
+  };
+}
+
+/** Tests the targets of a cure in the same way. In the proof, those that explain it take the place of their steps. */
+function withTargets(
+  answer: TestedAnswer,
+  symptom: Symptom,
+  { without }: CureTrial,
+  budget: RerunBudget,
+): TestedAnswer {
+  const inputs = new Set(without.flatMap(({ events }) => events.flatMap(({ input }) => input ?? [])));
+  const among = budget.reruns.candidates.filter(({ events }) => inputs.has(events[0].input ?? -1));
+  if (among.length <= without.length || among.length > targetsMax) return answer;
+  const trials = runTrials(symptom, budget, { among });
+  if (trials.cures.length === 0) return answer;
+  const { reruns = [], proof = [] } = answer;
+  const isOfCure = ({ event }: Counterfactual) => without.some(({ events }) => deepEqual(nameEvents(events), event));
+  const lines = describeTrials(symptom, trials).filter((line) => !reruns.some(({ text }) => text === line));
+  return {
+    ...answer,
+    reruns: [...reruns, ...lines.map((text): NamedCause => ({ code: 'rerun', text }))],
+    proof: [...counterfactualsOf(trials), ...proof.filter((one) => !isOfCure(one))],
+  };
 }
 
 function answerBy(reruns: Reruns, symptom: Symptom, trials: SymptomTrials): TestedAnswer {
@@ -48,10 +89,11 @@ function answerBy(reruns: Reruns, symptom: Symptom, trials: SymptomTrials): Test
   const failing = trials.all
     .filter(({ result, without }) => result === 'failing' && without.every(isHarmlessFault))
     .map(({ played }) => played.facts);
-  const difference = differenceOf(facts, { ...symptom, answer }, trials.cures, failing);
+  const cures = withTriggerFirst(symptom, trials.cures);
+  const difference = differenceOf(facts, { ...symptom, answer }, cures, failing);
   // What the cured run lacks is a difference, and has been weighed as one.
-  const cured = trials.cures.slice(0, 1).map(({ played }) => played.facts);
-  const proof = trials.all.flatMap((trial) => counterfactualOf(trial, trials));
+  const cured = cures.slice(0, 1).map(({ played }) => played.facts);
+  const proof = counterfactualsOf(trials);
   const { seen = [] } = withProblems(facts, { ...symptom, answer: { ...answer, difference } }, [...failing, ...cured]);
   // If nothing connects the cause with the symptom, the settings around it may.
   const isUnlinked = symptom.answer.trigger.length + difference.length + seen.length === 0;
@@ -76,15 +118,24 @@ function uncuredTriggerOf({ candidates, recorded: { facts } }: Reruns, symptom: 
   return creation ? nameCandidate(facts, symptom, { events: [creation] }) : [];
 }
 
-/** The trigger is the last cause before the symptom began. The others have made it possible. */
+function timeOf({ without }: CureTrial): number {
+  return Math.min(...without.map(({ events }) => events[0].atMs));
+}
+
+/** The trigger is the last cause before the symptom began. The others have made it possible, and follow in their order. */
+function withTriggerFirst({ onsetMs }: Symptom, cures: readonly CureTrial[]): CureTrial[] {
+  const inOrder = cures.toSorted((a, b) => timeOf(a) - timeOf(b));
+  const trigger = inOrder.findLast((one) => timeOf(one) <= onsetMs);
+  return trigger ? [trigger, ...inOrder.filter((one) => one !== trigger)] : inOrder;
+}
+
 function causesOf(
   facts: RunFacts,
   symptom: Symptom,
   { cures, cleared }: SymptomTrials,
 ): Pick<WhyAnswer, 'trigger' | 'enabledBy'> {
-  const timeOf = ({ without }: CureTrial) => Math.min(...without.map(({ events }) => events[0].atMs));
   const inOrder = cures.toSorted((a, b) => timeOf(a) - timeOf(b));
-  const last = inOrder.findLast((one) => timeOf(one) <= symptom.onsetMs) ?? inOrder[0]!;
+  const last = withTriggerFirst(symptom, cures)[0]!;
   const name = ({ without }: CureTrial) => without.flatMap((one) => nameCandidate(facts, symptom, one));
   // What asks for the thing that fails cannot be left out, but things may have stopped working with it.
   const tested = [...cleared, ...cures.flatMap(({ without }) => without)];
@@ -118,7 +169,7 @@ function differenceOf(
   if (first === undefined) return [];
   const events = new Set(cures.flatMap(({ without }) => without.flatMap((one) => one.events)));
   const healthy = [first, ...(first.again?.result === 'cured' ? [first.again] : [])].map(({ played }) => played.facts);
-  const period = { fromMs: Math.min(...first.without.map((one) => one.events[0].atMs)), toMs: symptom.toMs };
+  const period = { fromMs: timeOf(first), toMs: symptom.toMs };
   const runs = { healthy, failing, otherCures: others.map(({ played }) => played.facts) };
   const found = findDifferences(facts, runs, period, (symptom.fromMs + symptom.toMs) / 2);
   const graph = graphOf(facts);
@@ -136,17 +187,4 @@ function differenceOf(
   const specs = chosen.some(({ weight }) => weight >= weights.warning) ? [] : specsCreatedBy(facts, events);
   const lines = [...chosen, ...specs].slice(0, linesMax);
   return lines.sort((a, b) => a.fromMs - b.fromMs).map(lineOf);
-}
-
-function counterfactualOf(
-  { without, counts, result, played }: CureTrial,
-  { doubtful }: SymptomTrials,
-): Counterfactual[] {
-  const [candidate, other] = without;
-  if (counts === undefined || candidate === undefined || other !== undefined) return [];
-  const roles = { cured: 'needed', partial: 'partial', failing: 'none', unknown: 'unproven' } as const;
-  const role = doubtful.some((one) => one.played === played) ? 'unproven' : roles[result];
-  const [missed] = role === 'unproven' ? played.missed : [];
-  const event = nameEvents(candidate.events);
-  return [{ event, ...counts, isCause: role === 'needed', role, ...(missed && { missed: nameEvents(missed.events) }) }];
 }

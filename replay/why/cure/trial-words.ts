@@ -5,12 +5,12 @@ import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { nameEvents } from '../answers.ts';
 import type { Symptom, SymptomVerdict } from '../symptoms/symptom.ts';
 import type { CauseCandidate, RerunPlan } from './reruns.ts';
-import { type CureTrial, isNamedBy, type SymptomTrials } from './symptom-trials.ts';
+import { type CureTrial, isNamedBy, jointTrialsOf, type SymptomTrials } from './symptom-trials.ts';
 
 const namesMax = 3;
 
-function listCandidates(candidates: readonly CauseCandidate[]): string {
-  const events = candidates.map((one) => nameEvents(one.events)).sort((a, b) => a.atMs - b.atMs);
+function listCandidates(candidates: readonly CauseCandidate[], nameOf: typeof nameEvents): string {
+  const events = candidates.map((one) => nameOf(one.events)).sort((a, b) => a.atMs - b.atMs);
   return listWords(
     events.map(({ what, atMs }) => `"${what}" at ${formatElapsed(atMs)}`),
     namesMax,
@@ -18,34 +18,44 @@ function listCandidates(candidates: readonly CauseCandidate[]): string {
 }
 
 /** Returns words that complete "the run". */
-export function describePlan({ without, change }: RerunPlan): string {
+export function describePlan({ without, change }: RerunPlan, nameOf = nameEvents): string {
   if (change === 'no retries') return "without the clients' retries";
-  return `without ${listCandidates(without)}${change ? ', with another seed' : ''}`;
+  return `without ${listCandidates(without, nameOf)}${change ? ', with another seed' : ''}`;
 }
 
-export function describeTrials(symptom: Symptom, trials: SymptomTrials): string[] {
+/** Each sentence is about reruns that were played. `nameOf` names what they have left out. */
+export function describeTrials(symptom: Symptom, trials: SymptomTrials, nameOf = nameEvents): string[] {
   const { all, cures, doubtful, cleared, untested } = trials;
-  const resultOf = (trial: CureTrial) => `${describePlan(trial)}, ${describeCounts(trial) ?? symptom.cure}`;
+  const resultOf = (trial: CureTrial) => `${describePlan(trial, nameOf)}, ${describeCounts(trial) ?? symptom.cure}`;
   const singles = all.filter(({ without }) => without.length === 1);
+  const list = (candidates: readonly CauseCandidate[]) => listCandidates(candidates, nameOf);
+  const describeSufficient = (one: CauseCandidate) => {
+    const alone = jointTrialsOf(trials, one)?.alone;
+    return alone?.result === 'failing'
+      ? `Sufficient cause: ${list([one])}. It still fails ${describePlan(alone, nameOf)}.`
+      : [];
+  };
   const lines = [
     ...cures.map((one) => `Proven${one.again?.result === 'cured' ? ' with two seeds' : ''}: ${resultOf(one)}.`),
+    ...cures.flatMap(({ without }) => without.flatMap(describeSufficient)),
     ...doubtful.map(
       (one) => `Not proven: ${resultOf(one)}, but ${one.again ? 'not with another seed' : 'that may be chance'}.`,
     ),
     ...singles.filter(({ result }) => result === 'partial').map((one) => `Partial cause: ${resultOf(one)}.`),
     ...singles
       .filter(({ result }) => result === 'unknown' && cures.length === 0)
-      .map((one) => `Not proven: ${describePlan(one)}, the run does not get to the same point.`),
+      .map((one) => `Not proven: ${describePlan(one, nameOf)}, the run does not get to the same point.`),
   ];
   if (cleared.length > 0)
-    lines.push(`It still fails without ${cleared.length > 1 ? 'any one of ' : ''}${listCandidates(cleared)}.`);
+    lines.push(`It still fails without ${cleared.length > 1 ? 'any one of ' : ''}${list(cleared)}.`);
   const isRefuted = cleared.some((one) => isNamedBy(symptom, one));
   if (isRefuted && cures.length === 0) lines.push('So the trigger is not the only cause.');
-  if (untested.length > 0) lines.push(`Not tested: ${listCandidates(untested)}. --prove allows more reruns.`);
+  if (untested.length > 0)
+    lines.push(`Not tested: ${list(untested)}.${trials.isUnlimited ? '' : ' --prove allows more reruns.'}`);
   return lines;
 }
 
-function describeCounts({ counts }: SymptomVerdict): string | undefined {
+export function describeCounts({ counts }: SymptomVerdict): string | undefined {
   if (counts === undefined) return undefined;
   const { failedWith, failedWithout } = counts;
   const fail = failedWithout === 1 ? 'request fails' : 'requests fail';

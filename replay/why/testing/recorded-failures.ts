@@ -10,10 +10,12 @@ import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { StoryRecorder } from '../../../story/record.ts';
 import { TraceReader } from '../../../trace/trace-reader.ts';
 import { readRecordedRun } from '../../rerun/recorded-run.ts';
+import { InputReruns } from '../cure/input-reruns.ts';
+import { symptomTester } from '../cure/tested-answers.ts';
 import { type FailureGroup, readFailedRequests } from '../failed-requests.ts';
-import { Prover } from '../proof.ts';
+import { incidentSymptom } from '../symptoms/request-symptoms.ts';
 
-/** Plays a story. `prove` returns the causes that reruns confirm for a group. */
+/** Plays a story. `answerFor` tests the incident of a group, and `prove` returns the causes that this confirms. */
 export function recordFailures(story: PreparedStory) {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-failures-'));
   try {
@@ -25,12 +27,15 @@ export function recordFailures(story: PreparedStory) {
     const failed = readFailedRequests(reader, reader.beginMs);
     reader.close();
     const run = readRecordedRun(path);
-    const prove = (group: FailureGroup, wanted: 'first' | 'all' = 'first') =>
-      new Prover(run, failed, [group])
-        .prove(group, wanted)
-        .filter(({ isCause }) => isCause)
-        .map(({ event }) => event.what);
-    return { outcome, run, failed, groups: failed.groups(), prove };
+    const answerFor = ({ requests: [first = 0] }: FailureGroup, unit: 'moment' | 'target') => {
+      const incident = failed.incidents().find(({ requests }) => requests.includes(first))!;
+      const symptom = incidentSymptom(failed, incident);
+      const ofTargets = unit === 'target' ? new InputReruns(run, failed, unit) : undefined;
+      return symptomTester(new InputReruns(run, failed), [symptom], { isUnlimited: true }, ofTargets)(symptom);
+    };
+    const prove = (group: FailureGroup) =>
+      (answerFor(group, 'moment').proof ?? []).filter(({ isCause }) => isCause).map(({ event }) => event.what);
+    return { outcome, run, failed, groups: failed.groups(), answerFor, prove };
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -1,11 +1,9 @@
 /** A proof leaves out exactly what it names, and tells needed, sufficient and partial causes apart. */
 
 import { expect, test } from 'vitest';
-import { smallStory, workload } from '../../story/testing/small-stories.ts';
-import type { FailureGroup } from './failed-requests.ts';
-import { Prover } from './proof.ts';
-import { describeProof } from './proof-words.ts';
-import { recordFailures } from './testing/recorded-failures.ts';
+import { smallStory, workload } from '../../../story/testing/small-stories.ts';
+import type { FailureGroup } from '../failed-requests.ts';
+import { recordFailures } from '../testing/recorded-failures.ts';
 
 const pod = { matching: 'app=web' };
 const traffic = [{ name: 'users', to: 'http://web/', rate: '10/s', client: 'python-requests', timeout: '1s' }];
@@ -15,19 +13,19 @@ const harmless = { label: { 'node/node-1': { other: 'change' } } };
 function prove([first, ...rest]: readonly object[], replicas = 1, kind: 'StatefulSet' | 'Deployment' = 'StatefulSet') {
   const manifests = [...workload('web', { kind, replicas }), ...workload('idle', { kind: 'Pod' })];
   const story = [{ at: '14s', ...first }, ...rest];
-  const { run, failed, groups } = recordFailures(
+  const { answerFor, groups } = recordFailures(
     smallStory({ cluster: { nodes: 1 }, manifests, traffic, story, end: '24s' }),
   );
   const group = groups[0] as FailureGroup;
-  const proof = new Prover(run, failed, [group]).prove(group, 'all');
+  const { proof = [], reruns = [] } = answerFor(group, 'target');
   const roles = proof.filter(({ role }) => role !== 'none').map(({ role, event }) => `${role}: ${event.what}`);
-  return { group, proof, roles: roles.sort(), text: describeProof(proof).join('\n') };
+  return { group, proof, roles: roles.sort(), text: reruns.map(({ text }) => text).join('\n') };
 }
 
 test('two faults of one instant each suffice', () => {
   const { roles, text } = prove([{ slow: { pod, by: '2s' } }, { hang: { pod } }]);
   expect(roles).toEqual(['sufficient: hang container app of web-0', expect.stringMatching(/^sufficient: slow /)]);
-  expect(text).toMatch(/Rerun without it, \d\d requests still fail .*\nWithout both, 0 requests fail\.$/);
+  expect(text).toMatch(/, 0 requests fail instead of \d\d\.(\nSufficient cause: .* It still fails without .*){2}$/);
 });
 
 test('a harmless fault on the same pod is not blamed, by the trace or by the proof', () => {

@@ -2,8 +2,15 @@
 
 import type { Omission } from '../../../../protocol/assumptions.ts';
 import { localPathProvisioner, volumeAnnotations } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
-import { allOf, classes, type DeclareScope, only, titleOf } from '../../../../protocol/model-scope.ts';
-import type { PersistentVolume, StorageClass } from '../../../../protocol/objects.ts';
+import {
+  allOf,
+  type ClusterInventory,
+  classes,
+  type DeclareScope,
+  only,
+  titleOf,
+} from '../../../../protocol/model-scope.ts';
+import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from '../../../../protocol/objects.ts';
 
 const annotations = [...Object.values(volumeAnnotations), 'local.path.provisioner/selected-node'];
 const volumeMode = only('Filesystem');
@@ -36,9 +43,32 @@ export const volumeScope: DeclareScope = (cluster) => {
         },
       },
     },
-    omissions: cluster.objectsOf<PersistentVolume>('persistentvolumes').flatMap(findLocalPath),
+    omissions: [
+      ...cluster.objectsOf<PersistentVolume>('persistentvolumes').flatMap(findLocalPath),
+      ...findRepeatedVolumes(cluster),
+    ],
   };
 };
+
+/** In older kubelets, `AddPodToVolume` keeps one name for each volume of a pod, and the pod waits forever for the other. */
+function findRepeatedVolumes(cluster: ClusterInventory): Omission[] {
+  const volumes = cluster.objectsOf<PersistentVolume>('persistentvolumes');
+  const handles = new Map(
+    volumes.map(({ metadata, spec }) => [metadata.name, spec?.csi && spec.csi.driver + spec.csi.volumeHandle]),
+  );
+  const claims = cluster.objectsOf<PersistentVolumeClaim>('persistentvolumeclaims');
+  const handleOf = new Map(
+    claims.map(({ metadata, spec }) => [`${metadata.namespace}/${metadata.name}`, handles.get(spec?.volumeName ?? '')]),
+  );
+  return cluster.containers.flatMap(({ owner, pod, container }): Omission[] => {
+    const used = (pod.spec.volumes ?? [])
+      .flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
+      .map((name) => handleOf.get(`${pod.metadata.namespace}/${name}`) ?? name);
+    if (container !== pod.spec.containers[0] || new Set(used).size === used.length) return [];
+    const text = `${owner} lists one volume twice and is assumed to start; older kubelets leave it in ContainerCreating`;
+    return [{ name: 'fields', subject: 'volumes', owner, text }];
+  });
+}
 
 /** The kubelet does not create the path of a local volume. */
 function findLocalPath(volume: PersistentVolume): Omission[] {

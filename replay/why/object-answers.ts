@@ -192,7 +192,9 @@ function answerWorkload(facts: RunFacts, list: VersionList, atMs: number, isPast
       .reverse()
       .flatMap((pod) => answerPod(facts, pod, atMs, isPastWanted));
   const active = pods.filter((pod) => isActiveAt(pod, atMs));
-  if (wait.links.length === 0 || (readiness?.holds && !wait.cause)) return ofPods(isPastWanted ? pods : active);
+  const isUnexplained = wait.links.length === 0 && isPastWanted && readiness?.holds === false;
+  if ((wait.links.length === 0 && !isUnexplained) || (readiness?.holds && !wait.cause))
+    return ofPods(isPastWanted ? pods : active);
   // What came first since it was last complete has set it off: an edit, or the loss of a pod.
   const completeMs =
     list.versions.findLast((one) => one.atMs <= atMs && one.value && readinessOf(one.value)?.holds)?.atMs ?? -Infinity;
@@ -205,6 +207,12 @@ function answerWorkload(facts: RunFacts, list: VersionList, atMs: number, isPast
   const start = lost ? explainRemoval(facts, lost, atMs) : edit && edit.atMs <= brokenMs && explainEdits(facts, [edit]);
   const isRollout = edit?.fields.some(({ path }) => path.startsWith('spec.template'));
   const state = isRollout ? `The rollout of ${title} has not finished` : `${title} is not ready`;
+  // No chain knows what it waits for. The pods that it has replaced are not the reason.
+  if (isUnexplained) {
+    const status = say(['replicas', 'status', title], `${title} ${readiness.seen}.`);
+    const remaining = pods.filter(({ goneMs = Infinity }) => goneMs > atMs);
+    return [answer(facts, `${state} ${at(atMs)}.`, chain(status, start)), ...ofPods(remaining)];
+  }
   const headline = `${state} ${at(atMs)}${readiness?.holds === false && !isRollout ? `: it ${readiness.seen}` : ''}.`;
   const down = active.findLast((pod) => !isReady(podAt(pod, atMs)));
   const first = down && lastUnreadyMs(down, atMs) !== undefined && follow(facts, explainUnserving(facts, down, atMs));

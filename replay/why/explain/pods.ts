@@ -109,7 +109,7 @@ function findUnserving(facts: RunFacts, course: PodCourse, atMs: number): Explan
   const isBack = (run: ContainerRun) =>
     all.some((next) => next.name === run.name && next.atMs > run.atMs && backMs(run, next) <= atMs);
   const ended = endedRuns(facts, course, atMs).find((run) => !isBack(run));
-  const gone = ended ? explainExit(facts, course, ended) : explainRemoval(facts, course, atMs);
+  const gone = ended ? withNodeBack(explainExit(facts, course, ended), atMs) : explainRemoval(facts, course, atMs);
   if (gone !== undefined) return gone;
   const listenedMs = Math.min(...all.map((run) => run.listenedMs ?? Infinity));
   if (!isReady(pod)) {
@@ -134,6 +134,17 @@ function findUnserving(facts: RunFacts, course: PodCourse, atMs: number): Explan
   );
 }
 
+/** Says when a node that was down has come back, so that nobody takes its outage for the present reason. */
+function withNodeBack(exit: Explanation, atMs: number): Explanation {
+  const { untilMs = Infinity, command } = exit.cause ?? {};
+  if (command?.do !== 'powerOff' || untilMs > atMs) return exit;
+  const until = ` until ${formatElapsed(untilMs)}.`;
+  const links = exit.links.map((link) =>
+    link.code === 'node-down' ? { ...link, text: link.text.replace(/\.$/, until) } : link,
+  );
+  return { ...exit, links };
+}
+
 function stateOf(pod: Pod): string {
   if (isDeleting(pod)) return 'terminating';
   return pod.status?.phase === 'Pending' ? 'Pending' : isReady(pod) ? 'ready' : 'not ready';
@@ -150,7 +161,7 @@ export function explainWait(facts: RunFacts, course: PodCourse, atMs: number): E
   const pod = podAt(course, atMs);
   const node = pod.spec.nodeName ?? '';
   const shown = explainPod(pod, clusterAt(facts, atMs));
-  const tell = (cause: Cause) => describeWait(course, cause, atMs);
+  const tell = (reason: Reason) => describeWait(course, withMessage(facts, pod, reason), atMs);
   const lost = explainSilentNode(facts, node, atMs) ?? explainDeadNode(facts, node, atMs);
   if (lost !== undefined) return chain(isDeleting(pod) && tell(shown), lost);
   const wait = facts.waits.waitAt(pod.metadata.uid ?? '', atMs);
@@ -184,6 +195,18 @@ export function explainWait(facts: RunFacts, course: PodCourse, atMs: number): E
     call,
     reason.code === 'unschedulable' && explainLackOfNodes(facts, course, reason, edits, atMs),
   );
+}
+
+/** Adds Kubernetes's own message to a reason, if it names another object of the namespace that the reason does not. */
+function withMessage(facts: RunFacts, { metadata }: Pod, reason: Reason): Cause {
+  const { code, text, message = '' } = reason;
+  const names = facts.remember(`names in ${metadata.namespace}`, () => {
+    const all = facts.objects.versions.all.map(({ last }) => last.metadata);
+    return new Set(all.filter(({ namespace }) => namespace === metadata.namespace).map(({ name }) => name));
+  });
+  const told = `${metadata.namespace} ${metadata.name} ${text}`;
+  const saysMore = message.split(/[\s",]+/).some((word) => names.has(word) && !told.includes(word));
+  return saysMore ? { code, text: `${text}: ${message.replace(/\.$/, '')}` } : reason;
 }
 
 /** Says a pod's state and the reason for it. A reason speaks of its own moment, so one that is over is quoted. */

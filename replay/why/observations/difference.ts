@@ -8,7 +8,7 @@ import { type ObservationTotal, totalsOf } from './run-observations.ts';
 
 /** The runs that a failing one is compared with. */
 export interface ComparedRuns {
-  /** Without one cause, each with another seed. What only some of them have is chance. */
+  /** Without the trigger, each with another seed. What only some of them have is chance. */
   readonly healthy: readonly RunFacts[];
   /** Without one of the other causes. */
   readonly otherCures: readonly RunFacts[];
@@ -44,7 +44,9 @@ export function findDifferences(facts: RunFacts, runs: ComparedRuns, period: Per
     if (failing.some((run) => totalIn(run, key) === undefined)) return [];
     const isLackedBy = (run: RunFacts) => exceeds(own, totalIn(run, key));
     if (healthy.every(isLackedBy)) return own;
-    return own.weight >= weights.problem && otherCures.some(isLackedBy) ? { ...own, weight: own.weight - 1 } : [];
+    // What another cause has done long ago, it would have done in any run.
+    const isLasting = own.weight >= weights.problem && own.lastMs >= atMs - recentMs;
+    return isLasting && otherCures.some(isLackedBy) ? { ...own, weight: own.weight - 1 } : [];
   });
   const missing = [...totalsOf(cured, period)].flatMap(([key, total]): ObservationTotal[] => {
     const isMissing =

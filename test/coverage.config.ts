@@ -24,6 +24,7 @@ const decidingCode = [
   'replay/why/rerun-verdict.ts',
   'replay/why/cure/cure-search.ts',
   'replay/why/cure/symptom-trials.ts',
+  'replay/why/settings/field-changes.ts',
   // Exit codes.
   'cli/check/exit-code.ts',
   'cli/lab/verdict.ts',

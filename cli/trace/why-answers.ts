@@ -7,10 +7,13 @@ import { explainRerunError } from '../../replay/rerun/other-troupe.ts';
 import type { RecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { InputReruns } from '../../replay/why/cure/input-reruns.ts';
 import type { RerunPlan } from '../../replay/why/cure/reruns.ts';
+import { StoryReruns } from '../../replay/why/cure/story-reruns.ts';
 import { symptomTester, type TestedAnswer } from '../../replay/why/cure/tested-answers.ts';
 import { describePlan } from '../../replay/why/cure/trial-words.ts';
 import type { FailedRequests } from '../../replay/why/failed-requests.ts';
 import { explainCluster } from '../../replay/why/object-answers.ts';
+import { trySettings } from '../../replay/why/settings/setting-trials.ts';
+import { describeSetting, type SettingsAnswer, settingsAnswerOf } from '../../replay/why/settings/setting-words.ts';
 import { symptomsOfStory } from '../../replay/why/symptoms/story-symptoms.ts';
 import { type Symptom, untestedAnswerOf } from '../../replay/why/symptoms/symptom.ts';
 import { printLine, printProgress } from '../shared/terminal.ts';
@@ -37,6 +40,12 @@ export interface WhyInquiry {
   readonly addProof?: ((answer: TestedAnswer) => TestedAnswer) | undefined;
 }
 
+/** An answer, and what tries its settings. That takes longest, so the rest is printed before. */
+interface OpenAnswer {
+  readonly answer: TestedAnswer;
+  readonly findSettings?: () => SettingsAnswer;
+}
+
 /** Prints the answers, unless JSON is wanted, and returns them. */
 export function answerSymptoms(inquiry: WhyInquiry, options: WhyOptions): TestedAnswer[] {
   const { failed, symptoms, run, isOfWholeRun, addProof } = inquiry;
@@ -50,7 +59,7 @@ export function answerSymptoms(inquiry: WhyInquiry, options: WhyOptions): Tested
   const draft = (run ?? addProof) === undefined || isFirstOpen ? undefined : first;
   if (draft) printer?.printDraft(draft.answer);
   try {
-    const found =
+    const found: OpenAnswer[] =
       run !== undefined && (first !== undefined || isOfWholeRun)
         ? testSymptoms(
             run,
@@ -58,9 +67,14 @@ export function answerSymptoms(inquiry: WhyInquiry, options: WhyOptions): Tested
             options,
             draft ? undefined : (answer) => printer?.printDraft(answer),
           )
-        : shown.map((symptom) => untestedAnswerOf(failed.facts, symptom));
-    const answers = addProof ? found.map(addProof) : found;
-    for (const answer of answers) printer?.print(answer);
+        : shown.map((symptom) => ({ answer: untestedAnswerOf(failed.facts, symptom) }));
+    const answers = found.map((open) => {
+      const answer = addProof?.(open.answer) ?? open.answer;
+      printer?.print(answer);
+      const settings = open.findSettings?.();
+      printer?.finish(settings);
+      return { ...answer, ...(settings && { settings }) };
+    });
     if (symptoms.length > shown.length)
       printLine(`--all prints ${plural(symptoms.length - shown.length, 'more answer', 'more answers')}.`);
     return answers;
@@ -75,18 +89,15 @@ function testSymptoms(
   { failed, symptoms, isOfWholeRun }: WhyInquiry,
   options: WhyOptions,
   printDraft: ((answer: TestedAnswer) => void) | undefined,
-): TestedAnswer[] {
+): OpenAnswer[] {
   const reruns = rerunsOf(run, failed);
   const { outcome, failedSteps } = reruns.recorded;
   const ofStory = isOfWholeRun && outcome ? symptomsOfStory(failed, outcome, failedSteps[0]) : [];
   const all = mergeSymptoms(symptoms, ofStory);
   const ofVerdict = all.filter(({ needsVerdict }) => needsVerdict);
-  // The verdict is tested first. Beside it, what else is stuck needs no proof of its own, unless it is printed first.
+  // The verdict is tested first. Beside it, what else is stuck needs no proof of its own, unless it blames something.
   const isAside = ({ answer }: Symptom) =>
-    ofVerdict.length > 0 &&
-    !options.prove &&
-    answer.question !== undefined &&
-    (printDraft !== undefined || answer !== all[0]?.answer);
+    ofVerdict.length > 0 && !options.prove && answer.question !== undefined && answer.trigger.length === 0;
   const tested = [...new Set([...ofVerdict, ...all.filter((symptom) => !isAside(symptom))])];
   const inOrder = printDraft ? [...new Set([...ofVerdict, ...all])] : all;
   if (inOrder[0] !== undefined) printDraft?.(inOrder[0].answer);
@@ -95,7 +106,26 @@ function testSymptoms(
   const test = symptomTester(reruns, tested, { isUnlimited: options.prove === true, onRerun }, ofTargets);
   const answers = new Map(tested.map((symptom) => [symptom, test(symptom)]));
   printProgress('');
-  return inOrder.map((symptom) => answers.get(symptom) ?? symptom.answer);
+  return inOrder.map((symptom) => {
+    const answer = answers.get(symptom) ?? symptom.answer;
+    const hasSettings = reruns instanceof StoryReruns && (symptom === tested[0] || (options.prove && options.all));
+    return hasSettings ? { answer, findSettings: () => settingsOf(reruns, symptom, answer, options) } : { answer };
+  });
+}
+
+function settingsOf(
+  reruns: StoryReruns,
+  symptom: Symptom,
+  answer: TestedAnswer,
+  { prove }: WhyOptions,
+): SettingsAnswer {
+  const trials = trySettings(reruns, symptom, answer, {
+    isUnlimited: prove === true,
+    onTrial: (candidate, number, total) =>
+      printProgress(`Setting ${number} of ${total}: ${describeSetting(candidate)}`),
+  });
+  printProgress('');
+  return settingsAnswerOf(symptom, trials, reruns.script.folder);
 }
 
 /** Adds the symptoms of a story to those of its trace. One that the trace has too is judged by the story's verdict. */

@@ -35,7 +35,7 @@ import { printWholeRun } from './why-run.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Explains what went wrong: failed and slow requests, refused writes, failed expectations and stuck objects. It prints what the trace shows, then repeats the run without each possible cause, and shows what differs. Exit code: 0 done, 1 the trace is incomplete or has no packets, 2 bad usage.',
+    'Explains what went wrong: failed and slow requests, refused writes, failed expectations and stuck objects. It prints what the trace shows, then repeats the run without each possible cause, shows what differs, and tries the settings near the failure. Exit code: 0 done, 1 the trace is incomplete or has no packets, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe trace why run.troupe
@@ -54,7 +54,7 @@ export const command = defineCommand({
     slow: flag('Says where the time of successful requests went, compared with before'),
     request: option('N', 'Follows the failed request with this number'),
     mermaid: flag('Prints that request as a sequence diagram'),
-    prove: flag('Allows any number of reruns, and tells needed, sufficient and partial causes apart'),
+    prove: flag('Lifts the budget of reruns: tries all nearby settings, and tells the targets of a step apart'),
     'no-prove': flag('Only reads the trace, and never repeats the run'),
     all: flag(`Prints all answers, not only the first ${answersMax}`),
     json: flag('Prints one JSON object, with all answers'),

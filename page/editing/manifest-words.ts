@@ -1,11 +1,8 @@
 /** The fields and values that a manifest may have at a place, by the API's own tables. */
 
 import { apiVersionOf, resourceKinds } from '../../protocol/kubernetes/resources.ts';
-import { enums } from '../../protocol/kubernetes/schema/enums.ts';
+import { enumValuesOf } from '../../protocol/kubernetes/schema/enum-values.ts';
 import { type SchemaNode, schemaAt, schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
-
-/** The values of fields with a fixed set of them: `PodSpec restartPolicy`. */
-let valuesOfFields: ReadonlyMap<string, readonly string[]> | undefined;
 
 /** A word, what it means, and what follows it: a value, or a map or list on new lines. */
 export interface SuggestedWord {
@@ -49,8 +46,7 @@ export function manifestValues(
   }
   const node = schemaAt(schemaOf(apiVersion, kind), path);
   if (node?.fields?.[field]?.type === 'boolean') return [{ text: 'true' }, { text: 'false' }];
-  valuesOfFields ??= readEnums();
-  return (valuesOfFields.get(`${node?.name} ${field}`) ?? []).map((text) => ({ text }));
+  return enumValuesOf(node, field).map((text) => ({ text }));
 }
 
 function describeType({ type, items, name }: SchemaNode): string {
@@ -58,19 +54,4 @@ function describeType({ type, items, name }: SchemaNode): string {
   if (type === 'map') return `map of ${items === undefined ? 'values' : describeType(items)}`;
   if (type === 'object') return name ?? 'object';
   return type === 'intOrString' ? 'integer or string' : type;
-}
-
-function readEnums(): ReadonlyMap<string, readonly string[]> {
-  const values = new Map<string, readonly string[]>();
-  for (const line of enums.trim().split('\n')) {
-    const [type = '', ...fields] = line.replace(';', '').split(/;? (?=\w+=)/);
-    for (const field of fields) {
-      const [name = '', words = ''] = field.split('=');
-      values.set(
-        `${type.slice(type.lastIndexOf('.') + 1)} ${name}`,
-        words.split(',').filter((word) => word !== ''),
-      );
-    }
-  }
-  return values;
 }

@@ -46,6 +46,8 @@ export const longFiles = {
     'test/diagram.story.test.ts': ['page/diagram', 'trace', 'replay/walk'],
     'test/trace-kinds.story.test.ts': ['trace', 'replay', 'page/exported', 'page/recorded', 'page/watch'],
     'test/why/difference.story.test.ts': ['replay/why', 'cli/trace'],
+    'test/why/settings.story.test.ts': ['replay/why', 'cli/trace'],
+    'test/why/statements.story.test.ts': ['replay/why', 'cli/trace'],
   },
   'longest story files': {
     'check/cluster/check-cluster.story.test.ts': ['check/dump', 'story/actions'],

@@ -19,12 +19,13 @@ const never = '100000h';
 /** The setting of a client, also within the JSON or YAML of an annotation. */
 const retriesSetting = /(\bretries\\?"?: ?)[1-9]\d*/g;
 
-/** Returns the story without some steps, and with the other changes of a plan. */
+/** Returns the story without some steps, and with the other changes of a plan. With `keepsAllTimes`, no step waits for a condition. */
 export function changedStory(
   script: PreparedStory,
   { begunMs, stoppedAt }: StepCourse,
   omitted: readonly number[],
   { without, change }: RerunPlan,
+  keepsAllTimes = false,
 ): PreparedStory {
   const firstMs = Math.min(...without.map(({ step, events }) => begunMs.get(step ?? 0) ?? events[0].atMs));
   const copies = new Map<StoryAction, StoryAction>();
@@ -33,7 +34,7 @@ export function changedStory(
     if (atMs === undefined) return i + 1 === stoppedAt ? [step] : [];
     const at = `${atMs.toFixed(3)}ms`;
     if (omitted.includes(i + 1)) return [{ at }];
-    if (atMs <= firstMs || typeof step.at === 'object') return [step];
+    if ((atMs <= firstMs && !keepsAllTimes) || typeof step.at === 'object') return [step];
     // What it has waited for may never come now.
     const { when, after, within, ...action } = step;
     const copy = { ...action, at };

@@ -1,7 +1,7 @@
 /** Which candidates the search names, for runs whose results are given. */
 
 import { expect, test } from 'vitest';
-import { type CureResult, findCure } from './cure-search.ts';
+import { type CureResult, completeCure, findCure } from './cure-search.ts';
 
 /** A cure is the letters that must all be left out, and the trace names a. After `runsMax` different reruns, no result is known. */
 function search(candidates: string, cures: readonly string[], runsMax = Infinity) {
@@ -28,6 +28,13 @@ test.each([
 
 test('many harmless candidates cost one rerun together', () => {
   expect(search('abcdefghijklmnop', ['a']).runs).toBe(3);
+});
+
+test('a cause is found in a group that also has a step which a healthy run needs', () => {
+  const candidates = [...'abcde'];
+  const tryWithout = (left: readonly string[]) => (left.includes('e') && !left.includes('d') ? 'cured' : 'failing');
+  const first = findCure(candidates, tryWithout, () => false);
+  expect(completeCure(candidates, tryWithout, first)).toEqual({ needed: ['e'], joint: [] });
 });
 
 test('a cure that may still include a harmless candidate is not named', () => {

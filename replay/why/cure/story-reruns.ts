@@ -32,7 +32,7 @@ const options = { hasAssumptions: false };
 export class StoryReruns implements Reruns {
   readonly recorded: PlayedRerun & { readonly outcome: RunOutcome };
   readonly candidates: readonly CauseCandidate[];
-  readonly #script: PreparedStory;
+  readonly script: PreparedStory;
   readonly #steps = new StepLog();
   readonly #repairs: readonly number[];
   readonly #first: ReadRun;
@@ -40,7 +40,7 @@ export class StoryReruns implements Reruns {
 
   /** Plays the story as it was recorded, for its verdict and for snapshots. `facts` are those of its trace. */
   constructor(script: PreparedStory, facts: RunFacts) {
-    this.#script = script;
+    this.script = script;
     let isRecorded = true;
     this.#first = startRun(script, new RunFacts(facts.header, facts.beginMs), () => {
       if (isRecorded) this.#steps.handleInput();
@@ -66,7 +66,7 @@ export class StoryReruns implements Reruns {
   }
 
   canMake(change: RerunPlan['change']): boolean {
-    return change !== 'no retries' || hasRetries(this.#script);
+    return change !== 'no retries' || hasRetries(this.script);
   }
 
   play(plan: RerunPlan, untilMs: number): PlayedRerun | undefined {
@@ -74,15 +74,33 @@ export class StoryReruns implements Reruns {
     // Without its fault, a restart would be a fault itself.
     const repairs = this.#repairs.filter((step) => events.some((event) => this.#steps.isEndedBy(event, step)));
     const omitted = [...plan.without.flatMap(({ step }) => step ?? []), ...repairs];
-    const script = changedStory(this.#script, this.#steps, omitted, plan);
+    const script = changedStory(this.script, this.#steps, omitted, plan);
     const read = this.#resume(script, plan) ?? startRun(script, new RunFacts(undefined, this.recorded.facts.beginMs));
+    return this.#playOn(read, script, untilMs);
+  }
+
+  /** Plays the story with other settings from its start. Returns undefined if an actor fails. */
+  playEdited(edited: PreparedStory, times: 'as written' | 'as recorded'): PlayedRerun | undefined {
+    const script = changedStory(
+      { ...edited, skipsFingerprint: true },
+      this.#steps,
+      [],
+      { without: [] },
+      times === 'as recorded',
+    );
+    const read = unlessActorFails(() => startRun(script, new RunFacts(undefined, this.recorded.facts.beginMs)));
+    return read && this.#playOn(read, script, Infinity, { endsAtStop: true });
+  }
+
+  #playOn(read: ReadRun, script: PreparedStory, untilMs: number, { endsAtStop = false } = {}): PlayedRerun | undefined {
     const failedSteps = this.#steps.guide(read.run.context, storyRandom(script.seed));
     return unlessActorFails(() => {
       const { virtualMs } = this.recorded.outcome;
       const outcome = structuredClone(playUntil(read.run, Math.min(untilMs, virtualMs + overtimeMs)));
       // A healthy story ends sooner, but both runs are compared over the same time.
       const { context } = read.run;
-      context.engine.runFor(Math.max(0, Math.min(untilMs, virtualMs) - elapsed(context)));
+      if (!(endsAtStop && outcome?.stop))
+        context.engine.runFor(Math.max(0, Math.min(untilMs, virtualMs) - elapsed(context)));
       const missed = this.candidates.filter(
         ({ step = 0 }) => step !== this.#steps.stoppedAt && failedSteps.includes(step),
       );

@@ -46,6 +46,11 @@ export class ObjectGraph {
     return [...new Set(names.flatMap((name) => [...(this.#byName.get(name) ?? [])]))];
   }
 
+  /** Returns whether a subject refers to another, or another to it. */
+  hasReferences(subject: string): boolean {
+    return [...(this.#neighbours.get(subject) ?? [])].some((other) => other !== subject);
+  }
+
   /** Returns the distance of each related subject from the nearest of some. */
   distancesFrom(subjects: readonly string[]): Map<string, number> {
     const distances = new Map([[controlPlane, sharedDistance]]);

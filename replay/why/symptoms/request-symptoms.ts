@@ -54,6 +54,15 @@ export function incidentSymptom(failed: FailedRequests, incident: RequestInciden
     subjects: () => subjectsIn(facts, incident),
     isAskedBy: (candidate) => calls.filter(({ client }) => !flowsIn([candidate]).includes(client)).length < leastCount,
     judge: (rerun, without) => compare(rerun, flowsIn(without), incident.fromMs),
+    judgeWholeRun(rerun) {
+      const counts = {
+        fromMs: 0,
+        toMs: facts.endMs,
+        failedWith: all.length,
+        failedWithout: rerun.facts.tries.failed.length,
+      };
+      return { result: judgeIncident(calls.length, counts.failedWith, counts.failedWithout), counts };
+    },
     judgeFrom: (rerun, fromMs) => compare(rerun, [], fromMs),
   };
 }

@@ -37,6 +37,8 @@ export interface Symptom extends Period {
   /** Returns whether a candidate writes the very object that is expected. Without it, the failure is another one. */
   isSetUpBy?(candidate: CauseCandidate): boolean;
   judge(rerun: PlayedRerun, without: readonly CauseCandidate[]): SymptomVerdict;
+  /** Judges without its period, for a rerun in which it may only have moved. */
+  judgeWholeRun?(rerun: PlayedRerun): SymptomVerdict;
   /** Judges only the part after a time. */
   judgeFrom?(rerun: PlayedRerun, fromMs: number): SymptomVerdict;
 }

@@ -29,7 +29,8 @@ export function symptomsOfCluster(facts: RunFacts, atMs: number): Symptom[] {
 /** A budget without room and an autoscaler at its limit work as they should, until something else fails. */
 const workingAsMeant = /DisruptionAllowed=|ScalingLimited=/;
 
-function symptomsOfOtherKinds(facts: RunFacts, atMs: number): Symptom[] {
+/** Returns the problems of the objects that have no chains of causes. */
+export function symptomsOfOtherKinds(facts: RunFacts, atMs: number): Symptom[] {
   return facts.objects.versions.all
     .filter(({ last }) => !explainedKinds.includes(last.kind) && rootObjectOf(facts, last) === last)
     .flatMap((list) => problemSymptoms(facts, list, atMs))

@@ -6,7 +6,8 @@
  */
 
 import { expect, test } from 'vitest';
-import { object } from '../../replay/why/testing/steps.ts';
+import { valueAt } from '../../cluster/manifests/field-path.ts';
+import { inPod, object, patch } from '../../replay/why/testing/steps.ts';
 import { parseStory } from '../../story/parse-story.ts';
 import { playStory } from '../../story/play/play-story.ts';
 import { silentReporter } from '../../story/play/run-reporter.ts';
@@ -15,10 +16,11 @@ import { workload } from '../../story/testing/small-stories.ts';
 import { storyAsker } from './asked-story.ts';
 
 const ask = storyAsker();
+/** Each keeps new pods off node-2. None gets stuck, so the trace names no suspect. */
 const harms = [
-  { cordon: 'node-1' },
-  { apply: object('v1', 'ResourceQuota', 'few', { spec: { hard: { pods: '1' } } }) },
-  { apply: object('v1', 'LimitRange', 'large', { spec: { limits: [{ type: 'Container', default: { cpu: '6' } }] } }) },
+  { cordon: 'node-2' },
+  patch('node/node-2', { spec: { taints: [{ key: 'reserved', effect: 'NoSchedule' }] } }),
+  inPod('web', { nodeSelector: { 'kubernetes.io/hostname': 'node-1' } }),
 ];
 
 function drawStory(number: number) {
@@ -26,23 +28,23 @@ function drawStory(number: number) {
   const draw = (below: number) => Math.floor(random() * below);
   const noise = (name: string, length: number) =>
     Array.from({ length }, (_, i) => ({ apply: object('v1', 'ConfigMap', `${name}-${i}`, {}) }));
-  const harmful = new Set([harms[number % harms.length], harms[draw(harms.length)]]);
+  const harmful = number % 2 === 0 ? [harms[draw(harms.length)]] : harms.toSpliced(draw(harms.length), 1);
   const steps = [
     ...noise('early', draw(2)),
     ...harmful,
-    { scale: { 'deployment/web': 3 } },
-    ...noise('late', 1 + draw(3)),
+    { scale: { 'deployment/web': 6 } },
+    ...noise('late', 3 + draw(2)),
   ];
   const story = {
     name: 'a test',
     seed: 1 + draw(1000),
-    cluster: { nodes: 1 },
+    cluster: { nodes: 2 },
     manifests: workload('web').slice(0, 1),
     story: steps.map((step, i) => ({ at: `${12 + i}s`, ...step })),
     end: '25s',
-    expect: [{ cel: 'pods.filter(p, has(p.spec.nodeName)).size() >= 3' }],
+    expect: [{ cel: 'pods.filter(p, p.spec.nodeName == "node-2").size() >= 2', say: 'it has two pods' }],
   };
-  return { story, hasOneCause: harmful.size === 1 };
+  return { story, hasOneCause: harmful.length === 1 };
 }
 
 function passes(story: object, set: readonly string[] = []): boolean {
@@ -59,12 +61,15 @@ function rerunsIn(text: string): string[][] {
 test.each([0, 1, 2, 3, 4, 5])('drawn story %i', async (number) => {
   const { story, hasOneCause } = drawStory(number);
   const { reruns = [], settings } = await ask(story);
-  expect(reruns[0]?.text).toMatch(hasOneCause ? /^Proven/ : /without/);
   for (const { text } of reruns)
     for (const times of rerunsIn(text)) {
       const edited = { ...story, story: story.story.filter(({ at }) => !times.includes(at)) };
       expect(passes(edited), text).toBe(text.includes('the expectation holds'));
     }
-  for (const { owner, field, value, text } of settings.found)
-    expect(passes(story, [`${owner}.${field}=${JSON.stringify(value)}`]), text).toBe(true);
+  expect(reruns[0]?.text).toMatch(hasOneCause ? /^Proven/ : /without/);
+  for (const { owner, field, value, text } of settings.found) {
+    const step = story.story.findIndex((one) => valueAt(one, `patch[${owner}].${field}`) !== undefined);
+    const place = step < 0 ? owner : `story[${step}].patch[${owner}]`;
+    expect(passes(story, [`${place}.${field}=${JSON.stringify(value)}`]), text).toBe(true);
+  }
 });

@@ -119,6 +119,20 @@ test('of two needed causes, the trigger gives the difference, and a node that is
   expect(answer.settings.found).toMatchObject([{ field: 'spec.publishNotReadyAddresses', value: true }]);
 });
 
+test('a step that the end cuts short fails in reruns too', async () => {
+  const budget = object('policy/v1', 'PodDisruptionBudget', 'web', { spec: { minAvailable: 2, selector: {} } });
+  const { reruns, settings } = await ask({
+    manifests: [budget, ...workload('web', { replicas: 2 }).slice(0, 1)],
+    story: [
+      { at: '10s', skew: { node: 'node-1', ahead: '1s' } },
+      { at: '12s', drain: 'node-2' },
+    ],
+    end: '25s',
+  });
+  expect(reruns?.[0]?.text).toMatch(/^It still fails without "clock/);
+  expect(settings.found).toContainEqual(expect.objectContaining({ field: 'spec.minAvailable', isConfirmed: true }));
+});
+
 const claim = object('v1', 'PersistentVolumeClaim', 'data', {
   spec: { accessModes: ['ReadWriteOnce'], storageClassName: 'disks', resources: { requests: { storage: '1Gi' } } },
 });

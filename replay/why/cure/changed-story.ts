@@ -3,15 +3,16 @@
 import type { Step, StoryAction } from '../../../story/format/step.ts';
 import type { Story, TrafficPlan } from '../../../story/format/story.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
-import { parseRate } from '../../../story/value-formats.ts';
+import { parseMs, parseRate } from '../../../story/value-formats.ts';
 import type { RerunPlan } from './reruns.ts';
 
 /** What the recorded run has done with the steps of its story, by their numbers. */
 export interface StepCourse {
   /** When each began, in ms since the start. */
   readonly begunMs: ReadonlyMap<number, number>;
-  /** The step at which the story has stopped. */
+  /** The step at which the story has stopped, and when. */
   readonly stoppedAt: number | undefined;
+  readonly stoppedMs: number | undefined;
 }
 
 /** The start of a flow that is left out. It stays in the story, since expectations may name it. */
@@ -22,7 +23,7 @@ const retriesSetting = /(\bretries\\?"?: ?)[1-9]\d*/g;
 /** Returns the story without some steps, and with the other changes of a plan. With `keepsAllTimes`, no step waits for a condition. */
 export function changedStory(
   script: PreparedStory,
-  { begunMs, stoppedAt }: StepCourse,
+  { begunMs, stoppedAt, stoppedMs = 0 }: StepCourse,
   omitted: readonly number[],
   { without, change }: RerunPlan,
   keepsAllTimes = false,
@@ -46,7 +47,9 @@ export function changedStory(
     if (flow === undefined) return plan;
     return flow.isRise ? { ...plan, rate: lowestRateOf(plan) } : { ...plan, from: never };
   });
-  const { end, expect, eventually, ...unfinished } = script.story;
+  const { end, expect, eventually, ...open } = script.story;
+  // A step that the end has cut short must have the same deadline again.
+  const unfinished = end !== undefined && parseMs(end) <= stoppedMs + 1 ? { ...open, end } : open;
   const story: Story = { ...(stoppedAt ? unfinished : script.story), story: steps, ...(traffic && { traffic }) };
   const changed = { ...withFilesFor(script, copies), story };
   if (change === 'other seed') return { ...changed, seed: `${script.seed} again` };

@@ -17,6 +17,7 @@ const numberOf = (name: string) => Number.parseInt(name, 10);
 export class StepLog implements StepCourse {
   readonly begunMs = new Map<number, number>();
   stoppedAt: number | undefined;
+  stoppedMs: number | undefined;
   /** The step that had begun last at each input. */
   readonly #stepOfInput: number[] = [];
   /** The random numbers that each step has drawn. */
@@ -37,6 +38,7 @@ export class StepLog implements StepCourse {
     };
     context.skipsStep = (name) => {
       this.stoppedAt ??= numberOf(name);
+      this.stoppedMs ??= elapsed(context);
       return false;
     };
     const draw = () => {

@@ -45,7 +45,7 @@ function foundSettingOf(symptom: Symptom, cure: SettingCure, folder: string): Fo
     ({ file, line }) => `${file.startsWith(folder) ? relative(folder, file) : file}${line ? `:${line}` : ''}`,
   );
   const where = `${isWritten ? '' : 'added at '}${[...new Set(lines)].join(', ')}`;
-  const doubt = isConfirmed ? '' : ' That may be chance, since the other seeds that were tried lack the failure.';
+  const doubt = isConfirmed ? '' : ' That may be chance: no second seed has confirmed it.';
   const text = `${describeResult(symptom, cure)} ${describeSetting(candidate)} (${where}).${doubt}`;
   return { owner, field: joinPath(names), value, places, isConfirmed, text };
 }

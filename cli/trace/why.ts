@@ -11,9 +11,7 @@ import { mermaidLines } from '../../replay/export/sequence-diagram.ts';
 import { describeVersions } from '../../replay/rerun/other-troupe.ts';
 import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { ReplayedNotes } from '../../replay/why/facts/replayed-notes.ts';
-import { type FailedRequests, type FailureGroup, readFailedRequests } from '../../replay/why/failed-requests.ts';
-import { Prover } from '../../replay/why/proof.ts';
-import { proveByReconstruction } from '../../replay/why/reconstructed-proof.ts';
+import { type FailedRequests, readFailedRequests } from '../../replay/why/failed-requests.ts';
 import { explainSlowRequests } from '../../replay/why/slow-requests.ts';
 import type { Symptom } from '../../replay/why/symptoms/symptom.ts';
 import { symptomsOfAnswers } from '../../replay/why/symptoms/trace-symptoms.ts';
@@ -32,12 +30,12 @@ import { requestLines } from './why-lines.ts';
 import { type ObjectOptions, stableNameOf, symptomsOfObjects } from './why-objects.ts';
 import { describeCopy, reconstruct } from './why-reconstruction.ts';
 import { cheapRunOf, singleRunOf } from './why-reruns.ts';
-import { type GroupProofs, type ProveGroups, printWholeRun } from './why-run.ts';
+import { printWholeRun } from './why-run.ts';
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Explains what went wrong: failed and slow requests, refused writes, failed expectations and stuck objects. It prints what the trace shows, then repeats the run without each possible cause, and shows what differs. Exit code: 0 done, 1 the trace is incomplete or has no packets, 2 bad usage.',
+    'Explains what went wrong: failed and slow requests, refused writes, failed expectations and stuck objects. It prints what the trace shows, then repeats the run without each possible cause, shows what differs, and tries the settings near the failure. Exit code: 0 done, 1 the trace is incomplete or has no packets, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe trace why run.troupe
@@ -56,7 +54,7 @@ export const command = defineCommand({
     slow: flag('Says where the time of successful requests went, compared with before'),
     request: option('N', 'Follows the failed request with this number'),
     mermaid: flag('Prints that request as a sequence diagram'),
-    prove: flag('Allows any number of reruns, and tells needed, sufficient and partial causes apart'),
+    prove: flag('Lifts the budget of reruns: tries all nearby settings, and tells the targets of a step apart'),
     'no-prove': flag('Only reads the trace, and never repeats the run'),
     all: flag(`Prints all answers, not only the first ${answersMax}`),
     json: flag('Prints one JSON object, with all answers'),
@@ -94,9 +92,8 @@ export const command = defineCommand({
         if (args.prove && run === undefined) printReconstructed(failed, args, rawArgs);
         else printAsked(failed, run, askedSymptoms(failed, args), args);
       } else {
-        const proveGroups: ProveGroups = (groups) =>
-          run ? proveOnRun(run, failed, groups) : proveByReconstruction(failed, groups, reconstruct(path, rawArgs));
-        const first = printWholeRun(failed, run, args.prove ? proveGroups : undefined, args);
+        const needsCopy = args.prove && run === undefined;
+        const first = printWholeRun(failed, run, needsCopy ? () => reconstruct(path, rawArgs) : undefined, args);
         // The numbers of another run are not those of the recorded requests.
         const isRecorded = played?.note === undefined || given.header?.level === 'inputs';
         if (first !== undefined && isRecorded)
@@ -193,9 +190,4 @@ function provableRunOf(given: TraceReader): RecordedRun | undefined {
   const run = singleRunOf(given);
   if (run !== undefined) componentsOf(run.header.cluster.addons);
   return run;
-}
-
-function proveOnRun(run: RecordedRun, failed: FailedRequests, groups: readonly FailureGroup[]): GroupProofs {
-  const prover = new Prover(run, failed, groups);
-  return new Map(groups.map((group) => [group, { proof: prover.prove(group, 'all') }]));
 }

@@ -3,15 +3,16 @@
 import type { Step, StoryAction } from '../../../story/format/step.ts';
 import type { Story, TrafficPlan } from '../../../story/format/story.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
-import { parseRate } from '../../../story/value-formats.ts';
+import { parseMs, parseRate } from '../../../story/value-formats.ts';
 import type { RerunPlan } from './reruns.ts';
 
 /** What the recorded run has done with the steps of its story, by their numbers. */
 export interface StepCourse {
   /** When each began, in ms since the start. */
   readonly begunMs: ReadonlyMap<number, number>;
-  /** The step at which the story has stopped. */
+  /** The step at which the story has stopped, and when. */
   readonly stoppedAt: number | undefined;
+  readonly stoppedMs: number | undefined;
 }
 
 /** The start of a flow that is left out. It stays in the story, since expectations may name it. */
@@ -19,12 +20,13 @@ const never = '100000h';
 /** The setting of a client, also within the JSON or YAML of an annotation. */
 const retriesSetting = /(\bretries\\?"?: ?)[1-9]\d*/g;
 
-/** Returns the story without some steps, and with the other changes of a plan. */
+/** Returns the story without some steps, and with the other changes of a plan. With `keepsAllTimes`, no step waits for a condition. */
 export function changedStory(
   script: PreparedStory,
-  { begunMs, stoppedAt }: StepCourse,
+  { begunMs, stoppedAt, stoppedMs = 0 }: StepCourse,
   omitted: readonly number[],
   { without, change }: RerunPlan,
+  keepsAllTimes = false,
 ): PreparedStory {
   const firstMs = Math.min(...without.map(({ step, events }) => begunMs.get(step ?? 0) ?? events[0].atMs));
   const copies = new Map<StoryAction, StoryAction>();
@@ -33,7 +35,7 @@ export function changedStory(
     if (atMs === undefined) return i + 1 === stoppedAt ? [step] : [];
     const at = `${atMs.toFixed(3)}ms`;
     if (omitted.includes(i + 1)) return [{ at }];
-    if (atMs <= firstMs || typeof step.at === 'object') return [step];
+    if ((atMs <= firstMs && !keepsAllTimes) || typeof step.at === 'object') return [step];
     // What it has waited for may never come now.
     const { when, after, within, ...action } = step;
     const copy = { ...action, at };
@@ -45,7 +47,9 @@ export function changedStory(
     if (flow === undefined) return plan;
     return flow.isRise ? { ...plan, rate: lowestRateOf(plan) } : { ...plan, from: never };
   });
-  const { end, expect, eventually, ...unfinished } = script.story;
+  const { end, expect, eventually, ...open } = script.story;
+  // A step that the end has cut short must have the same deadline again.
+  const unfinished = end !== undefined && parseMs(end) <= stoppedMs + 1 ? { ...open, end } : open;
   const story: Story = { ...(stoppedAt ? unfinished : script.story), story: steps, ...(traffic && { traffic }) };
   const changed = { ...withFilesFor(script, copies), story };
   if (change === 'other seed') return { ...changed, seed: `${script.seed} again` };

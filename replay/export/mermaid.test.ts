@@ -93,7 +93,8 @@ test('a message over other actors has an arrow for each part of its way; one tha
     zeroMs: 0,
     fromMs: 0,
     toMs: 2,
-    faults: [], moments: [],
+    faults: [],
+    moments: [],
     subjects: ['c.node.*.network'],
     warn() {},
   };

@@ -88,7 +88,8 @@ describe('the export of inspection events', () => {
       zeroMs: 0,
       fromMs: 0,
       toMs: 0,
-      faults: [], moments: [],
+      faults: [],
+      moments: [],
       subjects: [],
       warn: (line: string) => warnings.push(line),
     };

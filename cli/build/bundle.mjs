@@ -97,11 +97,13 @@ async function bundlePages(folder) {
   return modules;
 }
 
-/** Returns a style sheet without its comments and its indentation, which every visit would download. */
+/** Returns a style sheet without its comments and its optional white space, which every visit would download. */
 function readStyles(file) {
   return readFileSync(file, 'utf8')
     .replace(/\/\*.*?\*\//gs, '')
-    .replace(/\n\s+/g, '\n');
+    .replace(/\n\s+/g, '\n')
+    .replace(/("[^"]*")|\s*([{};,>])\s*|(:) /g, '$1$2$3')
+    .replaceAll(';}', '}');
 }
 
 /**

@@ -12,8 +12,8 @@ export interface DrawnState {
 export interface DrawnTransition {
   readonly from: string;
   readonly to: string;
-  /** What triggers it. */
-  readonly events: readonly string[];
+  /** What triggers it; absent between stages. */
+  readonly events?: readonly string[];
   /** The guard of the first of them, in small charts. */
   readonly guard?: string;
   /** The middle of the name of its event; absent where that goes without saying. */

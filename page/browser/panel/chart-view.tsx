@@ -102,7 +102,7 @@ export function ChartView({ drawing, position, isFullSize = false }: ChartViewPr
         const { from, to } = transition;
         const wasTaken = taken.includes(transition);
         const kind = wasTaken ? 'taken' : active.has(from) && !isOver ? 'possible' : '';
-        const label = wasTaken ? describeEvent(event) : labelOf(transition.events);
+        const label = wasTaken ? describeEvent(event) : labelOf(transition.events ?? []);
         return <Arrow key={`${from} ${to}`} transition={transition} kind={kind} label={label} />;
       })}
     </svg>
@@ -112,7 +112,9 @@ export function ChartView({ drawing, position, isFullSize = false }: ChartViewPr
 /** Returns the arrows of the last transition. Of one that went on through transient states, it returns the first. */
 function takenTransitions({ transitions }: ChartDrawing, { active, left, event }: ChartPosition): DrawnTransition[] {
   const direct = transitions.filter(({ from, to }) => left.has(from) && active.has(to) && !left.has(to));
-  const exits = transitions.filter(({ from, events }) => left.has(from) && !active.has(from) && events.includes(event));
+  const exits = transitions.filter(
+    ({ from, events }) => left.has(from) && !active.has(from) && events?.includes(event),
+  );
   return direct.length === 0 && exits.length === 1 ? exits : direct;
 }
 
@@ -179,7 +181,7 @@ interface ArrowProps {
 function Arrow({ transition, kind, label }: ArrowProps) {
   const labelAt = transition.label;
   const { guard } = transition;
-  const isGuarded = guard !== undefined && (kind !== 'taken' || label === describeEvent(transition.events[0] ?? ''));
+  const isGuarded = guard !== undefined && (kind !== 'taken' || label === describeEvent(transition.events?.[0] ?? ''));
   return (
     <g class={`arrow ${kind}`}>
       <path d={`M${transition.points.map((point) => point.join(' ')).join('L')}`} marker-end="url(#head)" />

@@ -40,7 +40,9 @@ export function outageAt(facts: RunFacts, address: string, fromMs: number, toMs 
 /** Says that the host of something was away. */
 export function explainAbsence(facts: RunFacts, event: HostOutageEvent, whose: string): Explanation {
   const text = `${whose} ran on host ${event.host}, which ${absences[event.how]}.`;
-  return chain(say(['node-down', 'host', event.host], text), explainEvent(facts, event.outage));
+  // What a healthy host has lost must not be counted with the requests to a host that was down.
+  const code = event.how === 'no contact' ? 'network' : 'node-down';
+  return chain(say([code, 'host', event.host], text), explainEvent(facts, event.outage));
 }
 
 /** Explains the time that a request has spent between some actors, if the host of one of them was away meanwhile. */

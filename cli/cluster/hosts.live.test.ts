@@ -66,7 +66,7 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
       /^a +joined +etcd 0, apiserver 0 +node-1\.\.node-3 \(3\) +3 +1\.0\.0 +\d\.\d\d +\d+Mi +\+0\.0±\d\S*ms +\d+ms +\d+s$/,
     );
     expect(second).toMatch(/^b +left +etcd 1 +node-4\.\.node-503 \(500\) +- +1\.0\.0 +(- +){4}\d+s$/);
-    expect(output.err).toBe('');
+    expect(output.err).toMatch(/^The cluster lacks a majority of etcd, [^\n]*\n$/);
   });
 
   test('troupe hosts prints JSON, and reads the NATS server from the environment', async () => {

@@ -98,8 +98,7 @@ export function clientChangesOf(incident: Incident, skipped: SkippedObjects): Cl
       // Its kubelet registers it. What it has besides is a patch.
       versions.push({ ...version, object: registeredForm(either, incident), isByCluster: true });
       if (atMs < 0 || !incident.nodeConfigs.has(identity.name)) versions.push(version);
-    } else if (!isPlayed || (writer !== 'client' && isDefaultObject(version)))
-      versions.push({ ...version, isByCluster: true });
+    } else if (!isPlayed || isWrittenByCluster(version, writer)) versions.push({ ...version, isByCluster: true });
     else {
       versions.push(version);
       if (writer === 'unknown' && atMs >= 0 && !isSame(change, kind)) unattributed++;
@@ -113,6 +112,11 @@ export function clientChangesOf(incident: Incident, skipped: SkippedObjects): Cl
   ];
   const { standings, added } = hasStore ? { standings: ordered, added: [] } : withPlaceholders(ordered, new Map());
   return { versions: standings, steps: withoutNestedSecrets(steps, skipped), placeholders: added, unattributed };
+}
+
+/** The gateway of a live cluster writes its ConfigMap as a client would. */
+function isWrittenByCluster(version: ObjectVersion, writer: LoggedChange['writer']): boolean {
+  return isDefaultObject(version) && (writer !== 'client' || version.name === 'extension-apiserver-authentication');
 }
 
 function isFailed(object: KubernetesObject | undefined): boolean {

@@ -114,3 +114,10 @@ test('messages that TCP delivers when the link is back show a cut too, unless a 
   expect(outagesOf({ delay })).toEqual([['c', 'no contact', 10, 30]]);
   expect(outagesOf({ delay, isDelayed: true })).toEqual([]);
 });
+
+test('lost messages point to no host while the first records of another are missing', () => {
+  const delay = during(10, 30, 'b');
+  const message = { from: 'c.master.apiserver.1', to: addresses.b, seq: -1 };
+  expect(outagesOf({ delay })).toHaveLength(1);
+  expect(outagesOf({ delay, more: [[5, 'd' as Host, { what: 'message.sent', message }]] })).toEqual([]);
+});

@@ -63,6 +63,8 @@ export class HostLog {
   /** The stalls that the hosts have noticed themselves, and the gaps after which the same process went on. */
   readonly #absences: (HostAbsence & { readonly toMs: number })[] = [];
   readonly #network = new NetworkLog();
+  /** Whether the first records of a host are lost. Its messages then look like those of others that never arrived. */
+  #lacksBeginning = false;
   #lateMinMs = pacedOutageMinMs;
 
   get hosts(): string[] {
@@ -100,6 +102,7 @@ export class HostLog {
       for (const [address] of actors) this.#place(address, host);
     }
     const life = this.#lives.get(host)?.at(-1);
+    this.#lacksBeginning ||= life === undefined && record.what === 'message.sent';
     if (life === undefined) return;
     life.lastMs = Math.max(life.lastMs, atMs);
     life.why = record.what === 'host.ended' || record.what === 'records.lost' ? record.why : undefined;
@@ -129,7 +132,11 @@ export class HostLog {
       .filter(({ host, how }) => how !== 'unwritable' && this.#network.hosts.includes(host));
     const isExplained = ({ hosts, sentMs }: Crossing) =>
       known.some((one) => hosts.includes(one.host) && includes(one, sentMs, outageMinMs));
-    const guessed = this.#lostLinks(beginMs, endMs, (one) => isDelayed(one.sentMs) || isExplained(one));
+    const guessed = this.#lostLinks(
+      beginMs,
+      endMs,
+      (one) => this.#lacksBeginning || isDelayed(one.sentMs) || isExplained(one),
+    );
     return [...noted, ...guessed.map(faultOfHost)].sort((a, b) => a.fromMs - b.fromMs);
   }
 

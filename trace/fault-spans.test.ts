@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import { FaultSpans } from './fault-spans.ts';
+import { describeStall } from './hosts/stall-watch.ts';
 
 const at = (clockMs: number, host = '') => ({ atMs: clockMs, clockMs, host });
 const input = (ms: number, verb: string, ...args: unknown[]): TraceRecord => {
@@ -20,6 +21,10 @@ test('a crash takes no time', () => {
   expect(spansOf(input(5, 'crash', 'c.x'), reported(5, 'crash c.x'))).toEqual([
     { what: 'crash c.x', fromMs: 5, toMs: 5 },
   ]);
+});
+
+test('the stall of a host is no effect of its last input', () => {
+  expect(spansOf(input(5, 'stallDisk', 'c.x', 1), reported(5, describeStall(3_000)))).toEqual([]);
 });
 
 test('a machine without power is one fault until it has power again', () => {

@@ -5,6 +5,7 @@ import { getOrCreate } from '../protocol/memoize.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import { isCrashOrRestart, withoutRepeats } from './fault-repeats.ts';
 import { atOnceMs, type CommandInput, type FaultReport, FaultReports, inputsOf, isOfStory } from './fault-reports.ts';
+import { stallIn } from './hosts/stall-watch.ts';
 import type { FaultMoment, FaultOrigin, FaultSpan } from './recorded-fault.ts';
 
 /** The kinds of records that show faults. */
@@ -105,7 +106,9 @@ export class FaultSpans {
     } else if (record.what === 'fault.told') {
       const last = this.#last.get(host);
       // Actions of the set-up itself, such as the restart of a crashed process, are not faults.
-      if (last?.atMs === atMs) this.#handleFault(record.fault, last.input, clockMs, last.told);
+      // A host's stall has the time of its last input, but is listed among the outages.
+      if (last?.atMs === atMs && !stallIn(record.fault))
+        this.#handleFault(record.fault, last.input, clockMs, last.told);
     } else if (record.what === 'actor.ended') this.handleEnded(record.address, clockMs);
   }
 

@@ -7,6 +7,7 @@ import { describe, expect, test } from 'vitest';
 import type { HostNote } from '../hosts/host-notes.ts';
 import { findFaults } from './network-faults.ts';
 import { NetworkLog } from './network-log.ts';
+import type { HostAbsence } from './outage.ts';
 
 /** The machine of the server that each host uses at first. A host has its machine's name, and `a` to `c` are control hosts. */
 type Layout = Readonly<Record<string, string>>;
@@ -124,5 +125,42 @@ test('a full folder is a fault, and so are leases that NATS does not store, once
   expect(findFaults(log, { absences: [], isControl, isRecorded: () => true })).toMatchObject([
     { what: "NATS did not store the hosts' leases", absences: [{ host: 'a' }, { host: 'b' }] },
     { what: 'host a could not write to its data folder', fromMs: 1_000, toMs: 5_000 },
+  ]);
+});
+
+/** Returns the faults for some notes, which follow the first connections of a layout. */
+function faultsAfter(layout: Layout, notes: readonly [number, string, HostNote][], absences: HostAbsence[] = []) {
+  const log = new NetworkLog();
+  for (const [host, server] of Object.entries(layout)) log.handleNote(host, connected(host, server), 0);
+  for (const [ms, host, note] of notes) log.handleNote(host, note, ms);
+  return findFaults(log, { absences, isControl, isRecorded: () => true }).map(({ what }) => what);
+}
+
+function connected(host: string, server: string): HostNote {
+  const own = isControl(host) && { ownServer: host };
+  return { is: 'connected', machine: host, server, address: server, isLocal: server === host, ...own };
+}
+
+test('a silence that goes on for a moment at another server is no second cut', () => {
+  const faults = faultsAfter({ a: 'a', b: 'b', c: 'c' }, [
+    [5_000, 'a', { is: 'unheard', host: 'c', agoMs: 0 }],
+    [5_000, 'c', { is: 'unheard', host: 'a', agoMs: 0 }],
+    [5_400, 'c', { is: 'disconnected', how: 'closed', agoMs: 0 }],
+    [5_400, 'c', { is: 'cut', host: 'a' }],
+    [5_400, 'c', connected('c', 'b')],
+    [6_800, 'a', { is: 'heard', host: 'c' }],
+    [6_800, 'c', { is: 'heard', host: 'a' }],
+  ]);
+  expect(faults).toEqual(['the link between the hosts a and c was cut']);
+});
+
+test('a short stall does not explain a connection that stays lost long after it', () => {
+  const notes: [number, string, HostNote][] = [
+    [6_000, 'v', { is: 'disconnected', how: 'silent', agoMs: 0 }],
+    [24_000, 'v', connected('v', 'a')],
+  ];
+  expect(faultsAfter({ a: 'a', v: 'a' }, notes, [{ host: 'a', how: 'stalled', fromMs: 3_000, toMs: 6_000 }])).toEqual([
+    'host a stalled',
+    'the link between host v and the NATS server of a was cut',
   ]);
 });

@@ -83,9 +83,12 @@ class Diagnosis {
       );
       const isAll = together.length === neighbours.length && neighbours.length < this.#log.hosts.length;
       const servers = isAll ? this.#serversOf(neighbours, fromMs) : [this.#log.connectionOf(host, fromMs)?.ownServer];
+      // A server that has only stood still takes its hosts back at once.
+      const outlasts = ({ toMs }: LostConnection) => how === 'stalled' && !includes(absence, toMs, 2 * failoverMaxMs);
       const losses = this.#take(
         (loss) =>
           servers.includes(loss.lost.server) &&
+          !outlasts(loss) &&
           loss.how !== 'moved' &&
           includes({ fromMs, toMs: fromMs + unrecordedMs }, loss.fromMs, togetherMs),
       );
@@ -232,7 +235,11 @@ class Diagnosis {
       const isAftermath = earlier?.absences.some((one) =>
         this.#serversOf([one.host], atMs).some((at) => at === own.server || at === far.server),
       );
-      if (earlier !== undefined && (isAftermath || earlier.what === what)) earlier.absences.push(...absences);
+      // A silence that began at other servers says nothing about these.
+      const hasMoved = [host, other].some(
+        (one) => this.#log.connectionOf(one, fromMs)?.server !== this.#log.connectionOf(one, atMs)?.server,
+      );
+      if (hasMoved || isAftermath || earlier?.what === what) earlier?.absences.push(...absences);
       else
         this.#faults.push({
           what,

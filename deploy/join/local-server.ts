@@ -21,7 +21,7 @@ import {
 import type { ServerFolder } from './server-folder.ts';
 import { localAddressOf } from './server-place.ts';
 import { ServerProcess } from './server-process.ts';
-import { checkEveryMs, findDiskProblem, findServerProblem, StoreWatch } from './store-watch.ts';
+import { checkEveryMs, findDiskProblem, findServerProblem, isDiskFull, StoreWatch } from './store-watch.ts';
 import { takeTurns } from './turn-queue.ts';
 
 /** The options of the server on this machine. */
@@ -166,10 +166,23 @@ export class LocalServer {
       warn,
     });
     while (this.#state === 'started') {
+      if (!this.#isAlone && (await this.#process.isUp()) && (await isDiskFull(this.#options.folder.path)))
+        await this.#stopUntilWritable();
       // Never during a reload, in which JetStream misses requests.
       if (await this.#process.isUp()) await this.#inTurn(() => watch.check()).catch(() => {});
       await sleep(checkEveryMs, undefined, { ref: false });
     }
+  }
+
+  /** On a full disk, NATS 2.9.10 hangs without a word, and remains the leader of its streams. */
+  async #stopUntilWritable(): Promise<void> {
+    const { folder, warn } = this.#options;
+    warn(`the disk of ${folder.path} is full: stopping nats-server until there is space, so the other two are needed`);
+    // A graceful stop would leave empty snapshots behind.
+    await this.#process.setSuspended(true, 'SIGKILL');
+    while (this.#state === 'started' && (await findDiskProblem(folder.path)) !== undefined)
+      await sleep(checkEveryMs, undefined, { ref: false });
+    await this.#process.setSuspended(false);
   }
 
   /** One of three servers is also unhealthy during an election and while it catches up, so its health says too little. */

@@ -97,18 +97,18 @@ export class ServerProcess {
   }
 
   /** Stops the server until this is called with false. */
-  async setSuspended(isSuspended: boolean): Promise<void> {
+  async setSuspended(isSuspended: boolean, signal?: NodeJS.Signals): Promise<void> {
     this.#isSuspended = isSuspended;
     if (!isSuspended) return;
     this.#restarted = this.#child;
-    await this.#end(suspendTimeoutMs);
+    await this.#end(suspendTimeoutMs, signal);
   }
 
-  async #end(timeoutMs = stopTimeoutMs): Promise<void> {
+  async #end(timeoutMs = stopTimeoutMs, signal: NodeJS.Signals = 'SIGINT'): Promise<void> {
     const child = this.#child;
     if (child === undefined) return;
     const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
-    child.kill('SIGINT');
+    child.kill(signal);
     await once(child, 'close');
     clearTimeout(timer);
   }

@@ -4,7 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { rm, writeFile } from 'node:fs/promises';
+import { rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errors, type NatsConnection } from 'nats';
 import { isFullDiskError } from '../../engine/disk/file-operations.ts';
@@ -96,6 +96,14 @@ export async function findServerProblem(connection: NatsConnection): Promise<str
     if (!(error instanceof errors.TimeoutError) || performance.now() - askedAt > 1.2 * timeoutMs) throw error;
     return 'JetStream does not answer';
   }
+}
+
+/** Returns whether a folder has no space left. It writes to it only if the file system says so. */
+export async function isDiskFull(folder: string): Promise<boolean> {
+  const space = await statfs(folder).catch(() => undefined);
+  return (
+    space !== undefined && space.bavail * space.bsize < probeBytes && (await findDiskProblem(folder)) !== undefined
+  );
 }
 
 /** Tries to write to a folder, as `WatchedServer.findDiskProblem` does. */

@@ -8,7 +8,7 @@ import type { LeaseStore } from './lease-store.ts';
 
 /** Interval between two renewals, in ms. */
 const renewEveryMs = 2_000;
-/** The interval after a renewal that failed: an election of NATS leaves only a few seconds of the lease. */
+/** The interval in the second half of a lease: an election of NATS leaves only a few seconds of it. */
 const retryAfterMs = 250;
 /** The interval between two calls of the holder's `maintain`. */
 const maintainEveryMs = 60_000;
@@ -144,7 +144,7 @@ export class HostLease {
 
   #scheduleRenewal(): void {
     if (this.#state !== 'kept') return;
-    const isUrgent = this.#lastError !== '' && this.isCertainlyValid();
+    const isUrgent = this.ageMs >= this.#validMs / 2 && this.isCertainlyValid();
     this.#cancelRenewal = this.#clock.wait(
       isUrgent ? Math.min(retryAfterMs, this.#everyMs) : this.#everyMs,
       async () => {

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import { FaultSpans } from './fault-spans.ts';
-import { describeStall } from './hosts/stall-watch.ts';
+import { describeStall } from './stall-watch.ts';
 
 const at = (clockMs: number, host = '') => ({ atMs: clockMs, clockMs, host });
 const input = (ms: number, verb: string, ...args: unknown[]): TraceRecord => {

@@ -5,8 +5,8 @@ import { getOrCreate } from '../protocol/memoize.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import { isCrashOrRestart, withoutRepeats } from './fault-repeats.ts';
 import { atOnceMs, type CommandInput, type FaultReport, FaultReports, inputsOf, isOfStory } from './fault-reports.ts';
-import { stallIn } from './hosts/stall-watch.ts';
 import type { FaultMoment, FaultOrigin, FaultSpan } from './recorded-fault.ts';
+import { stallIn } from './stall-watch.ts';
 
 /** The kinds of records that show faults. */
 export const faultKinds = ['input.entered', 'fault.told'] as const satisfies readonly TraceRecord['what'][];

@@ -6,9 +6,9 @@ import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { StateValue } from '../../engine/statechart/chart.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import { stallIn } from '../../trace/hosts/stall-watch.ts';
 import type { TraceOutline } from '../../trace/outline/trace-outline.ts';
 import type { FaultMoment } from '../../trace/recorded-fault.ts';
+import { stallIn } from '../../trace/stall-watch.ts';
 import type { RunSentences } from '../watch/run-sentences.ts';
 import type { RunWatcher } from '../watch/run-watcher.ts';
 

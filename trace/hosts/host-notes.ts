@@ -6,7 +6,7 @@
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Clock } from '../../engine/event-loop/clock.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import { watchStalls } from './stall-watch.ts';
+import { watchStalls } from '../stall-watch.ts';
 
 /** The message of these lines. */
 const hostNoteLine = 'host note';

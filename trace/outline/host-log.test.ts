@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { lossReasons } from '../hosts/loss-reasons.ts';
-import { describeStall } from '../hosts/stall-watch.ts';
+import { describeStall } from '../stall-watch.ts';
 import { HostLog } from './host-log.ts';
 
 const addresses = { a: 'c.master.apiserver.0', b: 'c.node.b-1.kubelet', c: 'c.node.c-1.kubelet' };

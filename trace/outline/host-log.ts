@@ -11,7 +11,7 @@ import {
 } from '../../protocol/trace/records.ts';
 import { hostNoteIn } from '../hosts/host-notes.ts';
 import { lossReasons } from '../hosts/loss-reasons.ts';
-import { stallIn } from '../hosts/stall-watch.ts';
+import { stallIn } from '../stall-watch.ts';
 import { findFaults, includes } from './network-faults.ts';
 import { NetworkLog } from './network-log.ts';
 import { faultOfHost, type HostAbsence, type HostFault } from './outage.ts';

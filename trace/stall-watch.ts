@@ -1,6 +1,6 @@
 /** Notices that the process of a host has stood still, and says so in its records. */
 
-import { type Clock, every } from '../../engine/event-loop/clock.ts';
+import { type Clock, every } from '../engine/event-loop/clock.ts';
 
 /** The other hosts wait for a shorter stall, so it costs only time. In ms of real time. */
 const stallMinMs = 2_000;

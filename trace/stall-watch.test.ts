@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ProcessClock, VirtualTime } from '../../engine/testing/virtual-time.ts';
+import { ProcessClock, VirtualTime } from '../engine/testing/virtual-time.ts';
 import { stallIn, watchStalls } from './stall-watch.ts';
 
 test.each([

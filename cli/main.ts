@@ -2,6 +2,7 @@
 /** The entry point of `troupe`. Exit codes: 0 passed, 1 failed or bad input, 2 bad usage. */
 
 import module from 'node:module';
+import { exitByShutdownDeadline } from './live/shutdown-deadline.ts';
 import { runTroupe } from './troupe.ts';
 
 // Node keeps the compiled code for the next start. Node 20 cannot.
@@ -14,3 +15,4 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 });
 
 process.exitCode = await runTroupe(process.argv.slice(2));
+exitByShutdownDeadline();

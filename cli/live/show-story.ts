@@ -18,8 +18,10 @@ export async function showStory(
   printLine(`page  ${url}\n`);
   const code = play(page);
   if (runUnlessInterrupted(() => page.explain(story))) {
-    printLine('\nThe page is served until Ctrl-C.');
-    await untilSignal((signal) => whenAborted(signal));
+    await untilSignal((signal) => {
+      printLine('\nThe page is served until Ctrl-C.');
+      return whenAborted(signal);
+    });
   }
   await page.close();
   return code;

@@ -3,15 +3,13 @@
 import type { Socket } from 'node:net';
 import { runInNewContext } from 'node:vm';
 import { type Log, silentLog } from '../../deploy/log/log.ts';
+import { startShutdownDeadline } from './shutdown-deadline.ts';
 
 /** The exit code of a command that Ctrl-C ended before it had a result, as in shells. */
 export const interruptedExitCode = 130;
 
 /** ms in which a second signal is the same one: `timeout` and npm send it to the process and to its group. */
 const repeatedMs = 300;
-
-/** How long a host may take to end, in ms. systemd kills it after 60 s. */
-const deadlineMs = 45_000;
 
 /** How a task ends. */
 interface EndOptions {
@@ -33,17 +31,12 @@ export async function untilSignal(
 ): Promise<number> {
   const controller = new AbortController();
   let askedAt = 0;
-  let hasEnded = false;
-  // After the task, a connection attempt to a silent machine can still keep the process alive.
-  const giveUp = () => {
-    if (!hasEnded) deadline?.warn(`the shutdown has not finished after ${deadlineMs / 1000} s: exiting now`);
-    process.exit(hasEnded ? process.exitCode : 1);
-  };
+  let cancelDeadline = () => {};
   const ask = (by: string) => {
     if (controller.signal.aborted) return;
     askedAt = performance.now();
     log.write('info', `asked to end by ${by}`);
-    if (deadline !== undefined) setTimeout(giveUp, deadlineMs).unref();
+    if (deadline !== undefined) cancelDeadline = startShutdownDeadline((line) => deadline.warn(line));
     controller.abort();
   };
   const end = (by: NodeJS.Signals) => {
@@ -66,14 +59,17 @@ export async function untilSignal(
     const { explainError } = await import('./expected-errors.ts');
     throw explainError(error);
   } finally {
-    hasEnded = true;
+    cancelDeadline();
     for (const signal of signals) process.off(signal, end);
     // Not closed: if the command starts again, its new process reads on.
     if (endsWithInput) (process.stdin.pause() as Partial<Socket>).unref?.();
   }
 }
 
-/** Runs a task that never returns to the event loop, where signals are handled. Returns false if Ctrl-C has ended it. */
+/**
+ * Runs a task that never returns to the event loop, where signals are handled. Returns false if Ctrl-C has ended it.
+ * Node drops a SIGINT that still waits for its handler when the task begins, so only the task itself may offer Ctrl-C.
+ */
 export function runUnlessInterrupted(task: () => void): boolean {
   try {
     runInNewContext('task()', { task }, { breakOnSigint: true, displayErrors: false });

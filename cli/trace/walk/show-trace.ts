@@ -57,8 +57,11 @@ export async function showTrace(
     try {
       const view = subject === undefined ? '' : `&${new URLSearchParams({ diagram: subject })}`;
       await untilSignal(async (signal) => {
-        printLine(`page  ${url}${view}\nCtrl-C ends it.`);
-        if (runUnlessInterrupted(read)) await whenAborted(signal);
+        const isRead = runUnlessInterrupted(() => {
+          printLine(`page  ${url}${view}\nCtrl-C ends it.`);
+          read();
+        });
+        if (isRead) await whenAborted(signal);
       });
     } finally {
       await page.close();

@@ -148,6 +148,7 @@ export const command = defineCommand({
     const options: UpOptions = {
       ...parseConfigAndName(args),
       nodes: args.nodes,
+      hollowNodes: args['hollow-nodes'],
       zones: args.zones,
       controlPlane: args['control-plane'],
       etcd: args.etcd,
@@ -290,7 +291,8 @@ async function firstHostOptions(
   const nats = toServe ?? parseNatsOptions(args, `troupe up ${host}`);
   const manifests = [...dnsManifestsOf(requested), ...options.manifests];
   const isNodeCountDefault =
-    options.nodes === undefined && (requested.nodes === undefined || !isCountedElsewhere(options));
+    (options.nodes ?? options.hollowNodes) === undefined &&
+    (requested.nodes === undefined || !isCountedElsewhere(options));
   const newCluster = { ...first.newCluster, ...(speed === 'max' ? { isMax: true } : { speed }) };
   return {
     ...options,

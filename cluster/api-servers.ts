@@ -3,6 +3,7 @@
 import { pingTimeoutMs, readIdleTimeoutMs } from '../actors/client-go/connection.ts';
 import { tcpTimeoutMs } from '../engine/bus/tcp.ts';
 import type { ConnectionRules, ServerGroup } from '../engine/core/kept-connection.ts';
+import { isKubeletKind } from '../protocol/hollow-nodes.ts';
 import { controlPlaneAddress, controlPlaneGroup, nodeOf } from '../protocol/subjects.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 
@@ -35,7 +36,7 @@ export class ApiServers implements ServerGroup {
     // Each run of kubectl opens a new connection.
     if (kind === 'user') return undefined;
     const settings = (input as { config?: ConnectionSettings } | undefined)?.config;
-    const hasHealthCheck = !(kind === 'kubelet' && settings?.['old-behaviours']?.includes('kubernetes#48638'));
+    const hasHealthCheck = !(isKubeletKind(kind) && settings?.['old-behaviours']?.includes('kubernetes#48638'));
     return {
       server: settings?.['api-server'] === 'local' ? this.#localServers.get(address) : undefined,
       nearServer: nodeOf(address) === undefined ? undefined : this.#serverOfHost,

@@ -59,6 +59,8 @@ export interface NodeGroup {
   capacity?: Readonly<Record<string, string>>;
   /** Their GPUs, such as `8 × h100`; none by default. */
   gpus?: string;
+  /** Whether they are hollow nodes. A story turns this into their label. */
+  hollow?: boolean;
   labels?: Record<string, string>;
   taints?: NodeConfig['taints'];
   /** The zones that the nodes are assigned to in turn. */
@@ -86,7 +88,7 @@ export const defaultCapacity: NodeCapacity = {
   'ephemeral-storage': '100Gi',
 };
 
-/** Returns the nodes of all groups in order, each with a name and an address in 172.18.0.0/16 (65,000 nodes). */
+/** Returns the nodes of all groups in order, each with a name and an address. */
 export function nodesOf(groups: readonly NodeGroup[]): NodeConfig[] {
   const nodes: NodeConfig[] = [];
   const counted = new Map<string, number>();
@@ -138,8 +140,15 @@ export function newMachineLike<Machine extends Pick<NodeGroup, 'labels' | 'taint
   };
 }
 
+/** The most nodes of a cluster, and the most full ones that a story starts. */
+export const nodesMax = 120_000;
+export const fullNodesMax = 65_000;
+
+/** The number of addresses in 172.18.0.0/16. Those after it belong to the cloud, so further nodes are in 100.64.0.0/16. */
+const firstAddresses = 65_533;
+
 /** Returns the address of the n-th node, counted from 0. */
 export function nodeAddressOf(index: number): string {
-  const host = index + 2; // .0 is the network address, .1 the gateway
-  return `172.18.${host >> 8}.${host & 0xff}`;
+  const host = (index % firstAddresses) + 2; // .0 is the network address, .1 the gateway
+  return `${index < firstAddresses ? '172.18' : '100.64'}.${host >> 8}.${host & 0xff}`;
 }

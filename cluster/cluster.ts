@@ -1,8 +1,11 @@
 /** A cluster on an engine: starts every component on its machine, and adds and removes nodes later. */
 
 import { type Addon, type Placement, placeOf, tokenOf } from '../actors/addons/addon.ts';
+import { enabledReconcilers } from '../actors/control-plane/controller-manager/reconcilers.ts';
+import { registrationEveryMs } from '../actors/node/hollow/state.ts';
 import type { Engine } from '../engine/engine.ts';
 import { copyWith } from '../protocol/copy-object.ts';
+import { hollowNodeKind, isHollow } from '../protocol/hollow-nodes.ts';
 import { byteCount, cpuMilli } from '../protocol/kubernetes/quantity.ts';
 import { getOrCreate } from '../protocol/memoize.ts';
 import type { NodeConfig } from '../protocol/node-config.ts';
@@ -49,8 +52,12 @@ export class Cluster {
   readonly #part: ClusterPart | undefined;
   /** By version. */
   readonly #configs = new Map<string, ComponentConfigs>();
+  /** Undefined until the first hollow node starts. */
+  #sharesRenewals: boolean | undefined;
   /** By name. It changes during a run, and a run can go back to an earlier state, so it is not private. */
   readonly nodesByName = new Map<string, NodeConfig>();
+  /** When the next hollow node may register, in ms since the Unix epoch. */
+  private nextHollowTurnMs = 0;
 
   /**
    * Creates a cluster from its specification. `part` is what runs on this engine: by default all of it. Nothing runs
@@ -159,14 +166,14 @@ export class Cluster {
    * the same instant are refused by the API server, and all try again in the same instant.
    */
   bootNode(node: NodeConfig, index: number): void {
-    const inMs = this.#part?.isNew ? (index - nodesAtOnce) * bootEveryMs : 0;
+    const inMs = this.#part?.isNew && !isHollow(node) ? (index - nodesAtOnce) * bootEveryMs : 0;
     if (inMs > 0) this.engine.after(inMs, this.hostActorAddress('registry'), () => this.addNode(node));
     else this.addNode(node);
   }
 
   /**
-   * Starts a machine that joins the cluster as a node, with its network, container runtime, kubelet and kube-proxy. They
-   * have the version of the API servers by default.
+   * Starts a machine that joins the cluster as a node: a hollow one, or one with its network, container runtime, kubelet
+   * and kube-proxy. They have the version of the API servers by default.
    *
    * @throws Error when a node of that name was started before
    */
@@ -175,6 +182,37 @@ export class Cluster {
     this.nodesByName.set(node.name, node);
     const cores = cpuMilli(node.capacity.cpu) / 1000;
     this.#placeMachine(node.name, node.zone, cores);
+    if (isHollow(node)) this.#startHollowNode(node, version);
+    else this.#startAgents(node, version, cores);
+  }
+
+  #startHollowNode(node: NodeConfig, version: string): void {
+    const nowMs = this.engine.now();
+    const turnMs = Math.max(nowMs, this.nextHollowTurnMs);
+    this.nextHollowTurnMs = turnMs + registrationEveryMs;
+    const input = {
+      nodesAhead: Math.round((turnMs - nowMs) / registrationEveryMs),
+      node: markControlPlane(node, version),
+      apiserver: this.apiserver,
+      registry: this.hostActorAddress('registry'),
+      ...this.#versionInput('kubelet', version),
+    };
+    this.#sharesRenewals ??= this.#mayShareRenewals();
+    if (this.#sharesRenewals) this.engine.shareRenewals();
+    this.engine.spawn(nodeAddress(this.spec.name, node.name, 'kubelet'), hollowNodeKind, input, { machine: node.name });
+  }
+
+  /** Only Troupe's own node controller understands a shared renewal, and certificates end for each node by itself. */
+  #mayShareRenewals(): boolean {
+    const { kubelet, 'kube-controller-manager': manager } = this.configsOf(this.spec.version);
+    const isOwnController =
+      this.spec.controlPlane['controller-manager'] > 0 &&
+      this.replacementOf('kube-controller-manager') === undefined &&
+      enabledReconcilers(manager).some(({ kind }) => kind === 'node-lifecycle-controller');
+    return isOwnController && !kubelet['send-all-renewals'] && this.spec.certificates === undefined;
+  }
+
+  #startAgents(node: NodeConfig, version: string, cores: number): void {
     const { name } = this.spec;
     const nodeInput = { node: node.name, nodeIP: node.address, apiserver: this.apiserver };
     const start = (component: string, kind: string, input: object) => {

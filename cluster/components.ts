@@ -18,6 +18,7 @@ import { scheduler } from '../actors/control-plane/scheduler/actor.ts';
 import { flags as schedulerFlags } from '../actors/control-plane/scheduler/flags.ts';
 import { containerWith } from '../actors/node/container/app/actor.ts';
 import { pause } from '../actors/node/container/pause/actor.ts';
+import { hollowNode } from '../actors/node/hollow/actor.ts';
 import { kubeProxy } from '../actors/node/kube-proxy/actor.ts';
 import { flags as kubeProxyFlags } from '../actors/node/kube-proxy/flags.ts';
 import { kubelet } from '../actors/node/kubelet/actor.ts';
@@ -50,6 +51,7 @@ const coreDefinitions: readonly ActorDefinition[] = [
   apiserver,
   dns,
   kubelet,
+  hollowNode,
   pod,
   containerWorker,
   runtime,

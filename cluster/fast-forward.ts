@@ -2,6 +2,7 @@
 
 import type { Disturbance, DisturbanceRule } from '../engine/core/fast-forward-hooks.ts';
 import { externalActorKind } from '../engine/external-actor.ts';
+import { isKubeletKind } from '../protocol/hollow-nodes.ts';
 import type { Message } from '../protocol/message.ts';
 import type { RequestRefused, RequestTarget } from '../protocol/messages/api.ts';
 import type { Node } from '../protocol/objects.ts';
@@ -51,7 +52,7 @@ function targetOf({ body }: Message): RequestTarget {
 
 /** Any other client that watches the Leases of nodes and leaders would see them expire. */
 function checkLeaseRequest(message: Message, { kind, process }: Sender): Disturbance | undefined {
-  if (kind === 'kubelet' || kind === 'leader-election') return undefined;
+  if (isKubeletKind(kind) || kind === 'leader-election') return undefined;
   const { namespace } = targetOf(message);
   if (namespace && namespace !== 'kube-node-lease' && namespace !== 'kube-system') return undefined;
   const isWatch = message.type === 'object.watch';
@@ -63,7 +64,7 @@ function checkLeaseRequest(message: Message, { kind, process }: Sender): Disturb
 function checkWrite(message: Message, { kind, process }: Sender): Disturbance | undefined {
   const { resource, subresource } = targetOf(message);
   if (routineResources.has(resource.split('.', 1)[0] as string)) return undefined;
-  if (kind === 'kubelet' && subresource === 'status' && reportsReady(message)) return undefined;
+  if (isKubeletKind(kind) && subresource === 'status' && reportsReady(message)) return undefined;
   // It only taints and cordons nodes.
   if (kind === 'cluster-autoscaler' && resource === 'nodes' && message.type === 'object.patch') return undefined;
   // Each renewal would call the webhook, whose pods can fail.

@@ -1,6 +1,7 @@
 /** The versions of running components, and their restart with another one. */
 
 import type { Engine } from '../engine/engine.ts';
+import { isHollow, isKubeletKind } from '../protocol/hollow-nodes.ts';
 import { controlPlaneAddress, nodeAddress } from '../protocol/subjects.ts';
 import type { ComponentVersions } from '../protocol/version-skew.ts';
 import { newestVersion } from '../protocol/versions.ts';
@@ -24,14 +25,17 @@ export function versionsOf(cluster: Cluster): ComponentVersions {
         at(controlPlaneAddress(spec.name, component, i)),
       ]),
     );
-  const agents = (agent: 'kubelet' | 'kube-proxy') =>
-    Object.fromEntries(nodes.map(({ name }) => [name, at(nodeAddress(spec.name, name, agent))]));
+  const agents = (agent: 'kubelet' | 'kube-proxy', machines = nodes) =>
+    Object.fromEntries(machines.map(({ name }) => [name, at(nodeAddress(spec.name, name, agent))]));
   const versions = {
     'kube-apiserver': replicas('apiserver'),
     'kube-controller-manager': replicas('controller-manager'),
     'kube-scheduler': replicas('scheduler'),
     kubelet: agents('kubelet'),
-    'kube-proxy': agents('kube-proxy'),
+    'kube-proxy': agents(
+      'kube-proxy',
+      nodes.filter((node) => !isHollow(node)),
+    ),
   };
   const replaced = Object.keys(versions).filter((component) => cluster.replacementOf(component) !== undefined);
   return { ...versions, ...Object.fromEntries(replaced.map((component) => [component, {}])) };
@@ -41,6 +45,6 @@ export function versionsOf(cluster: Cluster): ComponentVersions {
 export function startWithVersion(cluster: Cluster, address: string, version: string): void {
   const { engine } = cluster;
   const { kind = '', machine = '' } = engine.inspectActor(address) ?? {};
-  const config = cluster.configsOf(version)[kind];
+  const config = cluster.configsOf(version)[isKubeletKind(kind) ? 'kubelet' : kind];
   engine.spawn(address, kind, { ...(engine.inputOf(address) as object), config, version }, { machine });
 }

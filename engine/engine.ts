@@ -24,6 +24,7 @@ import type { BeforeEventHook } from './event-loop/before-event-hooks.ts';
 import { EventLoop } from './event-loop/event-loop.ts';
 import { FastForward } from './event-loop/fast-forward.ts';
 import { stallDisk } from './event-loop/pending-sync.ts';
+import { SharedRenewals } from './event-loop/shared-renewals.ts';
 import { skipTime } from './event-loop/skip-time.ts';
 import { WallClock } from './event-loop/wall-clock.ts';
 import { type ExternalActor, type ExternalActorHandler, ExternalActors } from './external-actor.ts';
@@ -233,6 +234,11 @@ export class Engine extends FaultInjector {
     if (this.wallClock !== undefined || this.core.settings.transport !== undefined)
       throw new Error('fastForward works only in virtual time');
     this.core.fastForward = new FastForward(this.core, address, rule);
+  }
+
+  /** Lets actors that declare it share their renewals, unless the run fast-forwards. This is a part of its set-up. */
+  shareRenewals(): void {
+    if (this.core.fastForward === undefined) this.core.sharedRenewals ??= new SharedRenewals(this.core);
   }
 
   /** Whether what only repeats is left out now. */

@@ -6,6 +6,7 @@ import type { Self } from './actor.ts';
 export const assumptionNames = [
   'programs',
   'traffic',
+  'hollow-nodes',
   'kinds',
   'left-out',
   'addons',

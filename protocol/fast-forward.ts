@@ -46,6 +46,13 @@ export interface Renewal<Self> {
   everyMs(self: Self): number;
   /** Returns the actor's last heartbeats, given the ms since this one. */
   writes(self: Self, agoMs: number): HeartbeatAges;
+  /** Lets one actor renew for others, also without `fastForward`. That one gets `renewals.shared`. */
+  readonly sharing?: {
+    /** The types of its two messages. An actor that a fault on these can reach renews by itself. */
+    readonly request: string;
+    readonly reply: string;
+    isAllowed(self: Self): boolean;
+  };
 }
 
 /** What was left out on a stream. */

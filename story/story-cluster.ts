@@ -13,6 +13,7 @@ import type { Settings } from '../cluster/components.ts';
 import { coreDnsManifests } from '../cluster/manifests/core-dns.ts';
 import type { Manifest } from '../cluster/manifests/manifests.ts';
 import { type ControlPlaneComponentName, controlPlaneComponents } from '../faults/fault-target.ts';
+import { hollowLabel } from '../protocol/hollow-nodes.ts';
 import type { CloudNodeGroup } from '../protocol/messages/cloud.ts';
 import type { NodeConfig } from '../protocol/node-config.ts';
 import { readVersion } from '../protocol/versions.ts';
@@ -30,7 +31,7 @@ const largePodNetwork = '10.128.0.0/9';
 export function nodeGroupsOf(cluster: StoryCluster | undefined): NodeGroup[] {
   const { nodes = 3, zones } = cluster ?? {};
   const groups = typeof nodes === 'number' ? [{ count: nodes }] : nodes;
-  return groups.map((group) => ({ ...(zones !== undefined && { zones }), ...withTextCapacity(group) }));
+  return groups.map((group) => ({ ...(zones !== undefined && { zones }), ...normalizeGroup(group) }));
 }
 
 /** Returns how many nodes a story can have, with those that join. */
@@ -40,8 +41,9 @@ export function nodeCountOf(story: Story): number {
   return [...nodeGroupsOf(story.cluster), ...ordered, ...joining].reduce((sum, { count }) => sum + count, 0);
 }
 
-/** Converts capacities to text, since YAML reads `cpu: 4` as a number. */
-export function withTextCapacity(group: NodeGroup): NodeGroup {
+/** Converts capacities to text, since YAML reads `cpu: 4` as a number, and `hollow` to its label. */
+export function normalizeGroup({ hollow, ...written }: NodeGroup): NodeGroup {
+  const group = hollow ? { ...written, labels: { ...written.labels, [hollowLabel]: 'true' } } : written;
   if (group.capacity === undefined) return group;
   const amounts = Object.entries(group.capacity).map(([name, amount]) => [name, String(amount)]);
   return { ...group, capacity: Object.fromEntries(amounts) };
@@ -65,7 +67,7 @@ export function withLargePodNetwork(settings: Settings): Settings {
 function cloudGroupsOf({ nodeGroups = [], zones }: StoryCluster): CloudNodeGroup[] {
   return nodeGroups.map(({ name, min = 0, max, price, boot = '45s', interruptions, notice = '2m', ...rest }) => {
     const { available, repair, ...group } = rest;
-    const { labels, taints, capacity, gpus } = nodeOfGroup(withTextCapacity({ ...group, count: 1 }), name, 0, 0);
+    const { labels, taints, capacity, gpus } = nodeOfGroup(normalizeGroup({ ...group, count: 1 }), name, 0, 0);
     const ownZones = group.zones ?? zones;
     return {
       name,

@@ -18,7 +18,7 @@ import {
 } from '../hosts/host-options.ts';
 import { HostSession } from '../hosts/host-session.ts';
 import type { HostOptions } from '../hosts/host-settings.ts';
-import { parseNodeGroup } from '../hosts/node-group.ts';
+import { parseNodeGroup, parseNodeGroups } from '../hosts/node-group.ts';
 import { partArg, partOfNodes } from '../hosts/node-part.ts';
 import { parseServeNats } from '../hosts/serve-nats-option.ts';
 import { parseClusterOptions } from '../live/cluster-options.ts';
@@ -102,13 +102,14 @@ export const command = defineCommand({
     const source = line ?? (await parseOwnNats(args));
     const modules = [...new Set(repeatedValues(rawArgs, 'addon').map((path) => readAddonModule(path)))];
     const roles = explainErrors(() => parseRoles(repeatedValues(rawArgs, 'role').join(','), modules));
-    if (args.config !== undefined && args.nodes !== undefined)
-      throw new UsageError('--config cannot be used with --nodes', 'choose some of its nodes with --part');
+    const counted = (['nodes', 'hollow-nodes'] as const).find((name) => args[name] !== undefined);
+    if (args.config !== undefined && counted !== undefined)
+      throw new UsageError(`--config cannot be used with --${counted}`, 'choose some of its nodes with --part');
     const ofFile =
       args.config && nodeGroupsOf(parseClusterOptions({ config: args.config, set: [] }, undefined).requested);
-    const nodes = partOfNodes(ofFile || (args.nodes === undefined ? [] : [parseNodeGroup(args)]), args.part);
+    const nodes = partOfNodes(ofFile || parseNodeGroups(args), args.part);
     const takeOver = repeatedValues(rawArgs, 'take-over');
-    const asksNothing = (args.nodes ?? args.config) === undefined && roles.length + takeOver.length === 0;
+    const asksNothing = (counted ?? args.config) === undefined && roles.length + takeOver.length === 0;
     const hostCount = parseHostCount(args.hosts);
     const usualNodes = String(3 * (hostCount ?? 1));
     const firstNodes = line !== undefined && asksNothing ? [parseNodeGroup({ ...args, nodes: usualNodes })] : undefined;
@@ -152,7 +153,7 @@ export const command = defineCommand({
     return runWithLog(args, logOptions, (output) =>
       untilSignal(
         async (signal) => {
-          for (const option of args.nodes === undefined && firstNodes === undefined ? nodeOptions : [])
+          for (const option of counted === undefined && firstNodes === undefined ? nodeOptions : [])
             if (args[option] !== undefined) output.warn(`--${option} has no effect without --nodes`);
           const run = (host: Omit<HostOptions, keyof typeof options>) =>
             new HostSession({ ...options, ...host }, { ...output, ready: () => {} }, signal).run();

@@ -15,7 +15,20 @@ export const drillArgs = under('drill', {
 
 /** The options that describe a cluster, which the story does. */
 const clusterOptions = [
-  ...['config', 'cluster', 'nodes', 'zones', 'cpu', 'memory', 'pods', 'gpus', 'node-group', 'control-plane', 'etcd'],
+  ...[
+    'config',
+    'cluster',
+    'nodes',
+    'hollow-nodes',
+    'zones',
+    'cpu',
+    'memory',
+    'pods',
+    'gpus',
+    'node-group',
+    'control-plane',
+    'etcd',
+  ],
   ...['api-servers', 'dns', 'addon', 'images', 'missing-image'],
 ];
 

@@ -3,8 +3,9 @@
 import { badValue, parseWholeNumber } from '../shared/arguments.ts';
 import { flag, input, option } from '../shared/cli-command.ts';
 
-/** The size of each node. */
+/** The kind and size of the nodes. */
 export const nodeArgs = {
+  'hollow-nodes': option('N', 'Adds N hollow nodes, whose pods are only statuses'),
   cpu: option('QUANTITY', 'CPUs per node (default: 4)'),
   memory: option('QUANTITY', 'Memory per node (default: 8Gi)'),
   gpus: option('GPUS', 'GPUs per node, such as 8xh100'),

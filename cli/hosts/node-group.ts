@@ -4,11 +4,13 @@ import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { parseStory } from '../../story/parse-story.ts';
 import { nodeGroupsOf } from '../../story/story-cluster.ts';
+import { hollowGroup, parseHollowCount } from '../live/cluster-options.ts';
 import { badValue, parseWholeNumber } from '../shared/arguments.ts';
 
 /** The options for nodes, as on the command line. */
 export interface NodeOptions {
   readonly nodes?: string | undefined;
+  readonly 'hollow-nodes'?: string | undefined;
   readonly prefix?: string | undefined;
   readonly zones?: string | undefined;
   readonly labels?: string | undefined;
@@ -18,10 +20,20 @@ export interface NodeOptions {
   readonly gpus?: string | undefined;
 }
 
+/** Parses the groups of `--nodes` and `--hollow-nodes`. @throws UsageError, InputError naming the option */
+export function parseNodeGroups(options: NodeOptions): NodeGroup[] {
+  const full = options.nodes === undefined ? [] : [parseNodeGroup(options)];
+  const count = parseHollowCount(options['hollow-nodes']);
+  if (!count) return full;
+  const gpus = full.length === 0 ? options.gpus : undefined;
+  return [...full, parseNodeGroup({ ...options, nodes: String(count), gpus }, hollowGroup)];
+}
+
 /** Parses a group of nodes. @throws UsageError, InputError naming the option */
-export function parseNodeGroup(options: NodeOptions): NodeGroup {
+export function parseNodeGroup(options: NodeOptions, defaults: Partial<NodeGroup> = {}): NodeGroup {
   const { prefix, zones, labels, cpu, memory, pods, gpus } = options;
   const group: NodeGroup = {
+    ...defaults,
     count: parseWholeNumber('nodes', options.nodes, 0) ?? 0,
     ...(prefix !== undefined && { prefix }),
     ...(gpus !== undefined && { gpus }),

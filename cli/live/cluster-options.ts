@@ -3,7 +3,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { isMap, isNode, isSeq, stringify } from 'yaml';
-import type { ClusterSpec, NodeGroup } from '../../cluster/cluster-spec.ts';
+import { type ClusterSpec, type NodeGroup, nodesMax } from '../../cluster/cluster-spec.ts';
 import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { readTextFile } from '../../cluster/manifests/manifests.ts';
 import { parseOnlyDocument } from '../../cluster/manifests/yaml-parser.ts';
@@ -30,6 +30,7 @@ export interface ClusterOptions {
   readonly config?: string | undefined;
   readonly clusterName?: string | undefined;
   readonly nodes?: string | undefined;
+  readonly hollowNodes?: string | undefined;
   readonly zones?: string | undefined;
   readonly controlPlane?: string | undefined;
   readonly apiServers?: string | undefined;
@@ -159,24 +160,42 @@ function readBaseStory(path: string | undefined, stored: StoryCluster | undefine
 
 /**
  * Returns the nodes of the base story with the changes of the options; undefined without any. What no option names stays
- * as it is, except that `--nodes` replaces several groups by one.
+ * as it is, except that `--nodes` replaces several groups of full nodes by one, and `--hollow-nodes` those of hollow ones.
  */
 function changedNodes({ cpu, memory, pods, gpus, ...options }: ClusterOptions, base: string): unknown {
   const count = parseWholeNumber('nodes', options.nodes, 0);
+  const hollowCount = parseHollowCount(options.hollowNodes);
   const capacity = { ...(cpu && { cpu }), ...(memory && { memory }), ...(pods && { pods }) };
   const hasCapacity = Object.keys(capacity).length > 0;
-  if (count === undefined && !hasCapacity && gpus === undefined) return undefined;
+  if ((count ?? hollowCount ?? gpus) === undefined && !hasCapacity) return undefined;
   const document = parseOnlyDocument(base);
   const written = document.getIn(['cluster', 'nodes']);
-  const listed: NodeGroup[] | undefined = isSeq(written) ? written.toJS(document) : undefined;
-  const kept = count === undefined || listed?.length === 1 ? listed : undefined;
-  if (kept === undefined && !hasCapacity && gpus === undefined) return count;
-  return (kept ?? [{ count: typeof written === 'number' ? written : 3 }]).map((group: NodeGroup) => ({
-    ...group,
-    ...(count !== undefined && { count }),
-    ...(hasCapacity && { capacity: { ...group?.capacity, ...capacity } }),
-    ...(gpus !== undefined && { gpus }),
-  }));
+  const listed: NodeGroup[] = isSeq(written)
+    ? written.toJS(document)
+    : [{ count: typeof written === 'number' ? written : 3 }];
+  const ofKind = (isHollow: boolean) => listed.filter((group) => (group?.hollow === true) === isHollow);
+  const full = withCount(ofKind(false), count, {}).map((group) => (gpus === undefined ? group : { ...group, gpus }));
+  const hollow = withCount(ofKind(true), hollowCount, hollowGroup).filter((group) => group.count !== 0);
+  const groups = [...full.filter((group) => hollow.length === 0 || group?.count !== 0), ...hollow].map((group) =>
+    hasCapacity ? { ...group, capacity: { ...group?.capacity, ...capacity } } : group,
+  );
+  const [first] = groups;
+  return groups.length === 1 && Object.keys(first ?? {}).join() === 'count' ? first?.count : groups;
+}
+
+/** Gives a count to a single group, and replaces several by a new one. */
+function withCount(groups: NodeGroup[], count: number | undefined, fields: Partial<NodeGroup>): NodeGroup[] {
+  return count === undefined ? groups : [{ ...(groups.length === 1 ? groups[0] : fields), count }];
+}
+
+/** The nodes of `--hollow-nodes`. */
+export const hollowGroup = { hollow: true, prefix: 'hollow-' };
+
+/** Parses `--hollow-nodes`. @throws UsageError */
+export function parseHollowCount(text: string | undefined): number | undefined {
+  const count = parseWholeNumber('hollow-nodes', text, 0);
+  if (count === undefined || count <= nodesMax) return count;
+  throw badValue('hollow-nodes', `at most ${nodesMax}`, String(text), 'start fewer nodes');
 }
 
 function fieldAssignments(options: ClusterOptions, base: string): string[] {
@@ -221,7 +240,19 @@ function parseDns(text: string): string {
   throw badValue('dns', 'built-in or pods', text, 'write --dns pods, or omit it');
 }
 
-const groupFields = ['name', 'min', 'max', 'gpus', 'price', 'boot', 'interruptions', 'notice', 'available', 'repair'];
+const groupFields = [
+  'name',
+  'min',
+  'max',
+  'gpus',
+  'hollow',
+  'price',
+  'boot',
+  'interruptions',
+  'notice',
+  'available',
+  'repair',
+];
 const groupForm = 'write name=small,max=10,cpu=2,memory=8Gi,price=0.1';
 
 /** Parses a node group. What is no field of it is a resource of its machines. @throws UsageError */
@@ -229,9 +260,7 @@ function parseNodeGroup(text: string): object {
   const pairs = text.split(',').map((pair) => /^([^=]+)=(.+)$/.exec(pair.trim())?.slice(1) as [string, string]);
   if (pairs.some((pair) => pair === undefined)) throw badValue('node-group', 'a list of FIELD=VALUE', text, groupForm);
   const isField = ([name]: [string, string]) => groupFields.includes(name);
-  const fields = pairs
-    .filter(isField)
-    .map(([name, value]) => [name, /^[\d.]+$/.test(value) && name !== 'name' ? Number(value) : value]);
+  const fields = pairs.filter(isField).map(([name, value]) => [name, name === 'name' ? value : parseScalar(value)]);
   const capacity = Object.fromEntries(pairs.filter((pair) => !isField(pair)));
   const unknown = Object.keys(capacity).find((name) => !isNodeResource(name));
   if (unknown !== undefined) {
@@ -239,6 +268,11 @@ function parseNodeGroup(text: string): object {
     throw new UsageError(`--node-group ${text} has the unknown field "${unknown}"`, fix);
   }
   return { ...Object.fromEntries(fields), ...(Object.keys(capacity).length > 0 && { capacity }) };
+}
+
+function parseScalar(text: string): string | number | boolean {
+  if (text === 'true' || text === 'false') return text === 'true';
+  return /^[\d.]+$/.test(text) ? Number(text) : text;
 }
 
 const maxZones = 1000;

@@ -2,12 +2,10 @@
  * The decision which nodes a host gets: ranges of names and addresses that no other host has. All functions are pure.
  */
 
-import type { NodeGroup } from '../../cluster/cluster-spec.ts';
+import { type NodeGroup, nodesMax } from '../../cluster/cluster-spec.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { type ClusterDocument, describeNodes, type NodeRange } from './cluster-document.ts';
 
-/** The number of available addresses (172.18.0.2 to 172.18.255.254). */
-const nodesMax = 65_533;
 const defaultPrefix = 'node-';
 
 /**

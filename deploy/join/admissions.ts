@@ -1,5 +1,6 @@
 /** The tokens and machines that a served NATS knows, and the decisions that change them. All functions are pure. */
 
+import { nodesMax } from '../../cluster/cluster-spec.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { formatTime, type MachineRole } from './join-token.ts';
@@ -90,7 +91,6 @@ export interface AdmissionRequest {
 export const machineNameForm = /^[a-z\d](?:[a-z\d-]{0,52}[a-z\d])?$/;
 // Each machine and each node is a part of the server's configuration, which must stay quick to load.
 const machinesMax = 5_000;
-const nodesMax = 65_533;
 
 /** The fix for any token that no longer works. */
 export const newTokenFix = 'make a new one on a host that serves NATS: troupe cluster token';

@@ -11,7 +11,7 @@ import { type ConnectionGuard, connectionOf } from './connections.ts';
 import type { EngineInput, HandlerPosition } from './engine-input.ts';
 import type { Envelope } from './envelope.ts';
 import { EventQueue } from './event-queue.ts';
-import type { FastForwardHooks } from './fast-forward-hooks.ts';
+import type { FastForwardHooks, SharedRenewalHooks } from './fast-forward-hooks.ts';
 import { FaultTable } from './faults.ts';
 import type { ServerGroup } from './kept-connection.ts';
 import type { LatencyModel } from './latency.ts';
@@ -124,6 +124,8 @@ export class EngineCore {
   hasPaused = false;
   /** Undefined unless the run may leave out what only repeats. */
   fastForward: FastForwardHooks | undefined;
+  /** Undefined unless actors may share their renewals. */
+  sharedRenewals: SharedRenewalHooks | undefined;
 
   recorder: Recorder | undefined;
   readonly statistics: RunStatistics = { sent: 0, messages: 0, steps: 0, timers: 0, dropped: 0 };

@@ -4,7 +4,7 @@ import type { Message } from '../../protocol/message.ts';
 import type { ActorInstance } from './actor-slot.ts';
 import type { EngineInput } from './engine-input.ts';
 import type { MachineProcessor } from './machine-processor.ts';
-import type { QueuedEvent } from './queued-event.ts';
+import type { QueuedEvent, Timer } from './queued-event.ts';
 
 /** Why fast-forwarding has to end. */
 export interface Disturbance {
@@ -31,4 +31,10 @@ export interface FastForwardHooks {
   uncountedMs(processor: MachineProcessor): number;
   /** Returns whether something that has come due is left out. */
   leavesOut(event: QueuedEvent, instance: ActorInstance): boolean;
+}
+
+/** The point at which the engine consults `event-loop/shared-renewals.ts`. */
+export interface SharedRenewalHooks {
+  /** Returns whether a timer that has come due is left out, since another actor renews for this one. */
+  leavesOut(timer: Timer, instance: ActorInstance): boolean;
 }

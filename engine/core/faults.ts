@@ -4,7 +4,7 @@ import type { Message, WireMessage } from '../../protocol/message.ts';
 import { MessageMeter } from '../../protocol/message-size.ts';
 import type { PacketForward } from '../../protocol/messages/network.ts';
 import { type Envelope, REQUEST, STREAM_OPEN } from './envelope.ts';
-import { type MatchedRun, type MessageMatch, MessageMatcher } from './message-matcher.ts';
+import { type MatchedRun, type MessageHead, type MessageMatch, MessageMatcher } from './message-matcher.ts';
 import { type MessagePath, makePathMatcher } from './message-path.ts';
 import { SharedCount } from './shared-count.ts';
 
@@ -91,6 +91,8 @@ class InstalledFault implements FaultHandle {
   shared: SharedCount | undefined;
   /** With a shared count: returns how to affect a message that matches, once it has its turn. */
   select: ((message: Message, path: MessagePath) => (() => MessageVerdict) | undefined) | undefined;
+  /** Returns whether it could affect such a message; undefined for a function, which could affect any. */
+  mayAffect: ((message: MessageHead, path: MessagePath) => boolean) | undefined;
   isOnArrival = false;
   group: number | undefined;
   /** What its function counts in. It is here so that it is saved with the run. */
@@ -184,6 +186,7 @@ export class FaultTable {
     };
     const installed = this.#add((message, path) => select(message, path)?.() ?? 'pass', stageOf(decision));
     installed.state = [matcher, limiter];
+    installed.mayAffect = (message, path) => matcher.mayMatch(message, path);
     installed.group = match.group;
     installed.isOnArrival = match.isOnArrival === true;
     if (match.isCountShared) {
@@ -197,6 +200,7 @@ export class FaultTable {
   cut(a: string, b: string, isOneWay: boolean): FaultHandle {
     const direction = makePathMatcher(this.run, { a: [a], b: [b], isOneWay });
     const installed = this.#add(({ from }, path) => (direction(from, path) === undefined ? 'pass' : 'drop'), 'drop');
+    installed.mayAffect = ({ from }, path) => direction(from, path) !== undefined;
     this.cuts.push({ a, b, installed });
     return installed;
   }
@@ -235,6 +239,11 @@ export class FaultTable {
       delay = addDelay(installed, verdict, delay);
     }
     return delay;
+  }
+
+  /** Returns whether any fault could affect such a message. */
+  mayAffect(message: MessageHead, path: MessagePath): boolean {
+    return this.installed.some((one) => one.mayAffect?.(message, path) ?? true);
   }
 
   /** Returns whether a message from another host is dropped here. */

@@ -63,6 +63,9 @@ export interface MatchedRun extends ProcessTable {
   connectedSinceMs(one: string, other: string): number;
 }
 
+/** The type and the ends of a message. */
+export type MessageHead = Pick<Message, 'type' | 'from' | 'to'>;
+
 type DirectionMatcher = (message: Message, path: MessagePath) => ReturnType<PathMatcher>;
 
 /** Finds the messages that a fault affects, and counts them. */
@@ -105,15 +108,25 @@ export class MessageMatcher {
     );
   }
 
-  #meetsConditions(message: Message, { receiver }: MessagePath): boolean {
-    const { type, from, to, seq, body, except, openedBeforeMs, fromMs, untilMs } = this.match;
+  /** Returns whether any message with this type and these ends could be affected, now or later. It counts nothing. */
+  mayMatch(message: MessageHead, path: MessagePath): boolean {
+    return this.#matchesHead(message, path) && this.direction(message as Message, path) !== undefined;
+  }
+
+  #matchesHead(message: MessageHead, { receiver }: MessagePath): boolean {
+    const { type, from, to, except } = this.match;
     if (type !== undefined && !(this.types?.test(message.type) ?? type === message.type)) return false;
     if (from !== undefined && !isUnder(from, message.from)) return false;
     if (to !== undefined && !isUnder(to, receiver) && !isUnder(to, message.to)) return false;
-    if (except !== undefined && (message.from === except || receiver === except)) return false;
+    return except === undefined || (message.from !== except && receiver !== except);
+  }
+
+  #meetsConditions(message: Message, path: MessagePath): boolean {
+    const { seq, body, openedBeforeMs, fromMs, untilMs } = this.match;
+    if (!this.#matchesHead(message, path)) return false;
     if (seq !== undefined && seq !== message.seq) return false;
     if (body !== undefined && !hasFields(message.body, body)) return false;
-    if (openedBeforeMs !== undefined && this.run.connectedSinceMs(message.from, receiver) >= openedBeforeMs)
+    if (openedBeforeMs !== undefined && this.run.connectedSinceMs(message.from, path.receiver) >= openedBeforeMs)
       return false;
     const { nowMs } = this.run;
     return nowMs >= (fromMs ?? Number.NEGATIVE_INFINITY) && nowMs < (untilMs ?? Number.POSITIVE_INFINITY);

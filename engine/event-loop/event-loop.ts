@@ -139,8 +139,9 @@ function processDue(core: EngineCore, event: Exclude<QueuedEvent, Envelope>, slo
   // What an actor has scheduled is cancelled when it ends, so the actor still lives.
   const instance = slot.instance as ActorInstance;
   if (core.fastForward?.leavesOut(event, instance)) return;
-  if (event instanceof Timer) fireTimer(core, instance, event);
-  else if (event instanceof PendingRequest) {
+  if (event instanceof Timer) {
+    if (!core.sharedRenewals?.leavesOut(event, instance)) fireTimer(core, instance, event);
+  } else if (event instanceof PendingRequest) {
     checkAfterRequest(core, instance, event);
     retryRequest(core, instance, event);
   } else if (event instanceof ServerStream) keepAlive(core, instance, event);

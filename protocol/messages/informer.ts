@@ -30,6 +30,8 @@ export interface InformerInput {
   isShared?: boolean;
   /** Its watch accepts batches, and it reports only the last version of each object in a batch. @internal */
   acceptsBatches?: boolean;
+  /** Its watch lasts for a day or two and gets no bookmarks, so that it costs little while nothing changes. @internal */
+  isLongLived?: boolean;
   /**
    * An old behaviour: a broken watch is reopened without the last seen
    * version, so that deletions in between are missed. @internal

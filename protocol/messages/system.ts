@@ -54,6 +54,9 @@ export type FastForwardSwitched = Message<
   { isOn: boolean; skippedMs: number; heartbeats?: HeartbeatAges }
 >;
 
+/** From now on, the receiver's renewals also stand for those of the actors at these addresses. */
+export type RenewalsShared = Message<'renewals.shared', { addresses: readonly string[] }>;
+
 /** Any message from the engine to an actor. */
 export type SystemMessage =
   | RequestExpired
@@ -65,4 +68,5 @@ export type SystemMessage =
   | DiskFailed
   | WorkDone
   | ProcessorMeasured
-  | FastForwardSwitched;
+  | FastForwardSwitched
+  | RenewalsShared;

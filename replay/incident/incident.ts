@@ -4,6 +4,7 @@ import type { EtcdMemberState } from '../../actors/control-plane/etcd/state.ts';
 import type { TrafficState } from '../../actors/outside/traffic/state.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import { componentTableOf } from '../../faults/component-table.ts';
+import { isKubeletKind } from '../../protocol/hollow-nodes.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { TrafficInput, TrafficSecond } from '../../protocol/messages/traffic.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
@@ -76,7 +77,7 @@ export function readIncident(reader: TraceReader, header: RunHeader, beginMs = r
 
   const handleActor = (address: string, kind: string, input: unknown, { host, what }: TraceRecord, atMs: number) => {
     const { node } = Object(input) as { node: NodeConfig };
-    if (kind === 'kubelet') nodeConfigs.set(node.name, node);
+    if (isKubeletKind(kind)) nodeConfigs.set(node.name, node);
     if (
       kind !== 'traffic' ||
       (what !== 'actor.spawned' && running.get(address)?.input.startAt === Object(input).startAt)

@@ -1,5 +1,6 @@
 /** Finds what a change can name in a recorded run: its nodes, namespaces and custom kinds. */
 
+import { isKubeletKind } from '../../protocol/hollow-nodes.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';
 
@@ -12,7 +13,7 @@ export function nodeNames({ header, entries }: Pick<RecordedRun, 'header' | 'ent
     if (entry.atUs > beforeMs * 1000) break;
     if (!('deed' in entry) || !('do' in entry.deed) || entry.deed.do !== 'spawn') continue;
     const [, kind, input] = entry.deed.args;
-    if (kind === 'kubelet') names.push((input as { readonly node: { readonly name: string } }).node.name);
+    if (isKubeletKind(kind)) names.push((input as { readonly node: { readonly name: string } }).node.name);
   }
   return names;
 }

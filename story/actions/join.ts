@@ -2,7 +2,7 @@
 
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { nodeGroup } from '../schema/cluster.ts';
-import { joiningNodes, withTextCapacity } from '../story-cluster.ts';
+import { joiningNodes, normalizeGroup } from '../story-cluster.ts';
 import { checkGroup } from '../validation/cluster.ts';
 import { type ActionDefinition, reportAction } from './definition.ts';
 
@@ -25,7 +25,7 @@ export const join: ActionDefinition<NodeGroup | readonly NodeGroup[]> = {
   perform(context, groups) {
     const { zones } = context.story.cluster ?? {};
     const names = [groups].flat().flatMap((group) => {
-      const full = { ...(zones !== undefined && { zones }), ...withTextCapacity(group) };
+      const full = { ...(zones !== undefined && { zones }), ...normalizeGroup(group) };
       const nodes = joiningNodes(context.groups, full);
       context.groups.push(full);
       for (const node of nodes) context.cluster.addNode(node);

@@ -142,6 +142,7 @@ export interface StoryNodeGroup {
   max: number;
   capacity?: Readonly<Record<string, string>>;
   gpus?: string;
+  hollow?: boolean;
   labels?: Record<string, string>;
   taints?: NonNullable<NodeGroup['taints']>;
   zones?: readonly string[];

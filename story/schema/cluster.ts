@@ -2,6 +2,7 @@
 
 import { certificates } from '../../cluster/certificates/certificates.ts';
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
+import { fullNodesMax, nodesMax } from '../../cluster/cluster-spec.ts';
 import { controlPlaneComponents } from '../../faults/fault-target.ts';
 import { trafficMethods } from '../../protocol/messages/traffic.ts';
 import { clientSchema, programSchema } from '../../protocol/program-schema.ts';
@@ -37,8 +38,6 @@ const taint = objectSchema(
   ['key', 'effect'],
 );
 
-/** The nodes have their addresses in 172.18.0.0/16. */
-export const maxNodes = 65_000;
 /** Far more replicas of a component than any control plane has. */
 const maxReplicas = 1_000;
 
@@ -46,6 +45,7 @@ const maxReplicas = 1_000;
 const machineFields = {
   capacity: mapSchema('The resources of each node; by default 4 CPUs, 8Gi of memory and 110 pods.', quantity),
   gpus: textSchema('The GPUs of each node, with their driver; none by default.', '8 × h100', 'l4'),
+  hollow: { type: 'boolean', description: 'Makes them hollow nodes, whose pods are only statuses.' },
   labels: { ...labels, description: 'Their labels.' },
   taints: { type: 'array', items: taint, description: 'The taints they register with.' },
   zones: {
@@ -60,7 +60,7 @@ const machineFields = {
 export const nodeGroup = objectSchema(
   'A group of identical nodes.',
   {
-    count: { ...integerSchema('How many.', 1), maximum: maxNodes },
+    count: { ...integerSchema('How many.', 1), maximum: nodesMax },
     names: {
       type: 'array',
       items: { type: 'string' },
@@ -78,8 +78,8 @@ const cloudGroup = objectSchema(
   'A group of identical machines that the cluster autoscaler scales.',
   {
     name: textSchema('Its name. Its nodes are named after it, and have it in the label `troupe/node-group`.', 'small'),
-    min: { ...integerSchema('The minimum number of machines; 0 by default.'), maximum: maxNodes },
-    max: { ...integerSchema('The maximum number of machines.', 1), maximum: maxNodes },
+    min: { ...integerSchema('The minimum number of machines; 0 by default.'), maximum: nodesMax },
+    max: { ...integerSchema('The maximum number of machines.', 1), maximum: nodesMax },
     ...machineFields,
     price: { type: 'number', minimum: 0, description: 'The hourly price of a machine, in any currency.' },
     boot: duration('How long a new machine takes to start its kubelet; 45s by default.'),
@@ -134,7 +134,7 @@ export const cluster = objectSchema('The cluster of the story.', {
   nodes: {
     type: ['integer', 'array'],
     minimum: 0,
-    maximum: maxNodes,
+    maximum: fullNodesMax,
     items: nodeGroup,
     description: 'The number of nodes, or groups of them; 3 by default.',
     examples: [5],

@@ -3,6 +3,7 @@
 import { withoutGracePeriod } from '../../actors/node/kubelet/eviction/thresholds.ts';
 import { type NodeGroup, nodesOf } from '../../cluster/cluster-spec.ts';
 import { FlagError, type Flags, parseFlags } from '../../protocol/flags.ts';
+import { isHollow } from '../../protocol/hollow-nodes.ts';
 import { dns1123Subdomain, labelValue, qualifiedName } from '../../protocol/kubernetes/names.ts';
 import { parseQuantity, QuantityError } from '../../protocol/kubernetes/quantity.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
@@ -68,6 +69,12 @@ export function checkGroup(validator: StoryValidator, path: YamlPath, group: Nod
   }
   for (const [name, amount] of Object.entries(group.capacity ?? {}))
     checkQuantity(validator, [...path, 'capacity', name], amount);
+  if (group.hollow || isHollow(group)) {
+    if (group.gpus !== undefined)
+      validator.refuse([...path, 'gpus'], 'a hollow node runs no GPU driver', 'add nvidia.com/gpu to its capacity');
+    if (group.staticPods !== undefined)
+      validator.refuse([...path, 'staticPods'], 'a hollow node runs no static pods', 'use a DaemonSet, or full nodes');
+  }
   const gpus = group.gpus === undefined ? undefined : parseGpus(group.gpus);
   if (gpus !== undefined && 'what' in gpus) validator.refuse([...path, 'gpus'], gpus.what, gpus.fix);
   for (const [key, value] of Object.entries(group.labels ?? {}))

@@ -3,12 +3,13 @@
  * schema cannot express.
  */
 
+import { fullNodesMax, type NodeGroup, nodesMax } from '../../cluster/cluster-spec.ts';
 import { longestDurationMs } from '../../protocol/flags.ts';
+import { isHollow } from '../../protocol/hollow-nodes.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Step, StoryAction } from '../format/step.ts';
 import type { Story } from '../format/story.ts';
-import { maxNodes } from '../schema/cluster.ts';
 import { visitStory } from '../schema/validator.ts';
 import { alternativeActions } from '../story-actions.ts';
 import { peakOf } from '../traffic-rate.ts';
@@ -69,18 +70,23 @@ function checkTotals({ cluster = {}, story = [], end }: Story, refuse: Refuse): 
       isPassed ||= sum > most;
     };
   };
-  const nodesFix = `start at most ${withCommas(maxNodes)} nodes in all`;
-  const checkNodes = limit(maxNodes, (sum) => `brings the cluster to ${withCommas(sum)} nodes`, nodesFix);
+  const nodesFix = `start at most ${withCommas(nodesMax)} nodes in all`;
+  const checkNodes = limit(nodesMax, (sum) => `brings the cluster to ${withCommas(sum)} nodes`, nodesFix);
+  const fullFix = `start at most ${withCommas(fullNodesMax)} full nodes, and make the others hollow`;
+  const checkFull = limit(fullNodesMax, (sum) => `brings the cluster to ${withCommas(sum)} full nodes`, fullFix);
   const checkSteps = limit(maxSteps, (sum) => `brings the story to ${withCommas(sum)} steps`, stepsFix);
   const checkTime = limit(maxStoryMs, () => 'makes the story too long', `end it within ${formatMs(maxStoryMs)}`);
   let nodes = 0;
+  let fullNodes = 0;
   let steps = 0;
-  const addNodes = (path: YamlPath, count: number) => {
+  const addNodes = (path: YamlPath, count: number, group: Omit<NodeGroup, 'count'> = {}) => {
     nodes += count;
-    checkNodes(path, nodes);
+    if (!group.hollow && !isHollow(group)) fullNodes += count;
+    if (fullNodes > fullNodesMax) checkFull(path, fullNodes);
+    else checkNodes(path, nodes);
   };
   const addAction = (path: YamlPath, act: StoryAction, runs: number, atMs: number) => {
-    for (const { count } of [act.join ?? []].flat()) addNodes([...path, 'join'], count * runs);
+    for (const group of [act.join ?? []].flat()) addNodes([...path, 'join'], group.count * runs, group);
     if (end === undefined && act.for !== undefined) checkTime([...path, 'for'], atMs + parseMs(act.for));
     addSteps([...path, 'steps'], act.steps ?? [], runs, atMs);
   };
@@ -102,9 +108,11 @@ function checkTotals({ cluster = {}, story = [], end }: Story, refuse: Refuse): 
     }
   };
   if (typeof cluster.nodes === 'number') addNodes(['cluster', 'nodes'], cluster.nodes);
-  else for (const [i, { count }] of (cluster.nodes ?? []).entries()) addNodes(['cluster', 'nodes', i, 'count'], count);
-  for (const [i, { min = 0 }] of (cluster.nodeGroups ?? []).entries())
-    addNodes(['cluster', 'nodeGroups', i, 'min'], min);
+  else
+    for (const [i, group] of (cluster.nodes ?? []).entries())
+      addNodes(['cluster', 'nodes', i, 'count'], group.count, group);
+  for (const [i, group] of (cluster.nodeGroups ?? []).entries())
+    addNodes(['cluster', 'nodeGroups', i, 'min'], group.min ?? 0, group);
   addSteps(['story'], story, 1, 0);
 }
 

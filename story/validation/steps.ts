@@ -11,7 +11,7 @@ import type { YamlPath } from '../field-path.ts';
 import { type ActionName, type LinkActionName, linkActions, type Step, type StoryAction } from '../format/step.ts';
 import { type LinkSide, type MessageSelector, targetFields } from '../format/target.ts';
 import { actionNamesIn } from '../story-actions.ts';
-import { nodeGroupsOf, withTextCapacity } from '../story-cluster.ts';
+import { nodeGroupsOf, normalizeGroup } from '../story-cluster.ts';
 import { parseMs } from '../value-formats.ts';
 import { checkDuration, checkStepTime } from './step-times.ts';
 import type { StoryValidator } from './story-validator.ts';
@@ -51,7 +51,7 @@ function checkGroupOfSteps(
     checkStepTime(validator, at, step, lastMs);
     if (typeof step.at === 'string') lastMs = Math.max(lastMs, parseMs(step.at));
     for (const group of [step.join ?? []].flat()) {
-      nodes.push(withTextCapacity(group));
+      nodes.push(normalizeGroup(group));
       validator.addNodes(nodesOf(nodes));
     }
     checkAction(validator, at, step, step, nodes);

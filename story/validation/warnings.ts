@@ -13,7 +13,7 @@ import { whyNoFastForward } from '../fast-forward.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Story } from '../format/story.ts';
 import { allActions } from '../story-actions.ts';
-import { nodeGroupsOf, withTextCapacity } from '../story-cluster.ts';
+import { nodeGroupsOf, normalizeGroup } from '../story-cluster.ts';
 import type { StoryManifests } from '../story-manifests.ts';
 import { parseObjectName } from '../value-formats.ts';
 import type { YamlSource } from '../yaml-source.ts';
@@ -68,7 +68,7 @@ function imageWarnings(source: YamlSource, story: Story, used: readonly string[]
 
 function hostWarnings(source: YamlSource, story: Story, objects: readonly Service[]): Mistake[] {
   const services = [...objects.map(({ metadata }) => metadata.name), ...systemServices];
-  const joined = allActions(story).flatMap(([, { join }]) => [join ?? []].flat().map(withTextCapacity));
+  const joined = allActions(story).flatMap(([, { join }]) => [join ?? []].flat().map(normalizeGroup));
   const nodes = nodesOf([...nodeGroupsOf(story.cluster), ...joined]).map(({ name }) => name);
   const traffic = (story.traffic ?? []).map(({ to }, i): [YamlPath, string] => [['traffic', i, 'to'], to]);
   const dependencies = (story.cluster?.images ?? []).flatMap((entry, i) =>

@@ -1,5 +1,6 @@
 /** Node repair: machines of a group whose nodes are not Ready for long, or report nothing, are drained and replaced. */
 
+import { renewedNodes } from '../../../protocol/hollow-nodes.ts';
 import { conditionStatus, isReady } from '../../../protocol/kubernetes/conditions.ts';
 import type { InformerChanged, InformerInput } from '../../../protocol/messages/informer.ts';
 import type { Node } from '../../../protocol/objects.ts';
@@ -43,8 +44,8 @@ export function watchHeartbeats(self: CloudSelf): void {
 
 /** Notes the nodes that have renewed their Leases. */
 export function handleHeartbeats(self: CloudSelf, { body }: InformerChanged): void {
-  for (const { object } of body.changes) {
-    const node = self.state.nodes.objects.get(object.metadata.name);
+  for (const name of body.changes.flatMap(({ object }) => renewedNodes(object))) {
+    const node = self.state.nodes.objects.get(name);
     if (node !== undefined && watchHealth(self, node)) self.raise({ type: 'machine.ordered' });
   }
 }

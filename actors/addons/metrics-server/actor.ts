@@ -2,6 +2,7 @@
 
 import { defineActor, type Self } from '../../../protocol/actor.ts';
 import { reportOmission } from '../../../protocol/assumptions.ts';
+import { isHollow } from '../../../protocol/hollow-nodes.ts';
 import { addedApiServices, isUnavailable } from '../../../protocol/kubernetes/kinds/apiregistration/availability.ts';
 import { FieldSelectorError, parseFieldSelector } from '../../../protocol/kubernetes/selectors/field-selectors.ts';
 import {
@@ -134,7 +135,8 @@ function scrape(self: MetricsServerSelf): void {
   const { state } = self;
   const deadlineMs = state.input.config['kubelet-request-timeout'];
   for (const node of state.readings.keys()) if (!state.nodes.objects.has(node)) state.readings.delete(node);
-  for (const node of state.nodes.objects.keys()) {
+  for (const [node, { metadata }] of state.nodes.objects) {
+    if (isHollow(metadata)) continue;
     const kubelet = nodeAddress(clusterOf(self.address), node, 'kubelet');
     self.request<NodeStats>(kubelet, 'node.stats', undefined, { deadlineMs, note: { node } });
   }

@@ -58,6 +58,7 @@ type InformerSelf = Self<InformerState>;
 const pageLimit = 500;
 /** As client-go's reflector: a watch that ended within 1 s without an event has failed. */
 const shortWatchMs = 1000;
+const longWatchSeconds = 86_400;
 
 /** The informer: a child of an actor that needs the objects of a resource. To users it behaves like client-go's. */
 export const informer = defineActor({
@@ -186,13 +187,14 @@ function isVersionRefused(status: Status): boolean {
 
 function openWatch(self: InformerSelf): void {
   const { state } = self;
+  const { isLongLived } = state.input;
   const isResumed = state.openedAt >= state.listedAt;
   state.openedAt = self.monotonic();
   state.events = 0;
   state.watch = self.openStream<ObjectWatch>(state.input.apiserver, 'object.watch', {
     resourceVersion: state.input.resumesFromNow && isResumed ? '0' : String(state.version),
-    allowWatchBookmarks: true,
-    timeoutSeconds: Math.floor(minWatchSeconds * (1 + self.random())),
+    allowWatchBookmarks: !isLongLived,
+    timeoutSeconds: Math.floor((isLongLived ? longWatchSeconds : minWatchSeconds) * (1 + self.random())),
     ...selectionOf(state.input),
     ...(state.input.acceptsBatches && { acceptsBatches: true }),
   });

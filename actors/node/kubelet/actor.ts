@@ -14,7 +14,7 @@ import * as critical from './critical-pod.ts';
 import * as plugins from './devices/plugins.ts';
 import * as eviction from './eviction/eviction.ts';
 import { recordExceeding } from './eviction/local-storage.ts';
-import { leaseBackOffMs, renewIntervalMs } from './heartbeat/lease.ts';
+import { leaseBackOffMs } from './heartbeat/lease.ts';
 import * as lease from './heartbeat/lease-writer.ts';
 import * as writer from './heartbeat/node-writer.ts';
 import * as registration from './heartbeat/registration.ts';
@@ -39,7 +39,7 @@ export const kubelet = defineActor({
   initialState: initialState,
   readings: { shutdown: shutdown.readShutdown },
   fastForward: {
-    renews: { delay: 'renewInterval', everyMs: renewPeriodMs, writes: writer.lastHeartbeats },
+    renews: { delay: 'renewInterval', everyMs: (self) => lease.renewPeriodMs(self), writes: writer.lastHeartbeats },
     skips: { statusFrequency: writer.findIdleUpdates },
     isTold: true,
   },
@@ -161,7 +161,7 @@ export const kubelet = defineActor({
       victimTimeout: critical.victimTimeoutMs,
       reconnectPeriod: () => 1000,
       registrationBackOff: registration.registrationBackOffMs,
-      renewInterval: renewPeriodMs,
+      renewInterval: lease.renewPeriodMs,
       leaseBackOff: ({ state }) => leaseBackOffMs(state.leaseTries),
       statusFrequency: writer.statusPeriodMs,
       nextLook: eviction.msUntilNextLook,
@@ -177,11 +177,6 @@ export const kubelet = defineActor({
     },
   },
 });
-
-/** As the node lease controller, with a jitter of up to 4 %. */
-function renewPeriodMs({ state }: Pick<KubeletSelf, 'state'>): number {
-  return renewIntervalMs(state.input.config['node-lease-duration-seconds']) * (1 + 0.04 * state.jitter);
-}
 
 /** Starts the kubelet. Informers keep its view of the API; the one for pods starts when the node itself is known. */
 function begin(self: KubeletSelf): void {

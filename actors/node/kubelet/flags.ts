@@ -60,6 +60,10 @@ export const flags = defineFlags({
   'node-status-update-frequency': period('10s', 'how often the node status is computed'),
   'node-status-report-frequency': duration('5m', 'how often the node status is posted if it has not changed'),
   'node-lease-duration-seconds': number(40, 'duration of the node lease; it is renewed after a quarter of that'),
+  'send-all-renewals': bool(
+    false,
+    'whether each hollow node sends all its heartbeats itself; not a flag of Kubernetes',
+  ),
   'register-node': bool(true, 'whether the kubelet registers its node with the API server'),
   'serialize-image-pulls': bool(true, 'whether images are pulled one at a time'),
   'max-parallel-image-pulls': number(0, 'maximum parallel image pulls if pulls are not serialized; 0 for no limit'),

@@ -142,7 +142,7 @@ const runtimeHandlers = ['', 'runc'].map((name) => ({
 }));
 
 /** Returns the capacity of the machine and its devices, and what of it is allocatable. */
-export function ownResources({ node, config, devices = {} }: NodeFacts) {
+export function ownResources({ node, config, devices = {} }: Pick<NodeFacts, 'node' | 'config' | 'devices'>) {
   const numbersOf = (which: keyof DeviceCount) =>
     Object.fromEntries(Object.entries(devices).map(([resource, count]) => [resource, String(count[which])]));
   return {

@@ -14,7 +14,13 @@ import type { Node, Pod } from '../../../protocol/objects.ts';
 import { unescapeToken } from '../../../protocol/subjects.ts';
 import { withAllocatedResources } from '../pod/allocated-resources.ts';
 import { type AdmissionFacts, type AdmissionResult, checkAdmission, isCritical } from './admission/admission.ts';
-import { addAmounts, type PodResourceUse, podResourceUseOf } from './admission/pod-resource-use.ts';
+import {
+  addAmounts,
+  type PodResourceUse,
+  podResourceUseOf,
+  releaseUse,
+  reserveUse,
+} from './admission/pod-resource-use.ts';
 import { pickPreempted } from './admission/preemption.ts';
 import { admissibleAmounts } from './advertised-resources.ts';
 import { removePodGroup, setPodGroup } from './control-groups.ts';
@@ -25,7 +31,6 @@ import { considerResize, retryResizes } from './pod-resize.ts';
 import {
   type ExistingSandbox,
   type KubeletSelf,
-  type KubeletState,
   type ManagedPod,
   recordPodEvent,
   workerContextOf,
@@ -163,7 +168,7 @@ export function startWorker(
   state.found.delete(uid);
   const worker = workerOf(self, uid);
   if (holds !== undefined) {
-    reserveResources(state, holds);
+    reserveUse(state, holds);
     const { cpu = 0 } = holds.requests;
     setPodGroup(self, pod, cpu, cpu);
   }
@@ -186,12 +191,6 @@ const networkUnknown = {
   message: 'Network plugin returns error: cni plugin not initialized',
 };
 
-function reserveResources(state: KubeletState, { requests, ports }: PodResourceUse): void {
-  addAmounts(state.used, requests);
-  for (const port of ports) state.ports.set(port, (state.ports.get(port) ?? 0) + 1);
-  state.podCount += 1;
-}
-
 /** Frees the resources of a pod that has stopped. */
 export function releasePod(self: KubeletSelf, event: PodStopped): void {
   self.state.volumes?.delete(event.body.uid);
@@ -209,13 +208,7 @@ export function retryPendingResizes(self: KubeletSelf): void {
 function releaseResources(self: KubeletSelf, entry: ManagedPod): void {
   const { state } = self;
   if (entry.holds === undefined) return;
-  addAmounts(state.used, entry.holds.requests, -1);
-  for (const port of entry.holds.ports) {
-    const left = (state.ports.get(port) ?? 0) - 1;
-    if (left > 0) state.ports.set(port, left);
-    else state.ports.delete(port);
-  }
-  state.podCount -= 1;
+  releaseUse(state, entry.holds);
   freeDevices(self, entry.pod.metadata.uid ?? '');
   removePodGroup(self, entry.pod, entry.holds.requests.cpu ?? 0);
   entry.holds = undefined;

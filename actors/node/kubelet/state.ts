@@ -62,9 +62,25 @@ export interface ExistingSandbox {
   containers: RuntimeContainerStatus[];
 }
 
-/** Everything that the kubelet knows. */
-export interface KubeletState {
+/** What the registration and the Lease need. A hollow node has this too. */
+export interface HeartbeatState {
   input: KubeletInput;
+  /** The node as the API has it. */
+  node: Node | undefined;
+  lease: Lease | undefined;
+  leaseTries: number;
+  registrationTries: number;
+  /** A random number in [0, 1) that spreads the lease renewals of all nodes. */
+  jitter: number;
+  /** The other nodes that a hollow node's renewals stand for, separated by commas. */
+  alsoRenews?: string | undefined;
+}
+
+/** The access to the engine of a kubelet or a hollow node. */
+export type HeartbeatSelf = Self<HeartbeatState, { about: 'node' | 'status' | 'lease' }>;
+
+/** Everything that the kubelet knows. */
+export interface KubeletState extends HeartbeatState {
   /** The context for workers, computed when it is first needed. */
   place: WorkerContext | undefined;
   /** When the kubelet started, in ms on the monotonic clock. */
@@ -79,11 +95,6 @@ export interface KubeletState {
   held: ObjectDelta[];
   /** A critical pod that waits for room, and the pods that still have to stop for it. */
   preemption?: { critical: Pod; source: PodInput['source']; victims: Pod[] } | undefined;
-  /** The node as the API has it. */
-  node: Node | undefined;
-  lease: Lease | undefined;
-  leaseTries: number;
-  registrationTries: number;
   /** The conditions last computed, whether and when they were posted, and the number of failed posts since. */
   conditions: NodeCondition[];
   isPosted: boolean;
@@ -125,8 +136,6 @@ export interface KubeletState {
   areImagesKnown: boolean;
   /** What it remembers of images to decide which to delete. */
   imageRecords: ReadonlyMap<string, ImageRecord>;
-  /** A random number in [0, 1) that spreads the lease renewals of all nodes. */
-  jitter: number;
   events: EventRecorder;
   /** Requests for usage statistics that wait for a reply. */
   statsAskers: Message[];

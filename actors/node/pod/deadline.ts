@@ -10,12 +10,17 @@ export function hasDeadline({ state }: PodWorkerSelf): boolean {
   return status?.phase !== 'Succeeded' && status?.phase !== 'Failed';
 }
 
+/** Why a pod fails that is past its deadline. */
+export const deadlineExceeded = {
+  reason: 'DeadlineExceeded',
+  message: 'Pod was active on the node longer than the specified deadline',
+};
+
 /** Fails a pod that is past its deadline, whatever else ends it, and however its containers exit. */
 export function applyDeadline(self: PodWorkerSelf): void {
   const { state } = self;
-  const reason = 'DeadlineExceeded';
+  const { reason, message } = deadlineExceeded;
   if (!isPastDeadline(self) || state.end?.reason === reason) return;
-  const message = 'Pod was active on the node longer than the specified deadline';
   recordPodEvent(self, 'Normal', reason, message);
   state.end = { ...state.end, reason, message, keepsSuccess: false };
 }

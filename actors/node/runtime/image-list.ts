@@ -40,14 +40,20 @@ export interface NodeImage {
   sizeBytes: number;
 }
 
+/** Returns an image with a full reference as the status of its node shows it. */
+export function nodeImageOf(
+  reference: string,
+  { imageId, sizeBytes }: { imageId: string; sizeBytes: number },
+): NodeImage {
+  const [tagged = '', digest] = reference.split('@', 2);
+  const byDigest = `${tagged.replace(/:[^:/]+$/, '')}@${imageId}`;
+  return { names: digest === undefined ? [byDigest, tagged] : [byDigest], sizeBytes };
+}
+
 /** Replies with all images of the node. */
 export function listImages(self: RuntimeSelf, event: ImageList): void {
   if (event.body?.prunesContainers) pruneContainers(self);
-  const images = [...self.state.images].map(([reference, { imageId, sizeBytes }]): NodeImage => {
-    const [tagged = '', digest] = reference.split('@', 2);
-    const byDigest = `${tagged.replace(/:[^:/]+$/, '')}@${imageId}`;
-    return { names: digest === undefined ? [byDigest, tagged] : [byDigest], sizeBytes };
-  });
+  const images = [...self.state.images].map(([reference, image]) => nodeImageOf(reference, image));
   const body: ImageListed['body'] = { images };
   if (event.body?.isForCollection)
     body.collection = { uses: usesOf(self), imagefs: observeDisk(self)['imagefs.available'] };

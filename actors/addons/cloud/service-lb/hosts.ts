@@ -1,5 +1,6 @@
 /** The nodes behind load balancers. */
 
+import { isHollow } from '../../../../protocol/hollow-nodes.ts';
 import { isDeleting } from '../../../../protocol/kubernetes/meta.ts';
 import type { Node } from '../../../../protocol/objects.ts';
 import type { Store } from '../../../client-go/store.ts';
@@ -18,7 +19,7 @@ const falseWords = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
  * @param leavesCordoned whether cordoned nodes are excluded too, as before v1.19 (kubernetes#65013)
  */
 export function isIncluded({ metadata, spec }: Node, leavesCordoned: boolean): boolean {
-  if (leavesCordoned && spec?.unschedulable) return false;
+  if (isHollow(metadata) || (leavesCordoned && spec?.unschedulable)) return false;
   const value = metadata.labels?.[excludeLabel];
   return value === undefined || falseWords.has(value);
 }

@@ -1,5 +1,6 @@
 /** The cache of the node-lifecycle controller: nodes, their leases and pods, their health, and their zones. */
 
+import { alsoRenewsAnnotation, renewedNodes } from '../../../../protocol/hollow-nodes.ts';
 import { objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
@@ -15,7 +16,7 @@ import { type EvictionZone, makeZone, zoneOf } from './zones.ts';
 /** The caches of the node-lifecycle controller. */
 export interface NodeCache {
   nodes: Store<Node>;
-  /** The leases in kube-node-lease, by node. */
+  /** The leases in kube-node-lease, by node. That of a hollow node is the one that was last renewed for it. */
   leases: Map<string, Lease>;
   pods: Store<Pod>;
   health: Map<string, NodeHealth>;
@@ -79,11 +80,13 @@ export function handleChange({ state }: NodeController, resource: string, change
   }
 }
 
-function handleLeaseChange({ leases }: NodeCache, { type, object }: ObjectDelta): void {
-  const { namespace, name } = object.metadata;
+function handleLeaseChange({ leases, nodes }: NodeCache, { type, object }: ObjectDelta): void {
+  const { namespace, name, annotations } = object.metadata;
   if (namespace !== leaseNamespace) return;
   if (type === 'DELETED') leases.delete(name);
   else leases.set(name, object as Lease);
+  if (type !== 'MODIFIED' || annotations?.[alsoRenewsAnnotation] === undefined) return;
+  for (const node of renewedNodes(object)) if (nodes.objects.has(node)) leases.set(node, object as Lease);
 }
 
 /** Parses a key of the work queue. The name is that of a node, or the key of a pod. */

@@ -11,12 +11,14 @@ import { patchCall } from '../controller/patches.ts';
 import { type ControllerSelf, type Reconciler, recordControllerEvent } from '../controller/reconciler.ts';
 import { type StageTable, stagesOf } from '../controller/stages.ts';
 import { failSync, failWith, finishSync } from '../controller/sync.ts';
-import { allocate, beginAt, type CidrSet, makeCidrSet, occupy, release } from './cidr-set.ts';
+import { allocate, beginAt, type CidrSet, makeCidrSet, occupy, parseCidr, release } from './cidr-set.ts';
 
 /** The cache of the controller. */
 interface IpamCache {
   nodes: Store<Node>;
   cidrs: CidrSet;
+  /** Where the default range goes on when it is used up. */
+  overflow?: CidrSet;
 }
 
 type IpamSelf = ControllerSelf<IpamCache>;
@@ -37,10 +39,10 @@ const stages: StageTable<IpamCache, Stages> = {
   begin: stage({
     next: ['writing'],
     after(self, key) {
-      const { nodes, cidrs } = self.state.known;
+      const { nodes, cidrs, overflow } = self.state.known;
       const node = nodes.objects.get(key);
       if (node === undefined || cidrsOfNode(node).length > 0) return finishSync;
-      const cidr = allocate(cidrs);
+      const cidr = allocate(cidrs) ?? (overflow && allocate(overflow));
       if (cidr !== undefined) return enter('writing', { node, cidr, tries: 1 });
       recordEvent(self, node, 'CIDRNotAvailable');
       return failSync(
@@ -54,18 +56,19 @@ const stages: StageTable<IpamCache, Stages> = {
     calls: (_self, { node, cidr }) => [patchCall('nodes', node, { spec: { podCIDR: cidr, podCIDRs: [cidr] } })],
     after(self, assignment, [{ refusal }], key) {
       if (refusal === undefined) return finishSync;
-      const { nodes, cidrs } = self.state.known;
+      const { known } = self.state;
+      const { nodes } = known;
       const { node, cidr, tries } = assignment;
       const assigned = cidrsOfNode(nodes.objects.get(key) ?? node);
       if (assigned.includes(cidr)) return finishSync;
       if (assigned.length > 0 || !nodes.objects.has(key)) {
-        release(cidrs, cidr);
+        release(setOf(known, cidr), cidr);
         return finishSync;
       }
       if (tries < triesMax) return enter('writing', copyWith(assignment, { tries: tries + 1 }));
       recordEvent(self, node, 'CIDRAssignmentFailed');
       // After a timeout the range may have been written, so it must not be assigned to another node.
-      if (!['Timeout', 'ServerTimeout'].includes(refusal.reason ?? '')) release(cidrs, cidr);
+      if (!['Timeout', 'ServerTimeout'].includes(refusal.reason ?? '')) release(setOf(known, cidr), cidr);
       return failWith([refusal]);
     },
   }),
@@ -93,7 +96,7 @@ export const nodeIpamReconciler: Reconciler<IpamCache, typeof flags> = {
   component: 'cidrAllocator',
   watched: ['nodes'],
   workers: () => workers,
-  initialCache: (config) => ({ nodes: makeStore(), cidrs: cidrsOf(config) }),
+  initialCache: (config) => ({ nodes: makeStore(), cidrs: cidrsOf(config), ...overflowOf(config) }),
   onChange: handleNodeChange,
   stages,
 };
@@ -101,6 +104,18 @@ export const nodeIpamReconciler: Reconciler<IpamCache, typeof flags> = {
 /** The pod addresses by default: nodes can come at any time, so there is room for 32,768 of them. */
 const defaultCidr = '10.128.0.0/9';
 const firstCidr = '10.244.0.0/16';
+/** Further nodes get addresses of class E, as large clusters on GKE can. */
+const overflowCidr = '240.0.0.0/5';
+
+function overflowOf(config: ControllerConfig<typeof flags>): Pick<IpamCache, 'overflow'> {
+  const isDefault = (config['cluster-cidr'] || defaultCidr) === defaultCidr;
+  return isDefault ? { overflow: makeCidrSet(overflowCidr, config['node-cidr-mask-size']) } : {};
+}
+
+/** Returns the set that a node's range belongs to. */
+function setOf({ cidrs, overflow }: IpamCache, cidr: string): CidrSet {
+  return overflow !== undefined && (parseCidr(cidr)?.base ?? 0) >= overflow.base ? overflow : cidrs;
+}
 
 function cidrsOf(config: ControllerConfig<typeof flags>): CidrSet {
   const cidrs = makeCidrSet(config['cluster-cidr'] || defaultCidr, config['node-cidr-mask-size']);
@@ -114,9 +129,9 @@ function handleNodeChange({ state: { known, queue } }: IpamSelf, _resource: stri
   const node = change.object as Node;
   applyChange(known.nodes, change);
   const cidrs = cidrsOfNode(node);
-  if (change.type === 'DELETED') for (const cidr of cidrs) release(known.cidrs, cidr);
+  if (change.type === 'DELETED') for (const cidr of cidrs) release(setOf(known, cidr), cidr);
   else if (cidrs.length === 0) add(queue, node.metadata.name);
-  else for (const cidr of cidrs) occupy(known.cidrs, cidr);
+  else for (const cidr of cidrs) occupy(setOf(known, cidr), cidr);
 }
 
 function cidrsOfNode({ spec }: Node): readonly string[] {

@@ -29,3 +29,28 @@ export function hostPorts(pod: Pod): string[] {
   }
   return ports;
 }
+
+/** What all pods of a node occupy. */
+interface NodeResourceUse {
+  readonly used: Record<string, number>;
+  readonly ports: Map<string, number>;
+  podCount: number;
+}
+
+/** Adds what a pod occupies to its node. */
+export function reserveUse(node: NodeResourceUse, { requests, ports }: PodResourceUse): void {
+  addAmounts(node.used, requests);
+  for (const port of ports) node.ports.set(port, (node.ports.get(port) ?? 0) + 1);
+  node.podCount += 1;
+}
+
+/** Frees what a pod has occupied. */
+export function releaseUse(node: NodeResourceUse, { requests, ports }: PodResourceUse): void {
+  addAmounts(node.used, requests, -1);
+  for (const port of ports) {
+    const left = (node.ports.get(port) ?? 0) - 1;
+    if (left > 0) node.ports.set(port, left);
+    else node.ports.delete(port);
+  }
+  node.podCount -= 1;
+}

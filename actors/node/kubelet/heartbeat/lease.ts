@@ -1,6 +1,7 @@
 /** The node's lease, which is the kubelet's heartbeat, in the namespace kube-node-lease. */
 
 import { copyWith } from '../../../../protocol/copy-object.ts';
+import { alsoRenewsAnnotation } from '../../../../protocol/hollow-nodes.ts';
 import type { Lease, Node, ObjectMeta } from '../../../../protocol/objects.ts';
 import { toRfc3339Micro } from '../../../../protocol/time.ts';
 
@@ -22,6 +23,14 @@ function leaseMetadata(before: Lease | undefined, node: Node): ObjectMeta {
   if (before !== undefined && owners?.length === 1 && owners[0]?.uid === uid) return before.metadata;
   const owner = { apiVersion: 'v1', kind: 'Node', name, uid };
   return { ...before?.metadata, name, namespace: leaseNamespace, ownerReferences: [owner] };
+}
+
+/** Returns a lease that names the other nodes which it stands for, or none. */
+export function withSharedRenewals(lease: Lease, nodes: string | undefined): Lease {
+  if (lease.metadata.annotations?.[alsoRenewsAnnotation] === nodes) return lease;
+  const { [alsoRenewsAnnotation]: _, ...others } = lease.metadata.annotations ?? {};
+  const annotations = nodes === undefined ? others : { [alsoRenewsAnnotation]: nodes, ...others };
+  return copyWith(lease, { metadata: copyWith(lease.metadata, { annotations }) });
 }
 
 /** Returns the ms between two renewals: a quarter of the lease's duration (nodeLeaseRenewIntervalFraction). */

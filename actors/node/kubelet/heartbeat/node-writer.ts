@@ -22,7 +22,7 @@ import {
   setTransitionTimes,
   type UndatedCondition,
 } from '../node-status.ts';
-import { type KubeletSelf, type KubeletState, recordNodeEvent } from '../state.ts';
+import { type HeartbeatSelf, type KubeletSelf, type KubeletState, recordNodeEvent } from '../state.ts';
 import { areVolumesOutdated, releaseVolumes, volumesField } from '../volumes.ts';
 
 /** kubelet's nodeStatusUpdateRetry. */
@@ -127,7 +127,7 @@ function isOutdated(self: KubeletSelf): boolean {
 }
 
 /** Returns the time between two status updates. As the kubelet's status loop, with a jitter of up to 4 %. */
-export function statusPeriodMs({ state }: KubeletSelf): number {
+export function statusPeriodMs({ state }: HeartbeatSelf): number {
   return state.input.config['node-status-update-frequency'] * (1 + 0.04 * state.jitter);
 }
 
@@ -163,11 +163,16 @@ function lastPostMs(self: KubeletSelf): number {
 /** Posts the status. */
 export function postStatus(self: KubeletSelf): void {
   const { state } = self;
-  const { name } = state.input.node;
   const own = makeNodeStatus(nodeFacts(self));
   const status = { ...own, ...resourcePatchOf(own, state.node?.status), ...volumesField(self) };
   state.conditions = status.conditions ?? [];
-  const target = { resource: 'nodes', name, subresource: 'status' };
+  sendStatus(self, status);
+}
+
+/** Patches the node's status. */
+export function sendStatus(self: HeartbeatSelf, status: object): void {
+  const { state } = self;
+  const target = { resource: 'nodes', name: state.input.node.name, subresource: 'status' };
   const deadlineMs = state.input.config['node-status-update-frequency'];
   const options = { deadlineMs, retries: 3, retryMs: deadlineMs / 4, note: { about: 'status' } } as const;
   patchObject(self, state.input.apiserver, target, { status }, options);

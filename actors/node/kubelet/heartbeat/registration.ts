@@ -1,11 +1,12 @@
 /** The kubelet's requests that register its node with the API server. */
 
+import { hollowLabel } from '../../../../protocol/hollow-nodes.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type { Node } from '../../../../protocol/objects.ts';
 import { createObject, getObject, patchObject, reasonOf } from '../../../client-go/api-calls.ts';
 import { makeNode, nodeLabels } from '../node-status.ts';
-import { type KubeletNote, type KubeletSelf, recordKeptEvents } from '../state.ts';
+import { type HeartbeatSelf, type KubeletSelf, recordKeptEvents } from '../state.ts';
 import { nodeFacts, updateConditions } from './node-writer.ts';
 
 const requestOptions = { deadlineMs: 10_000, retries: 3, retryMs: 2500, note: { about: 'node' } } as const;
@@ -13,20 +14,24 @@ const requestOptions = { deadlineMs: 10_000, retries: 3, retryMs: 2500, note: { 
 /** Registers the node. */
 export function createNode(self: KubeletSelf): void {
   updateConditions(self);
-  const node = makeNode(nodeFacts(self));
+  registerNode(self, makeNode(nodeFacts(self)));
+}
+
+/** Creates a Node object. */
+export function registerNode(self: HeartbeatSelf, node: Node): void {
   createObject(self, self.state.input.apiserver, { resource: 'nodes' }, node, requestOptions);
 }
 
 /** Returns whether registration was refused because the node already exists, from an earlier run of the kubelet. */
 export function isAlreadyRegistered(
-  _self: KubeletSelf,
-  event: WithNote<RequestRefused, KubeletNote | undefined>,
+  _self: HeartbeatSelf,
+  event: WithNote<RequestRefused, { about: string } | undefined>,
 ): boolean {
   return event.note?.about === 'node' && reasonOf(event) === 'AlreadyExists';
 }
 
 /** Reads the existing node. */
-export function getNode(self: KubeletSelf): void {
+export function getNode(self: HeartbeatSelf): void {
   const target = { resource: 'nodes', name: self.state.input.node.name };
   getObject(self, self.state.input.apiserver, target, requestOptions);
 }
@@ -39,26 +44,32 @@ const ownLabels = [
   'kubernetes.io/arch',
   'beta.kubernetes.io/os',
   'beta.kubernetes.io/arch',
+  hollowLabel,
 ];
 
-function ownedLabels(self: KubeletSelf): Record<string, string> {
+function ownedLabels(self: HeartbeatSelf): Record<string, string> {
   const configured = nodeLabels(self.state.input.node);
   return Object.fromEntries(
     ownLabels.flatMap((key) => (configured[key] === undefined ? [] : [[key, configured[key]]])),
   );
 }
 
-/** Compares the existing node's labels with those that the kubelet owns. */
+/** Adopts the existing node. */
 export function compareNode(self: KubeletSelf, event: RequestSucceeded): void {
   const node = event.body.object as Node;
-  const labels = node.metadata.labels ?? {};
   setNode(self, node);
+  compareLabels(self, node);
+}
+
+/** Compares the existing node's labels with those that the kubelet owns. */
+export function compareLabels(self: HeartbeatSelf, node: Node): void {
+  const labels = node.metadata.labels ?? {};
   const differs = Object.entries(ownedLabels(self)).some(([key, value]) => labels[key] !== value);
   self.raise({ type: differs ? 'node.differs' : 'node.registered' });
 }
 
 /** Restores the kubelet's own labels. */
-export function updateNode(self: KubeletSelf): void {
+export function updateNode(self: HeartbeatSelf): void {
   const { node, apiserver } = self.state.input;
   const patch = { metadata: { labels: ownedLabels(self) } };
   patchObject(self, apiserver, { resource: 'nodes', name: node.name }, patch, requestOptions);
@@ -82,11 +93,11 @@ function setNode(self: KubeletSelf, node: Node): void {
 }
 
 /** Counts a failed attempt. */
-export function countFailedRegistration({ state }: KubeletSelf): void {
+export function countFailedRegistration({ state }: HeartbeatSelf): void {
   state.registrationTries += 1;
 }
 
 /** Returns the ms until the next attempt: 200 ms, doubled each time, up to 7 s (kubelet's registerWithAPIServer). */
-export function registrationBackOffMs({ state }: KubeletSelf): number {
+export function registrationBackOffMs({ state }: HeartbeatSelf): number {
   return Math.min(100 * 2 ** state.registrationTries, 7000);
 }

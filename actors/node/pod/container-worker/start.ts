@@ -259,7 +259,7 @@ export function showFailure(self: ContainerWorkerSelf): void {
 }
 
 /** Returns whether a container's program ends by itself: in a Job, or in a hook of Helm, which waits for its end. */
-function isTask({ metadata, spec }: Pod, container: Container): boolean {
+export function isTask({ metadata, spec }: Pod, container: Container): boolean {
   if (spec.restartPolicy !== 'OnFailure' && spec.restartPolicy !== 'Never') return false;
   const isOfJob = metadata.ownerReferences?.some(({ kind, controller }) => kind === 'Job' && controller === true);
   const isHook = metadata.annotations?.['helm.sh/hook'] !== undefined;

@@ -1,0 +1,103 @@
+/** What a pod gets of a hollow node: its resources, by the kubelet's admission, and an address. */
+
+import { reportOmission } from '../../../protocol/assumptions.ts';
+import { amountsOf } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
+import type { Pod } from '../../../protocol/objects.ts';
+import { toRfc3339 } from '../../../protocol/time.ts';
+import { makeDeadlineHeap } from '../../client-go/deadline-heap.ts';
+import { checkAdmission, isCritical } from '../kubelet/admission/admission.ts';
+import { podResourceUseOf, releaseUse, reserveUse } from '../kubelet/admission/pod-resource-use.ts';
+import { allocatableOf } from '../kubelet/node-status.ts';
+import { addressText, parseSubnet } from '../network/ipv4.ts';
+import { rejectedStatus } from '../pod/status/status.ts';
+import { containersOf, monotonicOf } from './containers.ts';
+import { currentNode } from './node-report.ts';
+import type { HollowPod, HollowPods, HollowSelf } from './state.ts';
+
+/** Returns the pods of the node. */
+export function podsOf(self: HollowSelf): HollowPods {
+  self.state.pods ??= {
+    byUid: new Map(),
+    due: makeDeadlineHeap(),
+    used: {},
+    ports: new Map(),
+    podCount: 0,
+    addresses: new Set(),
+    lastAddress: -1,
+  };
+  return self.state.pods;
+}
+
+/** Takes a pod that is new to the node. One that has ended or does not fit occupies nothing. */
+export function admitPod(self: HollowSelf, pod: Pod): HollowPod {
+  const pods = podsOf(self);
+  const { phase, startTime, podIP = '' } = pod.status ?? {};
+  const played: HollowPod = {
+    pod,
+    containers: containersOf(self, pod),
+    startedMs: monotonicOf(self, startTime),
+    startTime: startTime ?? toRfc3339(self.now()),
+    holds: undefined,
+    podIP,
+    stoppedMs: undefined,
+    end: undefined,
+    status: undefined,
+    writeMs: 0,
+  };
+  if (phase === 'Succeeded' || phase === 'Failed') return played;
+  const rejection = pod.metadata.deletionTimestamp === undefined ? findRejection(self, pod) : undefined;
+  if (rejection !== undefined) return { ...played, status: rejectedStatus(pod, rejection, played.startTime) };
+  if (pods.podCount === 0) reportOmission(self, { name: 'hollow-nodes', subject: 'pods', text: statusesOnly });
+  played.holds = podResourceUseOf(pod);
+  reserveUse(pods, played.holds);
+  if (podIP !== '') pods.addresses.add(podIP);
+  return played;
+}
+
+const statusesOnly =
+  'pods on hollow nodes are only statuses: no probe or hook runs, no volume, Secret or ConfigMap is read, and they use no CPU or memory and have no metrics';
+
+function findRejection(self: HollowSelf, pod: Pod) {
+  const { used, podCount, ports } = podsOf(self);
+  const { node: machine, config } = self.state.input;
+  const node = currentNode(self);
+  const result = checkAdmission(pod, {
+    node,
+    allocatable: amountsOf({ ...node.status?.allocatable, ...allocatableOf(machine, config) }),
+    used,
+    podCount,
+    usedPorts: ports,
+    pressures: [],
+    allowedSysctls: config['allowed-unsafe-sysctls'],
+  });
+  if (result.admitted) return undefined;
+  const text = 'a hollow node rejected a critical pod, for which a kubelet would preempt others';
+  if (result.lacking && isCritical(pod)) reportOmission(self, { name: 'hollow-nodes', subject: 'preemption', text });
+  return result.status;
+}
+
+/** Gives a pod the next free address of the node's subnet, if there is one. */
+export function assignAddress(self: HollowSelf, played: HollowPod): void {
+  const { node, input } = self.state;
+  if (played.pod.spec.hostNetwork) played.podIP = input.node.address;
+  const subnet = parseSubnet(node?.spec?.podCIDR ?? '');
+  if (subnet === undefined) return;
+  const pods = podsOf(self);
+  // The first two addresses are those of the network and its gateway, and the last is for broadcasts.
+  const size = 2 ** (32 - subnet.bits) - 3;
+  while (played.podIP === '' && pods.addresses.size < size) {
+    pods.lastAddress = (pods.lastAddress + 1) % size;
+    const address = addressText(subnet.base + 2 + pods.lastAddress);
+    if (!pods.addresses.has(address)) played.podIP = address;
+    pods.addresses.add(address);
+  }
+}
+
+/** Frees what a pod occupies. */
+export function releasePod(self: HollowSelf, played: HollowPod): void {
+  if (played.holds === undefined) return;
+  const pods = podsOf(self);
+  releaseUse(pods, played.holds);
+  pods.addresses.delete(played.podIP);
+  played.holds = undefined;
+}

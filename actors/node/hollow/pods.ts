@@ -1,0 +1,149 @@
+/** The pods of a hollow node: each sync brings one to the present, and writes its status or deletes it. */
+
+import { versionOf } from '../../../protocol/kubernetes/storage/resource-version.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
+import type { WithNote } from '../../../protocol/message.ts';
+import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
+import type { ObjectDelta } from '../../../protocol/messages/informer.ts';
+import type { RequestExpired } from '../../../protocol/messages/system.ts';
+import type { Pod, PodStatus } from '../../../protocol/objects.ts';
+import { toRfc3339 } from '../../../protocol/time.ts';
+import { deleteObject, patchObject, targetOf } from '../../client-go/api-calls.ts';
+import { popExpired, removeDeadline, setDeadline } from '../../client-go/deadline-heap.ts';
+import { deadlineExceeded } from '../pod/deadline.ts';
+import { composeStatus, statusPatch } from '../pod/status/status.ts';
+import { advanceContainers, isComplete, isRunning } from './containers.ts';
+import { admitPod, assignAddress, podsOf, releasePod } from './pod-admission.ts';
+import type { HollowNote, HollowPod, HollowSelf } from './state.ts';
+
+const never = Number.POSITIVE_INFINITY;
+/** ms until a failed write is repeated, as by the kubelet's status manager, or a pod asks for an address again. */
+const retryMs = 10_000;
+
+/** Handles changes of the pods that are bound to the node. */
+export function handlePodChanges(self: HollowSelf, changes: readonly ObjectDelta[]): void {
+  const { byUid, due } = podsOf(self);
+  // Pods that have started keep their resources and addresses, so they come before new ones.
+  const isNew = ({ type, object }: ObjectDelta) => Number(type === 'ADDED' && !(object as Pod).status?.startTime);
+  for (const { type, object } of changes.toSorted((a, b) => isNew(a) - isNew(b))) {
+    const { uid = '' } = object.metadata;
+    const played = getOrCreate(byUid, uid, () => admitPod(self, object as Pod));
+    if (type === 'DELETED') {
+      releasePod(self, played);
+      byUid.delete(uid);
+      removeDeadline(due, uid);
+    } else {
+      storeVersion(played, object as Pod);
+      syncPod(self, played);
+    }
+  }
+  self.raise({ type: 'timer.moved' });
+}
+
+/** Keeps the newer version of a pod: the reply to a write and the informer can overtake each other. */
+function storeVersion(played: HollowPod, pod: Pod): void {
+  if (versionOf(pod.metadata.resourceVersion) > versionOf(played.pod.metadata.resourceVersion)) played.pod = pod;
+}
+
+/** Syncs the pods whose time has come. */
+export function syncDuePods(self: HollowSelf): void {
+  const { byUid, due } = podsOf(self);
+  const nowMs = self.monotonic();
+  for (let uid = popExpired(due, nowMs); uid !== undefined; uid = popExpired(due, nowMs))
+    syncPod(self, byUid.get(uid) as HollowPod);
+  self.raise({ type: 'timer.moved' });
+}
+
+/** Syncs the pods that may wait for an image or for the node's subnet. */
+export function syncWaitingPods(self: HollowSelf): void {
+  if (self.state.pods === undefined) return;
+  for (const played of self.state.pods.byUid.values()) if (played.holds !== undefined) syncPod(self, played);
+  self.raise({ type: 'timer.moved' });
+}
+
+function syncPod(self: HollowSelf, played: HollowPod): void {
+  const changeMs = played.holds === undefined ? never : advancePod(self, played);
+  const nowMs = self.monotonic();
+  if (played.writeMs <= nowMs) writePod(self, played);
+  const nextMs = Math.min(changeMs, played.writeMs > nowMs ? played.writeMs : never);
+  const { uid = '' } = played.pod.metadata;
+  if (nextMs === never) removeDeadline(podsOf(self).due, uid);
+  else setDeadline(podsOf(self).due, uid, nextMs);
+}
+
+/** Brings a pod and its status to the present. Returns when it changes next. */
+function advancePod(self: HollowSelf, played: HollowPod): number {
+  const { metadata, spec } = played.pod;
+  const nowMs = self.monotonic();
+  const deadlineMs = played.startedMs + (spec.activeDeadlineSeconds ?? never) * 1000;
+  if (deadlineMs <= nowMs) played.end = deadlineExceeded;
+  if (metadata.deletionTimestamp !== undefined || played.end !== undefined) played.stoppedMs ??= nowMs;
+  else if (played.podIP === '') assignAddress(self, played);
+  let nextMs = advanceContainers(self, played);
+  if (played.stoppedMs === undefined && isComplete(played)) {
+    played.stoppedMs = nowMs;
+    nextMs = advanceContainers(self, played);
+  }
+  const isTerminal = played.stoppedMs !== undefined && !played.containers.some(isRunning);
+  if (isTerminal) releasePod(self, played);
+  if (isTerminal || hasNews(played)) played.status = statusOf(self, played, isTerminal);
+  if (played.stoppedMs !== undefined) return nextMs;
+  return Math.min(nextMs, deadlineMs, played.podIP === '' ? nowMs + retryMs : never);
+}
+
+/** A pod that only waits for its first start is not reported, which saves one of its writes. */
+function hasNews({ podIP, containers }: HollowPod): boolean {
+  return podIP === '' || containers.some(({ status }) => status.containerID ?? status.state?.waiting?.message);
+}
+
+function statusOf(self: HollowSelf, played: HollowPod, isTerminal: boolean): PodStatus {
+  const { pod, containers, podIP, startTime, end } = played;
+  return composeStatus({
+    pod,
+    before: played.status ?? pod.status,
+    observed: new Map(containers.map(({ status }) => [status.name, status])),
+    podIP,
+    nodeIP: self.state.input.node.address,
+    hasSandbox: podIP !== '' && !isTerminal,
+    startTime,
+    isTerminal,
+    end,
+    qosClass: undefined,
+    resize: {},
+    isRestartingAll: false,
+    now: toRfc3339(self.now()),
+  });
+}
+
+/** Writes what the API lacks of a pod's status. After its last status, a deleted pod is removed. */
+function writePod(self: HollowSelf, played: HollowPod): void {
+  const { pod, status, holds } = played;
+  const { uid = '', deletionTimestamp, deletionGracePeriodSeconds, resourceVersion: version = '' } = pod.metadata;
+  const { apiserver } = self.state.input;
+  const patch = status && statusPatch(pod.status, status);
+  // With a grace period of 0, only finalizers still hold it.
+  const isRemovable = holds === undefined && deletionTimestamp !== undefined && deletionGracePeriodSeconds !== 0;
+  if (patch === undefined && !isRemovable) return;
+  played.writeMs = never;
+  const options = { retries: 5, note: { about: 'pod', uid, version, isDeletion: patch === undefined } } as const;
+  if (patch === undefined)
+    deleteObject(self, apiserver, targetOf('pods', pod), { gracePeriodSeconds: 0, preconditions: { uid } }, options);
+  else patchObject(self, apiserver, targetOf('pods', pod, 'status'), { metadata: { uid }, status: patch }, options);
+}
+
+/** Handles the result of a write. One that has failed, or has changed nothing, is not repeated at once. */
+export function handlePodWritten(
+  self: HollowSelf,
+  event: WithNote<RequestSucceeded | RequestRefused | RequestExpired, HollowNote | undefined>,
+): void {
+  const { note } = event;
+  if (note?.about !== 'pod') return;
+  const played = podsOf(self).byUid.get(note.uid);
+  if (played === undefined) return;
+  const written = event.type === 'request.succeeded' && !note.isDeletion ? (event.body.object as Pod) : undefined;
+  if (written !== undefined) storeVersion(played, written);
+  const isChanged = written !== undefined && written.metadata.resourceVersion !== note.version;
+  played.writeMs = isChanged ? 0 : self.monotonic() + retryMs;
+  syncPod(self, played);
+  self.raise({ type: 'timer.moved' });
+}

@@ -7,6 +7,7 @@ import { benchmarks } from './benchmarks.ts';
 import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
 import { measureGoController } from './go-controller.ts';
 import { printManyHosts } from './nats/many-hosts.ts';
+import { printManyNodes } from './nats/many-nodes.ts';
 import { printScaleOut } from './nats/scale-out.ts';
 import { printComparison, printCost } from './other-version.ts';
 import { printPeer } from './peer/main.ts';
@@ -112,6 +113,8 @@ if (requestedRow === 'growth') {
   await printScaleOut(requestedSize || undefined);
 } else if (requestedRow === 'many-hosts') {
   process.exitCode = await printManyHosts(Number(requestedSize) || undefined);
+} else if (requestedRow === 'many-nodes') {
+  process.exitCode = await printManyNodes(Number(requestedSize) || undefined, Number(process.argv[4]) || undefined);
 } else if (requestedRow === 'flight') {
   const seconds = process.argv[4] === undefined ? undefined : Number(process.argv[4]);
   for (const name of requestedSize === '' ? Object.keys(flightCases) : [requestedSize])
@@ -138,7 +141,7 @@ if (requestedRow === 'growth') {
   process.stdout.write(JSON.stringify(await benchmarks[requestedRow as RowName]()));
 } else if (requestedRow !== undefined) {
   process.stderr.write(
-    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'flight', 'quiet-day', 'go-controller', 'against DIST', 'peer', 'pull-requests', 'search', 'servers', 'soak'].join(', ')}\n`,
+    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'many-nodes', 'flight', 'quiet-day', 'go-controller', 'against DIST', 'peer', 'pull-requests', 'search', 'servers', 'soak'].join(', ')}\n`,
   );
   process.exitCode = 2;
 } else {

@@ -32,6 +32,11 @@ export abstract class RunInspector {
     return all.map(({ name, zone, isUp, disk }) => ({ name, zone, isUp, disk: { ...disk } }));
   }
 
+  /** Returns whether a machine exists, with power or without. */
+  hasMachine(name: string): boolean {
+    return this.core.machines.has(name);
+  }
+
   /** Returns what a machine's processor has done since it was booted; undefined if it was not used. */
   readProcessor(machine: string): ProcessorReading | undefined {
     return this.core.machines.get(machine)?.processor?.read();

@@ -16,6 +16,7 @@ export interface InventoryMachine {
   readonly isEverywhere?: boolean;
   /** With several hosts: it belongs to a node group. */
   readonly isOfCloud?: boolean;
+  readonly isHollow?: boolean;
 }
 
 /** The machines and components of all hosts, which faults can name. */
@@ -32,7 +33,8 @@ export interface ClusterInventory extends Omit<TargetNames, 'kindsOf'> {
 
 /** Parses a target, and checks that its place exists. The result is the same on every host. @throws FaultError */
 export function parseFaultTarget(inventory: ClusterInventory, text: string, field: string): FaultTarget {
-  const kindsOf = (name: string) => placeKinds.filter((kind) => namesOf(inventory, kind).has(name));
+  const kindsOf = (name: string) =>
+    placeKinds.filter((kind) => (kind === 'machine' ? inventory.machines : namesOf(inventory, kind)).has(name));
   const target = parseTarget({ ...inventory, kindsOf }, text, field);
   if (target === '*') return target;
   if ('address' in target) checkNode(inventory, target.address, field);

@@ -2,6 +2,7 @@
 
 import { type ClusterPart, controlPlaneMachine, externalMachine, runsOutsideAddons } from '../cluster/cluster-part.ts';
 import type { ClusterSpec } from '../cluster/cluster-spec.ts';
+import { isHollow } from '../protocol/hollow-nodes.ts';
 import { escapeToken } from '../protocol/subjects.ts';
 import type { ClusterInventory, InventoryMachine } from './cluster-inventory.ts';
 import { componentTableOf, replicaCountOf } from './component-table.ts';
@@ -24,7 +25,10 @@ export function makeInventory(
     for (const index of new Set(Object.values(masters).flatMap((indices = []) => indices))) {
       add(controlPlaneMachine(index), masterZones?.[index % masterZones.length], [host]);
     }
-    for (const node of nodes) add(node.name, node.zone, [host]);
+    for (const node of nodes) {
+      if (isHollow(node)) machines.set(node.name, { zone: node.zone ?? '', hosts: [host], isHollow: true });
+      else add(node.name, node.zone, [host]);
+    }
   }
   machines.set(externalMachine, { zone: '', hosts, isEverywhere: true });
   const groups = new Map(nodeGroups.map((group) => [group.name, group.zones ?? []]));

@@ -31,9 +31,7 @@ function machinesIn(scope: TargetScope, place: PlaceTarget): string[] {
   if (isAnotherHost(scope, place)) return [];
   const targeted = place === '*' ? [...inventory.machines.keys()] : machinesOf(inventory, place);
   const here = targeted.filter((name) => inventory.machines.get(name)?.hosts.includes(host) === true);
-  if (here.every((name) => engine.isUp(name))) return here;
-  const known = new Set(engine.machines().map(({ name }) => name));
-  return here.filter((name) => known.has(name));
+  return here.filter((name) => engine.isUp(name) || engine.hasMachine(name));
 }
 
 function isAnotherHost({ host }: TargetScope, place: PlaceTarget): boolean {

@@ -2,6 +2,7 @@
 
 import { keep } from '../cluster/saved-state.ts';
 import type { NodeShutdown, ShutdownProgress } from '../protocol/messages/node-shutdown.ts';
+import { nodeAddress } from '../protocol/subjects.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext } from './fault-context.ts';
 import type { FaultTarget } from './fault-target.ts';
 import { matchMachines } from './match-targets.ts';
@@ -10,9 +11,8 @@ import { matchMachines } from './match-targets.ts';
 export function shutDown(context: FaultContext, target: FaultTarget, id: string): ActiveFault {
   const { engine, inForce } = context;
   const machines = matchMachines(context, target);
-  const kubelets = engine.actors('*.node.*.kubelet');
   const shutdowns = machines.map((machine) => {
-    const kubelet = kubelets.find((address) => engine.summarizeActor(address)?.machine === machine) ?? '';
+    const kubelet = nodeAddress(context.inventory.cluster, machine, 'kubelet');
     return beginShutdown(context, kubelet, () => inForce.machines.add(machine, id, { isOff: true }));
   });
   const end = () => {

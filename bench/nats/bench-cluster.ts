@@ -37,6 +37,11 @@ interface DeploymentProgress {
 
 /** By default, a controller creates 20 pods a second. */
 const usualSettings = rateLimits('kube-controller-manager', 200);
+/** With the defaults of Kubernetes, moving the pods of 2,500 nodes would take seven hours. */
+export const quickEvictions = [
+  'kube-controller-manager.node-eviction-rate=500',
+  'kube-apiserver.default-unreachable-toleration-seconds=20',
+];
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
 const waitMsMax = 3_600_000;
 
@@ -90,6 +95,13 @@ export class BenchCluster {
       const counts = [status.replicas, status.updatedReplicas, status.readyReplicas];
       return status.observedGeneration === metadata.generation && counts.every((count) => count === spec.replicas);
     });
+  }
+
+  /** Counts the ready pods of all Deployments, after a pause that keeps a poll cheap. */
+  async readyPods(): Promise<number> {
+    await delay(5);
+    const { items } = await this.call<{ items: DeploymentProgress[] }>(deployments);
+    return items.reduce((sum, { status }) => sum + (status.readyReplicas ?? 0), 0);
   }
 
   /** Waits until the cluster has made up its lag. Before that, a minute holds more than a minute of its work. */

@@ -43,6 +43,11 @@ export class HostProcess {
     }
   }
 
+  /** Makes it silent, as a machine without power is. */
+  freeze(): void {
+    this.#child.kill('SIGSTOP');
+  }
+
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     this.#child.kill(signal);
     await this.#ended;
@@ -62,6 +67,11 @@ export function usedSeconds(pid: number): number {
 /** Returns the resident memory of a process, in MiB. */
 export function residentMiB(pid: number): number {
   return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]) / 1024;
+}
+
+/** Returns the most resident memory that a process has had, in MiB. */
+export function peakMiB(pid: number): number {
+  return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]) / 1024;
 }
 
 export function delay(seconds: number): Promise<void> {

@@ -6,19 +6,17 @@
 import { connect, type NatsConnection } from 'nats';
 import type { HostHealth } from '../../deploy/hosts/health.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
-import { BenchCluster, rateLimits, until } from './bench-cluster.ts';
+import { BenchCluster, quickEvictions, rateLimits, until } from './bench-cluster.ts';
 import { delay, residentMiB, usedSeconds } from './host-process.ts';
 
 const hostCount = 8;
 const podsPerDeployment = 100;
 /** In the cluster's time. After ten minutes etcd first compacts its history, and writes a snapshot of 360 MB. */
 const lastsMs = 11 * 60_000;
-/** With the defaults of Kubernetes, moving the pods of 2,500 nodes would take seven hours. */
 const settings = [
   ...rateLimits('kube-controller-manager', 2000),
   ...rateLimits('kube-scheduler', 2000),
-  'kube-controller-manager.node-eviction-rate=500',
-  'kube-apiserver.default-unreachable-toleration-seconds=20',
+  ...quickEvictions,
 ];
 
 /** Prints a line for each phase. Returns the exit code. */
@@ -31,13 +29,6 @@ export async function printManyHosts(nodesEach = 2500): Promise<number> {
       '/api/v1/events?fieldSelector=reason=NodeNotReady,involvedObject.kind=Node',
     );
     return items.map(({ involvedObject }) => Number(involvedObject.name.replace('node-', '')));
-  };
-  const readyPods = async () => {
-    await delay(5);
-    const { items } = await cluster.call<{ items: { status: { readyReplicas?: number } }[] }>(
-      '/apis/apps/v1/deployments',
-    );
-    return items.reduce((sum, { status }) => sum + (status.readyReplicas ?? 0), 0);
   };
   let nats: NatsConnection | undefined;
   try {
@@ -55,8 +46,8 @@ export async function printManyHosts(nodesEach = 2500): Promise<number> {
     await cluster.hosts.pop()?.stop('SIGKILL');
     while ((await failedNodes()).length === failedBefore) await delay(10);
     await report('the nodes of a killed host turn NotReady', cluster, nats);
-    await until('pods to turn unready', async () => (await readyPods()) < names.length * podsPerDeployment);
-    await until('the pods to move', async () => (await readyPods()) === names.length * podsPerDeployment);
+    await until('pods to turn unready', async () => (await cluster.readyPods()) < names.length * podsPerDeployment);
+    await until('the pods to move', async () => (await cluster.readyPods()) === names.length * podsPerDeployment);
     await report('their pods are Ready on other nodes', cluster, nats);
     while (performance.now() - (await healthOf(nats, 0)).lagMs < lastsMs) await delay(10);
     const lost = Math.max(lostBefore, await report('the end', cluster, nats));

@@ -2,6 +2,7 @@
 
 import type { ClientHttp2Session } from 'node:http2';
 import { createInterface } from 'node:readline';
+import { hollowLabel } from '../../protocol/hollow-nodes.ts';
 import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import type { Node, Pod } from '../../protocol/objects.ts';
 import { type Client, measureRequestRate } from '../https/client.ts';
@@ -36,7 +37,7 @@ const podsPath = '/api/v1/namespaces/default/pods';
 const deploymentsPath = '/apis/apps/v1/namespaces/default/deployments';
 
 /** Runs all phases. The start of the cluster is not one of them. @throws Error where a request fails or a phase hangs */
-export async function runWorkload({ access, pids, signal }: MeasuredCluster): Promise<PhaseCost[]> {
+export async function runWorkload({ access, pids, signal }: MeasuredCluster, isHollow = false): Promise<PhaseCost[]> {
   const session = await openSession(access);
   const costs: PhaseCost[] = [];
   const sum = (read: (pid: number) => number) => pids.reduce((total, pid) => total + read(pid), 0);
@@ -49,7 +50,7 @@ export async function runWorkload({ access, pids, signal }: MeasuredCluster): Pr
     const until = async (isDone: () => boolean) => {
       for (; !isDone(); await delay(0.05)) for (const one of [signal, failure.signal, deadline]) one.throwIfAborted();
     };
-    for (const [name, run] of Object.entries(phasesOf(new Http2Client(session), nodes, pods, until))) {
+    for (const [name, run] of Object.entries(phasesOf(new Http2Client(session), nodes, pods, until, isHollow))) {
       deadline = AbortSignal.timeout(phaseTimeoutMs);
       const usedBefore = sum(usedSeconds);
       const startedAt = performance.now();
@@ -70,6 +71,7 @@ function phasesOf(
   nodes: ReadonlyMap<string, Node>,
   pods: ReadonlyMap<string, Pod>,
   until: (isDone: () => boolean) => Promise<void>,
+  isHollow: boolean,
 ): Record<string, () => Promise<unknown>> {
   const readyPods = (image: string) =>
     [...pods.values()].filter((pod) => pod.spec.containers[0]?.image === image && isReady(pod)).length;
@@ -79,7 +81,7 @@ function phasesOf(
   };
   return {
     'create 1,000 nodes': async () => {
-      await measureRequestRate(count, (i) => client.request('POST', nodesPath, nodeOf(i)));
+      await measureRequestRate(count, (i) => client.request('POST', nodesPath, nodeOf(i, isHollow)));
       await until(
         () => [...nodes.values()].filter((node) => isReady(node) && !node.spec?.taints?.length).length === count,
       );
@@ -130,10 +132,15 @@ function watch<Item extends Node | Pod>(session: ClientHttp2Session, path: strin
 }
 
 /** As `kwokctl scale node` creates them. */
-function nodeOf(i: number): object {
+function nodeOf(i: number, isHollow: boolean): object {
   const name = `node-${i}`;
   const capacity = { cpu: '32', memory: '256Gi', pods: '110' };
-  const labels = { 'kubernetes.io/arch': 'amd64', 'kubernetes.io/hostname': name, 'kubernetes.io/os': 'linux' };
+  const labels = {
+    'kubernetes.io/arch': 'amd64',
+    'kubernetes.io/hostname': name,
+    'kubernetes.io/os': 'linux',
+    ...(isHollow && { [hollowLabel]: 'true' }),
+  };
   return {
     apiVersion: 'v1',
     kind: 'Node',

@@ -115,11 +115,12 @@ async function sendTraffic(
   await ask({ do: 'traffic-stop', name });
 }
 
-function describeResults({ answered, failed, failures, p50Ms, p99Ms }: TrafficResults): string {
+function describeResults({ answered, failed, failures, p50Ms, p99Ms, notSimulated }: TrafficResults): string {
   const all = answered + failed;
   if (all === 0) return 'no request has finished yet';
   const share = `${(Math.floor((answered / all) * 1000) / 10).toFixed(1)}% of ${all} answered`;
   const latency = answered === 0 ? '' : `  p50 ${p50Ms.toFixed(1)} ms  p99 ${p99Ms.toFixed(1)} ms`;
   const reasons = Object.entries(failures).map(([kind, count]) => `${count} ${kind}`);
-  return `${share}${latency}${reasons.length === 0 ? '' : `  failed: ${reasons.join(', ')}`}`;
+  const caveat = notSimulated === undefined ? '' : ` (${notSimulated})`;
+  return `${share}${latency}${reasons.length === 0 ? '' : `  failed: ${reasons.join(', ')}`}${caveat}`;
 }

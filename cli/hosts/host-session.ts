@@ -34,6 +34,7 @@ import { readGatewayOptions } from '../live/gateway-options.ts';
 import { describeApiReach } from '../live/listen-address.ts';
 import { LiveSession } from '../live/live-session.ts';
 import type { ProcessMonitor } from '../live/serve-metrics.ts';
+import { describeSlowStart } from '../live/start-time.ts';
 import { checkDisks, measureSyncMs } from '../live/start-up.ts';
 import { prepareHeapFor, watchHeap } from '../shared/larger-heap.ts';
 import { answerForCluster } from './answer-for-cluster.ts';
@@ -164,6 +165,8 @@ export class HostSession extends LiveSession<HostOptions> {
     const view = { cluster, host, engine: liveCluster.engine, unwritableFolders, network };
     this.atEnd(monitor.observeHost(view, gateway?.gateway));
     this.atEnd(watchHeap(() => liveCluster.cluster.nodesByName.size, this.output.warn));
+    const slowStart = describeSlowStart({ ...liveCluster.cluster.spec, nodes: liveCluster.cluster.nodes });
+    if (slowStart !== undefined) this.output.warn(slowStart);
     this.atEnd(logAssumptions(liveCluster, this.output));
     monitor.setCheck('lease', () => (lease.isCertainlyValid() ? undefined : 'cut off from the other hosts'));
     monitor.setCheck('apiserver', () => findApiFailure(client, liveCluster.cluster.apiserver));

@@ -45,6 +45,7 @@ import type { MetricsAddress } from './metrics-address.ts';
 import type { PageAccess } from './page-access.ts';
 import { type ClusterToStart, decideClusterToStart } from './saved-cluster.ts';
 import { servePage } from './serve-page.ts';
+import { describeSlowStart, startTimeMs } from './start-time.ts';
 import { checkDisks, formatCount, measureSyncMs, openGateway } from './start-up.ts';
 
 /** The parsed options of `troupe up`. */
@@ -90,9 +91,6 @@ export interface DrillSite {
 
 /** The name of the cluster in the kubeconfig. */
 const contextName = 'troupe';
-/** ms of virtual time for a start, and for each node more. The run skips this time, so that nobody waits for it. */
-const startMs = 10_000;
-const startPerNodeMs = 50;
 
 /** Runs one cluster. */
 export class UpSession extends LiveSession<UpOptions> {
@@ -175,6 +173,8 @@ export class UpSession extends LiveSession<UpOptions> {
     // The verdict of a drill has the assumptions. Before it, they would give the story away.
     if (drill === undefined) this.atEnd(logAssumptions(live, this.output));
     monitor.setCheck('apiserver', () => findApiFailure(front.client, live.cluster.apiserver));
+    const slowStart = cluster.starts === 0 && describeSlowStart(cluster.spec);
+    if (slowStart) this.output.warn(slowStart);
     const names = live.cluster.spec.nodes.map(({ name }) => name);
     const firstManifests = cluster.starts === 0 ? dnsManifestsOf(cluster.requested) : [];
     const to = { link: front.client, apiserver: live.cluster.apiserver, names, firstManifests };
@@ -244,7 +244,7 @@ export class UpSession extends LiveSession<UpOptions> {
    * It begins early enough to reach real time when the start is complete, but never before the saved clock.
    */
   #clockStart({ spec }: ClusterToStart, folder: DataFolder<StoryCluster> | undefined): number {
-    return Math.max(Date.now() - startMs - startPerNodeMs * spec.nodes.length, folder?.readClock() ?? 0);
+    return Math.max(Date.now() - startTimeMs(spec), folder?.readClock() ?? 0);
   }
 
   #kubeconfigPath(): string {

@@ -3,6 +3,7 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import { every } from '../../engine/event-loop/clock.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
+import { hollowMarkOf } from '../../protocol/hollow-nodes.ts';
 import type { CloudMachine } from './cluster-document.ts';
 import type { Membership } from './membership.ts';
 
@@ -12,7 +13,9 @@ const checkEveryMs = 500;
 /** Returns the machines on a host that are not among its own nodes. */
 export function cloudMachinesOf({ nodes, spec }: Pick<Cluster, 'nodes' | 'spec'>): CloudMachine[] {
   const own = new Set(spec.nodes.map(({ name }) => name));
-  return nodes.filter(({ name }) => !own.has(name)).map(({ name, address, zone = '' }) => ({ name, address, zone }));
+  return nodes
+    .filter(({ name }) => !own.has(name))
+    .map(({ name, address, zone = '', labels }) => ({ name, address, zone, ...hollowMarkOf({ labels }) }));
 }
 
 /** Keeps the host's entry in the cluster's document up to date. Returns a function that ends it. */

@@ -94,6 +94,8 @@ export interface CloudMachine {
   readonly name: string;
   readonly address: string;
   readonly zone: string;
+  /** Only the label of a hollow node. */
+  readonly labels?: Readonly<Record<string, string>>;
 }
 
 /** A member of etcd that was started before. From then on it may only run with the same data. */

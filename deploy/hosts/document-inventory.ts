@@ -1,9 +1,10 @@
 /** The inventory that faults choose their targets from, read from the document of a cluster on several hosts. */
 
+import type { EntryCandidate } from '../../cluster/hollow-requests.ts';
 import type { ClusterInventory, InventoryMachine } from '../../faults/cluster-inventory.ts';
 import type { ComponentEntry } from '../../faults/component-table.ts';
 import { makeInventory } from '../../faults/make-inventory.ts';
-import type { TrafficNode } from '../../protocol/messages/traffic.ts';
+import { hollowMarkOf, isHollow } from '../../protocol/hollow-nodes.ts';
 import { type ClusterDocument, nodesOfHost, ownActorsOf, specOf } from './cluster-document.ts';
 import { olderHosts } from './version-skew.ts';
 
@@ -13,7 +14,13 @@ export function inventoryOfDocument(document: ClusterDocument): ClusterInventory
   const parts = entries.map(([host, entry]) => ({ host, masters: entry.roles, nodes: nodesOfHost(entry) }));
   const inventory = makeInventory(document.frame, parts);
   const ofCloud = entries.flatMap(([host, { cloudMachines = [] }]) =>
-    cloudMachines.map(({ name, zone }) => [name, { zone, hosts: [host], isOfCloud: true }] as const),
+    cloudMachines.map(
+      (one) =>
+        [
+          one.name,
+          { zone: one.zone, hosts: [host], isOfCloud: true, ...(isHollow(one) && { isHollow: true }) },
+        ] as const,
+    ),
   );
   const brought = entries
     .flatMap(([, entry]) => ownActorsOf(entry))
@@ -27,9 +34,13 @@ export function inventoryOfDocument(document: ClusterDocument): ClusterInventory
 }
 
 /** Returns the nodes of all hosts, with those of node groups. */
-export function nodesIn(document: ClusterDocument): TrafficNode[] {
+export function nodesIn(document: ClusterDocument): EntryCandidate[] {
   const ofCloud = Object.values(document.hosts).flatMap(({ cloudMachines = [] }) => cloudMachines);
-  return [...specOf(document).nodes, ...ofCloud].map(({ name, address }) => ({ name, address }));
+  return [...specOf(document).nodes, ...ofCloud].map((node) => ({
+    name: node.name,
+    address: node.address,
+    ...hollowMarkOf(node),
+  }));
 }
 
 /** Returns the hosts of a cluster that have not left it; some may be unreachable. */

@@ -4,6 +4,7 @@
  */
 
 import type { CodeVersion } from '../../engine/process/code-version.ts';
+import { isHollow } from '../../protocol/hollow-nodes.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import {
   type ClusterDocument,
@@ -17,7 +18,20 @@ import {
 } from './cluster-document.ts';
 
 /** The formats of this Troupe. `deploy/hosts/README.md` says when to change them. */
-export const exchangeFormats: ExchangeFormats = { writes: 1, reads: [1, 1] };
+export const exchangeFormats: ExchangeFormats = { writes: 1, reads: [1, 2] };
+/** What a host with hollow nodes writes. An older node controller would take their shared renewals for silence. */
+const hollowFormat = 2;
+
+/** Returns the entry of a host with the format that its nodes need. @throws HostsError if another host cannot read it */
+export function withFormatOfNodes(document: ClusterDocument, host: string, entry: HostEntry): HostEntry {
+  const { code, nodes } = entry;
+  const hasHollowNodes = nodes.some(isHollow) || document.frame.nodeGroups?.some(({ node }) => isHollow(node));
+  if (code === undefined || !hasHollowNodes) return entry;
+  const isCurrent = (other: HostEntry) =>
+    other === document.hosts[host] || (other.code !== undefined && reads(other.code.exchange, hollowFormat));
+  checkHostsAreCurrent(document, 'share a cluster with hollow nodes', isCurrent);
+  return { ...entry, code: { ...code, exchange: { ...code.exchange, writes: hollowFormat } } };
+}
 
 /**
  * The version of the commands that hosts of this Troupe answer. Version 1 has the cluster's clock, traffic, leased

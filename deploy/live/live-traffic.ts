@@ -4,15 +4,16 @@ import type { TrafficState } from '../../actors/outside/traffic/state.ts';
 import { parseTarget } from '../../actors/outside/traffic/target.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { externalMachine } from '../../cluster/cluster-part.ts';
+import {
+  type EntryCandidate,
+  entryNodesOf,
+  explainHollowEntry,
+  findHollowRequest,
+} from '../../cluster/hollow-requests.ts';
 import type { Clock } from '../../engine/event-loop/clock.ts';
+import { isHollow } from '../../protocol/hollow-nodes.ts';
 import { quantileMs } from '../../protocol/latency-buckets.ts';
-import type {
-  FailureKind,
-  TrafficInput,
-  TrafficNode,
-  TrafficNodesChanged,
-  TrafficSecond,
-} from '../../protocol/messages/traffic.ts';
+import type { FailureKind, TrafficInput, TrafficNodesChanged, TrafficSecond } from '../../protocol/messages/traffic.ts';
 import { clientAddress, controlPlaneGroup } from '../../protocol/subjects.ts';
 
 /** A request of `troupe cluster traffic`. */
@@ -44,6 +45,8 @@ export interface TrafficResults {
   /** 0 without an answer. */
   readonly p50Ms: number;
   readonly p99Ms: number;
+  /** Set if requests may have failed only because they went to a hollow node of another host. */
+  readonly notSimulated?: string;
 }
 
 /** More requests than these would make a live cluster fall behind the clock. */
@@ -60,7 +63,7 @@ export interface LiveTrafficOptions {
   readonly clock?: Pick<Clock, 'wait'>;
   /** On one of several hosts: the name and address of its n-th generator, and the nodes of all hosts. */
   readonly generator?: (number: number) => { readonly name: string; readonly address: string };
-  readonly nodes?: () => readonly TrafficNode[];
+  readonly nodes?: () => readonly EntryCandidate[];
 }
 
 type ResultCounts = Pick<TrafficSecond, 'ok' | 'failed' | 'failures' | 'latency'>;
@@ -73,6 +76,9 @@ interface Generator {
   readonly leaseMs: number | undefined;
   /** All results at the last read. */
   read: ResultCounts;
+  /** Why its results mean nothing: a request has reached a hollow node of this host. */
+  refusal?: string | undefined;
+  readonly unwatch: () => void;
   cancelLease?: (() => void) | undefined;
 }
 
@@ -95,19 +101,24 @@ export class LiveTraffic {
     const generator = this.#generators.get(name);
     if (generator === undefined) throw new Error(`there is no traffic "${name}"`);
     generator.cancelLease?.();
-    if (request.do === 'traffic-results') {
+    const { refusal } = generator;
+    if (request.do === 'traffic-results' && refusal === undefined) {
       this.#lease(name, generator);
       return this.#read(generator);
     }
     this.#generators.delete(name);
     this.#cluster.engine.stop(generator.address);
+    generator.unwatch();
+    if (request.do === 'traffic-results') throw new Error(refusal);
     return {};
   }
 
   /** Tells the generators which nodes there are now. */
-  setNodes(nodes: readonly TrafficNode[]): void {
+  setNodes(nodes: readonly EntryCandidate[]): void {
     for (const { address } of this.#generators.values())
-      this.#cluster.engine.inject<TrafficNodesChanged>(address, 'traffic.nodes-changed', { nodes });
+      this.#cluster.engine.inject<TrafficNodesChanged>(address, 'traffic.nodes-changed', {
+        nodes: entryNodesOf(nodes),
+      });
   }
 
   /** Cancels all leases. */
@@ -139,13 +150,15 @@ export class LiveTraffic {
       throw new Error(`${to} is not a URL: use one such as http://shop/ or shop.default:8080`);
     const { engine, spec } = this.#cluster;
     const nodes = this.#options.nodes?.() ?? this.#cluster.nodes;
+    const refusal = explainHollowEntry(nodes, parseTarget(to)?.host);
+    if (refusal !== undefined) throw new Error(refusal);
     const ownName = `traffic-${++this.#count}`;
     const { name = ownName, address = clientAddress(spec.name, name) } = this.#options.generator?.(this.#count) ?? {};
     const input: TrafficInput = {
       name,
       target: to,
       ratePerSecond,
-      nodes: nodes.map((node) => ({ name: node.name, address: node.address })),
+      nodes: entryNodesOf(nodes),
       dns: controlPlaneGroup(spec.name, 'dns'),
       startAt: engine.now(),
       ...(timeoutMs !== undefined && { timeoutMs }),
@@ -153,7 +166,12 @@ export class LiveTraffic {
       ...(latencyMs !== undefined && { latencyMs }),
     };
     engine.spawn(address, 'traffic', input, { machine: externalMachine });
-    const generator = { address, leaseMs, read: noResults };
+    const unwatch = engine.record({
+      dropped: (_message, receiver) => {
+        generator.refusal ??= findHollowRequest(engine, receiver)?.text;
+      },
+    });
+    const generator: Generator = { address, leaseMs, read: noResults, unwatch };
     this.#generators.set(name, generator);
     this.#lease(name, generator);
     return { name };
@@ -166,7 +184,10 @@ export class LiveTraffic {
     generator.read = sumOf(measurements.seconds, noResults);
     const { ok, failed, failures, latency } = sumOf([generator.read], before);
     const quantile = (share: number) => (ok === 0 ? 0 : quantileMs(latency, share));
-    return { answered: ok, failed, failures, p50Ms: quantile(0.5), p99Ms: quantile(0.99) };
+    const results = { answered: ok, failed, failures, p50Ms: quantile(0.5), p99Ms: quantile(0.99) };
+    const isUnwatched = (node: EntryCandidate) => isHollow(node) && !this.#cluster.nodesByName.has(node.name);
+    const notSimulated = 'pods on hollow nodes answer no request, so these may be no failures of the application';
+    return failed > 0 && this.#options.nodes?.().some(isUnwatched) ? { ...results, notSimulated } : results;
   }
 }
 

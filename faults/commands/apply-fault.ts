@@ -17,6 +17,7 @@ import { type FaultKind, faultCatalog, formOf } from '../kinds/fault-catalog.ts'
 import { isAddressPattern } from '../parse-target.ts';
 import { checkPodClients } from '../pod-client-faults.ts';
 import type { FaultSpec, FaultSpecOf, LinkSpec, TargetFields } from './fault-command.ts';
+import { checkHollowTargets } from './hollow-targets.ts';
 
 /** A fault with its target as data. */
 export interface AimedFault {
@@ -31,6 +32,7 @@ export function applyFault(
   { kind, aimedAt, parameters }: AimedFault,
   timing: FaultTiming,
 ): ActiveFault {
+  checkHollowTargets(context, kind, aimedAt);
   return faultCatalog[kind].apply(context, aimedAt as never, parameters as never, timing);
 }
 

@@ -1,6 +1,6 @@
 /** Tells whether a cluster is ready, and waits for a starting one. */
 
-import { isReady } from '../../protocol/kubernetes/conditions.ts';
+import { isNodeUp } from '../../protocol/hollow-nodes.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectChanged, ObjectWatch, RequestRefused } from '../../protocol/messages/api.ts';
 import type { ServerHealth } from '../../protocol/rest/discovery/health.ts';
@@ -33,7 +33,7 @@ export async function nodesReady(
       const { object } = (message as ObjectChanged).body;
       const name = object.metadata?.name ?? '';
       if (!awaited.has(name)) continue;
-      if (isReady(object)) ready.add(name);
+      if (isNodeUp(object)) ready.add(name);
       else ready.delete(name);
       onProgress(ready.size);
       if (ready.size === awaited.size) break;

@@ -29,6 +29,7 @@ export function useFacts(node: ShownNode): Record<string, ComponentChildren> {
   const resources = use?.resources.map((one) => [one.name, <Use key={one.name} {...one} />]) ?? [];
   const throttled = use?.throttled.map(({ name, percent }) => `${name} in ${percent}% of the periods`) ?? [];
   return {
+    Hollow: node.isHollow ? 'its pods are only statuses' : '',
     ...Object.fromEntries(resources),
     'Low on': shortagesOf(node, use).join(', '),
     Pressure: node.pressure ?? '',

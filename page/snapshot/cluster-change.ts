@@ -19,6 +19,7 @@ export interface ShownNode {
   readonly power: NodePower;
   /** How many pods fit. */
   readonly podsMax: number;
+  readonly isHollow?: true;
   /** The conditions by which the kubelet says that something is short: `MemoryPressure, DiskPressure`. */
   readonly pressure?: string;
   /** Of a new node that has not been Ready yet: until when that is no trouble. */

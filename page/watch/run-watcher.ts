@@ -4,6 +4,7 @@ import type { AddonComponent } from '../../cluster/extensions/typescript/addon-m
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { renewedNodes } from '../../protocol/hollow-nodes.ts';
 import { resourceOfKey } from '../../protocol/kubernetes/storage/storage-keys.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { KeyChanged, KeyValue, KvRanged } from '../../protocol/messages/etcd.ts';
@@ -364,7 +365,8 @@ export class RunWatcher implements Recorder {
       if (now === undefined) this.#nodes.remove(name);
       else this.#nodes.set(now as Node, atMs, Date.parse(now.metadata.creationTimestamp ?? '') - this.#epochMs);
     } else if (resource === 'services') this.#setService(key, now as Service | undefined);
-    else if (key.includes('/kube-node-lease/') && now !== undefined) this.#nodes.renew(name, atMs);
+    else if (key.includes('/kube-node-lease/') && now !== undefined)
+      for (const node of renewedNodes(now)) this.#nodes.renew(node, atMs);
   }
 
   #setService(key: string, service: Service | undefined): void {

@@ -1,6 +1,7 @@
 /** The nodes of a run: what the API says of each, whether it really runs, and how long its silence goes unnoticed. */
 
 import { leaseKey } from '../../protocol/fast-forward.ts';
+import { isHollow } from '../../protocol/hollow-nodes.ts';
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import { nodeStatus } from '../../protocol/kubernetes/kinds/core/node.ts';
 import { fieldsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
@@ -76,6 +77,7 @@ export class WatchedNodes {
       power: powerOf(watched),
       podsMax: Number(textOf(fieldsOf(node.status?.allocatable).pods)) || 110,
       ...pressureOf(node),
+      ...(isHollow(node.metadata) && { isHollow: true }),
     });
   }
 
@@ -123,7 +125,7 @@ export class WatchedNodes {
   /** Reads what is used on all nodes. */
   readUses(read: NodeUseReader): void {
     for (const [name, watched] of this.#nodes) {
-      if (watched.shown === undefined) continue;
+      if (watched.shown === undefined || watched.shown.isHollow) continue;
       const use = read(name);
       if (isSameUse(watched.use, use)) continue;
       watched.use = use;

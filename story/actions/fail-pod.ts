@@ -5,7 +5,7 @@ import type { Container, Pod } from '../../protocol/objects.ts';
 import { podAddress } from '../../protocol/subjects.ts';
 import type { PodChoice } from '../format/target.ts';
 import { recordFault } from '../play/actions/fault-effect.ts';
-import { choosePods } from '../play/choose-targets.ts';
+import { checkFullNode, choosePods } from '../play/choose-targets.ts';
 import { noteFaultBegin } from '../play/fault-phases.ts';
 import type { FaultEffect } from '../play/fault-record.ts';
 import { type ActionContext, addToTimeline } from '../play/run-context.ts';
@@ -29,6 +29,7 @@ export const failPod: ActionDefinition<{ pod: PodChoice }> = {
   noun: undefined,
   perform(context, value) {
     const pods = choosePods(context, value.pod);
+    for (const { spec } of pods) checkFullNode(context, spec.nodeName ?? '');
     noteFaultBegin(context);
     const effects = pods.map((one) => replaceImages(context, one));
     addToTimeline(context, 'fault', recordFault(context, 'fail', effects).what);

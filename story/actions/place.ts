@@ -4,7 +4,7 @@ import type { ManifestPlace, ManifestRemove } from '../../protocol/messages/mani
 import type { Pod } from '../../protocol/objects.ts';
 import { nodeAddress } from '../../protocol/subjects.ts';
 import type { NodeChoice } from '../format/target.ts';
-import { chooseNodes } from '../play/choose-targets.ts';
+import { checkFullNode, chooseNodes } from '../play/choose-targets.ts';
 import type { ActionContext } from '../play/run-context.ts';
 import { objectSchema, textSchema } from '../schema/schema-builders.ts';
 import { node } from '../schema/target.ts';
@@ -50,6 +50,7 @@ export const remove: ActionDefinition<{ node: NodeChoice; file: string }> = {
   },
 };
 
-function kubeletOf({ cluster }: ActionContext, node: string): string {
-  return nodeAddress(cluster.spec.name, node, 'kubelet');
+function kubeletOf(context: ActionContext, node: string): string {
+  checkFullNode(context, node);
+  return nodeAddress(context.cluster.spec.name, node, 'kubelet');
 }

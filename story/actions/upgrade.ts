@@ -4,6 +4,7 @@ import { controlPlaneMachine } from '../../cluster/cluster-part.ts';
 import type { Waits } from '../../cluster/kubectl/pass-time.ts';
 import { versionsOf } from '../../cluster/upgrades.ts';
 import { controlPlaneComponents } from '../../faults/fault-target.ts';
+import { isHollow } from '../../protocol/hollow-nodes.ts';
 import { refuseUpgrade } from '../../protocol/version-skew.ts';
 import { explainVersion, readVersion } from '../../protocol/versions.ts';
 import { controlPlaneOrder, type NodeAgent, nodeAgents, type Upgrade } from '../format/action-fields.ts';
@@ -99,7 +100,8 @@ function planUpgrade(context: ActionContext, upgrade: Upgrade): UpgradePlan {
       },
     };
   }
-  const ofNodes = { kubelet: nodes, 'kube-proxy': cluster.replacementOf('kube-proxy') ? [] : nodes };
+  const fullNodes = nodes.filter((name) => !isHollow(cluster.nodesByName.get(name)));
+  const ofNodes = { kubelet: nodes, 'kube-proxy': cluster.replacementOf('kube-proxy') ? [] : fullNodes };
   const runNodes = (to: string) =>
     upgradeNodes(context, nodes, to, { batch, isDrained: upgrade.drain ?? true, isReplaced: upgrade.replace ?? false });
   if (component === undefined && upgrade.node !== undefined) return { title, places: ofNodes, run: runNodes };

@@ -53,6 +53,8 @@ export class VerdictEffects {
   /** Returns how omissions of one name can have changed the verdict; undefined where nothing in the run points to it. */
   of(name: AssumptionName, omissions: readonly Omission[]): string | undefined {
     if (name === 'traffic') return 'no request of it was sent, so none could fail';
+    if (name === 'hollow-nodes' && omissions.some(({ subject }) => subject === 'pods'))
+      return 'it says nothing about the programs of these pods';
     const workloads = [...new Set(omissions.flatMap((one) => this.#workloadsOf(one)))];
     return this.#course.hasPassed ? this.#ofPass(name, workloads) : this.#ofFailure(name, workloads);
   }

@@ -43,7 +43,10 @@ test('custom objects are named once, except those that a client watches', () => 
 });
 
 test('a Go program is taken to act on the custom kinds that it watches, but not on built-in ones', () => {
-  const reported = new ReportedOmissions(clusterSpecOf({ name: 'a' }), { isPaused: () => false });
+  const reported = new ReportedOmissions(clusterSpecOf({ name: 'a' }), {
+    isPaused: () => false,
+    inputOf: () => undefined,
+  });
   const watch = (from: string, resource: string) =>
     reported.delivered({ type: 'object.watch', from, body: { resource, user: { name: 'a' } } } as Message, 'a');
   const container = 'c.node.node-1.pod.1234.container.manager';

@@ -2,6 +2,7 @@
 
 import { isOutside } from '../../actors/network/resolver/outside-names.ts';
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
+import { findHollowRequest } from '../../cluster/hollow-requests.ts';
 import type { FaultBoundary } from '../../engine/core/faults.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -23,13 +24,15 @@ const keptMax = 1000;
 export class ReportedOmissions implements Recorder {
   /** The resources that clients outside the cluster have watched, and the custom ones that Go programs in pods have. */
   readonly watched = new Set<string>();
+  /** What is said of the first request that has reached a hollow node. No result of a request means anything after it. */
+  hollowRequest: string | undefined;
   private readonly byName = new Map<string, Map<string, Omission>>();
   /** By the key of an omission: the UIDs of some pods that have reported it. */
   private readonly pods = new Map<string, Set<string>>();
   readonly #apiServers: number;
-  readonly #engine: Pick<Engine, 'isPaused'>;
+  readonly #engine: Pick<Engine, 'isPaused' | 'inputOf'>;
 
-  constructor({ controlPlane }: ClusterSpec, engine: Pick<Engine, 'isPaused'>) {
+  constructor({ controlPlane }: ClusterSpec, engine: Pick<Engine, 'isPaused' | 'inputOf'>) {
     this.#engine = engine;
     this.#apiServers = controlPlane.apiserver;
   }
@@ -71,12 +74,21 @@ export class ReportedOmissions implements Recorder {
     }
   }
 
+  dropped(_message: Message, receiver: string): void {
+    const omission = findHollowRequest(this.#engine, receiver);
+    if (omission !== undefined) this.#add(omission);
+  }
+
   faultReported(_what: string, _atMs: number, boundary?: FaultBoundary): void {
     if (boundary?.isOnApiPath && this.#apiServers > 1)
       this.#add({ name: 'api-connections', subject: 'kube-apiserver' });
   }
 
   #add(omission: Omission, podUid?: string): void {
+    if (omission.name === 'hollow-nodes' && omission.subject === 'requests') {
+      if (this.hollowRequest !== undefined) return;
+      this.hollowRequest = omission.text;
+    }
     const kept = this.byName.get(omission.name) ?? new Map<string, Omission>();
     this.byName.set(omission.name, kept);
     const key = keyOfOmission(omission);

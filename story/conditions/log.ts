@@ -1,7 +1,11 @@
 /** The condition `log`: how many lines with a text containers or add-ons have logged since the beginning of the run. */
 
+import { describeHollow, fullNodeFix, isHollow } from '../../protocol/hollow-nodes.ts';
+import { matchesPattern } from '../../protocol/star-pattern.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import type { LogCondition } from '../format/condition-fields.ts';
+import type { ConditionContext } from '../play/run-context.ts';
+import { StoryError } from '../play/story-error.ts';
 import { count, type FieldSchemas, objectSchema, textSchema } from '../schema/schema-builders.ts';
 import { describeComparison, parseComparison, satisfies } from '../value-formats.ts';
 import { isSingular, joinWords } from './counts.ts';
@@ -40,8 +44,9 @@ export const log: ConditionDefinition<LogCondition> = {
       addon ?? (pod === undefined ? 'any pod' : `pod ${pod}`),
     ),
 
-  evaluate({ logs }, condition) {
-    const { found, last, hasSource } = logs.read(condition);
+  evaluate(context, condition) {
+    if (condition.addon === undefined) checkFullNodes(context, condition);
+    const { found, last, hasSource } = context.logs.read(condition);
     const holds = satisfies(parseComparison(condition.count ?? '>= 1'), found);
     const lines = plural(found, 'such line', 'such lines');
     if (!hasSource) return { holds, seen: `${lines}: ${noSource}` };
@@ -55,3 +60,12 @@ export const log: ConditionDefinition<LogCondition> = {
 
   begin: (context, condition) => context.logs.listen(context, condition),
 };
+
+/** @throws StoryError if a pod whose log is meant has none, since it is on a hollow node */
+function checkFullNodes({ view, cluster }: ConditionContext, { pod = '*' }: LogCondition): void {
+  for (const { metadata, spec } of view.pods) {
+    const { nodeName = '' } = spec;
+    if (isHollow(cluster.nodesByName.get(nodeName)) && matchesPattern(pod, metadata.name))
+      throw new StoryError(`pod ${metadata.name} has no log, since ${describeHollow(nodeName)}: ${fullNodeFix}`);
+  }
+}

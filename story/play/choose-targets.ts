@@ -1,6 +1,7 @@
 /** Selects nodes and pods when a step runs: by name, by labels, or by the pods they run. */
 
 import { parsePods } from '../../faults/parse-target.ts';
+import { describeHollow, isHollow } from '../../protocol/hollow-nodes.ts';
 import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, Node, OwnerReference, Pod } from '../../protocol/objects.ts';
 import { byName } from '../../protocol/text/lists.ts';
@@ -29,7 +30,7 @@ export function chooseNodes(context: TargetContext, choice: NodeChoice): string[
 /** Returns the name of a node. A group of steps may not have given it yet. */
 function nodeNamed({ names, cluster }: TargetContext, name: string): string {
   const node = names.get(name) ?? name;
-  if (cluster.nodes.some((one) => one.name === node)) return node;
+  if (cluster.nodesByName.has(node)) return node;
   throw new StoryError(`there is no node "${name}" yet`);
 }
 
@@ -169,4 +170,9 @@ function isPodOf({ view, kinds }: TargetContext, pod: Pod, workload: string): bo
     object = view.find(groupResource(kind), kind.namespaced ? (pod.metadata.namespace ?? 'default') : '', owner.name);
   }
   return false;
+}
+
+/** @throws StoryError if a node is hollow, for an action that needs its containers */
+export function checkFullNode({ cluster }: TargetContext, node: string): void {
+  if (isHollow(cluster.nodesByName.get(node))) throw new StoryError(`${describeHollow(node)}: choose a full node`);
 }

@@ -3,12 +3,21 @@
 import { unbatchedMax } from '../../actors/control-plane/apiserver/watch/batches.ts';
 import type { KnownEndpoints } from '../../actors/network/known-endpoints.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { isHollow } from '../../protocol/hollow-nodes.ts';
 import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import { isEndpointReady } from '../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
 import { splitKey } from '../../protocol/kubernetes/meta.ts';
 import type { Balancing } from '../../protocol/messages/cloud.ts';
 import { groupBy } from '../../protocol/multimap.ts';
-import type { DaemonSet, EndpointSlice, KubernetesObject, Pod, ReplicaSet, Service } from '../../protocol/objects.ts';
+import type {
+  DaemonSet,
+  EndpointSlice,
+  KubernetesObject,
+  Node,
+  Pod,
+  ReplicaSet,
+  Service,
+} from '../../protocol/objects.ts';
 import { containerAddress, controlPlaneAddress, nodeAddress, pauseAddress } from '../../protocol/subjects.ts';
 import { slicesResource } from './cluster-view.ts';
 import type { RunState } from './run-state.ts';
@@ -33,9 +42,15 @@ export function isRoutingBehind(context: LagContext): boolean {
 
 /** Returns whether a deleted pod still runs. */
 export function hasTerminatingPod(context: LagContext): boolean {
-  return context.view.pods.some(
-    (pod) => pod.metadata.deletionTimestamp !== undefined && runs(context.engine, actorsOf(context, pod).pause),
-  );
+  const isRunning = (pod: Pod) =>
+    isOnHollowNode(context, pod)
+      ? pod.status?.phase === 'Running' && runs(context.engine, actorsOf(context, pod).kubelet)
+      : runs(context.engine, actorsOf(context, pod).pause);
+  return context.view.pods.some((pod) => pod.metadata.deletionTimestamp !== undefined && isRunning(pod));
+}
+
+function isOnHollowNode({ cluster }: LagContext, { spec: { nodeName = '' } }: Pod): boolean {
+  return isHollow(cluster.nodesByName.get(nodeName));
 }
 
 function runs(engine: Engine, address: string): boolean {
@@ -61,14 +76,22 @@ function isSimulated({ engine, cluster }: LagContext, node: string): boolean {
   return engine.inputOf(nodeAddress(cluster.spec.name, node, 'kubelet')) !== undefined;
 }
 
+/** Returns the full nodes that are Ready. */
 function readyNodes(context: LagContext): string[] {
-  const names = context.view.nodes.filter(isReady).map(({ metadata }) => metadata.name);
+  const full = context.view.nodes.filter(({ metadata }) => !isHollow(metadata));
+  const names = full.filter(isReady).map(({ metadata }) => metadata.name);
   return names.filter((name) => isSimulated(context, name));
 }
 
 function hasDeadReadyNode(context: LagContext): boolean {
   const { engine, cluster } = context;
   const agents = ['kubelet', 'runtime', 'network', 'kube-proxy'] as const;
+  const isDeadHollow = (node: Node) =>
+    isHollow(node.metadata) &&
+    !engine.isUp(node.metadata.name) &&
+    isReady(node) &&
+    isSimulated(context, node.metadata.name);
+  if (context.view.nodes.some(isDeadHollow)) return true;
   return readyNodes(context).some((node) =>
     agents.some((agent) => isDown(engine, nodeAddress(cluster.spec.name, node, agent))),
   );
@@ -127,12 +150,13 @@ function holdsSandbox(engine: Engine, pause: string): boolean {
 
 function hasDeadReadyPod(context: LagContext): boolean {
   const { engine, view } = context;
-  return servingPods(context).some(
-    (pod) =>
-      view.find('nodes', '', pod.spec.nodeName ?? '') === undefined ||
-      !holdsSandbox(engine, actorsOf(context, pod).pause) ||
-      actorsOf(context, pod).containers.some((container) => programOf(engine, container) === undefined),
-  );
+  return servingPods(context).some((pod) => {
+    const node = view.find('nodes', '', pod.spec.nodeName ?? '');
+    if (node === undefined) return true;
+    const { kubelet, pause, containers } = actorsOf(context, pod);
+    if (isHollow(node.metadata)) return !runs(engine, kubelet);
+    return !holdsSandbox(engine, pause) || containers.some((container) => programOf(engine, container) === undefined);
+  });
 }
 
 /** Returns whether a pod is ready before its program listens. */

@@ -1,10 +1,13 @@
 /** Tests whether targets answer: one request a second over the real data path, as long as a condition needs it. */
 
+import { parseTarget } from '../../actors/outside/traffic/target.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { externalMachine } from '../../cluster/cluster-part.ts';
+import { entryNodesOf, explainHollowEntry } from '../../cluster/hollow-requests.ts';
 import type { ExternalActor } from '../../engine/external-actor.ts';
 import type { TrafficAnswered, TrafficAsk, TrafficInput } from '../../protocol/messages/traffic.ts';
 import { controlPlaneGroup } from '../../protocol/subjects.ts';
+import { StoryError } from './story-error.ts';
 
 /** The last result for a target. */
 export interface ProbeAnswer {
@@ -37,6 +40,8 @@ export class HttpProbes {
   /** Returns the last result for a target if it is not older than `sinceMs`. Sends a new request when one is due. */
   resultOf(target: string, sinceMs: number): ProbeAnswer | undefined {
     const now = this.cluster.engine.now();
+    const refusal = !this.probes.has(target) && explainHollowEntry(this.cluster.nodes, parseTarget(target)?.host);
+    if (refusal) throw new StoryError(refusal);
     const probe = this.probes.get(target) ?? { askedAt: Number.NEGATIVE_INFINITY, request: 0 };
     this.probes.set(target, probe);
     const isDue = now >= probe.askedAt + intervalMs && probe.request === 0;
@@ -60,7 +65,7 @@ export class HttpProbes {
       name: 'probe',
       target: '-',
       ratePerSecond: 0,
-      nodes: nodes.map(({ name, address }) => ({ name, address })),
+      nodes: entryNodesOf(nodes),
       dns: controlPlaneGroup(spec.name, 'dns'),
       startAt: engine.now(),
     };

@@ -1,8 +1,6 @@
 /** Plays a story: starts its cluster, runs its steps and checks its expectations. */
 
 import type { ActorDefinition } from '../../protocol/actor.ts';
-import { isReady } from '../../protocol/kubernetes/conditions.ts';
-import type { Node } from '../../protocol/objects.ts';
 import { applying } from '../actions/apply.ts';
 import type { Assumption } from '../assumptions/assumption.ts';
 import type { RunCourse } from '../assumptions/effects.ts';
@@ -22,6 +20,7 @@ import { parseMs } from '../value-formats.ts';
 import { reportEarlyEnds } from './actions/fault-effect.ts';
 import { ClaimChecker } from './claims/claim-checker.ts';
 import { arePhasesDue, finishFaultPhases, updatePhases } from './fault-phases.ts';
+import { untilNodesReady } from './first-nodes.ts';
 import { addToTimeline, elapsed, type RunContext } from './run-context.ts';
 import type { RunObserver } from './run-observer.ts';
 import { costOf, outcomeOf } from './run-outcome.ts';
@@ -34,8 +33,6 @@ import { printTables } from './tables.ts';
 import { isAwaitingRoutes } from './traffic-start.ts';
 import { pollIntervalMs, resolutionMs, untilTime, untilTrue, type WaitGenerator } from './waits.ts';
 
-/** How long the run waits for nodes to become Ready before the story continues without them, in ms. */
-const nodesTimeoutMs = 60_000;
 /** How long the API server may take to start, in ms. */
 const apiServerTimeoutMs = 600_000;
 /** How long a run that ends at a failure goes on, in ms. By then the API shows which containers have exited. */
@@ -203,7 +200,7 @@ export class StoryRun {
     const script = this.preparedStory;
     yield* untilTrue(stage, () => stage.kubectl.isServed(), apiServerTimeoutMs, 'the API server never responded');
     // Users normally come to a cluster that is up. If some nodes do not become Ready, that is part of the story.
-    yield* untilTrue(stage, () => areNodesReady(stage), nodesTimeoutMs);
+    yield* untilNodesReady(stage);
     const leftOut = script.manifests.leftOut.filter(({ action }) => action === undefined);
     yield* applying(stage, script.manifests.first, leftOut);
     this.isBeginning = false;
@@ -328,6 +325,8 @@ export class StoryRun {
     const failure = this.failure;
     this.failure = undefined;
     if (failure !== undefined) throw failure;
+    const { hollowRequest } = stage.assumptions.recorder;
+    if (hollowRequest !== undefined) throw new StoryError(hollowRequest);
     this.tasks.runDue(engine.now());
     this.hooks.witness?.afterEvent?.(engine);
     stage.changes.sendDue();
@@ -382,11 +381,4 @@ function stopOf(context: RunContext, error: StoryError): EarlyStop {
   return error instanceof StepTimeout
     ? { ...stop, timedOut: error.wait, ...(error.asks && { asks: error.asks }) }
     : stop;
-}
-
-function areNodesReady({ view, cluster }: RunContext): boolean {
-  return cluster.nodes.every(({ name }) => {
-    const node = view.find<Node>('nodes', '', name);
-    return node !== undefined && isReady(node);
-  });
 }

@@ -1,8 +1,10 @@
 /** Sends traffic, and measures its results before, during and after faults. */
 
 import { firstOpenSecond, openRequestTimes, type TrafficState } from '../../actors/outside/traffic/state.ts';
+import { parseTarget } from '../../actors/outside/traffic/target.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { externalMachine } from '../../cluster/cluster-part.ts';
+import { entryNodesOf, explainHollowEntry } from '../../cluster/hollow-requests.ts';
 import type { ExternalActor } from '../../engine/external-actor.ts';
 import { quantileMs } from '../../protocol/latency-buckets.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
@@ -31,6 +33,7 @@ import {
   placeSeconds,
   type RunPhases,
 } from './request-places.ts';
+import { StoryError } from './story-error.ts';
 
 /** All requests, for the results at the end. */
 const wholeRun: RequestWindow = { fromMs: 0, countsOverdue: true };
@@ -61,7 +64,9 @@ export class TrafficMeter {
 
   /** Starts a flow of requests; `startMs` is when the story began. */
   start(plan: TrafficPlan, startMs: number): void {
-    const { engine, spec } = this.#cluster;
+    const { engine, spec, nodes } = this.#cluster;
+    const refusal = explainHollowEntry(nodes, plan.node, parseTarget(plan.to)?.host);
+    if (refusal !== undefined) throw new StoryError(refusal);
     const input: TrafficInput = {
       name: plan.name,
       target: plan.to,
@@ -163,7 +168,7 @@ export class TrafficMeter {
   }
 
   get #nodes(): TrafficNode[] {
-    return this.#cluster.nodes.map(({ name, address }) => ({ name, address }));
+    return entryNodesOf(this.#cluster.nodes);
   }
 
   #address(name: string): string {

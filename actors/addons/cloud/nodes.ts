@@ -12,11 +12,16 @@ import type { Node } from '../../../protocol/objects.ts';
 import { childAddress } from '../../../protocol/subjects.ts';
 import { deleteObject } from '../../client-go/api-calls.ts';
 import { recordEvent, referenceTo } from '../../client-go/event-recorder.ts';
-import { applyChanges, type Store } from '../../client-go/store.ts';
+import { applyChanges, byIndex, type Indexers, type Store } from '../../client-go/store.ts';
 import { endMachine, forgetMachine, orderMachine } from './machines.ts';
 import { watchHealth, watchHeartbeats } from './repairs.ts';
 import type { CloudSelf } from './state.ts';
 import { orderErrorOf } from './troubles.ts';
+
+const nodeIndexers: Indexers<Node> = {
+  address: ({ status }) =>
+    (status?.addresses ?? []).flatMap(({ type, address }) => (type === 'Hostname' ? [] : address)),
+};
 
 /** Watches all Nodes from now on. */
 export function watchNodes(self: CloudSelf): void {
@@ -30,7 +35,7 @@ export function handleNodes(self: CloudSelf, { body }: InformerChanged): void {
   const { nodes, machines, refused } = self.state;
   let isOrdered = false;
   // First all, so that each new machine can avoid the addresses of all others.
-  applyChanges(nodes, body.changes);
+  applyChanges(nodes, body.changes, nodeIndexers);
   for (const change of body.changes) {
     const node = change.object as Node;
     const { name, uid = '' } = node.metadata;
@@ -52,9 +57,9 @@ export function handleNodes(self: CloudSelf, { body }: InformerChanged): void {
 
 /** Removes a declared address that another Node has, as where several are made from one template. */
 function withFreeAddress(nodes: Store<Node>, { address, ...config }: DeclaredMachine): DeclaredMachine {
-  const isTaken = ({ metadata, status }: Node) =>
-    metadata.name !== config.name && status?.addresses?.some((one) => one.address === address) === true;
-  return address === undefined || [...nodes.objects.values()].some(isTaken) ? config : { ...config, address };
+  if (address === undefined) return config;
+  const owners = byIndex(nodes, 'address', address);
+  return owners.size > Number(owners.has(config.name)) ? config : { ...config, address };
 }
 
 /** Reports on a Node why its machine does not start. */

@@ -5,9 +5,16 @@ import { reportOmission } from '../../../protocol/assumptions.ts';
 import { leaseKey } from '../../../protocol/fast-forward.ts';
 import { describeHollow, fullNodeFix, hollowNodeKind } from '../../../protocol/hollow-nodes.ts';
 import type { InformerChanged, InformerSynced } from '../../../protocol/messages/informer.ts';
-import type { ContainerFind, ContainerUnfound, NodePods, NodePodsGiven } from '../../../protocol/messages/streaming.ts';
+import type { ShutdownProgress } from '../../../protocol/messages/node-shutdown.ts';
+import type {
+  ContainerFind,
+  ContainerUnfound,
+  NodePods,
+  NodePodsGiven,
+  NodeStats,
+} from '../../../protocol/messages/streaming.ts';
 import type { RenewalsShared } from '../../../protocol/messages/system.ts';
-import type { Node } from '../../../protocol/objects.ts';
+import type { Node, Pod } from '../../../protocol/objects.ts';
 import { nodeOf } from '../../../protocol/subjects.ts';
 import { earliestDeadline } from '../../client-go/deadline-heap.ts';
 import { startInformer } from '../../client-go/informer/start-informer.ts';
@@ -25,6 +32,10 @@ export const hollowNode = defineActor({
   kind: hollowNodeKind,
   machine,
   initialState,
+  readings: {
+    pods: (self) => listPods(self),
+    shutdown: ({ boot, state }): ShutdownProgress => ({ boot, delayMs: 1000, isOver: state.isShutDown === true }),
+  },
   fastForward: {
     renews: {
       delay: 'renewInterval',
@@ -78,14 +89,13 @@ export const hollowNode = defineActor({
         syncWaitingPods(self);
       },
       removeImages,
-      refuseContainer: (self, event: ContainerFind) => {
+      refuseContainer: (self, event: ContainerFind | NodeStats) => {
         const message = `${describeHollow(self.state.input.node.name)}: ${fullNodeFix}`;
         self.reply<ContainerUnfound>(event, 'container.unfound', { code: 400, message });
       },
-      replyPods: (self, event: NodePods) => {
-        const pods = [...(self.state.pods?.byUid.values() ?? [])].map(({ pod }) => pod);
-        self.reply<NodePodsGiven>(event, 'node.pods-given', { pods });
-      },
+      replyPods: (self, event: NodePods) =>
+        self.reply<NodePodsGiven>(event, 'node.pods-given', { pods: listPods(self) }),
+      shutDown,
     },
     guards: {
       isAbout: (_self, event, { what }) => event.note?.about === what,
@@ -145,4 +155,14 @@ function storeSharedRenewals(self: HollowSelf, { body: { addresses } }: Renewals
   const text =
     'healthy hollow nodes share their renewals, so most of their Leases look expired to your own clients; kubelet.send-all-renewals sends them all';
   if (addresses.length > 0) reportOmission(self, { name: 'hollow-nodes', subject: 'renewals', text });
+}
+
+function listPods({ state }: Pick<HollowSelf, 'state'>): Pod[] {
+  return [...(state.pods?.byUid.values() ?? [])].map(({ pod }) => pod);
+}
+
+function shutDown(self: HollowSelf): void {
+  self.state.isShutDown = true;
+  const text = 'the shutdown of a hollow node is simulated as a power cut';
+  reportOmission(self, { name: 'hollow-nodes', subject: 'shutdown', text });
 }

@@ -11,8 +11,9 @@ import { actions, delays, guards, isAbout } from '../../../protocol/declare-name
 import type { WithNote } from '../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
 import type { InformerChanged, InformerSynced } from '../../../protocol/messages/informer.ts';
+import type { NodeShutdown } from '../../../protocol/messages/node-shutdown.ts';
 import type { ImageFetched, ImageUnavailable } from '../../../protocol/messages/registry.ts';
-import type { ContainerFind, NodePods } from '../../../protocol/messages/streaming.ts';
+import type { ContainerFind, NodePods, NodeStats } from '../../../protocol/messages/streaming.ts';
 import type { FastForwardSwitched, RenewalsShared, RequestExpired } from '../../../protocol/messages/system.ts';
 import { setup } from '../../../protocol/setup.ts';
 import { leaseRegion } from '../kubelet/heartbeat/lease-region.ts';
@@ -35,6 +36,8 @@ type Event =
   | InformerSynced
   | ContainerFind
   | NodePods
+  | NodeStats
+  | NodeShutdown
   | ImagesRemove
   | RenewalsShared
   | FastForwardSwitched
@@ -74,6 +77,7 @@ export const machine = setup({
     'removeImages',
     'refuseContainer',
     'replyPods',
+    'shutDown',
   ),
   guards: guards('isAbout', 'isAdopted', 'isRegistering', 'isAnythingDue'),
   delays: delays('bootTime', 'registrationBackOff', 'renewInterval', 'leaseBackOff', 'statusFrequency', 'untilNextDue'),
@@ -87,6 +91,8 @@ export const machine = setup({
     'fast-forward.switched': {},
     'images.remove': { actions: 'removeImages' },
     'container.find': { actions: 'refuseContainer' },
+    'node.stats': { actions: 'refuseContainer' },
+    'node.shutdown': { actions: 'shutDown' },
     'node.pods': { actions: 'replyPods' },
   },
   states: {

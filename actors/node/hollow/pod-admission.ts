@@ -55,7 +55,7 @@ export function admitPod(self: HollowSelf, pod: Pod): HollowPod {
 }
 
 const statusesOnly =
-  'pods on hollow nodes are only statuses: no probe or hook runs, no volume, Secret or ConfigMap is read, and they use no CPU or memory and have no metrics';
+  'pods on hollow nodes are only statuses: they run no program, probe or hook, mount no volume, read no Secret or ConfigMap, and have no metrics and no Events of a kubelet';
 
 function findRejection(self: HollowSelf, pod: Pod) {
   const { used, podCount, ports } = podsOf(self);

@@ -28,6 +28,7 @@ export interface HollowState extends HeartbeatState {
   /** Most nodes of a large cluster never have a pod, so these are made at their first use. */
   pods: HollowPods | undefined;
   images: Map<string, HollowImage> | undefined;
+  isShutDown?: true;
 }
 
 /** The pods of a node by their uid, their deadlines, and what they occupy. */

@@ -11,7 +11,7 @@ import {
   type Quantity,
   subtractQuantities,
 } from '../../../protocol/kubernetes/quantity.ts';
-import { memoizeByPair } from '../../../protocol/memoize.ts';
+import { memoizeByObject, memoizeByPair } from '../../../protocol/memoize.ts';
 import type { EvictionSignal, RuntimeCondition } from '../../../protocol/messages/cri.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';
 import { gpuLabels } from '../../../protocol/node-gpus.ts';
@@ -55,9 +55,10 @@ export interface NodeFacts {
 type Quantities = Readonly<Record<string, string | undefined>>;
 
 /** Returns the machine's capacity in canonical form. */
-function capacityOf({ capacity }: NodeConfig): Record<string, string> {
-  return Object.fromEntries(Object.entries(capacity).map(([name, amount]) => [name, canonicalQuantity(amount)]));
-}
+const capacityOf = memoizeByObject(
+  ({ capacity }: NodeConfig): Record<string, string> =>
+    Object.fromEntries(Object.entries(capacity).map(([name, amount]) => [name, canonicalQuantity(amount)])),
+);
 
 /** Returns what the scheduler can give to pods: their limit without the hard eviction thresholds and the huge pages. */
 export const allocatableOf = memoizeByPair(

@@ -1,5 +1,6 @@
 /** What has happened to the pods, Services and nodes of a recorded run, and when. */
 
+import { renewedNodes } from '../../../protocol/hollow-nodes.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KeyEvent, KeyValue } from '../../../protocol/messages/etcd.ts';
@@ -102,13 +103,13 @@ export class ObjectCourses {
       for (const ip of [spec?.clusterIP, ...(status?.loadBalancer?.ingress ?? []).map((one) => one.ip)])
         if (ip) this.servicesOfAddresses.set(ip, course);
     } else if (object.kind === 'Node') {
-      const { silences, renewedMs } = this.#nodeOf(object);
+      const { silences, renewedMs } = this.#nodeOf(object.metadata.name);
       const isSilent = (object as Node).status?.conditions?.some(
         (one) => one.type === 'Ready' && one.status === 'Unknown',
       );
       addIfChanged(silences, when, isSilent ? renewedMs : undefined);
     } else if (object.metadata.namespace === 'kube-node-lease' && (object as Lease).spec?.renewTime !== undefined)
-      this.#nodeOf(object).renewedMs = atMs;
+      for (const node of renewedNodes(object)) this.#nodeOf(node).renewedMs = atMs;
   }
 
   #addPod(pod: Pod, isGone: boolean, when: Revision): void {
@@ -146,7 +147,7 @@ export class ObjectCourses {
     });
   }
 
-  #nodeOf({ metadata: { name = '' } }: KubernetesObject): NodeCourse {
+  #nodeOf(name: string): NodeCourse {
     return getOrCreate(this.nodes, name, () => ({ silences: [], renewedMs: Number.NEGATIVE_INFINITY }));
   }
 }

@@ -1,8 +1,10 @@
 /** Collects what the runner of a story has to know of a host: actors, commits, messages, logs and traffic. */
 
 import { firstOpenSecond, openRequestTimes, type TrafficState } from '../../../actors/outside/traffic/state.ts';
+import { findHollowRequest } from '../../../cluster/hollow-requests.ts';
 import type { Recorder, SpawnedActor } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
+import { omissionMessage } from '../../../protocol/assumptions.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { isEventResource } from '../../../protocol/kubernetes/kinds/events/event-v1.ts';
 import type { Message } from '../../../protocol/message.ts';
@@ -111,6 +113,10 @@ export class HostObserver {
       delivered: (message, receiver) => {
         touch(receiver);
         if (this.#isNeeded(message, receiver)) this.add({ is: 'delivered', message: plainMessage(message), receiver });
+      },
+      dropped: (_message, address) => {
+        const omission = findHollowRequest(this.#engine, address);
+        if (omission) this.add({ is: 'logged', address, level: 'debug', text: omissionMessage, fields: { omission } });
       },
       timerFired: touch,
       logged: (address, level, text, fields) => {

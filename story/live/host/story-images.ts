@@ -1,5 +1,6 @@
 /** Gives a host the images of a story: its registry serves them, and its nodes pull them anew, as in a new cluster. */
 
+import type { HollowState } from '../../../actors/node/hollow/state.ts';
 import type { ImagesRemove } from '../../../actors/node/runtime/image-list.ts';
 import type { RuntimeState } from '../../../actors/node/runtime/state.ts';
 import type { RegistryInput } from '../../../actors/outside/registry/actor.ts';
@@ -7,6 +8,7 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import { externalMachine } from '../../../cluster/cluster-part.ts';
 import type { RegistryImage } from '../../../protocol/container-program.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
+import { isHollow } from '../../../protocol/hollow-nodes.ts';
 import { nodeAddress } from '../../../protocol/subjects.ts';
 import type { HostDescription } from '../story-protocol.ts';
 
@@ -48,5 +50,15 @@ export function useImages(cluster: Cluster, images: readonly RegistryImage[]): (
     const ids = unused.map(({ imageId }) => imageId);
     if (ids.length > 0) engine.inject<ImagesRemove>(address, 'images.remove', { ids });
   }
+  removeHollowImages(cluster);
   return () => serve(before);
+}
+
+function removeHollowImages({ engine, spec, nodes }: Cluster): void {
+  for (const { name } of nodes.filter(isHollow)) {
+    const address = nodeAddress(spec.name, name, 'kubelet');
+    const images = engine.processOf(address) === '' ? undefined : (engine.selfOf(address).state as HollowState).images;
+    const ids = [...(images?.values() ?? [])].flatMap(({ pulled }) => pulled?.imageId ?? []);
+    if (ids.length > 0) engine.inject<ImagesRemove>(address, 'images.remove', { ids });
+  }
 }

@@ -118,9 +118,14 @@ function customResourceOf({ kinds }: ActionContext, { resource }: MessageSelecto
 }
 
 function resolveCloudPart(context: ActionContext, part: CloudPart): ResolvedAim {
+  const aimedAt = stopIfRefused(() => readCloudPart(faultContextOf(context).inventory, part));
+  return { aimedAt, title: describeCloudPart(aimedAt) };
+}
+
+/** Runs a task. @throws StoryError in place of a FaultError */
+function stopIfRefused<Result>(task: () => Result): Result {
   try {
-    const aimedAt = readCloudPart(faultContextOf(context).inventory, part);
-    return { aimedAt, title: describeCloudPart(aimedAt) };
+    return task();
   } catch (error) {
     if (error instanceof FaultError) throw new StoryError(`${error.what}: ${error.fix}`);
     throw error;
@@ -160,7 +165,7 @@ function faultStarterOf(context: ActionContext): (fault: AimedFault, id: string)
   const { site } = context;
   if (site !== undefined) return (fault) => site.beginFault(fault);
   const faultContext = faultContextOf(context);
-  return (fault, id) => beginFault(faultContext, fault, id);
+  return (fault, id) => stopIfRefused(() => beginFault(faultContext, fault, id));
 }
 
 function effectOf(

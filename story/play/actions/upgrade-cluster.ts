@@ -74,7 +74,8 @@ export function* upgradeAgents(
   const builtIn = agents.filter((agent) => cluster.replacementOf(agent) === undefined);
   const addresses = nodes
     .flatMap((node) => builtIn.map((agent) => nodeAddress(cluster.spec.name, node, agent)))
-    .filter((address) => versionAt(engine, address) !== to);
+    // A hollow node has no kube-proxy.
+    .filter((address) => (versionAt(engine, address) ?? to) !== to);
   if (addresses.length === 0) return;
   for (const address of addresses) engine.stop(address);
   yield agentMs;

@@ -4,7 +4,7 @@ import { copyWith } from '../../../../protocol/copy-object.ts';
 import { declaresMachine } from '../../../../protocol/kubernetes/declared-machine.ts';
 import type { KubernetesObject, Node } from '../../../../protocol/objects.ts';
 import type { ApiServerState } from '../state.ts';
-import { cacheOf } from '../watch/watch-cache.ts';
+import { cacheOf, hasSubnet } from '../watch/watch-cache.ts';
 
 /**
  * Removes a `podCIDR` that another Node has, so that the node IPAM controller assigns a free one. Some programs create all
@@ -15,7 +15,7 @@ export function withOwnSubnet(state: Pick<ApiServerState, 'caches' | 'written'>,
   if (!podCIDR || !declaresMachine(node)) return node;
   const hasIt = ({ object }: { object: KubernetesObject }) =>
     object.kind === 'Node' && (object as Node).spec?.podCIDR === podCIDR;
-  const isTaken = [...cacheOf(state, 'nodes').entries.values()].some(hasIt) || [...state.written.values()].some(hasIt);
+  const isTaken = hasSubnet(cacheOf(state, 'nodes'), podCIDR) || [...state.written.values()].some(hasIt);
   if (!isTaken) return node;
   const { podCIDR: _, podCIDRs: __, ...spec } = node.spec ?? {};
   return copyWith(node, { spec });

@@ -8,7 +8,7 @@ import { storageKey } from '../../../../protocol/kubernetes/storage/storage-keys
 import { atVersion, fromStored } from '../../../../protocol/kubernetes/storage/stored-object.ts';
 import type { KeyValue } from '../../../../protocol/messages/etcd.ts';
 import { removeFrom } from '../../../../protocol/multimap.ts';
-import type { KubernetesObject } from '../../../../protocol/objects.ts';
+import type { KubernetesObject, Node } from '../../../../protocol/objects.ts';
 import { addEvent, type CacheEvent, type EventRing, makeEventRing } from './event-ring.ts';
 import { makeWatcherIndex, type WatcherIndex } from './watcher-index.ts';
 
@@ -33,6 +33,8 @@ export interface WatchCache {
   readonly nodeRevisions?: Map<string, number>;
   /** For RBAC's bindings: the entries by subject (`subjectKeys`). */
   readonly bySubject: Map<string, Entries>;
+  /** For nodes: the entries by `podCIDR`. Undefined until somebody asks for one. */
+  bySubnet?: Map<string, Entries> | undefined;
   ring: EventRing;
   readonly watchers: WatcherIndex;
   /** The sorted entries by namespace (all: the empty name). They are valid until an object is added or removed. */
@@ -68,6 +70,7 @@ export function fillCache(cache: WatchCache, objects: Iterable<CachedObject>, re
   cache.byNode.clear();
   cache.nodeRevisions?.clear();
   cache.bySubject.clear();
+  cache.bySubnet?.clear();
   cache.sorted.clear();
   cache.ring = makeEventRing(cache.ring.leastCapacity, revision);
   for (const entry of objects) addEntry(cache, entry);
@@ -88,6 +91,7 @@ export function putObject(
   } else {
     moveToNode(cache, entry, nodeNameOf(entry.object), nodeNameOf(object));
     moveToSubjects(cache, entry, entry.object, object);
+    moveToSubnet(cache, entry, entry.object, object);
     entry.object = object;
     entry.revision = revision;
   }
@@ -103,6 +107,7 @@ export function dropObject(cache: WatchCache, key: string, revision: number, atM
   forgetOrder(cache, old);
   moveToNode(cache, entry, nodeNameOf(old), '');
   moveToSubjects(cache, entry, old, undefined);
+  moveToSubnet(cache, entry, old, undefined);
   return recordEvent(cache, { key, revision, deleted: true, object: atVersion(old, revision), old, atMs });
 }
 
@@ -121,6 +126,7 @@ function addEntry(cache: WatchCache, entry: CachedObject): void {
   forgetOrder(cache, object);
   moveToNode(cache, entry, '', nodeNameOf(object));
   moveToSubjects(cache, entry, undefined, object);
+  moveToSubnet(cache, entry, undefined, object);
 }
 
 function forgetOrder(cache: WatchCache, { metadata }: KubernetesObject): void {
@@ -147,6 +153,26 @@ function moveToSubjects(
   if (kind.group !== rbacGroup) return;
   if (old !== undefined) for (const key of subjectKeys(resource, old)) removeFrom(bySubject, key, entry.key);
   if (object !== undefined) for (const key of subjectKeys(resource, object)) addTo(bySubject, key, entry);
+}
+
+function moveToSubnet(
+  { bySubnet }: WatchCache,
+  entry: CachedObject,
+  old: Node | undefined,
+  node: Node | undefined,
+): void {
+  if (bySubnet === undefined || old?.spec?.podCIDR === node?.spec?.podCIDR) return;
+  if (old?.spec?.podCIDR) removeFrom(bySubnet, old.spec.podCIDR, entry.key);
+  if (node?.spec?.podCIDR) addTo(bySubnet, node.spec.podCIDR, entry);
+}
+
+/** Returns whether a node in the cache of nodes has this `podCIDR`. */
+export function hasSubnet(cache: WatchCache, podCIDR: string): boolean {
+  if (cache.bySubnet === undefined) {
+    cache.bySubnet = new Map();
+    for (const entry of cache.entries.values()) moveToSubnet(cache, entry, undefined, entry.object);
+  }
+  return cache.bySubnet.has(podCIDR);
 }
 
 function addTo(index: Map<string, Entries>, name: string, entry: CachedObject): void {

@@ -1,10 +1,10 @@
 /** Tests of the versions of hosts: which of them can share a cluster, and what a refusal tells the operator to do. */
 
 import { expect, test } from 'vitest';
-import { resumeHost } from './claims.ts';
+import { addHost, resumeHost } from './claims.ts';
 import type { ClusterDocument, HostCode, HostEntry } from './cluster-document.ts';
-import { emptyDocument, joinRequest, refusalOf, withJoinedHost } from './testing/example.ts';
-import { checkVersionSkew, upgradeProgress } from './version-skew.ts';
+import { emptyDocument, joinRequest, processOf, refusalOf, withJoinedHost } from './testing/example.ts';
+import { checkVersionSkew, exchangeFormats, upgradeProgress } from './version-skew.ts';
 
 /** A version that writes one format, and reads all between two. */
 function version(name: string, writes: number, oldest: number, newest: number): HostCode {
@@ -93,4 +93,18 @@ test('an upgrade begins with the API servers and ends with the nodes', () => {
     upgraded.push(progress.next);
   }
   expect(upgraded).toEqual(['c', 'b', 'a']);
+});
+
+test('hollow nodes and a version that does not know them refuse each other', async () => {
+  const request = joinRequest('', 0, { nodes: [{ count: 1, labels: { 'troupe/hollow': 'true' } }] });
+  const code = { ...second, exchange: exchangeFormats };
+  const join = (document: ClusterDocument) => addHost(document, 'b', { ...processOf('b'), code }, request, living, 0);
+  expect((await refusalOf(() => join(clusterOf(first)))).message).toBe(
+    'host a runs Troupe 0.3.0, which cannot share a cluster with hollow nodes',
+  );
+  const withHollowNodes = join(clusterOf(code));
+  checkVersionSkew(withHollowNodes, 'c', code, new Set(['a', 'b']));
+  expect((await refusalOf(() => checkVersionSkew(withHollowNodes, 'c', first, living))).message).toContain(
+    'cannot read',
+  );
 });

@@ -56,8 +56,8 @@ export class Cluster {
   #sharesRenewals: boolean | undefined;
   /** By name. It changes during a run, and a run can go back to an earlier state, so it is not private. */
   readonly nodesByName = new Map<string, NodeConfig>();
-  /** When the next hollow node may register, in ms since the Unix epoch. */
-  private nextHollowTurnMs = 0;
+  /** When the next hollow node may register, in ms since the Unix epoch. It is saved with the run too. */
+  nextHollowTurnMs = 0;
 
   /**
    * Creates a cluster from its specification. `part` is what runs on this engine: by default all of it. Nothing runs

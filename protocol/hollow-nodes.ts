@@ -1,7 +1,6 @@
 /** What the rest of a cluster knows of hollow nodes: their label, their kind of actor, and the renewals that they share. */
 
-import { isReady } from './kubernetes/conditions.ts';
-import type { KubernetesObject, Node } from './objects.ts';
+import type { KubernetesObject } from './objects.ts';
 
 /** A machine with this label, set to `true`, starts as a hollow node. */
 export const hollowLabel = 'troupe/hollow';
@@ -26,11 +25,6 @@ const hollowMark = { labels: { [hollowLabel]: 'true' } };
 /** Returns the fields by which a short description of a machine says that it is hollow; undefined for a full one. */
 export function hollowMarkOf(node: Labelled): typeof hollowMark | undefined {
   return isHollow(node) ? hollowMark : undefined;
-}
-
-/** Returns whether a node is Ready and has addresses for pods. Only a hollow one is Ready before it has them. */
-export function isNodeUp(node: Node): boolean {
-  return isReady(node) && (!isHollow(node.metadata) || node.spec?.podCIDR !== undefined);
 }
 
 /** Returns whether actors of a kind register a node and run its pods. */

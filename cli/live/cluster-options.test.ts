@@ -17,7 +17,7 @@ test.each<[Partial<ClusterOptions>, string]>([
   [{ set: ['nope.x=1'] }, '--set nope.x=1: there is no component "nope"'],
   [{ set: ['cluster.nods=1'] }, '--set cluster.nods=1: cluster.nods: there is no such field'],
   [{ cpu: 'x' }, '--cpu: "x" is not a quantity'],
-  [{ nodes: '70000', cpu: '2' }, '--nodes: 70000 is more than 65000'],
+  [{ nodes: '70000', cpu: '2' }, '--nodes: brings the cluster to 70,000 full nodes'],
   [{ gpus: '8xh1000' }, '--gpus: there is no GPU type "h1000"'],
   [{ zones: 'a,b_' }, '--zones: "b_" is not a valid zone name'],
   [{ etcd: '9' }, '--etcd: 9 is more than 7'],

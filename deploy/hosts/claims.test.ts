@@ -139,8 +139,10 @@ describe('nodes', () => {
   });
 
   test('are limited by the number of addresses', async () => {
-    const all = withJoinedHost(emptyDocument, 'a', joinRequest('', 65_533));
-    expect(nodesOfHost(all.hosts.a).at(-1)?.address).toBe('172.18.255.254');
+    const all = withJoinedHost(emptyDocument, 'a', joinRequest('', 120_000));
+    const addresses = nodesOfHost(all.hosts.a).map(({ address }) => address);
+    expect(addresses.slice(65_532, 65_534)).toEqual(['172.18.255.254', '100.64.0.2']);
+    expect(new Set(addresses).size).toBe(120_000);
     expect((await refusalOf(() => withJoinedHost(all, 'b', joinRequest('', 1)))).message).toMatch(
       /do not fit: there are addresses for 0/,
     );

@@ -1,6 +1,6 @@
 /** Tells whether a cluster is ready, and waits for a starting one. */
 
-import { isNodeUp } from '../../protocol/hollow-nodes.ts';
+import { isNodeUp } from '../../protocol/kubernetes/node-readiness.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectChanged, ObjectWatch, RequestRefused } from '../../protocol/messages/api.ts';
 import type { ServerHealth } from '../../protocol/rest/discovery/health.ts';

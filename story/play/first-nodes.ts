@@ -1,7 +1,8 @@
 /** Waits for the nodes that a story begins with. */
 
 import { registrationEveryMs } from '../../actors/node/hollow/state.ts';
-import { isHollow, isNodeUp } from '../../protocol/hollow-nodes.ts';
+import { isHollow } from '../../protocol/hollow-nodes.ts';
+import { isNodeUp } from '../../protocol/kubernetes/node-readiness.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { Node } from '../../protocol/objects.ts';
 import type { RunContext } from './run-context.ts';

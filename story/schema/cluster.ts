@@ -1,8 +1,7 @@
 /** The JSON schema of a story's cluster. */
 
 import { certificates } from '../../cluster/certificates/certificates.ts';
-import type { NodeGroup } from '../../cluster/cluster-spec.ts';
-import { fullNodesMax, nodesMax } from '../../cluster/cluster-spec.ts';
+import { fullNodesMax, type NodeGroup, nodesMax } from '../../cluster/cluster-spec.ts';
 import { controlPlaneComponents } from '../../faults/fault-target.ts';
 import { trafficMethods } from '../../protocol/messages/traffic.ts';
 import { clientSchema, programSchema } from '../../protocol/program-schema.ts';

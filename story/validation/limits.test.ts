@@ -35,8 +35,8 @@ const excesses = [
     'story[0].steps[0].times',
     'at most 100,000 steps',
   ],
-  ['cluster: { nodes: [{ count: 40000 }, { count: 40000 }] }', 'cluster.nodes[1].count', 'at most 65,000 nodes'],
-  ['story: [{ join: { count: 1000 }, every: 1s, times: 66 }]', 'story[0].join', 'at most 65,000 nodes'],
+  ['cluster: { nodes: [{ count: 40000 }, { count: 40000 }] }', 'cluster.nodes[1].count', 'at most 65,000 full nodes'],
+  ['story: [{ join: { count: 1000 }, every: 1s, times: 66 }]', 'story[0].join', 'at most 65,000 full nodes'],
   [
     'cluster: { nodeGroups: [{ name: a, max: 1, interruptions: 2/s }] }',
     'cluster.nodeGroups[0].interruptions',

@@ -12,6 +12,7 @@ import { hashOf } from '../page/site/site-files.ts';
 import {
   formatRelease,
   isLoadedLater,
+  laterTables,
   onlineOnlyHeader,
   parseRelease,
   releaseFile,
@@ -63,7 +64,8 @@ test('as servers send it, all that a visit loads is smaller than 1.5 MB, and a c
     names.reduce((sum, name) => sum + gzipSync(readFileSync(join(folder, name)), { level: 9 }).length, 0);
   const names = readdirSync(folder);
   expect(sizeOf(names.filter((name) => !isLoadedLater(name)))).toBeLessThan(1_500_000);
-  expect(sizeOf(names.filter(isLoadedLater))).toBeLessThan(200_000);
+  expect(sizeOf(names.filter((name) => isLoadedLater(name) && !laterTables.includes(name)))).toBeLessThan(200_000);
+  expect(sizeOf(laterTables)).toBeLessThan(80_000);
 });
 
 test('a folder is updated, and files of somebody else are not lost', () => {

@@ -9,6 +9,7 @@ import type { ManifestSources } from '../../story/format/basic-values.ts';
 import type { Story } from '../../story/format/story.ts';
 import { experimentNames, shippedFile } from '../../story/shipped-experiments.ts';
 import { allActions } from '../../story/story-actions.ts';
+import { startStory } from './site-release.ts';
 
 /** All experiments of the site. Several have the same manifests. */
 export interface ShippedList {
@@ -17,13 +18,22 @@ export interface ShippedList {
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** An experiment of the site. */
-export interface ShippedStory {
+/** What every visit loads: the titles of all experiments, and the whole of the one that plays below the start page. */
+export interface StartList extends ShippedList {
+  readonly titles: readonly StoryTitle[];
+}
+
+/** What the start page says about an experiment. */
+export interface StoryTitle {
   /** As in the address of the page, and as `troupe run` takes it. */
   readonly name: string;
   readonly title: string;
   readonly question: string;
   readonly theme: string;
+}
+
+/** An experiment of the site. */
+export interface ShippedStory extends StoryTitle {
   readonly text: string;
   /** The paths of the files that it names. */
   readonly files: readonly string[];
@@ -44,6 +54,16 @@ export function shippedExperiments(own: Readonly<Record<string, string>> = {}): 
     return { name, title, question, theme, text, files: Object.keys(named) };
   });
   return { stories, files };
+}
+
+/** Returns the part of the experiments that every visit loads. */
+export function startListOf({ stories, files }: ShippedList): StartList {
+  const first = stories.filter(({ name }) => name === startStory);
+  return {
+    titles: stories.map(({ name, title, question, theme }) => ({ name, title, question, theme })),
+    stories: first,
+    files: Object.fromEntries(first.flatMap((story) => story.files).map((path) => [path, files[path]!])),
+  };
 }
 
 /** Returns the files with manifests that a story names. */

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { builtFolder } from '../server/page-files.ts';
-import { shippedExperiments } from './shipped-list.ts';
+import { shippedExperiments, startListOf } from './shipped-list.ts';
 import { formatRelease, releaseFile } from './site-release.ts';
 
 /** A file of the site, by its path in the folder. */
@@ -39,6 +39,7 @@ export function siteFiles(folder = builtFolder, stories = shippedExperiments(), 
     ...ofPage.map((name) => read(folder, name)),
     ...ofSite.map((name) => withDocsUrl(read(siteFolder, name), docsUrl)),
     { path: 'experiments.json', content: experiments },
+    { path: 'start.json', content: Buffer.from(JSON.stringify(startListOf(stories))) },
   ];
   const hashes = Object.fromEntries(files.map(({ path, content }) => [path, hashOf(content)]));
   const id = hashOf(JSON.stringify(hashes)).slice(0, 12);

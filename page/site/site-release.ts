@@ -10,9 +10,15 @@ export interface SiteRelease {
 /** The file that has the release. */
 export const releaseFile = 'service-worker.js';
 
-/** Returns whether a browser loads a file only when it is needed. No cluster needs such a file. */
+/** The experiment that plays below the start page. */
+export const startStory = 'shop';
+
+/** The drawings of the statecharts, and the texts of the other experiments. */
+export const laterTables: readonly string[] = ['charts.json', 'experiments.json'];
+
+/** Returns whether a browser loads a file only when it is needed. The start page and its cluster need no such file. */
 export function isLoadedLater(path: string): boolean {
-  return ['check.js', 'site-check.js', 'report.css'].includes(path) || path.endsWith('.txt');
+  return ['check.js', 'site-check.js', 'report.css', ...laterTables].includes(path) || path.endsWith('.txt');
 }
 
 /** The response header by which a server says that it does not serve that file. */

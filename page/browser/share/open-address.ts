@@ -1,38 +1,36 @@
 /** Plays what the address names in a worker of this tab: when the page is opened, and whenever the address changes. */
 
 import { effect, signal } from '@preact/signals';
-import type { ShippedList } from '../../site/shipped-list.ts';
-import { onlineOnlyHeader, releaseFile } from '../../site/site-release.ts';
+import type { ShippedList, StartList } from '../../site/shipped-list.ts';
+import { onlineOnlyHeader, releaseFile, startStory } from '../../site/site-release.ts';
 import type { StoryFiles, ViewerInput } from '../../tab/tab-messages.ts';
 import { parseAddress } from '../address-state.ts';
 import { isStart } from '../start/start-state.ts';
 import { inputs, playInTab, refusal, runName } from '../tab-run.ts';
 import { awaitedMs, beginAnew, clock, endMs, goTo, isFollowing, nowMs, request, select } from '../viewer.ts';
-import { experiments, fileOf, playedStory } from './played-story.ts';
+import { experiments, fileOf, loadedExperiments, playedStory } from './played-story.ts';
 import { AddressError, type AddressedRun, formatRun, parseRun } from './run-address.ts';
 
 /** What is wrong with the address, in words for people. */
 export const addressProblem = signal<string | undefined>(undefined);
 
 /** The run below the start page. It gets as fast as it can to where the shop has visitors. */
-const startRun: AddressedRun = { story: 'shop', inputs: [], liveMs: 12_000 };
+const startRun: AddressedRun = { story: startStory, inputs: [], liveMs: 12_000 };
 
 /** The run that is shown, without the moment; and the same as it stands in the address. */
 export const shownRun = signal({ run: startRun, address: '' });
 /** The same of the run before it, which goes on where the new story is refused. */
 let earlier: { readonly shown: typeof shownRun.value; readonly played: typeof playedStory.value } | undefined;
-/** The files of all experiments. */
-let manifests: ShippedList['files'] = {};
 /** From where the cluster goes on, once it got there as fast as it could. */
 let goesOnFromMs: number | undefined;
 
 /** Starts the worker with what the address names, and follows the address from then on. */
 export async function openAddress(workerFile: string): Promise<void> {
   const worker = new Worker(workerFile, { type: 'module' });
-  const response = await fetch('experiments.json');
-  const { stories, files } = (await response.json()) as ShippedList;
-  experiments.value = stories;
-  manifests = files;
+  const response = await fetch('start.json');
+  const { titles, ...first } = (await response.json()) as StartList;
+  experiments.value = titles;
+  loadedExperiments.value = first;
   runName.read = nameOfRun;
   await open(worker);
   addEventListener('hashchange', () => void open(worker));
@@ -63,8 +61,7 @@ async function readRun(): Promise<AddressedRun> {
   addressProblem.value = undefined;
   try {
     const run = await parseRun(location.hash);
-    if (typeof run?.story === 'string' && !experiments.value.some(({ name }) => name === run.story))
-      throw new AddressError(`There is no experiment “${run.story}” here. All of them are listed below.`);
+    if (typeof run?.story === 'string') await loadExperiment(run.story);
     isStart.value = run === undefined;
     return run ?? startRun;
   } catch (error) {
@@ -72,6 +69,17 @@ async function readRun(): Promise<AddressedRun> {
     addressProblem.value = error.message;
     isStart.value = true;
     return startRun;
+  }
+}
+
+async function loadExperiment(wanted: string): Promise<void> {
+  if (loadedExperiments.value.stories.some(({ name }) => name === wanted)) return;
+  if (!experiments.value.some(({ name }) => name === wanted))
+    throw new AddressError(`There is no experiment “${wanted}” here. All of them are listed below.`);
+  try {
+    loadedExperiments.value = (await (await fetch('experiments.json')).json()) as ShippedList;
+  } catch {
+    throw new AddressError(`The experiment “${wanted}” cannot be loaded. Check your network, and reload the page.`);
   }
 }
 
@@ -98,8 +106,12 @@ function play(worker: Worker, run: AddressedRun, atMs?: number, liveMs?: number)
 }
 
 function shippedStory(wanted: string): StoryFiles {
-  const { name, text, files } = experiments.value.find((one) => one.name === wanted)!;
-  return { name: fileOf(name), text, files: Object.fromEntries(files.map((path) => [path, manifests[path] ?? ''])) };
+  const { name, text, files } = loadedExperiments.value.stories.find((one) => one.name === wanted)!;
+  return {
+    name: fileOf(name),
+    text,
+    files: Object.fromEntries(files.map((path) => [path, loadedExperiments.value.files[path] ?? ''])),
+  };
 }
 
 /** Lets a cluster go on that has got to where its address was written. */

@@ -1,7 +1,7 @@
 /** The story that this tab plays, and how another one begins in its place. */
 
 import { signal } from '@preact/signals';
-import type { ShippedStory } from '../../site/shipped-list.ts';
+import type { ShippedList, StoryTitle } from '../../site/shipped-list.ts';
 import type { StoryFiles } from '../../tab/tab-messages.ts';
 import { formatRun } from './run-address.ts';
 
@@ -15,12 +15,14 @@ export interface PlayedStory extends StoryFiles {
 /** The story that is played; undefined on live clusters and in files. */
 export const playedStory = signal<PlayedStory | undefined>(undefined);
 /** The experiments of the site. */
-export const experiments = signal<readonly ShippedStory[]>([]);
+export const experiments = signal<readonly StoryTitle[]>([]);
+/** Those whose texts have been loaded. */
+export const loadedExperiments = signal<ShippedList>({ stories: [], files: {} });
 
 /** Plays a story from its beginning, in the place of the one that is played now. The address names it from then on. */
 export async function playStory(played: Omit<PlayedStory, 'seed' | 'files'> & Partial<PlayedStory>): Promise<void> {
   const { name, text, files = {}, seed, variant } = played;
-  const shipped = experiments.value.find((one) => fileOf(one.name) === name && one.text === text);
+  const shipped = loadedExperiments.value.stories.find((one) => fileOf(one.name) === name && one.text === text);
   const story = shipped?.name ?? { name, text, files };
   location.hash = await formatRun({
     story,

@@ -1,6 +1,6 @@
 /** The order of the experiments on the start page. */
 
-import type { ShippedStory } from '../../site/shipped-list.ts';
+import type { StoryTitle } from '../../site/shipped-list.ts';
 
 /** The themes in their order. Others follow at the end. */
 const order = [
@@ -13,7 +13,7 @@ const order = [
 ];
 
 /** Groups experiments by their themes. A theme without experiments is left out. */
-export function experimentThemes(all: readonly ShippedStory[]): { theme: string; shipped: readonly ShippedStory[] }[] {
+export function experimentThemes(all: readonly StoryTitle[]): { theme: string; shipped: readonly StoryTitle[] }[] {
   const themes = [...new Set([...order, ...all.map(({ theme }) => theme)])];
   return themes.flatMap((theme) => {
     const shipped = all.filter((one) => one.theme === theme);

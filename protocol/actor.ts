@@ -325,6 +325,16 @@ export interface Activity {
 /** The stages of a kind of activity by their names, each with those that can follow. */
 export type StageOutline = Readonly<Record<string, { readonly next?: readonly string[] }>>;
 
+/** The words of a kind of actor. Each phrase continues the actor's name. */
+export interface ActorWords {
+  /** What it does by sending a message, by the type. `{a.b}` stands for a field of the body. */
+  readonly messages?: Readonly<Record<string, string>>;
+  /** What it waits for, with the setting behind it, by the name of the delay. */
+  readonly waits?: Readonly<Record<string, string>>;
+  /** The names of states by their paths, such as `serving.raft.leader`. The first active one is shown. */
+  readonly states?: Readonly<Record<string, string>>;
+}
+
 /** A kind of actor: its statechart, the implementations, and the initial state. */
 // biome-ignore lint/suspicious/noExplicitAny: a registry holds actors with all kinds of state.
 export interface ActorDefinition<Memory = any, Input = any, Context = any> {
@@ -343,6 +353,8 @@ export interface ActorDefinition<Memory = any, Input = any, Context = any> {
    * unchanged and without another effect. The message then skips the actor. It must not change anything.
    */
   readonly nextHop?: (state: Memory, message: AnyEvent) => string | undefined;
+  /** How diagrams tell the messages, waits and states of an add-on. Those of built-in actors are in `protocol/words/`. */
+  readonly words?: ActorWords;
   /** What a run with `fastForward` may leave out. */
   readonly fastForward?: Repetitions<Self<Memory>> | undefined;
   /** What others may read of its state, by name: plain data. A reading must not change or send anything. */

@@ -47,6 +47,10 @@ describe.skipIf(!hasChromium)('the diagram of a trace of several hosts', () => {
   /** The states are there, and the fault is known. */
   const isWhole = `document.querySelector('.diagram-bar small').textContent.endsWith('hidden') && ${count('.diagram [data-is=fault]')}`;
 
+  const cutSentences = `[...document.querySelectorAll('li .row-head > span')]
+    .filter((one) => one.offsetHeight > one.closest('li').offsetHeight || one.getBoundingClientRect().right > innerWidth)
+    .map((one) => one.textContent)`;
+
   async function copyAsMermaid(): Promise<string> {
     await browser.evaluate('navigator.clipboard.writeText = (text) => { window.copied = text }');
     await browser.clickOn(button('Copy as Mermaid'));
@@ -57,52 +61,57 @@ describe.skipIf(!hasChromium)('the diagram of a trace of several hosts', () => {
     await browser.goTo(url, isWhole);
     for (const [key, name] of [
       ['ArrowDown', 'object.create'],
+      ['ArrowDown', 'object.create'],
       ['ArrowDown', 'object.changed'],
       ['c', 'key.changed'],
       ['c', 'kv.txn'],
     ] as const) {
       await browser.press(key);
       await selects(name);
-      await browser.waitFor(`document.activeElement.ariaLabel.includes('${name}')`);
+      await browser.waitFor(`document.activeElement.dataset.name === '${name}'`);
     }
     await browser.press('ArrowUp');
     await selects('object.create');
-    await browser.waitFor('location.hash.includes("replicaset-controller%23")');
+    await browser.waitFor('location.hash.includes("scheduler.0%23")');
     const address = await browser.evaluate<string>('location.href');
     await browser.newPage();
     await browser.goTo(address, count('.row-details'));
-    expect(await browser.textOf('.row-details')).toMatch(
-      /NATS subjectc\.master\.apiserver.*was created.*"generateName"/s,
-    );
+    expect(await browser.textOf('.row-details')).toMatch(/NATS subjectc\.master\.apiserver.*was changed.*"Binding"/s);
     await browser.press('m');
     await browser.waitFor(`${count('.diagram')} === 0 && document.querySelector('.node').checkVisibility()`);
   });
 
-  test('an arrow moves the clock, and marks its transition among the charts of the pod', async () => {
+  test('an arrow moves the clock, and marks its transition in the chart of its receiver', async () => {
     await browser.goTo(url, isWhole);
     await browser.clickOn(button('SIGTERM'));
-    await browser.waitFor(
-      `${count('.row-charts .statechart')} === 4 && ${count('.row-charts figure:first-child .taken')}`,
-    );
+    await browser.waitFor(`${count('.row-charts .statechart')} === 1 && ${count('.row-charts .taken')}`);
     expect(await browser.textOf('.row-charts figcaption')).toMatch(/goes from running › serving to stopping › closing/);
     await expect.poll(() => browser.textOf('output')).toMatch(/^0:30\./);
+  });
+
+  test('a line of what happened opens its episode, whose folds open in place', async () => {
+    await browser.goTo(`${file}#at=31000`, count('.happened .episode'));
+    await browser.evaluate(`document.querySelector('.episode[aria-label*="scaled down"]').click()`);
+    await browser.waitFor(button('scales Deployment web to 0'));
+    await browser.evaluate(`document.querySelector('.row-fold').click()`);
+    await browser.waitFor(button('writes Deployment web to etcd'));
   });
 
   test('a host folds into one lane, and only the rows in sight are drawn', async () => {
     await browser.goTo(url, isWhole);
     await browser.clickOn(button('host b'));
-    await expect.poll(() => browser.textOf('.lane-heads')).toMatch(/6 actors/);
+    await expect.poll(() => browser.textOf('.lane-heads')).toMatch(/3 actors/);
     await browser.clickOn(button('Every message'));
     await browser.waitFor('document.querySelector(".diagram-grid li").ariaSetSize > 500');
     expect(await browser.evaluate(count('.diagram-grid li'))).toBeLessThan(60);
     await browser.evaluate('document.querySelector(".diagram-grid").scrollTop = 1e6');
-    await browser.waitFor(button('deleted'));
+    await browser.waitFor(button('from the API'));
   });
 
   test.each(['pod/web-*', 'incident/1', 'lost'])('the exported file has the same diagram of %s', async (subject) => {
     await browser.goTo(`${file}#diagram=${subject}`, isWhole);
     const exported = await copyAsMermaid();
-    expect(exported).toMatch(/^sequenceDiagram\n.*Fault: cut.*-xp\d+: \S+ \S+ lost/s);
+    expect(exported).toMatch(/^sequenceDiagram\n.*Fault: cut.*-xp\d+: [^\n]+ \(lost/s);
     await browser.newPage();
     await browser.goTo(url.replace(/diagram=.*/, `diagram=${subject}`), isWhole);
     await expect.poll(copyAsMermaid).toBe(exported);
@@ -111,7 +120,9 @@ describe.skipIf(!hasChromium)('the diagram of a trace of several hosts', () => {
   test.each([1440, 390])('at %i px it fits the screen, and can be read in both themes', async (width) => {
     await browser.resize(width, 844);
     await browser.goTo(url, count('.lane-state'));
-    await browser.clickOn(button('binding'));
+    await browser.evaluate('document.fonts.ready.then(() => {})');
+    expect(await browser.evaluate(cutSentences)).toEqual([]);
+    await browser.clickOn(button('binds'));
     await browser.waitFor(count('.changed-fields ins'));
     expect(await browser.evaluate('document.documentElement.scrollWidth')).toBe(width);
     expect(await browser.evaluate(findFaintTexts)).toEqual([]);

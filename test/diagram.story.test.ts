@@ -8,7 +8,6 @@ import { captureOutput } from '../cli/testing/captured-output.ts';
 import { CONTROL, SYSTEM } from '../engine/core/envelope.ts';
 import type { StateValue } from '../engine/statechart/chart.ts';
 import { describeState } from '../engine/statechart/state-name.ts';
-import { overviewMax } from '../page/diagram/overview.ts';
 import type { RunDiagrams } from '../page/diagram/run-diagrams.ts';
 import { podLifeStory } from '../page/diagram/testing/pod-life.ts';
 import { diagramsOfTrace } from '../page/diagram/trace-diagrams.ts';
@@ -64,7 +63,7 @@ describe.each([
     (diagrams.answer({ do: 'diagram', subject, detail }) as { diagram: ShownDiagram }).diagram;
   const detailsOf = (row: string) =>
     (diagrams.answer({ do: 'diagram', subject: '', row }) as { details: RowDetails }).details;
-  const arrowAbout = (about: string) => arrowsOf(draw()).find((row) => row.about.includes(about))!;
+  const arrowAbout = (about: string) => arrowsOf(draw()).find((row) => row.text.includes(about))!;
   const drawn = (diagram: ShownDiagram) =>
     arrowsOf(diagram).map((row) => `${idOf(row)} ${row.name} ${diagram.lanes[row.to]!.address}`);
 
@@ -82,22 +81,21 @@ describe.each([
     reader = new TraceReader(path);
     diagrams = diagramsOfTrace(reader, (...which) => readFailedRequests(reader, reader.beginMs).messagesOf(...which));
     const diagram = draw();
-    const lines = diagram.rows.map((row) => ('key' in row ? `${row.name} ${row.about}` : row.text));
+    const lines = diagram.rows.map((row) => row.text);
     const steps = [
-      '^object.create created',
-      'binding, nodeName: node-2',
-      'sandbox.run',
-      'process.start',
-      'waits for the reply to image.obtain .nginx:1.27',
-      'process.start',
-      'Ready: True',
+      '^creates pod web-',
+      'binds pod \\S+ to node-2',
+      'creates the sandbox of web-',
+      'waits for the pull of nginx:1.27',
+      'starts container web',
+      'marks pod \\S+ as (Running and )?Ready',
       'lost: a fault drops it',
-      'terminating',
-      'SIGTERM',
-      'object.delete deleted',
+      'it is Terminating',
+      'sends SIGTERM',
+      'removes pod \\S+ from the API',
     ];
     expect(lines.join('\n')).toMatch(new RegExp(steps.join('.*'), 's'));
-    expect(arrowsOf(diagram).length).toBeLessThanOrEqual(overviewMax);
+    expect(arrowsOf(diagram).length).toBeLessThanOrEqual(26);
     expect(diagram.hidden + arrowsOf(diagram).length).toBe(arrowsOf(draw('', 'all')).length);
     expect(new Set(diagram.lanes.map(({ host }) => host)).size).toBeGreaterThanOrEqual(hosts);
   });
@@ -112,7 +110,7 @@ describe.each([
   });
 
   test('has the causes and the effects that cat lists', async () => {
-    const id = idOf(arrowAbout('terminating'));
+    const id = idOf(arrowAbout('Terminating'));
     expect(drawn(draw(`causes/${id}`, 'all'))).toEqual(await listed('--why', id));
     expect(drawn(draw(`effects/${id}`, 'all'))).toEqual(await listed('--cause', id));
   });
@@ -120,32 +118,57 @@ describe.each([
   test('shows the states that walk shows after the same messages', async () => {
     const diagram = draw();
     const rows = arrowsOf(diagram).filter(({ is, states }) => is !== 'lost' && states.length > 0);
-    const commands = rows.flatMap((row) => [
-      `until ${idOf(row)}`,
-      ...row.states.map(({ lane }) => `actor ${diagram.lanes[lane]!.address}`),
-    ]);
+    const commands = rows.flatMap((row) => [`until ${idOf(row)}`, ...row.states.map(({ actor }) => `actor ${actor}`)]);
     const walked = [...(await troupe('trace', 'walk', path, ...commands)).matchAll(/^state +(.*)/gm)];
-    expect(walked.length).toBeGreaterThan(15);
+    expect(walked.length).toBeGreaterThanOrEqual(3);
     expect(rows.flatMap(({ states }) => states.map(({ value }) => describeState(value as StateValue)))).toEqual(
       walked.map(([, state]) => state),
     );
   });
 
-  test('an arrow has its subject, its body, its change and the charts of the pod', () => {
-    const binding = detailsOf(arrowAbout('binding').key);
+  test('an arrow has its subject, its body, its change and the chart of its receiver, if that moves', () => {
+    const binding = detailsOf(arrowAbout('binds').key);
     expect(binding.natsSubject).toMatch(/^c\.master\.apiserver/);
     expect(JSON.parse(binding.body!).object.kind).toBe('Binding');
     expect(binding.effect?.fields).toContainEqual({ path: 'spec.nodeName', before: '', after: '"node-2"' });
-    const { transitions } = detailsOf(arrowAbout('SIGTERM').key);
-    const parts = transitions.map(({ actor }) => actor.address.split('.').slice(5).join('.'));
-    expect(parts).toEqual(['container.web', '', 'pause', 'worker.web']);
-    expect(transitions[0]!.after).not.toEqual(transitions[0]!.before);
+    const { transition } = detailsOf(arrowAbout('SIGTERM').key);
+    expect(transition!.actor.address).toMatch(/container\.web$/);
+    expect(transition!.after).not.toEqual(transition!.before);
+    expect(binding.transition).toBeUndefined();
+  });
+
+  test('each fold opens to as many messages as it counts, and all folds to every message', () => {
+    const { foldedLast } = draw();
+    const rows = draw().rows.filter((row) => 'key' in row);
+    const open = (...opened: string[]) =>
+      drawn(Object(diagrams.answer({ do: 'diagram', subject: '', opened })).diagram);
+    for (const { key, folded } of [...rows, { key: 'end', folded: foldedLast }])
+      expect(open(key).length - open().length).toBe(folded);
+    const ids = (arrows: string[]) => arrows.map((arrow) => arrow.split(' ')[0]);
+    expect(ids(open('end', ...rows.map(({ key }) => key)))).toEqual(ids(drawn(draw('', 'all'))));
+  });
+
+  test('an episode leads from its act to the end of the pod, and a request to its answer', () => {
+    const told = (subject: string) =>
+      draw(subject)
+        .rows.map(({ text }) => text)
+        .join('\n');
+    expect(told('episode/30500 kubectl scale deployment/web to 0')).toMatch(
+      /^scales Deployment web to 0\nscales ReplicaSet \S+ to 0\ndeletes pod.*SIGTERM.*from the API$/s,
+    );
+    expect(told('episode/15000 to http://web/')).toMatch(/sends GET web\/\nanswers 200$/);
+  });
+
+  test('an ID may have the name of its pod, as cat prints it', () => {
+    const id = idOf(arrowAbout('exits with'));
+    const named = id.replace(/(?<=\.pod\.)[^.]+/, draw().title.replace('Pod ', ''));
+    expect(drawn(draw(`causes/${named}`)).at(-1)).toContain(id);
   });
 
   test('the causes of the binding lead back to the creation of the same pod', () => {
-    let details = detailsOf(arrowAbout('binding').key);
+    let details = detailsOf(arrowAbout('binds').key);
     while (details.cause?.isInSubject) details = detailsOf(details.cause.key);
-    expect(details.key).toBe(arrowAbout('created').key);
+    expect(details.key).toBe(arrowAbout('creates pod').key);
   });
 
   test('heartbeats are hidden until every message is asked for', () => {
@@ -156,7 +179,7 @@ describe.each([
   });
 
   test.each(['request/1', 'incident/1', 'lost packet'])('%s has the packet that the fault has dropped', (subject) => {
-    const { atMs } = arrowsOf(draw(subject)).find(({ about }) => about.startsWith('lost: a fault drops it'))!;
+    const { atMs } = arrowsOf(draw(subject)).find(({ text }) => text.includes('lost: a fault drops it'))!;
     expect(atMs).toBeGreaterThanOrEqual(20_000);
     expect(atMs).toBeLessThan(23_000);
   });

@@ -88,13 +88,11 @@ describe.skipIf(!hasChromium)('in a browser', () => {
     await browser.press('Enter');
     await browser.waitFor('document.querySelectorAll(".row-arrow").length === 1');
     await press('ArrowDown');
-    expect(await text('.row-details section')).toMatch(
-      /^object\.createpods default\/web, createdFromuser.*Tokube-apiserver/,
-    );
+    expect(await text('.row-details section')).toMatch(/^object\.createuser creates pod webFromuser.*Tokube-apiserver/);
     expect(JSON.parse(await text('.content'))).toMatchObject({ object: { metadata: { name: 'web' } } });
     await browser.waitFor('location.hash.includes("&message=c.client.user%23")');
     await press('e');
-    await expect.poll(() => text('.diagram h1')).toBe('The effects of object.create');
+    await expect.poll(() => text('.diagram h1')).toBe('The effects of "creates pod web"');
     await press('ArrowDown');
     await browser.waitFor('document.querySelector(".details h2").textContent !== "object.create"');
     await press('c');

@@ -280,7 +280,7 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
     await browser.type('process.start pause');
     await browser.press('Enter');
     await browser.waitFor(
-      '/that match.*pause container.*process.start.*starting/.test(document.querySelector(".diagram").textContent)',
+      '/that match.*pause container.*starts the pause container/.test(document.querySelector(".diagram").textContent)',
     );
   }
 
@@ -374,6 +374,13 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
     await says('is dead and still counts as Ready');
     await browser.clickOn('document.querySelector(".node.dead .node-head")');
     await expect.poll(() => text('.break-it .command code')).toMatch(/^troupe fault heal crash-/);
+    await browser.waitFor(`(${button('Failures')}.click(), true)`);
+    await browser.waitFor('/Requests fail at.*failed between/.test(document.querySelector(".failures").textContent)');
+    // Only a diagram makes the cluster record.
+    await browser.clickOn(button('Messages'));
+    await browser.waitFor('document.querySelector(".diagram-bar small").textContent.endsWith("hidden")');
+    await browser.press('m');
+    await browser.evaluate('document.querySelector(".panel [role=tab]:last-child").click()');
     await browser.clickOn(button('Heal it now'));
     await says('nodes and');
     await findStartOfSandbox();

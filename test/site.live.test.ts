@@ -271,9 +271,20 @@ describe.skipIf(!hasChromium)('in Chromium', () => {
     await browser.clickOn('document.querySelector(".node .pod")');
     await browser.press('m');
     await browser.waitFor(
-      '/sandbox.run.*holding.*phase: Running|sandbox.run.*holding.*Ready: True/.test(document.querySelector(".diagram").textContent)',
+      '/sandbox.*starts container.*as (Running|Ready)/.test(document.querySelector(".diagram").textContent)',
     );
     expect(await text('.diagram h1')).toMatch(/^Pod /);
+  });
+
+  test('the start page shows what happens when a pod is deleted', async () => {
+    await browser.goTo(server.url, isOpen);
+    await browser.clickOn(
+      '[...document.querySelectorAll(".start-actions b")].find((one) => /delete a pod/.test(one.textContent))',
+    );
+    await browser.waitFor(
+      '/deletes pod shop.*creates pod shop.*SIGTERM/.test(document.querySelector(".diagram").textContent)',
+    );
+    expect(await text('.diagram h1')).toMatch(/^kubectl delete pod\/shop-/);
   });
 
   test('a new address in an open tab works, and a broken one says what is wrong', async () => {

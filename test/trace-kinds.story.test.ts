@@ -261,7 +261,11 @@ describe.each(kinds)('a trace of $kind', ({ kind, record, nodes, fault, isQuiet,
   test('view draws what the API server hears, with states and within the duration of info', () => {
     const runs = new RecordedRuns(new FileRecordings({ trace: path, folder: mkdtempSync(join(folder, 'view-')) }));
     const { diagram } = runs.diagram(0, { do: 'diagram', subject: 'apiserver' }) as { diagram: ShownDiagram };
-    expect(diagram.rows.some((row) => 'states' in row && row.states.length > 0)).toBe(true);
+    const transitionAt = (row: string) =>
+      Object(runs.diagram(0, { do: 'diagram', subject: 'apiserver', row })).details.transition;
+    const { rows } = Object(runs.diagram(0, { do: 'diagram', subject: 'apiserver', detail: 'all' }))
+      .diagram as ShownDiagram;
+    expect(rows.some((row) => 'key' in row && transitionAt(row.key) !== undefined)).toBe(true);
     expect(diagram.rows.at(-1)?.atMs).toBeLessThanOrEqual(Math.ceil(lastsMs));
   });
 

@@ -13,6 +13,7 @@ export interface PageAccess {
   readonly port: number;
   readonly host: string;
   readonly isReadOnly: boolean;
+  readonly showsSecrets?: boolean;
   /** The recording of a run that is over, by which the page searches it and plays it again. */
   readonly recording?: PageRecording;
 }
@@ -23,6 +24,7 @@ export const pageArgs = under('page', {
   'page-port': option('PORT', 'The port of the page (default: any free port)'),
   'page-listen': option('ADDRESS', 'The address that the page listens on (default: loopback)'),
   'page-read-only': flag('Makes the page read-only'),
+  'page-show-secrets': flag('Shows the values of Secrets in the page'),
 });
 
 type PageArgs = { readonly [Name in keyof typeof pageArgs]?: string | boolean | undefined };
@@ -30,7 +32,8 @@ type PageArgs = { readonly [Name in keyof typeof pageArgs]?: string | boolean | 
 /** Parses the options of the page; undefined where none is wanted. `isUsual` is for neither option. @throws UsageError */
 export function parsePageAccess(args: PageArgs, isUsual = false): PageAccess | undefined {
   const { 'page-port': port, 'page-listen': host, 'page-read-only': isReadOnly } = args;
-  const hasOptions = port !== undefined || host !== undefined || isReadOnly === true;
+  const showsSecrets = args['page-show-secrets'] === true;
+  const hasOptions = port !== undefined || host !== undefined || isReadOnly === true || showsSecrets;
   if (isTurnedOff(args, 'page')) {
     if (!hasOptions) return undefined;
     throw new UsageError('--no-page cannot be used with other page options', 'omit --no-page');
@@ -40,6 +43,7 @@ export function parsePageAccess(args: PageArgs, isUsual = false): PageAccess | u
     port: parsePort(String(port ?? '0'), 'page-port'),
     host: parseListenHost(host?.toString(), 'page-listen', 'page-port') ?? '127.0.0.1',
     isReadOnly: isReadOnly === true,
+    ...(showsSecrets && { showsSecrets }),
   };
 }
 

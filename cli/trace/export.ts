@@ -11,7 +11,7 @@ import { ExportError, type ExportFormat } from '../../replay/export/format.ts';
 import { notesOnAddons } from '../../replay/rerun/recorded-addons.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { badValue, UsageError } from '../shared/arguments.ts';
-import { defineCommand, option } from '../shared/cli-command.ts';
+import { defineCommand, flag, option } from '../shared/cli-command.ts';
 import { traceArg } from '../shared/recording.ts';
 import { printFileText, printNote } from '../shared/terminal.ts';
 import { addonArgs, supplyAddons } from './addons.ts';
@@ -52,6 +52,7 @@ ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('
     trace: traceArg,
     format: option('FORMAT', `One of ${names.join(', ')} (default: by the file extension)`, { formerly: 'as' }),
     output: option('FILE', 'The file to write (default, or with -: standard output)', { alias: 'o' }),
+    'show-secrets': flag('Keeps the values of Secrets, which are masked by default'),
     ...addonArgs,
     ...selectionArgs,
   },
@@ -66,7 +67,7 @@ ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('
     try {
       const printProblem = (line: string) => printNote(`${path}: ${line}`);
       const selection = exportSelection(reader, args, rawArgs);
-      const request = { selection, startMs: reader.beginMs, warn: printProblem };
+      const request = { selection, startMs: reader.beginMs, warn: printProblem, showsSecrets: args['show-secrets'] };
       if (reader.header !== undefined) supplyAddons(reader.header, rawArgs);
       if (format === 'html') {
         for (const line of notesOnAddons(reader.header)) printNote(line);

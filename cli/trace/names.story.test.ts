@@ -127,20 +127,27 @@ describe('a diagram', () => {
     const lanes = Object.fromEntries(
       [...text.matchAll(/participant (p\d) as (.*)/g)].map(([, id, name]) => [id, name]),
     );
-    const arrows = [...text.matchAll(/(p\d)(-.)(p\d): packet.forward ([^×\n]*)/g)];
+    const arrows = [...text.matchAll(/(p\d)(-.)(p\d): ([^×\n]*)/g)];
     expect(
       new Set(
-        arrows.map(([, from = '', line, to = '', what]) => `${lanes[from]} ${line} ${lanes[to]}: ${what?.trim()}`),
+        arrows.map(
+          ([, from = '', line, to = '', what]) =>
+            `${lanes[from]} ${line} ${lanes[to]}: ${what?.trim().replace(/ to [\d.:]+/, '')}`,
+        ),
       ),
     ).toEqual(
-      new Set(['users -) web-b: GET web/', 'web-b -) users: answer 200', 'users -x web-a: open (its machine is off)']),
+      new Set([
+        'users -) web-b: sends GET web/ [packet.forward]',
+        'web-b -) users: answers 200 [packet.forward]',
+        'users -x web-a: connects [packet.forward] (its machine is off)',
+      ]),
     );
   });
 
   test('draws a lost packet once, however often it is retransmitted', async () => {
     const [, id = ''] = /dropped +packet.forward +(\S+)/.exec(await trace('cat', '--type', 'packet.forward')) ?? [];
     expect((await trace('export', '--format', 'mermaid', '--why', id)).match(/p\d-.+/g)).toEqual([
-      'p0-xp1: packet.forward open (its machine is off)',
+      expect.stringMatching(/^p0-xp1: connects to \S+ \[packet.forward\] \(its machine is off\)$/),
     ]);
   });
 

@@ -23,7 +23,8 @@ export const command = defineCommand({
     trace: traceArg,
     subject: {
       type: 'positional',
-      description: 'KIND/NAME, request/N, incident/N, causes/ID, effects/ID, or words to search for',
+      description:
+        'KIND/NAME, request/N, incident/N, causes/ID, effects/ID, "episode/MS SENTENCE", or words to search for',
       required: false,
     },
     ...addonArgs,

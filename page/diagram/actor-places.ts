@@ -3,7 +3,7 @@
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { Pod } from '../../protocol/objects.ts';
-import { nodeOf } from '../../protocol/subjects.ts';
+import { escapeToken, nodeOf } from '../../protocol/subjects.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import type { ActorLane } from '../snapshot/diagram-requests.ts';
 
@@ -70,6 +70,14 @@ export class ActorPlaces {
   podOf(address: string): PodIdentity | undefined {
     const uid = podUid.exec(address)?.[1];
     return uid === undefined ? undefined : this.#pods.get(uid);
+  }
+
+  /** Puts the UID into an address that has the name of a pod, as `troupe trace cat` prints it. */
+  withUid(address: string): string {
+    return address.replace(/(?<=\.pod\.)([^.#~]+)(?:~(\d+))?/, (whole, name: string, number = 1) => {
+      const uids = [...this.#pods].flatMap(([uid, pod]) => (escapeToken(pod.name) === name ? uid : []));
+      return uids[number - 1] ?? whole;
+    });
   }
 
   laneOf(address: string): ActorLane {

@@ -1,38 +1,80 @@
-/** Turns the chosen events into lanes and rows, with the states of the lanes and the waits between the rows. */
+/** Turns events into lanes and rows: the chosen ones with their states, and between them the waits and the folds. */
 
+import type { ActorWords } from '../../protocol/actor.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import type { DiagramDetail, DiagramRow, LaneState, NoteRow, WaitRow } from '../snapshot/diagram-requests.ts';
-import { enteredState } from '../snapshot/state-text.ts';
-import { summarizeWrite } from './object-writes.ts';
+import { nameOfState } from '../../protocol/words/actor-words.ts';
+import {
+  type DiagramDetail,
+  type DiagramRow,
+  type LaneState,
+  lastFold,
+  type NoteRow,
+  type WaitRow,
+} from '../snapshot/diagram-requests.ts';
+import type { ActorPlaces } from './actor-places.ts';
+import { sentenceOfEvent, withNames } from './event-words.ts';
 import { overviewLane } from './overview.ts';
-import type { RunEvent } from './run-event.ts';
+import { isMessage, type RunEvent } from './run-event.ts';
 import type { StateHistory } from './state-history.ts';
 import type { SubjectEvents } from './subject-events.ts';
-import type { DiagramSubject } from './subjects.ts';
 import { awaitedBefore, longWaitMs } from './waits.ts';
 
-/** Up to this many lanes, a row has the new states of all. With more, it has those of its sender and receiver. */
-const watchedLanesMax = 40;
+/** What the rows are told from. */
+export interface RowSources {
+  readonly found: SubjectEvents;
+  readonly states: StateHistory;
+  readonly places: ActorPlaces;
+  readonly detail: DiagramDetail;
+  readonly words: ActorWords | undefined;
+  /** Returns the spec of the container that an actor stands for. */
+  readonly containerAt: (address: string) => unknown;
+}
+
+/** The events to show, and by the key of a row the number of messages in the fold before it. */
+export interface FoldedEvents {
+  readonly shown: readonly RunEvent[];
+  readonly folds: ReadonlyMap<string, number>;
+}
+
+/** Folds the messages between the chosen events, except pinned ones and those in opened folds. */
+export function foldEvents(
+  all: readonly RunEvent[],
+  isChosen: (event: RunEvent) => boolean,
+  opened: readonly string[],
+  pinned: readonly string[],
+): FoldedEvents {
+  const folds = new Map<string, number>();
+  let key = lastFold;
+  const shown = all.toReversed().filter((event) => {
+    if (isChosen(event)) {
+      key = event.key;
+      return true;
+    }
+    const isPinned = pinned.includes(event.key);
+    if (isPinned && !opened.includes(key)) return true;
+    if (isMessage(event)) folds.set(key, (folds.get(key) ?? 0) + 1);
+    return isPinned || (isMessage(event) && opened.includes(key));
+  });
+  return { shown: shown.reverse(), folds };
+}
 
 /** Builds the rows of one diagram. */
 export class DiagramRows {
   readonly rows: DiagramRow[] = [];
   readonly #lanes = new Map<string, number>();
-  readonly #shownStates = new Map<string, unknown>();
-  readonly #found: SubjectEvents;
-  readonly #states: StateHistory;
-  readonly #detail: DiagramDetail;
+  readonly #shownStates = new Map<string, string>();
+  readonly #sources: RowSources;
+  readonly #startPosition: number;
 
-  constructor(events: readonly RunEvent[], found: SubjectEvents, states: StateHistory, detail: DiagramDetail) {
-    this.#found = found;
-    this.#states = states;
-    this.#detail = detail;
-    const notes = notesOf(found);
-    for (const event of events) {
+  constructor({ shown, folds }: FoldedEvents, sources: RowSources) {
+    this.#sources = sources;
+    this.#startPosition = (shown[0]?.position ?? 0) - 1;
+    const notes = notesOf(sources.found);
+    for (const event of shown) {
       while (notes[0] !== undefined && notes[0].atMs < event.atMs) this.rows.push(notes.shift()!);
       const lastMs = this.rows.at(-1)?.atMs ?? event.atMs;
       if (event.atMs - lastMs >= longWaitMs) this.rows.push(this.#waitRow(event, lastMs));
-      this.#addEvent(event);
+      this.#addEvent(event, folds.get(event.key) ?? 0);
     }
     this.rows.push(...notes);
   }
@@ -42,44 +84,46 @@ export class DiagramRows {
     return [...this.#lanes.keys()];
   }
 
-  #addEvent(event: RunEvent): void {
+  #addEvent(event: RunEvent, folded: number): void {
     const { is, key, atMs, name, position } = event;
+    const { detail, words, places } = this.#sources;
     const from = this.#numberOf(event.from);
-    const to = this.#numberOf(event.to);
-    const watched =
-      this.#lanes.size <= watchedLanesMax
-        ? this.lanes
-        : [event.from, event.to].map((address) => laneAt(this.#detail, address));
-    const states = watched.flatMap((address) => this.#newState(address, position) ?? []);
-    this.rows.push({ is, key, atMs, from, to, name, about: aboutOf(event, this.#found.subject), states });
+    // The pause container only stands for the pod's network here.
+    const to = detail === 'overview' && name === 'port.listen' ? from : this.#numberOf(event.to);
+    const actors = [event.from, event.to];
+    const states = actors.flatMap((address) => this.#newState(address, position) ?? []).slice(from === to ? -1 : 0);
+    const text = withNames(sentenceOfEvent(event, words), event, places);
+    this.rows.push({ is, key, atMs, from, to, name, text, states, folded });
   }
 
   #waitRow(next: RunEvent, sinceMs: number): WaitRow {
+    const { found, words, places, containerAt } = this.#sources;
     const row = { is: 'wait', atMs: next.atMs, forMs: next.atMs - sinceMs } as const;
+    const factsOf = (actor: string) => ({ own: words, container: containerAt(actor) });
     // The results of a search have nothing to do with each other.
-    const awaited = this.#found.subject.is === 'search' ? undefined : awaitedBefore(next, sinceMs, this.#found);
+    const awaited = found.subject.is === 'search' ? undefined : awaitedBefore(next, sinceMs, found, factsOf);
     if (awaited === undefined) return { ...row, text: '' };
-    return { ...row, lane: this.#numberOf(awaited.actor), text: awaited.text };
+    return { ...row, actor: places.laneOf(this.#laneOf(awaited.actor)), text: awaited.text };
   }
 
   /** A hidden message may have changed the state too, so it is compared with the one that was shown last. */
-  #newState(address: string, position: number): LaneState | undefined {
-    const value = this.#states.stateAt(address, position);
-    const shown = this.#shownStates.get(address);
-    if (value === shown) return undefined;
-    this.#shownStates.set(address, value);
-    const text = enteredState(shown, value, this.#detail !== 'overview');
-    return text === '' ? undefined : { lane: this.#numberOf(address), text, value };
+  #newState(actor: string, position: number): LaneState | undefined {
+    const { states, words } = this.#sources;
+    const value = states.stateAt(actor, position);
+    const text = nameOfState(actor, value, words);
+    const last = this.#shownStates.get(actor) ?? nameOfState(actor, states.stateAt(actor, this.#startPosition), words);
+    if (text === last) return undefined;
+    this.#shownStates.set(actor, text);
+    return text === '' ? undefined : { lane: this.#numberOf(actor), actor, text, value };
+  }
+
+  #laneOf(address: string): string {
+    return this.#sources.detail === 'overview' ? overviewLane(address) : address;
   }
 
   #numberOf(address: string): number {
-    return getOrCreate(this.#lanes, laneAt(this.#detail, address), () => this.#lanes.size);
+    return getOrCreate(this.#lanes, this.#laneOf(address), () => this.#lanes.size);
   }
-}
-
-/** Returns the actor on whose lane another one is drawn. */
-export function laneAt(detail: DiagramDetail, address: string): string {
-  return detail === 'overview' ? overviewLane(address) : address;
 }
 
 function notesOf({ subject, gaps }: SubjectEvents): NoteRow[] {
@@ -87,22 +131,4 @@ function notesOf({ subject, gaps }: SubjectEvents): NoteRow[] {
   return [...(subject.notes ?? []), ...missing]
     .sort((a, b) => a.atMs - b.atMs)
     .map(({ atMs, text }) => ({ is: 'note', atMs, text }));
-}
-
-/** Says what an event is about. The subject itself goes without saying. */
-export function aboutOf(
-  { is, topic, write, why, message }: RunEvent,
-  { isTopic }: Pick<DiagramSubject, 'isTopic'>,
-): string {
-  // The reason of an Event says more than its name.
-  if (Object(message?.body).object?.kind === 'Event' && why === undefined) return topic;
-  const object = write?.topic ?? topic;
-  const { subresource } = Object(message?.body);
-  const parts = [
-    why && `${is}: ${why}`,
-    isTopic?.(object) ? '' : object,
-    subresource !== 'status' && subresource,
-    write && summarizeWrite(write),
-  ];
-  return parts.filter(Boolean).join(', ');
 }

@@ -2,7 +2,8 @@
 
 import { expect, test } from 'vitest';
 import type { RecordedMessage } from '../../protocol/trace/records.ts';
-import { isRenewal, ObjectWrites, summarizeWrite } from './object-writes.ts';
+import { isRenewal, ObjectWrites } from './object-writes.ts';
+import { wordsOfWrite } from './write-words.ts';
 
 const message = (type: string, body: object) => ({ type, body }) as RecordedMessage;
 const pod = (version: number, status = {}) => ({ metadata: { uid: 'u', resourceVersion: String(version) }, status });
@@ -37,14 +38,14 @@ test('of two requests that return one version, the first has written it', () => 
 });
 
 test.each([
-  [2, { phase: 'Running' }, 'phase: Running', false],
-  [2, { password: 'hunter2' }, 'status.password', false],
-  [2, { seen: '2026-01-01T00:00:10Z' }, 'status.seen', true],
-  [3, { phase: 'Running' }, 'changed', false],
+  [2, { phase: 'Running' }, 'marks pod web as Running', false],
+  [2, { password: 'hunter2' }, 'changes status.password of pod web', false],
+  [2, { seen: '2026-01-01T00:00:10Z' }, 'renews pod web', true],
+  [3, { phase: 'Running' }, 'changes pod web', false],
 ])('version %i after the first, with %j, reads "%s"', (version, change, summary, renews) => {
   const writes = new ObjectWrites([]);
   const status = { phase: 'Pending', seen: '2026-01-01T00:00:00Z' };
   commit(writes, 1, status);
   const write = commit(writes, version, { ...status, ...change });
-  expect([summarizeWrite(write), isRenewal(write)]).toEqual([summary, renews]);
+  expect([wordsOfWrite(write).text, isRenewal(write)]).toEqual([summary, renews]);
 });

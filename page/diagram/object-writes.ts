@@ -130,24 +130,3 @@ export function isRenewal(write: ObjectWrite): boolean {
     write.how === 'changed' && effectOf(write).fields.every(({ before, after }) => isTime(before) && isTime(after))
   );
 }
-
-/** The fields that say most about a write, in this order. They are never confidential. */
-const tellingFields: readonly (readonly [path: RegExp, label: string])[] = [
-  [/^status\.conditions\[(Ready|Available)\]\.status$/, '$1'],
-  [/^status\.(phase)$/, '$1'],
-  [/^spec\.(nodeName|replicas|unschedulable)$/, '$1'],
-  [/^status\.(readyReplicas|replicas)$/, 'status.$1'],
-];
-
-/** Describes a write in a few words: `nodeName: node-2`. Of other fields it has only the name. */
-export function summarizeWrite(write: ObjectWrite): string {
-  const { how, fields } = effectOf(write);
-  if (how !== 'changed') return how === 'unknown' ? 'changed' : how;
-  if (fields.some(({ path, before }) => path === 'metadata.deletionTimestamp' && before === '')) return 'terminating';
-  for (const [form, label] of tellingFields) {
-    const field = fields.find(({ path }) => form.test(path));
-    if (field !== undefined) return `${field.path.replace(form, label)}: ${field.after.replaceAll('"', '') || 'unset'}`;
-  }
-  const first = fields.find(({ path }) => !/^metadata\.|Generation$/.test(path)) ?? fields[0];
-  return first?.path.split('[', 1)[0]?.split('.', 2).join('.') ?? 'changed';
-}

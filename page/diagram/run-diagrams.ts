@@ -1,27 +1,35 @@
 /** Answers what the page asks for the sequence diagrams of one run. A new subject costs one reading of its records. */
 
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
+import type { Pod } from '../../protocol/objects.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import type {
-  ActorTransition,
-  DiagramAnswer,
-  DiagramDetail,
-  DiagramRequest,
-  RowDetails,
-  ShownDiagram,
+import type { IndexedRecord } from '../../replay/walk/record-index.ts';
+import { SecretMask } from '../../trace/secret-mask.ts';
+import {
+  type ActorTransition,
+  type DiagramAnswer,
+  type DiagramDetail,
+  type DiagramRequest,
+  lastFold,
+  type RowDetails,
+  type ShownDiagram,
 } from '../snapshot/diagram-requests.ts';
-import { groupOf } from '../snapshot/selected-address.ts';
 import { ActorPlaces } from './actor-places.ts';
-import { aboutOf, DiagramRows, laneAt } from './diagram-rows.ts';
+import { DiagramRows, foldEvents } from './diagram-rows.ts';
 import type { DiagramSource } from './diagram-source.ts';
+import { episodeSubject } from './episode.ts';
+import { sentenceOfEvent } from './event-words.ts';
 import { effectOf } from './object-writes.ts';
 import { chooseOverview } from './overview.ts';
 import { isMessage, type RunEvent } from './run-event.ts';
+import { RunObjects } from './run-objects.ts';
+import { callSubject } from './served-call.ts';
 import { finishAtOnce, finishWithPauses, inSlices, type SlicedWork } from './sliced-work.ts';
 import { StateHistory } from './state-history.ts';
 import { SubjectEvents } from './subject-events.ts';
-import { parseSubject } from './subjects.ts';
+import { type DiagramSubject, parseSubject } from './subjects.ts';
+import { containerOf } from './write-words.ts';
 
 /** The subjects whose events are kept, so that going back to one costs nothing. */
 const subjectsMax = 4;
@@ -33,15 +41,20 @@ export class RunDiagrams {
   readonly places: ActorPlaces;
   readonly states: StateHistory;
   readonly #source: DiagramSource;
+  readonly #objects: RunObjects;
+  readonly #mask = new SecretMask();
   readonly #subjects = new Map<string, SubjectEvents>();
   #opening: readonly KeyValue[] = [];
   /** The position up to which places and states are known. */
   #learned = 0;
+  /** The time of the first record, since the start of the run. */
+  #firstMs = Number.POSITIVE_INFINITY;
   #lastAnswer: Promise<unknown> = Promise.resolve();
 
   constructor(source: DiagramSource, places = new ActorPlaces()) {
     this.#source = source;
     this.places = places;
+    this.#objects = new RunObjects(places, source.beginMs);
     this.states = new StateHistory(source);
   }
 
@@ -49,13 +62,18 @@ export class RunDiagrams {
   openWith(objects: readonly KeyValue[]): void {
     this.#opening = objects;
     this.places.addObjects(objects);
+    this.#objects.openWith(objects);
+    for (const { value } of objects) this.#mask.addObject(value);
   }
 
   /** Learns the places and states from a record. Call it for one that is about to be forgotten. */
   learn(record: TraceRecord, position: number): void {
     if (position < this.#learned) return;
     this.#learned = position + 1;
+    this.#firstMs = Math.min(this.#firstMs, record.clockMs - this.#source.beginMs);
     this.places.handleRecord(record);
+    this.#objects.handleRecord(record);
+    this.#mask.handleRecord(record);
     this.states.handleRecord(record, position);
   }
 
@@ -73,10 +91,10 @@ export class RunDiagrams {
 
   *#answer(request: DiagramRequest): SlicedWork<DiagramAnswer> {
     const subject = request.subject.trim() || this.#firstSubject();
-    const found = this.#eventsOf(subject, request.fromMs ?? 0);
+    const found = yield* this.#eventsOf(subject, request.fromMs ?? 0);
     const isKnown = request.row !== undefined && found.has(request.row);
     const isPartial = !isKnown && !(yield* this.#read(found, request.isQuick));
-    if (request.row !== undefined) return { details: yield* this.#detailsOf(request.row, found) };
+    if (request.row !== undefined) return { details: yield* this.#detailsOf(request, found) };
     const diagram = yield* this.#diagramOf({ ...request, subject }, found);
     return { diagram: isPartial ? { ...diagram, readUntilMs: found.reachedMs } : diagram };
   }
@@ -92,12 +110,27 @@ export class RunDiagrams {
     return pod === undefined ? 'node/*' : `pod/${pod.namespace}/${pod.name}`;
   }
 
-  #eventsOf(subject: string, fromMs: number): SubjectEvents {
+  *#subjectOf(text: string): SlicedWork<DiagramSubject> {
+    const [, atMs, sentence = ''] = /^episode\/(\d+)(?: (.*))?$/s.exec(text) ?? [];
+    const host = /\bto https?:\/\/([\w.-]+)/.exec(sentence)?.[1];
+    if (host !== undefined) return yield* callSubject(host, Number(atMs), this.#source);
+    // These need the names of objects and pods.
+    if (atMs !== undefined || /^(causes|effects)\/.*\.pod\./.test(text))
+      yield* inSlices(
+        this.#source.records.from(this.#learned),
+        () => false,
+        ({ record, position }) => this.learn(record, position),
+      );
+    if (Number(atMs) < this.#firstMs - 100) throw new Error('The recorded messages begin after this moment.');
+    if (atMs !== undefined) return episodeSubject(Number(atMs), sentence, this.#objects);
+    return parseSubject(text, this.#source, this.places, this.#objects);
+  }
+
+  *#eventsOf(subject: string, fromMs: number): SlicedWork<SubjectEvents> {
     const { beginMs } = this.#source;
     const key = `${fromMs} ${subject}`;
     const found =
-      this.#subjects.get(key) ??
-      new SubjectEvents(parseSubject(subject, this.#source, this.places), this.#opening, beginMs, fromMs);
+      this.#subjects.get(key) ?? new SubjectEvents(yield* this.#subjectOf(subject), this.#opening, beginMs, fromMs);
     this.#subjects.delete(key);
     this.#subjects.set(key, found);
     for (const oldest of this.#subjects.keys()) if (this.#subjects.size > subjectsMax) this.#subjects.delete(oldest);
@@ -108,7 +141,9 @@ export class RunDiagrams {
   *#read(found: SubjectEvents, isQuick = false): SlicedWork<boolean> {
     const doubled = 2 * found.next;
     const hasEnough = () => isQuick && found.next >= Math.max(found.firstPosition + quickRecords, doubled);
-    yield* inSlices(this.#source.records.from(found.next), hasEnough, ({ record, position }) => {
+    const endMs = this.#source.beginMs + (found.subject.untilMs ?? Number.POSITIVE_INFINITY);
+    const isDone = ({ record }: IndexedRecord) => record.clockMs >= endMs || hasEnough();
+    yield* inSlices(this.#source.records.from(found.next), isDone, ({ record, position }) => {
       this.learn(record, position);
       found.handleRecord(record, position);
     });
@@ -116,25 +151,34 @@ export class RunDiagrams {
   }
 
   *#diagramOf(request: DiagramRequest, found: SubjectEvents): SlicedWork<ShownDiagram> {
-    const { subject, detail = 'overview', pinned = [], isQuick = false } = request;
+    const { subject, detail = 'overview', pinned = [], opened = [], isQuick = false, words } = request;
+    const { states, places } = this;
     const all = found.events();
-    yield* this.states.load(
-      actorsOf(all).filter((address) => found.subject.ownsActor?.(address)),
-      found.next,
-    );
+    if (detail === 'no-repeats') yield* states.load(actorsOf(all), found.next);
     const isChosen = this.#choiceOf(detail, all, found);
-    const shown = all.filter((event) => isChosen(event) || pinned.includes(event.key));
-    const actors = actorsOf(shown).map((address) => laneAt(detail, address));
-    yield* this.states.load(
-      actors.filter((address) => !isQuick || this.states.has(address)),
+    const { shown, folds } = foldEvents(all, isChosen, opened, pinned);
+    const actors = actorsOf(shown);
+    yield* states.load(
+      actors.filter((address) => !isQuick || states.has(address)),
       found.next,
     );
-    const { lanes, rows } = new DiagramRows(shown, found, this.states, detail);
+    const containerAt = (address: string) => this.#containerAt(address);
+    const masked = shown.map((event) => this.#masked(event, request));
+    const { lanes, rows } = new DiagramRows(
+      { shown: masked, folds },
+      { found, states, places, detail, words, containerAt },
+    );
+    const { next, untilMs = 0, isTopic = () => true } = found.subject;
+    const struck = new Set(this.#objects.acts.map(({ topic }) => topic));
+    const others = [...struck].filter((topic) => topic.startsWith('pods ') && !isTopic(topic));
     return {
       subject,
-      title: titleOf(found, all),
+      title: titleOf(found, masked),
       lanes: lanes.map((address) => this.places.laneOf(address)),
       rows,
+      otherPods: others.map((topic) => topic.split('/')[1]!),
+      foldedLast: folds.get(lastFold) ?? 0,
+      next: next === undefined ? undefined : { subject: next, atMs: untilMs },
       hidden: found.leftOut + all.filter(isMessage).length - shown.filter(isMessage).length,
       cutAtMs: detail === 'all' || found.isFull ? found.cutAtMs : undefined,
       lacksStates: actors.some((address) => !this.states.has(address)),
@@ -144,15 +188,30 @@ export class RunDiagrams {
 
   #choiceOf(detail: DiagramDetail, all: readonly RunEvent[], found: SubjectEvents): (event: RunEvent) => boolean {
     if (detail === 'all') return ({ atMs }) => atMs <= (found.cutAtMs ?? atMs);
-    const overview = chooseOverview(all, found, this.states);
-    return (event) => overview.has(event) || (detail === 'no-repeats' && !event.isRepeat);
+    const overview = chooseOverview(all, found);
+    const isNew = ({ isRepeat, to, position }: RunEvent) => !isRepeat || this.states.changesAt(to, position);
+    return (event) => overview.has(event) || (detail === 'no-repeats' && isNew(event));
   }
 
-  *#detailsOf(key: string, found: SubjectEvents): SlicedWork<RowDetails | undefined> {
+  #containerAt(address: string): unknown {
+    const name = /\.pod\.[^.]+\.worker\.([^.]+)$/.exec(address)?.[1];
+    const pod = name && this.#objects.all.get(this.#objects.topicOfActor(address))?.value;
+    return Object(pod).spec ? containerOf(pod as Pod, name!) : undefined;
+  }
+
+  #masked(event: RunEvent, { showsSecrets }: DiagramRequest): RunEvent {
+    const mask = this.#mask;
+    if (showsSecrets || !mask.hasValues) return event;
+    const topic = event.message === undefined ? mask.hideIn(event.topic) : event.topic;
+    return { ...mask.hide(event), topic, refusal: event.refusal && mask.hideIn(event.refusal) };
+  }
+
+  *#detailsOf(request: DiagramRequest, found: SubjectEvents): SlicedWork<RowDetails | undefined> {
     const all = found.events();
-    const event = all.find((one) => one.key === key);
+    const event = all.find((one) => one.key === request.row);
     if (event === undefined) return undefined;
-    const { is, id, atMs, sentMs, name, message, write, causeId } = event;
+    const masked = this.#masked(event, request);
+    const { is, key, id, atMs, sentMs, name, message, fields, write, causeId } = masked;
     const cause = found.causeOf(event);
     return {
       is,
@@ -161,38 +220,24 @@ export class RunDiagrams {
       atMs,
       sentMs,
       name,
-      about: aboutOf(event, {}),
+      text: sentenceOfEvent(masked, request.words),
       from: this.places.laneOf(event.from),
       to: this.places.laneOf(event.to),
       via: (message?.options?.via ?? []).map((address) => this.places.laneOf(address)),
       natsSubject: isMessage(event) ? message!.to : '',
-      body: asJson(message === undefined ? event.fields : message.body),
+      body: asJson(message === undefined ? fields : message.body),
       effect: write && effectOf(write),
-      transitions: yield* this.#transitionsAt(event, all, found),
+      transition: yield* this.#transitionAt(event),
       cause: causeId === '' ? undefined : { key: cause?.key ?? causeId, isInSubject: cause !== undefined },
       firstEffect: all.find((one) => found.causeOf(one) === event)?.key,
     };
   }
 
-  /** Returns the transition of the receiver, and the states of the other living actors of the pod that is involved. */
-  *#transitionsAt(
-    { from, to, position }: RunEvent,
-    all: readonly RunEvent[],
-    found: SubjectEvents,
-  ): SlicedWork<ActorTransition[]> {
-    const actors = actorsOf(all);
-    const own = actors.filter((address) => found.subject.ownsActor?.(address));
-    const isOnePod = new Set(own.map(groupOf)).size === 1;
-    const inPod = [to, from, ...(isOnePod ? own : [])].find((address) => this.places.podOf(address) !== undefined);
-    const others = actors.filter((address) => address !== to && groupOf(address) === groupOf(inPod ?? ''));
-    yield* this.states.load([to, ...others], position + 1);
-    return [to, ...others]
-      .map((address) => ({
-        actor: this.places.laneOf(address),
-        before: this.states.stateAt(address, position - 1),
-        after: this.states.stateAt(address, position),
-      }))
-      .filter(({ after }, i) => i === 0 || after !== undefined);
+  *#transitionAt({ to, position }: RunEvent): SlicedWork<ActorTransition | undefined> {
+    yield* this.states.load([to], position + 1);
+    const before = this.states.stateAt(to, position - 1);
+    const after = this.states.stateAt(to, position);
+    return after === undefined || after === before ? undefined : { actor: this.places.laneOf(to), before, after };
   }
 }
 
@@ -201,7 +246,8 @@ function actorsOf(events: readonly RunEvent[]): string[] {
 }
 
 function titleOf({ subject: { title, root } }: SubjectEvents, all: readonly RunEvent[]): string {
-  return root === undefined ? title : `${title} ${all.find(({ key }) => key === root)?.name ?? root}`;
+  const event = all.find(({ key }) => key === root);
+  return root === undefined ? title : `${title} ${event === undefined ? root : `"${sentenceOfEvent(event)}"`}`;
 }
 
 function caveatsOf({ subject }: SubjectEvents, all: readonly RunEvent[]): string[] {

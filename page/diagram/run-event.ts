@@ -10,6 +10,7 @@ import type {
   RecordedMessage,
   TraceRecord,
 } from '../../protocol/trace/records.ts';
+import { isStepMessage, phraseOfMessage } from '../../protocol/words/message-words.ts';
 import { timerNameOf } from '../../replay/export/timer-names.ts';
 import { topicOf } from '../../replay/export/topics.ts';
 import { eventIdOf } from '../../trace/causality.ts';
@@ -38,6 +39,8 @@ export interface RunEvent {
   causeId: string;
   /** The version of an object that it has written, or tells of. */
   write?: ObjectWrite | undefined;
+  /** Why the API server has refused it. */
+  refusal?: string | undefined;
   /** Whether the same has happened before, and no object of the subject has changed since. */
   isRepeat?: boolean;
   /** For the timer of another actor: when that actor had last sent something about the subject. */
@@ -96,7 +99,8 @@ function describeMessage(record: MessageSent | MessageDelivered | MessageDropped
 /** The messages on a node name images, signals and exit codes instead of objects. An Event is known by its reason. */
 function topicIn(body: unknown): string {
   const { image, signal, exitCode, object } = Object(body);
-  if (object?.kind === 'Event') return `${object.type === 'Warning' ? 'Warning' : 'Event'} ${object.reason}`;
+  if (object?.kind === 'Event')
+    return `${object.type === 'Warning' ? 'Warning' : 'Event'} ${object.reason} of ${object.involvedObject?.name}`;
   if (typeof exitCode === 'number') return `exit code ${exitCode}`;
   return topicOf(body) || ([image, signal].find((value) => typeof value === 'string') ?? '');
 }
@@ -107,6 +111,7 @@ export function isMessage({ message, is }: RunEvent): boolean {
 }
 
 /** Returns what two events have in common if one repeats the other. */
-export function signatureOf({ is, from, to, name, topic }: RunEvent): string {
-  return `${is} ${from} ${to} ${name} ${topic}`;
+export function signatureOf({ is, from, to, name, topic, message, fields }: RunEvent): string {
+  const said = isStepMessage(name) ? phraseOfMessage(name, message?.body, '') : Object(fields).term;
+  return `${is} ${from} ${to} ${name} ${topic} ${said}`;
 }

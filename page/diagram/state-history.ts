@@ -4,6 +4,7 @@ import { countBefore } from '../../protocol/binary-search.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { nameOfState } from '../../protocol/words/actor-words.ts';
 import type { DiagramSource, StateFinder } from './diagram-source.ts';
 import { inSlices, type SlicedWork } from './sliced-work.ts';
 
@@ -64,10 +65,11 @@ export class StateHistory {
     return states[countBefore(states.length, (i) => states[i]!.position <= position) - 1]?.state;
   }
 
-  /** Returns whether the record at a position has taken an actor from one state to another. */
+  /** Returns whether the record at a position has taken an actor to a state with another name. */
   changesAt(address: string, position: number): boolean {
     const before = this.stateAt(address, position - 1);
-    return before !== undefined && before !== this.stateAt(address, position);
+    const after = this.stateAt(address, position);
+    return before !== undefined && before !== after && nameOfState(address, before) !== nameOfState(address, after);
   }
 
   /** Sets the state of an actor that is older than the records. */

@@ -6,6 +6,7 @@ import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import { isWrite } from '../../protocol/text/api-writes.ts';
 import { isLoss } from '../../protocol/trace/drop-reasons.ts';
 import type { MessageDelivered, MessageDropped, MessageSent, TraceRecord } from '../../protocol/trace/records.ts';
+import { isStepMessage } from '../../protocol/words/message-words.ts';
 import { RecentMap } from '../../replay/export/recent-map.ts';
 import type { IndexedRecord } from '../../replay/walk/record-index.ts';
 import { eventIdOf } from '../../trace/causality.ts';
@@ -18,6 +19,9 @@ import type { DiagramSubject } from './subjects.ts';
 export const keptMax = 20_000;
 /** A message without an arrival counts as lost once the records have gone on for this many ms. */
 const underWayMs = 2_000;
+
+/** The most causes in a row that are followed outside the subject. */
+const bridgeMax = 8;
 
 /** A request that waits for its reply. It has an event if it belongs to the subject. */
 interface OpenRequest extends IndexedRecord<MessageDelivered> {
@@ -50,6 +54,9 @@ export class SubjectEvents {
   readonly #requests = new RecentMap<string, OpenRequest>(20_000);
   /** What each actor has handled last. */
   readonly #handled = new Map<string, IndexedRecord>();
+  /** The latest arrivals and timers of the whole run, and those among them that link two events of the subject. */
+  readonly #recent = new RecentMap<string, IndexedRecord>(2_000);
+  readonly #bridges = new Map<string, RunEvent>();
   /** When each actor has last sent a message of the subject. */
   readonly #lastSentMs = new Map<string, number>();
   /** The last transaction that each object had in etcd. */
@@ -64,14 +71,14 @@ export class SubjectEvents {
     this.subject = subject;
     this.#writes = new ObjectWrites(opening);
     this.#beginMs = beginMs;
-    this.#fromMs = fromMs;
+    this.#fromMs = Math.max(fromMs, subject.fromMs ?? 0);
   }
 
   handleRecord(record: TraceRecord, position: number): void {
     this.next = position + 1;
     this.#lastMs = record.clockMs;
     if (record.what === 'actor.stepped') return;
-    const belongs = this.subject.has(record);
+    const belongs = this.subject.has(record) || this.#isStepAfter(record);
     // No actor sees the keep-alives of streams.
     if (messageOf(record)?.role === CONTROL) return;
     if (record.what === 'message.sent') this.#handleSent(record, position, belongs);
@@ -79,7 +86,9 @@ export class SubjectEvents {
       this.#handleArrival(record, position, belongs);
     else if (record.what === 'records.lost') this.gaps.push({ atMs: record.clockMs - this.#beginMs, why: record.why });
     else if (belongs && !this.subject.wantsOnlyLost) this.#add(record, position);
-    if (record.what === 'timer.fired') this.#handled.set(record.address, { record, position });
+    if (record.what !== 'timer.fired') return;
+    this.#handled.set(record.address, { record, position });
+    this.#recent.set(eventIdOf(record)!, { record, position });
   }
 
   /** The time of the last record that it has read, since the start of the run. */
@@ -111,6 +120,20 @@ export class SubjectEvents {
     return last !== undefined && last.position < event.position ? last : this.#byKey.get(event.causeId);
   }
 
+  /** Returns the cause of an event, also one that only lies on the way between two events of the subject. */
+  anyCauseOf(event: RunEvent): RunEvent | undefined {
+    return this.causeOf(event) ?? this.#bridges.get(event.causeId);
+  }
+
+  /** Returns whether a record is a step that names no object, but follows from the episode, as those of kube-proxy do. */
+  #isStepAfter(record: TraceRecord): boolean {
+    if (this.subject.is !== 'episode' || record.what !== 'message.sent') return false;
+    const { type, from, to } = record.message;
+    if (!isStepMessage(type) || `${from} ${to}`.includes('.pod.')) return false;
+    const last = this.#handled.get(from)?.record;
+    return this.#byId.has(causeId(last?.what === 'timer.fired' ? last : record.message));
+  }
+
   #handleSent(record: MessageSent, position: number, belongs: boolean): void {
     const { message } = record;
     const write = this.#writes.handleSent(message, position);
@@ -119,7 +142,7 @@ export class SubjectEvents {
     if (!belongs && !isAnswer) return;
     // A publication may have no subscriber.
     if (message.role !== PUBLISHED && message.seq > 0) this.#underWay.set(messageId(message), { record, position });
-    if (this.subject.is === 'object' && message.role === REQUEST) this.#addTimerOf(record);
+    if (this.subject.isTopic !== undefined) this.#addBridge(record);
     this.#lastSentMs.set(message.from, this.reachedMs);
   }
 
@@ -128,23 +151,34 @@ export class SubjectEvents {
     const request = this.#requests.get(`${message.to} ${message.request}`);
     if (request === undefined) return false;
     const { record, position } = request;
-    const isObject = this.subject.is === 'object';
+    const isObject = this.subject.isTopic !== undefined;
     // The request that creates a pod does not know its name yet.
     if (belongs && isObject) request.event ??= this.#add(record, position);
     const write = isWrite(record.message.type) ? this.#writes.madeBy(record.message, position, message) : undefined;
     if (request.event === undefined) return false;
     request.event.write = write;
+    if (message.type === 'request.refused') request.event.refusal = Object(message.body).status?.message;
     if (write !== undefined && !isRenewal(write)) request.event.isRepeat = false;
     return isObject;
   }
 
-  /** Adds the timer that has made another actor act on the object, since it explains the wait before. */
-  #addTimerOf({ message }: MessageSent): void {
-    const last = this.#handled.get(message.from);
-    const cause = causeId(message);
-    if (last?.record.what !== 'timer.fired' || eventIdOf(last.record) !== cause || this.#byId.has(cause)) return;
-    const timer = this.#add(last.record, last.position);
-    if (timer !== undefined) timer.idleSinceMs = this.#lastSentMs.get(message.from);
+  /** Keeps the causes of a message back to the subject, or to a timer of its sender. They explain the wait before it. */
+  #addBridge({ message }: MessageSent): void {
+    if (this.reachedMs < this.#fromMs || this.#bridges.size >= keptMax || /^(packet|key|kv|raft)\./.test(message.type))
+      return;
+    const bridge: RunEvent[] = [];
+    for (let id = causeId(message); !this.#byId.has(id); ) {
+      const recent = this.#recent.get(id);
+      if (recent === undefined || bridge.length === bridgeMax) return;
+      const event = eventOf(recent.record, recent.position, this.#beginMs)!;
+      bridge.push(event);
+      id = event.causeId;
+      if (event.is !== 'timer') continue;
+      if (event.to !== message.from) return;
+      event.idleSinceMs = this.#lastSentMs.get(message.from);
+      break;
+    }
+    for (const event of bridge) if (!this.#bridges.has(event.id)) this.#bridges.set(event.id, event);
   }
 
   #handleArrival(record: MessageDelivered | MessageDropped, position: number, belongs: boolean): void {
@@ -157,6 +191,7 @@ export class SubjectEvents {
     if (message.role === REPLY) this.#requests.delete(`${receiver} ${message.request}`);
     if (record.what === 'message.dropped') return;
     this.#handled.set(receiver, { record, position });
+    this.#recent.set(id, { record, position });
     if (message.role === REQUEST) this.#requests.set(`${message.from} ${message.request}`, { record, position, event });
   }
 

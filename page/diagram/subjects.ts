@@ -1,11 +1,10 @@
 /**
  * The subject of a diagram, and the records that belong to it. It is written as `pod/web` or any other KIND/NAME,
- * `request/12`, `incident/1`, `causes/ID` or `effects/ID`. Any other text is a search.
+ * `request/12`, `incident/1`, `causes/ID`, `effects/ID` or `episode/MS SENTENCE`. Any other text is a search.
  */
 
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { messageId } from '../../protocol/message.ts';
-import { nodeOf } from '../../protocol/subjects.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { wildcardTest } from '../../protocol/wildcards.ts';
 import { topicOf } from '../../replay/export/topics.ts';
@@ -16,60 +15,67 @@ import { messageOf, recordAddresses } from '../../trace/record-filter.ts';
 import { lostMessages } from '../snapshot/recording-requests.ts';
 import type { ActorPlaces } from './actor-places.ts';
 import type { DiagramSource } from './diagram-source.ts';
+import { ObjectFamily } from './object-family.ts';
+import type { RunObjects } from './run-objects.ts';
 
 export interface DiagramSubject {
-  readonly is: 'object' | 'failure' | 'causes' | 'effects' | 'search';
+  readonly is: 'object' | 'episode' | 'call' | 'failure' | 'causes' | 'effects' | 'search';
   readonly title: string;
   /** Returns whether a record belongs to it. It must be called with all records, in their order. */
   readonly has: (record: TraceRecord) => boolean;
   /** Returns whether an actor exists only for it, as the containers of a pod do. */
   readonly ownsActor?: (address: string) => boolean;
-  /** Returns whether a topic names the object itself, and not one that refers to it. */
+  /** Returns whether a topic names one of its objects, and not one that only refers to them. */
   readonly isTopic?: (topic: string) => boolean;
   readonly wantsOnlyLost?: boolean;
   /** The ID of the message whose causes or effects it is. */
   readonly root?: string;
+  /** The time that an episode covers, and the subject of the episode that ends it. */
+  readonly fromMs?: number;
+  readonly untilMs?: number | undefined;
+  readonly next?: string | undefined;
   readonly notes?: RequestMessages['notes'];
   readonly caveat?: string | undefined;
 }
 
 /** Reads a subject. @throws Error with the fix, if it names a request or a message that the run does not have */
-export function parseSubject(text: string, source: DiagramSource, places: ActorPlaces): DiagramSubject {
+export function parseSubject(
+  text: string,
+  source: DiagramSource,
+  places: ActorPlaces,
+  objects: RunObjects,
+): DiagramSubject {
   const [, first = '', rest = ''] = /^([^/\s]+)\/(\S+)$/.exec(text) ?? [];
   if (first === 'request' || first === 'incident') return failureSubject(first, Number(rest), source);
-  if (first === 'causes') return causesSubject(parseId(rest), source);
-  if (first === 'effects') return effectsSubject(parseId(rest));
+  if (first === 'causes') return causesSubject(parseId(places.withUid(rest)), source);
+  if (first === 'effects') return effectsSubject(parseId(places.withUid(rest)));
   const kind = kindNamed(first);
   if (kind === undefined) return searchSubject(text, places);
   const [name = '', namespace] = rest.split('/').reverse();
-  return objectSubject({ kind, name, ...(namespace !== undefined && { namespace }) }, places);
+  return objectSubject({ kind, name, ...(namespace !== undefined && { namespace }) }, objects);
 }
 
-/** Has the messages of `troupe trace cat --object`. A pod also has those of its actors, and a node of its kubelet. */
-function objectSubject(query: ObjectQuery & { readonly name: string }, places: ActorPlaces): DiagramSubject {
+/** Has the messages of `troupe trace cat --object`, those of the object's actors, and those of what it owns and uses. */
+function objectSubject(query: ObjectQuery & { readonly name: string }, objects: RunObjects): DiagramSubject {
   const { kind, namespace } = query;
   const mentions = new ObjectMentions(query);
   const name = wildcardTest(query.name);
-  const owned = new Map<string, boolean>();
-  const ownsActor = (address: string) => {
-    if (kind.resource === 'nodes') return address.endsWith('.kubelet') && name.test(nodeOf(address) ?? '');
-    const known = kind.resource === 'pods' && address.includes('.pod.') && owned.get(address);
-    if (known !== undefined) return known;
-    // The name of a pod may be learned later.
-    const pod = places.podOf(address);
-    if (pod !== undefined) owned.set(address, name.test(pod.name) && (namespace ?? pod.namespace) === pod.namespace);
-    return owned.get(address) ?? false;
+  const isItself = (topic: string) => {
+    const [resource, path = ''] = topic.split(' ');
+    const [ownName = '', ownNamespace] = path.split('/').reverse();
+    return resource === kind.resource && name.test(ownName) && (namespace ?? ownNamespace) === ownNamespace;
   };
+  const itself = new ObjectFamily(objects, isItself, []);
+  const family = new ObjectFamily(objects, isItself, ['owner', 'user']);
   return {
     is: 'object',
     title: `${kind.kind || kind.resource} ${query.name}`,
-    has: (record) => recordAddresses(record).some(ownsActor) || mentions.isIn(messageOf(record)?.body),
-    ownsActor,
-    isTopic: (topic) => {
-      const [resource, path = ''] = topic.split(' ');
-      const [ownName = '', ownNamespace] = path.split('/').reverse();
-      return resource === kind.resource && name.test(ownName) && (namespace ?? ownNamespace) === ownNamespace;
-    },
+    has: (record) =>
+      recordAddresses(record).some(itself.ownsActor) ||
+      mentions.isIn(messageOf(record)?.body) ||
+      family.hasRecord(record),
+    ownsActor: family.ownsActor,
+    isTopic: family.hasTopic,
   };
 }
 

@@ -1,6 +1,7 @@
 /** Says what was awaited between two rows, by following the causes of the later one back across that time. */
 
-import { settingOf } from '../../replay/export/timer-names.ts';
+import { phraseOfWait, type WaitFacts } from '../../protocol/words/actor-words.ts';
+import { sentenceOfEvent } from './event-words.ts';
 import type { RunEvent } from './run-event.ts';
 import type { SubjectEvents } from './subject-events.ts';
 
@@ -13,38 +14,44 @@ export interface AwaitedEvent {
 /** A time between two rows that gets a row of its own, in ms. */
 export const longWaitMs = 900;
 /** The causes that are followed. */
-const stepsMax = 200;
+const stepsMax = 500;
 
 /** Returns what has taken most of the time from `sinceMs` to an event; undefined if its causes do not show that. */
-export function awaitedBefore(next: RunEvent, sinceMs: number, found: SubjectEvents): AwaitedEvent | undefined {
+export function awaitedBefore(
+  next: RunEvent,
+  sinceMs: number,
+  found: SubjectEvents,
+  factsOf: (actor: string) => WaitFacts,
+): AwaitedEvent | undefined {
+  // The rounds of a probe or a retry add up.
+  const totals = new Map<string, number>();
   const halfMs = (next.atMs - sinceMs) / 2;
-  const isLong = (fromMs: number, toMs: number) => toMs - Math.max(fromMs, sinceMs) > halfMs;
   let event: RunEvent | undefined = next;
   for (let step = 0; event !== undefined && event.atMs > sinceMs && step < stepsMax; step++) {
-    if (event.message !== undefined && isLong(event.sentMs, event.atMs))
-      return { actor: event.from, text: `has sent ${event.name}, which has not arrived` };
-    const cause = found.causeOf(event);
-    // Without its cause, it is not known how long a timer has run.
-    if (cause === undefined && event.is === 'timer' && isLong(event.idleSinceMs ?? sinceMs, event.atMs))
-      return aboutTimer(event, 'acts when a timer fires');
-    if (cause === undefined) return undefined;
-    if (isLong(cause.atMs, event.atMs)) return describeWait(event, cause);
+    if (event.message !== undefined && event.atMs - Math.max(event.sentMs, sinceMs) > halfMs)
+      return { actor: event.from, text: 'has sent a message that has not arrived yet' };
+    const cause = found.anyCauseOf(event);
+    const awaited = describeWait(event, cause, { ...factsOf(event.to), next: next.name });
+    if (awaited !== undefined) {
+      const key = `${awaited.actor} ${awaited.text}`;
+      const totalMs = (totals.get(key) ?? 0) + event.atMs - Math.max(cause?.atMs ?? event.idleSinceMs ?? 0, sinceMs);
+      if (totalMs > halfMs) return awaited;
+      totals.set(key, totalMs);
+    }
     event = cause;
   }
   return undefined;
 }
 
-function describeWait(event: RunEvent, cause: RunEvent): AwaitedEvent {
-  if (event.is === 'timer') return aboutTimer(event, 'waits for a timer');
-  if (event.is === 'reply') return { actor: event.to, text: `waits for the reply to ${withTopic(cause)}` };
-  return { actor: event.to, text: `waits for ${withTopic(event)}` };
-}
-
-function aboutTimer({ to, name }: RunEvent, text: string): AwaitedEvent {
-  const setting = settingOf(to, name);
-  return { actor: to, text: to.endsWith(`.${setting}`) ? text : `${text} (${setting})` };
-}
-
-function withTopic({ name, topic }: RunEvent): string {
-  return topic === '' ? name : `${name} (${topic})`;
+function describeWait(event: RunEvent, cause: RunEvent | undefined, facts: WaitFacts): AwaitedEvent | undefined {
+  if (event.is === 'timer') return { actor: event.to, text: phraseOfWait(event.to, event.name, facts) };
+  if (cause === undefined) return undefined;
+  if (event.is === 'reply') {
+    const awaited =
+      cause.name === 'image.obtain'
+        ? `the pull of ${cause.topic}`
+        : `the reply to "${sentenceOfEvent(cause, facts.own)}"`;
+    return { actor: event.to, text: `waits for ${awaited}` };
+  }
+  return cause.name === 'process.start' ? { actor: event.from, text: 'starts up' } : undefined;
 }

@@ -39,16 +39,16 @@ export type EmbeddedFailureMessages = Record<'incident' | 'request', Record<numb
 const requestsPerGroup = 10;
 
 /** Returns the groups of failed requests under the number 0, and the first requests of each under their own. */
-export function* embedFailures(failed: FailedRequests): Generator<string> {
+export function* embedFailures(failed: FailedRequests, hideSecrets: (value: object) => object): Generator<string> {
   const answer = answerFailures(failed, { do: 'failures' }, requestsPerGroup);
-  yield embedJson({ failures: 0 }, answer);
+  yield embedJson({ failures: 0 }, hideSecrets(answer));
   const groups = 'groups' in answer ? answer.groups : [];
   const numbers = groups.flatMap(({ requests }) => requests);
   for (const number of numbers)
-    yield embedJson({ failures: number }, answerFailures(failed, { do: 'failures', number }));
+    yield embedJson({ failures: number }, hideSecrets(answerFailures(failed, { do: 'failures', number })));
   const messages: EmbeddedFailureMessages = {
     incident: Object.fromEntries(groups.map((_, i) => [i + 1, failed.messagesOf('incident', i + 1)])),
     request: Object.fromEntries(numbers.map((number) => [number, failed.messagesOf('request', number)])),
   };
-  yield embedJson({ 'failure-messages': '' }, messages);
+  yield embedJson({ 'failure-messages': '' }, hideSecrets(messages));
 }

@@ -5,7 +5,7 @@ import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { drawnRecords } from '../../replay/export/drawn-records.ts';
-import { describeMissing, type ExportRequest } from '../../replay/export/export.ts';
+import { describeMissing, type ExportRequest, maskedRecords, maskOf } from '../../replay/export/export.ts';
 import { selectByCause } from '../../replay/export/export-selection.ts';
 import { RunFacts } from '../../replay/why/facts/run-facts.ts';
 import { FailedRequests } from '../../replay/why/failed-requests.ts';
@@ -56,8 +56,12 @@ export function* exportPage(reader: TraceReader, request: PageExportRequest): Ge
 function* writePage(
   { reader, story, uses }: CompleteTrace,
   given: TraceReader,
-  { selection, startMs, warn, folder, origin = given, addons = [], detailsMax = usualDetailsMax }: PageExportRequest,
+  request: PageExportRequest,
 ): Generator<string> {
+  const { selection, startMs, warn, folder, origin = given, addons = [], detailsMax = usualDetailsMax } = request;
+  const mask = maskOf(reader, request);
+  const hide = <Value>(value: Value) => (mask?.hasValues ? mask.hide(value) : value);
+  const shown = hide(story);
   const { header } = given;
   const { path } = origin;
   const missing = describeMissing(reader, false);
@@ -85,14 +89,14 @@ function* writePage(
   const places = new ActorPlaces();
   places.addObjects(outline.openingObjects);
   const watchers = [
-    watched,
+    { handle: (record: TraceRecord) => watched.handle(hide(record)) },
     { handle: facts.handleRecord.bind(facts) },
     { handle: places.handleRecord.bind(places) },
     ...(activities ? [activities] : []),
   ];
   const records = drawnRecords(watchedReader(reader, watchers), { ...selection, fromMs, toMs }, causalSelection);
-  const lastMs = yield* packRecords(records, packed, detailsMax, activities);
-  const { history, pods } = watched.end(toMs, story?.lines);
+  const lastMs = yield* packRecords(maskedRecords(records, mask), packed, detailsMax, activities);
+  const { history, pods } = watched.end(toMs, shown?.lines);
 
   const limit = lastMs === undefined ? undefined : describeLimit(Math.max(lastMs, fromMs) - startMs);
   if (limit !== undefined) warn(limit);
@@ -108,8 +112,8 @@ function* writePage(
     ...(addons.length > 0 && { addons }),
   };
   yield embedJson({ records: '' }, packed.index(header?.cluster?.name ?? 'c', pods, places.stored));
-  yield* embedRun(0, run, history, story?.outcome);
-  yield* embedFailures(new FailedRequests(facts.finish()));
+  yield* embedRun(0, run, history, shown?.outcome);
+  yield* embedFailures(new FailedRequests(facts.finish()), hide);
   yield after;
 }
 

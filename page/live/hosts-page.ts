@@ -77,7 +77,7 @@ export class HostsPage {
 
   /** Starts to serve. Returns the page and its address. @throws HostsError; Error where the port is taken */
   static async start(options: HostsPageOptions): Promise<{ page: HostsPage; url: string }> {
-    const { connection, cluster, version, command, port, host, isReadOnly } = options;
+    const { connection, cluster, version, command, port, host, isReadOnly, showsSecrets } = options;
     const document = await readCluster(connection, cluster);
     const page = new HostsPage(options, document, (await readReachedTime(connection, document)).nowMs);
     const run = {
@@ -89,7 +89,7 @@ export class HostsPage {
       command,
     } as const;
     const { thread, url } = await PageThread.start(
-      { run, port, host, isReadOnly },
+      { run, port, host, isReadOnly, showsSecrets },
       {
         onPages: (count) => page.#handlePages(count),
         answer: (request) => page.#answer(request),

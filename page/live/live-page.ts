@@ -21,7 +21,7 @@ export interface LivePageOptions extends PageListener {
 
 /** How often the page gets news, in ms of real time. */
 const newsEveryMs = 100;
-/** How long a cluster is watched after the last page was closed, in ms: a reload finds its history again. */
+/** How long a cluster is watched after the last page or diagram was closed, in ms: a reload finds its history. */
 const keepMs = 60_000;
 
 /** Serves the page of a live cluster from `start` to `close`. */
@@ -30,6 +30,8 @@ export class LivePage {
   #thread!: PageThread;
   #watch: ClusterWatch | undefined;
   #diagrams: ClusterDiagrams | undefined;
+  /** When a page has last asked for a diagram, in real time. An open diagram keeps asking. */
+  #askedAtMs = 0;
   #newsTimer: NodeJS.Timeout | undefined;
   #closeTimer: NodeJS.Timeout | undefined;
 
@@ -39,12 +41,12 @@ export class LivePage {
 
   /** Starts to serve. Returns the page and its address. @throws Error where the port is taken */
   static async start(options: LivePageOptions): Promise<{ page: LivePage; url: string }> {
-    const { cluster, name, version, command, port, host, isReadOnly } = options;
+    const { cluster, name, version, command, port, host, isReadOnly, showsSecrets } = options;
     const { seed, epochMs } = cluster.engine;
     const page = new LivePage(options);
     const run = { name, seed, version, epochMs, source: 'live', command } as const;
     const { thread, url } = await PageThread.start(
-      { run, port, host, isReadOnly },
+      { run, port, host, isReadOnly, showsSecrets },
       {
         onPages: (count) => page.#handlePages(count),
         answer: (request) => page.#answer(request),
@@ -63,7 +65,7 @@ export class LivePage {
   }
 
   #answer(request: unknown): unknown {
-    if (isDiagramRequest(request)) return this.#diagrams?.answer(request);
+    if (isDiagramRequest(request)) return this.#openDiagrams().answer(request);
     return isAppliedRequest(request) ? appliedTo(this.#options.cluster) : this.#options.answer(request);
   }
 
@@ -71,7 +73,6 @@ export class LivePage {
     clearTimeout(this.#closeTimer);
     if (count > 0) {
       this.#watch ??= new ClusterWatch(this.#options.cluster, this.#presentFaults(), this.#thread.add);
-      this.#diagrams ??= new ClusterDiagrams(this.#options.cluster);
       this.#newsTimer ??= setInterval(() => this.#tellNews(), newsEveryMs);
       return;
     }
@@ -93,12 +94,25 @@ export class LivePage {
     this.#newsTimer = undefined;
     this.#watch?.stop();
     this.#watch = undefined;
+    this.#closeDiagrams();
+  }
+
+  /** Recording every message costs more than the rest of the page, so it begins with the first diagram. */
+  #openDiagrams(): ClusterDiagrams {
+    this.#askedAtMs = performance.now();
+    this.#diagrams ??= new ClusterDiagrams(this.#options.cluster);
+    return this.#diagrams;
+  }
+
+  #closeDiagrams(): void {
     this.#diagrams?.stop();
     this.#diagrams = undefined;
   }
 
   #tellNews(): void {
     const { engine } = this.#options.cluster;
+    if (engine.time.pace.isPaused) this.#askedAtMs = performance.now();
+    if (performance.now() > this.#askedAtMs + keepMs) this.#closeDiagrams();
     this.#watch?.flush();
     this.#thread.flush();
     this.#thread.setClock({ atMs: engine.now() - engine.epochMs, ...engine.time.pace });

@@ -1,6 +1,6 @@
 /** The page of a trace. Where it can, it plays the run again: then everything is there, whatever was recorded. */
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { isOwnFile } from '../../cluster/extensions/typescript/recorded-modules.ts';
 import { disk } from '../../cluster/files/disk.ts';
 import { combineRecorders } from '../../engine/core/recorder.ts';
@@ -29,21 +29,22 @@ import { TraceFeed } from './watch-trace.ts';
 export const usualPatience = { graceMs: 50_000, evictionMs: 300_000 };
 
 /**
- * Returns the story of a trace as it was played, or undefined: where there is none, where its files have changed since,
- * where it has code that is not the reader's own, or where the run was changed by `troupe trace whatif`.
+ * Returns the story of a trace as it was played, or undefined: where there is none, where it has code that has changed
+ * or is not the reader's own, or where the run was changed by `troupe trace whatif`.
  */
 export function storyOfTrace({ story, seed, changes = [], cluster }: TraceHeader): PreparedStory | undefined {
   if (story === undefined || changes.length > 0) return undefined;
   const { file, text, folder, files, set } = story;
+  const options = { seed, set, isStored: true, addons: cluster?.addons ?? [], mayLoad: isOwnFile };
+  const recorded = filesOfRecorded(story);
   try {
-    const { rendered = new Map() } = filesOfRecorded(story);
-    for (const [path, content] of files)
-      if (!isRendered(path) && readFileSync(path, 'utf8') !== content) return undefined;
-    return parseStory(
-      text,
-      { file, folder, files: { ...disk, rendered } },
-      { seed, set, isStored: true, addons: cluster?.addons ?? [], mayLoad: isOwnFile },
+    // Modules are loaded from the disk, so a story with code needs its files there, unchanged.
+    const isOnDisk = [...files].every(
+      ([path, content]) => isRendered(path) || (existsSync(path) && readFileSync(path, 'utf8') === content),
     );
+    if (!isOnDisk && [...files.keys()].some((path) => /\.[cm]?[jt]s$/.test(path))) return undefined;
+    const source = isOnDisk ? { ...disk, rendered: recorded.rendered ?? new Map() } : recorded;
+    return parseStory(text, { file, folder, files: source }, options);
   } catch {
     return undefined;
   }

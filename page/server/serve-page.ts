@@ -8,7 +8,8 @@ import type { RecordingTask } from '../snapshot/recording-requests.ts';
 import type { PageOptions, PageToRun, RunToPage } from '../thread/thread-messages.ts';
 import { PageServer } from './page-server.ts';
 
-const { port, host, takesRequests, recording, folder, run, isReadOnly, faults } = workerData as PageOptions;
+const { port, host, takesRequests, recording, folder, run, isReadOnly, showsSecrets, faults } =
+  workerData as PageOptions;
 /** The main module of this thread, which is that of the other one as well. */
 const workerModule = new URL(import.meta.url.replace(/serve-page(?=\.\w+$)/, 'worker'));
 const answers = new Map<number, (answer: unknown) => void>();
@@ -35,6 +36,7 @@ function playRecording(workerData: RecordingTask, { handle, fail }: RecordingLis
 
 const server = new PageServer({
   isReadOnly,
+  showsSecrets,
   faults,
   run: describedRun(),
   ...(recording !== undefined && {

@@ -24,6 +24,7 @@ export interface RunSessionOptions {
   readonly run: RunDescription;
   /** Whether the pages may only watch. */
   readonly isReadOnly?: boolean;
+  readonly showsSecrets?: boolean | undefined;
   /** The faults that the pages offer. */
   readonly faults?: readonly OfferedButton[];
   /** Answers a request to a live cluster. */
@@ -185,14 +186,14 @@ export class RunSession {
 
   /** Carries out a request. @throws Error with the reason where it is refused */
   async #answer(page: OpenPage, request: unknown): Promise<unknown> {
-    const { answer, isReadOnly, changedRuns, run } = this.#options;
+    const { answer, isReadOnly, showsSecrets, changedRuns, run } = this.#options;
     if (isShowRequest(request)) {
       if (this.#pages.has(page)) this.#pages.set(page, request.run);
       this.#introduce(page);
       return { run: this.#shownBy(page).number };
     }
     if (isDiagramRequest(request)) {
-      const answered = await this.#diagram(this.#shownBy(page).number, request);
+      const answered = await this.#diagram(this.#shownBy(page).number, { ...request, showsSecrets });
       return isReadOnly ? withoutContents(answered) : answered;
     }
     if (isRecordingRequest(request) && changedRuns !== undefined) {

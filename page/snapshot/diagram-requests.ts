@@ -1,8 +1,13 @@
 /** What the page asks for its sequence diagram, and the answers. Times are ms since the start of the run. */
 
-/** How much a diagram shows: about a screen, all but heartbeats and other repeats, or every message. */
+import type { ActorWords } from '../../protocol/actor.ts';
+
+/** How much a diagram shows: its steps, all but heartbeats and other repeats, or every message. */
 export const diagramDetails = ['overview', 'no-repeats', 'all'] as const;
 export type DiagramDetail = (typeof diagramDetails)[number];
+
+/** The key of the fold after the last row. Any other fold has the key of the row that follows it. */
+export const lastFold = 'end';
 
 /** Asks for a diagram, or with `row` for all that is known of one of its rows. */
 export interface DiagramRequest {
@@ -13,8 +18,14 @@ export interface DiagramRequest {
   readonly detail?: DiagramDetail | undefined;
   /** The keys of rows that are shown whatever the detail is. */
   readonly pinned?: readonly string[] | undefined;
+  /** The keys of the folds that are open. */
+  readonly opened?: readonly string[] | undefined;
+  /** Those of the run's add-ons. */
+  readonly words?: ActorWords | undefined;
   /** Reads only some more of the records, and leaves out the states that take long to find. */
   readonly isQuick?: boolean | undefined;
+  /** Set by the server, whatever the page asks. */
+  readonly showsSecrets?: boolean | undefined;
   readonly row?: string | undefined;
 }
 
@@ -29,6 +40,8 @@ export interface ActorLane {
 /** The state of a lane's statechart at a row, if it differs from the one that was shown last. */
 export interface LaneState {
   readonly lane: number;
+  /** Several actors can share a lane. */
+  readonly actor: string;
   /** The name of the state that is new. */
   readonly text: string;
   readonly value: unknown;
@@ -57,16 +70,19 @@ export interface EventRow {
   readonly from: number;
   readonly to: number;
   readonly name: string;
-  readonly about: string;
+  /** What is done. It continues the name of the lane `from`. */
+  readonly text: string;
+  /** The number of messages in the fold before it. */
+  readonly folded: number;
   readonly states: readonly LaneState[];
 }
 
-/** A long time between two rows. The text continues the name of the lane, if there is one. */
+/** A long time between two rows. The text continues the name of the actor, if there is one. */
 export interface WaitRow {
   readonly is: 'wait';
   readonly atMs: number;
   readonly forMs: number;
-  readonly lane?: number;
+  readonly actor?: ActorLane;
   readonly text: string;
 }
 
@@ -86,6 +102,12 @@ export interface ShownDiagram {
   readonly rows: readonly DiagramRow[];
   /** How many messages of the subject are not among the rows. */
   readonly hidden: number;
+  /** The number of messages in the fold after the last row. */
+  readonly foldedLast: number;
+  /** The names of the pods that may have faults, but are no part of the subject. */
+  readonly otherPods: readonly string[];
+  /** The episode that ends this one. */
+  readonly next: { readonly subject: string; readonly atMs: number } | undefined;
   /** From this time on the diagram lacks messages, because there are too many. */
   readonly cutAtMs: number | undefined;
   /** Set while the later records have not been read. */
@@ -117,7 +139,7 @@ export interface ActorTransition {
 }
 
 /** All that is known of a row. */
-export interface RowDetails extends Pick<EventRow, 'is' | 'key' | 'atMs' | 'name' | 'about'> {
+export interface RowDetails extends Pick<EventRow, 'is' | 'key' | 'atMs' | 'name' | 'text'> {
   /** The ID by which its causes and effects are found; empty if it has none. */
   readonly id: string;
   readonly from: ActorLane;
@@ -128,8 +150,8 @@ export interface RowDetails extends Pick<EventRow, 'is' | 'key' | 'atMs' | 'name
   /** As JSON; undefined on a read-only page. */
   readonly body: string | undefined;
   readonly effect: ObjectEffect | undefined;
-  /** That of the receiver, and then those of the other actors of the pod. */
-  readonly transitions: readonly ActorTransition[];
+  /** That of the receiver, if its state changes. */
+  readonly transition: ActorTransition | undefined;
   /** The keys of its cause and of its first effect. The cause may belong to another subject. */
   readonly cause: { readonly key: string; readonly isInSubject: boolean } | undefined;
   readonly firstEffect: string | undefined;

@@ -3,6 +3,7 @@
 import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
 import type { OfferedButton } from '../../faults/commands/fault-buttons.ts';
+import type { ActorWords } from '../../protocol/actor.ts';
 import type { RunOutcome } from '../../story/outcome.ts';
 import type { ChartDrawing } from './chart-drawing.ts';
 import type { ClusterChange } from './cluster-change.ts';
@@ -32,6 +33,8 @@ export interface RunDescription {
 export interface ShownAddon {
   readonly file: string;
   readonly components: readonly ShownComponent[];
+  /** Those of all add-ons of the run. */
+  readonly words?: ActorWords;
 }
 
 /** The component of an add-on. */

@@ -26,31 +26,6 @@ export function describeTransition(before: unknown, after: unknown): string {
     .join(', ');
 }
 
-/**
- * Names the state that a transition has entered; empty for none. Of parallel regions the first is the main one. Another
- * counts only with `hasAllRegions`, and is named: `status: patching`.
- */
-export function enteredState(before: unknown, after: unknown, hasAllRegions: boolean): string {
-  const old = activeStates(before);
-  const isNew = ([region, name]: readonly [string, string]) => old.get(region) !== name;
-  const [main, ...others] = activeStates(after);
-  if (main !== undefined && isNew(main)) {
-    const isMereRegion = others.length > 0 && !main[0].includes('.');
-    if (isMereRegion) return main.join(': ');
-    return before === undefined ? mainState(after) : main[1];
-  }
-  const other = hasAllRegions ? others.find(isNew) : undefined;
-  return other === undefined ? '' : `${lastOf(other[0])}: ${other[1]}`;
-}
-
-/** Returns the innermost state above any parallel regions. A chart that has only regions gives that of the first. */
-function mainState(value: unknown, parent = ''): string {
-  if (typeof value === 'string') return value;
-  const [first, second] = Object.entries(value ?? {});
-  if (first === undefined || (second !== undefined && parent !== '')) return parent;
-  return mainState(first[1], first[0]);
-}
-
 /** Writes the events that trigger a transition: the first one, and how many more there are. */
 export function labelOf([first = '', ...more]: readonly string[]): string {
   return more.length === 0 ? describeEvent(first) : `${describeEvent(first)} +${more.length}`;

@@ -3,7 +3,7 @@
 import { createRequire } from 'node:module';
 import type { ELK } from 'elkjs/lib/elk-api.js';
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
-import { availableComponents } from '../../replay/rerun/recorded-addons.ts';
+import { availableComponents, wordsOfAddons } from '../../replay/rerun/recorded-addons.ts';
 import type { ShownAddon } from '../snapshot/page-messages.ts';
 import { layOutChart } from './lay-out.ts';
 
@@ -13,6 +13,7 @@ export async function showAddons(cluster: Pick<ClusterSpec, 'addons'> | undefine
   for (const { file, components } of cluster?.addons ?? []) {
     shown.push({
       file,
+      words: wordsOfAddons({ cluster }),
       components: await Promise.all(components.map(async (one) => ({ ...one, charts: await chartsOf(one.name) }))),
     });
   }

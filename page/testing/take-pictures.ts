@@ -39,17 +39,19 @@ async function takePicture(file: string, height: number, isReady: string, prepar
   }
 }
 
-/** The life of a pod, with the message that starts its container. */
+/** The episode of a pod that is deleted, and replaced. */
 async function takePodLife(): Promise<Buffer> {
-  writeFileSync(join(folder, 'life.yaml'), podLifeStory(''));
+  const story = podLifeStory('')
+    .replace('scale: { deployment/web: 0 }', 'delete: { pod: { matching: app=web } }')
+    .replace('readinessProbe:', 'lifecycle: { preStop: { sleep: { seconds: 10 } } }, readinessProbe:')
+    .replace('end: 35s', 'end: 45s');
+  writeFileSync(join(folder, 'life.yaml'), story);
   troupe('run', 'life.yaml', '--seed', '1', '--quiet', '--record', 'run.troupe');
   troupe('export', 'run.troupe', '-o', 'run.html');
-  return takePicture('run.html#diagram=', 1060, 'document.querySelector(".row-arrow") !== null', async (page) => {
-    await page.clickOn(
-      `[...document.querySelectorAll('.row-arrow')].findLast((one) => one.textContent === 'process.start')`,
-    );
-    await page.waitFor('document.querySelector(".row-charts .taken") !== null');
-    await page.evaluate('document.activeElement.blur()');
+  const steps = `document.querySelector('.episode[aria-label*="kubectl delete"]')`;
+  return takePicture('run.html#at=30000', 1060, steps, async (page) => {
+    await page.evaluate(`${steps}.click()`);
+    await page.waitFor('document.querySelector(".diagram-bar small").textContent.endsWith("hidden")');
   });
 }
 

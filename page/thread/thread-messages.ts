@@ -11,6 +11,7 @@ export interface PageListener {
   readonly port: number;
   readonly host: string;
   readonly isReadOnly: boolean;
+  readonly showsSecrets?: boolean | undefined;
   /** The recording of the run, which is complete when the run is; absent for a live cluster. */
   readonly recording?: PageRecording;
 }

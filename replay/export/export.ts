@@ -1,9 +1,12 @@
 /** The export of traces: all formats, and the function that writes them. */
 
 import { basename } from 'node:path';
+import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { outlineOf } from '../../trace/outline/trace-outline.ts';
+import { SecretMask } from '../../trace/secret-mask.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { describeRerun, isOwnTrace } from '../rerun/other-troupe.ts';
+import { wordsOfAddons } from '../rerun/recorded-addons.ts';
 import { csv } from './csv.ts';
 import { drawnRecords } from './drawn-records.ts';
 import { type ExportSelection, selectByCause, selectedRecords } from './export-selection.ts';
@@ -29,6 +32,8 @@ export interface ExportRequest {
   readonly selection: ExportSelection;
   /** The start of the run, ms since the Unix epoch. Exported times are relative to it. */
   readonly startMs: number;
+  /** Keeps the values of Secrets, which are masked by default. */
+  readonly showsSecrets?: boolean | undefined;
   /** Called with a warning that the user should read. The export continues. */
   readonly warn: (line: string) => void;
 }
@@ -59,10 +64,31 @@ export function exportTrace(reader: TraceReader, request: ExportRequest): Iterab
     subjects: selection.subjects ?? [],
     isSelective: Boolean(selection.subjects?.length || selection.types?.length),
     isCausal: (selection.cause ?? selection.why) !== undefined,
+    words: format === mermaid ? wordsOfAddons(header) : undefined,
     warn,
   };
   const records = format.isDrawn ? drawnRecords : selectedRecords;
-  return format.write(records(reader, selection, causalSelection), context);
+  return format.write(maskedRecords(records(reader, selection, causalSelection), maskOf(reader, request)), context);
+}
+
+/** Returns a mask that knows the Secrets of a whole trace, whatever part is exported; none if they are to be shown. */
+export function maskOf(reader: TraceReader, request: Omit<ExportRequest, 'format'>): SecretMask | undefined {
+  if (request.showsSecrets) return undefined;
+  const mask = new SecretMask();
+  const { toMs } = request.selection;
+  if (reader.header?.source === 'hosts')
+    for (const { value } of outlineOf(reader).openingObjects) mask.addObject(value);
+  for (const record of reader.records(toMs === undefined ? {} : { toMs })) mask.handleRecord(record);
+  return mask;
+}
+
+/** Passes records on without the values of Secrets. */
+export function* maskedRecords(records: Iterable<TraceRecord>, mask: SecretMask | undefined): Generator<TraceRecord> {
+  for (const record of records) {
+    // Most runs have no Secret, and most records are messages. An input can have a Secret that no message has.
+    const isPlain = mask === undefined || (!mask.hasValues && record.what !== 'input.entered');
+    yield isPlain ? record : mask.hide(record);
+  }
 }
 
 /** Describes what a trace lacks because the trace was recorded at a lower level. */

@@ -1,5 +1,6 @@
 /** The interface of all export formats: each turns a stream of records into text. */
 
+import type { ActorWords } from '../../protocol/actor.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import type { FaultMoment, FaultSpan } from '../../trace/recorded-fault.ts';
@@ -24,6 +25,8 @@ export interface ExportContext {
   /** Whether addresses or types were selected, and whether the causes or effects of a message were. */
   readonly isSelective?: boolean;
   readonly isCausal?: boolean;
+  /** Those of the run's add-ons. */
+  readonly words?: ActorWords | undefined;
   /** Tells the user what the export leaves out. */
   readonly warn: (line: string) => void;
 }

@@ -28,8 +28,8 @@ describe('the Mermaid export', () => {
     // Special characters are written as `#35;`. That semicolon does not end a line.
     for (const line of lines) expect(grammar.some((rule) => rule.test(line.replace(/#\d+;/g, '')))).toBe(true);
     expect(lines.slice(0, 2)).toEqual(['  participant p0 as user', '  participant p1 as kube-apiserver']);
-    expect(lines).toContain('  p0->>+p1: object.create pods default/web');
-    expect(lines).toContain('  p1-->>-p0: request.succeeded pods default/web');
+    expect(lines).toContain('  p0->>+p1: creates pod web [object.create]');
+    expect(lines).toContain('  p1-->>-p0: answers 201 [request.succeeded]');
   });
 
   it('draws a server as active only between a request and its reply', () => {
@@ -54,8 +54,8 @@ describe('the Mermaid export', () => {
       return record.what === 'message.delivered' && record.message.type === 'sandbox.run';
     }) as MessageDelivered;
     const lines = trace.export('mermaid', { why: delivered.message }).trimEnd().split('\n');
-    expect(lines).toContain('  p0->>p1: object.create pods default/web');
-    expect(lines.at(-1)).toMatch(/: sandbox\.run/);
+    expect(lines).toContain('  p0->>p1: creates pod web [object.create]');
+    expect(lines.at(-1)).toMatch(/: creates the pod's sandbox \[sandbox\.run\]/);
     // The kubelet crashes later.
     expect(lines.join()).not.toContain('Note');
   });

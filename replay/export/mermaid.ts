@@ -12,6 +12,8 @@ import { formatDuration } from '../../protocol/flags.ts';
 import { messageId } from '../../protocol/message.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
 import type { MessageDelivered, MessageDropped, TimerFired } from '../../protocol/trace/records.ts';
+import { phraseOfWait } from '../../protocol/words/actor-words.ts';
+import { phraseOfMessage } from '../../protocol/words/message-words.ts';
 import type { FaultMoment } from '../../trace/recorded-fault.ts';
 import { type ExportContext, ExportError, type ExportFormat } from './format.ts';
 import { resourceOf } from './otlp/resources.ts';
@@ -24,8 +26,8 @@ import {
   pastedArrowsMax,
   type SequenceDiagram,
 } from './sequence-diagram.ts';
-import { settingOf } from './timer-names.ts';
-import { topicOf } from './topics.ts';
+import { timerNameOf } from './timer-names.ts';
+import { nameOfTopic, topicOf } from './topics.ts';
 
 /** An arrow. Equal arrows in a row are drawn as one, with their count. */
 interface Arrow extends DiagramArrow {
@@ -111,8 +113,8 @@ class Diagram {
     const isLost = record.what === 'message.dropped';
     if (from === to && !isLost) return;
     const kind = isLost ? 'lost' : role === REQUEST ? 'request' : role === REPLY ? 'reply' : 'message';
-    const topic = topicOf(body);
-    const text = `${type}${topic === '' ? '' : ` ${topic}`}${isLost ? ` (${record.why})` : ''}`;
+    const phrase = phraseOfMessage(type, body, nameOfTopic(topicOf(body)), this.#context.words);
+    const text = `${phrase} [${type}]${isLost ? ` (${record.why})` : ''}`;
     this.#addPause(clockMs);
     const last = this.#steps.at(-1);
     if (
@@ -135,7 +137,8 @@ class Diagram {
   addWait({ address, timer, causeFrom, causeSeq, clockMs }: TimerFired): void {
     const sinceMs = this.#times.get(messageId({ from: causeFrom, seq: causeSeq }));
     if (sinceMs === undefined || clockMs - sinceMs < pauseShownS * 1000) return;
-    const note = `waits ${formatDuration(Math.round((clockMs - sinceMs) / 100) * 100)} (${settingOf(address, timer)})`;
+    const phrase = phraseOfWait(address, timerNameOf(timer), { own: this.#context.words });
+    const note = `${formatDuration(Math.round((clockMs - sinceMs) / 100) * 100)}: ${phrase}`;
     const lane = this.#participant(address);
     const last = this.#steps.at(-1);
     if (last === undefined || !('note' in last) || last.note !== note || last.lane !== lane)

@@ -28,6 +28,7 @@ interface ObjectLike {
 }
 
 const resourceByKind = new Map(resourceKinds.map(({ kind, resource }) => [kind, resource]));
+const kindByResource = new Map(resourceKinds.map(({ kind, resource }) => [resource, kind]));
 
 /** Returns the topic of a message's body; empty if it names no object, or many. */
 export function topicOf(body: unknown): string {
@@ -48,6 +49,14 @@ export function topicOf(body: unknown): string {
     return formatTopic(resourceOfKind(regarding.kind), regarding.namespace, regarding.name);
   if (payload !== undefined) return topicOfPayload(payload);
   return topicOfKey(key ?? success?.[0]?.key ?? results?.[0]?.kv?.key ?? events?.[0]?.kv?.key);
+}
+
+/** Writes a topic as people say it: `pod web`, `ReplicaSet shop/web`. */
+export function nameOfTopic(topic: string): string {
+  const [resource = '', path] = topic.split(' ');
+  const kind = kindByResource.get(resource);
+  if (kind === undefined || path === undefined) return topic;
+  return `${kind === 'Pod' || kind === 'Node' ? kind.toLowerCase() : kind} ${path.replace(/^default\//, '')}`;
 }
 
 /** Returns the name of an object, or `prefix*` if the API server will generate the name. */

@@ -2,7 +2,9 @@
 
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { type Components, componentsOf } from '../../cluster/components.ts';
+import type { ActorWords } from '../../protocol/actor.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { joinWords } from '../../protocol/words/actor-words.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 
 type Recorded = { readonly cluster: Pick<ClusterSpec, 'addons'> | undefined } | undefined;
@@ -21,6 +23,11 @@ export function problemOfAddons(header: Recorded): InputError | undefined {
 /** Returns the components of a trace; only the built-in ones if its add-ons cannot be loaded. */
 export function availableComponents(header: Recorded): Components {
   return componentsOf(problemOfAddons(header) === undefined ? header?.cluster?.addons : []);
+}
+
+/** Returns the words that the add-ons of a trace have for their messages, waits and states. */
+export function wordsOfAddons(header: Recorded): ActorWords {
+  return joinWords(availableComponents(header).definitions.map(({ words }) => words));
 }
 
 /** Says what a reader of a trace misses because its add-ons cannot be loaded. */

@@ -43,6 +43,7 @@ export const longFiles = {
     'test/scenarios/dns-pods.story.test.ts': ['actors/programs', 'actors/network'],
     'test/scenarios/failing-probes.story.test.ts': ['actors/node'],
     'test/scenarios/service-traffic.story.test.ts': ['actors/node', 'actors/network', 'actors/outside'],
+    'test/episodes.story.test.ts': ['page/diagram', 'page/exported', 'replay/export', 'trace', 'protocol/words'],
     'test/diagram.story.test.ts': ['page/diagram', 'trace', 'replay/walk'],
     'test/trace-kinds.story.test.ts': ['trace', 'replay', 'page/exported', 'page/recorded', 'page/watch'],
     'test/why/difference.story.test.ts': ['replay/why', 'cli/trace'],

@@ -4,7 +4,7 @@ import { useEffect } from 'preact/hooks';
 import type { DiagramRequest, RowDetails, ShownDiagram } from '../../snapshot/diagram-requests.ts';
 import type { DiagramPlace } from '../address-state.ts';
 import { diagramPlace, isComplete, isMoving, nowMs, request, run, stayAt, track } from '../viewer.ts';
-import { isOutdated, pinnedKeys, rowDetails, selectedKey, shownDiagram } from './diagram-state.ts';
+import { isOutdated, openedFolds, pinnedKeys, rowDetails, selectedKey, shownDiagram } from './diagram-state.ts';
 
 /** The pause between two requests for the diagram of a run that goes on, in ms. */
 const refreshMs = 1_500;
@@ -16,7 +16,7 @@ interface AnyAnswer {
 }
 
 async function ask(question: Omit<DiagramRequest, 'do'>): Promise<AnyAnswer> {
-  return ((await request({ do: 'diagram', ...question })) ?? {}) as AnyAnswer;
+  return ((await request({ do: 'diagram', words: run.peek()?.addons?.[0]?.words, ...question })) ?? {}) as AnyAnswer;
 }
 
 /** Keeps `shownDiagram` and `rowDetails` up to date while the calling component is drawn. */
@@ -28,7 +28,7 @@ export function useDiagramLoading(): void {
     const wanted = new AbortController();
     if (shownRun !== undefined) void loadDiagram({ subject, detail, fromMs }, isGrowing, wanted.signal);
     return () => wanted.abort();
-  }, [subject, detail, fromMs, pinnedKeys.value, shownRun, isGrowing]);
+  }, [subject, detail, fromMs, pinnedKeys.value, openedFolds.value, shownRun, isGrowing]);
   useEffect(() => {
     const wanted = new AbortController();
     if (message === undefined) rowDetails.value = undefined;
@@ -44,7 +44,12 @@ async function loadDiagram(place: DiagramPlace, isGrowing: boolean, signal: Abor
   while (!signal.aborted) {
     const pinned = [pinnedKeys.peek(), selectedKey.peek() ?? []].flat();
     const { endMs } = track;
-    const { diagram, error = 'The run has no messages yet.' } = await ask({ ...place, pinned, isQuick });
+    const { diagram, error = 'The run has no messages yet.' } = await ask({
+      ...place,
+      pinned,
+      opened: openedFolds.peek(),
+      isQuick,
+    });
     if (signal.aborted) return;
     shownDiagram.value = diagram ?? { error };
     isOutdated.value = false;

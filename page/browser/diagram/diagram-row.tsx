@@ -1,10 +1,10 @@
-/** One row of the diagram: an arrow with the states that it leads to, or a sentence across all lanes. */
+/** One row of the diagram: a sentence with its arrow and the states that it leads to, or a sentence across all lanes. */
 
 import type { ActorLane, EventRow, NoteRow, WaitRow } from '../../snapshot/diagram-requests.ts';
 import { describeState } from '../../snapshot/state-text.ts';
-import { formatTime } from '../words.ts';
-import { selectRow } from './diagram-state.ts';
-import { describeLane, nameOfLane, sentenceOf } from './diagram-words.ts';
+import { formatCount, formatTime } from '../words.ts';
+import { openedFolds, selectRow, toggleFold } from './diagram-state.ts';
+import { describeLane, nameOfLane, predicateOf, sentenceOf, subjectOfLane } from './diagram-words.ts';
 import type { LaneLayout } from './lane-layout.ts';
 
 interface RowProps<Row> {
@@ -27,21 +27,22 @@ export function ArrowRow({ row, lanes, layout, isSelected }: RowProps<EventRow> 
       type="button"
       data-is={row.is}
       data-key={row.key}
+      data-name={row.name}
       aria-pressed={isSelected}
       aria-label={describeRow(row, lanes)}
       onClick={() => selectRow(isSelected ? undefined : row.key)}
     >
-      <span class="row-head" title={row.about}>
-        <time>{formatTime(row.atMs)}</time> <small>{row.about}</small>
+      <span class="row-head">
+        <time>{formatTime(row.atMs)}</time>{' '}
+        <span>
+          <b>{subjectOfLane(lanes[row.from]!)}</b> {predicateOf(row, lanes)}
+        </span>
       </span>
-      <span class="row-arrow" data-direction={direction} style={{ '--column': first, '--span': last - first }}>
-        <span>{row.name}</span>
-      </span>
+      <span class="row-arrow" data-direction={direction} style={{ '--column': first, '--span': last - first }} />
       {states.map(({ lane, text, value }) => (
         <span
           key={lane}
           class="lane-state"
-          data-aside={lane !== row.from && lane !== row.to}
           data-side={sideOf(columnOf[lane]!, from, to)}
           title={`${nameOfLane(lanes[lane]!)}: ${describeState(value)}`}
           style={{ '--column': columnOf[lane] }}
@@ -53,33 +54,51 @@ export function ArrowRow({ row, lanes, layout, isSelected }: RowProps<EventRow> 
   );
 }
 
-/** Returns the side of its lane on which a state stands, so that it covers neither the arrow's ends nor its name. */
+/** Draws the count of the messages in a fold. A click opens or closes it. */
+export function FoldButton({ fold, count }: { fold: string; count: number }) {
+  if (count === 0) return null;
+  const isOpen = openedFolds.value.includes(fold);
+  const title = `${isOpen ? 'Fold' : 'Show'} ${formatCount(count)} ${count === 1 ? 'message' : 'messages'} here`;
+  return (
+    <button
+      type="button"
+      class="row-fold"
+      aria-expanded={isOpen}
+      aria-label={title}
+      title={title}
+      onClick={() => toggleFold(fold)}
+    >
+      {isOpen ? '−' : '+'}
+      {count}
+    </button>
+  );
+}
+
+/** Returns the side of its lane on which a state stands, so that it does not cover the arrow. */
 function sideOf(column: number, from: number, to: number): 'left' | 'right' {
   if (column === from) return to < from ? 'right' : 'left';
   return column < from ? 'left' : 'right';
 }
 
-function describeRow({ atMs, name, from, to, about, states }: EventRow, lanes: readonly ActorLane[]): string {
-  const receiver = describeLane(lanes[to]!);
-  const route = from === to ? `at ${receiver}` : `from ${describeLane(lanes[from]!)} to ${receiver}`;
+function describeRow({ atMs, text, from, to, states }: EventRow, lanes: readonly ActorLane[]): string {
+  const receiver = from === to ? '' : `to ${describeLane(lanes[to]!)}`;
   const entered = states.map(({ lane, text }) => `${nameOfLane(lanes[lane]!)} is ${text}`);
-  return [`${formatTime(atMs)} ${name} ${route}`, about, ...entered].filter(Boolean).join('; ');
+  return [`${formatTime(atMs)} ${describeLane(lanes[from]!)} ${text}`, receiver, ...entered].filter(Boolean).join('; ');
 }
 
 /** Draws a wait, a note or a fault. A fault is hatched on the lanes of the hosts, machines and pods that it names. */
-export function SentenceRow({ row, lanes, layout }: RowProps<WaitRow | NoteRow>) {
+export function SentenceRow({ row, layout }: Omit<RowProps<WaitRow | NoteRow>, 'lanes'>) {
   const words = row.is === 'fault' ? row.text.split(/[\s,:/]+/) : [];
   const struck = layout.groups.filter(({ name }) => words.includes(name));
-  const text = sentenceOf(row, lanes);
+  const text = sentenceOf(row);
   return (
     <div data-is={row.is}>
-      <span class="row-head">{row.is !== 'wait' && <time>{formatTime(row.atMs)}</time>}</span>
+      <span class="row-head">
+        <time>{row.is !== 'wait' && formatTime(row.atMs)}</time> <span>{text}</span>
+      </span>
       {struck.map(({ key, first, count }) => (
         <i key={key} class="struck" style={{ '--column': first, '--span': count }} />
       ))}
-      <span class="row-sentence" title={text}>
-        {text}
-      </span>
     </div>
   );
 }

@@ -18,6 +18,7 @@ export const rowDetails = signal<RowDetails | undefined>(undefined);
 export const selectedKey = computed(() => diagramPlace.value?.message);
 /** The hidden rows that the viewer has gone to. */
 export const pinnedKeys = signal<readonly string[]>([]);
+export const openedFolds = signal<readonly string[]>([]);
 /** The diagrams before this one, the latest last. */
 export const earlierPlaces = signal<readonly DiagramPlace[]>([]);
 
@@ -37,6 +38,17 @@ export function showDiagram(subject: string, message?: string): void {
   goToPlace({ subject, message });
 }
 
+/** Shows the episode of a sentence that was said at a time. */
+export function showEpisode(atMs: number, sentence: string): void {
+  showDiagram(`episode/${Math.ceil(atMs)} ${sentence}`);
+}
+
+/** Opens or closes the fold before a row. */
+export function toggleFold(key: string): void {
+  const others = openedFolds.value.filter((one) => one !== key);
+  openedFolds.value = others.length < openedFolds.value.length ? others : [...others, key];
+}
+
 export function showEarlierDiagram(): void {
   const place = earlierPlaces.value.at(-1);
   earlierPlaces.value = earlierPlaces.value.slice(0, -1);
@@ -48,6 +60,7 @@ function goToPlace(place: DiagramPlace): void {
     if (!isFollowing.value) isPlaying.value = false;
     if (place.subject !== diagramPlace.value?.subject) shownDiagram.value = undefined;
     pinnedKeys.value = [];
+    openedFolds.value = [];
     diagramPlace.value = place;
   });
 }

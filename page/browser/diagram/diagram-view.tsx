@@ -23,18 +23,20 @@ export function DiagramView() {
   const layout = useMemo(() => layOutLanes(lanes, folds), [diagram, folds]);
   const faults = [...track.faults.values()];
   const faultEnds = JSON.stringify(faults.map(({ toMs }) => toMs));
-  const rows = useMemo(() => withFaults(diagram?.rows ?? [], faults), [diagram, faultEnds]);
+  const rows = useMemo(() => (diagram === undefined ? [] : withFaults(diagram, faults)), [diagram, faultEnds]);
   const toggle = ({ key, isFolded }: LaneGroup) => setFolds(new Map([...folds, [key, !isFolded]]));
+  const isWatched = run.value?.source === 'live' && run.value.recording === undefined;
   const details = selectedKey.value === undefined ? undefined : rowDetails.value;
   return (
     <section class="diagram" aria-label="Messages">
-      <DiagramBar diagram={diagram} mermaid={() => asMermaid(rows, lanes, layout)} />
+      <DiagramBar diagram={diagram} mermaid={() => asMermaid(rows, layout)} />
       <div class="diagram-notes">
         {answer === undefined && <p>Reading the messages…</p>}
         {answer !== undefined && 'error' in answer && <p role="alert">{answer.error}</p>}
+        {isWatched && <p>A live cluster is recorded while this view is open, and for a minute after you leave it.</p>}
         {diagram !== undefined && <Caveats diagram={diagram} />}
       </div>
-      {rows.length > 0 && <DiagramGrid rows={rows} lanes={lanes} layout={layout} toggle={toggle} />}
+      {rows.length > 0 && <DiagramGrid rows={rows} diagram={diagram!} layout={layout} toggle={toggle} />}
       {diagram !== undefined && details !== undefined && <RowPanel details={details} />}
     </section>
   );
@@ -42,15 +44,13 @@ export function DiagramView() {
 
 /** Says what the diagram lacks. */
 function Caveats({ diagram: { lanes, caveats, cutAtMs, readUntilMs } }: { diagram: ShownDiagram }) {
-  const { source, recording, lacks } = run.value ?? {};
+  const { lacks } = run.value ?? {};
   const { fromMs } = diagramPlace.value ?? {};
-  const isWatched = source === 'live' && recording === undefined;
   return (
     <>
       {lanes.length === 0 && readUntilMs === undefined && (
         <p>No message matches. Choose a pod, a node or a Service in the cluster, or enter another subject above.</p>
       )}
-      {isWatched && <p>The diagram of a live cluster begins when its page is opened.</p>}
       {[...caveats, lacks].map((text) => text && <p key={text}>{text}</p>)}
       {fromMs !== undefined && (
         <p>

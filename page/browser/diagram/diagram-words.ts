@@ -3,7 +3,15 @@
 import { unescapeToken } from '../../../protocol/subjects.ts';
 import { type DiagramArrow, type DiagramNote, mermaidLines } from '../../../replay/export/sequence-diagram.ts';
 import type { ShownFault } from '../../snapshot/cluster-change.ts';
-import type { ActorLane, DiagramRow, NoteRow, WaitRow } from '../../snapshot/diagram-requests.ts';
+import type {
+  ActorLane,
+  DiagramRow,
+  EventRow,
+  NoteRow,
+  ShownDiagram,
+  WaitRow,
+} from '../../snapshot/diagram-requests.ts';
+import { narrowPage } from '../element-size.ts';
 import { describeActor } from '../panel/actor-names.ts';
 import { formatTime } from '../words.ts';
 import { formatExactDuration } from './exact-time.ts';
@@ -27,20 +35,35 @@ export function describeLane(lane: ActorLane): string {
   return `${nameOfLane(lane)}${pod && ` in ${pod}`}${machine && ` on ${machine}`}${host && ` (host ${host})`}`;
 }
 
-/** Returns the sentence of a row that spans all lanes. */
-export function sentenceOf(row: WaitRow | NoteRow, lanes: readonly ActorLane[]): string {
-  if (row.is !== 'wait') return row.text;
-  const duration = formatExactDuration(row.forMs * 1000);
-  return row.lane === undefined ? `${duration} later` : `${duration}: ${nameOfLane(lanes[row.lane]!)} ${row.text}`;
+/** Names an actor as the subject of a sentence. */
+export function subjectOfLane(lane: ActorLane): string {
+  const name = nameOfLane(lane);
+  if (lane.pod !== '') return `${name} of ${lane.pod}`;
+  return lane.address.includes('.node.') ? `${name} on ${lane.machine}` : name;
 }
 
-/** Adds the faults that are in force at some time between the first and the last row, and their ends. */
-export function withFaults(rows: readonly DiagramRow[], faults: Iterable<ShownFault>): DiagramRow[] {
+/** Returns what follows the actor in a row. A phone has no arrows, so it names a receiver other than the API server. */
+export function predicateOf({ text, from, to }: EventRow, lanes: readonly ActorLane[]): string {
+  const receiver = lanes[to]!;
+  const isPlain = from === to || receiver.address.includes('.apiserver.') || text.includes(nameOfLane(receiver));
+  return isPlain || !narrowPage.matches ? text : `${text} → ${subjectOfLane(receiver)}`;
+}
+
+/** Returns the sentence of a row that spans all lanes. */
+export function sentenceOf(row: WaitRow | NoteRow): string {
+  if (row.is !== 'wait') return row.text;
+  const duration = formatExactDuration(row.forMs * 1000);
+  return row.actor === undefined ? `${duration} later` : `${duration}: ${subjectOfLane(row.actor)} ${row.text}`;
+}
+
+/** Adds the faults that are in force at some time between the first and the last row, and their ends; not those of other pods. */
+export function withFaults({ rows, otherPods }: ShownDiagram, faults: Iterable<ShownFault>): DiagramRow[] {
   const firstMs = rows[0]?.atMs ?? Number.NaN;
   const lastMs = rows.at(-1)?.atMs ?? Number.NaN;
   const moments: NoteRow[] = [];
   for (const { text, fromMs, toMs = Number.POSITIVE_INFINITY } of faults) {
-    if (!(fromMs <= lastMs && toMs >= firstMs)) continue;
+    if (!(fromMs <= lastMs && toMs >= firstMs - 1)) continue;
+    if (text.split(/[\s,:/]+/).some((word) => otherPods.includes(word))) continue;
     moments.push({ is: 'fault', atMs: fromMs, text: `Fault: ${text}` });
     if (toMs > fromMs && toMs <= lastMs) moments.push({ is: 'fault', atMs: toMs, text: `End of the fault: ${text}` });
   }
@@ -50,18 +73,18 @@ export function withFaults(rows: readonly DiagramRow[], faults: Iterable<ShownFa
     const due = moments.splice(0, later < 0 ? moments.length : later);
     if (row.is !== 'wait' || due.length === 0) return [...due, row];
     // A wait stands before what happens during it. A mere "5 s later" would be wrong there.
-    return row.lane === undefined ? due : [{ ...row, atMs: due[0]!.atMs }, ...due];
+    return row.actor === undefined ? due : [{ ...row, atMs: due[0]!.atMs }, ...due];
   });
 }
 
 /** Writes the rows and columns as they are shown. */
-export function asMermaid(rows: readonly DiagramRow[], lanes: readonly ActorLane[], layout: LaneLayout): string {
+export function asMermaid(rows: readonly DiagramRow[], layout: LaneLayout): string {
   const { columns, columnOf } = layout;
   const steps = rows.flatMap((row): (DiagramArrow | DiagramNote)[] => {
-    if (!('key' in row)) return [{ note: sentenceOf(row, lanes) }];
+    if (!('key' in row)) return [{ note: sentenceOf(row) }];
     const from = columnOf[row.from]!;
     const to = columnOf[row.to]!;
-    const text = `${formatTime(row.atMs)} ${row.name} ${row.about}`.trim();
+    const text = `${formatTime(row.atMs)} ${row.text}`;
     const kind = row.is === 'request' || row.is === 'reply' || row.is === 'lost' ? row.is : 'message';
     const states = row.states
       .map((state) => ({ note: state.text, lane: columnOf[state.lane]! }))

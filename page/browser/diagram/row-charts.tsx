@@ -1,4 +1,4 @@
-/** The statechart of a row's receiver with its transition, and those of the other actors of the pod. */
+/** The statechart of a row's receiver, if the row changes its state. */
 
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { ActorTransition, RowDetails } from '../../snapshot/diagram-requests.ts';
@@ -8,22 +8,19 @@ import { ChartView, enlargedChart } from '../panel/chart-view.tsx';
 import { drawingOfActor } from '../panel/statechart.tsx';
 import { nameOfLane } from './diagram-words.ts';
 
-/** Draws the charts, in the panel or side by side over the diagram. */
-export function RowCharts({ details: { transitions, name } }: { details: RowDetails }) {
+/** Draws the chart, in the panel or over the diagram. */
+export function RowCharts({ details: { transition, name } }: { details: RowDetails }) {
+  if (transition === undefined) return null;
   const isEnlarged = enlargedChart.value !== undefined;
   return (
     <section class="row-charts" data-enlarged={isEnlarged}>
       <h3>
-        {transitions.length > 1 ? 'Statecharts' : 'Statechart'} after {name}{' '}
+        Statechart after {name}{' '}
         <button type="button" class="link" onClick={() => (enlargedChart.value = isEnlarged ? undefined : 'actor')}>
           {isEnlarged ? 'Shrink' : 'Enlarge'}
         </button>
       </h3>
-      <div>
-        {transitions.map((transition) => (
-          <ActorChart key={transition.actor.address} transition={transition} event={name} />
-        ))}
-      </div>
+      <ActorChart transition={transition} event={name} />
     </section>
   );
 }
@@ -31,7 +28,7 @@ export function RowCharts({ details: { transitions, name } }: { details: RowDeta
 /** A chart keeps a size at which it can be read, and scrolls to where the actor is. */
 function ActorChart({ transition, event }: { transition: ActorTransition; event: string }) {
   const { actor, before, after } = transition;
-  const drawing = after === undefined ? undefined : drawingOfActor(actor.address, [before, after]);
+  const drawing = drawingOfActor(actor.address, [before, after]);
   const box = useRef<HTMLDivElement>(null);
   const [width] = useSize(box);
   useLayoutEffect(() => centerOnState(box.current!), [transition, drawing, width]);
@@ -49,12 +46,8 @@ function ActorChart({ transition, event }: { transition: ActorTransition; event:
 }
 
 function describeStep({ before, after }: ActorTransition): string {
-  if (after === undefined) return 'does not run, or its state is not known.';
   if (before === undefined) return `is in ${describeState(after)}`;
-  const entered = describeState(after, before);
-  return entered === ''
-    ? `stays in ${describeState(after)}`
-    : `goes from ${describeState(before, after)} to ${entered}`;
+  return `goes from ${describeState(before, after)} to ${describeState(after, before)}`;
 }
 
 function centerOnState(box: HTMLElement): void {

@@ -1,10 +1,10 @@
-/** The selected row: who sent it where, what it has changed, the statecharts, and its body. */
+/** The selected row: who sent it where, what it has changed, the statechart, and its body. */
 
 import type { ObjectEffect, RowDetails } from '../../snapshot/diagram-requests.ts';
 import { formatCount } from '../words.ts';
 import { goToCause, stepRow } from './diagram-keys.ts';
 import { selectRow, showDiagram } from './diagram-state.ts';
-import { describeLane } from './diagram-words.ts';
+import { describeLane, subjectOfLane } from './diagram-words.ts';
 import { formatExactDuration, formatExactTime } from './exact-time.ts';
 import { RowCharts } from './row-charts.tsx';
 
@@ -14,7 +14,7 @@ const valueMax = 200;
 
 /** Draws the panel. */
 export function RowPanel({ details }: { details: RowDetails }) {
-  const { id, name, about, cause, effect, body } = details;
+  const { id, name, text, from, cause, effect, body } = details;
   return (
     <aside class="row-details details" aria-label="Selected message">
       <nav aria-label="Steps">
@@ -33,7 +33,9 @@ export function RowPanel({ details }: { details: RowDetails }) {
       </nav>
       <section>
         <h2>{name}</h2>
-        <p class={details.is === 'lost' ? 'wrong' : ''}>{about}</p>
+        <p class={details.is === 'lost' ? 'wrong' : ''}>
+          {subjectOfLane(from)} {text}
+        </p>
         <RowFacts details={details} />
         {id !== '' &&
           ['causes', 'effects'].map((kind) => (

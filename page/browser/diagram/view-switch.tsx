@@ -1,8 +1,8 @@
 /** The buttons that lead from the cluster to the diagram of its messages, and back. */
 
 import type { Selection } from '../address-state.ts';
-import { diagramPlace } from '../viewer.ts';
-import { offersDiagram, showCluster, showDiagram, showMessages, subjectOf } from './diagram-state.ts';
+import { diagramPlace, isFollowing, nowMs, stayAt } from '../viewer.ts';
+import { offersDiagram, showCluster, showDiagram, showEpisode, showMessages, subjectOf } from './diagram-state.ts';
 
 /** Draws the choice between the two views. */
 export function ViewSwitch() {
@@ -25,8 +25,28 @@ export function MessagesButton({ selected }: { selected: Selection }) {
   const subject = subjectOf(selected);
   if (!offersDiagram || subject === undefined) return null;
   return (
-    <button type="button" onClick={() => showDiagram(subject)}>
-      Show the messages
-    </button>
+    <>
+      <button type="button" onClick={() => showDiagram(subject)}>
+        Show the messages
+      </button>{' '}
+      {selected.is === 'service' && (
+        <button
+          type="button"
+          onClick={() => showEpisode(nowMs.value, `a request to http://${selected.key.split('/')[1]}`)}
+        >
+          Follow the next request
+        </button>
+      )}
+    </>
   );
+}
+
+/** Draws the button that opens the episode of a sentence. */
+export function EpisodeButton({ atMs, text }: { atMs: number; text: string }) {
+  if (!offersDiagram) return null;
+  const open = () => {
+    if (!isFollowing.value) stayAt(atMs);
+    showEpisode(atMs, text);
+  };
+  return <button type="button" class="episode" aria-label={`Steps: ${text}`} onClick={open} />;
 }

@@ -2,6 +2,8 @@
 
 import { finalParts, labelledParts } from '../../../protocol/reasons/answer-lines.ts';
 import type { CauseChain } from '../../../protocol/reasons/cause.ts';
+import { EpisodeButton } from '../diagram/view-switch.tsx';
+import { track } from '../viewer.ts';
 
 interface ShownLink {
   readonly text: string;
@@ -46,10 +48,21 @@ export function AnswerParts({ answer, isFinal, goTo }: AnswerOptions & { answer:
                   {text}
                 </button>
               )}
+              {goTo !== undefined && (
+                <EpisodeButton atMs={event?.atMs ?? timeIn(`${text} ${answer.headline}`)} text={text} />
+              )}
             </dd>
           ))}
         </div>
       ))}
     </dl>
   );
+}
+
+/** Returns the end of the first time in a text, which has it in tenths of a second; or else the end of the run. */
+function timeIn(text: string): number {
+  const time = /\b\d{1,4}(:\d\d){1,2}\.\d\b/.exec(text)?.[0];
+  return time === undefined
+    ? track.endMs
+    : time.split(':').reduce((sum, part) => sum * 60 + Number(part), 0) * 1000 + 99;
 }

@@ -13,6 +13,7 @@ import { outcome } from '../outcome/run-outcome.ts';
 import { isComplete, request, run, stayAt } from '../viewer.ts';
 import { formatCount, formatTime } from '../words.ts';
 import { AnswerParts } from './answer-parts.tsx';
+import { SeenFailures } from './seen-failures.tsx';
 
 type Answer = FailuresAnswer | { readonly error: string };
 
@@ -32,12 +33,7 @@ function useFailures(number?: number): Answer | undefined {
 /** Draws the tab. */
 export function FailureList() {
   if (hasEvents || run.value?.recording !== undefined) return <Groups key={run.value} />;
-  return (
-    <p class="hint">
-      Requests are followed in a recording, and this run has none. Record one with <code>--record run.troupe</code>, and
-      open it with <code>troupe trace view run.troupe</code>.
-    </p>
-  );
+  return <SeenFailures />;
 }
 
 function Groups() {

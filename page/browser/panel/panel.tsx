@@ -3,6 +3,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { TrackLine } from '../../snapshot/cluster-change.ts';
 import { hasEmbedded } from '../data-elements.ts';
+import { EpisodeButton } from '../diagram/view-switch.tsx';
 import { FailureList } from '../failures/failure-list.tsx';
 import { areFailuresShown, hideFailures, showFailures } from '../failures/failure-state.ts';
 import { hasEvents } from '../messages/event-loading.ts';
@@ -121,6 +122,7 @@ function HappenedLine({ line, ahead }: { line: TrackLine; ahead: number }) {
         <span>{isWhole ? text : short}</span>
         {weight !== 'chapter' && who !== 'story' && <small>{who}</small>}
       </button>
+      <EpisodeButton atMs={atMs} text={text} />
       {short !== text && (
         <button type="button" class="link" aria-expanded={isWhole} onClick={() => setWhole(!isWhole)}>
           {isWhole ? 'Show less' : 'Show all'}

@@ -44,11 +44,11 @@ export function SelectionDetails({ selected }: { selected: Selection }) {
       </section>
       <Why selected={selected} />
       <ActiveFaults selected={selected} />
+      <BreakIt selected={selected} />
       {selected.is === 'pod' && <PodLogs />}
       <ActorChoice />
       <ActivitySection />
       <StatechartSection />
-      <BreakIt selected={selected} />
       <ActorEvents />
     </div>
   );

@@ -1,9 +1,10 @@
 /** What the start page offers to do to its cluster. Each is one click, and then the page shows what comes of it. */
 
+import { showEpisode } from '../diagram/diagram-state.ts';
 import { narrowPage } from '../element-size.ts';
 import { busiestNode } from '../first-minute/first-steps.ts';
 import { togglePart } from '../page-parts.tsx';
-import { nowMs, playhead, request, select } from '../viewer.ts';
+import { nowMs, playhead, request, select, snapshotVersion, track } from '../viewer.ts';
 import { leaveStart } from './start-state.ts';
 
 /** Something to do to the cluster of `experiments/shop.yaml`. */
@@ -40,7 +41,26 @@ export const startActions: readonly StartAction[] = [
       enter('kubectl set image deployment/shop shop=registry.example/shop:3');
     },
   },
+  {
+    title: 'What happens when you delete a pod?',
+    question: 'See who does what, step by step.',
+    act: deletePod,
+  },
 ];
+
+async function deletePod(): Promise<void> {
+  const { enter } = await import('../terminal/terminal-session.ts');
+  const pod = [...playhead.snapshot.pods.values()].find(({ name }) => name.startsWith('shop-'));
+  if (pod === undefined) return;
+  const command = `kubectl delete pod/${pod.name}`;
+  enter(`${command} --wait=false`);
+  // The episode can be found once the cluster has got the command.
+  const stop = snapshotVersion.subscribe(() => {
+    if (playhead.snapshot.pods.get(pod.id)?.health === pod.health) return;
+    stop();
+    showEpisode(track.endMs, command);
+  });
+}
 
 /**
  * Does it, and shows the whole page. Faults show their effects within a minute, which ten times as fast is short. The time

@@ -1,0 +1,51 @@
+/** The sentence of an event. It continues the name of the actor that acts. */
+
+import type { ActorWords } from '../../protocol/actor.ts';
+import { isWrite } from '../../protocol/text/api-writes.ts';
+import { decodeDrop } from '../../protocol/trace/drop-reasons.ts';
+import { phraseOfWait } from '../../protocol/words/actor-words.ts';
+import { isStepMessage, phraseOfMessage } from '../../protocol/words/message-words.ts';
+import { nameOfTopic } from '../../replay/export/topics.ts';
+import type { ActorPlaces } from './actor-places.ts';
+import type { RunEvent } from './run-event.ts';
+import { wordsOfWrite } from './write-words.ts';
+
+/** Describes an event. `own` has the words of add-ons. */
+export function sentenceOfEvent(event: RunEvent, own?: ActorWords): string {
+  const { is, why, refusal } = event;
+  const fate =
+    why === undefined
+      ? refusal && `refused: ${refusal}`
+      : `${is}: ${decodeDrop(why).code === 'gone' ? 'nothing runs there' : why}`;
+  return `${describeAct(event, own)}${fate ? ` (${fate})` : ''}`;
+}
+
+/** Names the container or the pod in the sentence of a step. Only the addresses say which one is meant. */
+export function withNames(sentence: string, { name, from, to }: RunEvent, places: ActorPlaces): string {
+  const address = to.includes('.pod.') ? to : from;
+  const pod = places.podOf(address)?.name;
+  if (pod === undefined || !isStepMessage(name) || name === 'cri.refused') return sentence;
+  const [, , , , , role, own] = address.split('.');
+  const container = own === undefined ? (role === 'pause' ? 'the pause container' : 'a container') : `container ${own}`;
+  return sentence
+    .replace('the container', `${container} of ${pod}`)
+    .replace("the pod's sandbox", `the sandbox of ${pod}`);
+}
+
+function describeAct({ is, from, to, name, topic, message, fields, write }: RunEvent, own?: ActorWords): string {
+  if (message !== undefined) {
+    const { resource, subresource, object, payload, dst } = Object(message.body);
+    if (payload?.kind === 'open' && /\.(network|pause)$/.test(from))
+      return `forwards the connection to ${dst.ip}:${dst.port}`;
+    if (name === 'object.create' && object?.type === 'Warning')
+      return `warns about ${object.involvedObject?.name ?? object.regarding?.name}: ${object.reason}: ${object.message ?? object.note}`;
+    if (write === undefined || !isWrite(name) || resource === 'events' || subresource === 'eviction')
+      return phraseOfMessage(name, message.body, nameOfTopic(topic), own);
+    return wordsOfWrite(write).text;
+  }
+  if (is === 'timer') return `no longer ${phraseOfWait(to, name, { own })}`;
+  if (is === 'spawn') return from === to ? 'starts' : 'starts a worker or a process';
+  if (is !== 'log') return `${is === 'crash' ? 'crashes' : 'ends'}${topic && `: ${topic}`}`;
+  const { term } = Object(fields);
+  return `logs "${topic}"${term === undefined ? '' : ` in term ${term}`}`;
+}

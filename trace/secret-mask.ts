@@ -1,0 +1,152 @@
+/** Hides the values of Secrets in what is made to be shown or shared: in the Secrets, and where containers have copies. */
+
+import { getOrCreate } from '../protocol/memoize.ts';
+import type { TraceRecord } from '../protocol/trace/records.ts';
+import { messageOf } from './record-filter.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * Where a text stands. `copy`: in what a program reads or writes. `object`: in another API object. Names and addresses
+ * are never changed, since a password can be a word such as `postgres`.
+ */
+type Place = 'outside' | 'object' | 'copy' | 'secret' | 'value';
+
+const valueFields = /^(data|stringData|value|.*last-applied-configuration)$/;
+const copyFields =
+  /^(env|variables|volumes|files|mounts|content|batch|command|args|headers|path|text|output|log|fields|programs|lines|sentences|why)$/;
+
+/** A shorter value is hidden only where it is the whole text. */
+const partLengthMin = 6;
+const masked = '(masked)';
+
+/** Learns the values from records, and returns copies without them. */
+export class SecretMask {
+  /** Each value in plain text and in Base64, with its number. Numbers show that a value has changed. */
+  readonly #values = new Map<string, number>();
+  /** The longer values by their beginnings, the longest first. */
+  readonly #byStart = new Map<string, string[]>();
+  readonly #objects = new WeakMap<object, unknown>();
+  #count = 0;
+
+  /** Whether a Secret with values has been seen. */
+  get hasValues(): boolean {
+    return this.#count > 0;
+  }
+
+  /** Learns from a record, also from one that is not going to be shown. */
+  handleRecord(record: TraceRecord): void {
+    if (record.what === 'actor.saved' || record.what === 'actor.spawned' || record.what === 'host.begun')
+      this.hide(record);
+    const { type, body } = messageOf(record) ?? {};
+    if (body === undefined) return;
+    const { object, events, kvs } = Object(body);
+    if (type === 'key.changed') for (const { kv } of events ?? []) this.addObject(kv.value);
+    else if (type === 'kv.ranged') for (const { value } of kvs ?? []) this.addObject(value);
+    else if (type === 'changes.plan') this.hide(body);
+    else for (const one of [body, object]) this.addObject(one);
+  }
+
+  /** Learns the values of an object, if it is a Secret. */
+  addObject(object: unknown): void {
+    if (object && isAboutSecrets(object as Fields)) this.hide(object);
+  }
+
+  /** Returns plain data without the values. What has none is returned as it is. */
+  hide<Value>(value: Value): Value {
+    return this.#hide(value, 'outside') as Value;
+  }
+
+  /** Returns a text without the values that are known. */
+  hideIn(text: string): string {
+    if (!this.hasValues) return text;
+    if (this.#values.has(text.trim())) return masked;
+    let shown = '';
+    let from = 0;
+    for (let at = 0; at <= text.length - partLengthMin; at = Math.max(at + 1, from)) {
+      const value = this.#byStart.get(text.slice(at, at + partLengthMin))?.find((one) => text.startsWith(one, at));
+      if (value === undefined) continue;
+      shown += text.slice(from, at) + masked;
+      from = at + value.length;
+    }
+    return shown + text.slice(from);
+  }
+
+  #hide(value: unknown, place: Place): unknown {
+    if (typeof value === 'string') {
+      if (place === 'value') return this.#learn(value);
+      return place === 'copy' ? this.hideIn(value) : value;
+    }
+    if (typeof value !== 'object' || value === null) return value;
+    if (value instanceof Uint8Array) {
+      const text = new TextDecoder().decode(value);
+      return this.hideIn(text) === text ? value : masked;
+    }
+    if (value instanceof Map) return new Map([...value].map(([key, one]) => [key, this.#hide(one, place)]));
+    const fields = value as Fields;
+    if (place === 'value' || place === 'secret') return this.#hideFields(fields, place);
+    if (isAboutSecrets(fields)) return this.#hideFields(fields, 'secret');
+    if (fields.metadata === undefined || fields.kind === undefined) return this.#hideFields(fields, place);
+    // Many messages share one API object.
+    return getOrCreate(this.#objects, fields, () => this.#hideFields(fields, 'object'));
+  }
+
+  #hideFields(fields: Fields, place: Place): Fields {
+    let copy: Record<string, unknown> | undefined;
+    for (const name in fields) {
+      const value = fields[name];
+      const hidden = this.#hide(value, placeOf(name, value, place));
+      if (Object.is(hidden, value)) continue;
+      copy ??= Array.isArray(fields) ? Object([...fields]) : { ...fields };
+      copy![name] = hidden;
+    }
+    return copy ?? fields;
+  }
+
+  #learn(written: string): string {
+    const value = written.trim();
+    if (value === '' || value.startsWith('(masked')) return written;
+    if (!this.#values.has(value)) {
+      const forms = [value, ...decoded(value)].map((form) => form.trim()).filter(Boolean);
+      const number = this.#values.get(forms.at(-1)!) ?? ++this.#count;
+      for (const form of forms) this.#add(form, number);
+    }
+    return `(masked ${this.#values.get(value)})`;
+  }
+
+  #add(value: string, number: number): void {
+    if (this.#values.has(value)) return;
+    this.#values.set(value, number);
+    const similar = getOrCreate(this.#byStart, value.slice(0, partLengthMin), () => []);
+    similar.push(value);
+    similar.sort((a, b) => b.length - a.length);
+  }
+}
+
+function isAboutSecrets({ kind, resource }: Fields): boolean {
+  return kind === 'Secret' || kind === 'SecretList' || resource === 'secrets';
+}
+
+function placeOf(name: string, value: unknown, outer: Place): Place {
+  if (outer === 'value') return outer;
+  const isText = typeof value === 'string';
+  if (outer === 'secret') {
+    const isValue = valueFields.test(name) && Object(value).kind !== 'Secret';
+    return isValue || (isText && name === 'patch') ? 'value' : outer;
+  }
+  if (isText && (name === 'message' || name === 'body')) return 'copy';
+  if (outer !== 'outside') return outer;
+  // The kubelet takes these out of pull Secrets.
+  if (name === 'credentials') return 'value';
+  return copyFields.test(name) ? 'copy' : outer;
+}
+
+/** Returns what Base64 stands for, as bytes and as UTF-8. */
+function decoded(text: string): string[] {
+  try {
+    const bytes = atob(text);
+    return [bytes, new TextDecoder().decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)))];
+  } catch {
+    return [];
+  }
+}

@@ -12,6 +12,7 @@ import { hashOf } from '../page/site/site-files.ts';
 import {
   formatRelease,
   isLoadedLater,
+  laterTables,
   onlineOnlyHeader,
   parseRelease,
   releaseFile,
@@ -63,7 +64,8 @@ test('as servers send it, all that a visit loads is smaller than 1.5 MB, and a c
     names.reduce((sum, name) => sum + gzipSync(readFileSync(join(folder, name)), { level: 9 }).length, 0);
   const names = readdirSync(folder);
   expect(sizeOf(names.filter((name) => !isLoadedLater(name)))).toBeLessThan(1_500_000);
-  expect(sizeOf(names.filter(isLoadedLater))).toBeLessThan(200_000);
+  expect(sizeOf(names.filter((name) => isLoadedLater(name) && !laterTables.includes(name)))).toBeLessThan(200_000);
+  expect(sizeOf(laterTables)).toBeLessThan(80_000);
 });
 
 test('a folder is updated, and files of somebody else are not lost', () => {
@@ -269,9 +271,20 @@ describe.skipIf(!hasChromium)('in Chromium', () => {
     await browser.clickOn('document.querySelector(".node .pod")');
     await browser.press('m');
     await browser.waitFor(
-      '/sandbox.run.*holding.*phase: Running|sandbox.run.*holding.*Ready: True/.test(document.querySelector(".diagram").textContent)',
+      '/sandbox.*starts container.*as (Running|Ready)/.test(document.querySelector(".diagram").textContent)',
     );
     expect(await text('.diagram h1')).toMatch(/^Pod /);
+  });
+
+  test('the start page shows what happens when a pod is deleted', async () => {
+    await browser.goTo(server.url, isOpen);
+    await browser.clickOn(
+      '[...document.querySelectorAll(".start-actions b")].find((one) => /delete a pod/.test(one.textContent))',
+    );
+    await browser.waitFor(
+      '/deletes pod shop.*creates pod shop.*SIGTERM/.test(document.querySelector(".diagram").textContent)',
+    );
+    expect(await text('.diagram h1')).toMatch(/^kubectl delete pod\/shop-/);
   });
 
   test('a new address in an open tab works, and a broken one says what is wrong', async () => {

@@ -13,6 +13,7 @@ import { printPeer } from './peer/main.ts';
 import { judgePullRequests } from './pull-requests/main.ts';
 import { measureQuietDay } from './quiet-day.ts';
 import { printSearches } from './search/main.ts';
+import { printLogSearches } from './search/replication.ts';
 import { printServerSearches } from './search/servers.ts';
 import { handOverFigures } from './shared/hand-over.ts';
 import { describeMachine, type Figures, measure } from './shared/measure.ts';
@@ -128,6 +129,8 @@ if (requestedRow === 'growth') {
   process.exitCode = await judgePullRequests(requestedSize);
 } else if (requestedRow === 'peer') {
   process.exitCode = await printPeer(process.argv.slice(3));
+} else if (requestedRow === 'replication') {
+  process.exitCode = await printLogSearches(process.argv.slice(3));
 } else if (requestedRow === 'search') {
   process.exitCode = await printSearches(process.argv.slice(3));
 } else if (requestedRow === 'servers') {
@@ -138,7 +141,7 @@ if (requestedRow === 'growth') {
   process.stdout.write(JSON.stringify(await benchmarks[requestedRow as RowName]()));
 } else if (requestedRow !== undefined) {
   process.stderr.write(
-    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'flight', 'quiet-day', 'go-controller', 'against DIST', 'peer', 'pull-requests', 'search', 'servers', 'soak'].join(', ')}\n`,
+    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'flight', 'quiet-day', 'go-controller', 'against DIST', 'peer', 'pull-requests', 'search', 'replication', 'servers', 'soak'].join(', ')}\n`,
   );
   process.exitCode = 2;
 } else {

@@ -1,30 +1,16 @@
 /** The command `npm run bench search`: the CPU time until `troupe lab explore` finds each planted bug. Needs Linux. */
 
-import { spawn, spawnSync } from 'node:child_process';
-import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packageFolder } from '../../story/shipped-experiments.ts';
 import { describeMachine } from '../shared/measure.ts';
-import { cpuSecondsOf } from '../shared/process-cpu.ts';
-import { type PlantedBug, plantedBugs, storyOfBug } from './planted-bugs.ts';
+import { findFirst, type SearchOptions, type SearchResult } from './first-finding.ts';
+import { plantedBugs, storyOfBug } from './planted-bugs.ts';
 
 /** A way to search. */
-interface Column {
-  readonly dist: string;
-  readonly options: readonly string[];
+interface Column extends SearchOptions {
   readonly hasBug: boolean;
-  /** The CPU time after which it is given up, in s. */
-  readonly limit: number;
-}
-
-/** The end of one search. */
-interface SearchResult {
-  /** The CPU time until the finding, or until it was given up. */
-  readonly seconds: number;
-  /** The line that reports the finding. */
-  readonly finding?: string;
 }
 
 /** Prints the table, and each single search on stderr. Returns the exit code. */
@@ -32,10 +18,10 @@ export async function printSearches(args: string[]): Promise<number> {
   const text = { type: 'string' } as const;
   const options = { seeds: text, limit: text, bugs: text, columns: text, against: text, results: text };
   const { seeds = '10', limit = '60', bugs = '', columns, against, results } = parseArgs({ args, options }).values;
-  const own = { dist: join(packageFolder, 'dist'), options: [], hasBug: true, limit: Number(limit) };
+  const own = { dist: join(packageFolder, 'dist'), options: ['--for', '24h'], hasBug: true, limit: Number(limit) };
   const all: Record<string, Column> = {
     guided: own,
-    unguided: { ...own, options: ['--no-guidance'] },
+    unguided: { ...own, options: [...own.options, '--no-guidance'] },
     ...(against !== undefined && { other: { ...own, dist: against } }),
     twin: { ...own, hasBug: false, limit: 5 * own.limit },
   };
@@ -51,7 +37,8 @@ export async function printSearches(args: string[]): Promise<number> {
         const key = `${bug.name}, ${name}, seed ${seed}`;
         let result = earlier.get(key);
         if (result === undefined || (result.finding === undefined && result.seconds < limit)) {
-          result = await search(bug, { ...column, limit }, seed);
+          const buildsFirst = bug.language === 'Go' && seed === 1;
+          result = await findFirst(storyOfBug(bug, column.hasBug), seed, { ...column, limit, buildsFirst });
           if (results !== undefined) appendFileSync(results, `${JSON.stringify([key, result])}\n`);
         }
         const { seconds, finding } = result;
@@ -91,34 +78,4 @@ export async function medianOf(
     times.sort((a, b) => a - b);
   }
   return ((times[lower] ?? 0) + (times[upper] ?? 0)) / 2;
-}
-
-/** Searches until the first finding, or until the limit. */
-async function search(bug: PlantedBug, { dist, options, hasBug, limit }: Column, seed: number): Promise<SearchResult> {
-  const cwd = mkdtempSync(join(tmpdir(), 'troupe-bench-'));
-  writeFileSync(join(cwd, 'story.yaml'), JSON.stringify(storyOfBug(bug, hasBug)));
-  const cli = join(dist, 'cli/main.js');
-  // The first build of a Go program is no part of a search.
-  if (bug.language === 'Go' && seed === 1) spawnSync(process.execPath, [cli, 'run', '--check', 'story.yaml'], { cwd });
-  const words = ['lab', 'explore', 'story.yaml', '--for', '24h', '--jobs', '1', '--no-shrink', '--seed', String(seed)];
-  const child = spawn(process.execPath, [cli, ...words, ...options], { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
-  let result: SearchResult | undefined;
-  let printed = '';
-  const look = () => {
-    const seconds = cpuSecondsOf(child.pid ?? 0);
-    const finding = /✗ (run .*)\n/.exec(printed)?.[1];
-    if (result !== undefined || (finding === undefined && seconds < limit)) return;
-    result = finding === undefined ? { seconds } : { seconds, finding };
-    child.kill('SIGINT');
-  };
-  child.stderr.on('data', (bytes) => {
-    printed += bytes;
-    look();
-  });
-  const timer = setInterval(look, 200);
-  await new Promise((resolve) => child.on('close', resolve));
-  clearInterval(timer);
-  rmSync(cwd, { recursive: true });
-  if (result === undefined) throw new Error(`the search for ${bug.name} has ended by itself: ${printed}`);
-  return result;
 }

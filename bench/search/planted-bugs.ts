@@ -26,7 +26,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   { name: 'clock-ids', language: 'Go', faults: 1, servers: { ids: 1 } },
 ];
 
-const programs = join(packageFolder, 'bench', 'search', 'programs');
+export const programs = join(packageFolder, 'bench', 'search', 'programs');
 
 /** Returns the story of a bug, or of its corrected twin. */
 export function storyOfBug({ name, language, servers }: PlantedBug, hasBug: boolean): object {
@@ -59,12 +59,12 @@ export function storyOfBug({ name, language, servers }: PlantedBug, hasBug: bool
   };
 }
 
-function serviceOf(app: string): object {
+export function serviceOf(app: string): object {
   const spec = { clusterIP: 'None', publishNotReadyAddresses: true, selector: { app }, ports: [{ port: 8080 }] };
   return { apiVersion: 'v1', kind: 'Service', metadata: { name: app }, spec };
 }
 
-function statefulSetOf(app: string, replicas: number, container: object): object {
+export function statefulSetOf(app: string, replicas: number, container: object, podFields = {}): object {
   const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
   const containers = [{ ...container, volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
   return {
@@ -76,7 +76,7 @@ function statefulSetOf(app: string, replicas: number, container: object): object
       serviceName: app,
       podManagementPolicy: 'Parallel',
       selector: { matchLabels: { app } },
-      template: { metadata: { labels: { app } }, spec: { containers } },
+      template: { metadata: { labels: { app } }, spec: { ...podFields, containers } },
       volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
     },
   };

@@ -1,0 +1,81 @@
+/** The leader of the replicated log: it replicates entries, commits them, and answers the clients. */
+
+import type { HttpRequest } from 'troupe/actors';
+import { type AppendNote, callPeer, has, type Member, type PeerReply, peersOf, store, termAt } from './member.ts';
+
+export function lead(member: Member): void {
+  const { state } = member;
+  const next = state.log.length;
+  member.log(`leads in term ${state.term}`);
+  state.role = 'leader';
+  state.synced = next;
+  for (const peer of peersOf(member)) state.followers[peer] = { next, matched: 0, read: 0, isAsked: false };
+  // A leader that commits old entries by counting has no need for an empty one of its own.
+  if (has(member, 'counts-old-term')) replicate(member);
+  else append(member, '');
+  state.inherited = has(member, 'early-read') ? 0 : state.log.length;
+}
+
+export function handleClient(member: Member, request: HttpRequest): void {
+  const { state } = member;
+  if (state.role !== 'leader') member.respond(request, { status: 503, body: 'not the leader' });
+  else if (request.method === 'POST') {
+    append(member, request.body);
+    state.waiting.push({ request, length: state.log.length, read: 0 });
+  } else {
+    state.waiting.push({ request, length: state.inherited, read: ++state.reads });
+    replicate(member);
+    commit(member);
+  }
+}
+
+function append(member: Member, value: string): void {
+  const { term, log } = member.state;
+  log.push([term, value]);
+  store(member);
+  member.syncFiles({ is: 'entry', term, length: log.length });
+}
+
+/** Sends followers what they lack, or a heartbeat. Each has one request at a time. */
+export function replicate(member: Member, peers = peersOf(member)): void {
+  const { state } = member;
+  const { term, log, committed, synced, reads } = state;
+  for (const peer of peers) {
+    const follower = state.followers[peer];
+    if (follower === undefined || follower.isAsked) continue;
+    follower.isAsked = true;
+    const at = follower.next;
+    const request = { term, at, termBefore: termAt(state, at), entries: log.slice(at, synced), committed };
+    callPeer(member, peer, request, { is: 'append', term, peer, length: synced, read: reads });
+  }
+}
+
+export function handleAppended(member: Member, { peer, length, read }: AppendNote, reply: PeerReply | undefined): void {
+  const { state } = member;
+  const follower = state.followers[peer];
+  if (follower === undefined) return;
+  follower.isAsked = false;
+  if (reply === undefined) return;
+  const isRetried = !reply.isAccepted && reply.committed < follower.next;
+  follower.read = read;
+  follower.next = reply.isAccepted ? length : Math.min(follower.next, reply.committed);
+  if (reply.isAccepted) follower.matched = length;
+  commit(member);
+  if (isRetried || length < state.synced || read < state.reads) replicate(member, [peer]);
+}
+
+/** The leader sends only what it has synced, so one follower completes a majority. */
+function commit(member: Member): void {
+  const { state } = member;
+  const followers = Object.values(state.followers);
+  const replicated = Math.max(...followers.map(({ matched }) => matched));
+  if (termAt(state, replicated) === state.term || has(member, 'counts-old-term'))
+    state.committed = Math.max(state.committed, replicated);
+  const confirmed = has(member, 'stale-read') ? state.reads : Math.max(...followers.map(({ read }) => read));
+  const done = state.waiting.filter(({ length, read }) => length <= state.committed && read <= confirmed);
+  state.waiting = state.waiting.filter((call) => !done.includes(call));
+  for (const { request, read } of done) {
+    const entries = read === 0 ? [] : state.log.slice(0, state.committed);
+    member.respond(request, { body: entries.map(([, value]) => value).join(' ') });
+  }
+}

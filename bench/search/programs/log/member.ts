@@ -1,0 +1,112 @@
+/** What a member of the replicated log knows and sends. Sections are those of the Raft paper. */
+
+import type { HttpRequest, Process } from 'troupe/actors';
+
+/** The mistakes that the variable `BUG` can choose. */
+export type RaftBug =
+  /** The leader answers reads without asking a majority (§8). */
+  | 'stale-read'
+  /** A new leader answers reads before it has committed an entry of its term (§8). */
+  | 'early-read'
+  /** A voter compares only the lengths of logs (§5.4.1). */
+  | 'compares-length'
+  /** A leader commits entries of earlier terms by counting replicas (§5.4.2). */
+  | 'counts-old-term'
+  /** A follower does not compare the term of the entry before the new ones (§5.3). */
+  | 'skips-log-check'
+  /** A follower takes entries from the leader of an earlier term (§5.1). */
+  | 'obeys-old-leader'
+  /** A follower answers before its entries are on its disk (figure 2). */
+  | 'answers-before-sync'
+  /** A vote is not stored (figure 2). */
+  | 'forgets-vote';
+
+export type Entry = readonly [term: number, value: string];
+
+export interface VoteRequest {
+  readonly term: number;
+  readonly candidate: string;
+  readonly length: number;
+  readonly lastTerm: number;
+}
+
+export interface AppendRequest {
+  readonly term: number;
+  /** The number of entries before these, and the term of the last of them. */
+  readonly at: number;
+  readonly termBefore: number;
+  readonly entries: readonly Entry[];
+  readonly committed: number;
+}
+
+export interface PeerReply {
+  readonly term: number;
+  readonly isAccepted: boolean;
+  readonly committed: number;
+}
+
+/** What a leader knows of a follower. */
+export interface Progress {
+  next: number;
+  matched: number;
+  /** The last read for which it has confirmed the leader. */
+  read: number;
+  isAsked: boolean;
+}
+
+export interface MemberState {
+  term: number;
+  vote: string;
+  log: Entry[];
+  committed: number;
+  role: 'follower' | 'candidate' | 'leader';
+  electionMs: number;
+  followers: Record<string, Progress>;
+  /** How many entries the leader has on its disk, and how many it must commit before it answers reads. */
+  synced: number;
+  inherited: number;
+  reads: number;
+  /** The calls that wait until so many entries are committed. A write has 0 as its `read`. */
+  waiting: { request: HttpRequest; length: number; read: number }[];
+}
+
+export type Note =
+  | { readonly is: 'tick' }
+  | { readonly is: 'reply'; readonly request: HttpRequest; readonly body: string }
+  | { readonly is: 'vote'; readonly term: number }
+  | { readonly is: 'entry'; readonly term: number; readonly length: number }
+  | AppendNote;
+
+export interface AppendNote {
+  readonly is: 'append';
+  readonly term: number;
+  readonly peer: string;
+  readonly length: number;
+  readonly read: number;
+}
+
+export type Member = Process<MemberState, Note>;
+
+export function has({ env }: Member, bug: RaftBug): boolean {
+  return env.BUG === bug;
+}
+
+export function peersOf({ hostname }: Member): string[] {
+  return ['db-0', 'db-1', 'db-2'].filter((name) => name !== hostname);
+}
+
+/** Returns the term of the last of the first `length` entries. */
+export function termAt({ log }: MemberState, length: number): number {
+  return log[length - 1]?.[0] ?? 0;
+}
+
+export function callPeer(member: Member, peer: string, request: VoteRequest | AppendRequest, note: Note): void {
+  const url = `http://${peer}.db:8080/${note.is}`;
+  member.call({ url, method: 'POST', body: JSON.stringify(request), timeoutMs: 600 }, note);
+}
+
+/** Writes what must survive a crash, without a sync. */
+export function store(member: Member): void {
+  const { term, vote, log } = member.state;
+  member.writeFile('/data/state', JSON.stringify({ term, log, vote: has(member, 'forgets-vote') ? '' : vote }));
+}

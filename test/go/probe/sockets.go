@@ -36,6 +36,39 @@ func soon() time.Time { return time.Now().Add(50 * time.Millisecond) }
 func sockets([]string) {
 	tcpSockets()
 	udpSockets()
+	rawReads()
+}
+
+// rawReads reads from the descriptor of a connection, as gRPC does.
+func rawReads() {
+	listener := must(net.Listen("tcp", "127.0.0.1:0"))
+	client := must(net.Dial("tcp", listener.Addr().String())).(*net.TCPConn)
+	server := must(listener.Accept())
+	raw := must(client.SyscallConn())
+	read := func(waits bool) {
+		buffer := make([]byte, 3)
+		tell(raw.Read(func(fd uintptr) bool {
+			n, err := syscall.Read(int(fd), buffer)
+			if waits && err == syscall.EAGAIN {
+				return false
+			}
+			tell("raw", n, string(buffer[:max(n, 0)]), err)
+			return true
+		}))
+	}
+	read(false)
+	client.SetReadDeadline(soon())
+	read(true)
+	client.SetReadDeadline(time.Time{})
+	time.AfterFunc(10*time.Millisecond, func() {
+		server.Write([]byte("hello"))
+		server.Close()
+	})
+	for range 3 {
+		read(true)
+	}
+	client.Close()
+	read(true)
 }
 
 func tcpSockets() {
@@ -109,8 +142,8 @@ func descriptors([]string) {
 	tell(second(listener.File()))
 	conn := must(net.Dial("tcp", listener.Addr().String())).(*net.TCPConn)
 	var err error
-	must(conn.SyscallConn()).Read(func(fd uintptr) bool {
-		_, err = syscall.Read(int(fd), make([]byte, 1))
+	must(conn.SyscallConn()).Write(func(fd uintptr) bool {
+		_, err = syscall.Write(int(fd), make([]byte, 1))
 		return true
 	})
 	tell(err)

@@ -133,6 +133,7 @@ export const libraryEdits: readonly SourceEdit[] = [
   ...Object.entries(descriptorCalls).flatMap(([file, names]) =>
     names.map((name) => rename(file, '(fd *netFD) ', name, `go${name.charAt(0).toUpperCase()}${name.slice(1)}`)),
   ),
+  { file: 'net/rawconn.go', text: 'c.fd.pfd.RawRead(f)', by: 'c.fd.troupeRawRead(f)' },
   rename('net/lookup_unix.go', '(r *Resolver) ', 'lookupHost'),
   rename('net/lookup_unix.go', '(r *Resolver) ', 'lookupIP', 'goOwnLookupIP'),
   rename('net/net_fake.go', '', 'socket', 'goSocket'),

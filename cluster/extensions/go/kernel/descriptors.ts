@@ -34,8 +34,7 @@ export class Descriptors {
   }
 
   get(fd: number): OpenFile {
-    // Database drivers read from an idle connection to see whether it is still open.
-    if (fd === socketDescriptor)
+    if (fd >= socketDescriptor)
       this.#tree.refuse('using the descriptor of a socket', 'Resource temporarily unavailable');
     const file = this.#tree.state.descriptors.get(fd) ?? fail('Bad file descriptor');
     this.#tree.refresh(file.inode);

@@ -153,7 +153,7 @@ const calls: Readonly<Record<string, SystemCall>> = {
 
   // It succeeds, since a server that cannot set its options does not start.
   setsockopt(k, fd) {
-    if (fd !== socketDescriptor) fail('Socket operation on non-socket');
+    if (fd < socketDescriptor) fail('Socket operation on non-socket');
     k.process.notSimulated('an option that is set on the descriptor of a socket');
   },
 

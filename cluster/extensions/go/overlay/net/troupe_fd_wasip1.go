@@ -26,6 +26,9 @@ type troupeStream interface {
 	CloseRead() error
 	CloseWrite() error
 	SetLinger(seconds int)
+	IsReadable() bool
+	// AwaitRead waits until isDone, unless the socket is closed or its deadline passes.
+	AwaitRead(isDone func() bool) error
 }
 
 type troupeDatagrams interface {

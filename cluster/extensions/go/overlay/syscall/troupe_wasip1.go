@@ -2,7 +2,10 @@
 
 package syscall
 
-import "runtime"
+import (
+	"runtime"
+	"unsafe"
+)
 
 // TroupeFileWatchers are called with the path of each mounted file that the kubelet changes.
 var TroupeFileWatchers []func(path string)
@@ -10,11 +13,18 @@ var TroupeFileWatchers []func(path string)
 // TroupeSocket is the descriptor of every socket. No file has it.
 const TroupeSocket = 1 << 30
 
+// TroupeRead reads from a descriptor above TroupeSocket, which a connection has during RawConn.Read.
+var TroupeRead func(fd uintptr, into []byte) (int, Errno)
+
 // A stack may move while its goroutine waits, so all that the arguments point to is on the heap.
 // As on amd64, the second result is the third argument, which some callers of mremap rely on.
 //
 //go:uintptrescapes
 func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {
+	if trap == SYS_READ && int(a1) > TroupeSocket && TroupeRead != nil {
+		n, err := TroupeRead(a1, unsafe.Slice((*byte)(unsafe.Pointer(a2)), a3))
+		return uintptr(n), a3, err
+	}
 	result := runtime.TroupeSyscall(&[7]uintptr{trap, a1, a2, a3, a4, a5, a6})
 	if result < 0 {
 		return ^uintptr(0), 0, Errno(-result)

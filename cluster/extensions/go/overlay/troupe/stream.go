@@ -114,8 +114,12 @@ func (s *stream) failure(call string, err error) error {
 	return err
 }
 
+func (s *stream) IsReadable() bool { return len(s.chunks) > 0 || s.err != nil || s.hasStoppedReading }
+
+func (s *stream) AwaitRead(isDone func() bool) error { return s.await(isDone) }
+
 func (s *stream) Read(into []byte) (int, error) {
-	switch err := s.await(func() bool { return len(s.chunks) > 0 || s.err != nil || s.hasStoppedReading }); {
+	switch err := s.await(s.IsReadable); {
 	case err != nil:
 		return 0, err
 	case len(s.chunks) > 0:

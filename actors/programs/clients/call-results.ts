@@ -8,6 +8,7 @@ import {
 } from '../../../protocol/client-history.ts';
 import type { CallResult } from '../program.ts';
 import { continueAudit } from './audits.ts';
+import { isReader, noteOutcome } from './readers.ts';
 import { noteAcknowledged, noteRead } from './stale-registers.ts';
 import {
   type Client,
@@ -36,6 +37,8 @@ export function endCall(process: ClientsProcess, client: Client, result: CallRes
     ...nextEvent(process, client),
     ...outcome,
   } satisfies CallCompletion);
+  noteOutcome(process, call, error !== undefined);
+  if (isReader(state, client)) return undefined;
   printProblem(process, call, error);
   const isAcknowledged = call.is === 'write' && error === undefined && !isRefused;
   if (isAcknowledged) {

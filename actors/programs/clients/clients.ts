@@ -15,6 +15,7 @@ import { defineBuiltIn } from '../built-in-program.ts';
 import type { CallResult } from '../program.ts';
 import { endCall, errorOf, giveUp } from './call-results.ts';
 import { findDataKind, optionalCalls } from './calls.ts';
+import { isReader, pauseReader } from './readers.ts';
 import { valuesReplacedBy } from './stale-registers.ts';
 import {
   type Client,
@@ -41,9 +42,8 @@ export const checkingClients = defineBuiltIn<ClientsState, number>({
     process.setTimer(1, 0);
   },
   onTimer(process, number) {
-    const random = () => process.random();
     if (number === 0) process.call({ url: urlOf(process, '') }, 0);
-    else continueTurn(process, clientOf(process, number), beginTurn(process.state, process.monotonic(), random));
+    else takeTurn(process, clientOf(process, number));
   },
   onResponse(process, result, number) {
     if (number === 0) startClients(process, result);
@@ -89,14 +89,22 @@ function startClients(process: ClientsProcess, result: CallResult): void {
     staleForMs,
   } satisfies ClientSetup);
   process.log(`${count} clients call a ${kind} with ${listWords(calls)} (a story judges the answers)`);
-  for (const client of process.state.clients) continueTurn(process, client, undefined);
+  for (const client of process.state.clients.slice(0, count)) continueTurn(process, client, undefined);
+}
+
+function takeTurn(process: ClientsProcess, client: Client): void {
+  const { state } = process;
+  const random = () => process.random();
+  if (isReader(state, client)) beginCall(process, client, { is: 'read', key: state.readers.key });
+  else continueTurn(process, client, beginTurn(state, process.monotonic(), random));
 }
 
 /** Makes the next call of a turn, or without one waits for the next turn. */
 function continueTurn(process: ClientsProcess, client: Client, task: ClientTask | undefined): void {
   const { state } = process;
   const random = () => process.random();
-  if (task === undefined) {
+  if (isReader(state, client)) pauseReader(process, client);
+  else if (task === undefined) {
     client.server = nextServer(state, client, random);
     process.setTimerAt(nextTurnMs(state, client, process.monotonic(), random), client.number);
   } else beginCall(process, client, task);

@@ -40,12 +40,26 @@ export interface KnownValues {
   readonly replaced: Set<number>;
 }
 
+/** What the readers of `readers.ts` share. */
+export interface Readers {
+  /** The numbers of those that have neither a call nor a timer. */
+  readonly asleep: number[];
+  /** The kinds of calls whose last one at a server has succeeded, as `read SERVER`. */
+  readonly served: Set<string>;
+  /** The key of the last acknowledged write. */
+  key: string;
+  isOutage: boolean;
+  wokenMs: number;
+}
+
 export interface ClientsState {
   readonly settings: Required<ClientsProgram>;
   readonly kind: DataKind;
   /** The optional calls that the adapter has. */
   readonly options: readonly string[];
+  /** The readers come last. */
   readonly clients: readonly Client[];
+  readonly readers: Readers;
   /** The keys that were written. All but registers have only the empty one. */
   readonly keys: Set<string>;
   /** By key; only where reads may be stale. */
@@ -75,9 +89,11 @@ export function initialClients(
   kind: DataKind,
   options: readonly string[],
 ): ClientsState {
-  const clients = Array.from({ length: settings.count }, (_, i) => ({
+  const { count, servers } = settings;
+  const hasReaders = kind !== 'queue' && servers.length > 1 && count > 1;
+  const clients = Array.from({ length: count + (hasReaders ? servers.length : 0) }, (_, i) => ({
     number: i + 1,
-    server: i % settings.servers.length,
+    server: i % servers.length,
     call: undefined,
     failingSinceMs: undefined,
   }));
@@ -86,6 +102,13 @@ export function initialClients(
     kind,
     options,
     clients,
+    readers: {
+      asleep: clients.slice(count).map(({ number }) => number),
+      served: new Set(),
+      key: kind === 'register' ? 'k0' : '',
+      isOutage: false,
+      wokenMs: 0,
+    },
     keys: new Set(),
     registers: new Map(),
     events: 0,

@@ -23,9 +23,17 @@ const clientWith = (fields: Partial<Client>): Client => ({
   ...fields,
 });
 
-test('each client begins with a server of its own', () => {
+test('each client begins with a server of its own, and each server has a reader', () => {
   const { clients } = clientsOf('set', {}, { servers, count: 4 });
-  expect(clients.map(({ number, server }) => `${number} ${server}`)).toEqual(['1 0', '2 1', '3 2', '4 0']);
+  expect(clients.map(({ number, server }) => `${number} ${server}`)).toEqual([
+    '1 0',
+    '2 1',
+    '3 2',
+    '4 0',
+    '5 1',
+    '6 2',
+    '7 0',
+  ]);
 });
 
 test.each<[DataKind, Partial<ClientsState>, number, object | undefined]>([

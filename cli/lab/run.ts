@@ -187,8 +187,10 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   options.log.write('info', `${summary.failed} of ${trials.length} seeds failed, ${missing} were not run`);
   if (reports.length > 0) {
     const played = { preparedStory: story, seeds: formatSeedRange(range), missing, summary, exercised };
-    await writeReport(reports, played, { trials, isWatched, shouldShrink: options.isShrunk, jobs: options.jobs });
-    print(colours.dim(`report: ${reports.join(', ')}`));
+    const how = { trials, isWatched, shouldShrink: options.isShrunk, jobs: options.jobs };
+    const note =
+      options.isShrunk && summary.failed > 0 ? ' (ready now; shrunk stories follow, and Ctrl-C skips them)' : '';
+    await writeReport(reports, played, how, () => print(colours.dim(`report: ${reports.join(', ')}${note}`)));
   }
   await writeSingleStudy(output, story, trials, study);
   // Only when all seeds are played is it certain that none of them showed it.
@@ -265,12 +267,13 @@ function checkReportFiles(files: readonly string[]): void {
 /**
  * Builds the report and writes it, with its progress in the status line.
  *
- * After Ctrl-C the report stays as complete as it is by then.
+ * `onWritten` is called once it can be opened. After Ctrl-C the report stays as complete as it is by then.
  */
 async function writeReport(
   files: readonly string[],
   played: LabRun,
   how: Pick<ReportOptions, 'trials' | 'isWatched' | 'shouldShrink' | 'jobs'>,
+  onWritten: () => void,
 ): Promise<void> {
   const line = new StatusLine(stderrStatus);
   const runs: WatchedRun[] = [];
@@ -290,8 +293,14 @@ async function writeReport(
       onProgress: (text: string) => line.update(text),
       ...(hasPage && { watch }),
     };
+    let isFirst = true;
     for await (const report of buildReport(played, options)) {
       for (const file of files) writeFileSync(file, writers[extname(file)]?.(report, runs) ?? '');
+      if (isFirst) {
+        line.end();
+        onWritten();
+      }
+      isFirst = false;
       // Only the event loop notices Ctrl-C.
       await setImmediate();
     }

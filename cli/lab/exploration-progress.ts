@@ -115,7 +115,12 @@ export class ExplorationProgress {
 }
 
 /** Prints a finding, its faults, what the programs have lost and logged, and the story file that shows it. */
-export function printFinding(output: TextOutput, finding: StoredFinding, aim: BaseStory['aim']): void {
+export function printFinding(
+  output: TextOutput,
+  finding: StoredFinding,
+  aim: BaseStory['aim'],
+  alike: readonly StoredFinding[] = [],
+): void {
   const { print, width, colours } = textOnly(output);
   const { reason, times, trial, file, loss, isCutShort, candidate } = finding;
   const head = `${times === 1 ? '1 run' : `${times} runs`}: `;
@@ -137,6 +142,11 @@ export function printFinding(output: TextOutput, finding: StoredFinding, aim: Ba
   print(`  repeat: troupe run ${shellQuote(file)}`);
   const seeds = `--seeds ${candidate.seed}..${candidate.seed}`;
   if (calls) print(`  draw it: troupe lab run ${shellQuote(file)} ${seeds} --no-shrink --report report.html`);
+  for (const other of alike) {
+    const text = `probably the same bug, in ${plural(other.times, 'run', 'runs')}: ${other.reason.what}`;
+    for (const line of wrap(text, Math.max(30, width - 2))) print(`  ${line}`);
+    print(`    troupe run ${shellQuote(other.file)}`);
+  }
   printEvidence(output, finding);
 }
 

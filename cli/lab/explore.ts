@@ -9,6 +9,7 @@ import { explore as exploreWorld } from '../../lab/runs/explore/explore.ts';
 import { Explorer } from '../../lab/runs/explore/explorer.ts';
 import { type StoredFinding, shrinkFinding } from '../../lab/runs/explore/findings.ts';
 import { RandomChoice } from '../../lab/runs/explore/random-choice.ts';
+import { groupByBug } from '../../lab/runs/explore/same-bug.ts';
 import type { LabWorkers } from '../../lab/runs/workers/run-on-workers.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { verdictSuffix } from '../../story/assumptions/wording.ts';
@@ -186,7 +187,8 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
         onFinding: async (world, finding, replay) => {
           const found = { ...finding, file: folder.report(world, finding) };
           const context = { world, folder, failures: explorer.findings, replay, jobs, signal };
-          stories.set(finding.number, options.isShrinking ? await shrinkFinding(found, context) : found);
+          stories.set(finding.number, found);
+          if (options.isShrinking) stories.set(finding.number, await shrinkFinding(found, context));
         },
       });
     } finally {
@@ -196,13 +198,14 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
       progress.end();
     }
   });
-  const found = explorer.findings.all;
+  const findings = explorer.findings.all.flatMap(({ number, times }) => {
+    const finding = stories.get(number);
+    return finding === undefined ? [] : { ...finding, times };
+  });
+  const found = world.aim === 'workloads' ? groupByBug(findings) : findings.map((one) => [one] as const);
   if (progress.runs === 0) options.log.write('warn', 'no run finished');
   else options.log.write('info', `${progress.runs} runs have failed for ${found.length} reasons`);
-  for (const { number, times } of found) {
-    const finding = stories.get(number);
-    if (finding !== undefined) printFinding(output, { ...finding, times }, world.aim);
-  }
+  for (const [finding, ...alike] of found) printFinding(output, finding, world.aim, alike);
   if (explorer.workloads !== undefined) printReach(output, explorer.workloads);
   if (options.tellsCoverage || options.gaps.length > 0)
     printCoverage(

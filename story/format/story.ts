@@ -58,6 +58,7 @@ export const searchedFaults = [
   'pause',
   'partition',
   'delay',
+  'lose',
   'clock',
   'api',
   'slow-disk',
@@ -66,6 +67,8 @@ export const searchedFaults = [
   'interleave',
   'bit-flip',
   'truncation',
+  'duplicate',
+  'reorder',
 ] as const;
 
 export type SearchedFault = (typeof searchedFaults)[number];

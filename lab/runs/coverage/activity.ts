@@ -10,13 +10,15 @@ import { describeState } from '../../../engine/statechart/state-name.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Message } from '../../../protocol/message.ts';
-import type { ContainerInput, VolumeWrite } from '../../../protocol/messages/container.ts';
+import { type ContainerInput, killedAfterCall, type VolumeWrite } from '../../../protocol/messages/container.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
+import { groupBy } from '../../../protocol/multimap.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { nodeOf, podOf, unescapeToken } from '../../../protocol/subjects.ts';
 import type { RunObserver } from '../../../story/play/run-observer.ts';
 import { describeEvent, describeRequest, shapeOf, withoutValues } from './abstractions.ts';
 import { type FileCall, type FileCaller, FileCalls } from './file-calls.ts';
+import { LeaderWatch } from './leader-watch.ts';
 import { RandomNameFilter } from './random-names.ts';
 import type { UserProcess } from './user-process.ts';
 
@@ -67,6 +69,7 @@ interface Observed extends FileCaller {
   interrupted: string | undefined;
   state: string | undefined;
   logged: number;
+  isKilledAfterCall?: boolean;
   /** Its latest moment, and whether that is in the activity. */
   moment?: Moment;
   isKept?: boolean;
@@ -74,6 +77,9 @@ interface Observed extends FileCaller {
 
 /** Records the activity of one run, or of its part after a saved moment. */
 export class ActivityObserver implements RunObserver {
+  readonly leaders = new LeaderWatch();
+  /** The receivers of datagrams by their flows, since a reply does not name its sender. */
+  readonly #datagramServers = new Map<string, UserProcess>();
   readonly #processes: UserProcess[] = [];
   readonly #moments: Moment[] = [];
   readonly #fileCalls = new FileCalls();
@@ -94,8 +100,13 @@ export class ActivityObserver implements RunObserver {
     return {
       spawned: ({ address }) => this.#add(address, true),
       ended: ({ address }) => {
-        const process = this.#observed.get(address)?.process;
+        const { process, lastCall, isKilledAfterCall } = this.#observed.get(address) ?? {};
+        if (isKilledAfterCall && lastCall !== undefined) lastCall.kind.hasHadKill = true;
         if (process !== undefined) process.untilMs = this.#nowMs;
+      },
+      logged: (address, _level, message) => {
+        const observed = message === killedAfterCall && this.#observed.get(address);
+        if (observed) observed.isKilledAfterCall = true;
       },
       sent: (message) => this.#handleMessage(message, message.from, message.to),
       delivered: (message, receiver) => this.#handleMessage(message, receiver, message.from),
@@ -110,6 +121,10 @@ export class ActivityObserver implements RunObserver {
   }
 
   get activity(): Activity {
+    for (const replicas of groupBy(this.#processes, ({ workload }) => workload).values()) {
+      const leader = this.leaders.leaderOf(replicas.map(({ target }) => String(target.pod)));
+      for (const one of replicas) if (leader !== undefined && one.target.pod === leader) one.isLeader = true;
+    }
     return { processes: this.#processes, moments: this.#moments, fileCalls: this.#fileCalls.all };
   }
 
@@ -180,12 +195,26 @@ export class ActivityObserver implements RunObserver {
       ?.process;
     // Clients call the adapter in their own container.
     if (observed.process.runs === 'clients' && (message.body as Packet).dst?.ip.startsWith('127.')) return;
+    if (origin !== undefined && address !== message.from)
+      this.#addArrival(message.body as Packet, peer, observed.process);
     const ofPacket = origin === address ? 'call' : 'answer';
     const kind = message.type === 'volume.write' ? 'write' : origin === undefined ? 'api' : ofPacket;
     if (address === message.from) observed.process.counts[kind]++;
     if (address === message.from && kind === 'answer' && (message.body as Packet).payload.kind !== 'reset')
       observed.process.answeredMs = this.#nowMs;
     this.#note(observed, address === message.from ? kind : 'receive', what, peer);
+  }
+
+  #addArrival({ flow, payload }: Packet, peer: UserProcess | undefined, receiver: UserProcess): void {
+    const sender = peer ?? this.#datagramServers.get(flow);
+    if (sender === undefined || payload.kind === 'reset' || (payload.kind === 'data' && payload.text === '')) return;
+    if (sender.target.pod === receiver.target.pod) return;
+    if (payload.kind === 'datagram') {
+      this.#datagramServers.set(flow, receiver);
+      for (const end of [sender, receiver]) end.hasDatagrams = true;
+    }
+    if (sender.runs && receiver.runs)
+      this.leaders.add(String(sender.target.pod), String(receiver.target.pod), this.#nowMs);
   }
 
   #addWrite(observed: Observed, write: VolumeWrite['body']): void {

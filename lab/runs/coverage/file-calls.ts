@@ -23,6 +23,8 @@ export interface FileCall {
   isLast: boolean;
   /** How often its kind has occurred. */
   times: number;
+  /** Whether a container was killed right after a call of its kind. */
+  hasHadKill?: boolean;
   /** An occurrence that a power cut can tear, since it writes to several pages. */
   tearable?: Pick<FileCall, 'process' | 'atMs' | 'times'>;
   /** The call just before it, if that is of a much commoner kind: the append that fills a segment, before a rotation. */

@@ -21,6 +21,10 @@ export interface UserProcess {
   readonly counts: Record<'answer' | 'call' | 'api' | 'write', number>;
   /** When it last answered a client, in ms since the start. */
   answeredMs?: number;
+  /** Whether it has sent a datagram to a pod, or received one. */
+  hasDatagrams?: boolean;
+  /** Whether it has led its replicas at the end of the run. */
+  isLeader?: boolean;
   /** The kinds of its watches and writes in the API. */
   requests?: readonly string[];
   /** The lengths of its timers and timeouts, rounded to seconds. */

@@ -20,6 +20,7 @@ import { namePoolOf } from './world-names.ts';
 
 /** How long expectations may take once no fault is left. The back-off of images and containers grows to 5 min. */
 const expectationTimeout = '10m';
+const backOffMsMax = 300_000;
 
 /** A story without steps. */
 export interface BaseStory {
@@ -118,7 +119,8 @@ function isLasting({ traffic, event, played, nodes, pods }: Expectation, aim: Ba
 }
 
 /** Returns the story of a schedule. */
-export function storyOf(world: BaseStory, { schedule, seed, isWhole }: ScheduleCandidate): Story {
+export function storyOf(world: BaseStory, candidate: ScheduleCandidate): Story {
+  const { schedule, seed, isWhole } = candidate;
   const { preparedStory, aim } = world;
   const { workloads } = namePoolOf(preparedStory);
   const { name, date, cluster, traffic, eventually, assume } = preparedStory.story;
@@ -129,7 +131,11 @@ export function storyOf(world: BaseStory, { schedule, seed, isWhole }: ScheduleC
   // A replica that finds its files damaged is right to stay down. The others must serve.
   const isDamaged = damagedPods(schedule).length > 0;
   const awaited = isDamaged ? [] : (world.awaited ?? []);
-  const expect = world.expect.filter(({ ready }) => !isDamaged || ready === undefined);
+  const expect = world.expect
+    .filter(({ ready }) => !isDamaged || ready === undefined)
+    .map((one) =>
+      mayBackOffLate(candidate) ? { ...one, within: formatMs(parseMs(one.within ?? '0') + backOffMsMax) } : one,
+    );
   return {
     name,
     seed,
@@ -138,13 +144,19 @@ export function storyOf(world: BaseStory, { schedule, seed, isWhole }: ScheduleC
     ...(preparedStory.manifests.first.length > 0 && { manifests: manifestsPath }),
     ...(traffic && { traffic }),
     ...(aim === 'workloads'
-      ? workloadStepsOf(schedule, workloads, awaited, isWhole ? horizonOf(preparedStory.story) : undefined)
+      ? workloadStepsOf(candidate, workloads, awaited, isWhole ? horizonOf(preparedStory.story) : undefined)
       : stepsOf(schedule, preparedStory.manifests.first.length > 0 ? workloads : undefined)),
     ...(always.length > 0 && { always }),
     ...(eventually && { eventually }),
     ...(expect.length > 0 && { expect }),
     ...(assume && { assume }),
   };
+}
+
+/** A kill that waits for a file call may come after the recovery. After several kills, the back-off is then long. */
+function mayBackOffLate({ schedule, nemesis }: ScheduleCandidate): boolean {
+  const kills = schedule.flatMap(({ act }) => (act.crash?.pod ? act.crash : []));
+  return nemesis !== undefined || (kills.length > 3 && kills.some(({ afterFileCalls }) => afterFileCalls));
 }
 
 /** Returns the claim that no program panics, unless the story has no programs, allows that, or has its own claim. */

@@ -52,7 +52,7 @@ function startSearch(explore = {}, events = ['OK'], receivers = processes) {
 
 test('it begins with the classics, just after a reply', () => {
   const search = startSearch();
-  const drawn = Array.from({ length: 30 }, () => search.next()).filter(({ classic }) => classic !== undefined);
+  const drawn = Array.from({ length: 39 }, () => search.next()).filter(({ classic }) => classic !== undefined);
   expect(drawn).toEqual(search.classics.map(({ candidate }) => candidate));
   const runs = drawn.map(({ schedule }) => describeFaults(schedule, [0, 1, 2].map(historyOf)));
   expect(new Set(runs.map(([first]) => first?.atMs))).toEqual(new Set([9000.001]));
@@ -60,14 +60,14 @@ test('it begins with the classics, just after a reply', () => {
     [
       "cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
       "kill db-1, db-0, db-2",
-      "cut the power of n1 (db-1)",
+      "cut the power of n1 (db-1); cut the power of n0 (db-0); cut the power of n2 (db-2)",
       "slow each sync to 500ms on n1 (db-1), n0 (db-0), n2 (db-2); cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
       "fail each sync on n1 (db-1), n0 (db-0), n2 (db-2); cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
       "kill db-1, db-0, db-2; cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
-      "cut the network between db-1 and db-0, db-2",
-      "pause db-1",
-      "kill db-1",
-      "cut the power of n1 (db-1)",
+      "cut the network between db-1 and db-0, db-2; cut the network between db-0 and db-1, db-2; cut the network between db-2 and db-0, db-1",
+      "pause db-1; pause db-0; pause db-2",
+      "kill db-1; kill db-0; kill db-2",
+      "cut the power of n1 (db-1); cut the power of n0 (db-0); cut the power of n2 (db-2)",
       "cut the network of db-1, of db-0",
       "pause db-1, db-0",
       "kill db-1, db-0",
@@ -131,8 +131,30 @@ test('a story chooses the kinds of faults, and files are damaged only if it asks
   const kindsOf = (explore: object) =>
     new Set(drawMany(startSearch(explore)).flatMap((all) => all.map(({ act }) => kindOf(act))));
   expect(kindsOf({ faults: ['pause', 'kill-between-calls'] })).toEqual(new Set(['pause', 'kill-between-calls']));
-  const unusual = ['api', 'bit-flip', 'truncation'];
+  const unusual = ['api', 'duplicate', 'reorder', 'bit-flip', 'truncation'];
   expect(kindsOf({})).toEqual(new Set(searchedFaults.filter((kind) => !unusual.includes(kind))));
+});
+
+test('a nemesis keeps to the kinds that a story asks for, and to its limit', () => {
+  const strikesOf = (explore: object) => {
+    const search = startSearch(explore);
+    return Array.from({ length: 40 }, () => search.next().nemesis?.strikes ?? []).flat();
+  };
+  const acts = strikesOf({ faults: ['pause', 'clock'] }).flatMap(({ acts }) => acts.flat());
+  expect(new Set(acts.map(kindOf))).toEqual(new Set(['pause', 'clock']));
+  const overlaps = (explore: object) =>
+    strikesOf(explore).some(({ acts, restMs = -1 }) => restMs < (acts.flat().some(({ crash }) => crash) ? 10_000 : 0));
+  expect([overlaps({}), overlaps({ atOnce: 1 })]).toEqual([true, false]);
+});
+
+test('a system that recovers sooner gets shorter runs with a nemesis', () => {
+  const lengthAfter = (recoveryMs: number) => {
+    const search = startSearch();
+    search.nemeses.learn({ schedule: [], strikesMs: [], recoveriesMs: [1, recoveryMs, 60_000] });
+    const [plan] = Array.from({ length: 3 }, () => search.next().nemesis ?? []).flat();
+    return plan && plan.untilMs - plan.fromMs;
+  };
+  expect([600, 2000].map(lengthAfter)).toEqual([18_000, 60_000]);
 });
 
 test('a story that asks for one kind gets all classics of that kind', () => {
@@ -158,7 +180,8 @@ test('each file soon gets each damage that is asked for', () => {
     return { process: processes[0] as UserProcess, what: file, file, phase: 'work', ...place };
   });
   search.learn({ schedule: [], seed: 1 }, { processes, moments: [], fileCalls }, true);
-  const damages = Array.from({ length: 65 }, () => search.next().schedule.flatMap(({ act }) => act.decay ?? []));
+  const runs = Array.from({ length: 130 }, () => search.next()).filter(({ nemesis }) => nemesis === undefined);
+  const damages = runs.slice(0, 65).map(({ schedule }) => schedule.flatMap(({ act }) => act.decay ?? []));
   expect(new Set(damages.flat().map(({ file, damage }) => `${damage} ${file}`)).size).toBe(16);
 });
 

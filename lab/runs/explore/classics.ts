@@ -4,9 +4,10 @@ import type { SearchedFault } from '../../../story/format/story.ts';
 import type { Moment } from '../coverage/activity.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { diskFaultMs } from './disk-faults.ts';
+import { restartMs } from './fault-limit.ts';
 import type { RandomChoice } from './random-choice.ts';
-import { type DrawnAction, type ScheduledAction, startAt } from './schedule.ts';
-import { drawNamedFault, type FaultName, type FaultTargets, outlast } from './workload-faults.ts';
+import { type DrawnAction, endOf, type ScheduledAction, startAt } from './schedule.ts';
+import { drawNamedFault, type FaultName, type FaultTargets, linkOf, outlast } from './workload-faults.ts';
 
 /** Each fault with its kind, and the draws that it tries one after the other. */
 const faults = {
@@ -19,6 +20,8 @@ const faults = {
   'full volume': ['full-volume', 'fullVolume'],
   partition: ['partition', 'partition', 'isolate'],
   'restart while the majority changes': ['partition', 'changeMajority'],
+  'repeated datagrams': ['duplicate', 'duplicate'],
+  'reordered datagrams': ['reorder', 'reorder'],
   pause: ['pause', 'pause'],
   'kill while goroutines are held up': ['interleave', 'interleave'],
   'flipped bit': ['bit-flip', 'flip'],
@@ -41,6 +44,8 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
   ['power cut on a slow disk', 'all'],
   ['power cut after failed syncs', 'all'],
   ['power cut after a restart', 'all'],
+  ['repeated datagrams', 'one'],
+  ['reordered datagrams', 'one'],
   ['flipped bit', 'one'],
   ['cut-off file', 'one'],
   ...(['one', 'a majority'] as const).flatMap((of) =>
@@ -53,7 +58,14 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
   ['pause', 'all'],
 ];
 
-/** A pause or a partition outlasts the timers up to this length. */
+/** Replicas that talk to each other have different roles, so these hit each in turn, beginning with the leader. */
+const faultsInTurn: readonly Classic['fault'][] = ['quick restart', 'partition', 'pause', 'kill', 'power cut'];
+const turnsMax = 5;
+/** The time between two turns, unless a replica has to restart. */
+const catchUpMs = 2000;
+
+const lastingFaults: readonly Classic['fault'][] = ['pause', 'partition', 'repeated datagrams', 'reordered datagrams'];
+/** Such a fault outlasts the timers up to this length. */
 const usualTimerMs = 10_000;
 /** That of a single replica outlasts the timers up to this length. */
 const longTimerMs = 30_000;
@@ -105,6 +117,28 @@ export function chooseBusyMoment(
 /** Returns the actions of a classic that hits `first` and other replicas; undefined where that is not allowed. */
 export function drawClassic(
   targets: FaultTargets,
+  classic: Classic,
+  first: UserProcess,
+  atMs: number,
+): ScheduledAction[] | undefined {
+  if (classic.of !== 'one' || !faultsInTurn.includes(classic.fault) || !targets.links.has(linkOf(first, first)))
+    return drawTogether(targets, classic, first, atMs);
+  const others = targets.processes.filter(
+    (one) => one !== first && one.workload === first.workload && one.target.container === first.target.container,
+  );
+  const turns = [first, ...others].sort((a, b) => Number(b.isLeader ?? false) - Number(a.isLeader ?? false));
+  const actions: ScheduledAction[] = [];
+  for (const [i, one] of turns.slice(0, turnsMax).entries()) {
+    const last = actions.at(-1);
+    const startMs = last === undefined ? atMs : Math.ceil(endOf(last)) + (last.act.crash ? restartMs : catchUpMs);
+    // Only the first turn outlasts the long timers.
+    actions.push(...(drawTogether(i === 0 ? targets : { ...targets, timersMs: [] }, classic, one, startMs) ?? []));
+  }
+  return actions.length > 0 ? actions : undefined;
+}
+
+function drawTogether(
+  targets: FaultTargets,
   { fault, of }: Classic,
   first: UserProcess,
   atMs: number,
@@ -115,8 +149,7 @@ export function drawClassic(
   const chosen = replicas.slice(0, { one: 1, 'a majority': (replicas.length >> 1) + 1, all: replicas.length }[of]);
   const hit = all.filter((one) => chosen.includes(replicaOf(one)));
   const timersMs = targets.timersMs.filter((ms) => ms <= (of === 'one' ? longTimerMs : usualTimerMs));
-  const lengthMs =
-    fault === 'pause' || fault === 'partition' ? outlast(Math.max(usualTimerMs, ...timersMs)) : random.ms(1000, 5000);
+  const lengthMs = lastingFaults.includes(fault) ? outlast(Math.max(usualTimerMs, ...timersMs)) : random.ms(1000, 5000);
   const together = { ...targets, lengthMs, diskFaultMs: diskFaultMs - random.below(500) };
   const [, name, fallback] = faults[fault];
   const drawOne = (one: UserProcess): DrawnAction[] | undefined => {

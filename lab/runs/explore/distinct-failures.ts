@@ -56,6 +56,11 @@ export function reasonOfFinding(trial: Trial, schedule: Schedule = []): FindingR
   return withSymptom(reason, violation === undefined ? lastWords : violation.calls && violation.what);
 }
 
+/** Returns whether a failure is that a server has crashed or does not serve. */
+export function isOutage({ group }: FailureReason): boolean {
+  return [noPanicClaim, recoveryClaim, clientsServed.name, clientsTested.name].includes(group);
+}
+
 /** A finding, and the number of actions that a schedule has to stay below to replace its own. */
 interface KnownFailure {
   failure: DistinctFailure;
@@ -125,10 +130,14 @@ export class DistinctFailures {
  */
 function areRelated(known: Schedule, later: Schedule): boolean {
   const needed = harmsOf(known);
-  const present = harmsOf(later);
+  return hasHarmsOf(later, known) || [...harmsOf(later)].every((harm) => needed.has(harm));
+}
+
+/** Returns whether a schedule does all the harm that another one does. */
+export function hasHarmsOf(schedule: Schedule, other: Schedule): boolean {
+  const present = harmsOf(schedule);
   const isPresent = (harm: Harm) => present.has(harm) || (harm === 'kill' && present.has('power cut'));
-  const hasAll = [...needed].every(isPresent) && countPoweredOff(later) >= countPoweredOff(known);
-  return hasAll || [...present].every((harm) => needed.has(harm));
+  return [...harmsOf(other)].every(isPresent) && countPoweredOff(schedule) >= countPoweredOff(other);
 }
 
 /** A system that loses data when most nodes lose power must still survive a power cut of one node. */

@@ -56,12 +56,15 @@ function describeAction(act: StoryAction, name: (target: Target) => string): [wh
     if (between !== undefined) return `between ${names(between[0])} and ${names(between[1])}`;
     return (from ?? to) === undefined ? `of ${names(selector)}` : `from ${names(from)} to ${names(to)}`;
   };
-  const { crash, pause, cut, hold, slow, disk, skew, fill, decay, interleave } = act;
+  const { crash, pause, cut, hold, slow, disk, skew, fill, decay, interleave, lose, duplicate, reorder } = act;
   if (crash) return [(crash.pod ?? crash.component) === undefined ? 'cut the power of' : 'kill', names(crash)];
   if (pause) return ['pause', names(pause)];
   if (cut) return ['cut the network', link(cut)];
   if (hold) return ['hold back the messages', link(hold)];
   if (slow) return [`add ${slow.by} to the messages`, link(slow)];
+  if (typeof lose === 'object') return [`lose ${lose.share ?? 'all'} of the packets`, link(lose)];
+  if (duplicate) return [`repeat each datagram after ${duplicate.after ?? '0s'}`, link(duplicate)];
+  if (reorder) return [`let ${reorder.share ?? 'all'} of the packets come ${reorder.by} late`, link(reorder)];
   if (disk?.tearsWrites) return ['leave writes half done on', names(disk)];
   if (disk?.fsync) return [`slow each sync to ${disk.fsync} on`, names(disk)];
   if (disk?.failure) return ['fail each sync on', names(disk)];

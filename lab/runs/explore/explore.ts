@@ -7,7 +7,7 @@ import { checkLimits } from './aim.ts';
 import { type BaseStory, scriptOf, withAwaited } from './base-story.ts';
 import type { DistinctFailure } from './distinct-failures.ts';
 import type { Explorer, TrialNovelty } from './explorer.ts';
-import type { ScheduleCandidate } from './schedule.ts';
+import { asPlayed, type ScheduleCandidate } from './schedule.ts';
 
 /** Plays jobs. A play that is cut off throws `PoolEnded`. */
 export interface JobPlayer {
@@ -51,18 +51,14 @@ export async function explore(base: BaseStory, explorer: Explorer, options: Expl
   } = options;
   const pool = new TrialPool({ parallel: workers === undefined ? jobs : 1, signal });
   let world = base;
-  const replay: Replay = (candidate) =>
-    pool.play(
-      { script: scriptOf(world, candidate), isWatched: true, hasCrashLogs: true, endsAtFailure: true },
-      candidate.seed,
-    );
+  const replay: Replay = (candidate) => pool.play(replayOf(world, candidate), candidate.seed);
   const run = async (player: JobPlayer, drawn: ScheduleCandidate) => {
     let trial = await player.play(jobOf(world, drawn), drawn.seed);
-    const { skippedSteps = [], activity } = trial;
-    const candidate = { ...drawn, schedule: drawn.schedule.filter((_, i) => !skippedSteps.includes(i)) };
+    const { activity, nemesis } = trial;
+    const candidate = asPlayed(drawn, trial);
     // Only what fails from the start counts: a program may keep a state that no saved moment has.
     if (activity !== undefined && explorer.wouldBeFinding(candidate, trial)) {
-      trial = { ...(await replay(candidate)), activity };
+      trial = { ...(await replay(candidate)), activity, ...(nemesis && { nemesis }) };
       if (trial.passed) explorer.unrepeated++;
     }
     const worth = explorer.learn(candidate, trial);
@@ -91,17 +87,25 @@ export async function explore(base: BaseStory, explorer: Explorer, options: Expl
   }
 }
 
+/** Returns the job that plays a schedule from the start, or a nemesis that has not made one yet. */
+export function replayOf(world: BaseStory, candidate: ScheduleCandidate): TrialJob {
+  const { schedule, nemesis } = candidate;
+  const job = { script: scriptOf(world, candidate), isWatched: true, hasCrashLogs: true, endsAtFailure: true };
+  return nemesis !== undefined && schedule.length === 0 ? { ...job, nemesis, hasActivity: true } : job;
+}
+
 /** Returns the job that tries a schedule. */
 export function jobOf(world: BaseStory, candidate: ScheduleCandidate): TrialJob {
   const script = scriptOf(world, candidate);
   if (world.aim === 'kubernetes') return { script, isWatched: true, endsAtFailure: true };
-  const { sharedMs = 0, schedule, seed } = candidate;
+  const { sharedMs = 0, schedule, seed, nemesis } = candidate;
   return {
     script: { ...script, skipsFingerprint: true, trustsPrograms: true },
     isWatched: true,
     endsAtFailure: true,
     hasActivity: true,
     hasPods: schedule.length === 0,
+    nemesis,
     optionalSteps: schedule.length,
     beginning: sharedMs > 0 ? { key: String(seed), untilMs: sharedMs } : undefined,
   };

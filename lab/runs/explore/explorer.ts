@@ -77,6 +77,7 @@ export class Explorer {
     const { passed, activity = { processes: [], moments: [] } } = trial;
     const reason = reasonOfFinding(trial, candidate.schedule);
     const transitions = newTransitions(this.coverage, trial.coverage ?? {}, this.#definitions);
+    if (trial.nemesis !== undefined) this.workloads?.nemeses.learn(trial.nemesis);
     const fresh = this.workloads?.learn(candidate, activity, passed) ?? transitions.length;
     if (!passed && reason === undefined) {
       this.invalidTrials += 1;

@@ -1,10 +1,20 @@
 /** The kinds of faults that a search in workloads knows, and which of them a story asks for. */
 
+import { faultCatalog, faultKinds as storyFaults } from '../../../faults/kinds/fault-catalog.ts';
 import type { StoryAction } from '../../../story/format/step.ts';
 import { type ExploreLimits, type SearchedFault, searchedFaults } from '../../../story/format/story.ts';
 
 /** What a fault does to a program. Two bugs with one symptom are told apart by the harms that they need. */
-export type Harm = 'kill' | 'power cut' | 'silence' | 'clock' | 'api' | 'failed sync' | 'full volume' | 'damage';
+export type Harm =
+  | 'kill'
+  | 'power cut'
+  | 'silence'
+  | 'repetition'
+  | 'clock'
+  | 'api'
+  | 'failed sync'
+  | 'full volume'
+  | 'damage';
 
 interface FaultKind {
   /** For the list of faults that were never tried. */
@@ -12,7 +22,7 @@ interface FaultKind {
   /** Absent for a fault that only changes the timing. */
   readonly harm?: Harm;
   /** What a workload must have or do for it. */
-  readonly needs?: 'files' | 'api' | 'go' | 'replicated files';
+  readonly needs?: 'files' | 'api' | 'go' | 'datagrams' | 'replicated files';
 }
 
 export const faultKinds: Readonly<Record<SearchedFault, FaultKind>> = {
@@ -23,6 +33,9 @@ export const faultKinds: Readonly<Record<SearchedFault, FaultKind>> = {
   pause: { words: 'a pause', harm: 'silence' },
   partition: { words: 'a partition', harm: 'silence' },
   delay: { words: 'late messages', harm: 'silence' },
+  lose: { words: 'lost packets', harm: 'silence' },
+  duplicate: { words: 'repeated datagrams', harm: 'repetition', needs: 'datagrams' },
+  reorder: { words: 'reordered datagrams', harm: 'silence', needs: 'datagrams' },
   clock: { words: 'a wrong clock', harm: 'clock' },
   api: { words: 'failed API calls', harm: 'api', needs: 'api' },
   'slow-disk': { words: 'a slow disk', needs: 'files' },
@@ -51,11 +64,18 @@ export function kindOf(act: StoryAction): SearchedFault | undefined {
   const link = act.cut ?? act.hold ?? act.slow;
   if (link && JSON.stringify(link).includes('"kube-apiserver"')) return 'api';
   if (link) return act.cut ? 'partition' : 'delay';
+  const ofPackets = (['lose', 'duplicate', 'reorder'] as const).find((kind) => act[kind]);
+  if (ofPackets) return ofPackets;
   if (act.fill?.pod) return 'full-volume';
   if (act.interleave) return 'interleave';
   if (act.delete) return 'delete-pod';
   return act.pause ? 'pause' : act.skew && 'clock';
 }
+
+/** The faults of stories that belong to no kind. The search tries one only if the story has a step with it. */
+export const hintedFaults = storyFaults.filter(
+  (name) => !faultCatalog[name].isRepair && kindOf({ [name]: { pod: 'any' } }) === undefined,
+);
 
 /** Returns the harms of some actions. */
 export function harmsOf(actions: readonly { readonly act: StoryAction }[]): Set<Harm> {

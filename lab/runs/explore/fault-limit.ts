@@ -24,10 +24,11 @@ export function hitBy(act: StoryAction, processes: readonly UserProcess[]): User
 }
 
 /** The time that a pod is given to come back, besides the kubelet's back-off, in ms. */
-const restartMs = 10_000;
+export const restartMs = 10_000;
 
 /** Returns a schedule without the actions that would make more than `atOnce` pods and add-ons fail together. */
 export function withinLimit(schedule: Schedule, processes: readonly UserProcess[], atOnce: number): Schedule {
+  if (!Number.isFinite(atOnce)) return schedule;
   const failsUntil = new Map<string, number>();
   const crashes = new Map<string, number>();
   const isAllowed = (action: ScheduledAction) => {

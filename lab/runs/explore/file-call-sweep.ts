@@ -49,9 +49,10 @@ export class FileCallSweep {
   ) {
     for (const { call, fault } of fileCalls.flatMap(faultsAt).filter(({ call }) => isUseful(call))) {
       const before = schedule.filter(({ atMs }) => atMs < call.atMs);
-      if (new Set(before.map(({ atMs }) => atMs)).size > depthMax) continue;
       const key = `${call.process.workload} ${call.phase} ${fault} ${fault === 'torn write' ? call.file : call.what}`;
       const known = this.#points.get(key);
+      if (fault === 'kill' && call.hasHadKill && known && isNew(known)) known.triedSeeds.push(seed);
+      if (new Set(before.map(({ atMs }) => atMs)).size > depthMax) continue;
       const point = { call, fault, before, seed, processes, triedSeeds: known?.triedSeeds ?? [] };
       const isBetter = known === undefined || !isDue(known) || before.length < known.before.length;
       if (isBetter && isDue(point)) this.#points.set(key, point);

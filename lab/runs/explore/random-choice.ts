@@ -25,6 +25,12 @@ export class RandomChoice {
     return things[this.below(things.length)];
   }
 
+  /** Returns the items in a random order. */
+  shuffled<T>(things: readonly T[]): T[] {
+    const left = [...things];
+    return things.flatMap(() => left.splice(this.below(left.length), 1));
+  }
+
   /** Returns a random item, with probabilities in proportion to the weights. */
   weighted<T>(things: readonly T[], weightOf: (thing: T) => number): T | undefined {
     const weights = things.map(weightOf);

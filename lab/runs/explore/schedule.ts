@@ -5,6 +5,8 @@
 import type { Step, StoryAction, TriggerPoint } from '../../../story/format/step.ts';
 import type { Story } from '../../../story/format/story.ts';
 import { formatMs, parseMs } from '../../../story/value-formats.ts';
+import type { NemesisPlan } from '../trial/nemesis.ts';
+import type { Trial } from '../trial/run-trial.ts';
 import type { WorkloadRef } from './world-names.ts';
 
 /** An action with its time. */
@@ -32,6 +34,14 @@ export interface ScheduleCandidate {
   readonly sharedMs?: number;
   /** Whether a search in workloads goes on until the story's own end. Otherwise it ends soon after its faults. */
   readonly isWhole?: boolean;
+  /** The nemesis that makes its schedule, which is empty until it has been played. */
+  readonly nemesis?: NemesisPlan | undefined;
+}
+
+/** Returns a candidate with the actions that its run has really had. */
+export function asPlayed(drawn: ScheduleCandidate, { nemesis, skippedSteps = [] }: Trial): ScheduleCandidate {
+  const schedule: Schedule = (nemesis ?? drawn).schedule;
+  return { ...drawn, schedule: schedule.filter((_, i) => !skippedSteps.includes(i)) };
 }
 
 /** The last time at which actions begin, in ms since the start. */
@@ -79,12 +89,13 @@ export function horizonOf({ end = '1m' }: Story): number {
 
 /** Returns the steps of a search in workloads. After the faults it waits until the `awaited` workloads are ready. */
 export function workloadStepsOf(
-  schedule: Schedule,
+  { schedule, nemesis }: ScheduleCandidate,
   workloads: readonly WorkloadRef[],
   awaited: readonly string[],
   wholeMs: number | undefined,
 ): Pick<Story, 'story' | 'end'> {
-  const overMs = Math.ceil(Math.max(schedule.length === 0 ? 10_000 : 0, ...schedule.map(endOf)) / 1000) * 1000;
+  const earliestMs = nemesis?.untilMs ?? (schedule.length === 0 ? 10_000 : 0);
+  const overMs = Math.ceil(Math.max(earliestMs, ...schedule.map(endOf)) / 1000) * 1000;
   const hasChanges = schedule.some(({ act }) => (act.scale ?? act.patch ?? act.drain ?? act.cordon) !== undefined);
   const { story = [] } = stepsOf(schedule, workloads);
   const steps = story.slice(0, hasChanges ? undefined : schedule.length);

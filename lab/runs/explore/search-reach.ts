@@ -36,6 +36,8 @@ export class SearchReach {
   /** The kinds of faults that runs have had, and the length of the longest in ms. */
   readonly kinds = new Set<SearchedFault>();
   longestMs = 0;
+  /** The names that their actions have in stories. */
+  readonly actions = new Set<string>();
   /** Whether a run fails if the user's servers do not serve again. Without servers there is nothing to check. */
   checksProgress = true;
   silent: SilentRuns | undefined;
@@ -61,6 +63,7 @@ export class SearchReach {
     for (const action of schedule) {
       const kind = kindOf(action.act);
       if (kind !== undefined) this.kinds.add(kind);
+      for (const name of Object.keys(action.act)) this.actions.add(name);
       this.longestMs = Math.max(this.longestMs, endOf(action) - action.atMs);
     }
     for (const process of processes) {

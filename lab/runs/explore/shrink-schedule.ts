@@ -5,57 +5,122 @@
 
 import { formatMs, parseMs } from '../../../story/value-formats.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
+import { BudgetExhausted } from '../shrink/oracle.ts';
 import { PoolEnded } from '../trial/pool.ts';
 import { type DistinctFailure, reasonOfFinding } from './distinct-failures.ts';
 import type { Replay } from './explore.ts';
 import { kindOf } from './fault-kinds.ts';
-import type { Schedule, ScheduleCandidate, ScheduledAction } from './schedule.ts';
+import { asPlayed, type Schedule, type ScheduleCandidate, type ScheduledAction } from './schedule.ts';
 
 /** The smallest form of a finding. */
 export interface ShrunkFinding extends DistinctFailure {
-  /** Whether the time was over before all was tried. */
+  /** Whether the time or the budget was over before all was tried. */
   readonly isCutShort: boolean;
 }
 
 /** A fault is not made shorter than this, in ms. */
 const shortestMs = 500;
+/** The most runs for one finding. */
+export const shrinkRunsMax = 150;
+/** How many of a nemesis's last strikes are tried alone, and at how many other times each. */
+const lastStrikes = [1, 2, 3, 4, 6, 8, 12, 20];
+const triesMax = 8;
+/** The step between those times. It is no multiple of a usual timer. */
+const shiftMs = 137;
+
+/** Keeps the smallest form of a finding. */
+class Shrinking {
+  best: DistinctFailure;
+  readonly #replay: Replay;
+  #runs = 0;
+
+  constructor(finding: DistinctFailure, replay: Replay) {
+    this.best = finding;
+    this.#replay = replay;
+  }
+
+  get schedule(): Schedule {
+    return this.best.candidate.schedule;
+  }
+
+  /** Keeps a change if the run fails in the same way. @throws BudgetExhausted, PoolEnded */
+  async fails(change: Partial<ScheduleCandidate>): Promise<boolean> {
+    if (++this.#runs > shrinkRunsMax) throw new BudgetExhausted();
+    const drawn = { ...this.best.candidate, nemesis: undefined, ...change };
+    const trial = await this.#replay(drawn);
+    const candidate = asPlayed(drawn, trial);
+    const reason = reasonOfFinding(trial, candidate.schedule);
+    if (reason?.symptom !== this.best.reason.symptom) return false;
+    this.best = { ...this.best, candidate, trial, reason };
+    return true;
+  }
+}
 
 /** Returns the smallest schedule that fails for the same reason. */
 export async function shrinkSchedule(finding: DistinctFailure, replay: Replay): Promise<ShrunkFinding> {
-  let best = finding;
-  const fails = async (change: Partial<ScheduleCandidate>) => {
-    const candidate = { ...best.candidate, ...change };
-    const trial = await replay(candidate);
-    const reason = reasonOfFinding(trial, candidate.schedule);
-    if (reason?.symptom === finding.reason.symptom) best = { ...best, candidate, trial, reason };
-    return best.trial === trial;
-  };
-  const now = (): Schedule => best.candidate.schedule;
+  const shrinking = new Shrinking(finding, replay);
   try {
-    if (best.candidate.isWhole) await fails({ isWhole: false });
-    for (let before = now().length + 1; now().length < before; ) {
-      before = now().length;
-      // From the last one on: removing it moves nothing before it.
-      for (let i = before - 1; i >= 0; i--) await fails({ schedule: now().toSpliced(i, 1) });
-    }
-    const killed = withKills(now(), finding.trial.activity?.processes ?? []);
-    if (killed !== undefined) await fails({ schedule: killed });
-    // Faults that begin together are shortened together.
-    for (const atMs of new Set(now().map((one) => one.atMs))) {
-      const lengthOf = (one: ScheduledAction) => (one.atMs === atMs ? parseMs(one.act.for ?? '0') : 0);
-      const failsWithin = (ms: number) =>
-        fails({
-          schedule: now().map((one) => (lengthOf(one) > ms ? { ...one, act: { ...one.act, for: formatMs(ms) } } : one)),
-        });
-      let ms = Math.max(...now().map(lengthOf));
-      if (ms <= shortestMs || (await failsWithin(shortestMs))) continue;
-      do ms = Math.ceil(ms / 200) * 100;
-      while (ms > shortestMs && (await failsWithin(ms)));
-    }
-    return { ...best, isCutShort: false };
+    await keepLastStrikes(shrinking);
+    if (finding.candidate.isWhole || finding.candidate.nemesis) await shrinking.fails({ isWhole: false });
+    await removeFaults(shrinking);
+    const killed = withKills(shrinking.schedule, finding.trial.activity?.processes ?? []);
+    if (killed !== undefined) await shrinking.fails({ schedule: killed });
+    await shortenFaults(shrinking);
+    return { ...shrinking.best, isCutShort: false };
   } catch (error) {
-    if (error instanceof PoolEnded) return { ...best, isCutShort: true };
+    if (error instanceof PoolEnded || error instanceof BudgetExhausted) return { ...shrinking.best, isCutShort: true };
     throw error;
+  }
+}
+
+/**
+ * Without an early fault, other members lead at other times, and the later faults miss them. So the nemesis aims its
+ * last strikes again, in a run that has only those.
+ */
+async function keepLastStrikes(shrinking: Shrinking): Promise<void> {
+  const { nemesis: plan } = shrinking.best.candidate;
+  const { strikesMs = [] } = shrinking.best.trial.nemesis ?? {};
+  if (plan === undefined) return;
+  for (const count of lastStrikes.filter((one) => one < strikesMs.length))
+    for (let i = 0; i < Math.min(triesMax, 2 * count); i++) {
+      // The failure may have shown only after a strike that it does not need.
+      const end = strikesMs.length - (i % 2);
+      const strikes = plan.strikes.slice(end - count, end);
+      const fromMs = plan.fromMs + i * shiftMs;
+      const lengthMs = (strikesMs[end - 1] ?? 0) - (strikesMs[end - count] ?? 0);
+      const lastMs = Math.max(...strikes.map(({ timeoutMs, lingerMs }) => timeoutMs + lingerMs));
+      const nemesis = { ...plan, strikes, fromMs, untilMs: fromMs + Math.round(1.5 * lengthMs) + lastMs };
+      if (await shrinking.fails({ schedule: [], nemesis })) return keepLastStrikes(shrinking);
+    }
+}
+
+/** Removes halves, then quarters, and at last single faults until each is needed. */
+async function removeFaults(shrinking: Shrinking): Promise<void> {
+  const removeEach = async (size: number) => {
+    const { length } = shrinking.schedule;
+    // From the last one on: removing it moves nothing before it.
+    for (let end = length; end > 0; end -= size)
+      await shrinking.fails({ schedule: shrinking.schedule.filter((_, i) => i < end - size || i >= end) });
+    return shrinking.schedule.length < length;
+  };
+  for (let size = shrinking.schedule.length >> 1; size > 3; size >>= 1) await removeEach(size);
+  while (await removeEach(1));
+}
+
+/** Faults that begin together are shortened together. */
+async function shortenFaults(shrinking: Shrinking): Promise<void> {
+  for (const atMs of new Set(shrinking.schedule.map((one) => one.atMs))) {
+    const lengthOf = (one: ScheduledAction) => (one.atMs === atMs ? parseMs(one.act.for ?? '0') : 0);
+    const failsWithin = (ms: number) =>
+      shrinking.fails({
+        schedule: shrinking.schedule.map((one) =>
+          lengthOf(one) > ms ? { ...one, act: { ...one.act, for: formatMs(ms) } } : one,
+        ),
+      });
+    let ms = Math.max(...shrinking.schedule.map(lengthOf));
+    if (ms <= shortestMs || (await failsWithin(shortestMs))) continue;
+    do ms = Math.ceil(ms / 200) * 100;
+    while (ms > shortestMs && (await failsWithin(ms)));
   }
 }
 

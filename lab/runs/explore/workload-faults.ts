@@ -7,6 +7,15 @@ import type { UserProcess } from '../coverage/user-process.ts';
 import { type Aim, reaches } from './aim.ts';
 import { drawClientFault } from './client-faults.ts';
 import { beforePowerCut, beforeRestart, diskFaultMs, minorityOf } from './disk-faults.ts';
+import {
+  cutAroundBridge,
+  cutOffMinority,
+  cutOneWay,
+  losePackets,
+  type NetworkFault,
+  reorderDatagrams,
+  repeatDatagrams,
+} from './network-faults.ts';
 import type { RandomChoice } from './random-choice.ts';
 import type { DrawnAction } from './schedule.ts';
 
@@ -20,6 +29,8 @@ export interface FaultTargets {
   readonly users: Readonly<Record<'write' | 'api', ReadonlySet<string>>>;
   /** The pairs of workloads that have exchanged a message, as `linkOf`. */
   readonly links: ReadonlySet<string>;
+  /** The processes that a partition divides; by default the replicas of the one that it hits. */
+  readonly members?: readonly UserProcess[];
   /** The lengths of the programs' own timers. */
   readonly timersMs: readonly number[];
   /** How long the fault lasts; by default that is drawn. */
@@ -175,6 +186,21 @@ function ofLink(make: (targets: FaultTargets, from: Target, to: Target) => Story
       : undefined;
 }
 
+/** Returns the draw of a fault of the links to several peers. */
+function ofLinks(make: NetworkFault, othersOf: typeof peersOf): Draw {
+  return (targets, process) => {
+    const others = othersOf(targets, process).map(({ target }) => target);
+    const act = process.pod && others.length > 0 ? make(targets.random, process.target, others) : undefined;
+    return act && lasting(targets, act);
+  };
+}
+
+const otherMembersOf: typeof peersOf = (targets, process) =>
+  targets.members?.filter((one) => mayDisturbLink(targets, process, one)) ??
+  peersOf(targets, process).filter(({ workload }) => workload === process.workload);
+const datagramPeersOf: typeof peersOf = (targets, process) =>
+  peersOf(targets, process).filter(({ hasDatagrams }) => hasDatagrams && process.hasDatagrams);
+
 function mayDisturbLink(targets: FaultTargets, ...ends: [UserProcess, UserProcess]): boolean {
   const isAllowed =
     ends.every((end) => may(targets, end, 'peer')) && ends.some((end) => may(targets, end, 'disturbed'));
@@ -190,6 +216,11 @@ export function mayPowerOff(targets: FaultTargets, node: string): boolean {
 
 const draws = {
   crash,
+  /** Nobody knows when it strikes, so it cannot be kept within `atOnce`. */
+  killAtCall: (targets, process) =>
+    writesFiles(targets, process) && may(targets, process, 'crashed') && !Number.isFinite(targets.aim.atOnce)
+      ? [{ crash: { ...process.target, afterFileCalls: targets.random.ms(1, 30) } }]
+      : undefined,
   delete: remove,
   /** A majority of the replicas, or all, go down together. */
   replicas(targets, process) {
@@ -215,11 +246,13 @@ const draws = {
   /** It reaches nobody. */
   isolate: (targets, { target }) => lasting(targets, { cut: target }),
   /** It reaches none of its replicas, but still its clients. */
-  partition(targets, process) {
-    const replicas = peersOf(targets, process).filter(({ workload }) => workload === process.workload);
-    if (replicas.length === 0) return undefined;
-    return lasting(targets, { cut: { between: [process.target, replicas.map(({ target }) => target)] } });
-  },
+  partition: ofLinks((_, one, others) => ({ cut: { between: [one, [...others]] } }), otherMembersOf),
+  minority: ofLinks(cutOffMinority, otherMembersOf),
+  oneWay: ofLinks(cutOneWay, otherMembersOf),
+  bridge: ofLinks(cutAroundBridge, otherMembersOf),
+  lose: ofLinks(losePackets, peersOf),
+  duplicate: ofLinks(repeatDatagrams, datagramPeersOf),
+  reorder: ofLinks(reorderDatagrams, datagramPeersOf),
   cut: ofLink(({ random }, from, to) => ({ cut: random.chance(0.5) ? { from, to } : { between: [from, to] } })),
   delay: ofLink(({ random }, from, to) =>
     random.chance(0.6) ? { hold: { from, to } } : { slow: { from, to, by: formatMs(random.ms(50, 5000)) } },
@@ -297,7 +330,7 @@ export function drawNamedFault(
 }
 
 /** How likely each fault is at a random time. */
-const weights: Readonly<Record<FaultName, number>> = {
+const weights: Readonly<Partial<Record<FaultName, number>>> = {
   crash: 4,
   delete: 1,
   replicas: 2,
@@ -308,6 +341,11 @@ const weights: Readonly<Record<FaultName, number>> = {
   pause: 3,
   isolate: 2,
   partition: 2,
+  oneWay: 0.5,
+  bridge: 0.5,
+  lose: 0.5,
+  duplicate: 2,
+  reorder: 2,
   cut: 2,
   delay: 1,
   api: 3,
@@ -326,7 +364,7 @@ const weights: Readonly<Record<FaultName, number>> = {
 export function drawFault(targets: FaultTargets, process: UserProcess): DrawnAction[] {
   const left = new Set(Object.keys(weights) as FaultName[]);
   while (left.size > 0) {
-    const name = targets.random.weighted([...left], (one) => weights[one]) as FaultName;
+    const name = targets.random.weighted([...left], (one) => weights[one] ?? 0) as FaultName;
     left.delete(name);
     const acts = drawNamedFault(targets, name, process);
     if (acts !== undefined) return acts;

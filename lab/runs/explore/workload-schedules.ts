@@ -16,6 +16,7 @@ import { withinLimit } from './fault-limit.ts';
 import { FileCallSweep, type SweepPoint } from './file-call-sweep.ts';
 import { drawHint, hintsOf } from './hints.ts';
 import { type FaultAttempt, type KnownMoment, type KnownPlace, MomentCorpus } from './moment-corpus.ts';
+import { membersOf, NemesisPlans } from './nemesis-plans.ts';
 import type { RandomChoice } from './random-choice.ts';
 import {
   type DrawnAction,
@@ -61,6 +62,10 @@ const usualHintShare = 0.4;
 const sweepShare = 0.6;
 /** The share of those runs that damage a file, if the story asks for that. They come before the sweep's share. */
 const damageShare = 0.5;
+/** Every so many runs have a nemesis: if members can form a majority, while classics are left and later, and otherwise. */
+const nemesisEvery = { early: 3, later: 2, withoutMajority: 10 };
+/** Other runs continue that of a nemesis only within its first faults. */
+const continuedFaults = 3;
 /** The engine counts µs. */
 const instantMs = 0.001;
 
@@ -70,6 +75,7 @@ export class WorkloadSchedules {
   readonly sweep: FileCallSweep;
   readonly reach: SearchReach;
   readonly aim: Aim;
+  readonly nemeses = new NemesisPlans();
   classics: readonly PlannedClassic[] = [];
   /** The lengths of the timers of all programs. */
   readonly timersMs = new Set<number>();
@@ -83,7 +89,9 @@ export class WorkloadSchedules {
   readonly #links = new Set<string>();
   readonly #files = new Map<string, Set<string>>();
   readonly #damages = new DamageSweep();
+  /** How many runs were drawn without a nemesis, and how many of them since the last with one. */
   #drawn = 0;
+  #sinceNemesis = 0;
 
   constructor(world: Pick<PreparedStory, 'story' | 'manifests'>, random: RandomChoice, isGuided: boolean) {
     this.#random = random;
@@ -106,11 +114,17 @@ export class WorkloadSchedules {
     return [...this.reach.workloads.values()].some(({ counts }) => counts.answer + counts.api + counts.write > 0);
   }
 
+  /** Whether a nemesis has something to hit. */
+  get hasPrograms(): boolean {
+    return [...this.#calmRuns.values()].some(({ processes }) => processes.some((one) => this.#isProgram(one)));
+  }
+
   /** Returns whether a kind of fault has something to hit: any process, or a certain one. */
   fits(kind: SearchedFault, only?: UserProcess): boolean {
     const [{ processes = [] } = {}] = this.#calmRuns.values();
     const { needs } = faultKinds[kind];
     const has = (one: UserProcess) => {
+      if (needs === 'datagrams') return one.hasDatagrams === true;
       if (needs === undefined || needs === 'go') return needs === undefined || one.runs === 'go';
       if (!this.#users[needs === 'api' ? 'api' : 'write'].has(one.workload)) return false;
       return needs !== 'replicated files' || minorityOf(one, processes) > 0;
@@ -122,6 +136,8 @@ export class WorkloadSchedules {
   next(): ScheduleCandidate {
     const random = this.#random;
     const calm = [...this.#calmRuns.values()].at(-1);
+    const withNemesis = calm && this.#isGuided ? this.#drawNemesis(calm) : undefined;
+    if (withNemesis !== undefined) return withNemesis;
     if (calm === undefined || ++this.#drawn % runsPerSeed === 0) return { schedule: [], seed: 1 + random.below(1e6) };
     // The story's author knows which faults matter, so those come first.
     if (this.#hints.length > 0 && random.chance(Math.max(0.1, 3 / (3 + this.#drawn)))) return this.#generate(calm, 1);
@@ -169,7 +185,8 @@ export class WorkloadSchedules {
       hasPassed && atMs < this.#horizonMs + 60_000 && this.aim.reachOf(process) > reaches.spared;
     this.#damages.add(activity.fileCalls ?? []);
     this.sweep.add(candidate, activity, isUseful);
-    return this.corpus.add(candidate, activity, isUseful);
+    const endMs = (candidate.nemesis && schedule[continuedFaults]?.atMs) ?? Number.POSITIVE_INFINITY;
+    return this.corpus.add(candidate, activity, (moment) => moment.atMs < endMs && isUseful(moment));
   }
 
   #planClassics({ seed, processes, startedMs, hasLateCheck }: CalmRun, moments: readonly Moment[]): PlannedClassic[] {
@@ -190,6 +207,25 @@ export class WorkloadSchedules {
       const candidate = { schedule, seed, classic, sharedMs, ...(hasLateCheck && { isWhole: true }) };
       return { ...one, state: 'planned', candidate: schedule.length === actions?.length ? candidate : undefined };
     });
+  }
+
+  /** Returns a run with a nemesis, if it is the turn of one. */
+  #drawNemesis({ seed, processes, startedMs, hasLateCheck }: CalmRun): ScheduleCandidate | undefined {
+    const targets = this.#targetsOf(processes, startedMs);
+    const programs = targets.processes.filter((one) => this.#isProgram(one));
+    const systems = programs.map((one) => membersOf(one, programs, this.#links));
+    const hasClassics = this.classics.some(({ candidate, state }) => candidate && state === 'planned');
+    const hasMajority = systems.some((members) => members.length > 2);
+    const every = nemesisEvery[hasMajority ? (hasClassics ? 'early' : 'later') : 'withoutMajority'];
+    if (systems.length === 0 || (hasClassics && !hasMajority) || ++this.#sinceNemesis < every) return undefined;
+    this.#sinceNemesis = 0;
+    const members = this.#random.weighted(systems, ({ length }) => length) ?? [];
+    const nemesis = this.nemeses.draw(targets, members, startedMs + this.#random.ms(4000, 8000));
+    return nemesis && { schedule: [], seed, sharedMs: startedMs, nemesis, isWhole: hasLateCheck };
+  }
+
+  #isProgram(process: UserProcess): boolean {
+    return process.runs !== undefined && this.#isTarget(process);
   }
 
   #isTarget(process: UserProcess): boolean {

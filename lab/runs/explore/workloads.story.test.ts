@@ -16,7 +16,7 @@ import type { DistinctFailure } from './distinct-failures.ts';
 import { ExplorationFolder } from './exploration-folder.ts';
 import { jobOf } from './explore.ts';
 import { Explorer } from './explorer.ts';
-import type { ScheduleCandidate } from './schedule.ts';
+import { asPlayed, type ScheduleCandidate } from './schedule.ts';
 import { shrinkSchedule } from './shrink-schedule.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-search-'));
@@ -100,7 +100,19 @@ function schedulesWith(explore: object): ScheduleCandidate['schedule'][] {
 test('it uses hints, but neither scales nor destroys what nothing replaces', () => {
   const acts = schedulesWith({}).flatMap((schedule) => schedule.map(({ act }) => act));
   const kinds = new Set(acts.flatMap((act) => Object.keys(act)));
-  expect([...kinds].sort()).toEqual(['crash', 'cut', 'delete', 'fill', 'for', 'hang', 'hold', 'pause', 'skew', 'slow']);
+  expect([...kinds].sort()).toEqual([
+    'crash',
+    'cut',
+    'delete',
+    'fill',
+    'for',
+    'hang',
+    'hold',
+    'lose',
+    'pause',
+    'skew',
+    'slow',
+  ]);
   const ended = acts.flatMap(({ crash, delete: deletion }) => crash ?? deletion ?? []);
   expect(new Set(ended.map((target) => (target as { pod?: string }).pod))).toEqual(new Set(['store-0', 'store-1']));
   const hangs = schedulesWith({}).map((schedule) => schedule.filter(({ act }) => act.hang));
@@ -158,7 +170,7 @@ test('it finds the crash between two writes, and the shrunk story repeats it', a
   for (let run = 0; run < 60 && explorer.findings.all.length === 0; run++) {
     const drawn = explorer.next();
     const trial = player.play(jobOf(world, drawn), drawn.seed);
-    explorer.learn({ ...drawn, schedule: drawn.schedule.filter((_, i) => !trial.skippedSteps?.includes(i)) }, trial);
+    explorer.learn(asPlayed(drawn, trial), trial);
   }
   const found = explorer.findings.all[0] as DistinctFailure;
   expect(found.reason.group).toBe('the files are equal');

@@ -7,11 +7,12 @@ import { clientInvariants, livenessProperties } from '../../../story/invariants/
 import type { Violation } from '../../../story/invariants/cluster/violation.ts';
 import type { OutcomeOptions, RunOutcome } from '../../../story/outcome.ts';
 import { ClusterInvariants, withoutInvariants } from '../../../story/play/cluster-invariants.ts';
-import { newRun } from '../../../story/play/play-story.ts';
+import { newRun, type StoryRun } from '../../../story/play/play-story.ts';
 import { combineObservers, type RunObserver } from '../../../story/play/run-observer.ts';
 import type { RunReporter } from '../../../story/play/run-reporter.ts';
 import { type MomentRequest, momentSaver, type SavedMoment } from '../../../story/play/saved-moment.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
+import type { SteeredRun } from './nemesis.ts';
 
 /** The result of a run. */
 export interface RunResult {
@@ -40,6 +41,8 @@ export interface ObserverOptions extends OutcomeOptions {
   readonly saving?: MomentRequest | undefined;
   /** As in `RunContext`. */
   readonly skipsStep?: ((name: string) => boolean) | undefined;
+  /** Plays the beginning of the run, with steps of its own. No moment is saved then. */
+  readonly steer?: ((steered: SteeredRun) => void) | undefined;
   /** Actors for the cluster in place of the real ones. */
   readonly definitions?: readonly ActorDefinition[];
 }
@@ -55,6 +58,7 @@ export function runOnce(
     moment,
     saving,
     skipsStep,
+    steer,
     definitions,
     ...options
   }: ObserverOptions = {},
@@ -70,12 +74,26 @@ export function runOnce(
       moment?.continueWith(story, observer, options) ?? newRun(story, reporter, observer, definitions, options);
     if (skipsStep !== undefined) run.context.skipsStep = skipsStep;
     else delete run.context.skipsStep;
-    const played = run.playToEnd(saving && momentSaver({ run, script: story, invariants }, saving));
+    if (steer !== undefined && moment === undefined) run.begin();
+    steer?.(steeredRunOf(run, story, observer, options));
+    const saver = saving && !steer ? momentSaver({ run, script: story, invariants }, saving) : undefined;
+    const played = run.playToEnd(saver);
     const outcome = invariants?.addResults(played) ?? withoutInvariants(played, story.story);
     return { outcome, error: undefined, fingerprint: outcome.fingerprint };
   } catch (error) {
     return { outcome: undefined, error, fingerprint: fingerprintObserver.fingerprint };
   }
+}
+
+function steeredRunOf(run: StoryRun, script: PreparedStory, witness: RunObserver, options: OutcomeOptions): SteeredRun {
+  return {
+    run,
+    setFirstSteps(steps) {
+      const story = { ...script.story, story: [...steps, ...(script.story.story ?? [])] };
+      run.continueWith({ ...script, story }, { flush: () => {}, witness, options });
+    },
+    hasFailed: () => run.claims.hasViolation || witness.hasViolation?.() === true,
+  };
 }
 
 /** Thrown to stop a run at the first violation, when only one failure reason matters. */

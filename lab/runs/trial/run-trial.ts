@@ -18,6 +18,7 @@ import type { PreparedStory } from '../../../story/prepared-story.ts';
 import type { EndpointGap } from '../../../story/timeline/service-addresses.ts';
 import { type Activity, ActivityObserver } from '../coverage/activity.ts';
 import { type Coverage, CoverageObserver } from '../coverage/coverage.ts';
+import { Nemesis, type NemesisLog, type NemesisPlan } from './nemesis.ts';
 import { HistoryObserver, type ProgramHistory } from './program-histories.ts';
 import { type FailureReason, invariantsClaim, reasonsOf } from './reasons.ts';
 import { InvariantViolated, type ObserverOptions, runOnce } from './run-once.ts';
@@ -44,6 +45,7 @@ export interface Trial {
   readonly coverage?: Coverage;
   /** What the user's code did, only where it was requested. */
   readonly activity?: Activity;
+  readonly nemesis?: NemesisLog;
   /** The indexes of the `optionalSteps` that could not be run; absent where there are none. */
   readonly skippedSteps?: readonly number[];
   /** As in `RunOutcome`, only where they or the activity were requested. */
@@ -111,6 +113,8 @@ export interface TrialOptions extends ObserverOptions {
   readonly hasCrashLogs?: boolean;
   /** How many of the first steps are left out if they cannot be run, for example without their pod. */
   readonly optionalSteps?: number;
+  /** Faults that come before the steps of the story, and are optional. It needs `hasActivity`. */
+  readonly nemesis?: NemesisPlan | undefined;
   /** Whether the trial includes its coverage; by default unless only one failure reason matters. */
   readonly hasCoverage?: boolean;
 }
@@ -124,16 +128,19 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
   const activityObserver = options.hasActivity === true ? new ActivityObserver(components) : undefined;
   const linesObserver = options.hasCrashLogs === true ? new HistoryObserver() : undefined;
   const skippedSteps: number[] = [];
+  const nemesis = options.nemesis && activityObserver && new Nemesis(options.nemesis, activityObserver.leaders);
   const { optionalSteps = 0 } = options;
-  const skipsStep = (name: string) => Number(name) <= optionalSteps && skippedSteps.push(Number(name) - 1) > 0;
-  const observers = [...(options.observers ?? []), coverageObserver, activityObserver, linesObserver].filter(
+  const skipsStep = (name: string) =>
+    Number(name) <= (nemesis?.log.schedule.length ?? optionalSteps) && skippedSteps.push(Number(name) - 1) > 0;
+  const observers = [...(options.observers ?? []), coverageObserver, activityObserver, linesObserver, nemesis].filter(
     (one) => one !== undefined,
   );
   const result = runOnce(story, silentReporter, {
     ...options,
     observers,
     hasLostRequests: true,
-    skipsStep: optionalSteps > 0 ? skipsStep : undefined,
+    skipsStep: optionalSteps > 0 || nemesis ? skipsStep : undefined,
+    steer: nemesis && ((steered) => nemesis.play(steered)),
   });
   const { outcome, error, fingerprint } = result;
   const reasons = reasonsOf(result);
@@ -155,6 +162,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     claims: outcome === undefined ? [] : claimsOf(outcome),
     ...(coverageObserver !== undefined && { coverage: coverageObserver.coverage }),
     ...(activityObserver !== undefined && { activity: activityObserver.activity }),
+    ...(nemesis !== undefined && { nemesis: nemesis.log }),
     ...(skippedSteps.length > 0 && { skippedSteps }),
     ...((linesObserver ?? activityObserver) !== undefined && { crashLogs: outcome?.crashLogs }),
     ...(linesObserver !== undefined && { histories: linesObserver.histories }),

@@ -7,7 +7,9 @@ import { sharedMs } from '../../../story/shared-beginning.ts';
 import type { Trial, TrialOptions } from './run-trial.ts';
 
 /** The story that a worker runs. */
-export interface TrialJob extends OutcomeOptions, Pick<TrialOptions, 'hasActivity' | 'hasCrashLogs' | 'optionalSteps'> {
+export interface TrialJob
+  extends OutcomeOptions,
+    Pick<TrialOptions, 'hasActivity' | 'hasCrashLogs' | 'optionalSteps' | 'nemesis'> {
   readonly script: PreparedStory;
   /** As in `ObserverOptions`. */
   readonly isWatched: boolean;

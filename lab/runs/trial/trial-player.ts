@@ -2,6 +2,7 @@
 
 import type { Story } from '../../../story/format/story.ts';
 import type { SavedMoment } from '../../../story/play/saved-moment.ts';
+import { watchesFromMs } from './nemesis.ts';
 import { runTrial, type Trial } from './run-trial.ts';
 import { keptBeginnings, type TrialJob } from './trial-job.ts';
 
@@ -30,9 +31,10 @@ export class TrialPlayer {
   }
 
   /** Returns the latest saved moment that a job can start from. */
-  momentOf({ script, isWatched }: TrialJob, seed: Trial['seed']): SavedMoment | undefined {
+  momentOf({ script, isWatched, nemesis }: TrialJob, seed: Trial['seed']): SavedMoment | undefined {
     return this.#moments
       .filter(({ observed }) => observed.script.seed === seed && (observed.invariants !== undefined) === isWatched)
+      .filter(({ untilMs }) => nemesis === undefined || untilMs <= watchesFromMs(nemesis))
       .sort((a, b) => b.untilMs - a.untilMs)
       .find((moment) => moment.isBeginningOf(script));
   }

@@ -56,9 +56,11 @@ export function handleAppended(member: Member, { peer, length, read }: AppendNot
   if (follower === undefined) return;
   follower.isAsked = false;
   if (reply === undefined) return;
-  const isRetried = !reply.isAccepted && reply.committed < follower.next;
+  const isRetried = !reply.isAccepted && follower.next > 0;
   follower.read = read;
-  follower.next = reply.isAccepted ? length : Math.min(follower.next, reply.committed);
+  // With a bug, even committed entries may differ.
+  const agreed = reply.committed < follower.next ? reply.committed : 0;
+  follower.next = reply.isAccepted ? length : agreed;
   if (reply.isAccepted) follower.matched = length;
   commit(member);
   if (isRetried || length < state.synced || read < state.reads) replicate(member, [peer]);

@@ -1,0 +1,173 @@
+/**
+ * A nemesis, as Jepsen calls it, injects one fault after the other. It watches the run to choose the time and the target
+ * of each, and adds them to the story as ordinary steps. So that story repeats the run without a nemesis.
+ */
+
+import type { Recorder } from '../../../engine/core/recorder.ts';
+import { type CallCompletion, type CallInvocation, clientLogs } from '../../../protocol/client-history.ts';
+import type { Step, StoryAction } from '../../../story/format/step.ts';
+import { endFault } from '../../../story/play/actions/perform-action.ts';
+import type { FaultInjection } from '../../../story/play/fault-record.ts';
+import type { StoryRun } from '../../../story/play/play-story.ts';
+import { elapsed } from '../../../story/play/run-context.ts';
+import type { RunObserver } from '../../../story/play/run-observer.ts';
+import { pollIntervalMs, resolutionMs } from '../../../story/play/waits.ts';
+import { formatMs, parseMs } from '../../../story/value-formats.ts';
+import type { LeaderWatch } from '../coverage/leader-watch.ts';
+
+/** One fault of a nemesis, and the wait for the next. */
+export interface Strike {
+  /** Its actions if the first member leads, if the second does, and so on. */
+  readonly acts: readonly (readonly StoryAction[])[];
+  /**
+   * What it then waits for, at most for `timeoutMs`: another leader, a call that succeeds, or an acknowledged write. A
+   * write ends each of these waits.
+   */
+  readonly awaits: 'leader' | 'call' | 'write';
+  readonly timeoutMs: number;
+  /** How long it lasts after that. */
+  readonly lingerMs: number;
+  /** The time from its end to the next strike. Without it, its actions last as long as they say, beside the next ones. */
+  readonly restMs?: number;
+}
+
+export interface NemesisPlan {
+  /** The pods, as steps name them. */
+  readonly members: readonly string[];
+  readonly strikes: readonly Strike[];
+  /** When the first fault begins, and by when the last has ended, in ms since the start. */
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** What a nemesis has done. */
+export interface NemesisLog {
+  readonly schedule: { readonly atMs: number; act: StoryAction }[];
+  /** When each strike began. */
+  readonly strikesMs: number[];
+  /** How long each wait took, if it ended with a new leader, or the only member served again. */
+  readonly recoveriesMs: number[];
+}
+
+/** A run with the means to change its story. */
+export interface SteeredRun {
+  readonly run: StoryRun;
+  /** Puts steps before those of the story. */
+  setFirstSteps(steps: readonly Step[]): void;
+  hasFailed(): boolean;
+}
+
+/** A new leader has had its votes, and has announced itself. */
+const electionRoundTrips = 2;
+
+/** Returns when a nemesis begins to look for the leader. Its run must not start from a later moment. */
+export function watchesFromMs({ fromMs }: NemesisPlan): number {
+  return fromMs - 3000;
+}
+
+export class Nemesis implements RunObserver {
+  readonly log: NemesisLog = { schedule: [], strikesMs: [], recoveriesMs: [] };
+  readonly #plan: NemesisPlan;
+  readonly #leaders: LeaderWatch;
+  /** The open calls that have begun since the last strike, by client, and the kinds that have succeeded. */
+  readonly #calls = new Map<number, Strike['awaits']>();
+  readonly #served = new Set<Strike['awaits']>();
+  #failedCalls = 0;
+  #leader: string;
+
+  constructor(plan: NemesisPlan, leaders: LeaderWatch) {
+    this.#plan = plan;
+    this.#leaders = leaders;
+    this.#leader = plan.members[0] ?? '';
+  }
+
+  begin(): Recorder {
+    return {
+      logged: (_address, _level, message, fields) => {
+        const { client = 0, value, error } = (fields ?? {}) as Partial<CallInvocation & CallCompletion>;
+        if (message === clientLogs.invoked) this.#calls.set(client, value === undefined ? 'call' : 'write');
+        const kind = message === clientLogs.completed && error === undefined && this.#calls.get(client);
+        if (message === clientLogs.completed && error !== undefined) this.#failedCalls++;
+        if (kind) this.#served.add(kind);
+      },
+    };
+  }
+
+  /** Plays a run until the last strike, or its first failure. */
+  play(steered: SteeredRun): void {
+    const { strikes, fromMs, untilMs } = this.#plan;
+    const { context } = steered.run;
+    this.#wait(steered, watchesFromMs(this.#plan) - elapsed(context));
+    this.#leaders.clear();
+    this.#wait(steered, fromMs - elapsed(context));
+    for (const strike of strikes) {
+      if (steered.hasFailed() || elapsed(context) + 1 > untilMs) return;
+      this.#strike(steered, strike);
+    }
+  }
+
+  #strike(steered: SteeredRun, strike: Strike): void {
+    const { context } = steered.run;
+    const { members } = this.#plan;
+    const { schedule, strikesMs } = this.log;
+    const atMs = Math.round(elapsed(context));
+    const firstAction = schedule.length;
+    this.#leader = this.#leaders.leaderOf(members) ?? this.#leader;
+    strikesMs.push(atMs);
+    const acts = strike.acts[members.indexOf(this.#leader)] ?? [];
+    const lasting = acts.flatMap((act) => this.#inject(steered, atMs, act));
+    if (strike.timeoutMs > 0) this.#awaitRecovery(steered, strike);
+    this.#wait(steered, Math.max(1, strike.lingerMs));
+    if (strike.restMs === undefined || steered.hasFailed()) return;
+    const lengthMs = Math.round(elapsed(context)) - atMs;
+    for (const fault of lasting) endFault(context, fault);
+    for (const action of schedule.slice(firstAction)) action.act = lastingAtMost(action.act, lengthMs);
+    this.#wait(steered, strike.restMs);
+  }
+
+  /** Returns the faults that the step will end. */
+  #inject({ run, setFirstSteps }: SteeredRun, atMs: number, act: StoryAction): FaultInjection[] {
+    const { faults } = run.context;
+    const before = faults.length;
+    const { schedule } = this.log;
+    schedule.push({ atMs, act: lastingAtMost(act, this.#plan.untilMs - atMs) });
+    setFirstSteps(schedule.map((one) => ({ at: formatMs(one.atMs), ...one.act })));
+    run.runStep(schedule.length - 1);
+    return act.for === undefined ? [] : faults.slice(before);
+  }
+
+  #awaitRecovery(steered: SteeredRun, { awaits, timeoutMs }: Strike): void {
+    const { members } = this.#plan;
+    const leaders = this.#leaders;
+    const fromMs = elapsed(steered.run.context);
+    for (const known of [leaders, this.#calls, this.#served]) known.clear();
+    const failedCalls = this.#failedCalls;
+    let counted = leaders.count;
+    let hasChanged = false;
+    const isOver = () => {
+      if (leaders.count > counted)
+        hasChanged ||= (leaders.leaderOf(members, electionRoundTrips) ?? this.#leader) !== this.#leader;
+      counted = leaders.count;
+      return this.#served.has('write') || (hasChanged && (awaits === 'leader' || this.#served.has(awaits)));
+    };
+    this.#wait(steered, timeoutMs, isOver);
+    if (isOver() && (hasChanged || (members.length === 1 && this.#failedCalls > failedCalls)))
+      this.log.recoveriesMs.push(elapsed(steered.run.context) - fromMs);
+  }
+
+  /** Each wait ends on a whole ms, after all events of that instant, as the wait of a step does. */
+  #wait({ run, hasFailed }: SteeredRun, ms: number, isOver?: () => boolean): void {
+    const { context } = run;
+    const endMs = Math.min(Math.round(elapsed(context) + ms), this.#plan.untilMs);
+    const leftMs = () => endMs - elapsed(context);
+    while (leftMs() >= resolutionMs && !hasFailed() && !isOver?.()) {
+      // Nothing can change before the next event.
+      const idleMs = isOver ? Math.ceil(context.engine.nextAt() - context.engine.now()) : pollIntervalMs;
+      context.passTime(Math.min(leftMs(), Math.max(1, idleMs), pollIntervalMs));
+    }
+  }
+}
+
+function lastingAtMost(act: StoryAction, ms: number): StoryAction {
+  return parseMs(act.for ?? '0') > ms ? { ...act, for: formatMs(ms) } : act;
+}

@@ -11,7 +11,7 @@ import type { KeyChanged, KeyValue, KvRanged } from '../../protocol/messages/etc
 import type { PacketForward } from '../../protocol/messages/network.ts';
 import type { FastForwardSwitched, SendFailed } from '../../protocol/messages/system.ts';
 import type { EndpointSlice, KubernetesEvent, KubernetesObject, Node, Pod, Service } from '../../protocol/objects.ts';
-import { nodeOf, podAddress, unescapeToken } from '../../protocol/subjects.ts';
+import { nodeAddress, nodeOf, podAddress, unescapeToken } from '../../protocol/subjects.ts';
 import type { FaultRecorded, InputEntered } from '../../protocol/trace/records.ts';
 import { slicesResource } from '../../story/play/cluster-view.ts';
 import type { HostFault } from '../../trace/outline/outage.ts';
@@ -183,9 +183,10 @@ export class RunWatcher implements Recorder {
     if (oldest !== undefined && this.#stored.get(oldest)?.object === undefined) this.#stored.delete(oldest);
   }
 
-  /** Returns the address of the kubelet's worker for a shown pod; undefined for a pod that is gone. */
+  /** Returns the address of the kubelet's worker for a shown pod, or of its hollow node; undefined for a pod that is gone. */
   podActor(id: number, cluster: string): string | undefined {
     const pod = this.#pods.find(id);
+    if (pod && this.#nodes.shown(pod.node)?.isHollow) return nodeAddress(cluster, pod.node, 'kubelet');
     return pod && podAddress(cluster, pod.node, pod.uid);
   }
 

@@ -48,3 +48,8 @@ export function listWords(words: readonly string[], max = words.length): string 
   const shown = words.length > max + 1 ? [...words.slice(0, max), `${words.length - max} more`] : words;
   return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
 }
+
+/** Lists the targets of an action. Of a zone with thousands of nodes, it names the first ones. */
+export function listTargets(targets: readonly string[]): string {
+  return targets.length > 100 ? listWords(targets, 5) : targets.join(', ');
+}

@@ -2,6 +2,7 @@
 
 import { finish, type Waits } from '../../cluster/kubectl/pass-time.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import { listTargets } from '../../protocol/text/lists.ts';
 import type { ChangesFile } from '../changes/changes-file.ts';
 import type { YamlPath } from '../field-path.ts';
 import { type ActionContext, addToTimeline } from '../play/run-context.ts';
@@ -47,5 +48,5 @@ export interface ActionFiles {
 
 /** Adds an action to the timeline: `kubectl cordon node-1`. */
 export function reportAction(context: ActionContext, verb: string, targets: readonly string[]): void {
-  addToTimeline(context, 'act', [verb, targets.join(', ')].join(' '));
+  addToTimeline(context, 'act', [verb, listTargets(targets)].join(' '));
 }

@@ -32,8 +32,8 @@ const replicas: Record<ControlPlaneComponent, readonly [kind: string, descriptio
   'cluster-autoscaler': ['cluster-autoscaler', 'The cluster autoscaler.'],
 };
 
-const nodeComponents: Record<NodeComponent, readonly [kind: string, description: string]> = {
-  kubelet: ['kubelet', "A node's kubelet."],
+const nodeComponents: Record<NodeComponent, readonly [kinds: string, description: string]> = {
+  kubelet: ['kubelet hollow-node', "A node's kubelet, or the whole of a hollow node."],
   'kube-proxy': ['kube-proxy', 'Its kube-proxy.'],
   runtime: ['container-runtime', 'Its container runtime.'],
   network: ['network', 'Its kernel network and CNI plugin.'],
@@ -57,7 +57,7 @@ export const processSubjects: readonly SubjectRow[] = [
   ...Object.entries(replicas).map(([component, [kind, text]]): SubjectRow => [replica(component), [kind], text]),
   [replica('ADDON'), [], 'A replica of an add-on. One that replaces a built-in component has its addresses instead.'],
   ...Object.entries(nodeComponents).map(
-    ([component, [kind, text]]): SubjectRow => [nodeAddress('c', 'NODE', component), [kind], text],
+    ([component, [kinds, text]]): SubjectRow => [nodeAddress('c', 'NODE', component), kinds.split(' '), text],
   ),
   [nodeAddress('c', 'NODE', 'ADDON'), [], 'An add-on that runs on every node.'],
   [pauseAddress('c', 'NODE', 'UID'), ['pause'], "A pod's pause container. `UID` is the pod's."],

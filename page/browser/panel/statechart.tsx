@@ -2,6 +2,7 @@
 
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
+import { hollowNodeKind } from '../../../protocol/hollow-nodes.ts';
 import type { ShownComponent } from '../../snapshot/page-messages.ts';
 import { activePaths } from '../../snapshot/state-text.ts';
 import { addonAt } from '../shown-addons.ts';
@@ -33,6 +34,9 @@ function chartOfActor(): ShownChart | undefined {
 /** Returns the drawing of the actor at an address, which has been in some states. */
 export function drawingOfActor(address: string, states: readonly unknown[]) {
   const { kind } = describeActor(address);
+  // A hollow node has the address of a kubelet, and no container runtime.
+  if (kind === 'kubelet' && states.some((state) => state instanceof Object && !('runtime' in state)))
+    return drawingOf(hollowNodeKind);
   const addon = addonAt(address);
   const isOfAddon = addon !== undefined && (addon.child === '' || kind === '');
   return isOfAddon ? drawingOfAddon(addon, states) : drawingOf(kind);

@@ -61,6 +61,16 @@ describe(watchDelivery.name, () => {
     expect(run.violations).toEqual(violations.map((what) => `${received} ${what}`));
   });
 
+  test.each([
+    ['node-1', [`${received} a bookmark at revision 8, but not 8 (default/a)`]],
+    ['node-2', []],
+  ])('a watch of the pods of %s is not told that a pod was bound to node-1', (node, violations) => {
+    const run = watching({ labelSelector: undefined, fieldSelector: `spec.nodeName=${node}` });
+    run.write('pods', podOf('a', { spec: { nodeName: 'node-1' } }));
+    tell(run, 8, 'BOOKMARK');
+    expect(run.violations).toEqual(violations);
+  });
+
   test('one message can carry several changes', () => {
     const run = watching();
     tell(run, 6, 'MODIFIED', [podAt('a', 3), podAt('a', 5)]);

@@ -4,8 +4,10 @@
  */
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ObjectChanged, ObjectWatch } from '../../../protocol/messages/api.ts';
+import type { Pod } from '../../../protocol/objects.ts';
 import type { Invariant } from './invariant.ts';
 import { type ObjectPredicate, selectionPredicate } from './request-selection.ts';
 import type { ObjectWrite } from './stored-objects.ts';
@@ -15,6 +17,8 @@ interface OpenWatch {
   readonly reader: string;
   readonly resource: string;
   readonly asked: ObjectPredicate;
+  /** Set if it selects only this node, or only its pods. */
+  readonly node: string | undefined;
   /** Everything up to this revision was delivered or need not be. */
   told: number;
 }
@@ -40,7 +44,10 @@ export const watchDelivery: Invariant = {
       const asked = selectionPredicate(resource, request);
       // Other watches begin with the existing objects, which are not changes.
       if (asked === undefined || Number(resourceVersion) === 0 || request.sendInitialEvents === true) return;
-      openWatches.set(`${from} ${stream}`, { reader: from, resource, asked, told: Number(resourceVersion) });
+      const node = /^(?:nodes metadata\.name|pods spec\.nodeName)=([\w.-]+)$/.exec(
+        `${resource} ${request.fieldSelector}`,
+      )?.[1];
+      openWatches.set(`${from} ${stream}`, { reader: from, resource, asked, node, told: Number(resourceVersion) });
     }
 
     function handleChange({ stream, body }: Message, receiver: string): void {
@@ -58,14 +65,14 @@ export const watchDelivery: Invariant = {
 
     function checkEvent({ watch, type, key, revision }: PendingEvent): void {
       checked();
-      const { reader, resource, asked } = watch;
+      const { reader, resource } = watch;
       const isBookmark = type === 'BOOKMARK';
       const who = `${reader}, which watches ${resource}, received`;
       if (revision < watch.told || (revision === watch.told && !isBookmark)) {
         violated(`${who} revision ${revision} (${type} ${key}) after ${watch.told}`);
         return;
       }
-      const missed = changes.firstOf(resource, asked, watch.told, isBookmark ? revision + 1 : revision);
+      const missed = changes.firstOf(watch, isBookmark ? revision + 1 : revision);
       watch.told = revision;
       if (missed === undefined) return;
       const what = isBookmark ? `a bookmark at revision ${revision}` : `revision ${revision} (${type} ${key})`;
@@ -98,22 +105,37 @@ const keptMin = 20_000;
 /** Finds the writes that a watch should have delivered. */
 class WrittenChanges {
   private readonly byResource = new Map<string, ObjectWrite[]>();
+  /** The writes of nodes and pods once more, by resource and node. Each node watches its own. */
+  private readonly byNode = new Map<string, Map<string, ObjectWrite[]>>();
 
   /** Adds the next write. */
   add(write: ObjectWrite): void {
-    const writes = this.byResource.get(write.resource);
-    if (writes === undefined) this.byResource.set(write.resource, [write]);
-    else if (writes.push(write) > 2 * keptMin) writes.splice(0, keptMin);
+    const writes = getOrCreate(this.byResource, write.resource, () => []);
+    this.#addToNode(write);
+    if (writes.push(write) <= 2 * keptMin) return;
+    writes.splice(0, keptMin);
+    this.byNode.delete(write.resource);
+    for (const kept of writes) this.#addToNode(kept);
   }
 
-  /** Returns the first write between two revisions, both exclusive, whose old or new object is selected. */
-  firstOf(resource: string, asked: ObjectPredicate, after: number, before: number): ObjectWrite | undefined {
-    const writes = this.byResource.get(resource) ?? [];
+  #addToNode(write: ObjectWrite): void {
+    const { resource, now, before } = write;
+    if (resource !== 'nodes' && resource !== 'pods') return;
+    const byNode = getOrCreate(this.byNode, resource, () => new Map<string, ObjectWrite[]>());
+    const nodeOf = (object: typeof now) =>
+      resource === 'nodes' ? object?.metadata.name : (object as Pod | undefined)?.spec.nodeName;
+    for (const node of new Set([nodeOf(before), nodeOf(now)]))
+      if (node) getOrCreate(byNode, node, () => []).push(write);
+  }
+
+  /** Returns the first write before a revision that a watch was not told, and whose old or new object it selects. */
+  firstOf({ resource, node, asked, told }: OpenWatch, before: number): ObjectWrite | undefined {
+    const writes = (node === undefined ? this.byResource.get(resource) : this.byNode.get(resource)?.get(node)) ?? [];
     let found: ObjectWrite | undefined;
     // From the end, where nearly all requested writes are.
     for (let i = writes.length - 1; i >= 0; i--) {
       const write = writes[i] as ObjectWrite;
-      if (write.revision <= after) break;
+      if (write.revision <= told) break;
       if (write.revision < before && concerns(write, asked)) found = write;
     }
     return found;

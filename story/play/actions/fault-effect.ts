@@ -1,5 +1,6 @@
 /** Records the faults that a story has injected: their targets, how long they lasted, and their impact. Heals them. */
 
+import { listTargets } from '../../../protocol/text/lists.ts';
 import type { Target } from '../../format/target.ts';
 import type { InjectedFault } from '../../outcome.ts';
 import { formatMs } from '../../value-formats.ts';
@@ -42,7 +43,7 @@ export function nameInTrace(context: ActionContext, verb: string, effect: FaultE
 
 /** Describes a fault: `cut off node node-1, node node-2`. */
 export function describeFaultInjection(verb: string, effects: readonly FaultEffect[]): string {
-  return [verb, effects.map(({ target }) => target).join(', ')].join(' ');
+  return [verb, listTargets(effects.map(({ target }) => target))].join(' ');
 }
 
 /** Records that an effect has ended, and stops counting its impact. */

@@ -1,6 +1,7 @@
 /** Finds the links that a fault of a step affects: all links of a machine or a process, or the one between two ends. */
 
 import type { FaultLink, NamedTarget } from '../../../faults/fault-target.ts';
+import { listTargets } from '../../../protocol/text/lists.ts';
 import { type LinkSelector, type LinkSide, type Target, targetFields } from '../../format/target.ts';
 import type { TargetContext } from '../run-context.ts';
 import { resolveTargets } from './resolve-targets.ts';
@@ -69,5 +70,5 @@ function resolveEnd(context: TargetContext, end: LinkSide | undefined): Resolved
 
 function endOf(targets: readonly NamedTarget[]): ResolvedEnd {
   const ends = targets.map(({ title }) => title);
-  return { title: ends.join(', '), ends, targets };
+  return { title: listTargets(ends), ends, targets };
 }

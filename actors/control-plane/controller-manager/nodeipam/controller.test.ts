@@ -30,6 +30,11 @@ test('by default there is room for more nodes than Flannel has', () => {
   expect(p.takeOnlyRequest().body.patch.spec.podCIDR).toBe('10.245.0.0/24');
 });
 
+test('when the default range is used up, nodes get free ranges of class E', () => {
+  const p = testController(rule, [withCidr('all', '10.128.0.0/9'), withCidr('n1', '240.0.0.0/24'), node('new')]);
+  expect(p.takeOnlyRequest().body.patch.spec.podCIDR).toBe('240.0.1.0/24');
+});
+
 test('addresses of Services are not assigned to pods', () => {
   const p = testController(rule, [node('n1')], { ...small, 'service-cluster-ip-range': '10.244.0.0/24' });
   expect(p.takeOnlyRequest().body.patch.spec.podCIDR).toBe('10.244.1.0/24');

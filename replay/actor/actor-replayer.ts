@@ -179,7 +179,7 @@ export class ActorReplayer {
     });
   }
 
-  /** Fires a timer. It may be late only at the end of a pause, or if fast-forwarding has put it off. */
+  /** Fires a timer. It may be late only at the end of a pause, or if fast-forwarding or a shared renewal has put it off. */
   fire(record: TimerFired, pauseEnds: Pick<PauseEnds, 'has'>): void {
     this.compareOutputs();
     this.#handle(record, (solo) => {
@@ -195,7 +195,8 @@ export class ActorReplayer {
   }
 
   #mayBePutOff({ chart }: IsolatedActor, timer: string): boolean {
-    const { renews, stops = [], skips = {} } = (this.run.isFastForward && chart.definition.fastForward) || {};
+    const { renews, stops = [], skips = {} } = chart.definition.fastForward ?? {};
+    if (!this.run.isFastForward) return renews?.sharing !== undefined && renews.delay === delayOf(timer);
     return [renews?.delay, ...stops, ...Object.keys(skips)].includes(delayOf(timer));
   }
 

@@ -17,7 +17,7 @@ export interface SearchOptions {
 }
 
 /** The end of one search. */
-export interface SearchResult {
+export interface FirstFinding {
   /** The CPU time until the finding, or until it was given up. */
   readonly seconds: number;
   /** The line that reports the finding. */
@@ -29,14 +29,14 @@ export async function findFirst(
   story: object,
   seed: number,
   { dist, options, limit, buildsFirst }: SearchOptions,
-): Promise<SearchResult> {
+): Promise<FirstFinding> {
   const cwd = mkdtempSync(join(tmpdir(), 'troupe-bench-'));
   writeFileSync(join(cwd, 'story.yaml'), JSON.stringify(story));
   const cli = join(dist, 'cli/main.js');
   if (buildsFirst) spawnSync(process.execPath, [cli, 'run', '--check', 'story.yaml'], { cwd });
   const words = ['lab', 'explore', 'story.yaml', '--jobs', '1', '--no-shrink', '--seed', String(seed)];
   const child = spawn(process.execPath, [cli, ...words, ...options], { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
-  let result: SearchResult | undefined;
+  let result: FirstFinding | undefined;
   let printed = '';
   let seconds = 0;
   const look = () => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packageFolder } from '../../story/shipped-experiments.ts';
 import { describeMachine } from '../shared/measure.ts';
-import { findFirst, type SearchOptions, type SearchResult } from './first-finding.ts';
+import { type FirstFinding, findFirst, type SearchOptions } from './first-finding.ts';
 import { plantedBugs, storyOfBug } from './planted-bugs.ts';
 
 /** A way to search. */
@@ -58,7 +58,7 @@ export async function printSearches(args: string[]): Promise<number> {
 }
 
 /** Returns the searches of an earlier call with the same `--results`. */
-function readResults(file: string | undefined): Map<string, SearchResult> {
+function readResults(file: string | undefined): Map<string, FirstFinding> {
   const lines = file !== undefined && existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
   return new Map(lines.filter((line) => line !== '').map((line) => JSON.parse(line)));
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packageFolder } from '../../story/shipped-experiments.ts';
 import { describeMachine } from '../shared/measure.ts';
-import { findFirst, type SearchResult } from './first-finding.ts';
+import { type FirstFinding, findFirst } from './first-finding.ts';
 import { logBugs, logTwins, storyOfLog } from './log-bugs.ts';
 
 /** Prints the table, and each single search on stderr. Returns 1 if a twin has a finding. */
@@ -18,7 +18,7 @@ export async function printLogSearches(args: string[]): Promise<number> {
     const { runs = String(bug.runs) } = values;
     const isTwin = logTwins.includes(bug);
     const search = { dist, options: ['--runs', runs], limit: Number.POSITIVE_INFINITY };
-    const results: SearchResult[] = [];
+    const results: FirstFinding[] = [];
     for (let seed = 1; seed <= (isTwin ? 1 : Number(seeds)); seed++) {
       const result = await findFirst(storyOfLog(bug), seed, search);
       console.error(`${bug.name}, seed ${seed}: ${result.seconds.toFixed(1)} s: ${result.finding ?? 'nothing'}`);

@@ -21,7 +21,7 @@ export function describeFaults(
     const [what, whom] = describeAction(act, (target) => nameTarget(target, atMs, histories));
     const length = act.for === undefined ? '' : ` for ${act.for}`;
     const group = getOrCreate(groups, `${atMs} ${what}${length}`, () => ({ atMs, what, whom: [], length }));
-    group.whom.push(whom + describePlace(action, histories, injected));
+    group.whom.push(whom + describePlace(action, schedule, histories, injected));
   }
   return [...groups.values()].map(({ atMs, what, whom, length }) => ({
     atMs,
@@ -32,6 +32,7 @@ export function describeFaults(
 /** Returns the call or the file that a fault has hit, which only its run knows. */
 function describePlace(
   { atMs, act: { crash, decay } }: ScheduledAction,
+  schedule: Schedule,
   histories: readonly ProgramHistory[],
   injected: readonly InjectedFault[],
 ): string {
@@ -41,7 +42,12 @@ function describePlace(
   }
   if (crash?.afterFileCalls === undefined) return '';
   const own = histories.filter(({ pod }) => pod === String(crash.pod).split('/').at(-1));
-  const call = own.flatMap(({ lastCalls = [] }) => lastCalls).find((one) => one.atMs >= atMs - 1);
+  // A later kill of this sort replaces one that has not struck yet.
+  const next = schedule.find(
+    (one) => one.atMs > atMs && one.act.crash?.afterFileCalls && one.act.crash.pod === crash.pod,
+  );
+  const untilMs = next?.atMs ?? Number.POSITIVE_INFINITY;
+  const call = own.flatMap(({ lastCalls = [] }) => lastCalls).find((one) => one.atMs >= atMs - 1 && one.atMs < untilMs);
   return ` right after ${call?.text ?? `${crash.afterFileCalls} more file calls`}`;
 }
 

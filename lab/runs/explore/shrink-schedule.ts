@@ -21,7 +21,7 @@ export interface ShrunkFinding extends DistinctFailure {
 /** A fault is not made shorter than this, in ms. */
 const shortestMs = 500;
 /** The most runs for one finding. */
-export const shrinkRunsMax = 150;
+const shrinkRunsMax = 150;
 /** How many of a nemesis's last strikes are tried alone, and at how many other times each. */
 const lastStrikes = [1, 2, 3, 4, 6, 8, 12, 20];
 const triesMax = 8;

@@ -1,9 +1,9 @@
 /** The leader of the replicated log: it replicates entries, commits them, and answers the clients. */
 
 import type { HttpRequest } from 'troupe/actors';
-import { type AppendNote, callPeer, has, type Member, type PeerReply, peersOf, store, termAt } from './member.ts';
+import { type AppendNote, callPeer, has, type PeerReply, peersOf, type RaftProcess, store, termAt } from './member.ts';
 
-export function lead(member: Member): void {
+export function lead(member: RaftProcess): void {
   const { state } = member;
   const next = state.log.length;
   member.log(`leads in term ${state.term}`);
@@ -16,7 +16,7 @@ export function lead(member: Member): void {
   state.inherited = has(member, 'early-read') ? 0 : state.log.length;
 }
 
-export function handleClient(member: Member, request: HttpRequest): void {
+export function handleClient(member: RaftProcess, request: HttpRequest): void {
   const { state } = member;
   if (state.role !== 'leader') member.respond(request, { status: 503, body: 'not the leader' });
   else if (request.method === 'POST') {
@@ -29,7 +29,7 @@ export function handleClient(member: Member, request: HttpRequest): void {
   }
 }
 
-function append(member: Member, value: string): void {
+function append(member: RaftProcess, value: string): void {
   const { term, log } = member.state;
   log.push([term, value]);
   store(member);
@@ -37,7 +37,7 @@ function append(member: Member, value: string): void {
 }
 
 /** Sends followers what they lack, or a heartbeat. Each has one request at a time. */
-export function replicate(member: Member, peers = peersOf(member)): void {
+export function replicate(member: RaftProcess, peers = peersOf(member)): void {
   const { state } = member;
   const { term, log, committed, synced, reads } = state;
   for (const peer of peers) {
@@ -50,7 +50,11 @@ export function replicate(member: Member, peers = peersOf(member)): void {
   }
 }
 
-export function handleAppended(member: Member, { peer, length, read }: AppendNote, reply: PeerReply | undefined): void {
+export function handleAppended(
+  member: RaftProcess,
+  { peer, length, read }: AppendNote,
+  reply: PeerReply | undefined,
+): void {
   const { state } = member;
   const follower = state.followers[peer];
   if (follower === undefined) return;
@@ -67,7 +71,7 @@ export function handleAppended(member: Member, { peer, length, read }: AppendNot
 }
 
 /** The leader sends only what it has synced, so one follower completes a majority. */
-function commit(member: Member): void {
+function commit(member: RaftProcess): void {
   const { state } = member;
   const followers = Object.values(state.followers);
   const replicated = Math.max(...followers.map(({ matched }) => matched));

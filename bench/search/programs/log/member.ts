@@ -21,7 +21,7 @@ export type RaftBug =
   /** A vote is not stored (figure 2). */
   | 'forgets-vote';
 
-export type Entry = readonly [term: number, value: string];
+type Entry = readonly [term: number, value: string];
 
 export interface VoteRequest {
   readonly term: number;
@@ -46,7 +46,7 @@ export interface PeerReply {
 }
 
 /** What a leader knows of a follower. */
-export interface Progress {
+interface Progress {
   next: number;
   matched: number;
   /** The last read for which it has confirmed the leader. */
@@ -85,13 +85,13 @@ export interface AppendNote {
   readonly read: number;
 }
 
-export type Member = Process<MemberState, Note>;
+export type RaftProcess = Process<MemberState, Note>;
 
-export function has({ env }: Member, bug: RaftBug): boolean {
+export function has({ env }: RaftProcess, bug: RaftBug): boolean {
   return env.BUG === bug;
 }
 
-export function peersOf({ hostname }: Member): string[] {
+export function peersOf({ hostname }: RaftProcess): string[] {
   return ['db-0', 'db-1', 'db-2'].filter((name) => name !== hostname);
 }
 
@@ -100,13 +100,13 @@ export function termAt({ log }: MemberState, length: number): number {
   return log[length - 1]?.[0] ?? 0;
 }
 
-export function callPeer(member: Member, peer: string, request: VoteRequest | AppendRequest, note: Note): void {
+export function callPeer(member: RaftProcess, peer: string, request: VoteRequest | AppendRequest, note: Note): void {
   const url = `http://${peer}.db:8080/${note.is}`;
   member.call({ url, method: 'POST', body: JSON.stringify(request), timeoutMs: 600 }, note);
 }
 
 /** Writes what must survive a crash, without a sync. */
-export function store(member: Member): void {
+export function store(member: RaftProcess): void {
   const { term, vote, log } = member.state;
   member.writeFile('/data/state', JSON.stringify({ term, log, vote: has(member, 'forgets-vote') ? '' : vote }));
 }

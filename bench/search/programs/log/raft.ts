@@ -7,11 +7,11 @@ import {
   type AppendRequest,
   callPeer,
   has,
-  type Member,
   type MemberState,
   type Note,
   type PeerReply,
   peersOf,
+  type RaftProcess,
   store,
   termAt,
   type VoteRequest,
@@ -71,11 +71,11 @@ export const db = defineProgram<MemberState, Note>({
   },
 });
 
-function postponeElection(member: Member): void {
+function postponeElection(member: RaftProcess): void {
   member.state.electionMs = member.monotonic() + electionTimeoutMs * (1 + member.random());
 }
 
-function campaign(member: Member): void {
+function campaign(member: RaftProcess): void {
   const { state } = member;
   state.role = 'candidate';
   state.term++;
@@ -85,7 +85,7 @@ function campaign(member: Member): void {
   member.syncFiles({ is: 'vote', term: state.term });
 }
 
-function follow(member: Member, term: number): void {
+function follow(member: RaftProcess, term: number): void {
   const { state } = member;
   if (state.role === 'leader') postponeElection(member);
   state.role = 'follower';
@@ -96,7 +96,7 @@ function follow(member: Member, term: number): void {
   store(member);
 }
 
-function handlePeer(member: Member, request: HttpRequest): void {
+function handlePeer(member: RaftProcess, request: HttpRequest): void {
   const { state } = member;
   const asked = JSON.parse(request.body) as VoteRequest | AppendRequest;
   if (asked.term > state.term) follow(member, asked.term);
@@ -107,7 +107,7 @@ function handlePeer(member: Member, request: HttpRequest): void {
   else member.syncFiles({ is: 'reply', request, body });
 }
 
-function grantVote(member: Member, { term, candidate, length, lastTerm }: VoteRequest): boolean {
+function grantVote(member: RaftProcess, { term, candidate, length, lastTerm }: VoteRequest): boolean {
   const { state } = member;
   const termsAhead = has(member, 'compares-length') ? 0 : lastTerm - termAt(state, state.log.length);
   const isUpToDate = termsAhead > 0 || (termsAhead === 0 && length >= state.log.length);
@@ -118,7 +118,7 @@ function grantVote(member: Member, { term, candidate, length, lastTerm }: VoteRe
   return true;
 }
 
-function acceptEntries(member: Member, { term, at, termBefore, entries, committed }: AppendRequest): boolean {
+function acceptEntries(member: RaftProcess, { term, at, termBefore, entries, committed }: AppendRequest): boolean {
   const { state } = member;
   if (term < state.term && !has(member, 'obeys-old-leader')) return false;
   follow(member, term);

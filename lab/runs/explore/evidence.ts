@@ -42,7 +42,7 @@ function describePlace(
   }
   if (crash?.afterFileCalls === undefined) return '';
   const own = histories.filter(({ pod }) => pod === String(crash.pod).split('/').at(-1));
-  // A later kill of this sort replaces one that has not struck yet.
+  // Kills that wait together strike only once. The call is named for the last of them.
   const next = schedule.find(
     (one) => one.atMs > atMs && one.act.crash?.afterFileCalls && one.act.crash.pod === crash.pod,
   );

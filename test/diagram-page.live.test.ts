@@ -105,7 +105,9 @@ describe.skipIf(!hasChromium)('the diagram of a trace of several hosts', () => {
     await browser.waitFor('document.querySelector(".diagram-grid li").ariaSetSize > 500');
     expect(await browser.evaluate(count('.diagram-grid li'))).toBeLessThan(60);
     await browser.evaluate('document.querySelector(".diagram-grid").scrollTop = 1e6');
-    await browser.waitFor(button('from the API'));
+    await browser.waitFor(
+      `[...document.querySelectorAll('li[aria-posinset]')].some((row) => row.ariaPosInSet === row.ariaSetSize)`,
+    );
   });
 
   test.each(['pod/web-*', 'incident/1', 'lost'])('the exported file has the same diagram of %s', async (subject) => {

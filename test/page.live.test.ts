@@ -374,8 +374,8 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
     await says('is dead and still counts as Ready');
     await browser.clickOn('document.querySelector(".node.dead .node-head")');
     await expect.poll(() => text('.break-it .command code')).toMatch(/^troupe fault heal crash-/);
-    await browser.waitFor(`(${button('Failures')}.click(), true)`);
-    await browser.waitFor('/Requests fail at.*failed between/.test(document.querySelector(".failures").textContent)');
+    await browser.clickOn(button('Failures'));
+    await browser.waitFor('/failed between.*Fault at that/.test(document.querySelector(".failures").textContent)');
     // Only a diagram makes the cluster record.
     await browser.clickOn(button('Messages'));
     await browser.waitFor('document.querySelector(".diagram-bar small").textContent.endsWith("hidden")');

@@ -282,7 +282,7 @@ describe.skipIf(!hasChromium)('in Chromium', () => {
       '[...document.querySelectorAll(".start-actions b")].find((one) => /delete a pod/.test(one.textContent))',
     );
     await browser.waitFor(
-      '/deletes pod shop.*creates pod shop.*SIGTERM/.test(document.querySelector(".diagram").textContent)',
+      '/deletes pod shop.*creates pod shop.*binds/.test(document.querySelector(".diagram").textContent)',
     );
     expect(await text('.diagram h1')).toMatch(/^kubectl delete pod\/shop-/);
   });

@@ -5,9 +5,6 @@ import { findRun, noRunMessage } from '../live/find-runs.ts';
 import { askRun, type ClusterArgs, isOverNats } from '../nats/reach-cluster.ts';
 import { printLine, printWarning } from '../shared/terminal.ts';
 
-/** A large cluster may be in the middle of a long event, and several hosts wait for each other, in ms. */
-const answerTimeoutMs = 30_000;
-
 /** Sends the request. Returns the exit code. @throws InputError, HostsError where the cluster refuses */
 export async function requestTime(verb: string, args: ClusterArgs, request: TimeRequest): Promise<number> {
   const command = `troupe cluster ${verb}`;
@@ -19,7 +16,7 @@ export async function requestTime(verb: string, args: ClusterArgs, request: Time
     );
   }
   const run = findRun(args, command);
-  if (run !== undefined) return report(await askRun<TimeAnswer>(run, command, request, answerTimeoutMs));
+  if (run !== undefined) return report(await askRun<TimeAnswer>(run, command, request));
   printLine(noRunMessage(args));
   return 1;
 }

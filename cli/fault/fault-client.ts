@@ -12,9 +12,6 @@ import { findRun, noRunMessage, type RunArgs } from '../live/find-runs.ts';
 import { isOnNats, type NatsArgs } from '../nats/options.ts';
 import { askRun } from '../nats/reach-cluster.ts';
 
-/** How long a host may take to pass a request on to another one, with all its retries, in ms. */
-const relayTimeoutMs = 10_000;
-
 /** The hosts of a cluster; `close` disconnects from them. */
 export interface ClusterAccess {
   readonly hosts: FaultClient;
@@ -47,9 +44,7 @@ function connectLocally(args: RunArgs): ClusterAccess {
     hostNames: async () =>
       isHost ? hostsIn(await askRun<ClusterDocument>(run, 'troupe fault', { do: 'document' })).toSorted() : [localHost],
     request: async (host, request) => {
-      const sent = isHost
-        ? requestControl(run.control, { do: 'relay', host, request }, relayTimeoutMs)
-        : requestControl(run.control, request);
+      const sent = requestControl(run.control, isHost ? { do: 'relay', host, request } : request);
       const reply = ((await sent) ?? undefined) as FaultAnswer | { error: string } | undefined;
       if (reply === undefined || !('error' in reply)) return reply;
       throw new InputError([{ file: 'troupe fault', what: reply.error }]);

@@ -24,8 +24,10 @@ export interface LiveStatus {
   readonly version: string;
 }
 
-/** Timeout for the answer of a process, in ms. */
-const answerTimeoutMs = 2_000;
+/** Timeout for the answer of a process, in ms. One step of a very large cluster can take seconds. */
+const answerTimeoutMs = 30_000;
+/** The same for its status, which tells whether it is responsive. */
+const statusTimeoutMs = 2_000;
 /** The longest request, in characters; a longer one ends the connection. */
 const requestLengthMax = 1_000_000;
 
@@ -112,6 +114,6 @@ export function requestControl(path: string, request: unknown, timeoutMs = answe
 
 /** Returns the status of a process's cluster; undefined where it does not answer. */
 export async function requestStatus(path: string): Promise<LiveStatus | undefined> {
-  const answer = (await requestControl(path, { do: 'status' })) as LiveStatus | { error: string } | undefined;
+  const answer = (await requestControl(path, { do: 'status' }, statusTimeoutMs)) as LiveStatus | { error: string } | undefined;
   return answer === undefined || 'error' in answer ? undefined : answer;
 }

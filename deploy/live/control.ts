@@ -114,6 +114,9 @@ export function requestControl(path: string, request: unknown, timeoutMs = answe
 
 /** Returns the status of a process's cluster; undefined where it does not answer. */
 export async function requestStatus(path: string): Promise<LiveStatus | undefined> {
-  const answer = (await requestControl(path, { do: 'status' }, statusTimeoutMs)) as LiveStatus | { error: string } | undefined;
+  const answer = (await requestControl(path, { do: 'status' }, statusTimeoutMs)) as
+    | LiveStatus
+    | { error: string }
+    | undefined;
   return answer === undefined || 'error' in answer ? undefined : answer;
 }

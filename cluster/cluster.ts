@@ -52,8 +52,8 @@ export class Cluster {
   readonly #part: ClusterPart | undefined;
   /** By version. */
   readonly #configs = new Map<string, ComponentConfigs>();
-  /** Undefined until the first hollow node starts. */
-  private sharesRenewals: boolean | undefined;
+  /** It follows from the specification, and is worked out when the first hollow node starts. */
+  #sharesRenewals: boolean | undefined;
   /** By name. It changes during a run, and a run can go back to an earlier state, so it is not private. */
   readonly nodesByName = new Map<string, NodeConfig>();
   /** When the next hollow node may register, in ms since the Unix epoch. It is saved with the run too. */
@@ -197,8 +197,8 @@ export class Cluster {
       registry: this.hostActorAddress('registry'),
       ...this.#versionInput('kubelet', version),
     };
-    this.sharesRenewals ??= this.#mayShareRenewals();
-    if (this.sharesRenewals) this.engine.shareRenewals();
+    this.#sharesRenewals ??= this.#mayShareRenewals();
+    if (this.#sharesRenewals) this.engine.shareRenewals();
     this.engine.spawn(nodeAddress(this.spec.name, node.name, 'kubelet'), hollowNodeKind, input, { machine: node.name });
   }
 

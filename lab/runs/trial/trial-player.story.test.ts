@@ -175,7 +175,7 @@ const hiddenFields = {
   ApiServers: 'localServers serverOfHost',
   BuiltInNode: 'fields',
   CertificateGuard: 'engine startMs ends',
-  Cluster: 'components part configs',
+  Cluster: 'components part configs sharesRenewals',
   ClusterView: 'onChange',
   CompiledChart: 'configurations raised lastStates',
   EventLog: 'tell',

@@ -99,6 +99,12 @@ test.each([
   ['one that fails', job('failing'), 'Failed  3'],
   ['one that fails and is restarted', job('failing', {}, { restartPolicy: 'OnFailure' }), '3 restarts'],
   ['a sleep in a shell', job('shell', { image: 'busybox', command: ['sh', '-c', 'sleep 40'] }), 'Succeeded  0'],
+  ['an exit', job('shell', { image: 'busybox', command: ['sh', '-c', 'exit 1'] }), 'Failed  1'],
+  [
+    'an exit after a sleep',
+    job('shell', { image: 'busybox', command: ['sh', '-c', 'sleep 20 && exit 7'] }),
+    'Failed  7',
+  ],
   ['an init container', job('task', {}, { initContainers: [helper] }), 'Succeeded  0'],
   [
     'a sidecar',

@@ -50,7 +50,7 @@ test.each([
 });
 
 test('a command that is not run is named', () => {
-  const container = { image: 'busybox', command: ['sh', '-c', 'exit 1'] };
+  const container = { image: 'busybox', command: ['sh', '-c', 'test -e /ready'] };
   const { assumptions } = play({ manifests: workload('script', { container, pod: { nodeName: 'hollow-1' } }) });
   expect(assumptions.find(({ name }) => name === 'commands')?.text).toContain('is not run on a hollow node');
 });

@@ -114,3 +114,20 @@ test('the cloud repairs no healthy node of a hollow group, and the autoscaler ad
   expect(outcome.passed).toBe(true);
   expect([...courses.values()].map((course) => course.length)).toEqual(Array(10).fill(1));
 });
+
+test('if all renewals are sent, they come in small batches, and as often as those of a kubelet', () => {
+  const { renewals } = observeRun({
+    cluster: { nodes: [{ count: 300, hollow: true }], settings: allRenewals },
+    end: '70s',
+  });
+  const batches = new Map<string, number>();
+  const lastAt = new Map<string, number>();
+  for (const { node, at } of renewals) {
+    expect(at - (lastAt.get(node) ?? at - 10.2)).toSatisfy((seconds: number) => seconds >= 10 && seconds <= 10.4);
+    lastAt.set(node, at);
+    batches.set(at.toFixed(3), (batches.get(at.toFixed(3)) ?? 0) + 1);
+  }
+  expect(lastAt.size).toBe(300);
+  expect(renewals.length / batches.size).toBeGreaterThan(4);
+  expect(Math.max(...batches.values())).toBeLessThan(25);
+});

@@ -25,6 +25,7 @@ import { removeImages, restoreImages, storeImage } from './images.ts';
 import { machine } from './machine.ts';
 import * as status from './node-report.ts';
 import { handlePodChanges, handlePodWritten, syncDuePods, syncWaitingPods } from './pods.ts';
+import { msUntilRenewal } from './renewal-times.ts';
 import { type HollowSelf, initialState, registrationEveryMs } from './state.ts';
 
 /** A hollow node: one for each such machine, at the address of its kubelet. */
@@ -66,7 +67,7 @@ export const hollowNode = defineActor({
         self.state.node = body.object as Node;
         registration.compareLabels(self, self.state.node);
       },
-      updateNode: registration.updateNode,
+      updateNode: status.postLabelsAndStatus,
       storeRegisteredNode: (self, { body }) => {
         self.state.node = body.object as Node;
         self.raise({ type: 'node.registered' });
@@ -106,7 +107,7 @@ export const hollowNode = defineActor({
     delays: {
       bootTime: bootTimeMs,
       registrationBackOff: registration.registrationBackOffMs,
-      renewInterval: lease.renewPeriodMs,
+      renewInterval: msUntilRenewal,
       leaseBackOff: ({ state }) => leaseBackOffMs(state.leaseTries),
       statusFrequency: status.msUntilPost,
       untilNextDue: (self) => {

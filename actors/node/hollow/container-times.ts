@@ -29,7 +29,8 @@ const never = Number.POSITIVE_INFINITY;
 export function timesOf(pod: Pod, container: HollowContainer, image: ContainerProgram): ContainerTimes {
   const config = configOf(pod, container);
   const command = commandOf(config);
-  const sleepMs = command && sleepMsOf(command);
+  const end = command && endOf(command);
+  const sleepMs = end?.afterMs;
   const { program, go, taskCpuMs } = { ...image, ...config.workload };
   const isUnread = command === undefined ? (program ?? go) !== undefined : sleepMs === undefined;
   // What is not run counts as an unknown program: a task ends soon, and anything else goes on.
@@ -43,7 +44,7 @@ export function timesOf(pod: Pod, container: HollowContainer, image: ContainerPr
     launchMs,
     readyMs: firstSuccessMs(readinessProbe, startupMs, firstSuccessMs(startupProbe, startupMs, 0)),
     exitMs,
-    exitCode: sleepMs === undefined ? exitCode : 0,
+    exitCode: end?.exitCode ?? exitCode,
     stopMs: preStopMs(container.spec) + termMs,
     stopCode: onSigterm === 'exit' || exitMs < never ? 143 : 0,
     isGuessed: isUnread,
@@ -73,16 +74,21 @@ function configOf(pod: Pod, { spec, role }: HollowContainer): ContainerConfig {
   };
 }
 
-/** Returns how long a command takes that only sleeps, also in a shell; undefined for any other. */
-function sleepMsOf(command: readonly string[]): number | undefined {
+/** Returns how a command ends that only sleeps, exits with a code, or does both; undefined for any other. */
+function endOf(command: readonly string[]): { afterMs: number; exitCode: number } | undefined {
   const [shell = '', option, script = ''] = command;
-  const plan = planCommand({}, shell.endsWith('sh') && option === '-c' ? script.trim().split(' ') : command);
-  return plan.isWhole ? plan.endsAfterMs : undefined;
+  const isScript = shell.endsWith('sh') && option === '-c';
+  const exit = isScript ? /(?:^|;|&&) ?exit ([0-9]{1,3})$/.exec(script.trim()) : null;
+  const exitCode = Number(exit?.[1] ?? 0) % 256;
+  // As on a full node, it is seen running first.
+  if (exit?.index === 0) return { afterMs: 1, exitCode };
+  const plan = planCommand({}, isScript ? script.trim().slice(0, exit?.index).trim().split(' ') : command);
+  return plan.isWhole ? { afterMs: plan.endsAfterMs, exitCode } : undefined;
 }
 
 function preStopMs({ lifecycle }: Container): number {
   const { sleep, exec } = lifecycle?.preStop ?? {};
-  return sleep === undefined ? (sleepMsOf(exec?.command ?? []) ?? 0) : (sleep.seconds ?? 0) * 1000;
+  return sleep === undefined ? (endOf(exec?.command ?? [])?.afterMs ?? 0) : (sleep.seconds ?? 0) * 1000;
 }
 
 /** Returns when a probe would first pass for a program that starts as described. */

@@ -1,7 +1,7 @@
 /**
  * A hollow node: a kubelet without a container runtime, a network or kube-proxy. Its pods are only statuses.
  *
- *   registration  booting, and then as the kubelet's
+ *   registration  booting ─► looking (for its Node), and then as the kubelet's
  *   lease         as the kubelet's; the engine lets healthy nodes share their renewals
  *   report        posts the node's status:  resting ─ the API shows another one ─► posting ─► resting
  *   pods          plays its pods:           idle ⇄ waiting (for the next start, readiness or end of a container)
@@ -99,7 +99,15 @@ export const machine = setup({
     registration: {
       initial: 'booting',
       states: {
-        booting: { after: { bootTime: { actions: 'begin', target: 'choosing' } } },
+        booting: { after: { bootTime: { actions: 'begin', target: 'looking' } } },
+        // A read costs far less than a refused creation, and many of these Nodes exist already.
+        looking: {
+          entry: 'getNode',
+          on: {
+            ...registrationRegion.states.adopting.on,
+            'request.refused': { guard: isAbout('node'), target: 'choosing' },
+          },
+        },
         ...registrationRegion.states,
       },
     },

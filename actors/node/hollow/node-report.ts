@@ -9,7 +9,7 @@ import { toRfc3339 } from '../../../protocol/time.ts';
 import { releaseOf } from '../../../protocol/versions.ts';
 import { resourcePatchOf, showsResources } from '../kubelet/advertised-resources.ts';
 import { sendStatus, statusPeriodMs } from '../kubelet/heartbeat/node-writer.ts';
-import { registerNode } from '../kubelet/heartbeat/registration.ts';
+import { registerNode, updateNodeWithStatus } from '../kubelet/heartbeat/registration.ts';
 import {
   bootId,
   findNodeConditions,
@@ -52,10 +52,18 @@ export function createNode(self: HollowSelf): void {
 
 /** Posts the status. */
 export function postStatus(self: HollowSelf): void {
-  const { state } = self;
+  self.state.postedMs = self.monotonic();
+  sendStatus(self, statusPatchOf(self));
+}
+
+/** Takes over a Node that somebody else has created. */
+export function postLabelsAndStatus(self: HollowSelf): void {
+  updateNodeWithStatus(self, statusPatchOf(self));
+}
+
+function statusPatchOf(self: HollowSelf): object {
   const own = makeNodeStatus(factsOf(self));
-  state.postedMs = self.monotonic();
-  sendStatus(self, { images: null, ...own, ...resourcePatchOf(own, state.node?.status) });
+  return { images: null, ...own, ...resourcePatchOf(own, self.state.node?.status) };
 }
 
 /** Stores the node as it was written, unless the informer is ahead. */

@@ -75,6 +75,13 @@ export function updateNode(self: HeartbeatSelf): void {
   patchObject(self, apiserver, { resource: 'nodes', name: node.name }, patch, requestOptions);
 }
 
+/** Restores these labels and posts a status, in one write. */
+export function updateNodeWithStatus(self: HeartbeatSelf, status: object): void {
+  const { node, apiserver } = self.state.input;
+  const patch = { metadata: { labels: ownedLabels(self) }, status };
+  patchObject(self, apiserver, { resource: 'nodes', name: node.name, subresource: 'status' }, patch, requestOptions);
+}
+
 /** Stores the registered node. */
 export function storeRegisteredNode(self: KubeletSelf, event: RequestSucceeded): void {
   const { state } = self;

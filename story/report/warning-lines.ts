@@ -2,7 +2,7 @@
 
 import { textOnly } from '../../engine/process/visible-text.ts';
 import { describeCall, type ShownCall } from '../../protocol/client-history.ts';
-import { answerLines } from '../../protocol/reasons/answer-lines.ts';
+import { answerLines, finalParts } from '../../protocol/reasons/answer-lines.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { formatExactly, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { sumEvidence } from '../invariants/clients/client-runs.ts';
@@ -24,9 +24,11 @@ export function printWarnings(output: TextOutput, warnings: readonly Pick<RunWar
 export function printWhy(
   output: TextOutput,
   { causes, why, whyHint }: Pick<RunOutcome, 'causes' | 'why' | 'whyHint'>,
+  partsOf = finalParts,
 ): void {
   const { print, width } = textOnly(output);
-  const blocks = causes?.map((answer) => answerLines(answer, width)) ?? (why ? [wrap(why.join(' '), width)] : []);
+  const blocks =
+    causes?.map((answer) => answerLines(answer, width, partsOf(answer))) ?? (why ? [wrap(why.join(' '), width)] : []);
   if (whyHint !== undefined) blocks.push(wrap(whyHint, width));
   for (const lines of blocks) for (const line of [...lines, '']) print(line);
 }

@@ -42,6 +42,12 @@ metadata: { name: web }
 spec:
   selector: { matchLabels: { app: web } }
   template: { metadata: { labels: { app: web } }, spec: { containers: [{ name: web, image: "nginx:1" }] } }
+---
+apiVersion: batch/v1
+kind: Job
+metadata: { name: failing }
+spec:
+  template: { spec: { restartPolicy: Never, containers: [{ name: task, image: busybox, command: ["false"] }] } }
 `;
 const story = `
 name: several episodes
@@ -100,6 +106,7 @@ test.each([
     /stubborn/,
   ],
   ['deployment/web', /^creates Deployment.*binds pod.*sets the image.*deletes pod/s, /stubborn/],
+  ['job/failing', /exited with 1.*a back-off that doubles from 10 s.*creates pod/s, /web/],
   ['pod/picky', /cannot place pod picky: no node has .*disk=ssd/, /binds/],
   ['episode/28000 etcd-0 leads', /^crashes.*pre-vote in term 2.*grants its vote in term 2.*became leader/s, /term 1/],
   ['vote', /a vote in term 1.*a vote in term 2/s, /pod/],
@@ -109,6 +116,24 @@ test.each([
     .join('\n');
   expect(text).toMatch(told);
   expect(text).not.toMatch(foreign);
+});
+
+test('Mermaid says what a write has done, also without the messages of etcd', async () => {
+  const file = join(folder, 'rollout.mmd');
+  await runBuiltTroupe([
+    'trace',
+    'export',
+    path,
+    '--start',
+    '15s',
+    '--until',
+    '20s',
+    '--type',
+    'object.patch',
+    '-o',
+    file,
+  ]);
+  expect(readFileSync(file, 'utf8')).toMatch(/scales ReplicaSet \S+ to 0 \[object.patch\]/);
 });
 
 test('a trace has its story without the files', () => {

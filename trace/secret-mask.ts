@@ -8,9 +8,9 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * Where a text stands. `copy`: in what a program reads or writes. `object`: in another API object. Names and addresses
- * are never changed, since a password can be a word such as `postgres`.
+ * are never changed, since a password can be a word such as `postgres`. `page`: among the sentences and names of a page.
  */
-type Place = 'outside' | 'object' | 'copy' | 'secret' | 'value';
+type Place = 'outside' | 'object' | 'copy' | 'secret' | 'value' | 'page';
 
 const valueFields = /^(data|stringData|value|.*last-applied-configuration)$/;
 const copyFields =
@@ -27,6 +27,8 @@ export class SecretMask {
   /** The longer values by their beginnings, the longest first. */
   readonly #byStart = new Map<string, string[]>();
   readonly #objects = new WeakMap<object, unknown>();
+  /** The words in the names of pods, nodes and Services. */
+  readonly #nameWords = new Set<string>();
   #count = 0;
 
   /** Whether a Secret with values has been seen. */
@@ -50,6 +52,19 @@ export class SecretMask {
   /** Learns the values of an object, if it is a Secret. */
   addObject(object: unknown): void {
     if (object && isAboutSecrets(object as Fields)) this.hide(object);
+    const { kind, metadata } = Object(object);
+    if (kind === 'Pod' || kind === 'Service') this.addName(`${metadata?.namespace}/${metadata?.name}`);
+  }
+
+  /** Learns a name. Masking `postgres` in a sentence on the pod `postgres-0` would only give the password away. */
+  addName(name: string): void {
+    // The random parts of names have no vowels.
+    for (const word of name.split(/[-/.]/)) if (/[aeiou]/.test(word)) this.#nameWords.add(word);
+  }
+
+  /** Returns what a page shows without the values, in all sentences and in the output of programs. */
+  hideInPage<Value>(value: Value): Value {
+    return this.hasValues ? (this.#hide(value, 'page') as Value) : value;
   }
 
   /** Returns plain data without the values. What has none is returned as it is. */
@@ -58,14 +73,14 @@ export class SecretMask {
   }
 
   /** Returns a text without the values that are known. */
-  hideIn(text: string): string {
+  hideIn(text: string, keepsNames = false): string {
     if (!this.hasValues) return text;
     if (this.#values.has(text.trim())) return masked;
     let shown = '';
     let from = 0;
     for (let at = 0; at <= text.length - partLengthMin; at = Math.max(at + 1, from)) {
       const value = this.#byStart.get(text.slice(at, at + partLengthMin))?.find((one) => text.startsWith(one, at));
-      if (value === undefined) continue;
+      if (value === undefined || (keepsNames && value.split('-').every((word) => this.#nameWords.has(word)))) continue;
       shown += text.slice(from, at) + masked;
       from = at + value.length;
     }
@@ -75,6 +90,7 @@ export class SecretMask {
   #hide(value: unknown, place: Place): unknown {
     if (typeof value === 'string') {
       if (place === 'value') return this.#learn(value);
+      if (place === 'page') return /\s/.test(value) ? this.hideIn(value, true) : value;
       return place === 'copy' ? this.hideIn(value) : value;
     }
     if (typeof value !== 'object' || value === null) return value;
@@ -84,7 +100,7 @@ export class SecretMask {
     }
     if (value instanceof Map) return new Map([...value].map(([key, one]) => [key, this.#hide(one, place)]));
     const fields = value as Fields;
-    if (place === 'value' || place === 'secret') return this.#hideFields(fields, place);
+    if (place === 'value' || place === 'secret' || place === 'page') return this.#hideFields(fields, place);
     if (isAboutSecrets(fields)) return this.#hideFields(fields, 'secret');
     if (fields.metadata === undefined || fields.kind === undefined) return this.#hideFields(fields, place);
     // Many messages share one API object.
@@ -130,6 +146,7 @@ function isAboutSecrets({ kind, resource }: Fields): boolean {
 function placeOf(name: string, value: unknown, outer: Place): Place {
   if (outer === 'value') return outer;
   const isText = typeof value === 'string';
+  if (outer === 'page') return isOutput(name, value) ? 'copy' : outer;
   if (outer === 'secret') {
     const isValue = valueFields.test(name) && Object(value).kind !== 'Secret';
     return isValue || (isText && name === 'patch') ? 'value' : outer;
@@ -139,6 +156,11 @@ function placeOf(name: string, value: unknown, outer: Place): Place {
   // The kubelet takes these out of pull Secrets.
   if (name === 'credentials') return 'value';
   return copyFields.test(name) ? 'copy' : outer;
+}
+
+/** A line that a program has printed can be a value and nothing else. */
+function isOutput(name: string, value: unknown): boolean {
+  return /^(log|lines|message|body|path)$/.test(name) && [value].flat().every((line) => typeof line === 'string');
 }
 
 /** Returns what Base64 stands for, as bytes and as UTF-8. */

@@ -16,6 +16,8 @@ const shownObjects: Readonly<Record<string, string>> = {
   '/api/v1/nodes': '/registry/minions/',
   '/api/v1/pods': '/registry/pods/',
   '/api/v1/services': '/registry/services/specs/',
+  // Only to mask their values.
+  '/api/v1/secrets': '/registry/secrets/',
   '/api/v1/events': '/registry/events/',
   '/api/v1/persistentvolumeclaims': '/registry/persistentvolumeclaims/',
   '/api/v1/replicationcontrollers': '/registry/controllers/',

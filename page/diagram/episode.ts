@@ -30,7 +30,10 @@ export function episodeSubject(atMs: number, sentence: string, objects: RunObjec
   const fromMs = lastOf(acts, isAct ? sameMomentMs : sameActMs)[0]?.atMs ?? 0;
   let nextAct: ObjectMoment | undefined;
   let lastMs = acts.at(-1)?.atMs ?? 0;
-  for (const act of objects.acts.slice(earlier.length).filter(({ topic }) => isTopic(topic))) {
+  // The components depend on each other, so a fault of any of them begins a new episode.
+  const isOfComponent = [...first].some(isComponent);
+  const endsIt = ({ topic }: ObjectMoment) => isTopic(topic) || (isOfComponent && isComponent(topic));
+  for (const act of objects.acts.slice(earlier.length).filter(endsIt)) {
     if (act.atMs > lastMs + sameActMs) nextAct ??= act;
     lastMs = act.atMs;
   }
@@ -43,7 +46,9 @@ export function episodeSubject(atMs: number, sentence: string, objects: RunObjec
     // Times of events are rounded to µs.
     fromMs: fromMs - 0.002,
     untilMs: nextAct && nextAct.atMs - 0.002,
-    next: nextAct && `episode/${Math.ceil(nextAct.atMs)} ${[...first].slice(0, 20).map(asWord).join(', ')}`,
+    next:
+      nextAct &&
+      `episode/${Math.ceil(nextAct.atMs)} ${[...(isTopic(nextAct.topic) ? first : [nextAct.topic])].slice(0, 20).map(asWord).join(', ')}`,
     caveat:
       named.length > 0 ? undefined : 'The sentence names no object, so this is the last change or fault before it.',
   };
@@ -65,6 +70,10 @@ function standIns(topic: string, atMs: number, objects: RunObjects): string[] {
   const changes = objects.endpointChanges.get(topic)?.filter((one) => Math.abs(one.atMs - atMs) < sameMomentMs) ?? [];
   if (changes.length > 0) return changes.map((one) => one.topic);
   return [...withTied([topic], (one) => (one.startsWith('pods ') ? [] : objects.tiedTo(one, ['owner', 'user'])))];
+}
+
+function isComponent(topic: string): boolean {
+  return topic.startsWith('component ');
 }
 
 function asWord(topic: string): string {

@@ -1,14 +1,13 @@
 /** The sentence of an event. It continues the name of the actor that acts. */
 
 import type { ActorWords } from '../../protocol/actor.ts';
-import { isWrite } from '../../protocol/text/api-writes.ts';
 import { decodeDrop } from '../../protocol/trace/drop-reasons.ts';
 import { phraseOfWait } from '../../protocol/words/actor-words.ts';
 import { isStepMessage, phraseOfMessage } from '../../protocol/words/message-words.ts';
 import { nameOfTopic } from '../../replay/export/topics.ts';
+import { phraseOfEffect } from '../../replay/export/writes/write-words.ts';
 import type { ActorPlaces } from './actor-places.ts';
 import type { RunEvent } from './run-event.ts';
-import { wordsOfWrite } from './write-words.ts';
 
 /** Describes an event. `own` has the words of add-ons. */
 export function sentenceOfEvent(event: RunEvent, own?: ActorWords): string {
@@ -34,14 +33,12 @@ export function withNames(sentence: string, { name, from, to }: RunEvent, places
 
 function describeAct({ is, from, to, name, topic, message, fields, write }: RunEvent, own?: ActorWords): string {
   if (message !== undefined) {
-    const { resource, subresource, object, payload, dst } = Object(message.body);
+    const { object, payload, dst } = Object(message.body);
     if (payload?.kind === 'open' && /\.(network|pause)$/.test(from))
       return `forwards the connection to ${dst.ip}:${dst.port}`;
     if (name === 'object.create' && object?.type === 'Warning')
       return `warns about ${object.involvedObject?.name ?? object.regarding?.name}: ${object.reason}: ${object.message ?? object.note}`;
-    if (write === undefined || !isWrite(name) || resource === 'events' || subresource === 'eviction')
-      return phraseOfMessage(name, message.body, nameOfTopic(topic), own);
-    return wordsOfWrite(write).text;
+    return phraseOfEffect(message, write) ?? phraseOfMessage(name, message.body, nameOfTopic(topic), own);
   }
   if (is === 'timer') return `no longer ${phraseOfWait(to, name, { own })}`;
   if (is === 'spawn') return from === to ? 'starts' : 'starts a worker or a process';

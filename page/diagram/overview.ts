@@ -3,12 +3,12 @@
 import { isWrite } from '../../protocol/text/api-writes.ts';
 import { decodeDrop, dropReasons } from '../../protocol/trace/drop-reasons.ts';
 import { isFaultMessage, isStepMessage } from '../../protocol/words/message-words.ts';
+import { readyEndpointsOf, wordsOfWrite } from '../../replay/export/writes/write-words.ts';
 import { electionEventOf } from '../../story/timeline/leaders.ts';
 import { isMessage, type RunEvent, signatureOf } from './run-event.ts';
 import { isUsersWrite } from './run-objects.ts';
 import type { SubjectEvents } from './subject-events.ts';
 import type { DiagramSubject } from './subjects.ts';
-import { readyEndpointsOf, wordsOfWrite } from './write-words.ts';
 
 /** A subject that is no object gets other events besides its steps, up to this many in all. */
 const filledMax = 26;

@@ -4,6 +4,8 @@ import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { effectOf } from '../../replay/export/writes/object-writes.ts';
+import { containerOf } from '../../replay/export/writes/write-words.ts';
 import type { IndexedRecord } from '../../replay/walk/record-index.ts';
 import { SecretMask } from '../../trace/secret-mask.ts';
 import {
@@ -20,7 +22,6 @@ import { DiagramRows, foldEvents } from './diagram-rows.ts';
 import type { DiagramSource } from './diagram-source.ts';
 import { episodeSubject } from './episode.ts';
 import { sentenceOfEvent } from './event-words.ts';
-import { effectOf } from './object-writes.ts';
 import { chooseOverview } from './overview.ts';
 import { isMessage, type RunEvent } from './run-event.ts';
 import { RunObjects } from './run-objects.ts';
@@ -29,7 +30,6 @@ import { finishAtOnce, finishWithPauses, inSlices, type SlicedWork } from './sli
 import { StateHistory } from './state-history.ts';
 import { SubjectEvents } from './subject-events.ts';
 import { type DiagramSubject, parseSubject } from './subjects.ts';
-import { containerOf } from './write-words.ts';
 
 /** The subjects whose events are kept, so that going back to one costs nothing. */
 const subjectsMax = 4;

@@ -13,9 +13,9 @@ import type {
 import { isStepMessage, phraseOfMessage } from '../../protocol/words/message-words.ts';
 import { timerNameOf } from '../../replay/export/timer-names.ts';
 import { topicOf } from '../../replay/export/topics.ts';
+import type { ObjectWrite } from '../../replay/export/writes/object-writes.ts';
 import { eventIdOf } from '../../trace/causality.ts';
 import type { EventKind } from '../snapshot/diagram-requests.ts';
-import type { ObjectWrite } from './object-writes.ts';
 
 export interface RunEvent {
   readonly is: EventKind;

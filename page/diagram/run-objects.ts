@@ -11,8 +11,8 @@ import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.
 import { isFaultMessage } from '../../protocol/words/message-words.ts';
 import { fieldAt } from '../../protocol/words/phrase.ts';
 import { topicOf } from '../../replay/export/topics.ts';
+import { readyEndpointsOf } from '../../replay/export/writes/write-words.ts';
 import type { ActorPlaces } from './actor-places.ts';
-import { readyEndpointsOf } from './write-words.ts';
 
 /** `owner` has made it, `user` needs it, `node` runs it, and `predecessor` is the pod that it replaces. */
 export type ObjectTie = 'owner' | 'user' | 'node' | 'predecessor';

@@ -8,10 +8,10 @@ import { isLoss } from '../../protocol/trace/drop-reasons.ts';
 import type { MessageDelivered, MessageDropped, MessageSent, TraceRecord } from '../../protocol/trace/records.ts';
 import { isStepMessage } from '../../protocol/words/message-words.ts';
 import { RecentMap } from '../../replay/export/recent-map.ts';
+import { isRenewal, ObjectWrites } from '../../replay/export/writes/object-writes.ts';
 import type { IndexedRecord } from '../../replay/walk/record-index.ts';
 import { eventIdOf } from '../../trace/causality.ts';
 import { messageOf } from '../../trace/record-filter.ts';
-import { isRenewal, ObjectWrites } from './object-writes.ts';
 import { eventOf, isMessage, type RunEvent, signatureOf } from './run-event.ts';
 import type { DiagramSubject } from './subjects.ts';
 
@@ -153,7 +153,10 @@ export class SubjectEvents {
     const { record, position } = request;
     const isObject = this.subject.isTopic !== undefined;
     // The request that creates a pod does not know its name yet.
-    if (belongs && isObject) request.event ??= this.#add(record, position);
+    if (belongs && isObject && request.event === undefined) {
+      request.event = this.#add(record, position);
+      this.#addBridge(record);
+    }
     const write = isWrite(record.message.type) ? this.#writes.madeBy(record.message, position, message) : undefined;
     if (request.event === undefined) return false;
     request.event.write = write;
@@ -163,7 +166,7 @@ export class SubjectEvents {
   }
 
   /** Keeps the causes of a message back to the subject, or to a timer of its sender. They explain the wait before it. */
-  #addBridge({ message }: MessageSent): void {
+  #addBridge({ message }: MessageSent | MessageDelivered): void {
     if (this.reachedMs < this.#fromMs || this.#bridges.size >= keptMax || /^(packet|key|kv|raft)\./.test(message.type))
       return;
     const bridge: RunEvent[] = [];

@@ -5,6 +5,7 @@ import type { RunObserver } from '../../story/play/run-observer.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { clusterSpecOf } from '../../story/story-cluster.ts';
 import type { TimelineLine } from '../../story/timeline/timeline-grouping.ts';
+import { PageMask } from '../session/page-mask.ts';
 import type { ShownAddon } from '../snapshot/page-messages.ts';
 import { RunHistory } from '../snapshot/run-history.ts';
 import { watchOptionsOf } from '../watch/node-patience.ts';
@@ -19,6 +20,7 @@ import type { ReportContents } from './report-contents.ts';
 /** Keeps what the page shows of a run of a story. */
 export class WatchedRun implements RunObserver {
   readonly history = new RunHistory();
+  readonly mask = new PageMask();
   /** The add-ons of the run. A report has no transitions, so they need no charts. */
   readonly addons: readonly ShownAddon[];
   readonly #story: PreparedStory;
@@ -36,7 +38,10 @@ export class WatchedRun implements RunObserver {
     const { epochMs } = engine;
     const spec = clusterSpecOf(this.#story.story);
     const patience = watchOptionsOf(spec);
-    this.#watcher = new RunWatcher({ epochMs, ...patience }, (change) => this.history.add(change));
+    this.#watcher = new RunWatcher({ epochMs, ...patience, onSecret: this.mask.addSecret }, (change) => {
+      this.mask.addNames(change);
+      this.history.add(this.mask.hide(change));
+    });
     this.#watcher.readFrom(engine, spec.name);
     return this.#watcher;
   }
@@ -60,7 +65,7 @@ export function renderReport(report: Report, watched: readonly WatchedRun[], fol
   const runs = report.runs.map(({ name, seed, why, passed, reasons, replay }) => {
     return { name, seed, why, passed, reasons, replay };
   });
-  const contents: ReportContents = { ...report, runs };
+  const contents = watched.reduce<ReportContents>((shown, { mask }) => mask.hide(shown), { ...report, runs });
   const pieces = report.runs.flatMap(({ seed, replay }, number) => {
     const { history, addons = [] } = watched[number] ?? {};
     const lacks = `Reports do not include transitions and messages: see them with ${replay} --page.`;

@@ -61,7 +61,8 @@ function* writePage(
   const { selection, startMs, warn, folder, origin = given, addons = [], detailsMax = usualDetailsMax } = request;
   const mask = maskOf(reader, request);
   const hide = <Value>(value: Value) => (mask?.hasValues ? mask.hide(value) : value);
-  const shown = hide(story);
+  const hideInPage = <Value>(value: Value) => mask?.hideInPage(value) ?? value;
+  const shown = hideInPage(story);
   const { header } = given;
   const { path } = origin;
   const missing = describeMissing(reader, false);
@@ -113,7 +114,7 @@ function* writePage(
   };
   yield embedJson({ records: '' }, packed.index(header?.cluster?.name ?? 'c', pods, places.stored));
   yield* embedRun(0, run, history, shown?.outcome);
-  yield* embedFailures(new FailedRequests(facts.finish()), hide);
+  yield* embedFailures(new FailedRequests(facts.finish()), hideInPage);
   yield after;
 }
 

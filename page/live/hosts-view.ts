@@ -42,7 +42,10 @@ export class HostsView {
   constructor(epochMs: number, { frame }: ClusterDocument, thread: PageThread) {
     this.#epochMs = epochMs;
     this.#thread = thread;
-    this.#watcher = new RunWatcher({ epochMs, ...watchOptionsOf({ ...frame, nodes: [] }) }, thread.add);
+    this.#watcher = new RunWatcher(
+      { epochMs, ...watchOptionsOf({ ...frame, nodes: [] }), onSecret: thread.addSecret },
+      thread.add,
+    );
     this.#sentences = new RunSentences(epochMs, (line) => this.#watcher.addLine(line));
     this.#watcher.onWrite = this.#sentences.handleWrite;
     this.#recorders = [this.#watcher, this.#sentences];

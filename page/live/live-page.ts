@@ -66,13 +66,19 @@ export class LivePage {
 
   #answer(request: unknown): unknown {
     if (isDiagramRequest(request)) return this.#openDiagrams().answer(request);
-    return isAppliedRequest(request) ? appliedTo(this.#options.cluster) : this.#options.answer(request);
+    const { cluster, showsSecrets = false, answer } = this.#options;
+    return isAppliedRequest(request) ? appliedTo(cluster, showsSecrets) : answer(request);
   }
 
   #handlePages(count: number): void {
     clearTimeout(this.#closeTimer);
     if (count > 0) {
-      this.#watch ??= new ClusterWatch(this.#options.cluster, this.#presentFaults(), this.#thread.add);
+      this.#watch ??= new ClusterWatch(
+        this.#options.cluster,
+        this.#presentFaults(),
+        this.#thread.add,
+        this.#thread.addSecret,
+      );
       this.#newsTimer ??= setInterval(() => this.#tellNews(), newsEveryMs);
       return;
     }

@@ -54,7 +54,10 @@ export class LiveStoryPage {
       this.#reached.set(host, startMs);
       this.#merge.reached(host, Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY);
     }
-    this.#watcher = new RunWatcher({ epochMs: startMs, ...watchOptionsOf(spec) }, this.#thread.add);
+    this.#watcher = new RunWatcher(
+      { epochMs: startMs, ...watchOptionsOf(spec), onSecret: this.#thread.addSecret },
+      this.#thread.add,
+    );
     this.#watcher.begin(startMs);
     for (const { address, stateValue } of actors) {
       this.#watcher.setProcess(address, true, startMs);

@@ -47,7 +47,10 @@ export class StoryPage implements RunObserver {
   }
 
   begin(engine: Engine): Recorder {
-    this.#watcher = new RunWatcher({ epochMs: engine.epochMs, ...watchOptionsOf(this.#spec) }, this.#thread.add);
+    this.#watcher = new RunWatcher(
+      { epochMs: engine.epochMs, ...watchOptionsOf(this.#spec), onSecret: this.#thread.addSecret },
+      this.#thread.add,
+    );
     this.#watcher.readFrom(engine, this.#spec.name);
     this.#archive = new ActorArchive(engine, this.#spec, this.#version);
     return combineRecorders([this.#watcher, this.#archive.recorder]) ?? this.#watcher;

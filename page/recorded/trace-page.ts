@@ -123,7 +123,7 @@ export class TracePage {
   #beginWatching(): void {
     const { epochMs, cluster } = this.#header;
     const patience = cluster === undefined ? usualPatience : watchOptionsOf(cluster);
-    this.#watcher = new RunWatcher({ epochMs, ...patience }, this.#thread.add);
+    this.#watcher = new RunWatcher({ epochMs, ...patience, onSecret: this.#thread.addSecret }, this.#thread.add);
     this.#sentences = new RunSentences(epochMs, (line) => this.#watcher.addLine(line));
     this.#watcher.onWrite = this.#sentences.handleWrite;
   }

@@ -59,6 +59,7 @@ const { session } = server;
 parentPort?.on('message', (message: RunToPage) => {
   if (message.is === 'changes') session.add(message.changes);
   else if (message.is === 'clock') session.setClock(message.clock);
+  else if (message.is === 'secret') session.addSecret(message.secret);
   else if (message.is === 'end') session.complete();
   else if (message.is === 'reset') session.reset();
   else if (message.is === 'message') session.tell(message.message);

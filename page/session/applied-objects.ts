@@ -9,6 +9,7 @@ import { clientAddress } from '../../protocol/subjects.ts';
 import { yamlOptions } from '../../protocol/yaml.ts';
 import type { TrafficPlan } from '../../story/format/story.ts';
 import { findRecordedKind, ImportedRecording } from '../../story/import/recording.ts';
+import { withoutNestedSecrets } from '../../story/import/secrets.ts';
 import { selectRecordedObjects } from '../../story/import/select-objects.ts';
 import { writtenRateOf } from '../../story/traffic-rate.ts';
 
@@ -16,7 +17,11 @@ import { writtenRateOf } from '../../story/traffic-rate.ts';
 const ownKinds = /^(FlowSchema|PriorityLevelConfiguration|APIService|ServiceCIDR|IPAddress|Event|Lease|StorageClass)$/;
 
 /** Returns the fields `manifests` and `traffic` of a story, as YAML. */
-export function writeApplied(objects: readonly KubernetesObject[], traffic: readonly TrafficInput[]): string {
+export function writeApplied(
+  objects: readonly KubernetesObject[],
+  traffic: readonly TrafficInput[],
+  showsSecrets = true,
+): string {
   const recording = new ImportedRecording('live cluster', { isDated: true });
   const known = objects.filter(({ kind }) => !ownKinds.test(kind));
   for (const object of known) recording.recordVersion(0, object);
@@ -31,7 +36,16 @@ export function writeApplied(objects: readonly KubernetesObject[], traffic: read
     ],
     ...(traffic.length > 0 && { traffic: traffic.map(planOf) }),
   };
-  return stringify(fields, { ...yamlOptions, lineWidth: 110, aliasDuplicateObjects: false });
+  const isBlanked = !showsSecrets && manifests.some(({ kind }) => kind === 'Secret');
+  const note = isBlanked ? '# The values of Secrets are left out; --page-show-secrets keeps them.\n' : '';
+  return (
+    note +
+    stringify(isBlanked ? withoutNestedSecrets(fields) : fields, {
+      ...yamlOptions,
+      lineWidth: 110,
+      aliasDuplicateObjects: false,
+    })
+  );
 }
 
 /** Returns a custom object without what its cluster had set. */

@@ -25,9 +25,14 @@ export class ClusterWatch {
   #tap: ActorTap | undefined;
 
   /** `tell` receives the changes; first what there is already, with the faults that are in force. */
-  constructor(cluster: Cluster, faults: readonly FaultReport[], tell: (change: ClusterChange) => void) {
+  constructor(
+    cluster: Cluster,
+    faults: readonly FaultReport[],
+    tell: (change: ClusterChange) => void,
+    onSecret?: (secret: unknown) => void,
+  ) {
     const { engine, spec } = cluster;
-    const recorder = new RunWatcher({ epochMs: engine.epochMs, ...watchOptionsOf(spec) }, tell);
+    const recorder = new RunWatcher({ epochMs: engine.epochMs, ...watchOptionsOf(spec), onSecret }, tell);
     const sentences = new RunSentences(engine.epochMs, (line) => recorder.addLine(line));
     recorder.onWrite = sentences.handleWrite;
     recorder.readFrom(engine, spec.name);
@@ -95,9 +100,9 @@ function addPresent(cluster: Cluster, watcher: RunWatcher, sentences: RunSentenc
 }
 
 /** Returns what a story of this cluster begins with, as YAML. */
-export function appliedTo(cluster: Cluster): string {
+export function appliedTo(cluster: Cluster, showsSecrets = true): string {
   const values = storedObjects(cluster).map(({ value }) => value as KubernetesObject | null);
   // Allocated addresses and ports are no objects.
   const objects = values.filter((value) => value?.apiVersion !== undefined && value.metadata !== undefined);
-  return writeApplied(objects as KubernetesObject[], presentTraffic(cluster));
+  return writeApplied(objects as KubernetesObject[], presentTraffic(cluster), showsSecrets);
 }

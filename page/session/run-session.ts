@@ -18,6 +18,7 @@ import type {
 import { isRecordingRequest, isShowRequest } from '../snapshot/recording-requests.ts';
 import { RunHistory } from '../snapshot/run-history.ts';
 import type { ChangedRuns, ServedRun } from './changed-runs.ts';
+import { PageMask } from './page-mask.ts';
 
 /** What a session needs of its run. */
 export interface RunSessionOptions {
@@ -55,6 +56,7 @@ export class RunSession {
   readonly #pages = new Map<OpenPage, number>();
   /** The pages that missed changes because they could not follow. */
   readonly #behind = new Set<OpenPage>();
+  readonly #mask = new PageMask();
   #isComplete = false;
   #clock: ClockReading | undefined;
   /** Pages that are opened later get this too. */
@@ -79,8 +81,14 @@ export class RunSession {
     if (this.#pages.delete(page)) this.#options.onPages?.(this.#pages.size);
   }
 
+  /** Masks the values of a Secret from now on, unless they are to be shown. */
+  addSecret(secret: unknown): void {
+    if (!this.#options.showsSecrets) this.#mask.addSecret(secret);
+  }
+
   /** Adds changes of the run and sends them to all pages. */
   add(changes: readonly ClusterChange[]): void {
+    for (const change of changes) this.#mask.addNames(change);
     let from = 0;
     for (const [i, change] of changes.entries()) {
       const begins = this.history.add(change);
@@ -111,13 +119,14 @@ export class RunSession {
 
   /** Sends something to all pages. */
   tell(message: ServerMessage): void {
-    if (message.is === 'verdict') this.#verdict = message;
-    for (const page of this.#pages.keys()) page.send(message);
+    const shown = this.#mask.hide(message);
+    if (shown.is === 'verdict') this.#verdict = shown;
+    for (const page of this.#pages.keys()) page.send(shown);
   }
 
   handle(page: OpenPage, message: PageMessage): void {
     if (message.do === 'chunk') {
-      const changes = this.#shownBy(page).history.chunk(message.number);
+      const changes = this.#mask.hide(this.#shownBy(page).history.chunk(message.number));
       page.send({ is: 'chunk', number: message.number, changes });
     } else if (message.do === 'actor') this.#select(page, message.address, message.atMs);
     else if (message.do === 'request')
@@ -142,11 +151,11 @@ export class RunSession {
 
   #broadcast(changes: readonly ClusterChange[], begins?: ChunkPlace): void {
     if (changes.length === 0) return;
-    const message: ServerMessage = { is: 'changes', changes, ...(begins && { begins }) };
+    const message: ServerMessage = { is: 'changes', changes: this.#mask.hide(changes), ...(begins && { begins }) };
     for (const [page, shownRun] of this.#pages) {
       if (shownRun > 0) continue;
       if (page.isBehind) this.#behind.add(page);
-      else if (this.#behind.delete(page)) page.send({ is: 'changes', changes: [this.history.now()] });
+      else if (this.#behind.delete(page)) page.send({ is: 'changes', changes: [this.#mask.hide(this.history.now())] });
       else page.send(message);
     }
   }
@@ -158,7 +167,7 @@ export class RunSession {
     const isComplete = number > 0 || this.#isComplete;
     const track = history.track.content();
     const chunks = history.places;
-    page.send({ is: 'hello', run, track, chunks, isComplete, isReadOnly, faults });
+    page.send({ is: 'hello', ...this.#mask.hide({ run, track }), chunks, isComplete, isReadOnly, faults });
   }
 
   #select(page: OpenPage, address: string, atMs: number): void {
@@ -166,7 +175,7 @@ export class RunSession {
     if (number === 0) this.#options.select?.(address, atMs);
     else if (address !== '')
       this.#options.changedRuns?.describe(number, address, atMs).then(
-        (events) => events !== undefined && page.send(events),
+        (events) => events !== undefined && page.send(this.#mask.hide(events)),
         () => {}, // The page shows no events then.
       );
   }
@@ -198,9 +207,11 @@ export class RunSession {
     }
     if (isRecordingRequest(request) && changedRuns !== undefined) {
       if (!this.#isComplete && run.source !== 'live') throw new Error('the run is still in progress');
-      if (request.do === 'find') return { found: await changedRuns.find(this.#shownBy(page).number, request) };
-      if (request.do === 'failures') return await changedRuns.failures(this.#shownBy(page).number, request);
-      if (!isReadOnly) return await changedRuns.change({ run, history: this.history }, request);
+      const { hide } = this.#mask;
+      const { number } = this.#shownBy(page);
+      if (request.do === 'find') return { found: hide(await changedRuns.find(number, request)) };
+      if (request.do === 'failures') return hide(await changedRuns.failures(number, request));
+      if (!isReadOnly) return hide(await changedRuns.change({ run, history: this.history }, request));
     }
     if (isReadOnly) throw new Error('this page is read-only: it was opened with --page-read-only');
     if (answer === undefined) throw new Error('this run has finished and is read-only');

@@ -1,6 +1,7 @@
 /** What the page asks for its sequence diagram, and the answers. Times are ms since the start of the run. */
 
 import type { ActorWords } from '../../protocol/actor.ts';
+import type { ObjectEffect } from '../../replay/export/writes/object-writes.ts';
 
 /** How much a diagram shows: its steps, all but heartbeats and other repeats, or every message. */
 export const diagramDetails = ['overview', 'no-repeats', 'all'] as const;
@@ -115,20 +116,6 @@ export interface ShownDiagram {
   /** Whether a request without `isQuick` would find more states. */
   readonly lacksStates: boolean;
   readonly caveats: readonly string[];
-}
-
-/** A field of an object before and after a write, as JSON; empty where it is not set. */
-export interface ChangedField {
-  readonly path: string;
-  readonly before: string;
-  readonly after: string;
-}
-
-/** What a write has done to an object. Of an object that is older than the records, the fields are `unknown`. */
-export interface ObjectEffect {
-  readonly object: string;
-  readonly how: 'created' | 'changed' | 'deleted' | 'unknown';
-  readonly fields: readonly ChangedField[];
 }
 
 /** The state of an actor before and after a row. Both are undefined where they are not known. */

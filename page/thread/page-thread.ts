@@ -81,6 +81,9 @@ export class PageThread {
     else this.#timer ??= setTimeout(() => this.flush(), batchMs);
   };
 
+  /** Tells the thread a Secret, whose values it then masks. */
+  readonly addSecret = (secret: unknown): void => this.#post({ is: 'secret', secret });
+
   /** Sends the changes that wait. */
   flush(): void {
     clearTimeout(this.#timer);

@@ -31,6 +31,7 @@ export interface PageOptions extends PageListener {
 export type RunToPage =
   | { readonly is: 'changes'; readonly changes: readonly ClusterChange[] }
   | { readonly is: 'clock'; readonly clock: ClockReading }
+  | { readonly is: 'secret'; readonly secret: unknown }
   /** The run is over. */
   | { readonly is: 'end' }
   /** The history begins anew: nobody watched for a while. */

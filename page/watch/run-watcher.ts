@@ -33,6 +33,8 @@ export interface RunWatcherOptions extends NodePatience {
   readonly epochMs: number;
   readonly addons?: readonly AddonComponent[];
   readonly hasDnsPods?: boolean;
+  /** Called with each version of a Secret, before anything that can quote it. */
+  readonly onSecret?: ((secret: unknown) => void) | undefined;
 }
 
 /** Called with the new and the old version of an object, and the ms since the start. */
@@ -76,6 +78,7 @@ const deletedMax = 10_000;
 /** Watches a run. */
 export class RunWatcher implements Recorder {
   readonly #epochMs: number;
+  readonly #onSecret: RunWatcherOptions['onSecret'];
   readonly #collector: ChangeCollector;
   readonly #pods: WatchedPods;
   readonly #nodes: WatchedNodes;
@@ -99,8 +102,9 @@ export class RunWatcher implements Recorder {
   onWrite: ObjectWriteListener = () => {};
   #readUse: NodeUseReader | undefined;
 
-  constructor({ epochMs, addons, hasDnsPods, ...patience }: RunWatcherOptions, sink: ChangeSink) {
+  constructor({ epochMs, addons, hasDnsPods, onSecret, ...patience }: RunWatcherOptions, sink: ChangeSink) {
     this.#epochMs = epochMs;
+    this.#onSecret = onSecret;
     this.#collector = new ChangeCollector(sink);
     this.#faults = new WatchedFaults(epochMs, (fault) =>
       this.#collector.addFault({ ...fault, text: this.#namePods(fault.text) }),
@@ -161,6 +165,7 @@ export class RunWatcher implements Recorder {
   handleStored({ key, value, modRevision, version }: KeyValue, atMs: number): void {
     const resource = resourceOfKey(key);
     const before = this.#stored.get(key);
+    if (resource === 'secrets' && version > 0) this.#onSecret?.(value);
     if (resource === 'events' && version > 0) {
       this.#moveTo(atMs);
       this.#reasons.addEvent(value as KubernetesEvent);

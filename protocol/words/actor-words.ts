@@ -73,7 +73,7 @@ export const actorWords: Readonly<Record<string, ActorWords & { readonly at: Reg
     waits: {
       shutdown: 'shuts down after SIGTERM',
       untilNextDue: 'runs its program',
-      untilFate: 'runs until it ends, or reaches its memory limit',
+      untilFate: 'keeps running',
     },
     states: { alive: 'Running', exited: 'Terminated' },
   },
@@ -96,7 +96,7 @@ export const actorWords: Readonly<Record<string, ActorWords & { readonly at: Reg
     waits: {
       leaseDuration: 'waits for the Lease to expire (leader-elect-lease-duration)',
       jitteredRetryPeriod: 'retries until the Lease is free (leader-elect-lease-duration, leader-elect-retry-period)',
-      retryPeriod: 'waits to renew its Lease (leader-elect-retry-period)',
+      retryPeriod: 'keeps leading between renewals of its Lease (leader-elect-retry-period)',
       renewDeadline: 'tries to renew its Lease (leader-elect-renew-deadline)',
     },
   },

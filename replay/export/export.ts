@@ -15,6 +15,7 @@ import { jsonLines } from './json-lines.ts';
 import { mermaid } from './mermaid.ts';
 import { otlp } from './otlp.ts';
 import { perfetto } from './perfetto.ts';
+import { effectsOfRequests } from './writes/request-effects.ts';
 import { xstate } from './xstate.ts';
 
 /** Holds the formats by name. The page of a trace is not among them: `page/exported/` writes it. */
@@ -53,6 +54,8 @@ export function exportTrace(reader: TraceReader, request: ExportRequest): Iterab
   const fromMs = Math.max(request.selection.fromMs ?? Number.NEGATIVE_INFINITY, causalSelection.fromMs);
   const toMs = Math.min(request.selection.toMs ?? Number.POSITIVE_INFINITY, causalSelection.toMs);
   const selection = { ...request.selection, fromMs, toMs };
+  const mask = maskOf(reader, request);
+  const effects = format === mermaid ? effectsOfRequests(reader, fromMs, toMs) : undefined;
   const context = {
     name: basename(path),
     header,
@@ -65,10 +68,11 @@ export function exportTrace(reader: TraceReader, request: ExportRequest): Iterab
     isSelective: Boolean(selection.subjects?.length || selection.types?.length),
     isCausal: (selection.cause ?? selection.why) !== undefined,
     words: format === mermaid ? wordsOfAddons(header) : undefined,
+    effectOf: (id: string) => (mask === undefined ? effects?.get(id) : mask.hideInPage(effects?.get(id))),
     warn,
   };
   const records = format.isDrawn ? drawnRecords : selectedRecords;
-  return format.write(maskedRecords(records(reader, selection, causalSelection), maskOf(reader, request)), context);
+  return format.write(maskedRecords(records(reader, selection, causalSelection), mask), context);
 }
 
 /** Returns a mask that knows the Secrets of a whole trace, whatever part is exported; none if they are to be shown. */

@@ -27,6 +27,8 @@ export interface ExportContext {
   readonly isCausal?: boolean;
   /** Those of the run's add-ons. */
   readonly words?: ActorWords | undefined;
+  /** Says what a request has done to an object, by the ID of the message. */
+  readonly effectOf?: ((id: string) => string | undefined) | undefined;
   /** Tells the user what the export leaves out. */
   readonly warn: (line: string) => void;
 }

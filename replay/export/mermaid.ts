@@ -113,7 +113,9 @@ class Diagram {
     const isLost = record.what === 'message.dropped';
     if (from === to && !isLost) return;
     const kind = isLost ? 'lost' : role === REQUEST ? 'request' : role === REPLY ? 'reply' : 'message';
-    const phrase = phraseOfMessage(type, body, nameOfTopic(topicOf(body)), this.#context.words);
+    const { effectOf, words } = this.#context;
+    const effect = isLost ? undefined : effectOf?.(messageId(message));
+    const phrase = effect ?? phraseOfMessage(type, body, nameOfTopic(topicOf(body)), words);
     const text = `${phrase} [${type}]${isLost ? ` (${record.why})` : ''}`;
     this.#addPause(clockMs);
     const last = this.#steps.at(-1);

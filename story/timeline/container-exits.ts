@@ -23,17 +23,21 @@ export function newExitsOf(now: Pod | undefined, before: Pod | undefined): Conta
 
 /** Returns a timeline event for each container that has exited in a change of its pod. */
 export function exitsIn(now: Pod | undefined, before: Pod | undefined, atMs: number): TimelineEvent[] {
-  return newExitsOf(now, before).map(({ container, end: { exitCode, reason } }) => {
-    const reasonText = reason === undefined || reason === 'Error' || reason === 'Completed' ? '' : ` (${reason})`;
-    return {
-      atMs,
-      who: 'kubelet',
-      weight: exitCode === 0 ? 'plain' : 'bad',
-      before: '',
-      subject: now?.metadata.name ?? '',
-      after: `: container ${container} exited with ${exitCode}${reasonText}`,
-    };
-  });
+  return newExitsOf(now, before).map((exit) => ({
+    atMs,
+    who: 'kubelet',
+    weight: exit.end.exitCode === 0 ? 'plain' : 'bad',
+    before: '',
+    subject: now?.metadata.name ?? '',
+    after: `: ${describeExit(exit)}`,
+  }));
+}
+
+/** Describes an exit for the timeline and for diagrams. */
+export function describeExit({ container, end: { exitCode, reason } }: ContainerExit, memoryLimit?: string): string {
+  const limit = reason === 'OOMKilled' && memoryLimit !== undefined ? `, with a limit of ${memoryLimit}` : '';
+  const why = reason === undefined || reason === 'Error' || reason === 'Completed' ? '' : ` (${reason}${limit})`;
+  return `container ${container} exited with ${exitCode}${why}`;
 }
 
 function statusesOf({ status }: Pod): ContainerStatus[] {

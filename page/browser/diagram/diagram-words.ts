@@ -1,6 +1,6 @@
 /** The names of lanes, the rows of waits and faults, and the whole diagram as text for Mermaid. */
 
-import { unescapeToken } from '../../../protocol/subjects.ts';
+import { isAddress, nodeOf, unescapeToken } from '../../../protocol/subjects.ts';
 import { type DiagramArrow, type DiagramNote, mermaidLines } from '../../../replay/export/sequence-diagram.ts';
 import type { ShownFault } from '../../snapshot/cluster-change.ts';
 import type {
@@ -61,8 +61,9 @@ export function withFaults({ rows, otherPods }: ShownDiagram, faults: Iterable<S
   const firstMs = rows[0]?.atMs ?? Number.NaN;
   const lastMs = rows.at(-1)?.atMs ?? Number.NaN;
   const moments: NoteRow[] = [];
-  for (const { text, fromMs, toMs = Number.POSITIVE_INFINITY } of faults) {
+  for (const { text: told, fromMs, toMs = Number.POSITIVE_INFINITY } of faults) {
     if (!(fromMs <= lastMs && toMs >= firstMs - 1)) continue;
+    const text = told.replace(/[^\s,:]+/g, nameOfTarget);
     if (text.split(/[\s,:/]+/).some((word) => otherPods.includes(word))) continue;
     moments.push({ is: 'fault', atMs: fromMs, text: `Fault: ${text}` });
     if (toMs > fromMs && toMs <= lastMs) moments.push({ is: 'fault', atMs: toMs, text: `End of the fault: ${text}` });
@@ -75,6 +76,12 @@ export function withFaults({ rows, otherPods }: ShownDiagram, faults: Iterable<S
     // A wait stands before what happens during it. A mere "5 s later" would be wrong there.
     return row.actor === undefined ? due : [{ ...row, atMs: due[0]!.atMs }, ...due];
   });
+}
+
+/** Names the actor that a fault has hit. Any other word stays as it is. */
+function nameOfTarget(address: string): string {
+  const isActor = /^[^.]+\.(master|node)\./.test(address) && isAddress(address);
+  return isActor ? subjectOfLane({ address, pod: '', host: '', machine: nodeOf(address) ?? '' }) : address;
 }
 
 /** Writes the rows and columns as they are shown. */

@@ -27,9 +27,20 @@ export function LaneHeads({ layout, toggle }: { layout: LaneLayout; toggle: (gro
           title={lanes.slice(0, 20).map(describeLane).join('\n')}
           style={{ gridRow: levels.length + 1, gridColumn: i + 1 }}
         >
-          {lanes.length > 1 ? `${lanes.length} actors` : nameOfLane(lanes[0]!)}
+          {lanes.length > 1 ? `${lanes.length} actors` : <LaneName name={nameOfLane(lanes[0]!)} />}
         </b>
       ))}
     </div>
+  );
+}
+
+/** The number of a replica stays with the word before it. */
+function LaneName({ name }: { name: string }) {
+  const [end = ''] = /[a-z]{1,10}-\d+$/.exec(name) ?? [];
+  return (
+    <>
+      {name.slice(0, name.length - end.length)}
+      <i>{end}</i>
+    </>
   );
 }

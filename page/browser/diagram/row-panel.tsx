@@ -1,6 +1,7 @@
 /** The selected row: who sent it where, what it has changed, the statechart, and its body. */
 
-import type { ObjectEffect, RowDetails } from '../../snapshot/diagram-requests.ts';
+import type { ObjectEffect } from '../../../replay/export/writes/object-writes.ts';
+import type { RowDetails } from '../../snapshot/diagram-requests.ts';
 import { formatCount } from '../words.ts';
 import { goToCause, stepRow } from './diagram-keys.ts';
 import { selectRow, showDiagram } from './diagram-state.ts';

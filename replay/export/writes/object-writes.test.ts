@@ -1,7 +1,7 @@
 /** Which request has made which version of an object. */
 
 import { expect, test } from 'vitest';
-import type { RecordedMessage } from '../../protocol/trace/records.ts';
+import type { RecordedMessage } from '../../../protocol/trace/records.ts';
 import { isRenewal, ObjectWrites } from './object-writes.ts';
 import { wordsOfWrite } from './write-words.ts';
 

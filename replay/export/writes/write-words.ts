@@ -1,13 +1,15 @@
 /** Says what a write has done to an object: `scales ReplicaSet web to 2`. It quotes no field that may be confidential. */
 
-import { memoizeByObject } from '../../protocol/memoize.ts';
-import type { Pod } from '../../protocol/objects.ts';
-import type { ClusterFacts } from '../../protocol/reasons/reason.ts';
-import { explainScheduling } from '../../protocol/reasons/scheduling-reason.ts';
-import { listWords } from '../../protocol/text/lists.ts';
-import { fieldAt } from '../../protocol/words/phrase.ts';
-import { nameOfTopic } from '../../replay/export/topics.ts';
-import { newExitsOf } from '../../story/timeline/container-exits.ts';
+import { memoizeByObject } from '../../../protocol/memoize.ts';
+import type { Pod } from '../../../protocol/objects.ts';
+import type { ClusterFacts } from '../../../protocol/reasons/reason.ts';
+import { explainScheduling } from '../../../protocol/reasons/scheduling-reason.ts';
+import { isWrite } from '../../../protocol/text/api-writes.ts';
+import { listWords } from '../../../protocol/text/lists.ts';
+import type { RecordedMessage } from '../../../protocol/trace/records.ts';
+import { fieldAt } from '../../../protocol/words/phrase.ts';
+import { describeExit, newExitsOf } from '../../../story/timeline/container-exits.ts';
+import { nameOfTopic } from '../topics.ts';
 import { effectOf, isRenewal, type ObjectWrite } from './object-writes.ts';
 
 /** The words for a write, and whether an overview shows it. */
@@ -42,6 +44,13 @@ export const wordsOfWrite = memoizeByObject((write: ObjectWrite): WriteWords => 
   const field = first?.path.split('[', 1)[0]?.split('.', 2).join('.');
   return { text: `changes ${field} of ${name}`, isStep: /^(spec|data)\./.test(field ?? '') };
 });
+
+/** Says what a request has done; undefined if it has written nothing, or says it better itself. */
+export function phraseOfEffect({ type, body }: RecordedMessage, write: ObjectWrite | undefined): string | undefined {
+  const { resource, subresource } = Object(body);
+  const isTold = write !== undefined && isWrite(type) && resource !== 'events' && subresource !== 'eviction';
+  return isTold ? wordsOfWrite(write).text : undefined;
+}
 
 function nameOf({ topic, before, after }: ObjectWrite): string {
   // Its name is a hash of 64 digits.
@@ -146,11 +155,9 @@ function schedulingOf(object: unknown): string[] {
 }
 
 function describeExits(now: Pod, before: Pod): string[] {
-  return newExitsOf(now, before).map(({ container, end: { exitCode, reason } }) => {
-    const limit = containerOf(now, container)?.resources?.limits?.memory;
-    const why = reason === 'OOMKilled' ? ` (OOMKilled${limit ? `, with a limit of ${limit}` : ''})` : '';
-    return `container ${container} exited with ${exitCode}${why}`;
-  });
+  return newExitsOf(now, before).map((exit) =>
+    describeExit(exit, containerOf(now, exit.container)?.resources?.limits?.memory),
+  );
 }
 
 /** Returns the spec of a container. */

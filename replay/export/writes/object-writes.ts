@@ -1,13 +1,26 @@
 /** What each write has done to an API object, from the changes that etcd reports to the API servers. */
 
-import type { KeyChanged, KeyValue } from '../../protocol/messages/etcd.ts';
-import type { KubernetesObject } from '../../protocol/objects.ts';
-import { asJson } from '../../protocol/trace/as-json.ts';
-import type { RecordedMessage } from '../../protocol/trace/records.ts';
-import { differingFields } from '../../replay/diff/fields.ts';
-import { RecentMap } from '../../replay/export/recent-map.ts';
-import { topicOf } from '../../replay/export/topics.ts';
-import type { ObjectEffect } from '../snapshot/diagram-requests.ts';
+import type { KeyChanged, KeyValue } from '../../../protocol/messages/etcd.ts';
+import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { asJson } from '../../../protocol/trace/as-json.ts';
+import type { RecordedMessage } from '../../../protocol/trace/records.ts';
+import { differingFields } from '../../diff/fields.ts';
+import { RecentMap } from '../recent-map.ts';
+import { topicOf } from '../topics.ts';
+
+/** A field of an object before and after a write, as JSON; empty where it is not set. */
+interface ChangedField {
+  readonly path: string;
+  readonly before: string;
+  readonly after: string;
+}
+
+/** What a write has done to an object. Of an object that is older than the records, the fields are `unknown`. */
+export interface ObjectEffect {
+  readonly object: string;
+  readonly how: 'created' | 'changed' | 'deleted' | 'unknown';
+  readonly fields: readonly ChangedField[];
+}
 
 /** One version of an object, with the one before. */
 export interface ObjectWrite {

@@ -1,0 +1,81 @@
+/** Goal: nothing that a served page is told has the value of a Secret, unless that is asked for. */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { WebSocket } from 'ws';
+import type { PageMessage } from '../page/snapshot/page-messages.ts';
+import { builtProgram } from './built.ts';
+
+const manifests = `
+{ apiVersion: v1, kind: Secret, metadata: { name: db }, stringData: { user: postgres, password: plum-teapot-4711 } }
+---
+apiVersion: v1
+kind: Pod
+metadata: { name: postgres-0 }
+spec:
+  containers:
+    - name: app
+      image: busybox
+      command: [sh, -c, 'echo "logged=$password"; sleep 1000']
+      envFrom: [{ secretRef: { name: db } }]
+      readinessProbe: { exec: { command: [sh, -c, 'echo "refused $password"; exit 1'] }, periodSeconds: 1 }
+`;
+const story =
+  '{ name: leaky, cluster: { nodes: 1 }, story: [{ apply: all.yaml }], end: 20s, expect: [{ ready: all }] }';
+const password = new RegExp(`.{0,80}(plum-teapot|${btoa('plum-teapot-')})`, 'g');
+const polling = { timeout: 60_000, interval: 200 };
+
+const folder = mkdtempSync(join(tmpdir(), 'troupe-page-secrets-'));
+writeFileSync(join(folder, 'all.yaml'), manifests);
+writeFileSync(join(folder, 'story.yaml'), story);
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Opens the page of a command, and selects the pod. Returns all that the page is told until it has these parts. */
+async function toldBy(command: string, ...awaited: string[]): Promise<string> {
+  const child = spawn(process.execPath, [join(builtProgram(), 'cli/main.js'), ...command.split(' '), '--page'], {
+    cwd: folder,
+  });
+  const ended = once(child, 'exit');
+  onTestFinished(async () => {
+    child.kill('SIGINT');
+    await ended;
+  });
+  let printed = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (bytes) => (printed += bytes));
+  const address = /http:\/\/(\S+?)\/#([\w-]+)/;
+  await expect.poll(() => printed, polling).toMatch(address);
+  const [, host, token] = address.exec(printed) ?? [];
+  const socket = new WebSocket(`ws://${host}/`, `troupe.${token}`, { origin: `http://${host}` });
+  let told = '';
+  socket.on('message', (data) => (told += `${data}\n`));
+  await once(socket, 'open');
+  const questions: PageMessage[] = [
+    { do: 'chunk', number: 0 },
+    { do: 'actor', address: 'pod/1', atMs: 19_000 },
+    { do: 'request', id: 1, request: { do: 'applied' } },
+  ];
+  const findMissing = () => {
+    for (const question of questions) socket.send(JSON.stringify(question));
+    return ['"log":["logged=', 'failed: refused ', ...awaited].filter((part) => !told.includes(part));
+  };
+  await expect.poll(findMissing, polling).toEqual([]);
+  socket.terminate();
+  return told;
+}
+
+test.each([
+  ['run story.yaml', '"is":"verdict"'],
+  ['up --nodes 1 --port 0 --kubeconfig kubeconfig --apply all.yaml', 'kind: Secret'],
+])('the page of %s masks the password, and keeps the name of the pod', async (command, awaited) => {
+  const told = await toldBy(command, awaited);
+  expect(told.match(password)).toBeNull();
+  expect(told).toContain('postgres-0: readiness probe failed: refused (masked)');
+});
+
+test('--page-show-secrets shows it', async () => {
+  expect(await toldBy('run story.yaml --page-show-secrets')).toContain('logged=plum-teapot-4711');
+});

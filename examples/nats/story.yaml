@@ -8,8 +8,8 @@ cluster:
         go: ./adapter
         clients:
           servers: [nats-0.nats, nats-1.nats, nats-2.nats]
-          # A leader that has been replaced still answers reads for a while.
-          staleForMs: 10000
+          # A leader that has been replaced still answers reads until it notices, for up to 20 s.
+          staleForMs: 20000
 manifests: manifests.yaml
 end: 40s
 expect:

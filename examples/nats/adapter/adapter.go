@@ -3,7 +3,9 @@ package adapter
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 
 	"github.com/nats-io/nats.go"
 )
@@ -26,7 +28,9 @@ func Open(ctx context.Context, server string) (*Client, error) {
 }
 
 func (c *Client) Write(ctx context.Context, key, value string) error {
-	_, err := c.js.Publish("key."+key, []byte(value), nats.Context(ctx))
+	// Without an ID, a copy that was on its way to a former leader may be stored again.
+	id := fmt.Sprintf("%x", sha256.Sum224([]byte(value)))
+	_, err := c.js.Publish("key."+key, []byte(value), nats.MsgId(id), nats.Context(ctx))
 	return err
 }
 

@@ -161,6 +161,9 @@ function printDoubts(output: TextOutput, { assumptions = [], histories = [] }: T
       print(colours.yellow(`  ${line}`));
 }
 
+/** A larger run is not played again for the report. With servers in Go, that would take minutes. */
+const explainedMessagesMax = 100_000;
+
 /** Prints what the programs have said and lost; where none has crashed, also what the cluster can tell. */
 function printEvidence(output: TextOutput, { reason, trial, file, candidate }: StoredFinding): void {
   const { histories = [], violations } = trial;
@@ -173,7 +176,8 @@ function printEvidence(output: TextOutput, { reason, trial, file, candidate }: S
     .filter(({ pod, lines, losses }) => losses.length > 0 || (lines.length > 0 && !hasSpoken(pod)))
     .sort((a, b) => Number(b.isUnready) - Number(a.isUnready) || b.losses.length - a.losses.length);
   const hasOwnCrash = histories.some(({ pod, lines }) => lines.length > 0 && hasSpoken(pod));
-  const causes = hasOwnCrash || hasCalls || reason.group === clientsServed.name ? [] : explainStoryFile(file);
+  const isExplained = hasOwnCrash || hasCalls || reason.group === clientsServed.name;
+  const causes = isExplained || trial.messages > explainedMessagesMax ? [] : explainStoryFile(file);
   if (panic !== undefined || crashLogs.length + servers.length + causes.length > 0) output.print('');
   // The faults stand above, also where no chain in the trace leads back to them.
   printWhy(output, { causes }, candidate.schedule.length > 0 ? labelledParts : finalParts);

@@ -48,7 +48,7 @@ export function episodeSubject(atMs: number, sentence: string, objects: RunObjec
     untilMs: nextAct && nextAct.atMs - 0.002,
     next:
       nextAct &&
-      `episode/${Math.ceil(nextAct.atMs)} ${[...(isTopic(nextAct.topic) ? first : [nextAct.topic])].slice(0, 20).map(asWord).join(', ')}`,
+      `episode/${Math.ceil(nextAct.atMs)} ${[...(isOfComponent ? [nextAct.topic] : first)].slice(0, 20).map(asWord).join(', ')}`,
     caveat:
       named.length > 0 ? undefined : 'The sentence names no object, so this is the last change or fault before it.',
   };
@@ -65,8 +65,12 @@ function withTied(topics: Iterable<string>, tiedTo: (topic: string) => string[])
   return all;
 }
 
-/** A ReplicaSet stands for its Deployment, a claim for its pods, and a Service for the pods that it has just won or lost. */
+/**
+ * A ReplicaSet stands for its Deployment, a claim for its pods, and a Service for the pods that it has just won or lost.
+ * etcd and the API server also stand for the components whose Leases they keep.
+ */
 function standIns(topic: string, atMs: number, objects: RunObjects): string[] {
+  if (/^component (etcd|apiserver)$/.test(topic)) return [topic, 'component scheduler', 'component controller-manager'];
   const changes = objects.endpointChanges.get(topic)?.filter((one) => Math.abs(one.atMs - atMs) < sameMomentMs) ?? [];
   if (changes.length > 0) return changes.map((one) => one.topic);
   return [...withTied([topic], (one) => (one.startsWith('pods ') ? [] : objects.tiedTo(one, ['owner', 'user'])))];

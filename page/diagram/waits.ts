@@ -35,12 +35,18 @@ export function awaitedBefore(
     if (awaited !== undefined) {
       const key = `${awaited.actor} ${awaited.text}`;
       const totalMs = (totals.get(key) ?? 0) + event.atMs - Math.max(cause?.atMs ?? event.idleSinceMs ?? 0, sinceMs);
-      if (totalMs > halfMs) return awaited;
+      if (totalMs > halfMs) return withBeginning(awaited, cause, sinceMs);
       totals.set(key, totalMs);
     }
     event = cause;
   }
   return undefined;
+}
+
+/** Other rows can stand within a wait. The time after the last of them must not pass for its length. */
+function withBeginning(awaited: AwaitedEvent, cause: RunEvent | undefined, sinceMs: number): AwaitedEvent {
+  const hasBegunEarlier = cause !== undefined && cause.atMs < sinceMs - longWaitMs;
+  return hasBegunEarlier ? { ...awaited, text: `still ${awaited.text}` } : awaited;
 }
 
 function describeWait(event: RunEvent, cause: RunEvent | undefined, facts: WaitFacts): AwaitedEvent | undefined {

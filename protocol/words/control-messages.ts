@@ -46,7 +46,7 @@ export const controlMessages: MessagePhrases = {
   'lease.keep-alive': 'renews a lease',
   'lease.describe': 'asks about a lease',
   'lease.described': 'reports {ttlSeconds} s left',
-  'key.watch': 'watches {key}',
+  'key.watch': 'watches the keys of etcd',
   'key.changed': 'reports {topic} at revision {revision}',
   'watch.created': 'opens the watch',
   'watch.progress': "asks for the watch's progress",

@@ -33,7 +33,7 @@ const steps: MessagePhrases = {
   'raft.snapshot': 'sends a snapshot up to index {lastIndex}',
 };
 
-/** The messages by which a fault begins. */
+/** The messages by which a fault begins, or another act that bypasses the API. */
 const faults: MessagePhrases = {
   'server.drain': 'shuts the API server down',
   'cache.lag': 'delays the watch cache by {byMs} ms',
@@ -54,6 +54,8 @@ const faults: MessagePhrases = {
   'goroutines.interleave': 'interleaves the goroutines',
   'volume.damage': 'damages a file in {volume}',
   'device.break': 'breaks {device}',
+  'manifest.place': 'writes the static pod {file}',
+  'manifest.remove': 'removes the static pod {file}',
   'node.shutdown': 'shuts the node down',
   'registry.fail': 'makes the registry {how}',
 };

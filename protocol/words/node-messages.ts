@@ -12,8 +12,6 @@ export const nodeMessages: MessagePhrases = {
   'pod.resized': 'has resized the pod',
   'pod.stopped': 'has stopped all containers',
   'pod.devices': 'assigns devices',
-  'manifest.place': 'writes the static pod {file}',
-  'manifest.remove': 'removes the static pod {file}',
   'network.changed': "reports the network's condition",
   'volumes.await': 'waits for volumes to be attached',
   'volumes.attached': 'sees the volumes attached',

@@ -5,12 +5,12 @@ import { textOnly } from '../../engine/process/visible-text.ts';
 import { countTransitions } from '../../lab/runs/coverage/component-coverage.ts';
 import type { BaseStory } from '../../lab/runs/explore/base-story.ts';
 import type { DistinctFailure } from '../../lab/runs/explore/distinct-failures.ts';
+import { doubtsAbout } from '../../lab/runs/explore/doubts.ts';
 import { describeFaults, linesAround } from '../../lab/runs/explore/evidence.ts';
 import type { Explorer } from '../../lab/runs/explore/explorer.ts';
 import type { StoredFinding } from '../../lab/runs/explore/findings.ts';
 import type { ProgramHistory } from '../../lab/runs/trial/program-histories.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
-import { takenAsCrash } from '../../protocol/assumptions.ts';
 import type { ProgramPanic } from '../../protocol/container-program.ts';
 import { describeLoss } from '../../protocol/files/power-cut.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
@@ -137,7 +137,7 @@ export function printFinding(
       print(`  ${formatElapsed(atMs)}  ${text}`);
   }
   printCalls(output, calls);
-  printDoubts(output, trial);
+  printDoubts(output, finding);
   if (loss !== undefined) print(colours.dim(`  removed: ${loss}`));
   if (isCutShort) print(colours.yellow('  not fully shrunk: the same command resumes, or use troupe lab shrink'));
   print(`  repeat: troupe run ${shellQuote(file)}`);
@@ -151,13 +151,10 @@ export function printFinding(
   printEvidence(output, finding);
 }
 
-/** Warns where Troupe itself has ended a program, which a real machine might have let go on. */
-function printDoubts(output: TextOutput, { assumptions = [], histories = [] }: Trial): void {
-  if (histories.some(({ panics = [] }) => panics.length > 0)) return;
+function printDoubts(output: TextOutput, finding: DistinctFailure): void {
   const { print, width, colours } = textOnly(output);
-  const crashes = assumptions.flatMap(({ text }) => text.split('; ')).filter((one) => one.includes(takenAsCrash));
-  for (const crash of crashes)
-    for (const line of wrap(`this may be no bug, but a limit of Troupe: ${crash}`, Math.max(30, width - 2)))
+  for (const doubt of doubtsAbout(finding))
+    for (const line of wrap(`this may be no bug, but a limit of Troupe: ${doubt}`, Math.max(30, width - 2)))
       print(colours.yellow(`  ${line}`));
 }
 

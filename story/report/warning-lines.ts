@@ -2,7 +2,7 @@
 
 import { textOnly } from '../../engine/process/visible-text.ts';
 import { describeCall, type ShownCall } from '../../protocol/client-history.ts';
-import { answerLines, finalParts } from '../../protocol/reasons/answer-lines.ts';
+import { answerLines, finalParts, labelledParts } from '../../protocol/reasons/answer-lines.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { formatExactly, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { sumEvidence } from '../invariants/clients/client-runs.ts';
@@ -24,7 +24,8 @@ export function printWarnings(output: TextOutput, warnings: readonly Pick<RunWar
 export function printWhy(
   output: TextOutput,
   { causes, why, whyHint }: Pick<RunOutcome, 'causes' | 'why' | 'whyHint'>,
-  partsOf = finalParts,
+  // With a hint, the search for the trigger is still to come.
+  partsOf = whyHint === undefined ? finalParts : labelledParts,
 ): void {
   const { print, width } = textOnly(output);
   const blocks =

@@ -34,6 +34,10 @@ test('a host that starts beside a dead member never sends to it', () => {
   for (let round = 0; round < 5; round++) expect(chosenAfter(1)).toEqual([subjectOf('a')]);
 });
 
+test('a host that starts beside healthy members lets NATS choose, which knows at once when one leaves', () => {
+  expect(group(['a', 'b'].map(subjectOf))(1)).toEqual([undefined]);
+});
+
 test('an answer cannot send the messages anywhere but to a transport', () => {
   expect(group(['c.master.etcd.0', '$KV.a.b.c.bundles', undefined])(10)).toEqual([undefined]);
 });

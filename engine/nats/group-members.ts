@@ -11,9 +11,11 @@ import { randomInt } from 'node:crypto';
 import { isBundleSubject, unguessableNumber } from './host-routes.ts';
 
 /** NATS gives each probe to one member, so it takes several to find them all. */
-const probesPerRound = { healthy: 2, suspect: 12 };
+const probesPerRound = { healthy: 2, suspect: 12, first: 36 };
 /** For how many rounds an answer is awaited, and then counts. */
 const answerRounds = 2;
+/** By this round, the first probes are judged. */
+const firstRounds = answerRounds + 1;
 /** A group is healthy again after so many rounds in which every probe was answered. */
 const suspectRounds = 10;
 /** A group is forgotten after so many rounds without a message. */
@@ -34,14 +36,14 @@ export class GroupMembers {
   readonly #probes = new Map<number, { readonly group: ProbedGroup; readonly round: number }>();
   #round = 0;
 
-  /** The groups in `usual` are probed even before their first message, and are suspect until their first probes are judged. */
+  /** The groups in `usual` are probed even before their first message, and are suspect until their first probes are answered. */
   constructor(inbox: string, usual: readonly string[], probe: (group: string, reply: string) => void) {
     this.#inbox = inbox;
     this.#probe = probe;
     for (const subject of usual)
       this.#groups.set(subject, {
         members: new Map(),
-        suspectUntil: answerRounds + 1,
+        suspectUntil: firstRounds,
         usedIn: Number.POSITIVE_INFINITY,
       });
   }
@@ -59,7 +61,14 @@ export class GroupMembers {
     const { group } = this.#probes.get(number) ?? {};
     if (isBundleSubject(member, this.#inbox)) group?.members.set(member, this.#round);
     else if (member === '') group?.members.clear();
-    return this.#probes.delete(number);
+    const isProbe = this.#probes.delete(number);
+    if (group?.suspectUntil === firstRounds && !this.#isAwaited(group)) group.suspectUntil = 0;
+    return isProbe;
+  }
+
+  /** Forgets a member whose host has left. */
+  forget(member: string): void {
+    for (const { members } of this.#groups.values()) members.delete(member);
   }
 
   /** Judges the earlier probes, and sends new ones. Call it about once a second. */
@@ -78,13 +87,16 @@ export class GroupMembers {
     }
   }
 
+  #isAwaited(group: ProbedGroup): boolean {
+    return [...this.#probes.values()].some((probe) => probe.group === group);
+  }
+
   #sendProbes(subject: string, group: ProbedGroup): void {
-    const count = this.#round < group.suspectUntil ? probesPerRound.suspect : probesPerRound.healthy;
-    for (let i = 0; i < count; i++) {
-      const number = unguessableNumber();
-      this.#probes.set(number, { group, round: this.#round });
-      this.#probe(subject, `${this.#inbox}.${number}`);
-    }
+    const health = this.#round < group.suspectUntil ? 'suspect' : 'healthy';
+    const count = probesPerRound[this.#round === 1 ? 'first' : health];
+    const numbers = Array.from({ length: count }, unguessableNumber);
+    for (const number of numbers) this.#probes.set(number, { group, round: this.#round });
+    for (const number of numbers) this.#probe(subject, `${this.#inbox}.${number}`);
   }
 
   #groupOf(subject: string): ProbedGroup {

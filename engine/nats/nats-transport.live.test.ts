@@ -192,6 +192,32 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
     expect(b.wire.statistics.dropped).toEqual({ 'fenced off': 1 });
   });
 
+  it('sends a request to another member of its group if the one that it has picked has left', async () => {
+    const startMember = async (name: string) => {
+      const host = await start(name);
+      const member = host.addExternalActor('member');
+      member.self.subscribe('c.group', { queue: true });
+      await host.settle();
+      return { host, member };
+    };
+    const leaving = await startMember('b');
+    // A member that answers no probe makes the sender pick for itself.
+    const dead = await start('dead');
+    const subscription = dead.link.nats.subscribe('c.group', { queue: 'members' });
+    await dead.settle();
+    const a = await start('a', { usualGroups: ['c.group'] });
+    await until(() => a.wire.statistics.received.frames > 0, 'an answer to a probe');
+    await subscription.drain();
+    const staying = await startMember('c');
+    leaving.host.wire.close();
+    await leaving.host.settle();
+
+    const writer = a.addExternalActor('writer');
+    writer.request('c.group', 'word.ask', 1);
+    await until(() => staying.member.receivedCount + writer.receivedCount > 0, 'the request, or its refusal');
+    expect(words(staying.member)).toEqual([1]);
+  });
+
   it('leaves its groups while its fence is closed, and joins them again', async () => {
     const a = await start('a');
     const b = await start('b');

@@ -114,6 +114,7 @@ export class NatsTransport implements Transport {
       inbox,
       maxPayload: () => client.maxPayload,
       chooseMember: (group) => this.#groups.choose(group),
+      forgetMember: (subject) => this.#groups.forget(subject),
       refuse: (envelope) => callEngine(() => options.refuse(envelope)),
       resend: (envelopes) => {
         for (const envelope of envelopes) this.send(envelope);

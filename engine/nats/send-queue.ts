@@ -19,6 +19,7 @@ import {
   splitIntoFragments,
   writeFrameHeader,
 } from './frame.ts';
+import { isBundleSubject } from './host-routes.ts';
 import type { LossCounter } from './loss-counter.ts';
 import type { SendWindow } from './send-window.ts';
 
@@ -32,12 +33,15 @@ const subjectPattern = /^[^.*>\s\u0000-\u001f\u007f]+(?:\.[^.*>\s\u0000-\u001f\u
 
 /** Requests to a group that the server has not confirmed yet. */
 interface UnconfirmedRequests {
+  /** That of the group, or of the member that was picked. */
+  readonly subject: string;
   readonly envelopes: readonly WireMessage[];
   readonly mark: number;
 }
 
 /** A large envelope to a group that waits to learn where its fragments must be sent. */
 interface LargeEnvelope {
+  readonly subject: string;
   readonly envelope: WireMessage;
   readonly content: Uint8Array;
   readonly sinceMs: number;
@@ -54,6 +58,7 @@ export interface SendQueueOptions {
   maxPayload(): number;
   /** Returns the subject of the member that gets a frame to a group; undefined to let NATS choose. */
   chooseMember(group: string): string | undefined;
+  forgetMember(subject: string): void;
   /** Handles a request that has no receiver. */
   refuse(envelope: WireMessage): void;
   /** Sends envelopes that were held back. */
@@ -118,14 +123,19 @@ export class SendQueue {
     }
   }
 
-  /** Handles the notification that a request had no receiver. */
+  /** Handles the notification that a request had no receiver. If only the picked member has left, another gets it. */
   handleNoResponders(number: number): void {
     const large = this.#large.get(number);
     const envelopes = large === undefined ? (this.#unconfirmed.get(number)?.envelopes ?? []) : [large.envelope];
+    const { subject = '' } = large ?? this.#unconfirmed.get(number) ?? {};
     this.#unconfirmed.delete(number);
     this.#large.delete(number);
-    for (const envelope of envelopes) {
-      if (envelope.role === REQUEST || envelope.role === STREAM_OPEN) this.#options.refuse(envelope);
+    if (isBundleSubject(subject, this.#options.inbox)) {
+      this.#options.forgetMember(subject);
+      if (large === undefined) this.#options.resend(envelopes);
+      else this.#held.get(large.envelope.from)?.unshift(large.envelope);
+    } else {
+      for (const envelope of envelopes.filter(expectsAnswer)) this.#options.refuse(envelope);
     }
     if (large !== undefined) this.#release(large.envelope.from);
   }
@@ -171,7 +181,7 @@ export class SendQueue {
     }
     if (frame === undefined) return;
     if (!isTooLarge) {
-      const reply = isShared && !isToAll ? this.#trackRequests(envelopes) : undefined;
+      const reply = isShared && !isToAll ? this.#trackRequests(subject, envelopes) : undefined;
       this.#publish(subject, writeFrameHeader(frame, isToAll ? BROADCAST : COMPLETE), envelopes.length, reply);
     } else this.#sendLarge(subject, envelopes[0] as WireMessage, frame.subarray(headerBytes), isShared, isToAll);
   }
@@ -194,10 +204,10 @@ export class SendQueue {
    * Returns the subject for the notification that a request had no receiver; undefined when there is no request among
    * them.
    */
-  #trackRequests(envelopes: readonly WireMessage[]): string | undefined {
-    if (!envelopes.some(({ role }) => role === REQUEST || role === STREAM_OPEN)) return undefined;
+  #trackRequests(subject: string, envelopes: readonly WireMessage[]): string | undefined {
+    if (!envelopes.some(expectsAnswer)) return undefined;
     const number = ++this.#number;
-    this.#unconfirmed.set(number, { envelopes, mark: this.#options.window.mark + 1 });
+    this.#unconfirmed.set(number, { subject, envelopes, mark: this.#options.window.mark + 1 });
     return `${this.#options.inbox}.${number}`;
   }
 
@@ -212,7 +222,7 @@ export class SendQueue {
     }
     // All fragments must go to one member, but the server would choose one for each.
     const number = ++this.#number;
-    this.#large.set(number, { envelope, content, sinceMs: this.#options.clock.now() });
+    this.#large.set(number, { subject, envelope, content, sinceMs: this.#options.clock.now() });
     this.#held.set(envelope.from, []);
     this.locate(subject, `${this.#options.inbox}.${number}`);
   }
@@ -247,4 +257,8 @@ export class SendQueue {
     this.sent.bytes += frame.length;
     this.#options.window.add(frame.length, envelopes);
   }
+}
+
+function expectsAnswer({ role }: WireMessage): boolean {
+  return role === REQUEST || role === STREAM_OPEN;
 }

@@ -17,7 +17,7 @@ Runs Kubernetes's conformance specs on Troupe, and compares the results with tes
 It needs Linux with unshare and ip, and Go 1.26 or newer. The first build of the suite and its kubectl takes about 15 minutes.
 
   PATTERN          Only specs whose names match one of these regular expressions.
-  --others         Runs the other specs of sig-node, sig-cli, sig-auth and sig-apps instead.
+  --others         Runs the other specs of sig-node, sig-cli, sig-auth and sig-apps instead. With a PATTERN, those of any SIG.
   --jobs N         Specs at a time, each on a cluster of its own. The default is 12; each needs 0.6 GB.
   --limit SECONDS  When a spec is interrupted. The default is 180. Specs that wait by design get 12 to 35 minutes more.
   --output FOLDER  Gets the results and the logs, in a new folder. The default is the temporary folder.
@@ -95,7 +95,8 @@ function chooseSpecs(e2e: string): { names: string[]; choice: string[] } {
   // These need a feature, a cloud or a machine that a default cluster lacks, or are known upstream to fail by chance.
   const features = [...new Set(listed.match(/(?<=\[)Feature:[^\]]+/g))].filter((one) => !defaultFeatures.test(one));
   const outOfReach = String.raw`\[(${[...features.map(quote), 'Disruptive|Flaky|Alpha|Conformance'].join('|')})\]`;
-  const group = values.others ? String.raw`\[sig-(node|cli|auth|apps)\]` : String.raw`\[Conformance\]`;
+  const sigs = positionals.length === 0 ? 'node|cli|auth|apps' : '[a-z-]+';
+  const group = values.others ? String.raw`\[sig-(${sigs})\]` : String.raw`\[Conformance\]`;
   const names = [...new Set(listed.match(/(?<=\.go:\d+: ).*/g))].filter(
     (name) =>
       new RegExp(group).test(name) &&

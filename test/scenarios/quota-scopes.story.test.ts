@@ -42,3 +42,21 @@ test('a pod that gets a deadline leaves the scope NotTerminating', () => {
   cluster.patch('pods', 'default/one', { spec: { activeDeadlineSeconds: 3600 } });
   expect(usedSoon()).toEqual({ pods: '0' });
 });
+
+test('a bound claim that asks for another VolumeAttributesClass still counts for that of its volume', () => {
+  const matchExpressions = [{ scopeName: 'VolumeAttributesClass', operator: 'In', values: ['gold'] }];
+  const { cluster, usedSoon } = start({ hard: { persistentvolumeclaims: '1' }, scopeSelector: { matchExpressions } });
+  const shared = { accessModes: ['ReadWriteOnce'], storageClassName: '' };
+  for (const [name, storage] of Object.entries({ silver: '1Gi', gold: '2Gi' })) {
+    const csi = { driver: 'example.com', volumeHandle: name };
+    const spec = { ...shared, csi, capacity: { storage }, volumeAttributesClassName: name };
+    cluster.create({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name }, spec });
+  }
+  cluster.engine.runFor(5000);
+  const spec = { ...shared, resources: { requests: { storage: '1Gi' } }, volumeAttributesClassName: 'gold' };
+  cluster.create({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec });
+  cluster.engine.runFor(5000);
+  cluster.patch('persistentvolumeclaims', 'default/one', { spec: { volumeAttributesClassName: 'silver' } });
+  expect(usedSoon()).toEqual({ persistentvolumeclaims: '1' });
+  expect(cluster.get('persistentvolumeclaims', 'default/one')).toMatchObject({ spec: { volumeName: 'gold' } });
+});

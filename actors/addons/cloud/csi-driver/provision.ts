@@ -152,7 +152,7 @@ function volumeFor(
   zone: string,
 ): PersistentVolume {
   const { namespace = '', name, uid = '', resourceVersion = '' } = claim.metadata;
-  const { accessModes, resources, volumeMode } = claim.spec ?? {};
+  const { accessModes, resources, volumeAttributesClassName, volumeMode } = claim.spec ?? {};
   const own = { key: zoneLabel, operator: 'In', values: [zone] };
   const volume = `pvc-${uid}`;
   const { parameters = {} } = storageClass;
@@ -175,6 +175,7 @@ function volumeFor(
       ...(storageClass.mountOptions !== undefined && { mountOptions: storageClass.mountOptions }),
       persistentVolumeReclaimPolicy: storageClass.reclaimPolicy ?? 'Delete',
       storageClassName: storageClass.metadata.name,
+      ...(volumeAttributesClassName && { volumeAttributesClassName }),
       ...(volumeMode !== undefined && { volumeMode }),
     },
   };

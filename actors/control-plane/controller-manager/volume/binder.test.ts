@@ -1,7 +1,7 @@
 /** What the volume binder does with a claim that it cannot bind: it asks the provisioner, or says why not. */
 
 import { expect, test } from 'vitest';
-import { volumeAnnotations } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
+import { localPathProvisioner, volumeAnnotations } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from '../../../../protocol/objects.ts';
 import { testController } from '../testing/stage.ts';
 import { volumeBinderReconciler } from './binder.ts';
@@ -59,4 +59,30 @@ test('a claim cannot take a volume by name that is reserved for another claim', 
   const controller = testController(volumeBinderReconciler, [volume, naming]);
   expect(controller.takeRequests()).toEqual([]);
   expect(controller.events()).toEqual(['FailedBinding: volume "disk" already bound to a different claim.']);
+});
+
+test.each([
+  ['another StorageClass', {}, {}],
+  [
+    'no VolumeAttributesClass, if it is a local one',
+    { [volumeAnnotations.provisionedBy]: localPathProvisioner },
+    { volumeAttributesClassName: 'gold' },
+  ],
+])('a claim gets the volume that is reserved for it, also with %s', (_, annotations, wanted) => {
+  const volume: PersistentVolume = {
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { name: 'disk', annotations },
+    spec: {
+      accessModes: ['ReadWriteOnce'],
+      capacity: { storage: '1Gi' },
+      claimRef: { namespace: 'default', name: 'data' },
+    },
+    status: { phase: 'Available' },
+  };
+  const controller = testController(volumeBinderReconciler, [
+    volume,
+    { ...claim, spec: { ...claim.spec, ...wanted } } as PersistentVolumeClaim,
+  ]);
+  expect(controller.takeOnlyRequest().body.object).toMatchObject({ spec: { claimRef: { uid: 'data' } } });
 });

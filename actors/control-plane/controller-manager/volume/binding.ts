@@ -53,10 +53,17 @@ export function boundClaim(claim: PersistentVolumeClaim, volume: PersistentVolum
 
 /**
  * Returns the claim with the status of its volume, or the same object if it is up to date. After the binding, only the
- * growth of the volume (`growth.ts`) changes the capacity.
+ * growth of the volume (`growth.ts`) changes the capacity, and only its driver the VolumeAttributesClass.
  */
 export function reportedClaim(claim: PersistentVolumeClaim, { spec }: PersistentVolume): PersistentVolumeClaim {
   const capacity = claim.status?.phase === 'Bound' ? claim.status.capacity : spec?.capacity;
-  const status = { ...claim.status, phase: 'Bound', accessModes: spec?.accessModes, capacity };
+  const attributes = claim.status?.phase === 'Pending' ? spec?.volumeAttributesClassName : undefined;
+  const status = {
+    ...claim.status,
+    phase: 'Bound',
+    accessModes: spec?.accessModes,
+    capacity,
+    ...(attributes !== undefined && { currentVolumeAttributesClassName: attributes }),
+  };
   return deepEqual(status, claim.status) ? claim : Object.assign({}, claim, { status });
 }

@@ -141,10 +141,19 @@ function sizeOf({ spec }: PersistentVolume) {
 export function volumeMismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   const requested = parseQuantity(claim.spec?.resources?.requests?.storage ?? '0');
   if (compareQuantities(sizeOf(volume), requested) < 0) return 'requested PV is too small';
-  if (classNameOf(volume) !== classNameOf(claim)) return 'storageClassName does not match';
+  // A volume that is reserved for the claim may have any class.
+  if (classNameOf(volume) !== classNameOf(claim) && !isReservedFor(volume, claim))
+    return 'storageClassName does not match';
+  if (!hasAttributesOf(volume, claim)) return 'volumeAttributesClassName does not match';
   const modeOf = ({ spec }: PersistentVolume | PersistentVolumeClaim) => spec?.volumeMode ?? 'Filesystem';
   if (modeOf(volume) !== modeOf(claim)) return 'incompatible volumeMode';
   const modes = volume.spec?.accessModes ?? [];
   if (claim.spec?.accessModes?.some((mode) => !modes.includes(mode))) return 'incompatible accessMode';
   return undefined;
+}
+
+/** The local provisioner stands in for any driver, but only a CSI volume can name a VolumeAttributesClass. */
+function hasAttributesOf({ metadata, spec }: PersistentVolume, claim: PersistentVolumeClaim): boolean {
+  if (metadata.annotations?.[volumeAnnotations.provisionedBy] === localPathProvisioner) return true;
+  return (spec?.volumeAttributesClassName ?? '') === (claim.spec?.volumeAttributesClassName ?? '');
 }

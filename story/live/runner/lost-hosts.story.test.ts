@@ -39,6 +39,17 @@ test('a host that dies is a caveat of the verdict, and a fault in the trace', ()
   expect(seconds).toBeCloseTo(70, 0);
 });
 
+test.each(['b', 'c'])('a story goes on without control host %s of three', (host) => {
+  const replicas = '{ etcd: 3, kube-apiserver: 3, kube-scheduler: 3, kube-controller-manager: 3 }';
+  const story = storyOf(
+    `cluster: { controlPlane: ${replicas} }\nend: 2m\nexpect: [{ nodes: { status: Ready, count: 2 } }]`,
+  );
+  const site = new VirtualSite(clusterSpecOf(story.story));
+  site.at(5_000, () => site.kill(host));
+  const { stop, passed } = site.play(story);
+  expect({ stop, passed }).toEqual({ stop: undefined, passed: true });
+});
+
 test('a crash has had its effect, although its host dies before it can say so', () => {
   const site = newSite();
   site.at(5_000, () => site.kill('b'));

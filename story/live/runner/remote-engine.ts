@@ -170,7 +170,8 @@ export class RemoteEngine extends Engine {
       return entries && { entries: new Map(entries) };
     };
     const selfWith = (state: object) => ({ state }) as Self<unknown, unknown>;
-    if (kind === 'etcd') return selfWith({ store: { mvcc: this.#mirror.storeOf(address) } });
+    // A member on a lost host has not ended. Its store stays as it was last seen.
+    if (/\.master\.etcd\.\d+$/.test(address)) return selfWith({ store: { mvcc: this.#mirror.storeOf(address) } });
     if (kind === 'traffic') return selfWith(this.#mirror.flowOf(address));
     if (kind === 'kube-apiserver') return selfWith({ caches: { get: cacheOf } });
     throw new StoryError(`the state of ${address} cannot be read on a live cluster`);

@@ -204,6 +204,7 @@ function summaryLines(
     const places = uncountedGaps === 1 ? 'one place' : `${uncountedGaps} places`;
     lines.push(`an unknown number of records is missing in ${places}, which the file marks`);
   }
-  if (unordered > 0) lines.push(`${unordered} messages are recorded as received, but not as sent`);
+  if (unordered > 0)
+    lines.push(`${unordered} ${unordered === 1 ? 'message is' : 'messages are'} recorded as received, but not as sent`);
   return lines;
 }

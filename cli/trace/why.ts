@@ -96,8 +96,10 @@ export const command = defineCommand({
         const first = printWholeRun(failed, run, needsCopy ? () => reconstruct(path, rawArgs) : undefined, args);
         // The numbers of another run are not those of the recorded requests.
         const isRecorded = played?.note === undefined || given.header?.level === 'inputs';
-        if (first !== undefined && isRecorded)
+        if (first !== undefined && isRecorded) {
           printLine(`Follow one: troupe trace why ${shellQuote(path)} --request ${first}`);
+          printLine(`See it in a browser: troupe trace view ${shellQuote(path)} incident/1`);
+        }
       }
       const missing = missingLines(path, given);
       for (const line of missing) printNote(line);

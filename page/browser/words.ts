@@ -89,6 +89,10 @@ export function describeRole(role: string): string {
   return roleWords[role] ?? role.replace(/([a-z])([A-Z])/g, (_, a: string, b: string) => `${a} ${b.toLowerCase()}`);
 }
 
+export function isOut(role: string): boolean {
+  return role === 'dead' || role === 'paused' || role === 'silent';
+}
+
 export function leads(role: string): boolean {
   return role === 'leader' || role === 'leading';
 }

@@ -17,7 +17,10 @@ const sameActMs = 5_500;
 
 /** Returns the episode of a sentence that was said at a time. The objects must be known up to then. */
 export function episodeSubject(atMs: number, sentence: string, objects: RunObjects): DiagramSubject {
-  const named = topicsNamed(sentence, objects);
+  const outage = objects.outages.findLast(
+    (one) => one.atMs <= atMs + sameMomentMs && one.words.some((words) => sentence.includes(words)),
+  );
+  const named = outage?.topics ?? topicsNamed(sentence, objects);
   const earlier = objects.acts.filter((act) => act.atMs <= atMs + sameMomentMs);
   const meant = named.length > 0 ? named : lastOf(earlier, sameMomentMs).map(({ topic }) => topic);
   const first = new Set(meant.flatMap((topic) => standIns(topic, atMs, objects)));

@@ -24,7 +24,7 @@ import { episodeSubject } from './episode.ts';
 import { sentenceOfEvent } from './event-words.ts';
 import { chooseOverview } from './overview.ts';
 import { isMessage, type RunEvent } from './run-event.ts';
-import { RunObjects } from './run-objects.ts';
+import { type HostOutage, RunObjects } from './run-objects.ts';
 import { callSubject } from './served-call.ts';
 import { finishAtOnce, finishWithPauses, inSlices, type SlicedWork } from './sliced-work.ts';
 import { StateHistory } from './state-history.ts';
@@ -58,8 +58,9 @@ export class RunDiagrams {
     this.states = new StateHistory(source);
   }
 
-  /** Sets the objects that are older than the records. */
-  openWith(objects: readonly KeyValue[]): void {
+  /** Sets the objects that are older than the records, and the outages of hosts, which have no records. */
+  openWith(objects: readonly KeyValue[], outages: readonly HostOutage[] = []): void {
+    this.#objects.outages = outages;
     this.#opening = objects;
     this.places.addObjects(objects);
     this.#objects.openWith(objects);

@@ -23,6 +23,14 @@ export interface ObjectMoment {
   readonly topic: string;
 }
 
+/** An outage of real machines, with the nodes and components that ran there. */
+export interface HostOutage {
+  readonly atMs: number;
+  /** The words for its beginning and its end. */
+  readonly words: readonly string[];
+  readonly topics: readonly string[];
+}
+
 /** Dropped messages are one fault until there have been none for this many ms. */
 const lossEndsMs = 30_000;
 
@@ -37,6 +45,7 @@ export class RunObjects {
   readonly acts: ObjectMoment[] = [];
   /** By Service, the pods that have entered or left its endpoints. */
   readonly endpointChanges = new Map<string, ObjectMoment[]>();
+  outages: readonly HostOutage[] = [];
   /** Grows with each new tie. */
   tieCount = 0;
   readonly #ties = new Map<string, Map<string, ObjectTie>>();
@@ -47,6 +56,7 @@ export class RunObjects {
   readonly #lastLossMs = new Map<string, number>();
   readonly #places: ActorPlaces;
   readonly #beginMs: number;
+  #begunOutages = 0;
 
   constructor(places: ActorPlaces, beginMs: number) {
     this.#places = places;
@@ -61,6 +71,7 @@ export class RunObjects {
 
   handleRecord(record: TraceRecord): void {
     const atMs = record.clockMs - this.#beginMs;
+    this.#beginOutages(atMs);
     if (record.what === 'message.delivered') {
       const { message, receiver } = record;
       if (message.type === 'key.changed')
@@ -89,6 +100,14 @@ export class RunObjects {
     if (address.endsWith('.kubelet')) return `nodes ${nodeOf(address)}`;
     const component = /\.master\.([^.]+)\.\d+(?:\.leader-election)?$/.exec(address)?.[1];
     return component === undefined ? '' : `component ${component}`;
+  }
+
+  #beginOutages(untilMs: number): void {
+    for (; this.#begunOutages < this.outages.length; this.#begunOutages++) {
+      const { atMs, topics } = this.outages[this.#begunOutages]!;
+      if (atMs > untilMs) return;
+      for (const topic of topics) this.#addAct(topic, atMs);
+    }
   }
 
   #addAct(topic: string, atMs: number): void {

@@ -3,11 +3,12 @@
 import { RecordIndex } from '../../replay/walk/record-index.ts';
 import { sharedBits } from '../../replay/walk/replayed-actor.ts';
 import type { TraceIndex } from '../../trace/format/trace-index.ts';
-import { outlineOf } from '../../trace/outline/trace-outline.ts';
+import { outlineOf, type TraceOutline } from '../../trace/outline/trace-outline.ts';
 import type { TraceRecords } from '../../trace/trace-range.ts';
 import type { DiagramSource, RecordSequence } from './diagram-source.ts';
 import { replayStates } from './replayed-states.ts';
 import { RunDiagrams } from './run-diagrams.ts';
+import type { HostOutage } from './run-objects.ts';
 
 /** Opens the diagrams of a trace that has messages. */
 export function diagramsOfTrace(trace: TraceRecords, failure?: DiagramSource['failure']): RunDiagrams {
@@ -19,8 +20,21 @@ export function diagramsOfTrace(trace: TraceRecords, failure?: DiagramSource['fa
     ...(failure !== undefined && { failure }),
     caveats: header?.leavesOutPackets ? ['Flight recorders keep no packets between pods.'] : [],
   });
-  if (header?.source === 'hosts') diagrams.openWith(outlineOf(trace).openingObjects);
+  if (header?.source === 'hosts') {
+    const outline = outlineOf(trace);
+    diagrams.openWith(outline.openingObjects, outagesOf(outline, header.epochMs));
+  }
   return diagrams;
+}
+
+function outagesOf({ hostFaults, hosts }: TraceOutline, beginMs: number): HostOutage[] {
+  return hostFaults.map(({ what, ending, fromMs, absences }) => {
+    const topics = absences.flatMap(({ host }) => {
+      const { nodes, replicas } = hosts.partOf(host);
+      return [...nodes.map((node) => `nodes ${node}`), ...replicas.map((one) => `component ${one.split('.')[1]}`)];
+    });
+    return { atMs: Math.max(0, fromMs - beginMs), words: [what, ending], topics };
+  });
 }
 
 class TraceSequence implements RecordSequence {

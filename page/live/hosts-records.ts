@@ -7,6 +7,7 @@ import { ClockEstimate } from '../../deploy/recording/clock-estimate.ts';
 import { openTraceStream } from '../../deploy/recording/trace-stream.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { CausalMerge } from '../../trace/hosts/causal-merge.ts';
+import { lossReasons } from '../../trace/hosts/loss-reasons.ts';
 import { ReceivedBlocks } from '../../trace/hosts/received-blocks.ts';
 import {
   blockPattern,
@@ -75,7 +76,7 @@ export class HostsRecords {
       if (names.includes(name)) continue;
       this.#clocks.delete(name);
       this.#reached.delete(name);
-      this.#merge.add(name, this.#received.handleLostHost(name, 'the host is gone'));
+      this.#merge.add(name, this.#received.handleLostHost(name, lossReasons.gone));
       this.#merge.end(name);
     }
     this.#tell();

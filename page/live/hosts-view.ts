@@ -3,6 +3,7 @@
 import type { ListedActor } from '../../deploy/hosts/actor-list.ts';
 import type { ClusterDocument } from '../../deploy/hosts/cluster-document.ts';
 import type { ActorActivities } from '../../deploy/hosts/followed-actors.ts';
+import type { PlacedActor } from '../../deploy/hosts/query-hosts.ts';
 import type { Slowdown } from '../../deploy/hosts/speed-meter.ts';
 import type { ActivitySource, LoggedActivity } from '../../engine/activity-log.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
@@ -56,11 +57,14 @@ export class HostsView {
   begin(
     objects: readonly KeyValue[],
     faults: readonly FaultCommand[],
-    actors: readonly ListedActor[],
+    actors: readonly PlacedActor[],
     now: number,
   ): void {
     this.#watcher.begin(now);
-    for (const { address } of actors) this.#watcher.setProcess(address, true, now);
+    for (const { address, host } of actors) {
+      this.#watcher.setProcess(address, true, now);
+      this.#watcher.hostReplicas.add(address, host, now);
+    }
     this.#hasBegun = true;
     this.setStates(actors);
     for (const object of objects) this.#watcher.handleStored(object, now);
@@ -73,6 +77,8 @@ export class HostsView {
   add(records: readonly TraceRecord[], reachedMs: number): void {
     if (!this.#hasBegun) return;
     watchRecords(records, this.#recorders);
+    // A host that is back may be in the same states as before.
+    if (records.some(({ what }) => what === 'host.begun' || what === 'records.lost')) this.#states.clear();
     this.#tellNews(reachedMs);
   }
 

@@ -6,6 +6,7 @@ import type { PreparedStory } from '../../story/prepared-story.ts';
 import { clusterSpecOf } from '../../story/story-cluster.ts';
 import type { TimelineLine } from '../../story/timeline/timeline-grouping.ts';
 import { CausalMerge } from '../../trace/hosts/causal-merge.ts';
+import { lossReasons } from '../../trace/hosts/loss-reasons.ts';
 import { type PublishedBlock, ReceivedBlocks } from '../../trace/hosts/received-blocks.ts';
 import { LiveDiagrams } from '../diagram/live-diagrams.ts';
 import { watchRecords } from '../recorded/watch-trace.ts';
@@ -76,6 +77,7 @@ export class LiveStoryPage {
 
   /** Stops waiting for a host, until it sends blocks again. */
   loseHost(host: string): void {
+    this.#merge.add(host, this.#received.handleLostHost(host, lossReasons.gone));
     this.#merge.end(host);
     this.#reached.delete(host);
   }

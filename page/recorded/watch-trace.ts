@@ -12,8 +12,8 @@ import { stallIn } from '../../trace/stall-watch.ts';
 import type { RunSentences } from '../watch/run-sentences.ts';
 import type { RunWatcher } from '../watch/run-watcher.ts';
 
-/** A recorder that may need the records of faults themselves. */
-export type RecordWatcher = Recorder & Partial<Pick<RunWatcher, 'handleFaultRecord'>>;
+/** A recorder that may need the records of faults and of hosts themselves. */
+export type RecordWatcher = Recorder & Partial<Pick<RunWatcher, 'handleFaultRecord' | 'handleHostRecord'>>;
 
 /** Feeds the records of a trace to the watcher of a page, after what the trace opens with. */
 export class TraceFeed {
@@ -59,7 +59,11 @@ export class TraceFeed {
 
 /** Calls the hooks of some recorders for each record. Times are those of the common clock. */
 export function watchRecords(records: Iterable<TraceRecord>, recorders: readonly RecordWatcher[]): void {
-  for (const record of records) for (const recorder of recorders) callHook(recorder, record);
+  for (const record of records)
+    for (const recorder of recorders) {
+      callHook(recorder, record);
+      if (record.host !== '') recorder.handleHostRecord?.(record);
+    }
 }
 
 function callHook(recorder: RecordWatcher, record: TraceRecord): void {

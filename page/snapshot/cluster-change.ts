@@ -101,7 +101,7 @@ export interface ShownReplica {
   /** As in addresses: `etcd`, `apiserver`, `scheduler`, `controller-manager`, `dns`, `metrics-server`. */
   readonly component: string;
   readonly index: number;
-  /** Its role in a word: `leader`, `standby`, `serving`; `dead` where no process runs. */
+  /** Its role in a word: `leader`, `standby`, `serving`; `dead` where no process runs, `silent` if its host is gone. */
   readonly role: string;
   /** Since when it has this role, in ms since the start; absent where that was before the page was opened. */
   readonly sinceMs?: number;
@@ -212,3 +212,6 @@ export function packPod({ id, namespace, name, node, health, runs, status, group
 export function unpackPodState(state: number): Pick<ShownPod, 'health' | 'runs'> {
   return { health: podHealths[state % runsBit] ?? 'starting', runs: state >= runsBit };
 }
+
+/** The role of a replica whose state the records do not have. */
+export const unknownRole = 'running';

@@ -12,6 +12,7 @@ import type {
   NameResolve,
   NameResolved,
   Packet,
+  PacketForward,
   SocketAddress,
 } from '../../protocol/messages/network.ts';
 import type { RequestAbandon } from '../../protocol/messages/traffic.ts';
@@ -163,6 +164,12 @@ export class RequestCounter {
     if (pending === undefined) return;
     pending.lostOn = way.flatMap((address) => nodeOf(address) ?? []);
     pending.node = pending.lostOn.at(-1) ?? pending.node;
+  }
+
+  /** Opens the request of a packet that its client has just sent. */
+  expectAnswer({ from, body: packet }: PacketForward, sentMs: number): void {
+    if (from === packet.origin && beginsRequest(packet) && this.#pending.find(packet) === undefined)
+      this.#begin(packet, sentMs);
   }
 
   /** Handles a packet that was lost for good. */

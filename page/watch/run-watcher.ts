@@ -12,11 +12,12 @@ import type { PacketForward } from '../../protocol/messages/network.ts';
 import type { FastForwardSwitched, SendFailed } from '../../protocol/messages/system.ts';
 import type { EndpointSlice, KubernetesEvent, KubernetesObject, Node, Pod, Service } from '../../protocol/objects.ts';
 import { nodeAddress, nodeOf, podAddress, unescapeToken } from '../../protocol/subjects.ts';
-import type { FaultRecorded, InputEntered } from '../../protocol/trace/records.ts';
+import type { FaultRecorded, InputEntered, TraceRecord } from '../../protocol/trace/records.ts';
 import { slicesResource } from '../../story/play/cluster-view.ts';
 import type { HostFault } from '../../trace/outline/outage.ts';
 import type { ShownPod, TrackLine } from '../snapshot/cluster-change.ts';
 import { ChangeCollector, type ChangeSink } from './change-collector.ts';
+import { HostReplicas } from './host-replicas.ts';
 import { PlacedMessageCounter } from './message-counter.ts';
 import { type NodeUseReader, nodeUseReader } from './node-use.ts';
 import { reasonResources, WatchedReasons } from './reasons/watched-reasons.ts';
@@ -83,6 +84,10 @@ export class RunWatcher implements Recorder {
   readonly #pods: WatchedPods;
   readonly #nodes: WatchedNodes;
   readonly #replicas: WatchedReplicas;
+  readonly hostReplicas = new HostReplicas((address, role, atMs) => {
+    this.#moveTo(atMs);
+    this.#replicas.infer(address, role);
+  });
   readonly #reasons: WatchedReasons;
   readonly #requests = new RequestCounter({
     podOf: (client) => this.#podOf(client),
@@ -291,6 +296,13 @@ export class RunWatcher implements Recorder {
       this.pause(command.args[0], command.args[1], record.clockMs);
     if (record.what === 'fault.told' || command?.do === 'tellFault') this.#moveTo(record.clockMs);
     this.#faults.handleRecord(record);
+  }
+
+  /** Handles the record of a host, after the hooks. A packet to a host that is gone neither arrives nor is dropped. */
+  handleHostRecord(record: TraceRecord): void {
+    this.hostReplicas.handleRecord(record);
+    if (record.what === 'message.sent' && record.message.type === 'packet.forward')
+      this.#requests.expectAnswer(record.message as unknown as PacketForward, record.clockMs - this.#epochMs);
   }
 
   /** Adds what is going to happen to the hosts of a trace. Each fault is shown when its time has come. */

@@ -3,6 +3,7 @@
 import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import { regionsOf } from '../../lab/runs/tracks/state-regions.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import { unknownRole } from '../snapshot/cluster-change.ts';
 import type { ChangeCollector } from './change-collector.ts';
 
 /** Matches the address of a replica itself. */
@@ -71,6 +72,14 @@ export class WatchedReplicas {
     if (replica.pausedUntilMs === undefined) this.#setRole(address, replica, roleOf(state));
   }
 
+  /** Sets a role that is known without the replica's state. */
+  infer(address: string, role: string): void {
+    const replica = this.#replicas.get(address);
+    if (replica === undefined || replica.role === role || replica.role === 'dead') return;
+    replica.state = role;
+    if (replica.pausedUntilMs === undefined) this.#setRole(address, replica, role);
+  }
+
   /** Handles a pause of a process until a time in ms since the start, or its end at that time. */
   pause(address: string, untilMs: number): void {
     const replica = this.#replicas.get(address);
@@ -98,7 +107,8 @@ export class WatchedReplicas {
     // An add-on need not elect a leader.
     if (this.#addons.some(({ token }) => token === component) && roles.some(({ role }) => role !== 'dead'))
       return undefined;
-    return roles.length === 0 ? undefined : roles.some(({ role }) => role === 'leader' || role === 'leading');
+    if (roles.some(({ role }) => role === 'leader' || role === 'leading')) return true;
+    return roles.length === 0 || roles.some(({ role }) => role === unknownRole) ? undefined : false;
   }
 
   #setRole(address: string, replica: WatchedReplica, role: string): void {

@@ -2,8 +2,9 @@
 
 import { listWords } from '../../../protocol/text/lists.ts';
 import type { ShownNode, ShownReplica } from '../../snapshot/cluster-change.ts';
+import { unknownRole } from '../../snapshot/cluster-change.ts';
 import { addonAt } from '../shown-addons.ts';
-import { byName, formatCount, leads, programs, shortenList } from '../words.ts';
+import { byName, formatCount, isOut, leads, programs, shortenList } from '../words.ts';
 import { describeFailures, failsOn } from './failing-requests.ts';
 import { countHomeless, type DescribedCluster, describeUnreadyPods } from './unready-pods.ts';
 
@@ -47,7 +48,7 @@ function replicasOf({ replicas }: DescribedCluster, component: string): ShownRep
 }
 
 function works({ role }: ShownReplica): boolean {
-  return role !== 'dead' && role !== 'paused';
+  return !isOut(role);
 }
 
 function describeEtcd(cluster: DescribedCluster, atMs: number): string | undefined {
@@ -68,8 +69,8 @@ function leaderlessMs(replicas: readonly ShownReplica[], atMs: number): number |
   // An add-on need not elect a leader.
   if (replicas.length === 0 || replicas.some(({ role, address }) => leads(role) || addonAt(address))) return undefined;
   const passedMs = atMs - Math.max(...replicas.map(({ sinceMs = Number.NEGATIVE_INFINITY }) => sinceMs));
-  const isNew = replicas.some(({ role }) => role === 'starting');
-  return passedMs < electionMs || isNew ? undefined : passedMs;
+  const isOpen = replicas.some(({ role }) => role === 'starting' || role === unknownRole);
+  return passedMs < electionMs || isOpen ? undefined : passedMs;
 }
 
 function describeApiServers(cluster: DescribedCluster): string | undefined {

@@ -3,7 +3,7 @@
 import type { ShownReplica } from '../../snapshot/cluster-change.ts';
 import { isOutside } from '../shown-addons.ts';
 import { playhead, select, selection, shownMs, snapshotVersion } from '../viewer.ts';
-import { byName, describeRole, formatCount, leads, programs } from '../words.ts';
+import { byName, describeRole, formatCount, isOut, leads, programs } from '../words.ts';
 
 /** Draws everything above the nodes. */
 export function ControlPlane() {
@@ -43,8 +43,7 @@ function Replica({ replica, name, children }: { replica: ShownReplica; name: str
   const { address, role } = replica;
   const selected = selection.value;
   const isSelected = selected?.is === 'replica' && selected.address === address;
-  const state =
-    role === 'dead' || role === 'paused' ? 'dead' : leads(role) ? 'leads' : role === 'starting' ? 'waiting' : '';
+  const state = isOut(role) ? 'dead' : leads(role) ? 'leads' : role === 'starting' ? 'waiting' : '';
   return (
     <button
       type="button"

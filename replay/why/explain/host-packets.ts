@@ -2,6 +2,7 @@
 
 import { nodeOf } from '../../../protocol/subjects.ts';
 import { keepsActors } from '../../../trace/outline/host-log.ts';
+import type { PodCourse } from '../facts/object-courses.ts';
 import type { HostOutageEvent } from '../facts/outside-events.ts';
 import { uidOf } from '../facts/process-courses.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
@@ -9,6 +10,7 @@ import type { Hop, Try } from '../facts/try-log.ts';
 import { explainEvent } from './edits.ts';
 import { chain, detail, type Explanation, formatRough, nameOf, say } from './explanation.ts';
 import { explainAbsence, outageAt } from './host-outages.ts';
+import { routed } from './routes.ts';
 
 const transitMsOf = ({ atMs, arrivedMs }: Hop, { endedMs }: Try) => Math.min(arrivedMs ?? endedMs, endedMs) - atMs;
 
@@ -37,7 +39,9 @@ export function explainAbsentHost(facts: RunFacts, tried: Try, subject: string):
     if (event === undefined || (!isHeldUp && couldAnswer(event, endedMs, isBetweenHosts(facts, hop)))) continue;
     const reached = isHeldUp || hop.arrivedMs === undefined ? hop.from : hop.to;
     const went = detail(`${subject} was last seen at ${placeOf(facts, reached)}.`);
-    return chain(went, explainAbsence(facts, event, describeEnd(facts, address, hop)));
+    const harm = chain(went, explainAbsence(facts, event, describeEnd(facts, address, hop)));
+    const pod = address === hop.to && address !== tried.client ? podAtEnd(facts, address, hop) : undefined;
+    return pod === undefined || keepsActors(event) ? harm : routed(facts, tried, pod, harm);
   }
   return undefined;
 }
@@ -58,8 +62,13 @@ function describeEnd(facts: RunFacts, address: string, hop: Hop): string {
       .nameOf(address)
       .replace(/^the /, 'The ')
       .replace(/^(?!The )/, 'The client ');
+  const pod = podAtEnd(facts, address, hop);
+  return pod === undefined ? `The node ${node}` : `${nameOf(pod)} on ${node}`;
+}
+
+function podAtEnd(facts: RunFacts, address: string, hop: Hop): PodCourse | undefined {
   const pod = facts.objects.pods.get(uidOf(address)) ?? facts.objects.podAt(hop.ip, hop.atMs);
-  return pod?.pod.spec?.nodeName === node ? `${nameOf(pod)} on ${node}` : `The node ${node}`;
+  return pod?.pod.spec?.nodeName === nodeOf(address) ? pod : undefined;
 }
 
 /** How long a host needs after an outage, in ms: to start its nodes and pods again, or only to read what has queued up. */

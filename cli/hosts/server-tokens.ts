@@ -56,7 +56,7 @@ export class ServerTokens {
     for (const warning of warnings) warn(warning);
     for (const line of paragraphs.flatMap((paragraph) => ['', paragraph])) advise(line);
     advise('');
-    advise('troupe cluster token makes tokens for control hosts, lab workers and operators.');
+    advise('troupe cluster token makes tokens for control hosts, lab workers, operators and add-ons.');
     if (members < serversWanted)
       advise('The cluster needs this machine. One with --control-plane 3 survives the loss of any.');
     advise('');

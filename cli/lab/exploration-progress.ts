@@ -106,10 +106,10 @@ export class ExplorationProgress {
     const spentMs = performance.now() - this.#beganAt;
     const leftMs = runs === undefined ? forMs - spentMs : (spentMs / this.runs) * (runs - this.runs);
     return [
-      `${this.runs} runs`,
+      plural(this.runs, 'run', 'runs'),
       `${countTransitions(coverage)} transitions`,
-      `${kept} stories kept`,
-      `${findings.all.length} distinct failures`,
+      `${plural(kept, 'story', 'stories')} kept`,
+      plural(findings.all.length, 'distinct failure', 'distinct failures'),
       `${humanDuration(Math.max(0, leftMs))} left`,
     ].join(', ');
   }

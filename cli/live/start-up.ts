@@ -98,7 +98,9 @@ export async function waitForNodes(
   const onProgress = (ready: number) => {
     onReady(ready);
     const isLast = ready === names.length;
-    if (!isLast && performance.now() - reportedAt < progressIntervalMs) return;
+    // A start of ten minutes should not print 600 lines.
+    const intervalMs = Math.max(progressIntervalMs, (reportedAt - began) / 5);
+    if (!isLast && performance.now() - reportedAt < intervalMs) return;
     reportedAt = performance.now();
     print(`nodes ready ${ready}/${names.length}${isLast ? `  after ${seconds()}` : ''}`);
   };

@@ -83,7 +83,7 @@ async function findSmallest(
     jobs,
     isWatched,
     signal,
-    onProgress: ({ trials }) => onProgress(`shrinking seed ${seed}: ${trials} runs, at most ${budget}`),
+    onProgress: ({ trials }) => onProgress(`shrinking seed ${seed}: run ${trials} of at most ${budget}`),
   });
   if (found === undefined) return undefined;
   const { text, reduction, isCutShort, trial } = found;

@@ -91,9 +91,6 @@ const generate: CommandTable = {
 
 /** `troupe` itself, with its commands under the headings of its help. */
 export const rootCommand: FoundCommand = rootOf({
-  'check an application': {
-    check: { summary: 'Finds the weakest point of your manifests, and tries fixes', load: () => import('./check.ts') },
-  },
   'launch a cluster': {
     run: { summary: 'Runs a story or manifests in virtual time and checks the result', load: () => import('./run.ts') },
     up: { summary: 'Starts a live cluster for kubectl', load: () => import('./up.ts') },
@@ -125,6 +122,9 @@ export const rootCommand: FoundCommand = rootOf({
       parts: lab,
     },
     test: { summary: 'Tests your own controller', description: 'Tests your own controller or operator.', parts: test },
+  },
+  'check an application': {
+    check: { summary: 'Finds the weakest point of your manifests, and tries fixes', load: () => import('./check.ts') },
   },
   'set up': {
     init: { summary: 'Writes a first story, or the story of your own outage', load: () => import('./init.ts') },

@@ -30,9 +30,9 @@ export function helpOf(found: FoundCommand): string {
 function overview(byJob: Readonly<Record<string, CommandTable>>): string {
   const sections = Object.entries(byJob).map(([job, table]): HelpSection => [job, commandRows(table)]);
   return [
-    'Troupe runs Kubernetes clusters as statechart actors: live for kubectl, or in virtual time.',
+    'Troupe is a Kubernetes cluster played by statechart actors. Launch it, replay it, break it.',
     ...formatSections(sections),
-    'Usage: troupe COMMAND [options], troupe help COMMAND, troupe --version\nTry:   troupe check examples/shop/, troupe run guestbook',
+    'Usage: troupe COMMAND [options], troupe help COMMAND, troupe --version\nTry:   troupe up --page, troupe run guestbook',
   ].join('\n\n');
 }
 

@@ -27,7 +27,7 @@ const isSearched = (path: string) => !/^project\/(?!SECURITY)|-source\.md$|^inde
 
 export default defineConfig({
   title: 'Troupe',
-  description: 'Troupe simulates whole Kubernetes clusters, so that you see an outage before your users do.',
+  description: 'A Kubernetes cluster played by statechart actors: launch it, replay it, break it.',
   base,
   srcDir,
   metaChunk: true,

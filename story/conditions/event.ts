@@ -3,7 +3,7 @@
 import type { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import type { EventCondition } from '../format/condition-fields.ts';
-import { isAbout } from '../play/event-log.ts';
+import { objectTest } from '../play/event-log.ts';
 import { count, type FieldSchemas, objectSchema, textSchema } from '../schema/schema-builders.ts';
 import { describeComparison, findObjectName, parseComparison, satisfies } from '../value-formats.ts';
 import { isSingular, joinWords } from './counts.ts';
@@ -47,7 +47,8 @@ export const event: ConditionDefinition<EventCondition> = {
     const named = withKind(kinds, condition);
     const { about } = named;
     if (about === undefined || events.countOf(named) > 0) return undefined;
-    const hasExisted = census.some(({ kind, metadata }) => isAbout({ kind, name: metadata.name }, about));
+    const isMeant = objectTest(about);
+    const hasExisted = census.some(({ kind, metadata }) => isMeant({ kind, name: metadata.name }));
     return hasExisted ? undefined : `there never was a ${condition.about}`;
   },
 
@@ -63,7 +64,7 @@ export const event: ConditionDefinition<EventCondition> = {
   dependencies: () => timePassing(0),
 };
 
-/** Events name their objects by kind. */
+/** Returns a condition whose `about` names its object as Events do: by its kind. */
 function withKind(kinds: KindLookup, condition: EventCondition): EventCondition {
   const { about } = condition;
   const named = about?.split('/').length === 2 ? findObjectName(kinds, about) : undefined;

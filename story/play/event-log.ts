@@ -44,7 +44,7 @@ export class EventLog {
     for (const logged of this.logged.values()) {
       const { event } = logged;
       if (event.reason !== reason) continue;
-      if (about !== undefined && !isAbout(event.involvedObject, about)) continue;
+      if (about !== undefined && !objectTest(about)(event.involvedObject)) continue;
       if (message === undefined || event.message?.includes(message)) found.push(logged);
     }
     return found;
@@ -78,9 +78,9 @@ function occurrencesOf({ count, series }: Partial<KubernetesEvent>): number {
   return series?.count || count || 1;
 }
 
-/** Returns whether the object of an Event is `kind/name` (or `name`), where `*` stands for any text. */
-export function isAbout(involvedObject: KubernetesEvent['involvedObject'], about: string): boolean {
-  const name = involvedObject.name ?? '';
-  const qualifiedName = `${(involvedObject.kind ?? '').toLowerCase()}/${name}`;
-  return wildcardTest(about, 'i').test(about.includes('/') ? qualifiedName : name);
+/** Makes the test whether the object of an Event is `kind/name` (or `name`), where `*` stands for any text. */
+export function objectTest(about: string): (object: KubernetesEvent['involvedObject']) => boolean {
+  const pattern = wildcardTest(about, 'i');
+  const hasKind = about.includes('/');
+  return ({ kind, name }) => pattern.test(hasKind ? `${kind ?? ''}/${name ?? ''}` : (name ?? ''));
 }

@@ -8,6 +8,7 @@
  */
 
 import { randomInt } from 'node:crypto';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { isBundleSubject, unguessableNumber } from './host-routes.ts';
 
 /** NATS gives each probe to one member, so it takes several to find them all. */
@@ -50,7 +51,7 @@ export class GroupMembers {
 
   /** Returns the subject of the member that gets the next frame; undefined to let NATS choose. */
   choose(subject: string): string | undefined {
-    const group = this.#groupOf(subject);
+    const group = getOrCreate(this.#groups, subject, () => ({ members: new Map(), suspectUntil: 0, usedIn: 0 }));
     group.usedIn = Math.max(group.usedIn, this.#round);
     if (this.#round >= group.suspectUntil || group.members.size === 0) return undefined;
     return [...group.members.keys()][randomInt(group.members.size)];
@@ -97,11 +98,5 @@ export class GroupMembers {
     const numbers = Array.from({ length: count }, unguessableNumber);
     for (const number of numbers) this.#probes.set(number, { group, round: this.#round });
     for (const number of numbers) this.#probe(subject, `${this.#inbox}.${number}`);
-  }
-
-  #groupOf(subject: string): ProbedGroup {
-    const group = this.#groups.get(subject) ?? { members: new Map(), suspectUntil: 0, usedIn: 0 };
-    this.#groups.set(subject, group);
-    return group;
   }
 }

@@ -3,7 +3,7 @@
 import { seedOf, splitRandom } from '../../../engine/hash/random.ts';
 
 /** The mishaps, each with what it does to a machine. */
-export const mishapKinds = {
+const mishapKinds = {
   power: 'loses its power',
   silence: 'falls silent',
   kill: 'has its host killed',

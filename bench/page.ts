@@ -1,4 +1,4 @@
-/** What the live page costs its cluster: nothing while it is closed, and little while somebody looks at it. */
+/** What the live page costs its cluster while it is closed, and while it is open without a sequence diagram. */
 
 import { once } from 'node:events';
 import { WebSocket } from 'ws';

@@ -52,7 +52,7 @@ export function measureTroupe(
   options: readonly string[] = [],
   isHollow = false,
 ): Promise<PhaseCost[]> {
-  // KWOK sends them all.
+  // KWOK renews the Lease of each node, so hollow nodes have to as well.
   const renewals = isHollow ? ['--set', 'kubelet.send-all-renewals=true'] : [];
   const start = async () => {
     const server = await startServer(0, [...options, ...renewals], program);

@@ -131,7 +131,7 @@ export class ClusterInvariants implements RunObserver {
   addResults(outcome: RunOutcome): RunOutcome {
     const tried = [...this.checked.values()].filter((times) => times > 0).length;
     const violations = [...this.violations];
-    // A fault that lasts spares the run its wait for the cluster, but not this.
+    // Each kind of call must have succeeded, even if a lasting fault has kept the recovery from being checked.
     const untested = outcome.passed && violations.length === 0 ? this.clients.findUntested() : undefined;
     if (untested !== undefined)
       violations.push({ invariant: clientsTested.name, atMs: outcome.virtualMs, what: untested });

@@ -19,7 +19,7 @@ export function* untilNodesReady(context: RunContext): WaitGenerator {
     return node !== undefined && isNodeUp(node);
   };
   const registrationMs = cluster.nodes.filter(isHollow).length * registrationEveryMs;
-  // The last ones come up last, so most looks end at once.
+  // Nodes come up in order, so a search from the end usually stops at the first node that it tests.
   yield* untilTrue(
     context,
     () => cluster.nodes.findLast((one) => !isUp(one)) === undefined,

@@ -23,7 +23,7 @@ interface RoundTrips {
   inRow: number;
 }
 
-/** It is longer than a sync, and shorter than the time between two heartbeats. */
+/** The silence that ends a conversation. It is longer than a sync, and shorter than the time between two heartbeats. */
 const silenceMs = 30;
 const halfLifeMs = 500;
 const openerWeight = 1.5;

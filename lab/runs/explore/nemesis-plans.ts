@@ -37,7 +37,7 @@ interface Rhythm {
   readonly kinds: readonly number[];
 }
 
-/** The runs take turns. */
+/** The runs use these in turn. */
 const rhythms: readonly Rhythm[] = [
   // Each leader gets a little work done, while the one before it is still cut off.
   { awaits: ['write'], linger: [0, 0.05, 0.2, 0.5], rest: [0, 0, 0, 0.5], leaderShare: 0.9, kinds: [1, 1, 2] },

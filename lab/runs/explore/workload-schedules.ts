@@ -62,7 +62,10 @@ const usualHintShare = 0.4;
 const sweepShare = 0.6;
 /** The share of those runs that damage a file, if the story asks for that. They come before the sweep's share. */
 const damageShare = 0.5;
-/** Every so many runs have a nemesis: if members can form a majority, while classics are left and later, and otherwise. */
+/**
+ * One in so many runs has a nemesis. With three members or more, `early` applies while classics are left, and then
+ * `later`. Smaller systems get a nemesis only after their classics.
+ */
 const nemesisEvery = { early: 3, later: 2, withoutMajority: 10 };
 /** Other runs continue that of a nemesis only within its first faults. */
 const continuedFaults = 3;

@@ -108,7 +108,7 @@ export class ClientRuns {
     return [...this.runs.values()].map(find).find((what) => what !== undefined);
   }
 
-  /** A server whose address begins with the name of a pod is removed with that, as when the story scales down. */
+  /** A server whose address begins with the name of a pod is gone once that pod is, as when the story scales down. */
   #isGone(server: string): boolean {
     const [name = ''] = server.replace(/^\w+:\/\//, '').split(/[.:]/);
     return (

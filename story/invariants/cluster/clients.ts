@@ -44,7 +44,7 @@ export const clientsTested: Invariant = {
     return {
       missing() {
         if (clients.evidence !== undefined) checked();
-        // Clients that are not served are one finding.
+        // `clientsServed` already reports clients that are not served.
         return clients.findUnserved() === undefined ? clients.findUntested() : undefined;
       },
     };

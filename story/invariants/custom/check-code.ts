@@ -17,7 +17,9 @@ export interface CheckCode {
   readonly resources: Set<string>;
   /** The flows of traffic that it has read. */
   readonly flows: Set<string>;
+  /** Whether it has read `now`. */
   readsTime: boolean;
+  /** Whether its result can change without a write, since it has read the time or the traffic. */
   isTimed: boolean;
 }
 

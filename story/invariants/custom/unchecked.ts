@@ -38,7 +38,10 @@ function firstIfAll(gaps: Gaps): string | undefined {
   return gaps.includes(undefined) ? undefined : gaps[0];
 }
 
-/** Only what a function has read is known, not what it has selected. The readings of add-ons count as the time. */
+/**
+ * Only what a function has read is known, not what it has selected. One that reads the time always has something to
+ * check. That includes the invariants of add-ons, which read the time with each reading of their actors.
+ */
 function gapsOfCode({ resources, flows, readsTime }: CheckCode, evidence: Evidence): Gaps {
   if (readsTime) return [];
   return [

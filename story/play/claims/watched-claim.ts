@@ -69,7 +69,10 @@ export class WatchedClaim {
     return lostBy(this.context, this.condition, true);
   }
 
-  /** Returns why it has checked nothing in the whole run. A refused object is known without another evaluation. */
+  /**
+   * Returns why it has checked nothing in the whole run. It looks once more: an object that the API server has refused
+   * joins the census without a write, so the claim may not have been evaluated since.
+   */
   whyNeverChecked(): string | undefined {
     const holdsNow = this.latest.holds && this.watcher.counts;
     return this.unchecked !== undefined && holdsNow ? this.whyUncheckedNow() : this.unchecked;

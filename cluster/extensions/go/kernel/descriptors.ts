@@ -11,7 +11,7 @@ import type { FileTree } from './file-tree.ts';
 import type { Mappings } from './mappings.ts';
 
 export const descriptorsMax = 65_536;
-/** `TroupeSocket` of the overlay. */
+/** `TroupeSocket` of the overlay. The descriptors above it are those of connections within `RawConn.Read`. */
 export const socketDescriptor = 2 ** 30;
 /** `AT_FDCWD`. */
 export const workingDirectory = -100;

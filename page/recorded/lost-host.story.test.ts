@@ -17,7 +17,7 @@ import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import { ClusterSnapshot } from '../snapshot/cluster-snapshot.ts';
 import type { ShownDiagram } from '../snapshot/diagram-requests.ts';
 import { RunWatcher } from '../watch/run-watcher.ts';
-import { usualPatience } from '../watch/watched-nodes.ts';
+import { usualPatience } from './trace-page.ts';
 import { TraceFeed } from './watch-trace.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-lost-host-'));

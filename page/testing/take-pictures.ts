@@ -26,8 +26,14 @@ function troupe(...words: string[]): void {
 }
 
 /** Opens a file, at the moment after its `#`, waits until it shows something, and returns a picture. */
-async function takePicture(file: string, height: number, isReady: string, prepare: (page: Browser) => Promise<void>) {
-  const page = await Browser.open(1440, height, true);
+async function takePicture(
+  file: string,
+  width: number,
+  height: number,
+  isReady: string,
+  prepare: (page: Browser) => Promise<void>,
+) {
+  const page = await Browser.open(width, height, true);
   try {
     const [name = '', address = ''] = file.split('#');
     await page.goTo(`${pathToFileURL(join(folder, name)).href}#${address}`, isReady);
@@ -49,7 +55,8 @@ async function takePodLife(): Promise<Buffer> {
   troupe('run', 'life.yaml', '--seed', '1', '--quiet', '--record', 'run.troupe');
   troupe('export', 'run.troupe', '-o', 'run.html');
   const steps = `document.querySelector('.episode[aria-label*="kubectl delete"]')`;
-  return takePicture('run.html#at=30000', 1060, steps, async (page) => {
+  // In a narrower window, the lanes of the two containers are out of sight.
+  return takePicture('run.html#at=30000', 1760, 1490, steps, async (page) => {
     await page.evaluate(`${steps}.click()`);
     await page.waitFor('document.querySelector(".diagram-bar small").textContent.endsWith("hidden")');
   });
@@ -61,7 +68,7 @@ async function takeReport(): Promise<Buffer> {
     /```yaml\n(.*?)```/s.exec(readFileSync(join(root, 'docs', 'reference', 'report.md'), 'utf8')) ?? [];
   writeFileSync(join(folder, 'visitors.yaml'), story.replace('experiments/manifests', `${root}/experiments/manifests`));
   troupe('lab', 'run', 'visitors.yaml', '--seeds', '1..30', '--no-shrinking', '--report', 'visitors.html');
-  return takePicture('visitors.html', 1300, 'document.querySelector(".node") !== null', async () => {});
+  return takePicture('visitors.html', 1440, 1300, 'document.querySelector(".node") !== null', async () => {});
 }
 
 /** The graph of a shop whose Redis has no pods. */
@@ -71,6 +78,7 @@ async function takeGraph(): Promise<Buffer> {
   troupe('export', 'shop.troupe', '-o', 'shop.html');
   return takePicture(
     'shop.html#&at=35000&service=default/cart',
+    1440,
     680,
     'document.querySelector(".graph-card.is-failing")',
     async () => {},

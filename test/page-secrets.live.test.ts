@@ -1,12 +1,14 @@
-/** Goal: nothing that a served page is told has the value of a Secret, unless that is asked for. */
+/** Goal: nothing that a served page is told, and nothing in the page of a lab, has the value of a Secret, unless that is asked for. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { inflateRawSync } from 'node:zlib';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
+import { hasNatsServer, NatsServer } from '../engine/nats/testing/server.ts';
 import type { PageMessage } from '../page/snapshot/page-messages.ts';
 import { builtProgram } from './built.ts';
 
@@ -27,6 +29,7 @@ spec:
 const story =
   '{ name: leaky, cluster: { nodes: 1 }, story: [{ apply: all.yaml }], end: 20s, expect: [{ ready: all }] }';
 const password = new RegExp(`.{0,80}(plum-teapot|${btoa('plum-teapot-')})`, 'g');
+const podLog = '"log":["logged=';
 const polling = { timeout: 60_000, interval: 200 };
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-page-secrets-'));
@@ -38,6 +41,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 async function toldBy(command: string, ...awaited: string[]): Promise<string> {
   const child = spawn(process.execPath, [join(builtProgram(), 'cli/main.js'), ...command.split(' '), '--page'], {
     cwd: folder,
+    env: { ...process.env, XDG_STATE_HOME: folder },
   });
   const ended = once(child, 'exit');
   onTestFinished(async () => {
@@ -60,7 +64,7 @@ async function toldBy(command: string, ...awaited: string[]): Promise<string> {
   ];
   const findMissing = () => {
     for (const question of questions) socket.send(JSON.stringify(question));
-    return ['"log":["logged=', 'failed: refused ', ...awaited].filter((part) => !told.includes(part));
+    return ['failed: refused ', ...awaited].filter((part) => !told.includes(part));
   };
   await expect.poll(findMissing, polling).toEqual([]);
   socket.terminate();
@@ -71,11 +75,37 @@ test.each([
   ['run story.yaml', '"is":"verdict"'],
   ['up --nodes 1 --port 0 --kubeconfig kubeconfig --apply all.yaml', 'kind: Secret'],
 ])('the page of %s masks the password, and keeps the name of the pod', async (command, awaited) => {
-  const told = await toldBy(command, awaited);
+  const told = await toldBy(command, podLog, awaited);
   expect(told.match(password)).toBeNull();
   expect(told).toContain('postgres-0: readiness probe failed: refused (masked)');
 });
 
+test.skipIf(!hasNatsServer)('the page of a cluster on NATS masks a Secret that is older than the page', async () => {
+  const nats = await NatsServer.start({ jetstream: true });
+  onTestFinished(() => nats.dispose());
+  // The hosts record only while a page is open, so no record has the write of the Secret.
+  const told = await toldBy(
+    `up --nats ${nats.url} --name a --nodes 1 --port 0 --kubeconfig kubeconfig --apply all.yaml`,
+  );
+  expect(told.match(password)).toBeNull();
+  expect(told).toContain('failed: refused (masked)');
+});
+
+test('the page of a lab masks the password in its findings and in its runs', async () => {
+  const command = 'lab run story.yaml --seeds 1..1 --no-shrinking --report lab.html';
+  const main = join(builtProgram(), 'cli/main.js');
+  await once(spawn(process.execPath, [main, ...command.split(' ')], { cwd: folder, stdio: 'ignore' }), 'exit');
+  const html = readFileSync(join(folder, 'lab.html'), 'utf8');
+  const unpack = (name: string) =>
+    [...html.matchAll(new RegExp(`<script type="text/plain" data-${name}[^>]*>([^<]*)`, 'g'))]
+      .map(([, data = '']) => inflateRawSync(Buffer.from(data, 'base64')))
+      .join('\n');
+  expect(html).not.toContain('plum-teapot');
+  expect(unpack('').match(password)).toBeNull();
+  expect(unpack('report')).toContain('refused (masked)');
+  expect(unpack('run')).toContain('refused (masked)');
+});
+
 test('--page-show-secrets shows it', async () => {
-  expect(await toldBy('run story.yaml --page-show-secrets')).toContain('logged=plum-teapot-4711');
+  expect(await toldBy('run story.yaml --page-show-secrets', podLog)).toContain('logged=plum-teapot-4711');
 });

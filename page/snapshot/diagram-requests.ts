@@ -21,7 +21,7 @@ export interface DiagramRequest {
   readonly pinned?: readonly string[] | undefined;
   /** The keys of the folds that are open. */
   readonly opened?: readonly string[] | undefined;
-  /** Those of the run's add-ons. */
+  /** The words of the run's add-ons for their messages, waits and states. */
   readonly words?: ActorWords | undefined;
   /** Reads only some more of the records, and leaves out the states that take long to find. */
   readonly isQuick?: boolean | undefined;
@@ -118,7 +118,7 @@ export interface ShownDiagram {
   readonly caveats: readonly string[];
 }
 
-/** The state of an actor before and after a row. Both are undefined where they are not known. */
+/** The state of an actor before and after a row. `before` is undefined where it is not known. */
 export interface ActorTransition {
   readonly actor: ActorLane;
   readonly before: unknown;

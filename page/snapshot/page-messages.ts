@@ -33,7 +33,7 @@ export interface RunDescription {
 export interface ShownAddon {
   readonly file: string;
   readonly components: readonly ShownComponent[];
-  /** Those of all add-ons of the run. */
+  /** The words for messages, waits and states, of this and all other add-ons of the run. */
   readonly words?: ActorWords;
 }
 

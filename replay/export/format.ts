@@ -25,7 +25,7 @@ export interface ExportContext {
   /** Whether addresses or types were selected, and whether the causes or effects of a message were. */
   readonly isSelective?: boolean;
   readonly isCausal?: boolean;
-  /** Those of the run's add-ons. */
+  /** The words of the run's add-ons for their messages, waits and states. */
   readonly words?: ActorWords | undefined;
   /** Says what a request has done to an object, by the ID of the message. */
   readonly effectOf?: ((id: string) => string | undefined) | undefined;

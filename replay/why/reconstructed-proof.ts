@@ -28,7 +28,7 @@ export interface ReconstructedAnswer extends TestedAnswer {
     /** How many requests to the same targets failed in the incident's period. */
     readonly recorded: number;
     readonly reconstructed: number;
-    /** Nothing is proven without it. */
+    /** Whether the reconstruction has the failure too. If not, nothing is proven. */
     readonly hasFailure: boolean;
   };
 }
@@ -41,7 +41,7 @@ function hasFailure(recorded: number, reconstructed: number): boolean {
   return reconstructed > 0 && 2 * reconstructed >= recorded;
 }
 
-/** Returns a function that tests an incident of a trace, and throws ReplayDivergedError. */
+/** Returns a function that tests an incident of a trace. That function can throw ReplayDivergedError. */
 export function reconstructionTester(recorded: FailedRequests, { run, failed, leadMs }: Reconstruction) {
   const untilMs = (failed.all.at(-1)?.endedMs ?? 0) + 1000;
   const budget = new RerunBudget(new InputReruns(run, failed), untilMs, { isUnlimited: true });

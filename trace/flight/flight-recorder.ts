@@ -33,7 +33,7 @@ export interface RecordedHost {
   /** Returns the whole cluster as it is now. */
   readonly describe: () => Pick<TraceHeader, 'cluster' | 'seed'> & Pick<SegmentDescription, 'foundedAt' | 'hosts'>;
   readonly clock: Clock;
-  /** Of one of several hosts. */
+  /** Reports the host's notes on its machine and network. Absent for a cluster in one process. */
   readonly watchNotes?: WatchNotes;
   /** Called with problems, in words for people. */
   readonly warn: (line: string) => void;

@@ -76,7 +76,7 @@ export function runTrials(symptom: Symptom, budget: RerunBudget, { among, isBrie
 }
 
 /** Returns the rerun that has left out exactly these candidates, if it was played. */
-export function trialWithout(all: readonly CureTrial[], left: readonly CauseCandidate[]): CureTrial | undefined {
+function trialWithout(all: readonly CureTrial[], left: readonly CauseCandidate[]): CureTrial | undefined {
   return all.find(({ without }) => without.length === left.length && left.every((one) => without.includes(one)));
 }
 

@@ -137,7 +137,7 @@ export class OutsideEvents {
     });
     const period = periodOf(fault);
     const outage = this.#add({ kind: 'host', what: fault.what, momentMs: period.atMs, ...period });
-    // The last one that fits a time counts, and the first of a fault says the most.
+    // Readers take the last absence that covers a time. A fault lists its most specific one first.
     for (const absence of fault.absences.toReversed()) this.ofHosts.push({ ...absence, ...periodOf(absence), outage });
   }
 

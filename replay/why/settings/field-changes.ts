@@ -28,7 +28,7 @@ interface Field extends Pick<FieldChange, 'path' | 'names'> {
   readonly isOptional: boolean;
 }
 
-/** What says which object this is, and which program runs. With another, the question would be another. */
+/** The fields that say which object this is, and which program runs. They are never changed. */
 const identities = /^(apiVersion|kind|status|name|namespace|image|command|args|troupe\/.*|\$.*)$/;
 /** Without one of these, nothing would run. Only their fields are changed. */
 const essentials = /^(spec|metadata|template|containers|initContainers)$/;
@@ -97,7 +97,7 @@ function changesWithin(outer: Field, fields: JsonObject): FieldChange[] {
   return all.map((change) => (isDefault(change) ? { ...change, rank: rankOf(change) } : change));
 }
 
-/** Without a probe, nothing would notice the failure. Without its description, a program would be another. */
+/** Without a probe, nothing would notice the failure. Without its description, a different program would run. */
 function isEssential(key: string, value: unknown): boolean {
   return essentials.test(key) || key.endsWith('Probe') || (isJsonObject(value) && programAnnotation in value);
 }

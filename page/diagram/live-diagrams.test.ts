@@ -49,6 +49,25 @@ test('a forwarded message starts at the actor that forwards it', () => {
   expect(linesOf(draw(live))).toEqual(['message a>b', 'message b>c']);
 });
 
+// The first diagram used to be final, so a slow request seemed to get no answer.
+test('a followed request gets an answer that comes after its first diagram', () => {
+  const packet = (from: string, to: string, atMs: number, payload: object) => {
+    const body = { flow: 'a/1', exchange: 1, payload };
+    const message = { type: 'packet.forward', body, from, to, seq: 1, role: 0, causeFrom: '', sentAt: atMs };
+    return ['message.sent', 'message.delivered'].map(
+      (what) => ({ what, message, receiver: to, atMs, clockMs: atMs, host: '' }) as TraceRecord,
+    );
+  };
+  const live = new LiveDiagrams(0);
+  const subject = 'episode/0 a request to http://web';
+  live.add(packet('a', 'b', 0, { kind: 'request', method: 'GET', host: 'web', path: '/' }));
+  expect(draw(live, { subject }).caveats).toEqual(['No answer was recorded.']);
+  live.add(packet('b', 'a', 500, { kind: 'response', status: 200 }));
+  const answered = draw(live, { subject });
+  expect(linesOf(answered)).toEqual(['message a>b', 'message b>a']);
+  expect(answered.caveats).toEqual([]);
+});
+
 test('a diagram says that older records are forgotten', () => {
   const live = new LiveDiagrams(0, undefined, 2);
   live.add([1, 2, 3].map((seq) => record('delivered', seq, seq)));

@@ -92,7 +92,7 @@ export class RunDiagrams {
 
   *#answer(request: DiagramRequest): SlicedWork<DiagramAnswer> {
     const subject = request.subject.trim() || this.#firstSubject();
-    const found = yield* this.#eventsOf(subject, request.fromMs ?? 0);
+    const found = yield* this.#eventsOf(subject, request);
     const isKnown = request.row !== undefined && found.has(request.row);
     const isPartial = !isKnown && !(yield* this.#read(found, request.isQuick));
     if (request.row !== undefined) return { details: yield* this.#detailsOf(request, found) };
@@ -127,9 +127,12 @@ export class RunDiagrams {
     return parseSubject(text, this.#source, this.places, this.#objects);
   }
 
-  *#eventsOf(subject: string, fromMs: number): SlicedWork<SubjectEvents> {
-    const { beginMs } = this.#source;
+  *#eventsOf(subject: string, { fromMs = 0, isQuick }: DiagramRequest): SlicedWork<SubjectEvents> {
+    const { beginMs, records } = this.#source;
     const key = `${fromMs} ${subject}`;
+    const kept = this.#subjects.get(key);
+    // Quick answers build on each other, so they never start over.
+    if (!isQuick && kept?.subject.awaitsAnswer && kept.next < records.count) this.#subjects.delete(key);
     const found =
       this.#subjects.get(key) ?? new SubjectEvents(yield* this.#subjectOf(subject), this.#opening, beginMs, fromMs);
     this.#subjects.delete(key);

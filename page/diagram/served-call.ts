@@ -22,10 +22,14 @@ export function* callSubject(host: string, fromMs: number, source: DiagramSource
   let first: { client: string; exchange: string; effects: CausedEvents; title: string } | undefined;
   let endMs = Number.POSITIVE_INFINITY;
   let isEnded = false;
+  let isOverdue = false;
   let isShared = false;
   yield* inSlices(
     source.records.from(0),
-    ({ record }) => isEnded || record.clockMs > endMs,
+    ({ record }) => {
+      isOverdue = record.clockMs > endMs;
+      return isEnded || isOverdue;
+    },
     ({ record }) => {
       const isEffect = first?.effects.has(record);
       const message = messageOf(record);
@@ -67,6 +71,7 @@ export function* callSubject(host: string, fromMs: number, source: DiagramSource
     is: 'call',
     title: first.title,
     has: (record) => ids.has(eventIdOf(record) ?? ''),
+    awaitsAnswer: !isEnded && !isOverdue,
     caveat: isEnded ? shared : 'No answer was recorded.',
   };
 }

@@ -28,6 +28,8 @@ export interface DiagramSubject {
   /** Returns whether a topic names one of its objects, and not one that only refers to them. */
   readonly isTopic?: (topic: string) => boolean;
   readonly wantsOnlyLost?: boolean;
+  /** Set for a request whose answer may still come. It must be looked up again when there are more records. */
+  readonly awaitsAnswer?: boolean;
   /** The ID of the message whose causes or effects it is. */
   readonly root?: string;
   /** The time that an episode covers, and the subject of the episode that ends it. */

@@ -91,8 +91,8 @@ test.skipIf(!hasNatsServer)('the page of a cluster on NATS masks a Secret that i
   expect(told).toContain('failed: refused (masked)');
 });
 
-test('the page of a lab masks the password in its findings and in its runs', async () => {
-  const command = 'lab run story.yaml --seeds 1..1 --no-shrinking --report lab.html';
+test('the reports of a lab mask the password in their findings and in their runs', async () => {
+  const command = 'lab run story.yaml --seeds 1..1 --no-shrink --report lab.html --report lab.json';
   const main = join(builtProgram(), 'cli/main.js');
   await once(spawn(process.execPath, [main, ...command.split(' ')], { cwd: folder, stdio: 'ignore' }), 'exit');
   const html = readFileSync(join(folder, 'lab.html'), 'utf8');
@@ -100,6 +100,7 @@ test('the page of a lab masks the password in its findings and in its runs', asy
     [...html.matchAll(new RegExp(`<script type="text/plain" data-${name}[^>]*>([^<]*)`, 'g'))]
       .map(([, data = '']) => inflateRawSync(Buffer.from(data, 'base64')))
       .join('\n');
+  expect(readFileSync(join(folder, 'lab.json'), 'utf8').match(password)).toBeNull();
   expect(html).not.toContain('plum-teapot');
   expect(unpack('').match(password)).toBeNull();
   expect(unpack('report')).toContain('refused (masked)');

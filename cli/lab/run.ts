@@ -16,7 +16,7 @@ import { ResultsFile } from '../../lab/runs/trial/results-file.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import { summarize } from '../../lab/runs/trial/summary.ts';
 import type { LabWorkers } from '../../lab/runs/workers/run-on-workers.ts';
-import { renderReport, WatchedRun } from '../../page/exported/report-file.ts';
+import { renderReport, WatchedRun, withoutSecrets } from '../../page/exported/report-file.ts';
 import { findAnswers } from '../../page/recorded/story-answers.ts';
 import { repeatedMessagesMax } from '../../replay/why/explain-run.ts';
 import { linesOf } from '../../story/assumptions/assumption.ts';
@@ -251,7 +251,7 @@ async function playRemaining(
 
 const writers: Readonly<Record<string, (report: Report, runs: readonly WatchedRun[]) => string>> = {
   '.html': renderReport,
-  '.json': (report) => `${JSON.stringify(report)}\n`,
+  '.json': (report, runs) => `${JSON.stringify(withoutSecrets(report, runs))}\n`,
 };
 
 /** Checks, before anything is played, that a report can be written to these files. @throws UsageError, FileError */
@@ -284,14 +284,13 @@ async function writeReport(
   };
   const explain = (story: PreparedStory, { messages }: Trial) =>
     messages > repeatedMessagesMax ? [] : findAnswers(story);
-  const hasPage = files.some((file) => extname(file) === '.html');
   await untilSignal(async (signal) => {
     const options = {
       ...how,
       signal,
       explain,
       onProgress: (text: string) => line.update(text),
-      ...(hasPage && { watch }),
+      watch,
     };
     let isFirst = true;
     for await (const report of buildReport(played, options)) {

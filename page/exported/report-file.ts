@@ -55,6 +55,11 @@ export class WatchedRun implements RunObserver {
   }
 }
 
+/** Masks the values of the Secrets that some runs had. */
+export function withoutSecrets<Contents>(contents: Contents, watched: readonly WatchedRun[]): Contents {
+  return watched.reduce((shown, { mask }) => mask.hide(shown), contents);
+}
+
 /**
  * Returns the page of a report. `watched` has its runs in the same order.
  *
@@ -65,7 +70,7 @@ export function renderReport(report: Report, watched: readonly WatchedRun[], fol
   const runs = report.runs.map(({ name, seed, why, passed, reasons, replay }) => {
     return { name, seed, why, passed, reasons, replay };
   });
-  const contents = watched.reduce<ReportContents>((shown, { mask }) => mask.hide(shown), { ...report, runs });
+  const contents = withoutSecrets<ReportContents>({ ...report, runs }, watched);
   const pieces = report.runs.flatMap(({ seed, replay }, number) => {
     const { history, addons = [] } = watched[number] ?? {};
     const lacks = `Reports do not include transitions and messages: see them with ${replay} --page.`;

@@ -24,12 +24,12 @@ async function printed(line: string): Promise<string> {
 }
 
 describe('the help', () => {
-  test('lists thirteen commands on one screen, check first', async () => {
+  test('lists thirteen commands on one screen, in the README’s order', async () => {
     const lines = (await printed('--help')).trimEnd().split('\n');
     expect(lines.length).toBeLessThanOrEqual(30);
     expect(lines.filter(({ length }) => length > 100)).toEqual([]);
     expect(lines.flatMap((line) => /^(?:[A-Z]+(?= [A-Z])| {2}[a-z]+)/.exec(line)?.[0].trim() ?? []).join(' ')).toBe(
-      'CHECK check LAUNCH run up down status cluster REPLAY trace import BREAK fault lab test SET init generate',
+      'LAUNCH run up down status cluster REPLAY trace import BREAK fault lab test CHECK check SET init generate',
     );
   });
 

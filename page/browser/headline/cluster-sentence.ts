@@ -1,8 +1,7 @@
 /** What matters most in a cluster at one moment, in one sentence. It follows from the moment alone, and counts with it. */
 
 import { listWords } from '../../../protocol/text/lists.ts';
-import type { ShownNode, ShownReplica } from '../../snapshot/cluster-change.ts';
-import { unknownRole } from '../../snapshot/cluster-change.ts';
+import { type ShownNode, type ShownReplica, unknownRole } from '../../snapshot/cluster-change.ts';
 import { addonAt } from '../shown-addons.ts';
 import { byName, formatCount, isOut, leads, programs, shortenList } from '../words.ts';
 import { describeFailures, failsOn } from './failing-requests.ts';

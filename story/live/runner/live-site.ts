@@ -23,8 +23,9 @@ export interface FoundCluster {
   readonly etcd: NonNullable<HostDescription['etcd']>;
 }
 
+/** Returns the host of each replica of a component. */
 const hostsWith = ({ hosts }: FoundCluster, component: string) =>
-  hosts.filter(({ replicas }) => replicas.some((one) => one.includes(`.${component}.`))).map(({ host }) => host);
+  hosts.flatMap(({ host, replicas }) => replicas.filter((one) => one.includes(`.${component}.`)).map(() => host));
 
 /** Returns the host of a story's own actors. One with an API server may send to all others, and all may answer it. */
 const homeOf = (found: FoundCluster) => hostsWith(found, 'apiserver')[0] ?? '';
@@ -33,8 +34,11 @@ const homeOf = (found: FoundCluster) => hostsWith(found, 'apiserver')[0] ?? '';
 export function needsOf(found: FoundCluster): HostNeeds {
   return (remaining) => {
     if (!remaining.includes(homeOf(found))) return "the story's users and traffic run there";
-    const hasStore = hostsWith(found, 'etcd').some((host) => remaining.includes(host));
-    return hasStore ? undefined : 'no other host has a member of etcd, from which the story reads the objects';
+    const members = hostsWith(found, 'etcd');
+    const left = members.filter((host) => remaining.includes(host)).length;
+    if (left > members.length / 2) return undefined;
+    if (left === 0) return 'no other host has a member of etcd, from which the story reads the objects';
+    return `etcd has no quorum with ${left} of ${members.length} members, so the story would judge outdated objects`;
   };
 }
 

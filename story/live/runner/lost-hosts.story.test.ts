@@ -50,6 +50,18 @@ test.each(['b', 'c'])('a story goes on without control host %s of three', (host)
   expect({ stop, passed }).toEqual({ stop: undefined, passed: true });
 });
 
+test('a story stops when the lost hosts leave etcd without a quorum', () => {
+  const story = storyOf(
+    'cluster: { controlPlane: { etcd: 3 } }\nend: 30s\nexpect: [{ nodes: { status: Ready, count: 3 } }]',
+  );
+  const site = new VirtualSite(clusterSpecOf(story.story));
+  site.at(5_000, () => site.kill('b'));
+  site.at(8_000, () => site.kill('c'));
+  const { stop, passed } = site.play(story);
+  expect(passed).toBe(false);
+  expect(stop?.what).toMatch(/^host c does not answer, and etcd has no quorum with 1 of 3 members/);
+});
+
 test('a crash has had its effect, although its host dies before it can say so', () => {
   const site = newSite();
   site.at(5_000, () => site.kill('b'));

@@ -5,7 +5,12 @@ about: >-
 theme: The control plane
 question: The control plane loses contact with all nodes. Does it evict all pods (kubernetes#24597)?
 
-cluster: { nodes: 3 }
+cluster:
+  nodes: 3
+  # The nodes become NotReady up to 10 s apart. At the default rate of 0.1, the second one can get its taint just as
+  # evictions stop. It then keeps the taint, and loses its pods (kubernetes#111385).
+  settings: { kube-controller-manager: { node-eviction-rate: 0.05 } }
+
 manifests: manifests/guestbook
 traffic:
   - { name: visitors, to: "http://frontend/", rate: 2/s }

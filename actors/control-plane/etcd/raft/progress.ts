@@ -100,6 +100,8 @@ export function recordRefusal(progress: Progress, refused: number, next: number)
     return true;
   }
   if (progress.mode === 'snapshot' || refused !== progress.next - 1) return false;
+  // It refuses an entry that it has acknowledged, so it has lost its data, and nothing is known about its log.
+  if (refused === progress.match) progress.match = 0;
   progress.next = Math.max(progress.match + 1, Math.min(refused, next));
   progress.isPaused = false;
   return true;

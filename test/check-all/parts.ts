@@ -3,7 +3,7 @@
 import { tableLines } from '../../bench/table.ts';
 
 /** The commit of the last release. Each release changes it. */
-export const lastRelease = 'e96da2f8dfe21ec4023ad62abcc6aa0c246069df';
+export const lastRelease = 'a6ec7fa754835dbc7547f24917ee7a85ac390bf1';
 
 /** One check, or one row of the benchmark. */
 export interface Part {

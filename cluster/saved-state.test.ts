@@ -3,11 +3,11 @@
 import { expect, test } from 'vitest';
 import { Engine } from '../engine/engine.ts';
 import type { ExternalActor } from '../engine/external-actor.ts';
+import { SavableWeakMap } from '../engine/savable-weak-map.ts';
+import { SavedState } from '../engine/saved-state.ts';
 import { clientAddress, controlPlaneAddress } from '../protocol/subjects.ts';
 import { nodesOf, singleControlPlane } from './cluster-spec.ts';
 import { actorDefinitions } from './components.ts';
-import { SavableWeakMap } from './savable-weak-map.ts';
-import { SavedState } from './saved-state.ts';
 import { setUpCluster } from './set-up.ts';
 
 const spec = { name: 'c', nodes: nodesOf([{ count: 2 }]), controlPlane: singleControlPlane, settings: {}, images: [] };

@@ -5,9 +5,9 @@
 
 import type { Engine } from '../engine/engine.ts';
 import { externalActorKind } from '../engine/external-actor.ts';
+import { keep } from '../engine/saved-state.ts';
 import type { StopReason } from '../protocol/actor.ts';
 import { hollowNodeKind } from '../protocol/hollow-nodes.ts';
-import { keep } from './saved-state.ts';
 
 /** The agents of a node that its systemd restarts; everything else is a pod. */
 const nodeAgents: readonly string[] = ['kubelet', hollowNodeKind, 'container-runtime', 'network'];

@@ -1,8 +1,8 @@
 /** Counts the impact of a fault by observing the run while it is in force. */
 
-import { keep } from '../cluster/saved-state.ts';
 import type { Recorder } from '../engine/core/recorder.ts';
 import type { Engine } from '../engine/engine.ts';
+import { keep } from '../engine/saved-state.ts';
 
 /** What is counted. For a clock: all events of the machine's processes. For a disk: all writes. */
 export type ImpactUnit = 'messages' | 'streams' | 'requests' | 'events' | 'writes' | 'actors' | 'bytes';

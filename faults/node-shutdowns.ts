@@ -1,6 +1,6 @@
 /** The shutdown of machines: each kubelet is told, and its machine loses power when it has terminated its pods. */
 
-import { keep } from '../cluster/saved-state.ts';
+import { keep } from '../engine/saved-state.ts';
 import type { NodeShutdown, ShutdownProgress } from '../protocol/messages/node-shutdown.ts';
 import { nodeAddress } from '../protocol/subjects.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext } from './fault-context.ts';

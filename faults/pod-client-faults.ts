@@ -1,7 +1,7 @@
 /** The faults of API clients in pods. The API servers apply them, so they outlast a restart of the container. */
 
 import type { ApiServerState } from '../actors/control-plane/apiserver/state.ts';
-import { keep } from '../cluster/saved-state.ts';
+import { keep } from '../engine/saved-state.ts';
 import type { ClientFaultBegin, ClientFaultEnd } from '../protocol/messages/client-faults.ts';
 import { controlPlaneAddress, controlPlaneGroup, escapeToken } from '../protocol/subjects.ts';
 import type { ActiveFault, FaultContext } from './fault-context.ts';

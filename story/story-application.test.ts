@@ -1,8 +1,8 @@
 /** A story takes the calls of its workloads from an application file. */
 
 import { expect, test } from 'vitest';
-import { textOf, workload } from '../check/sources/testing/small-files.ts';
 import { filesInMemory } from '../cluster/files/files.ts';
+import { textOf, workload } from './application/testing/small-applications.ts';
 import { parseStory } from './parse-story.ts';
 import { playStory } from './play/play-story.ts';
 import { silentReporter } from './play/run-reporter.ts';

@@ -40,7 +40,11 @@ const decidingCode = [
 
 export default defineConfig({
   test: {
-    include: [...decidingCode.map((files) => `${posix.dirname(files)}/*.test.ts`), 'test/empty-verdicts.test.ts'],
+    include: [
+      ...decidingCode.map((files) => `${posix.dirname(files)}/*.test.ts`),
+      'test/empty-verdicts.test.ts',
+      'test/story/*.test.ts',
+    ],
     exclude: ['**/*.{story,live}.test.ts'],
     isolate: false,
     setupFiles: ['test/seeded.ts'],

@@ -1,9 +1,10 @@
 /** Telemetry is judged where there is nothing else, and never ranks above the product. */
 
 import { expect, test } from 'vitest';
+import { textOf, workload } from '../../story/application/testing/small-applications.ts';
 import { reportOf } from '../output/testing/made-up-reports.ts';
 import { joinReports } from '../report/joined-reports.ts';
-import { read, textOf, workload } from '../sources/testing/small-files.ts';
+import { read } from '../sources/testing/small-files.ts';
 import { repairApplication } from '../start/repaired-application.ts';
 import { bedOf, lossesOf, type MadeUpLosses } from '../testing/made-up-losses.ts';
 import { judge } from './judge.ts';

@@ -1,7 +1,8 @@
 /** The calls that Compose files show, by the rules of the Compose specification. */
 
 import { expect, test } from 'vitest';
-import { callsOf, read, textOf, workload } from './testing/small-files.ts';
+import { callsOf, textOf, workload } from '../../story/application/testing/small-applications.ts';
+import { read } from './testing/small-files.ts';
 
 const manifests = textOf(workload('web', { type: 'NodePort' }), workload('prices'), workload('stock'));
 const others = '  prices: { image: prices }\n  stock: { image: stock }\n';

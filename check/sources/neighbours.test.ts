@@ -1,8 +1,8 @@
 /** Which objects beside a HelmRelease belong to its workloads. */
 
 import { expect, test } from 'vitest';
+import { workload } from '../../story/application/testing/small-applications.ts';
 import { relatedNeighbours } from './neighbours.ts';
-import { workload } from './testing/small-files.ts';
 
 const position = { file: 'app.yaml', line: 1 };
 const located = (value: object) => ({ value, position, locate: () => position });

@@ -3,7 +3,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
-import { read, textOf, workload } from './testing/small-files.ts';
+import { textOf, workload } from '../../story/application/testing/small-applications.ts';
+import { read } from './testing/small-files.ts';
 
 const deployment = ({ spec = '', image = 'shop:1', version = 'apps/v1', container = '' }) => `apiVersion: ${version}
 kind: Deployment

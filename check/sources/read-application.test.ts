@@ -2,8 +2,9 @@
 
 import { describe, expect, test } from 'vitest';
 import { filesInMemory } from '../../cluster/files/files.ts';
+import { callsOf, textOf, workload } from '../../story/application/testing/small-applications.ts';
 import { readApplication } from './read-application.ts';
-import { callsOf, read, textOf, workload } from './testing/small-files.ts';
+import { read } from './testing/small-files.ts';
 
 type Loose = Record<string, Record<string, Record<string, unknown>>>;
 
@@ -318,4 +319,13 @@ test.each([
   const ingress = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata: { name, namespace: 'prod' }, spec };
   const { workloads } = read({ 'a.yaml': textOf(workload('shop'), ingress) }).application;
   expect(workloads).toMatchObject([{ object: { namespace } }]);
+});
+
+test('the series that promtool prints show calls', () => {
+  const series = [{ metric: { client: 'shop', server: 'cart' }, value: [1, '2.5'] }];
+  const files = {
+    'app.yaml': textOf(workload('shop', { type: 'LoadBalancer' }), workload('cart')),
+    'calls.json': JSON.stringify(series),
+  };
+  expect(callsOf(read(files))).toEqual(['shop → cart required']);
 });

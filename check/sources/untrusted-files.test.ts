@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { repositoryDisk } from '../../cluster/files/repository-disk.ts';
 import { remoteAddressesOf } from '../../cluster/manifests/render/kustomize-references.ts';
 import { type TreeContents, temporaryTree } from '../../cluster/testing/temporary-tree.ts';
+import { textOf, workload } from '../../story/application/testing/small-applications.ts';
 import { readApplication } from './read-application.ts';
-import { textOf, workload } from './testing/small-files.ts';
 
 const web = textOf(workload('web', { type: 'NodePort' }));
 const outside = { 'outside/other.yaml': textOf(workload('other')), 'outside/kustomization.yaml': 'resources: []' };

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { filesInMemory } from '../../cluster/files/files.ts';
-import { textOf, workload } from '../sources/testing/small-files.ts';
+import { textOf, workload } from '../../story/application/testing/small-applications.ts';
 import { TargetChoice, type TargetOptions, type TargetRead } from './target-choice.ts';
 
 type Texts = Record<string, string>;

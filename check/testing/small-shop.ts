@@ -4,10 +4,11 @@ import { withField } from '../../cluster/manifests/field-values.ts';
 import { readLocated } from '../../cluster/manifests/manifests.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
 import type { Application, AppWorkload, ServiceCall } from '../../story/application/application.ts';
+import { textOf } from '../../story/application/testing/small-applications.ts';
 import { throwMistakes } from '../../story/parse-story.ts';
 import { type CheckInput, checkApplication } from '../check-application.ts';
 import type { CheckReport } from '../report/check-report.ts';
-import { read, textOf } from '../sources/testing/small-files.ts';
+import { read } from '../sources/testing/small-files.ts';
 
 /** A workload with its Service and budget. */
 export interface ShopPart {

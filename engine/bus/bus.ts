@@ -1,5 +1,6 @@
 /** The message bus in memory: sends each envelope to its receiver, which gets it after the latency of the link. */
 
+import { deepFreeze } from '../../protocol/freeze.ts';
 import type { SendOptions } from '../../protocol/message.ts';
 import { dropReasons } from '../../protocol/trace/drop-reasons.ts';
 import type { ActorInstance, ActorSlot, AddressLink } from '../core/actor-slot.ts';
@@ -16,7 +17,6 @@ import {
   STREAM_OPEN,
 } from '../core/envelope.ts';
 import type { FakeAnswer, FakeMessage } from '../core/faults.ts';
-import { deepFreeze } from '../core/freeze.ts';
 import { serverFor } from './connection-routing.ts';
 import { drawLatency, isWithinProcess, linkTo, queueInOrder } from './links.ts';
 import { logDropped, logSent } from './message-log.ts';

@@ -1,9 +1,9 @@
 /** Tests of the processors of machines in a run: when work is done, and what faults do to it. */
 
 import { expect, test } from 'vitest';
-import { SavedState } from '../../cluster/saved-state.ts';
 import { Engine } from '../engine.ts';
 import type { ExternalActor } from '../external-actor.ts';
+import { SavedState } from '../saved-state.ts';
 
 /** Returns an engine with two processes on a machine, and a function that runs it and lists whose work was done when. */
 function setUp(cores: number) {

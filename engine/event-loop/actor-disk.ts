@@ -1,9 +1,9 @@
 /** The disks of actors: each is made at its first use, and reports to the recorder what is written to it. */
 
 import type { Disk } from '../../protocol/actor.ts';
+import { deepFreeze } from '../../protocol/freeze.ts';
 import type { ActorSlot } from '../core/actor-slot.ts';
 import type { EngineCore } from '../core/engine-core.ts';
-import { deepFreeze } from '../core/freeze.ts';
 import { type DiskObserver, SimulatedDisk } from '../disk/disk.ts';
 import { splitRandom } from '../hash/random.ts';
 import { PendingSync } from './pending-sync.ts';

@@ -12,6 +12,7 @@ import type {
   SpawnOptions,
   StreamKey,
 } from '../../protocol/actor.ts';
+import { deepFreeze } from '../../protocol/freeze.ts';
 import type { Message, SendOptions } from '../../protocol/message.ts';
 import { publishMessage, sendMessage } from '../bus/bus.ts';
 import { closeStream, openStream } from '../bus/client-stream.ts';
@@ -20,7 +21,6 @@ import { endStream, pushStream } from '../bus/server-stream.ts';
 import { ActorInstance, type ActorSlot } from '../core/actor-slot.ts';
 import type { EngineCore } from '../core/engine-core.ts';
 import { SEND } from '../core/envelope.ts';
-import { deepFreeze } from '../core/freeze.ts';
 import { type MachineProcessor, processorOf } from '../core/machine-processor.ts';
 import type { Machine } from '../core/machines.ts';
 import { Timer } from '../core/queued-event.ts';

@@ -1,8 +1,8 @@
 /** What holds for every processor, whatever its groups and its work are: tried with random ones. */
 
 import { expect, test } from 'vitest';
-import { SavedState } from '../../cluster/saved-state.ts';
 import { type Random, seedOf, splitRandom } from '../hash/random.ts';
+import { SavedState } from '../saved-state.ts';
 import { type ControlGroup, ProcessorJob } from './control-group.ts';
 import { SimulatedProcessor } from './processor.ts';
 import { readTotals } from './reading.ts';

@@ -1,6 +1,6 @@
 /** The fault of a node that loses its routing rules. */
 
-import { keep } from '../../cluster/saved-state.ts';
+import { keep } from '../../engine/saved-state.ts';
 import { nodeAddress } from '../../protocol/subjects.ts';
 import type { ActiveFault, FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';

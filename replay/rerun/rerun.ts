@@ -3,12 +3,12 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import { AddressPlacement } from '../../cluster/cluster-part.ts';
 import { componentsOf } from '../../cluster/components.ts';
-import { keptOf, SavedState } from '../../cluster/saved-state.ts';
 import { setUpCluster } from '../../cluster/set-up.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import { replayTransport } from '../../engine/core/transport.ts';
 import { Engine } from '../../engine/engine.ts';
 import type { InputReplay, RunCheckpoint } from '../../engine/input-replay.ts';
+import { keptOf, SavedState } from '../../engine/saved-state.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import type { RecordedRun } from './recorded-run.ts';
 

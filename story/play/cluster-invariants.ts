@@ -1,8 +1,8 @@
 /** Observes a run and checks everything that must hold in any cluster. */
 
-import { keep } from '../../cluster/saved-state.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { keep } from '../../engine/saved-state.ts';
 import { shiftCalls } from '../../protocol/client-history.ts';
 import { etcdFull } from '../../protocol/exhaustion-logs.ts';
 import type { Message } from '../../protocol/message.ts';

@@ -1,8 +1,8 @@
 /** A moment of a run, saved in memory. Each story that is the same until then can start from it. */
 
 import { componentsOf } from '../../cluster/components.ts';
-import { keptOf, SavedState } from '../../cluster/saved-state.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { keptOf, SavedState } from '../../engine/saved-state.ts';
 import { StoredObjects } from '../invariants/cluster/stored-objects.ts';
 import type { OutcomeOptions } from '../outcome.ts';
 import type { PreparedStory } from '../prepared-story.ts';

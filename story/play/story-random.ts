@@ -1,7 +1,7 @@
 /** Random numbers for a story, separate from those of the actors. */
 
-import { keep } from '../../cluster/saved-state.ts';
 import { seedOf, splitRandom } from '../../engine/hash/random.ts';
+import { keep } from '../../engine/saved-state.ts';
 
 /** Separates the story's random numbers from all others of the same seed. */
 const storySalt = 0x53746f72;

@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { SavedState } from '../../cluster/saved-state.ts';
+import { SavedState } from '../../engine/saved-state.ts';
 import { hasGo } from './has-go.ts';
 import { buildProbe, create, finish, folder, notSimulatedIn, run, start, startCluster } from './probe-cluster.ts';
 

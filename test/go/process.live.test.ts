@@ -9,7 +9,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { SavedState } from '../../cluster/saved-state.ts';
+import { SavedState } from '../../engine/saved-state.ts';
 import { issueServerCertificate, makeAuthority } from '../../gateway/certificates/authority.ts';
 import type { ProcessExit } from '../../protocol/messages/container.ts';
 import type { Pod, Service } from '../../protocol/objects.ts';

@@ -57,7 +57,7 @@ export function checkTypeNames(sources: readonly Source[]): Refusal[] {
 }
 
 function checkLayers(source: Source): Refusal[] {
-  if (source.isTest) return checkHelperLayers(source);
+  if (source.isTest) return checkTestLayers(source);
   const allowed = [source.layer, ...(mayImport[source.layer] ?? [])];
   return source.imports.flatMap(({ from, line }) => {
     const target = targetOf(source, from);
@@ -77,17 +77,13 @@ function checkLayers(source: Source): Refusal[] {
   });
 }
 
-/**
- * Tests import their helpers, so a helper keeps to the layers too. It may use the layer beside its own, as an actor
- * needs an engine. A test file may use any layer of the product, since nothing imports it.
- */
-function checkHelperLayers(source: Source): Refusal[] {
+/** Tests and their helpers import nothing from above. They may use the layer beside their own, as an actor needs an engine. */
+function checkTestLayers(source: Source): Refusal[] {
   if (source.layer === '') return [];
-  const isHelper = !/\.test\.tsx?$/.test(source.path);
   return source.imports.flatMap(({ from, line }) => {
     const target = targetOf(source, from);
     const isAbove = target.startsWith('test/') || mayImport[layerOf(target)]?.includes(source.layer) === true;
-    if (!from.startsWith('.') || !isAbove || !(isHelper || target.startsWith('bench/'))) return [];
+    if (!from.startsWith('.') || !isAbove) return [];
     return [refuse(source, line, `imports ${target}, which is above it: move that down, or this file to test/`)];
   });
 }
@@ -116,7 +112,7 @@ function checkPurity(source: Source): Refusal[] {
   );
 }
 
-/** Where objects hold the state of a run. `cluster/saved-state.ts` saves their fields, and cannot see #private ones. */
+/** Where objects hold the state of a run. `engine/saved-state.ts` saves their fields, and cannot see #private ones. */
 const savedLayers =
   /^(engine\/|cluster\/kubectl\/|lab\/controller(?!\/harness|\/processes)\/|story\/(invariants|play)\/|.*\/(actor-states|kind-lookup|reported-omissions|service-addresses|program-errors|(actor|machine)-faults|paused-processes)\.ts)/;
 

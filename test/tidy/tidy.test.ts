@@ -65,6 +65,8 @@ describe('the rules refuse', () => {
     ['check/testing/a.ts', "import { x } from '../../page/x.ts';", 'which is above it'],
     ['check/testing/a.ts', "import { x } from '../../test/x.ts';", 'which is above it'],
     ['check/a.test.ts', "import { x } from '../bench/x.ts';", 'which is above it'],
+    ['protocol/a.test.ts', "import { x } from '../engine/x.ts';", 'which is above it'],
+    ['cli/a.live.test.ts', "import { x } from '../test/x.ts';", 'which is above it'],
     ['protocol/a.ts', "/** A. */\nimport { x } from '../actors/x.ts';", 'imports actors/x.ts'],
     ['actors/node/a.ts', "/** A. */\nimport { x } from '../addons/gpus/x.ts';", 'belongs to an add-on'],
     ['actors/control-plane/a.ts', "/** A. */\nimport { x } from '../addons/built-in.ts';", 'belongs to an add-on'],

@@ -3,12 +3,12 @@
 import { externalMachine } from '../../../cluster/cluster-part.ts';
 import type { ClusterSpec } from '../../../cluster/cluster-spec.ts';
 import { componentsOf } from '../../../cluster/components.ts';
-import { SavedState } from '../../../cluster/saved-state.ts';
 import { setUpCluster } from '../../../cluster/set-up.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import { Engine } from '../../../engine/engine.ts';
 import type { RunCheckpoint } from '../../../engine/input-replay.ts';
 import { defaultEpochMs } from '../../../engine/options.ts';
+import { SavedState } from '../../../engine/saved-state.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { Node } from '../../../protocol/objects.ts';

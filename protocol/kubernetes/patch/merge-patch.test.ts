@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { deepFreeze } from '../../../engine/core/freeze.ts';
+import { deepFreeze } from '../../freeze.ts';
 import { mergePatch } from './merge-patch.ts';
 
 describe('a merge patch', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { deepFreeze } from '../../../engine/core/freeze.ts';
+import { deepFreeze } from '../../freeze.ts';
 import { schemaOf } from '../schema/schema.ts';
 import { PatchError, strategicMerge } from './strategic-merge.ts';
 

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { isRefusal } from '../../../actors/control-plane/apiserver/request/refusal.ts';
 import type { KubernetesObject } from '../../objects.ts';
 import { findResource } from '../resources.ts';
 import { isSelected, type Selection, type SelectionRequest, selectionOf } from './selection.ts';
@@ -8,7 +7,7 @@ function select(resource: string, request: SelectionRequest): Selection {
   const kind = findResource(resource);
   if (kind === undefined) throw new Error(`no ${resource}`);
   const selection = selectionOf(kind, request);
-  if (isRefusal(selection)) throw new Error(selection.message);
+  if (!('terms' in selection)) throw new Error(selection.message);
   return selection;
 }
 

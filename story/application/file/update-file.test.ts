@@ -1,10 +1,10 @@
 /** Later runs keep what the team has written into `troupe-app.yaml`, and update the rest. */
 
 import { expect, test } from 'vitest';
-import { callsOf, learn, workload } from '../../../check/sources/testing/small-files.ts';
 import { filesInMemory } from '../../../cluster/files/files.ts';
 import type { Mistake } from '../../../protocol/text/input-error.ts';
 import { readApplicationFile } from '../../application-file.ts';
+import { callsOf, learn, workload } from '../testing/small-applications.ts';
 import { updateApplicationFile } from './update-file.ts';
 
 const file = 'troupe-app.yaml';

@@ -1,8 +1,8 @@
 /** The rules that find calls, roles and entries in manifests. */
 
 import { describe, expect, test } from 'vitest';
-import { callsOf, configMap, learn, read, textOf, workload } from '../../../check/sources/testing/small-files.ts';
 import { addressesIn } from '../../assumptions/named-hosts.ts';
+import { callsOf, configMap, learn, workload } from '../testing/small-applications.ts';
 import { describeEntries } from './learn-application.ts';
 
 const front = (env: Record<string, string> = {}, more = {}) => workload('shop', { type: 'LoadBalancer', env, ...more });
@@ -178,10 +178,4 @@ test('a store with an exporter is a store', () => {
   const gauges = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'gauges' }, spec };
   const { application } = learn([gauges, workload('sessions', { port: 6379, pod: { containers } })]);
   expect(application.workloads).toMatchObject([{ role: 'store', container: 'store' }]);
-});
-
-test('the series that promtool prints show calls', () => {
-  const series = [{ metric: { client: 'shop', server: 'cart' }, value: [1, '2.5'] }];
-  const files = { 'app.yaml': textOf(front(), workload('cart')), 'calls.json': JSON.stringify(series) };
-  expect(callsOf(read(files))).toEqual(['shop → cart required']);
 });

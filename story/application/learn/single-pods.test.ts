@@ -1,8 +1,8 @@
 /** A Service can select one pod of a StatefulSet. */
 
 import { expect, test } from 'vitest';
-import { learn, workload } from '../../../check/sources/testing/small-files.ts';
 import { withField } from '../../../cluster/manifests/field-values.ts';
+import { learn, workload } from '../testing/small-applications.ts';
 
 const podName = 'statefulset.kubernetes.io/pod-name';
 const podIndex = 'apps.kubernetes.io/pod-index';

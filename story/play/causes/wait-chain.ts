@@ -5,8 +5,8 @@ import { findWait, measureDelay } from '../../../actors/node/container/app/expla
 import type { AppContainerSelf, AppContainerState, OutgoingCall } from '../../../actors/node/container/app/state.ts';
 import { proxy } from '../../../actors/programs/ingress/proxy.ts';
 import type { PassedRequest } from '../../../actors/programs/ingress/proxy-process.ts';
-import { SavableWeakMap } from '../../../cluster/savable-weak-map.ts';
 import type { Engine } from '../../../engine/engine.ts';
+import { SavableWeakMap } from '../../../engine/savable-weak-map.ts';
 import type { ContainerInput } from '../../../protocol/messages/container.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
 import { type Bottleneck, bottleneckOf } from '../../../protocol/reasons/cause.ts';

@@ -2,10 +2,10 @@
 
 import type { Addon, ClusterObservation } from '../../../actors/addons/addon.ts';
 import { userAddonsOf } from '../../../cluster/extensions/typescript/addon-parts.ts';
-import { keep } from '../../../cluster/saved-state.ts';
-import { deepFreeze } from '../../../engine/core/freeze.ts';
 import type { Engine } from '../../../engine/engine.ts';
+import { keep } from '../../../engine/saved-state.ts';
 import type { Flags, FlagValues } from '../../../protocol/flags.ts';
+import { deepFreeze } from '../../../protocol/freeze.ts';
 import type { Claim, Measure } from '../../format/condition.ts';
 import { type CheckCode, makeCheckCode } from '../../invariants/custom/check-code.ts';
 import type { RunContext } from '../run-context.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { deepFreeze } from '../../../../engine/core/freeze.ts';
+import { deepFreeze } from '../../../../protocol/freeze.ts';
 import { changesBetween, type FieldChanges } from '../../../../protocol/kubernetes/apply/changes.ts';
 import { setOfPaths, writeFieldSet } from '../../../../protocol/kubernetes/apply/field-set.ts';
 import { fieldSetOf } from '../../../../protocol/kubernetes/apply/fields-of-object.ts';

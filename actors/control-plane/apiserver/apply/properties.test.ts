@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { deepFreeze } from '../../../../engine/core/freeze.ts';
+import { deepFreeze } from '../../../../protocol/freeze.ts';
 import { changesBetween, writtenFields } from '../../../../protocol/kubernetes/apply/changes.ts';
 import {
   difference,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { deepFreeze } from '../../../../engine/core/freeze.ts';
+import { deepFreeze } from '../../../../protocol/freeze.ts';
 import { findResource } from '../../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, Namespace, Pod } from '../../../../protocol/objects.ts';
 import { decideDeletion } from './deletion.ts';

@@ -1,9 +1,9 @@
 /** Holds a user's actor to the rules that `test/tidy` and the tests check for Troupe's own. */
 
-import { deepFreeze } from '../../../../engine/core/freeze.ts';
 import type { Chart, ChartInstance, GuardedDefinition } from '../../../../engine/statechart/chart.ts';
 import type { ActorDefinition, Disk } from '../../../../protocol/actor.ts';
 import { AddonError } from '../../../../protocol/addon-error.ts';
+import { deepFreeze } from '../../../../protocol/freeze.ts';
 import { assertPlain, ownCopy, plainCopy } from './plain-values.ts';
 import { type AddonFiles, runOwnCode, runUserCode } from './user-code.ts';
 

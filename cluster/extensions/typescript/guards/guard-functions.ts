@@ -4,8 +4,8 @@ import { basename } from 'node:path';
 import type { Addon } from '../../../../actors/addons/addon.ts';
 import type { NodeCandidate } from '../../../../actors/control-plane/scheduler/added-plugins.ts';
 import { maxNodeScore } from '../../../../actors/control-plane/scheduler/plugin.ts';
-import { deepFreeze } from '../../../../engine/core/freeze.ts';
 import { AddonError } from '../../../../protocol/addon-error.ts';
+import { deepFreeze } from '../../../../protocol/freeze.ts';
 import { type AddonFiles, blame, runUserCode } from './user-code.ts';
 
 /** What a function may return: a check, and the same in words. */

@@ -9,6 +9,7 @@ import {
   type CloudMachine,
   type ClusterDocument,
   type ClusterSettings,
+  changesOf,
   describeNodes,
   describeRoles,
   type HostEntry,
@@ -71,6 +72,7 @@ export function addHost(
     joinedAt: atMs,
     starts: (before?.starts ?? 0) + 1,
     returns: 0,
+    claimedAtChange: changesOf(document),
     roles,
     nodes: claimNodes(claimable, host, share?.nodes ?? []),
     ...(request.parent !== undefined && { parent: request.parent }),
@@ -172,7 +174,7 @@ export function resumeHost(document: ClusterDocument, host: string, id: string):
     const what = `was unreachable, and the cluster now runs Troupe ${newer}, which ${entry.code?.version} cannot read`;
     throw new HostsError('lost', `host ${host}`, what, `this process is exiting; restart it with Troupe ${newer}`);
   }
-  return withHost(document, host, { ...entry, returns: entry.returns + 1 });
+  return withHost(document, host, { ...entry, returns: entry.returns + 1, claimedAtChange: changesOf(document) });
 }
 
 /**

@@ -77,6 +77,8 @@ export interface HostEntry extends HostProcess {
   readonly leftAt?: number;
   /** How often this process got its claim back after its lease had expired. */
   readonly returns: number;
+  /** The document's count of changes when this process last got its claim; absent up to Troupe 0.7. */
+  readonly claimedAtChange?: number;
   readonly roles: HostRoles;
   readonly nodes: readonly NodeRange[];
   /** The host whose command starts this one too, with `--hosts`. */

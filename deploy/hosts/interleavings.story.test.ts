@@ -1,6 +1,7 @@
 /**
  * Goal: no two processes are ever valid with the same claim, and once the faults end, every process that still runs is
- * valid or knows that it was replaced. Only when NATS loses the document may a claim be valid twice, for up to a lease.
+ * valid or knows that it was replaced. No process ends in favour of one that it has replaced, and that has ended too.
+ * Only when NATS loses the document may a claim be valid twice, for up to a lease.
  *
  * Method: for each seed, hosts join, take over, leave, stop and are cut off at random, over slow and lossy links.
  * `VirtualHosts` checks the claims after every step.
@@ -14,7 +15,8 @@ import { releaseHostOf } from './cluster-admin.ts';
 import { joinRequest } from './testing/example.ts';
 import { claimsOf, takingOver, type VirtualHost, VirtualHosts } from './testing/virtual-hosts.ts';
 
-const seeds = Array.from({ length: 40 }, (_, i) => i + 1);
+/** With the last four, the document is restored from a copy that is older than a takeover. */
+const seeds = [...Array.from({ length: 40 }, (_, i) => i + 1), 768, 944, 3906, 4508];
 const names = ['a', 'b', 'c', 'd'];
 
 /** Runs one seed. Returns all its processes. */
@@ -39,6 +41,7 @@ async function runSeed(seed: number, loseData?: (hosts: VirtualHosts) => void): 
   const start = (options: Parameters<VirtualHost['join']>[0]) => {
     const host = hosts.start(pick(names));
     makeLossy(host);
+    host.onLost = () => unexpected.push(...findEndedHolders(hosts, host));
     host.join(options).then(() => running.add(host), refused);
   };
   const actions: ((host: VirtualHost) => void)[] = [
@@ -60,21 +63,37 @@ async function runSeed(seed: number, loseData?: (hosts: VirtualHosts) => void): 
     () => loseData?.(hosts),
   ];
   for (let step = 0; step < 30; step++) {
-    const alive = [...running].filter(({ events }) => !events.includes('lost'));
+    const alive = [...running].filter((host) => !hasEnded(host));
     pick(actions)(pick(alive.length > 0 ? alive : processes));
     await time.pass(pick([10, 1_000, 10_000]) * random.next());
   }
   for (const host of processes) host.heal();
   await time.pass(90_000);
-  expect(unexpected).toEqual([]);
+  if (unexpected.length > 0) throw new Error(unexpected.join('; '));
   // Hosts that only have nodes cannot restore anything.
   if (hosts.document === undefined || hosts.streams.size < 2) return processes;
   for (const host of running) {
     const entry = hosts.document.hosts[host.name];
     const hasClaim = entry?.id === host.membership.process.id && `${claimsOf(host.name, entry)}` === `${host.claims}`;
-    expect([host.name, host.isValid, host.events.includes('lost')]).toEqual([host.name, hasClaim, !hasClaim]);
+    // If all who knew of a takeover are gone, the restored document names the replaced process, like any that has died.
+    const isForgotten = hasEnded(host) && (hosts.document.restoredFrom ?? 0) >= host.membership.joinedAtChange;
+    const runs = hasClaim && !isForgotten;
+    expect([host.name, host.isValid, hasEnded(host)]).toEqual([host.name, runs, !runs]);
   }
   return processes;
+}
+
+const hasEnded = ({ events }: VirtualHost) => events.includes('lost');
+
+/** Describes the earlier processes that have ended, and to which the document gives a claim of this one. */
+function findEndedHolders({ processes, document }: VirtualHosts, loser: VirtualHost): string[] {
+  return processes
+    .filter((other) => hasEnded(other) && other.membership.joinedAtChange < loser.membership.joinedAtChange)
+    .filter(({ name, membership }) => {
+      const entry = document?.hosts[name];
+      return entry?.id === membership.process.id && claimsOf(name, entry).some((one) => loser.claims.includes(one));
+    })
+    .map(({ name }) => `${loser.name} ends in favour of ${name}, which has ended: ${loser.reason}`);
 }
 
 test.each([

@@ -1,6 +1,7 @@
 /** Tests of the document that hosts write again from their copies, when NATS has lost it. */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { resumeHost } from './claims.ts';
 import type { ClusterDocument } from './cluster-document.ts';
 import { addSavedDocument, restoreDocument } from './saved-document.ts';
 import { emptyDocument, joinRequest, refusalOf, withJoinedHost } from './testing/example.ts';
@@ -41,6 +42,33 @@ test('a host keeps nothing that others have got since', () => {
   const { hosts } = addSavedDocument(since, late, 'here');
   expect([hosts.c?.roles, hosts.b?.roles]).toEqual([{ etcd: [1] }, { etcd: [] }]);
   expect([hosts.c?.nodes.length, hosts.b?.nodes]).toEqual([1, []]);
+});
+
+describe('a takeover after the copy from which the document was restored', () => {
+  const takenOver = { ...withJoinedHost(late, 'c', joinRequest('', 0, { takeOver: ['b'] })), changes: 13 };
+
+  test('stays in force', () => {
+    expect(addSavedDocument(restoreDocument(late), takenOver, 'here').hosts).toEqual(takenOver.hosts);
+    expect(addSavedDocument(late, takenOver, 'here').hosts).toEqual(takenOver.hosts);
+  });
+
+  test('stays in force if the host comes back under its old name, with as many starts', () => {
+    const back = withJoinedHost(takenOver, 'b', joinRequest('', 0, { takeOver: ['c'] }));
+    const saved = { ...back, hosts: { ...back.hosts, b: { ...back.hosts.b!, id: 'b-2' } }, changes: 14 };
+    expect(addSavedDocument(restoreDocument(late), saved, 'here').hosts).toEqual(saved.hosts);
+  });
+
+  test('is undone if the replaced process has got its claim back since', () => {
+    const resumed = resumeHost(restoreDocument(late), 'b', 'b-id');
+    const { hosts } = addSavedDocument(resumed, takenOver, 'here');
+    expect([hosts.b, hosts.c?.nodes]).toEqual([resumed.hosts.b, []]);
+  });
+
+  test('does not remove a host of an earlier release, which may have joined since', () => {
+    const { claimedAtChange: _, ...b } = late.hosts.b!;
+    const { hosts } = addSavedDocument(restoreDocument({ ...late, hosts: { b } }), takenOver, 'here');
+    expect([hosts.b, hosts.c?.nodes]).toEqual([b, []]);
+  });
 });
 
 test('what NATS has from an old copy of its own is completed too', () => {

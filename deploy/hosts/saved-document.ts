@@ -27,6 +27,7 @@ export function restoreDocument(saved: ClusterDocument): ClusterDocument {
 
 /**
  * Adds what a host knows from a later time than the document: hosts, the clock, and which data belong to the members of etcd.
+ * If two hosts have the same replica or node, the one that claimed it later keeps it.
  *
  * @param place where the host's copy is, for people
  * @throws HostsError where the copy is from another cluster of the same name
@@ -40,9 +41,10 @@ export function addSavedDocument(document: ClusterDocument, saved: ClusterDocume
   if (savedChanges <= changesOf(document) && !isMissed) return document;
   const hosts = { ...document.hosts };
   for (const [name, entry] of Object.entries(saved.hosts)) {
-    // A later process of the host has joined since, or it is the same one.
-    if ((hosts[name]?.starts ?? 0) >= entry.starts) continue;
+    const present = hosts[name];
+    if (present !== undefined && !isLaterProcess(entry, present)) continue;
     delete hosts[name];
+    for (const [other, rival] of Object.entries(hosts)) if (hasReplaced(entry, rival)) delete hosts[other];
     hosts[name] = withoutClaimsOf({ ...document, hosts }, entry);
   }
   const hasLaterClock = saved.clock !== undefined && saved.clock.wallMs > (document.clock?.wallMs ?? 0);
@@ -56,7 +58,26 @@ export function addSavedDocument(document: ClusterDocument, saved: ClusterDocume
   };
 }
 
-/** Leaves away what other hosts have meanwhile. */
+/** Compares when two entries got their claims. It is 0 if one of them, from an earlier release, does not say. */
+function compareClaims({ claimedAtChange: a }: HostEntry, { claimedAtChange: b }: HostEntry): number {
+  return a === undefined || b === undefined ? 0 : a - b;
+}
+
+/** Compares two entries of one name. Its starts are counted anew after it was released or taken over. */
+function isLaterProcess(entry: HostEntry, other: HostEntry): boolean {
+  return entry.id !== other.id && (compareClaims(entry, other) || entry.starts - other.starts) > 0;
+}
+
+/** Returns whether a host has claimed a replica or a node of another one later, as in a takeover. */
+function hasReplaced(entry: HostEntry, other: HostEntry): boolean {
+  if (compareClaims(entry, other) <= 0) return false;
+  const sharesReplica = Object.entries(entry.roles).some(([component, indexes = []]) =>
+    indexes.some((index) => other.roles[component]?.includes(index)),
+  );
+  return sharesReplica || entry.nodes.some((range) => other.nodes.some((taken) => overlap(range, taken)));
+}
+
+/** Leaves out what other hosts have claimed since. */
 function withoutClaimsOf(document: ClusterDocument, entry: HostEntry): HostEntry {
   const roles = Object.entries(entry.roles).map(([component, indexes = []]) => {
     const free = indexes.filter((index) => hostOfReplica(document, component, index) === undefined);

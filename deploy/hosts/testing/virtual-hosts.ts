@@ -22,6 +22,8 @@ export class VirtualHost {
   claims: readonly string[] = [];
   /** Called when it has read another document. */
   onChange = () => {};
+  /** Called when it learns that it has to end. */
+  onLost = () => {};
   #membership: Membership | undefined;
 
   constructor(nats: MemoryNats, name: string) {
@@ -52,7 +54,10 @@ export class VirtualHost {
     await membership.startRenewing({
       uncertain: (why) => note('uncertain', why),
       confirmed: (gapMs) => note('confirmed', `after ${Math.round(gapMs / 1000)} s`),
-      lost: ({ message }) => note('lost', message),
+      lost: ({ message }) => {
+        note('lost', message);
+        this.onLost();
+      },
       changed: () => this.onChange(),
     });
     return this;

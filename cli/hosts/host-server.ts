@@ -11,7 +11,12 @@ import type { JoinedMachine } from '../../deploy/join/machine-keys.ts';
 import { serversWanted } from '../../deploy/join/member-servers.ts';
 import { ServedNats } from '../../deploy/join/served-nats.ts';
 import { ServerFolder } from '../../deploy/join/server-folder.ts';
-import { chooseListenAddress, chooseRoutePort, type ServerPlace } from '../../deploy/join/server-place.ts';
+import {
+  chooseListenAddress,
+  chooseRoutePort,
+  drawSparePort,
+  type ServerPlace,
+} from '../../deploy/join/server-place.ts';
 import { findServerProgram } from '../../deploy/join/server-process.ts';
 import type { RunState } from '../../deploy/live/run-file.ts';
 import { readBucketReplicas } from '../../deploy/nats/bucket-replicas.ts';
@@ -122,10 +127,10 @@ export class HostServer {
   }
 
   /** Returns whether this host is one of the servers now. */
-  async #enrol(nats: NatsConnection): Promise<boolean> {
-    const { host } = this.#options;
+  async #enrol(nats: NatsConnection, otherPort?: number): Promise<boolean> {
+    const { host, serveNats } = this.#options;
     try {
-      const served = this.served ?? (await this.#create());
+      const served = this.served ?? (await this.#create(otherPort));
       const hosts = await served.enrol(nats);
       this.#stopping.signal.throwIfAborted();
       if (!hosts.includes(host)) {
@@ -140,6 +145,10 @@ export class HostServer {
       );
       return true;
     } catch (error) {
+      // Servers listen only once there are three, so a port that seems free can be that of another one at this address.
+      const isTaken = error instanceof HostsError && error.code === 'in-use';
+      const mayMove = serveNats === undefined && this.served === undefined && otherPort === undefined;
+      if (isTaken && mayMove) return this.#enrol(nats, drawSparePort());
       const fix = error instanceof HostsError ? `; ${error.fix}` : '';
       return this.#warnOnce(`this host cannot be one of the three NATS servers yet: ${(error as Error).message}${fix}`);
     }
@@ -184,9 +193,9 @@ export class HostServer {
     onOpen?.({ addresses: served.addresses.toReversed(), keys: served.operator.folder });
   }
 
-  async #create(): Promise<ServedNats> {
+  async #create(otherPort?: number): Promise<ServedNats> {
     const { cluster, host, modules, machine } = this.#options;
-    const place = await this.#choosePlace();
+    const place = await this.#choosePlace(otherPort);
     // Other machines' clocks may be behind.
     const lifetime = { notBeforeMs: Date.now() - 30 * dayMs, notAfterMs: Date.now() + 3650 * dayMs };
     return new ServedNats({
@@ -205,12 +214,13 @@ export class HostServer {
     });
   }
 
-  /** Returns the place that the options name, or else the earlier one, or else a new one. */
-  async #choosePlace(): Promise<ServerPlace> {
+  /** Returns the place that the options name, or else the earlier one, or else a new one. `otherPort` asks for a new one. */
+  async #choosePlace(otherPort?: number): Promise<ServerPlace> {
     const { serveNats, advertise, machine } = this.#options;
-    const earlier = this.#folder.readPlace();
+    const earlier = otherPort === undefined ? this.#folder.readPlace() : undefined;
     if (earlier !== undefined && serveNats === undefined) return earlier;
-    const listen = serveNats ?? (await chooseListenAddress(parseServerAddress(machine?.server ?? '') as ServerAddress));
+    const first = parseServerAddress(machine?.server ?? '') as ServerAddress;
+    const listen = serveNats ?? (await chooseListenAddress(first, otherPort));
     // Without --serve-nats, --advertise is meant for the API server alone.
     const { kubeconfigHost = listen.host } = listenAddressOf({
       listen: listen.host,

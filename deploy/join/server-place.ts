@@ -20,8 +20,13 @@ const routePortOffset = 2_000;
 /** Ports below those that systems give to outgoing connections, so that one is still free after a restart. */
 const sparePorts = [10_000, 20_000] as const;
 
-/** Returns the address from which this machine reaches a server, with the same port if that is free here. */
-export async function chooseListenAddress(other: ServerAddress): Promise<ServerAddress> {
+/** Returns a random port that leaves room for the port of the routes. */
+export function drawSparePort(): number {
+  return randomInt(sparePorts[0], sparePorts[1] - routePortOffset);
+}
+
+/** Returns the address from which this machine reaches a server, with a port if that is free here, or else another. */
+export async function chooseListenAddress(other: ServerAddress, port = other.port): Promise<ServerAddress> {
   const { address, family } = await lookup(other.host, { order: 'ipv4first' });
   // Connecting a datagram socket only looks up the route.
   const socket = createSocket(family === 6 ? 'udp6' : 'udp4');
@@ -29,7 +34,7 @@ export async function chooseListenAddress(other: ServerAddress): Promise<ServerA
     socket.connect(other.port, address);
     await once(socket, 'connect');
     const host = socket.address().address;
-    return { host, port: await choosePort(host, other.port) };
+    return { host, port: await choosePort(host, port) };
   } finally {
     socket.close();
   }
@@ -37,7 +42,7 @@ export async function chooseListenAddress(other: ServerAddress): Promise<ServerA
 
 /** Returns a free port for the routes of a server. */
 export function chooseRoutePort({ host, port }: ServerAddress): Promise<number> {
-  return choosePort(host, port + routePortOffset < 32_768 ? port + routePortOffset : randomInt(...sparePorts));
+  return choosePort(host, port + routePortOffset < 32_768 ? port + routePortOffset : drawSparePort());
 }
 
 /** Returns the address at which this machine reaches its own server. */
@@ -54,6 +59,6 @@ async function choosePort(host: string, port: number): Promise<number> {
   } catch (error) {
     // The server explains what is wrong with its address.
     const isTaken = ['EADDRINUSE', 'EACCES'].includes(String((error as NodeJS.ErrnoException).code));
-    return isTaken ? choosePort(host, randomInt(...sparePorts)) : port;
+    return isTaken ? choosePort(host, drawSparePort()) : port;
   }
 }

@@ -10,6 +10,7 @@ import { releaseLease } from '../../actors/client-go/leader-election/lease.ts';
 import { externalMachine } from '../../cluster/cluster-part.ts';
 import type { LiveHost } from '../../deploy/hosts/live-host.ts';
 import type { Membership } from '../../deploy/hosts/membership.ts';
+import type { Engine } from '../../engine/engine.ts';
 import { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectGet, ObjectReplace, RequestSucceeded } from '../../protocol/messages/api.ts';
@@ -68,15 +69,29 @@ async function releaseLeases({ client, liveCluster, part }: EndingHost): Promise
 }
 
 /** Lets the API servers finish what the other hosts have asked them for, and nothing new. */
-async function drainApiServers({ liveCluster, part, transport }: EndingHost, isOver: AbortSignal): Promise<void> {
+async function drainApiServers(
+  { client, liveCluster, part, transport }: EndingHost,
+  isOver: AbortSignal,
+): Promise<void> {
   const { engine, cluster } = liveCluster;
   await transport.leaveGroups();
-  for (const index of part.masters.apiserver ?? []) {
-    const address = controlPlaneAddress(cluster.spec.name, 'apiserver', index);
-    while (!isOver.aborted && (engine.summarizeActor(address)?.activities ?? []).length > 0) await pause(pollMs);
-    // Its clients see that their watches have ended, and open them at another one.
-    engine.stop(address);
-  }
+  for (const index of part.masters.apiserver ?? [])
+    await drainApiServer(engine, client, controlPlaneAddress(cluster.spec.name, 'apiserver', index), isOver);
+}
+
+/** Stops an API server once it has answered all requests that have reached this host. */
+export async function drainApiServer(
+  engine: Engine,
+  client: ClusterClient,
+  address: string,
+  isOver: AbortSignal,
+): Promise<void> {
+  // Requests that have just arrived may still be in the engine's queue. This read from the cache is behind them.
+  const read = { resource: 'namespaces', name: 'default', resourceVersion: '0' };
+  await client.request<ObjectGet>(address, 'object.get', read, { deadlineMs: callMaxMs });
+  while (!isOver.aborted && (engine.summarizeActor(address)?.activities ?? []).length > 0) await pause(pollMs);
+  // Its clients see that their watches have ended, and open them at another one.
+  engine.stop(address);
 }
 
 /** Moves the leadership of etcd to the first member that answers, as etcd does when it is stopped. */

@@ -6,6 +6,7 @@ import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { type KeyStore, makeCredentials, type ServerCredentials } from '../../gateway/live/credentials.ts';
 import { writeKubeconfig } from '../../gateway/live/kubeconfig.ts';
 import { LiveGateway, type LiveGatewayOptions, openServerEgress } from '../../gateway/live/live-gateway.ts';
+import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import { type ListenOptions, listenAddressOf } from '../live/listen-address.ts';
 import { openGateway } from '../live/start-up.ts';
 
@@ -13,6 +14,8 @@ import { openGateway } from '../live/start-up.ts';
 export interface HostGatewayOptions extends ListenOptions {
   readonly port: number;
   readonly kubeconfig: string;
+  /** The indexes of the API servers on this host. */
+  readonly replicas: readonly number[];
   /** Keeps the keys of the cluster, in case NATS loses them. */
   readonly copies?: KeyStore | undefined;
   readonly gatewayOptions: LiveGatewayOptions;
@@ -28,11 +31,12 @@ export interface OpenGateway {
 export async function openHostGateway(
   client: NatsClient,
   cluster: Cluster,
-  { port, kubeconfig, copies, gatewayOptions, ...address }: HostGatewayOptions,
+  { port, kubeconfig, replicas, copies, gatewayOptions, ...address }: HostGatewayOptions,
 ): Promise<OpenGateway> {
   const { listen, certificateNames, kubeconfigHost } = listenAddressOf(address);
   const credentials = await sharedCredentials(client, cluster.spec.name, certificateNames, copies);
-  const front = new LiveGateway(cluster, credentials, gatewayOptions);
+  const ownServers = replicas.map((index) => controlPlaneAddress(cluster.spec.name, 'apiserver', index));
+  const front = new LiveGateway(cluster, credentials, { ...gatewayOptions, ownServers });
   const server = await openGateway(front, port, listen, kubeconfigHost);
   const { authority, admin } = credentials;
   writeKubeconfig(kubeconfig, { name: cluster.spec.name, server, authority: authority.certificate, user: admin });

@@ -26,7 +26,7 @@ import { version } from '../../engine/process/version.ts';
 import { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import { openEgress } from '../../gateway/egress/egress.ts';
 import type { LiveGatewayOptions } from '../../gateway/live/live-gateway.ts';
-import { findApiFailure, serversReady } from '../../gateway/live/readiness.ts';
+import { apiFailureOf, healthCheckOf, serversReady } from '../../gateway/live/readiness.ts';
 import { controlPlaneAddress, hostAddress } from '../../protocol/subjects.ts';
 import type { RequestTracer } from '../../replay/export/otlp/request-tracer.ts';
 import { logAssumptions } from '../live/assumption-log.ts';
@@ -169,7 +169,8 @@ export class HostSession extends LiveSession<HostOptions> {
     if (slowStart !== undefined) this.output.warn(slowStart);
     this.atEnd(logAssumptions(liveCluster, this.output));
     monitor.setCheck('lease', () => (lease.isCertainlyValid() ? undefined : 'cut off from the other hosts'));
-    monitor.setCheck('apiserver', () => findApiFailure(client, liveCluster.cluster.apiserver));
+    const checkHealth = gateway?.gateway.checkHealth ?? healthCheckOf(client, liveCluster.cluster.apiserver);
+    monitor.setCheck('apiserver', async () => apiFailureOf(await checkHealth()));
   }
 
   /** Connects to NATS and locks the data folder. A server of this host keeps its data there, so it starts in between. */
@@ -291,7 +292,8 @@ export class HostSession extends LiveSession<HostOptions> {
   ) {
     const { port, listen, advertise, reachableHosts = [] } = this.options;
     const servesNats = 'listen' in this.options.nats || this.options.serveNats !== undefined;
-    if ((part.masters.apiserver ?? []).length === 0) {
+    const replicas = part.masters.apiserver ?? [];
+    if (replicas.length === 0) {
       for (const name of ['kubeconfig', 'listen', ...(servesNats ? [] : (['advertise'] as const))] as const)
         if (this.options[name] !== undefined) this.output.warn(`--${name} has no effect: this host has no API server`);
       openEgress(liveCluster.cluster, { allowedHosts: reachableHosts });
@@ -312,6 +314,7 @@ export class HostSession extends LiveSession<HostOptions> {
       port,
       ...address,
       kubeconfig,
+      replicas,
       gatewayOptions: { ...files, traceRequest, reachableHosts, clientFaults },
       copies: folder?.keys,
     });

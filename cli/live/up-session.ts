@@ -24,7 +24,7 @@ import { answerApply, isApplyRequest } from '../../gateway/live/answer-apply.ts'
 import { makeCredentials } from '../../gateway/live/credentials.ts';
 import { writeKubeconfig } from '../../gateway/live/kubeconfig.ts';
 import { LiveGateway } from '../../gateway/live/live-gateway.ts';
-import { findApiFailure } from '../../gateway/live/readiness.ts';
+import { apiFailureOf } from '../../gateway/live/readiness.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import type { StoryCluster } from '../../story/format/story.ts';
@@ -172,7 +172,7 @@ export class UpSession extends LiveSession<UpOptions> {
     this.atEnd(watchHeap(() => live.cluster.nodesByName.size, this.output.warn));
     // The verdict of a drill has the assumptions. Before it, they would give the story away.
     if (drill === undefined) this.atEnd(logAssumptions(live, this.output));
-    monitor.setCheck('apiserver', () => findApiFailure(front.client, live.cluster.apiserver));
+    monitor.setCheck('apiserver', async () => apiFailureOf(await front.checkHealth()));
     const slowStart = cluster.starts === 0 && describeSlowStart(cluster.spec);
     if (slowStart) this.output.warn(slowStart);
     const names = live.cluster.spec.nodes.map(({ name }) => name);

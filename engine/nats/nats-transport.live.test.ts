@@ -218,6 +218,29 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
     expect(words(staying.member)).toEqual([1]);
   });
 
+  it('passes a request on to another member if it arrives while its host shuts down', async () => {
+    const leaving = await start('b');
+    const former = leaving.addExternalActor('member');
+    former.self.subscribe('c.group', { queue: true });
+    await leaving.settle();
+    // A member that answers no probe makes the sender pick for itself.
+    const dead = await start('dead');
+    const subscription = dead.link.nats.subscribe('c.group', { queue: 'members' });
+    await dead.settle();
+    const a = await start('a', { usualGroups: ['c.group'] });
+    await until(() => a.wire.statistics.received.frames > 0, 'an answer to a probe');
+    await subscription.drain();
+    const c = await start('c');
+    const staying = c.addExternalActor('member');
+    staying.self.subscribe('c.group', { queue: true });
+    await c.settle();
+    await leaving.wire.leaveGroups();
+
+    a.addExternalActor('writer').request('c.group', 'word.ask', 1);
+    await until(() => staying.receivedCount + former.receivedCount > 0, 'the request');
+    expect(staying.received).toMatchObject([{ from: 'c.node.a.writer', body: 1 }]);
+  });
+
   it('leaves its groups while its fence is closed, and joins them again', async () => {
     const a = await start('a');
     const b = await start('b');

@@ -23,7 +23,7 @@ import { LossCounter, type LossReason } from './loss-counter.ts';
 import { MovedNodes, movedToken } from './moved-nodes.ts';
 import type { NatsClient, NatsEvent } from './nats-client.ts';
 import { ReceiveQueue } from './receive-queue.ts';
-import { SendQueue } from './send-queue.ts';
+import { expectsAnswer, SendQueue } from './send-queue.ts';
 import { defaultLimits, SendWindow } from './send-window.ts';
 import { NatsSubscriptions } from './subscriptions.ts';
 import type { NatsTransportOptions, NatsTransportStatistics } from './transport-options.ts';
@@ -53,6 +53,7 @@ export class NatsTransport implements Transport {
   lingers = false;
   readonly #options: NatsTransportOptions;
   readonly #client: NatsClient;
+  readonly #isShared: (subject: string) => boolean;
   readonly #codec = new Codec();
   readonly #losses: LossCounter;
   readonly #batch: FlushBatch;
@@ -88,6 +89,7 @@ export class NatsTransport implements Transport {
     };
     this.#options = options;
     this.#client = client;
+    this.#isShared = isShared;
     this.isLocal = options.isLocal;
     this.machineOf = options.machineOf;
     this.#losses = new LossCounter(
@@ -249,7 +251,7 @@ export class NatsTransport implements Transport {
     }
   }
 
-  /** Leaves the groups of this host's actors before it ends. What was sent to them here still arrives. */
+  /** Leaves the groups of this host's actors before it ends. Requests to them that still arrive go to other members. */
   async leaveGroups(): Promise<void> {
     this.#hasLeftGroups = true;
     await this.#subscriptions.leaveGroups();
@@ -339,7 +341,15 @@ export class NatsTransport implements Transport {
   #arrive(envelopes: readonly WireMessage[]): void {
     this.#received.envelopes += envelopes.length;
     this.#movedNodes.checkArrivals(envelopes, this.#client.clock.now());
-    callEngine(() => this.#options.arrive(envelopes));
+    const own = this.#hasLeftGroups ? this.#passOnGroupRequests(envelopes) : envelopes;
+    callEngine(() => this.#options.arrive(own));
+  }
+
+  /** Sends the requests to groups on to their remaining members, and returns the other envelopes. */
+  #passOnGroupRequests(envelopes: readonly WireMessage[]): WireMessage[] {
+    const isForGroup = (envelope: WireMessage) => expectsAnswer(envelope) && this.#isShared(envelope.to);
+    for (const envelope of envelopes.filter(isForGroup)) this.send(envelope);
+    return envelopes.filter((envelope) => !isForGroup(envelope));
   }
 
   #handleEvent({ what, denied, text }: NatsEvent): void {

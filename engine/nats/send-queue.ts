@@ -259,6 +259,7 @@ export class SendQueue {
   }
 }
 
-function expectsAnswer({ role }: WireMessage): boolean {
+/** Returns whether an envelope is a request, or opens a stream. */
+export function expectsAnswer({ role }: WireMessage): boolean {
   return role === REQUEST || role === STREAM_OPEN;
 }

@@ -35,7 +35,7 @@ import { readInstalledDocs } from '../openapi/installed-docs.ts';
 import { GatewayServer } from '../server.ts';
 import type { ServerCredentials } from './credentials.ts';
 import { answerOwnPath, type OwnPath } from './own-path.ts';
-import { checkHealth } from './readiness.ts';
+import { healthCheckOf } from './readiness.ts';
 
 /** Options of a `LiveGateway`. */
 export interface LiveGatewayOptions {
@@ -47,6 +47,8 @@ export interface LiveGatewayOptions {
   readonly clientAuthority?: string;
   /** Whether requests for certificates and token Secrets are answered, as by the controller manager. By default they are. */
   readonly hasControllers?: boolean;
+  /** The API servers of this host, if the cluster has several hosts. The gateway is ready only once they have served. */
+  readonly ownServers?: readonly string[];
   /** The faults of single clients. */
   readonly clientFaults?: ClientFaults;
   /** The hosts besides this machine that webhooks and forwarded traffic may reach. */
@@ -89,6 +91,7 @@ export class LiveGateway {
   readonly apiserver: string;
   /** Sends HTTP requests into the cluster's network. */
   readonly packets: PacketClient;
+  readonly checkHealth: () => Promise<ServerHealth>;
   readonly #server: GatewayServer;
   /** The servers of single API servers. */
   readonly #replicaServers: GatewayServer[] = [];
@@ -131,6 +134,7 @@ export class LiveGateway {
     this.kinds = kinds;
     this.apiserver = apiserver;
     this.packets = connections.packets;
+    this.checkHealth = healthCheckOf(link, apiserver, options.ownServers);
     this.#traceRequest = options.traceRequest;
     this.#customKinds = new CustomKindWatcher(link, apiserver, kinds);
     this.#aggregatedApis = new AggregatedApis(link, apiserver, kinds, connections.packets);
@@ -217,7 +221,7 @@ export class LiveGateway {
   }
 
   async #document({ path, query }: PathRequest, request: HttpRequest): Promise<HttpResponse | undefined> {
-    if (isHealthPath(path)) this.#health = await checkHealth(this.client, this.apiserver);
+    if (isHealthPath(path)) this.#health = await this.checkHealth();
     return this.#documents.respond(path, query, request);
   }
 

@@ -49,7 +49,7 @@ export async function nodesReady(
 const timeoutMs = 2_000;
 
 /** Checks the health with a request that needs filled caches and a working etcd. */
-export async function checkHealth(client: ClusterClient, apiserver: string): Promise<ServerHealth> {
+async function checkHealth(client: ClusterClient, apiserver: string): Promise<ServerHealth> {
   const body = { resource: 'namespaces', name: 'default' };
   const reply = await client.request<Message>(apiserver, 'object.get', body, { deadlineMs: timeoutMs });
   if (reply.type === 'request.succeeded') return { isSynced: true, isDraining: false };
@@ -58,17 +58,35 @@ export async function checkHealth(client: ClusterClient, apiserver: string): Pro
   return { isSynced: true, isDraining: false, etcd: status?.message ?? 'context deadline exceeded' };
 }
 
+/**
+ * Returns the health check of a host. It fails until each of the host's own API servers has served once. Other servers
+ * answer for the host meanwhile, and a rolling upgrade would go on to stop them.
+ */
+export function healthCheckOf(
+  client: ClusterClient,
+  apiserver: string,
+  ownServers: readonly string[] = [],
+): () => Promise<ServerHealth> {
+  const starting = new Set(ownServers);
+  return async () => {
+    for (const server of starting) {
+      const health = await checkHealth(client, server);
+      if (apiFailureOf(health) !== undefined) return health;
+      starting.delete(server);
+    }
+    return checkHealth(client, apiserver);
+  };
+}
+
 /** Waits until the API servers serve, for at most a minute. */
 export async function serversReady(client: ClusterClient, apiserver: string, signal: AbortSignal): Promise<void> {
   for (const untilMs = performance.now() + 60_000; !signal.aborted && performance.now() < untilMs; ) {
-    const { isSynced, etcd } = await checkHealth(client, apiserver);
-    if (isSynced && etcd === undefined) return;
+    if (apiFailureOf(await checkHealth(client, apiserver)) === undefined) return;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
 }
 
 /** Returns why the API servers cannot serve; undefined if they can. */
-export async function findApiFailure(client: ClusterClient, apiserver: string): Promise<string | undefined> {
-  const { isSynced, etcd } = await checkHealth(client, apiserver);
+export function apiFailureOf({ isSynced, etcd }: ServerHealth): string | undefined {
   return isSynced ? etcd : 'its caches have not synced yet';
 }

@@ -48,6 +48,7 @@ export class VirtualGateway {
       seed?: number;
       /** False for a cluster in which only clients write. */
       hasControllers?: boolean;
+      apiServers?: number;
       parts?: (link: ClusterClient, apiserver: string) => Partial<ApiHandlerOptions>;
     } = {},
   ) {
@@ -56,7 +57,12 @@ export class VirtualGateway {
     const cluster = new Cluster(this.engine, {
       name: 'c',
       nodes: nodesOf([{ count }]),
-      controlPlane: { ...singleControlPlane, 'controller-manager': count, scheduler: count },
+      controlPlane: {
+        ...singleControlPlane,
+        apiserver: options.apiServers ?? 1,
+        'controller-manager': count,
+        scheduler: count,
+      },
       settings: {},
       images: [],
     });

@@ -1,21 +1,28 @@
+import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig, type TestProjectInlineConfiguration, type TestUserConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { compiledSources, showSource } from './test/compiled-sources.ts';
+import type { TierPlan } from './test/gate/plan.ts';
 import { mayImport } from './test/tidy/sources.ts';
 
 const filesOf = (ending: string) => `{${[...Object.keys(mayImport), 'test'].join(',')}}/**/*.${ending}`;
 
+/** In the gate, a long tier runs by a plan. */
+const { TROUPE_PLAN } = process.env;
+const plan: TierPlan | undefined = TROUPE_PLAN ? JSON.parse(readFileSync(TROUPE_PLAN, 'utf8')) : undefined;
+const planOptions = plan && { runner: './test/gate/planned-runner.ts' };
+
 /** A tier of tests. The tiers run one after the other, in this order. */
 function tier(name: string, groupOrder: number, test: TestUserConfig): TestProjectInlineConfiguration {
-  return { extends: true, test: { name, sequence: { groupOrder }, ...test } };
+  return { extends: true, test: { name, sequence: { groupOrder }, ...test, ...planOptions } };
 }
 
 /**
- * What runs first: the transcripts, which fail most often; then the tests of whole clusters and the debugger's, which
+ * What runs first, unless a plan says so: the transcripts, which fail most often; then the tests of whole clusters and the debugger's, which
  * take longest, so that no worker has one of them left at the end.
  */
-const firstPaths = ['test/docs/', 'test/hosts/', 'lab/runs/trial/', 'test/', ''];
+const firstPaths = plan?.files.map(({ file }) => file) ?? ['test/docs/', 'test/hosts/', 'lab/runs/trial/', 'test/', ''];
 const rankOf = ({ moduleId }: TestSpecification) =>
   firstPaths.findIndex((path) => moduleId.startsWith(`${import.meta.dirname}/${path}`));
 
@@ -42,6 +49,8 @@ export default defineConfig({
     execArgv: ['--max-semi-space-size=64', '--single-threaded-gc'],
     sequence: { sequencer: RankedSequencer },
     maxConcurrency: 2,
+    // The plan's runner leaves a file empty if there is no time for it.
+    passWithNoTests: plan !== undefined,
     projects: [
       tier('unit', 0, {
         include: [filesOf('test.ts')],

@@ -29,7 +29,8 @@ const decidingCode = [
   'cli/check/exit-code.ts',
   'cli/lab/verdict.ts',
   'test/check-all/verdict.ts',
-  'test/release/{next-step,part-files,verdict}.ts',
+  'test/release/{next-step,verdict}.ts',
+  'test/gate/{left-out,nearness,plan}.ts',
   // Secrets.
   'check/edit/quoted-secrets.ts',
   'deploy/log/secrets.ts',

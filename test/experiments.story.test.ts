@@ -15,17 +15,11 @@ import type { RunReporter } from '../story/play/run-reporter.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import { storySchema } from '../story/schema/story.ts';
 import { builtProgram } from './built.ts';
-import { readVirtualPages } from './docs/transcripts.ts';
-import { sample, sampleSeed } from './sample.ts';
+import { playsAllCases, sample } from './sample.ts';
 
 const folder = join(import.meta.dirname, '..', 'experiments');
 const pages = join(folder, '..', 'docs', 'examples', 'experiments');
 const stories = readdirSync(folder).filter((file) => file.endsWith('.yaml'));
-/** A sample leaves out the experiments that its transcripts play. */
-const transcribed = sampleSeed === undefined ? [] : sample('pages of experiments', readVirtualPages().ofExperiments);
-const untranscribed = stories.filter(
-  (file) => !transcribed.some(({ text }) => text.includes(`run experiments/${file}`)),
-);
 const main = join(builtProgram(), 'cli', 'main.js');
 const traces = mkdtempSync(join(tmpdir(), 'troupe-experiments-'));
 afterAll(() => rmSync(traces, { recursive: true }));
@@ -102,7 +96,7 @@ describe('the shipped story', () => {
   // Another major version of Node, if there is one: a run is the same in all versions.
   const { OTHER_NODE = process.execPath } = process.env;
 
-  test.each(sample('experiments', untranscribed))('%s passes, and accepts all that it assumes', (file) => {
+  test.each(sample(stories))('%s passes, and accepts all that it assumes', (file) => {
     expectPassed(playShipped(file));
     expect(playShipped(file).outcome.assumptions).toEqual([]);
   });
@@ -142,7 +136,7 @@ describe('the shipped story', () => {
 });
 
 // It needs the runs of all stories.
-if (sampleSeed === undefined)
+if (playsAllCases())
   test('only these stages of syncs and requests are entered in no story', () => {
     for (const file of stories) playShipped(file);
     expectPassed(playToEnd(loadStory([join(import.meta.dirname, 'busy-cluster.yaml')]), [stageObserver]));
@@ -201,7 +195,7 @@ describe('docs/reference/stories.md', () => {
     expect(blocks.length).toBeGreaterThan(0);
   });
 
-  test.each(sample('stories of the reference', blocks).map(([, story = '', name = '']) => [name, story]))(
+  test.each(sample(blocks).map(([, story = '', name = '']) => [name, story]))(
     'its story "%s" passes',
     (name, story) => {
       expectPassed(playToEnd(parseStory(story, { file: name, folder })));

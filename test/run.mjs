@@ -5,17 +5,27 @@
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { createJiti } from 'jiti';
 
 const jiti = createJiti(import.meta.url);
-const { draw, filesLeftOut, sampleSeed, shardsOfNewestNode, soakMinutes } = await jiti.import('./sample.ts');
+const { handOverFigures } = await jiti.import('../bench/shared/hand-over.ts');
+const { parseFileLog } = await jiti.import('./file-log.ts');
 const { readChange } = await jiti.import('./gate/changed-files.ts');
-const { affectedBy } = await jiti.import('./gate/long-tests.ts');
+const { describeLeftOut, findUnfinished } = await jiti.import('./gate/left-out.ts');
+const { keepSeconds, readLongTests } = await jiti.import('./gate/long-tests.ts');
+const { planTier } = await jiti.import('./gate/plan.ts');
+const { stopVitest } = await jiti.import('./gate/process-tree.ts');
+const { draw, sampleSeed } = await jiti.import('./sample.ts');
 
-const { handOverFigures } = await createJiti(import.meta.url).import('../bench/shared/hand-over.ts');
+/** In the gate, the newest Node plays one of this many shards of the first tier. */
+const shardsOfNewestNode = 12;
+/** The soak needs half a core, and one minute more than this. */
+const soakMinutes = { sample: 2, whole: 5 };
+/** How long a sample of a long tier takes, unless `.ci/run` has set the deadline. */
+const sampleSeconds = 720;
 
 // On Debian, servers are in a folder that is only in root's PATH.
 process.env.PATH += ':/usr/sbin';
@@ -115,45 +125,45 @@ function withoutAbsent() {
 }
 
 /** Prints the ten files that took longest: where the minutes go. */
-function printSlowest(files) {
-  const secondsOf = ({ startTime, endTime }) => (endTime - startTime) / 1000;
+function printSlowest(runs) {
+  const secondsOf = ({ startMs, endMs = startMs }) => (endMs - startMs) / 1000;
   console.log('\nThe slowest test files:');
-  for (const file of files.toSorted((a, b) => secondsOf(b) - secondsOf(a)).slice(0, 10))
-    console.log(`${secondsOf(file).toFixed(1).padStart(7)} s  ${relative(process.cwd(), file.name)}`);
+  for (const run of runs.toSorted((a, b) => secondsOf(b) - secondsOf(a)).slice(0, 10))
+    console.log(`${secondsOf(run).toFixed(1).padStart(7)} s  ${run.file}`);
 }
 
-/** Returns the failed tests of a file, or the file itself if it has failed outside its tests. */
-function failuresOf({ name, message, assertionResults }) {
-  const file = relative(process.cwd(), name);
-  const ownLines = (error) =>
-    error.split('\n').filter((line) => !/^ +at .*(node_modules|node:|<anonymous>)/.test(line));
-  const describe = (title, error) => [title, ...ownLines(error).slice(0, 12)].join('\n    ');
-  const tests = assertionResults
-    .filter(({ status }) => status === 'failed')
-    .map(({ fullName, failureMessages }) => describe(`${file}: ${fullName}`, failureMessages.join('\n')));
-  return message ? [describe(file, message), ...tests] : tests;
-}
-
-/** Runs vitest, and adds its counts. A run that crashes before it reports counts as one failure. */
-async function runTests(options, node = process.execPath) {
+/** Runs vitest, with a plan only until its deadline. Adds its counts, and returns the runs of its files. */
+async function runTests(options, { node = process.execPath, plan } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-test-'));
-  const file = join(folder, 'results.json');
-  const reporters = ['--reporter=default', '--reporter=json', `--outputFile=${file}`];
-  const args = [join('node_modules', 'vitest', 'vitest.mjs'), 'run', ...reporters, ...options, ...vitestArguments];
-  const ended = await succeeds(spawn(node, args, { stdio: 'inherit' }));
-  try {
-    const results = JSON.parse(readFileSync(file, 'utf8'));
-    counts.passed += results.numPassedTests;
-    counts.failed += results.numFailedTests;
-    counts.skipped += results.numPendingTests + results.numTodoTests;
-    failures.push(...results.testResults.flatMap(failuresOf));
-    printSlowest(results.testResults);
-    if (!ended && results.numFailedTests === 0) count('test files load and nothing fails outside a test', false);
-  } catch {
-    count('vitest reports its results', false);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  const env = { ...process.env, TROUPE_FILE_LOG: join(folder, 'files.jsonl') };
+  writeFileSync(env.TROUPE_FILE_LOG, '');
+  if (plan !== undefined) {
+    env.TROUPE_PLAN = join(folder, 'plan.json');
+    writeFileSync(env.TROUPE_PLAN, JSON.stringify(plan));
   }
+  const reporters = ['--reporter=default', '--reporter=./test/file-log.ts'];
+  const args = [join('node_modules', 'vitest', 'vitest.mjs'), 'run', ...reporters, ...options, ...vitestArguments];
+  const child = spawn(node, args, { stdio: 'inherit', env });
+  let isStopped = false;
+  const stop = () => {
+    isStopped = true;
+    stopVitest(child.pid);
+  };
+  const deadline = plan && setTimeout(stop, plan.deadlineMs - Date.now());
+  const passed = await succeeds(child);
+  clearTimeout(deadline);
+  const runs = parseFileLog(readFileSync(env.TROUPE_FILE_LOG, 'utf8'));
+  rmSync(folder, { recursive: true });
+  for (const run of runs) {
+    counts.passed += run.passed;
+    counts.failed += run.failures.length;
+    counts.skipped += run.skipped;
+    failures.push(...run.failures);
+  }
+  printSlowest(runs);
+  const isUnexplained = !passed && !isStopped && runs.every((run) => run.failures.length === 0);
+  if (isUnexplained) count('vitest comes to its end, and nothing fails outside a test file', false);
+  return runs;
 }
 
 /** Whether this user may have network namespaces. */
@@ -186,31 +196,50 @@ async function runSoak() {
 async function runOnNewestNode() {
   if (!process.env.OTHER_NODE) return count('OTHER_NODE has the path of the newest Node', false);
   const shard = `--shard=${(draw('newest Node') % shardsOfNewestNode) + 1}/${shardsOfNewestNode}`;
-  await runTests(['--project=unit', ...(sampleSeed === undefined ? [] : [shard])], process.env.OTHER_NODE);
+  await runTests(['--project=unit', ...(sampleSeed === undefined ? [] : [shard])], {
+    node: process.env.OTHER_NODE,
+  });
 }
 
-/** Returns the long tests that the change can break, and says which change that is. */
-function findAffectedTests() {
+/** Returns the files of the change, and says which change that is. */
+function findChangedFiles() {
   try {
     const change = readChange(process.cwd(), process.env.TROUPE_BASE);
     if (change === undefined) console.log('This copy has no history, so the long tests are only sampled.');
-    else
-      console.log(`${change.files.length} files have changed since ${change.base.slice(0, 8)}. Their long tests run.`);
-    return affectedBy(change?.files ?? []);
+    else console.log(`${change.files.length} files have changed since ${change.base.slice(0, 8)}.`);
+    return change?.files ?? [];
   } catch (error) {
     console.error(error.message);
     process.exit(2);
   }
 }
 
-/** Returns the options that exclude the long files outside the sample. They do not count as skipped. */
-function withoutUndrawn(ending) {
-  if (sampleSeed === undefined) return [];
-  const affected = findAffectedTests();
-  process.env.TROUPE_AFFECTED = affected.join();
-  const files = filesLeftOut(affected).filter((file) => file.endsWith(ending));
-  if (files.length > 0) console.log(`Not in this sample: ${files.join(', ')}`);
-  return files.map((file) => `--exclude=${file}`);
+/** Runs a long tier whole. In `check:all`, it keeps the time of each file for the gate's plans. */
+async function runWhole(tier, options) {
+  const runs = await runTests(options);
+  if (process.env.TROUPE_FIGURES && counts.failed + counts.skipped === 0) keepSeconds(tier, runs);
+}
+
+/** Runs what the gate has time for of a long tier, and names the rest. */
+async function runPlanned(tier, options) {
+  const nowMs = Date.now();
+  const plan = planTier(tier, {
+    tests: readLongTests(),
+    changed: findChangedFiles(),
+    seed: sampleSeed,
+    cores: availableParallelism(),
+    nowMs,
+    deadlineMs: Number(process.env.TROUPE_DEADLINE ?? nowMs / 1000 + sampleSeconds) * 1000,
+  });
+  const runs = await runTests(options, { plan });
+  console.log(`\n${describeLeftOut(plan, runs)}`);
+  for (const failure of findUnfinished(plan, runs)) count(failure, false);
+}
+
+/** Words that choose files take the place of the gate's plan. */
+function runLongTier(tier, ...options) {
+  const run = sampleSeed === undefined || vitestArguments.length > 0 ? runWhole : runPlanned;
+  return run(tier, [`--project=${tier}`, ...options]);
 }
 
 const tiers = {
@@ -221,8 +250,8 @@ const tiers = {
       checkTypes('tsconfig.page.json').then((passed) => count('types of the page', passed)),
     ]),
   unit: () => runTests(['--project=unit']),
-  stories: () => runTests(['--project=stories', ...withoutUndrawn('.story.test.ts')]),
-  live: () => runTests(['--project=live', ...withoutUndrawn('.live.test.ts'), ...withoutAbsent()]),
+  stories: () => runLongTier('stories'),
+  live: () => runLongTier('live', ...withoutAbsent()),
   soak: runSoak,
   'newest-node': runOnNewestNode,
   // For `check:all`, which builds the last release and names it in TROUPE_UPGRADE_FROM.

@@ -302,4 +302,4 @@ cases.set('a controller that elects a leader fails no plan', async () => {
   expect((await testController('none', /^lease/, '--leader-elect')).filter(isFailed).map(summaryOf)).toEqual([]);
 });
 
-for (const [title, play] of sample('tests of controllers', [...cases])) test(title, play);
+for (const [title, play] of sample([...cases])) test(title, play);

@@ -1,4 +1,4 @@
-# For each change: npm test, the long tests of the folders that it touches, and a sample of the rest.
+# For each change: npm test, the long tests that are nearest to it, and a sample of the rest.
 name: gate
 on:
   push: { branches: [main] }
@@ -8,7 +8,7 @@ permissions: { contents: read }
 concurrency: { group: "gate-${{ github.event.pull_request.number || github.sha }}", cancel-in-progress: true }
 jobs:
   gate:
-    timeout-minutes: 90
+    timeout-minutes: 40
     runs-on: ubuntu-latest
     # .ci/run installs packages of Debian, starts a Docker daemon and makes network namespaces.
     container:

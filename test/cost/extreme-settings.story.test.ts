@@ -15,12 +15,12 @@ afterAll(endCounting);
 
 const components = Object.keys(componentFlags) as (keyof typeof componentFlags)[];
 
-test.each(sample('flags of components', components))('the flags of %s', async (component) => {
+test.each(sample(components))('the flags of %s', async (component) => {
   expect(await callCounting<typeof playFlags>('play-extremes.ts', 'playFlags', component)).toEqual([]);
 });
 
 const fields = new Set(programPlaces.map(([[field]]) => String(field)));
 
-test.each(sample('fields of a program', [...fields]))("a program's %s", async (field) => {
+test.each(sample([...fields]))("a program's %s", async (field) => {
   expect(await callCounting<typeof playProgramField>('play-extremes.ts', 'playProgramField', field)).toEqual([]);
 });

@@ -7,7 +7,7 @@
 
 import { afterAll, expect, test } from 'vitest';
 import { resourceKinds } from '../../protocol/kubernetes/resources.ts';
-import { sample, sampleSeed } from '../sample.ts';
+import { playsAllCases, sample } from '../sample.ts';
 import { callCounting, endCounting } from './counting-process.ts';
 import { numericFieldsOf } from './numeric-fields.ts';
 import type { playSample } from './play-sample.ts';
@@ -17,7 +17,7 @@ const played = new Set<string>();
 
 afterAll(endCounting);
 
-const names = sample('largest values', Object.keys(samples));
+const names = sample(Object.keys(samples));
 
 test.each(names)('%s costs no more with the largest values', async (name) => {
   const { fields, growth } = await callCounting<typeof playSample>('play-sample.ts', 'playSample', name);
@@ -47,7 +47,7 @@ const unplayed: Readonly<Record<string, readonly string[]>> = {
 };
 
 // It needs the runs of all objects.
-if (sampleSeed === undefined)
+if (playsAllCases())
   test('every field that holds a number is played, or left out for a reason', () => {
     const all = resourceKinds.flatMap(({ group, version, kind }) =>
       numericFieldsOf({ apiVersion: group === '' ? version : `${group}/${version}`, kind }).map(({ name }) => name),

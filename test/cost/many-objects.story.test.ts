@@ -21,6 +21,6 @@ const kinds: readonly ManyObjects[] = [
   'EndpointSlices',
 ];
 
-test.each(sample('many objects', kinds))('five times as many %s cost at most ten times as much', async (kind) => {
+test.each(sample(kinds))('five times as many %s cost at most ten times as much', async (kind) => {
   expect(await callCounting<typeof playMany>('play-many.ts', 'playMany', kind, 50, 250)).toEqual([]);
 });

@@ -10,7 +10,7 @@ import { placeOf, readPages, root } from './transcripts.ts';
 
 const pages = readPages().filter((page) => placeOf(page) === 'live');
 
-for (const page of sample('live pages', pages))
+for (const page of sample(pages))
   test.skipIf((page.text.includes('nats-py') && !hasNatsPy) || (needsGo(page) && !hasGo))(
     page.path,
     { timeout: 900_000 },

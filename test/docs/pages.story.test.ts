@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { test } from 'vitest';
 import { sample } from '../sample.ts';
 import { renewPage } from './page-session.ts';
-import { readVirtualPages, root } from './transcripts.ts';
+import { placeOf, readPages, root } from './transcripts.ts';
 
-const { ofExperiments, others } = readVirtualPages();
+const pages = readPages().filter((page) => page.transcripts.length > 0 && placeOf(page) === 'virtual');
 
-for (const page of [...sample('pages of experiments', ofExperiments), ...sample('other pages in virtual time', others)])
+for (const page of sample(pages))
   test.concurrent(page.path, async ({ expect }) => {
     await expect(await renewPage(page)).toMatchFileSnapshot(join(root, page.path));
   });

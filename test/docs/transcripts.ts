@@ -44,13 +44,6 @@ export function readPages(): Page[] {
   return paths.map((path) => parsePage(path, readFileSync(join(root, path), 'utf8')));
 }
 
-/** Returns the pages whose transcripts all run in virtual time: those of the experiments, and the others. */
-export function readVirtualPages(): { ofExperiments: Page[]; others: Page[] } {
-  const pages = readPages().filter((page) => page.transcripts.length > 0 && placeOf(page) === 'virtual');
-  const ofExperiments = pages.filter(({ path }) => path.startsWith('docs/examples/experiments/'));
-  return { ofExperiments, others: pages.filter((page) => !ofExperiments.includes(page)) };
-}
-
 const headingOrBlock = /^## (?<heading>.+)$|^```(?<info>.*)\n(?<body>[\s\S]*?)^```$/gm;
 
 /** Finds the transcripts of a page, in order. */

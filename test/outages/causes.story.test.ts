@@ -59,7 +59,7 @@ test('the outages with traffic are those of the table', () => {
   expect(names.sort()).toEqual(Object.keys(causes));
 });
 
-const played = sample('causes of outages', [...Object.keys(causes), 'examples/shop']);
+const played = sample([...Object.keys(causes), 'examples/shop']);
 
 for (const [name, cause] of Object.entries(causes).filter(([name]) => played.includes(name)))
   test(name, () => expect(provenCause(loadStory([name]))).toMatch(cause));

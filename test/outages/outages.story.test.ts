@@ -9,7 +9,7 @@ import { loadStory } from '../../story/load-story.ts';
 import { describeImpact } from '../../story/report/impact-sentence.ts';
 import { experimentNames, packageFolder } from '../../story/shipped-experiments.ts';
 import { fixedVariant, originalVariant } from '../../story/variant-choice.ts';
-import { sample, sampleSeed } from '../sample.ts';
+import { playsAllCases, sample } from '../sample.ts';
 import { galleryPage } from './gallery-page.ts';
 import { outageFigure } from './outage-figure.ts';
 import { type PlayedOutage, playVariant } from './played-outage.ts';
@@ -38,7 +38,7 @@ describe.each(outages)('$name', ({ name, file, story }) => {
   });
 });
 
-describe.each(sample('outages', outages))('$name', (outage) => {
+describe.each(sample(outages))('$name', (outage) => {
   const { name, story } = outage;
 
   test('fails as it is written, by its own claims alone, and passes with its fix', () => {
@@ -57,7 +57,7 @@ describe.each(sample('outages', outages))('$name', (outage) => {
 });
 
 // It needs the runs of all outages.
-if (sampleSeed === undefined)
+if (playsAllCases())
   test('docs/examples/outages.md tells the stories and these runs', async () => {
     const entries = outages.map((outage) => {
       const [{ outcome, steps }, fixed] = play(outage);

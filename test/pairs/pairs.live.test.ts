@@ -152,7 +152,7 @@ describe.skipIf(!hasTools)(`with seed ${seed}`, async () => {
       ] as const,
   );
 
-  test.each(sample('pairs', cases))('%s', async (_, row, number) => {
+  test.each(sample(cases))('%s', async (_, row, number) => {
     const one = writeCase(row, number);
     process.chdir(one.folder);
     const reason = reasonToRefuse(row);

@@ -6,6 +6,6 @@ import { checkQueuedWork } from './properties.ts';
 
 const seeds = Array.from({ length: 60 }, (_, i) => 5 + i);
 
-test.each(sample('queued work', seeds))('work that fits in turn completes, with seed %i', (seed) => {
+test.each(sample(seeds))('work that fits in turn completes, with seed %i', (seed) => {
   expect(() => checkQueuedWork(seed)).not.toThrow();
 });

@@ -9,7 +9,7 @@ import { readMeasured } from './measured.ts';
 
 const measured = readMeasured<RealFigures>();
 
-test.each(sample('generated applications', generatedStories()))('Troupe agrees, except where known: $name', (story) => {
+test.each(sample(generatedStories()))('Troupe agrees, except where known: $name', (story) => {
   const real = measured[story.name];
   if (real === undefined) throw new Error('it was not measured: npm run check:linux -- generated --keep');
   const ours = simulatedFigures(story, real);

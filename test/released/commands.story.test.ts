@@ -212,17 +212,14 @@ const cases = uses.flatMap(({ command, use }) =>
 const firstCases = storedFiles.flatMap((file) => cases.filter(([, , , stored]) => stored === file).slice(0, 1));
 const otherCases = cases.filter((one) => !firstCases.includes(one));
 
-test.each([...firstCases, ...sample('commands on released files', otherCases)])(
-  'troupe %s',
-  async (_, command, use, stored) => {
-    const file = stored.copyTo(scratch(''));
-    const { printed, isRefused } = await open(command, use, file);
-    const more = await followHints(isRefused ? printed : output.err, file, stored.name);
-    if (isRefused && more !== undefined) expect((await open(command, use, more)).isRefused).toBe(false);
-  },
-);
+test.each([...firstCases, ...sample(otherCases)])('troupe %s', async (_, command, use, stored) => {
+  const file = stored.copyTo(scratch(''));
+  const { printed, isRefused } = await open(command, use, file);
+  const more = await followHints(isRefused ? printed : output.err, file, stored.name);
+  if (isRefused && more !== undefined) expect((await open(command, use, more)).isRefused).toBe(false);
+});
 
-const refusing = sample('refusals of released files', Object.keys(fileUses));
+const refusing = sample(Object.keys(fileUses));
 
 test.each(refusing)('troupe %s refuses the files of other commands with a fix', async (command) => {
   const all = fileUses[command] ?? [];

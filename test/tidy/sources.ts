@@ -82,7 +82,8 @@ export function exportedTypes({ code }: Source): { name: string; line: number }[
   });
 }
 
-function filesBelow(folder: string): string[] {
+/** Returns the paths from the root of all files in a folder and below it. */
+export function filesBelow(folder: string): string[] {
   try {
     return readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())

@@ -13,7 +13,7 @@ import { sample } from '../sample.ts';
 
 const all = { ...harms, ...rareHarms };
 
-test.each(sample('drawn causes', Object.keys(all)))('%s', (name) => {
+test.each(sample(Object.keys(all)))('%s', (name) => {
   let count = 0;
   const draw = (below: number) =>
     createHash('sha256')

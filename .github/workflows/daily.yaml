@@ -17,10 +17,10 @@ jobs:
           - soak
           - newest-node
           - upgrade
+          - conformance
           - pull-requests
           - outages
           - hosts
-          - conformance
           - other-specs
           - kubernetes
           - fast-forward

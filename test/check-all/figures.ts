@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { comparedRows, formatFigures, tableLines } from '../../bench/table.ts';
+import { secondsFile } from '../gate/long-tests.ts';
 
 export const root = join(import.meta.dirname, '..', '..');
 const file = join(import.meta.dirname, 'figures.json');
@@ -129,6 +130,8 @@ const quotes: Readonly<Record<string, (results: Results) => string>> = {
 };
 
 export const quotingPages = Object.keys(quotes);
+/** The files that `check:all` writes, besides these pages. */
+export const measuredFiles = ['test/check-all/figures.json', secondsFile];
 export const figuresBlock = /<!-- figures -->[\s\S]*?<!-- end of figures -->/;
 
 /** Returns the block of figures of a page, with its marks. */

@@ -6,7 +6,15 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describeMachine } from '../../bench/shared/measure.ts';
-import { describeLastRun, keepResult, type PartResult, quotingPages, readResults, root } from './figures.ts';
+import {
+  describeLastRun,
+  keepResult,
+  measuredFiles,
+  type PartResult,
+  quotingPages,
+  readResults,
+  root,
+} from './figures.ts';
 import { type Part, parts, partsNamed } from './parts.ts';
 import { judgeAll, judgeRun, type PartRun, resultToKeep } from './verdict.ts';
 
@@ -14,16 +22,18 @@ const usage = `npm run check:all -- [PART…]
 
 Runs these parts, or all of them. "bench" names all rows of the benchmark, which need an idle machine. Each part that
 ends writes its figures to test/check-all/figures.json, and into the docs. If TROUPE_RESULTS names a file, each part
-also adds a line of JSON to it. The list has the last run of each.
+also adds a line of JSON to it. The list has each part's step of a release, and its last run.
 
-${Object.entries(parts)
-  .map(([name, { minutes }]) => `  ${name.padEnd(20)}${String(minutes).padStart(4)} min   ${describeLastRun(name)}`)
-  .join('\n')}`;
+${Object.entries(parts).map(describePart).join('\n')}`;
+
+function describePart([name, { step, minutes }]: [string, Part]): string {
+  return `  ${name.padEnd(20)}${step.padEnd(11)}${String(minutes).padStart(3)} min   ${describeLastRun(name)}`;
+}
 
 /** Returns the commit, with `+` if more has changed than what this command writes. */
 function describeCommit(): string {
   const git = (...words: string[]) => spawnSync('git', words, { cwd: root, encoding: 'utf8' }).stdout?.trim() ?? '';
-  const written = [...quotingPages, 'test/check-all/figures.json'];
+  const written = [...quotingPages, ...measuredFiles];
   const changes = git('status', '--porcelain', '--', '.', ...written.map((file) => `:!${file}`));
   return `${git('rev-parse', '--short=8', 'HEAD') || 'unknown'}${changes === '' ? '' : '+'}`;
 }

@@ -3,11 +3,10 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { figuresBlock, quotingPages, readResults, root } from '../check-all/figures.ts';
+import { measuredFiles, readResults, root } from '../check-all/figures.ts';
 import { parts } from '../check-all/parts.ts';
 import { decideStep, type ReleaseCheckout } from './next-step.ts';
-import { fileMatcherOf, readImportGraph } from './part-files.ts';
-import { type CommitHistory, decideRelease, judgePart, type PartVerdict } from './verdict.ts';
+import { type CommitHistory, decideRelease, type FileChange, judgePart, kindOfChange } from './verdict.ts';
 import { checkChangelog, releasedEdits, type TextEdits, versionEdits } from './version-texts.ts';
 
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
@@ -30,8 +29,8 @@ function setVersion(before: string, version: string): void {
   edit(versionEdits(before, version));
   run('npm', 'version', '--no-git-tag-version', version);
   run('npm', 'run', 'update');
-  console.log(`\nThe version is now ${version}. Read the diff, freeze it on a branch of its own, and check it:\n`);
-  console.log(`  git switch -c release-${version}\n  git commit -a\n  npm run release -- ${version} --run`);
+  console.log(`\nThe version is now ${version}. Read the diff, commit it, and run the comparisons:\n`);
+  console.log(`  git commit -a\n  npm run release -- ${version} --run`);
 }
 
 /** Returns the text of a file at a commit; empty if either is missing. */
@@ -39,55 +38,51 @@ function textAt(commit: string, file: string): string {
   return spawnSync('git', ['show', `${commit}:${file}`], { cwd: root, encoding: 'utf8' }).stdout;
 }
 
-/** The figures that `check:all` writes do not count: each part would outdate those before it. */
-function changesSince(commit: string): string[] {
-  const proseAt = (at: string, page: string) => textAt(at, page).replace(figuresBlock, '');
+function changesSince(commit: string): FileChange[] {
   return git('diff', '--name-only', '--no-renames', '-z', commit, 'HEAD')
     .split('\0')
-    .filter((file) => file !== '' && file !== 'test/check-all/figures.json')
-    .filter((file) => !quotingPages.includes(file) || proseAt(commit, file) !== proseAt('HEAD', file));
+    .filter((file) => file !== '' && !measuredFiles.includes(file))
+    .map((file) => ({ file, kind: kindOfChange(file, () => [textAt(commit, file), textAt('HEAD', file)]) }));
 }
 
 function historyOf(commit: string, version: string): CommitHistory | undefined {
-  const manifest = textAt(commit, 'package.json');
-  if (manifest === '') return undefined;
-  return { isOfRelease: JSON.parse(manifest).version === version, changedFiles: changesSince(commit) };
+  if (spawnSync('git', ['merge-base', '--is-ancestor', commit, 'HEAD'], { cwd: root }).status !== 0) return undefined;
+  const isOfRelease = JSON.parse(textAt(commit, 'package.json')).version === version;
+  return { isOfRelease, changes: isOfRelease ? changesSince(commit) : [] };
 }
 
-function judgeParts(version: string, accepted: readonly string[]): PartVerdict[] {
-  const results = readResults();
-  const graph = readImportGraph(git('ls-files', '-z').split('\0'));
-  return Object.entries(parts).map(([name, part]) => {
-    const result = results[name];
-    const history = result && historyOf(result.commit, version);
-    return judgePart({ name, result, history, runs: fileMatcherOf(part, graph) }, accepted);
-  });
+/** Prints the commits that the comparisons have not seen, for the release notes. */
+function printLaterCommits(results: ReturnType<typeof readResults>): void {
+  const comparisons = Object.keys(parts).filter((name) => parts[name]?.step === 'comparison');
+  for (const commit of new Set(comparisons.map((name) => results[name]?.commit))) {
+    const names = comparisons.filter((name) => results[name]?.commit === commit);
+    console.log(`${names.join(', ')} ran at ${commit}. Since then:`);
+    console.log(git('log', '--format=  %h %s', `${commit}..HEAD`));
+  }
 }
 
-/** Prints what is wrong with a part. For an accepted one it adds the commits that the release notes must name. */
-function printVerdict(verdict: PartVerdict): void {
-  if (verdict.status === 'current') return;
-  console.log(`${verdict.status === 'accepted' ? '!' : '✗'} ${verdict.name.padEnd(20)}${verdict.why}`);
-  if (verdict.status === 'accepted')
-    process.stdout.write(git('log', '--format=    %h %s', `${verdict.commit}..HEAD`, '--', ...verdict.files));
-}
-
-function judge(version: string, accepted: readonly string[], mayRunParts: boolean): number {
+function judge(version: string, mayRunParts: boolean): number {
   checkChangelog(read('CHANGELOG.md'), version);
-  const verdicts = judgeParts(version, accepted);
-  for (const verdict of verdicts) printVerdict(verdict);
-  const { action, refused, exitCode } = decideRelease(verdicts, mayRunParts);
+  const results = readResults();
+  const verdicts = Object.entries(parts).map(([name, { step }]) => {
+    const result = results[name];
+    return judgePart({ name, step, result, history: result && historyOf(result.commit, version) });
+  });
+  const { action, next, exitCode } = decideRelease(verdicts, mayRunParts);
   if (action === 'release') {
     console.log(`${version} is ready, at ${git('rev-parse', '--short=8', 'HEAD').trim()}. To release it:\n`);
-    console.log(`  git tag v${version}\n  npm publish\n  npm run release -- ${version} --record`);
-  } else {
-    const minutes = refused.reduce((sum, name) => sum + (parts[name]?.minutes ?? 0), 0);
-    console.log(
-      `\n${version} is not ready. With --run, this command runs the parts marked ✗, in about ${minutes} min.`,
-    );
+    console.log(`  git tag v${version}\n  npm publish\n  npm run release -- ${version} --record\n`);
+    printLaterCommits(results);
+    return exitCode;
   }
+  const minutes = next.reduce((sum, name) => sum + (parts[name]?.minutes ?? 0), 0);
+  const step = parts[next[0] as string]?.step === 'final' ? 'final checks' : 'comparisons';
+  console.log(`${version} is not ready. With --run, this command runs the missing ${step}, in about ${minutes} min.\n`);
+  for (const verdict of verdicts)
+    if (verdict.status !== 'current')
+      console.log(`✗ ${verdict.name.padEnd(20)}${verdict.step.padEnd(12)}${verdict.why}`);
   if (action === 'run parts') {
-    run('npm', 'run', 'check:all', '--', ...refused);
+    run('npm', 'run', 'check:all', '--', ...next);
     console.log('\nCommit the figures, and run this command again.');
   }
   return exitCode;
@@ -104,7 +99,7 @@ async function record(version: string): Promise<void> {
   const edits = releasedEdits(commit, currentInterface(), flightMessages);
   edit(edits);
   run('npx', 'biome', 'check', '--write', 'test/released', ...Object.keys(edits));
-  console.log(`\nRecorded ${version}. Run npx vitest run test/released, commit, and merge this branch into main.`);
+  console.log(`\nRecorded ${version}. Run npx vitest run test/released, and commit.`);
 }
 
 function readCheckout(): ReleaseCheckout {
@@ -129,7 +124,7 @@ async function main(): Promise<number> {
       setVersion(checkout.version, step.version);
       return step.exitCode;
     case 'judge':
-      return judge(step.version, step.accepted, step.mayRunParts);
+      return judge(step.version, step.mayRunParts);
     case 'record':
       await record(step.version);
       return step.exitCode;

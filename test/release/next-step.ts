@@ -1,17 +1,15 @@
 /** The decision which step `npm run release` takes, from its command line and the state of the checkout. */
 
 import { parseArgs } from 'node:util';
-import { partsNamed } from '../check-all/parts.ts';
 
-export const usage = `npm run release -- VERSION [--run] [--accept PART]… [--record]
+export const usage = `npm run release -- VERSION [--run] [--record]
 
-Sets the version if it is new; committing that freezes the release. Otherwise it accepts the commit if each part of
-check:all has passed since the freeze, and nothing that the part runs has changed since.
+Sets the version if it is new; do that after the last feature. Otherwise it accepts the commit if each comparison of
+check:all has passed once since then, and the final checks have passed on this code.
 Exit code: 0 accepted or recorded, 1 not yet, 2 bad usage.
 
-  --run          runs the parts that it would refuse; needs an idle machine
-  --accept PART  accepts a part that has passed since the freeze although a repair has outdated it, and lists the repairs
-  --record       after the release: keeps what it writes, so that later versions are tested against it`;
+  --run     runs what is missing of the comparisons, or else of the final checks; needs an idle machine
+  --record  after the release: keeps what it writes, so that later versions are tested against it`;
 
 /** The state of the checkout. */
 export interface ReleaseCheckout {
@@ -29,12 +27,7 @@ export interface ReleaseCheckout {
 export type ReleaseStep =
   | { readonly action: 'stop'; readonly message: string; readonly exitCode: number }
   | { readonly action: 'set version' | 'record'; readonly version: string; readonly exitCode: number }
-  | {
-      readonly action: 'judge';
-      readonly version: string;
-      readonly accepted: readonly string[];
-      readonly mayRunParts: boolean;
-    };
+  | { readonly action: 'judge'; readonly version: string; readonly mayRunParts: boolean };
 
 const stop = (exitCode: number, message: string): ReleaseStep => ({ action: 'stop', message, exitCode });
 
@@ -42,23 +35,21 @@ const stop = (exitCode: number, message: string): ReleaseStep => ({ action: 'sto
 export function decideStep(args: string[], checkout: ReleaseCheckout): ReleaseStep {
   const line = parseLine(args);
   if (line instanceof Error) return stop(2, line.message);
-  const { help, run = false, record = false, accept = [] } = line.values;
+  const { help, run = false, record = false } = line.values;
   const [version = '', extra] = line.positionals;
   if (help) return stop(0, usage);
   if (extra !== undefined || !/^\d+\.\d+\.\d+$/.test(version)) return stop(2, usage);
-  const unknown = accept.find((word) => partsNamed(word).length === 0);
-  if (unknown !== undefined) return stop(2, `there is no part "${unknown}": npm run check:all -- --help lists them`);
 
   const obstacle = findObstacle(version, record, checkout);
   if (obstacle !== undefined) return stop(1, obstacle);
   if (version !== checkout.version) return { action: 'set version', version, exitCode: 1 };
   if (record) return { action: 'record', version, exitCode: 0 };
-  return { action: 'judge', version, accepted: accept.flatMap(partsNamed), mayRunParts: run };
+  return { action: 'judge', version, mayRunParts: run };
 }
 
 function parseLine(args: string[]) {
   const flag = { type: 'boolean' } as const;
-  const options = { run: flag, record: flag, help: flag, accept: { type: 'string', multiple: true } } as const;
+  const options = { run: flag, record: flag, help: flag } as const;
   try {
     return parseArgs({ args, options, allowPositionals: true });
   } catch (error) {

@@ -1,69 +1,79 @@
-/** A release rests only on parts that have passed on its own code, and `--accept` excuses nothing but a late repair. */
+/** A release rests on comparisons from after its last feature, and on final checks of its own code. */
 
 import { describe, expect, test } from 'vitest';
-import { decideRelease, judgePart, type PartEvidence, type PartVerdict } from './verdict.ts';
+import { parts } from '../check-all/parts.ts';
+import {
+  decideRelease,
+  type FileChange,
+  judgePart,
+  kindOfChange,
+  type PartEvidence,
+  type PartVerdict,
+} from './verdict.ts';
 
 const passed = { isPassed: true, commit: 'abc', figures: {} };
 
-function etcdAfter(changedFiles: string[]): PartEvidence {
-  return {
-    name: 'etcd',
-    result: passed,
-    history: { isOfRelease: true, changedFiles },
-    runs: (file) => file.startsWith('engine/'),
-  };
+function after(name: string, ...changes: FileChange[]): PartEvidence {
+  return { name, step: parts[name]!.step, result: passed, history: { isOfRelease: true, changes } };
 }
 
-describe.each([
-  { accepted: [], changes: [] },
-  { accepted: ['etcd'], changes: [] },
-  { accepted: ['etcd'], changes: ['engine/a.ts'] },
-])('with --accept $accepted and the changes $changes', ({ accepted, changes }) => {
+describe.each(['etcd', 'live'])('the part %s', (name) => {
   test.each<[string, string, Partial<PartEvidence>]>([
     ['has not run', 'not passed', { result: undefined }],
     ['failed at abc', 'not passed', { result: { ...passed, isPassed: false } }],
     ['crashed at def', 'not passed', { result: { ...passed, isPassed: false, crashedAt: 'def' } }],
     ['ran with uncommitted changes, at abc+', 'outdated', { result: { ...passed, commit: 'abc+' } }],
-    ['ran at abc, which is not a commit of this repository', 'outdated', { history: undefined }],
-    [
-      'ran at abc, before this release was frozen',
-      'outdated',
-      { history: { isOfRelease: false, changedFiles: changes } },
-    ],
-  ])('a part that %s is refused', (why, status, evidence) => {
-    expect(judgePart({ ...etcdAfter(changes), ...evidence }, accepted)).toEqual({ name: 'etcd', status, why });
+    ['ran at abc, which is not in the history of this commit', 'outdated', { history: undefined }],
+    ['ran at abc, before the version was set', 'outdated', { history: { isOfRelease: false, changes: [] } }],
+  ])('is refused if it %s', (why, status, evidence) => {
+    expect(judgePart({ ...after(name), ...evidence })).toMatchObject({ name, status, why });
   });
 });
 
-const why = 'ran at abc, before changes to engine/a.ts';
-
 test.each([
-  [[], [], { status: 'current' }],
-  [['check/a.ts'], [], { status: 'current' }],
-  [['check/a.ts'], ['etcd'], { status: 'current' }],
-  [['check/a.ts', 'engine/a.ts'], [], { status: 'outdated', why }],
-  [['engine/a.ts', 'engine/b.ts'], [], { status: 'outdated', why: `${why} and 1 more` }],
-  [['engine/a.ts'], ['hosts'], { status: 'outdated', why }],
-  [
-    ['check/a.ts', 'engine/a.ts'],
-    ['hosts', 'etcd'],
-    { status: 'accepted', why, commit: 'abc', files: ['engine/a.ts'] },
-  ],
-])('after the changes %j and with --accept %j, a pass is %j', (changes, accepted, verdict) => {
-  expect(judgePart(etcdAfter(changes), accepted)).toEqual({ name: 'etcd', ...verdict });
+  ['figures', []],
+  ['prose', ['test']],
+  ['code', ['test', 'stories', 'live', 'soak', 'newest-node', 'upgrade', 'conformance']],
+] as const)('a change of %s outdates %j', (kind, names) => {
+  const verdicts = Object.keys(parts).map((name) => judgePart(after(name, { file: 'a', kind })));
+  expect(verdicts.filter(({ status }) => status !== 'current').map(({ name }) => name)).toEqual(names);
 });
 
-const current: PartVerdict = { name: 'test', status: 'current' };
-const accepted: PartVerdict = { name: 'etcd', status: 'accepted', why, commit: 'abc', files: [] };
-const outdated: PartVerdict = { name: 'hosts', status: 'outdated', why };
-const failed: PartVerdict = { name: 'soak', status: 'not passed', why };
+test('an outdated part names the first change that counts', () => {
+  const changes = [
+    { file: 'README.md', kind: 'prose' },
+    { file: 'engine/a.ts', kind: 'code' },
+    { file: 'engine/b.ts', kind: 'code' },
+  ] as const;
+  expect(judgePart(after('live', ...changes))).toMatchObject({
+    why: 'ran at abc, before changes to engine/a.ts and 1 more',
+  });
+});
+
+const page = 'Run it:\n\n```console\n$ troupe up\n```\n\n<!-- figures -->\n12 s\n<!-- end of figures -->\n';
 
 test.each([
-  [{ action: 'release', refused: [], exitCode: 0 }, false, [current]],
-  [{ action: 'release', refused: [], exitCode: 0 }, true, [current, accepted]],
-  [{ action: 'wait', refused: ['hosts'], exitCode: 1 }, false, [current, outdated]],
-  [{ action: 'wait', refused: ['soak'], exitCode: 1 }, false, [accepted, failed]],
-  [{ action: 'run parts', refused: ['soak', 'hosts'], exitCode: 1 }, true, [outdated, current, failed]],
+  ['a.md', page.replace('12 s', '13 s'), 'figures'],
+  ['a.md', page.replace('Run it', 'Start it'), 'prose'],
+  ['a.md', page.replace('troupe up', 'troupe run'), 'code'],
+  ['a.md', page.replace('console', 'console localhost'), 'code'],
+  ['a.md', '', 'code'],
+  ['a.yaml', page.replace('Run it', 'Start it'), 'code'],
+])('a change of %s to %j is one of %s', (file, text, kind) => {
+  expect(kindOfChange(file, () => [page, text])).toBe(kind);
+});
+
+const current: PartVerdict = { name: 'test', step: 'final', status: 'current' };
+const outdated: PartVerdict = { name: 'live', step: 'final', status: 'outdated', why: '' };
+const failed: PartVerdict = { name: 'soak', step: 'final', status: 'not passed', why: '' };
+const comparison: PartVerdict = { name: 'hosts', step: 'comparison', status: 'outdated', why: '' };
+
+test.each([
+  [{ action: 'release', next: [], exitCode: 0 }, false, [current]],
+  [{ action: 'release', next: [], exitCode: 0 }, true, [current]],
+  [{ action: 'wait', next: ['live'], exitCode: 1 }, false, [current, outdated]],
+  [{ action: 'run parts', next: ['soak', 'live'], exitCode: 1 }, true, [outdated, current, failed]],
+  [{ action: 'run parts', next: ['hosts'], exitCode: 1 }, true, [failed, comparison]],
 ])('the decision is %j if --run is %s', (decision, mayRunParts, verdicts) => {
   expect(decideRelease(verdicts, mayRunParts)).toEqual(decision);
 });

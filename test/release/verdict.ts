@@ -1,64 +1,81 @@
 /** The decision whether a commit can be released: which results of `check:all` hold for it, and which are refused. */
 
-import type { PartResult } from '../check-all/figures.ts';
+import { figuresBlock, type PartResult } from '../check-all/figures.ts';
+import { type Part, releaseSteps } from '../check-all/parts.ts';
+
+/** A file that differs between two commits. */
+export interface FileChange {
+  readonly file: string;
+  readonly kind: 'figures' | 'prose' | 'code';
+}
 
 /** What git knows about the commit of a result. */
 export interface CommitHistory {
-  /** Whether it has the version of this release: it is the frozen commit, or a later one. */
+  /** Whether it has the version of this release, which is set after the last feature. */
   readonly isOfRelease: boolean;
-  /** The files that differ between it and the current commit. */
-  readonly changedFiles: readonly string[];
+  /** What has changed from it to the current commit. */
+  readonly changes: readonly FileChange[];
 }
 
 /** All that the verdict on a part depends on. */
-export interface PartEvidence {
+export interface PartEvidence extends Pick<Part, 'step'> {
   readonly name: string;
   readonly result: PartResult | undefined;
-  /** Undefined if the repository does not have the result's commit. */
+  /** Undefined if the result's commit is not in the history of the current one. */
   readonly history: CommitHistory | undefined;
-  /** Tells whether the part runs a file. */
-  runs(file: string): boolean;
 }
 
 /** Whether a release can rest on the last result of a part. */
-export type PartVerdict = { readonly name: string } & (
-  | { readonly status: 'current' }
-  | { readonly status: 'not passed' | 'outdated'; readonly why: string }
-  | { readonly status: 'accepted'; readonly why: string; readonly commit: string; readonly files: readonly string[] }
-);
+export type PartVerdict = Pick<PartEvidence, 'name' | 'step'> &
+  ({ readonly status: 'current' } | { readonly status: 'not passed' | 'outdated'; readonly why: string });
 
-/** Judges a part. Naming it in `accepted` helps only if it has passed on a commit of this release. */
-export function judgePart({ name, result, history, runs }: PartEvidence, accepted: readonly string[]): PartVerdict {
-  if (result === undefined) return { name, status: 'not passed', why: 'has not run' };
+const codeBlock = /^ *```[\s\S]*?^ *```$/gm;
+
+/** Tells what a change of a file is. The code blocks of a page count as code, since the long tiers run them. */
+export function kindOfChange(file: string, readTexts: () => [before: string, after: string]): FileChange['kind'] {
+  if (!file.endsWith('.md')) return 'code';
+  const [before = '', after = ''] = readTexts().map((text) => text.replace(figuresBlock, ''));
+  if (before === after) return 'figures';
+  return String(before.match(codeBlock)) === String(after.match(codeBlock)) ? 'prose' : 'code';
+}
+
+/** Judges a part. A comparison holds for all later commits. A final check holds until the code changes. */
+export function judgePart({ name, step, result, history }: PartEvidence): PartVerdict {
+  const notPassed = (why: string): PartVerdict => ({ name, step, status: 'not passed', why });
+  if (result === undefined) return notPassed('has not run');
   const { commit, crashedAt, isPassed } = result;
-  if (crashedAt !== undefined) return { name, status: 'not passed', why: `crashed at ${crashedAt}` };
-  if (!isPassed) return { name, status: 'not passed', why: `failed at ${commit}` };
+  if (crashedAt !== undefined) return notPassed(`crashed at ${crashedAt}`);
+  if (!isPassed) return notPassed(`failed at ${commit}`);
 
-  const outdated = (why: string): PartVerdict => ({ name, status: 'outdated', why });
+  const outdated = (why: string): PartVerdict => ({ name, step, status: 'outdated', why });
   if (commit.endsWith('+')) return outdated(`ran with uncommitted changes, at ${commit}`);
-  if (history === undefined) return outdated(`ran at ${commit}, which is not a commit of this repository`);
-  if (!history.isOfRelease) return outdated(`ran at ${commit}, before this release was frozen`);
+  if (history === undefined) return outdated(`ran at ${commit}, which is not in the history of this commit`);
+  if (!history.isOfRelease) return outdated(`ran at ${commit}, before the version was set`);
 
-  const files = history.changedFiles.filter(runs);
-  if (files.length === 0) return { name, status: 'current' };
-  const more = files.length > 1 ? ` and ${files.length - 1} more` : '';
-  const why = `ran at ${commit}, before changes to ${files[0]}${more}`;
-  return accepted.includes(name) ? { name, status: 'accepted', why, commit, files } : outdated(why);
+  // `npm test` also checks the links and paths of the pages.
+  const [first, ...others] = history.changes.filter(
+    ({ kind }) => kind === 'code' || (kind === 'prose' && name === 'test'),
+  );
+  if (step === 'comparison' || first === undefined) return { name, step, status: 'current' };
+  const more = others.length > 0 ? ` and ${others.length} more` : '';
+  return outdated(`ran at ${commit}, before changes to ${first.file}${more}`);
 }
 
 /** What the command does after it has judged all parts. */
 export interface ReleaseDecision {
   readonly action: 'release' | 'run parts' | 'wait';
-  /** Those that have not passed come first, since their repair may outdate the others. */
-  readonly refused: readonly string[];
+  /** The refused parts of the first step that has any. Those that have not passed come first: they may need a repair. */
+  readonly next: readonly string[];
   readonly exitCode: number;
 }
 
 /** Decides on the release. After running parts it is not ready yet, because their figures must be committed. */
 export function decideRelease(verdicts: readonly PartVerdict[], mayRunParts: boolean): ReleaseDecision {
-  const namesWith = (wanted: PartVerdict['status']) =>
-    verdicts.filter(({ status }) => status === wanted).map(({ name }) => name);
-  const refused = [...namesWith('not passed'), ...namesWith('outdated')];
-  if (refused.length === 0) return { action: 'release', refused, exitCode: 0 };
-  return { action: mayRunParts ? 'run parts' : 'wait', refused, exitCode: 1 };
+  const refused = (['not passed', 'outdated'] as const).flatMap((status) =>
+    verdicts.filter((one) => one.status === status),
+  );
+  const step = releaseSteps.find((wanted) => refused.some((one) => one.step === wanted));
+  const next = refused.filter((one) => one.step === step).map(({ name }) => name);
+  if (next.length === 0) return { action: 'release', next, exitCode: 0 };
+  return { action: mayRunParts ? 'run parts' : 'wait', next, exitCode: 1 };
 }

@@ -34,6 +34,7 @@ const decidingCode = [
   // Secrets.
   'check/edit/quoted-secrets.ts',
   'deploy/log/secrets.ts',
+  'trace/secret-{forms,mask}.ts',
   'story/import/secrets.ts',
   'check/sources/blank-secrets.ts',
   'replay/why/explain/changed-fields.ts',

@@ -3,30 +3,33 @@
 import { getOrCreate } from '../protocol/memoize.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import { messageOf } from './record-filter.ts';
+import { bytesOf, formLengthMin, formsOf, textOf } from './secret-forms.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * Where a text stands. `copy`: in what a program reads or writes. `object`: in another API object. Names and addresses
- * are never changed, since a password can be a word such as `postgres`. `page`: among the sentences and names of a page.
+ * are never changed, since a password can be a word such as `postgres`. `annotation`: a copy in an annotation.
+ * `page`: among the sentences and names of a page.
  */
-type Place = 'outside' | 'object' | 'copy' | 'secret' | 'value' | 'page';
+type Place = 'outside' | 'object' | 'copy' | 'annotation' | 'secret' | 'secret annotations' | 'value' | 'page';
 
 const valueFields = /^(data|stringData|value|.*last-applied-configuration)$/;
 const copyFields =
   /^(env|variables|volumes|files|mounts|content|batch|command|args|headers|path|text|output|log|fields|programs|lines|sentences|why)$/;
 
-/** A shorter value is hidden only where it is the whole text. */
-const partLengthMin = 6;
 const masked = '(masked)';
 
 /** Learns the values from records, and returns copies without them. */
 export class SecretMask {
   /** Each value in plain text and in Base64, with its number. Numbers show that a value has changed. */
   readonly #values = new Map<string, number>();
-  /** The longer values by their beginnings, the longest first. */
-  readonly #byStart = new Map<string, string[]>();
-  readonly #objects = new WeakMap<object, unknown>();
+  /** What is hidden within a text. A short value is hidden only where it is the whole text. */
+  readonly #forms = new Set<string>();
+  /** The lengths of the forms with each beginning, the longest first. */
+  readonly #lengthsByStart = new Map<string, number[]>();
+  /** The API objects without the values that are known so far. */
+  #objects = new WeakMap<object, unknown>();
   /** The words in the names of pods, nodes and Services. */
   readonly #nameWords = new Set<string>();
   #count = 0;
@@ -78,8 +81,8 @@ export class SecretMask {
     if (this.#values.has(text.trim())) return masked;
     let shown = '';
     let from = 0;
-    for (let at = 0; at <= text.length - partLengthMin; at = Math.max(at + 1, from)) {
-      const value = this.#byStart.get(text.slice(at, at + partLengthMin))?.find((one) => text.startsWith(one, at));
+    for (let at = 0; at <= text.length - formLengthMin; at = Math.max(at + 1, from)) {
+      const value = this.#formAt(text, at);
       if (value === undefined || (keepsNames && value.split('-').every((word) => this.#nameWords.has(word)))) continue;
       shown += text.slice(from, at) + masked;
       from = at + value.length;
@@ -87,10 +90,19 @@ export class SecretMask {
     return shown + text.slice(from);
   }
 
+  /** Returns the longest form that begins at a place of a text. */
+  #formAt(text: string, at: number): string | undefined {
+    const lengths = this.#lengthsByStart.get(text.slice(at, at + formLengthMin));
+    const length = lengths?.find((one) => at + one <= text.length && this.#forms.has(text.slice(at, at + one)));
+    return length === undefined ? undefined : text.slice(at, at + length);
+  }
+
   #hide(value: unknown, place: Place): unknown {
     if (typeof value === 'string') {
       if (place === 'value') return this.#learn(value);
       if (place === 'page') return /\s/.test(value) ? this.hideIn(value, true) : value;
+      // A short annotation, such as the revision 1, equals a value only by chance.
+      if (place === 'annotation') return value.length < formLengthMin ? value : this.hideIn(value);
       return place === 'copy' ? this.hideIn(value) : value;
     }
     if (typeof value !== 'object' || value === null) return value;
@@ -123,19 +135,24 @@ export class SecretMask {
     const value = written.trim();
     if (value === '' || value.startsWith('(masked')) return written;
     if (!this.#values.has(value)) {
-      const forms = [value, ...decoded(value)].map((form) => form.trim()).filter(Boolean);
-      const number = this.#values.get(forms.at(-1)!) ?? ++this.#count;
-      for (const form of forms) this.#add(form, number);
+      // One in `stringData` may only look like Base64. Its forms are then learned from the stored Secret.
+      const decoded = fromBase64(value);
+      const wholes = [value, decoded, textOf(decoded)].map((whole) => whole.trim()).filter(Boolean);
+      const number = this.#values.get(wholes.at(-1)!) ?? ++this.#count;
+      for (const whole of wholes) if (!this.#values.has(whole)) this.#values.set(whole, number);
+      for (const form of [value, ...formsOf(decoded || bytesOf(written))]) this.#addForm(form);
+      this.#objects = new WeakMap();
     }
     return `(masked ${this.#values.get(value)})`;
   }
 
-  #add(value: string, number: number): void {
-    if (this.#values.has(value)) return;
-    this.#values.set(value, number);
-    const similar = getOrCreate(this.#byStart, value.slice(0, partLengthMin), () => []);
-    similar.push(value);
-    similar.sort((a, b) => b.length - a.length);
+  #addForm(form: string): void {
+    if (form.length < formLengthMin) return;
+    this.#forms.add(form);
+    const lengths = getOrCreate(this.#lengthsByStart, form.slice(0, formLengthMin), () => []);
+    if (lengths.includes(form.length)) return;
+    lengths.push(form.length);
+    lengths.sort((a, b) => b - a);
   }
 }
 
@@ -147,10 +164,13 @@ function placeOf(name: string, value: unknown, outer: Place): Place {
   if (outer === 'value') return outer;
   const isText = typeof value === 'string';
   if (outer === 'page') return isOutput(name, value) ? 'copy' : outer;
+  if (outer === 'secret annotations') return valueFields.test(name) ? 'value' : 'annotation';
   if (outer === 'secret') {
+    if (name === 'annotations') return 'secret annotations';
     const isValue = valueFields.test(name) && Object(value).kind !== 'Secret';
     return isValue || (isText && name === 'patch') ? 'value' : outer;
   }
+  if (name === 'annotations') return 'annotation';
   if (isText && (name === 'message' || name === 'body')) return 'copy';
   if (outer !== 'outside') return outer;
   // The kubelet takes these out of pull Secrets.
@@ -163,12 +183,11 @@ function isOutput(name: string, value: unknown): boolean {
   return /^(log|lines|message|body|path)$/.test(name) && [value].flat().every((line) => typeof line === 'string');
 }
 
-/** Returns what Base64 stands for, as bytes and as UTF-8. */
-function decoded(text: string): string[] {
+/** Returns the bytes that a text in Base64 stands for, and none for another text. */
+function fromBase64(text: string): string {
   try {
-    const bytes = atob(text);
-    return [bytes, new TextDecoder().decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)))];
+    return atob(text);
   } catch {
-    return [];
+    return '';
   }
 }

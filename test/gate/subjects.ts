@@ -48,6 +48,12 @@ export const subjects: Readonly<Record<string, readonly string[]>> = {
   'test/etcd/run.story.test.ts': ['actors/control-plane/etcd'],
   'test/experiments.story.test.ts': ['experiments', 'story/schema', 'docs/reference/stories.md'],
   'test/exported-page.live.test.ts': ['page/browser', 'page/exported', 'page/recorded'],
+  'test/exported-secrets.story.test.ts': [
+    'trace/secret-forms.ts',
+    'trace/secret-mask.ts',
+    'page/exported',
+    'replay/export',
+  ],
   'test/fast-forward/both-ways.story.test.ts': ['actors/node', 'engine/core', 'cluster/fast-forward.ts'],
   'test/fast-forward/fast-forward.story.test.ts': ['engine/core', 'cluster/fast-forward.ts'],
   'test/faults.live.test.ts': ['faults', 'cli/fault'],

@@ -35,8 +35,8 @@ const benchRow = (row: string) => comparison(`npm run --silent bench alone ${row
 /** The parts by name, in the order in which they run. */
 export const parts: Readonly<Record<string, Part>> = {
   test: final('npm test', 5),
-  stories: final('npm run test:stories', 37),
-  live: final('npm run test:live', 37),
+  stories: final('npm run test:stories', 35),
+  live: final('npm run test:live', 47),
   soak: final('npm run test:soak', 6),
   'newest-node': final('node test/run.mjs newest-node', 3),
   upgrade: final(upgrade, 3),

@@ -5,7 +5,7 @@
 
 import { appendFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import type { Reporter, TestCase, TestModule } from 'vitest/node';
+import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
 
 /** One line of the log. */
 type FileEvent = { readonly file: string; readonly atMs: number } & (
@@ -42,6 +42,13 @@ export function parseFileLog(text: string): FileRun[] {
 
 /** Writes the log to the file that `TROUPE_FILE_LOG` names. */
 export default class FileLogReporter implements Reporter {
+  #vitest: Vitest | undefined;
+  #unhandledCount = 0;
+
+  onInit(vitest: Vitest): void {
+    this.#vitest = vitest;
+  }
+
   onTestModuleQueued(module: TestModule): void {
     write({ ...placeOf(module), is: 'start' });
   }
@@ -59,6 +66,15 @@ export default class FileLogReporter implements Reporter {
     // Those of its imports and hooks.
     const errors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
     if (errors.length > 0) write({ ...place, is: 'failed', failure: describe(place.file, errors) });
+    // Vitest reports these only at its end, which a run that is stopped does not reach.
+    const unhandled = (this.#vitest?.state.getUnhandledErrors() ?? []).slice(this.#unhandledCount) as Error[];
+    this.#unhandledCount += unhandled.length;
+    if (unhandled.length > 0)
+      write({
+        ...place,
+        is: 'failed',
+        failure: describe(`an unhandled error before the end of ${place.file}`, unhandled),
+      });
     write({ ...place, is: 'end' });
   }
 }

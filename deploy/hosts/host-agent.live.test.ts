@@ -92,6 +92,7 @@ describe.skipIf(!hasNatsServer)('a host', () => {
     const rest = (await asked('actors', JSON.stringify({ limit: 2, after: first.next }))) as ActorPage;
     expect(rest.actors.map(({ address }) => address)).toEqual(['c.node.node-1.pod.x']);
     expect(rest.next).toBeUndefined();
+    expect(await asked('actors')).toEqual({ actors: [...first.actors, ...rest.actors] });
     expect(await asked('actors', 'not json')).toEqual({ error: expect.stringContaining('JSON') });
   });
 

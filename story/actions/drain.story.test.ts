@@ -81,6 +81,12 @@ describe('at the end of a story', () => {
     expect(timeline).toContain('kubectl drain node-');
   });
 
+  test('a drain of a dead node says that its pod cannot end there', () => {
+    const story = [ready, { crash: { node: 'node-1' } }, { drain: 'node-1' }];
+    const { stop } = runWithTimeline({ cluster: { nodes: 1 }, manifests: workload('web'), story, end: '90s' });
+    expect(stop?.what).toContain('terminating on a node that is not ready');
+  });
+
   test('a drain that a budget has only just blocked stops too', () => {
     const { stop } = runWithTimeline({ manifests: guarded, story: [{ at: '18s', ...drain }], end: '20s' });
     expect(stop?.atMs).toBeLessThan(20_200);

@@ -19,8 +19,8 @@ function tier(name: string, groupOrder: number, test: TestUserConfig): TestProje
 }
 
 /**
- * What runs first, unless a plan says so: the transcripts, which fail most often; then the tests of whole clusters and the debugger's, which
- * take longest, so that no worker has one of them left at the end.
+ * What runs first without a plan: the transcripts, which fail most often; then the tests of whole clusters and the
+ * debugger's, which take longest, so that no worker has one of them left at the end.
  */
 const firstPaths = plan?.files.map(({ file }) => file) ?? ['test/docs/', 'test/hosts/', 'lab/runs/trial/', 'test/', ''];
 const rankOf = ({ moduleId }: TestSpecification) =>

@@ -169,7 +169,8 @@ describe('the report', () => {
     ['near', runsOf(['x', 'start', 600_000]), []],
     ['near', [], []],
     ['near', runsOf(['x', 'start']), ['a/x.story.test.ts hangs: it usually takes 10 s, and has not ended in 700 s']],
-    ['always', [], ['a/x.story.test.ts must run in every gate, and has not ended']],
+    ['always', [], ['a/x.story.test.ts must run in every gate, and has not run to its end']],
+    ['always', runsOf(['x', 'end']), ['a/x.story.test.ts must run in every gate, and has not run to its end']],
     ['always', runsOf(['x', 'passed'], ['x', 'end']), []],
   ] as const)('fails a file that hangs, or that must run and has not (%#)', (reason, runs, failures) => {
     expect(findUnfinished(planOf(planned('x', reason)), runs)).toEqual(failures);

@@ -11,8 +11,8 @@ const hang = { seconds: 300, timesUsual: 20 };
 export function findUnfinished({ files, deadlineMs }: TierPlan, runs: readonly FileRun[]): string[] {
   return files.flatMap(({ file, reason, seconds }) => {
     const run = runs.find((one) => one.file === file);
+    if (reason === 'always' && !hasRun(run)) return `${file} must run in every gate, and has not run to its end`;
     if (run?.endMs !== undefined) return [];
-    if (reason === 'always') return `${file} must run in every gate, and has not ended`;
     const ranSeconds = run === undefined ? 0 : Math.round((deadlineMs - run.startMs) / 1000);
     const hangs = ranSeconds > Math.max(hang.seconds, hang.timesUsual * seconds);
     return hangs

@@ -1,7 +1,7 @@
 /** `troupe down`: stops a cluster that `troupe up` runs, and waits until its process has ended. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { isRunning } from '../deploy/live/run-file.ts';
+import { isRunning } from '../engine/process/running.ts';
 import { InputError } from '../protocol/text/input-error.ts';
 import { findRun, noRunMessage, runArgs } from './live/find-runs.ts';
 import { defineCommand, option } from './shared/cli-command.ts';

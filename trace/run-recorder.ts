@@ -68,6 +68,11 @@ export class RunRecorder implements RunRecording {
     this.#trace.flush();
   }
 
+  /** Begins to take what was written to the disk. */
+  sync(): void {
+    this.#file.sync();
+  }
+
   close(): void {
     this.flush();
     this.#write(() => this.#file.close());

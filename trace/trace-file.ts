@@ -1,6 +1,8 @@
 /** Writes a trace file: the header, the blocks as they come, and the index at the end. */
 
 import { closeSync, openSync, writeSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { syncInBackground } from '../engine/disk/durable-files.ts';
 import type { BlockContent } from './format/block-writer.ts';
 import { type BlockHead, encodeBlock } from './format/frame.ts';
 import type { TraceHeader } from './format/header.ts';
@@ -20,6 +22,9 @@ export class TraceFile {
   #bytes = 0;
   #blocks = 0;
   #records = 0;
+  /** The size at which the last sync began, and whether that still runs. */
+  #syncedBytes = 0;
+  #isSyncing = false;
 
   /**
    * Creates the file, and overwrites an existing one. `reserve` is called with the size of each write before it is made,
@@ -62,6 +67,17 @@ export class TraceFile {
     this.#block({ kind: 'records', records, fromMs, toMs }, bytes, isPlain);
     this.#records += records;
     this.#index.add({ number, at, end: this.#bytes, records, fromMs, toMs }, block);
+  }
+
+  /** Begins to take what was added to the disk, so that a power cut keeps it. A live run must not wait for that. */
+  sync(): void {
+    if (this.#isSyncing || this.#syncedBytes === this.#bytes) return;
+    const paths = this.#syncedBytes === 0 ? [this.path, dirname(this.path)] : [this.path];
+    this.#syncedBytes = this.#bytes;
+    this.#isSyncing = true;
+    void syncInBackground(paths).then(() => {
+      this.#isSyncing = false;
+    });
   }
 
   /** Writes the index, and closes the file. */

@@ -1,7 +1,8 @@
 /** Finds the clusters that run on this machine, and the one that the options of a command choose. */
 
 import { resolve } from 'node:path';
-import { isRunning, type RunState, readRunFile, runFolder, runningIn } from '../../deploy/live/run-file.ts';
+import { type RunState, readRunFile, runFolder, runningIn } from '../../deploy/live/run-file.ts';
+import { isRunning } from '../../engine/process/running.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { option, under } from '../shared/cli-command.ts';
 import { parsePort } from '../shared/ports.ts';

@@ -1,8 +1,10 @@
 /** Writes the files that a command prepares for its user. What the user has changed is not lost. */
 
-import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, chownSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { writeBelow } from '../../deploy/live/data-error.ts';
+import { makeFolder, syncFile } from '../../engine/disk/durable-files.ts';
+import { syncFolder } from '../../engine/disk/file-operations.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 
 /** A file to write. */
@@ -26,12 +28,14 @@ export function writeFiles(files: readonly PreparedFile[], { overwrites = false,
     throw new FileError(changed.path, 'already exists with different content', fix);
   for (const { path, content, mode, owner } of files) {
     writeBelow(path, () => {
-      mkdirSync(dirname(path), { recursive: true });
+      makeFolder(dirname(path), 0o777);
       // Nobody else can read it before it has its content and its owner.
       writeFileSync(path, '', { mode });
       chmodSync(path, mode);
       if (owner !== undefined) chownSync(path, owner.uid, owner.gid);
       writeFileSync(path, content);
+      syncFile(path);
+      syncFolder(dirname(path));
     });
   }
 }

@@ -4,10 +4,11 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { makeFolder, writeAtomically } from '../../engine/disk/durable-files.ts';
 import type { DiskFolder } from '../../engine/disk/folder.ts';
-import { DataError, DataFolder, descriptionFile, writeAtomically } from '../live/data-folder.ts';
+import { DataError, DataFolder, descriptionFile } from '../live/data-folder.ts';
 import { type InitialRunState, runFolder } from '../live/run-file.ts';
 import type { ClusterDocument } from './cluster-document.ts';
 import type { MemberData } from './role-claims.ts';
@@ -113,7 +114,7 @@ export class HostFolder {
     const existingId = this.memberData()[member];
     if (existingId !== undefined) return existingId;
     const id = randomUUID();
-    mkdirSync(join(this.path, 'etcd'), { recursive: true, mode: 0o700 });
+    makeFolder(join(this.path, 'etcd'));
     writeAtomically(join(this.path, 'etcd', `${member}.id`), `${id}\n`);
     return id;
   }

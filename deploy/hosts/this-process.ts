@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { isRunning, ticksOf } from '../live/run-file.ts';
+import { isRunning, ticksOf } from '../../engine/process/running.ts';
 import type { HostProcess } from './cluster-document.ts';
 
 /** Returns the identity of this process, with a new random ID for one join. */

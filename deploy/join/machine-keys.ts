@@ -8,12 +8,12 @@
  *   <name>-h2/     the same for each further host of `--hosts`
  */
 
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { makeFolder, writeAtomically } from '../../engine/disk/durable-files.ts';
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
 import { readKnownServers } from '../../engine/nats/known-servers.ts';
 import { DataError, writeBelow } from '../live/data-error.ts';
-import { writeAtomically } from '../live/data-folder.ts';
 import { runFolder } from '../live/run-file.ts';
 import { serverName } from '../nats/leader-election.ts';
 import type { MachineRole } from './join-token.ts';
@@ -76,7 +76,7 @@ export function storeVersioned(folder: string, name: string, content: object, fo
 /** Stores a file that only its owner can read; it is durable when this returns. @throws DataError */
 export function storePrivately(folder: string, name: string, text: string): void {
   writeBelow(folder, () => {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    makeFolder(folder);
     writeAtomically(join(folder, name), text);
   });
 }

@@ -6,9 +6,10 @@ import { appendFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isRunning, ticksOf } from '../../engine/process/running.ts';
 import type { HostProcess } from '../hosts/cluster-document.ts';
 import { thisProcess } from '../hosts/this-process.ts';
-import { isRunning, readRunFile, ticksOf } from '../live/run-file.ts';
+import { readRunFile } from '../live/run-file.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 
 /** Debian installs the program in /usr/sbin, which is not on the path of ordinary users. */

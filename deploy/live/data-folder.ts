@@ -10,20 +10,9 @@
  *                  (volume-disks.ts); created where it is missing
  */
 
-import {
-  closeSync,
-  fdatasyncSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeSync,
-} from 'node:fs';
-import { dirname, join } from 'node:path';
-import { syncFolder } from '../../engine/disk/file-operations.ts';
+import { closeSync, fdatasyncSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import { makeFolder, unfinishedEnding, writeAtomically } from '../../engine/disk/durable-files.ts';
 import { DataLossError, DiskFolder, type FolderExpectations } from '../../engine/disk/folder.ts';
 import { DataError, writeBelow } from './data-error.ts';
 import { type InitialRunState, RunFile } from './run-file.ts';
@@ -65,8 +54,8 @@ export class DataFolder<Requested> {
   constructor(path: string, state: InitialRunState) {
     this.path = path;
     this.lock = writeBelow(path, () => {
-      mkdirSync(path, { recursive: true, mode: 0o700 });
-      const names = readdirSync(path).filter((name) => !name.startsWith('up.json'));
+      makeFolder(path);
+      const names = readdirSync(path).filter((name) => !isOfFirstStart(name));
       if (names.length > 0 && !names.includes(descriptionFile)) {
         throw new DataError(
           path,
@@ -180,7 +169,7 @@ export class DataFolder<Requested> {
   /** Stores a key that only its owner can read; it is durable when this returns. @throws DataError */
   storeKey(name: string, pem: string): void {
     writeBelow(this.path, () => {
-      mkdirSync(join(this.path, 'pki'), { recursive: true, mode: 0o700 });
+      makeFolder(join(this.path, 'pki'));
       writeAtomically(join(this.path, 'pki', name), pem);
     });
   }
@@ -207,20 +196,7 @@ export class DataFolder<Requested> {
   }
 }
 
-/** Writes a file under another name and renames it, so that after a crash the old or the new file is complete. */
-export function writeAtomically(path: string, text: string): void {
-  const temporaryPath = `${path}.new`;
-  const file = openSync(temporaryPath, 'w', 0o600);
-  try {
-    const bytes = Buffer.from(text);
-    for (let done = 0; done < bytes.length; ) done += writeSync(file, bytes, done);
-    fsyncSync(file);
-  } catch (error) {
-    rmSync(temporaryPath, { force: true });
-    throw error;
-  } finally {
-    closeSync(file);
-  }
-  renameSync(temporaryPath, path);
-  syncFolder(dirname(path));
+/** Returns whether a file may be left by a first start that was cut short before the folder had its description. */
+function isOfFirstStart(name: string): boolean {
+  return name.startsWith('up.json') || name === `${descriptionFile}${unfinishedEnding}`;
 }

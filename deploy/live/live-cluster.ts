@@ -76,6 +76,8 @@ export const numbersPerIncarnation = 2 ** 32;
 const markEveryMs = 10_000;
 /** The longest time in ms of real time that an input may wait to be written. */
 const flushEveryMs = 200;
+/** A power cut loses about this many ms of a recording. */
+const syncEveryMs = 1_000;
 const diskCheckEveryMs = 10_000;
 
 /** Returns the addresses of the etcd members. */
@@ -176,6 +178,7 @@ export class LiveCluster {
     const record = this.#record;
     if (record !== undefined) {
       this.#every(flushEveryMs, () => record.flush());
+      this.#every(syncEveryMs, () => record.sync());
       this.#every(markEveryMs, () => this.flushRecording());
     }
     if (this.#folders.length > 0) this.#watchDiskAtMaxSpeed();

@@ -5,6 +5,7 @@
 import { existsSync, linkSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
+import { isRunning, ticksOf } from '../../engine/process/running.ts';
 import { writeBelow } from './data-error.ts';
 
 /** The state of a running process, as it describes itself. */
@@ -134,31 +135,6 @@ export function runningIn(folder: string): RunState[] {
     .map((name) => readRunFile(join(folder, name)))
     .filter((state): state is RunState => state !== undefined && isRunning(state))
     .sort((a, b) => a.since - b.since);
-}
-
-/** Returns whether the process of a run file still runs. */
-export function isRunning({ pid, startedTicks }: Pick<RunState, 'pid' | 'startedTicks'>): boolean {
-  try {
-    process.kill(pid, 0);
-  } catch (error) {
-    // EPERM: the process runs, and belongs to another user.
-    if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false;
-  }
-  return startedTicks === undefined || ticksOf(pid) === undefined || ticksOf(pid) === startedTicks;
-}
-
-/**
- * Returns when a process was started, in Linux's clock ticks; undefined on other systems, and for one that has ended.
- */
-export function ticksOf(pid: number): string | undefined {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    // The name stands in brackets and may contain anything; the fields after it are plain.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields[0] === 'Z' ? 'ended' : fields[19];
-  } catch {
-    return undefined;
-  }
 }
 
 /** Returns the folder of the run files: that of this user on this machine. */

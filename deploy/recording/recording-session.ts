@@ -93,10 +93,9 @@ export class RecordingSession {
       });
       // After NATS has lost a server, the list of hosts may be late. Known hosts get their repeated commands in the
       // meantime.
-      const loops = [() => this.#updateHosts(), () => this.#renew()].map((task) =>
-        repeat(this.#clock, task, ended.signal),
-      );
-      await Promise.all([reader.follow(ended.signal).finally(end), ...loops]);
+      const tasks = [() => this.#updateHosts(), () => this.#renew(), async () => this.#trace.sync()];
+      const loops = tasks.map((task) => repeat(this.#clock, task, ended.signal));
+      await Promise.all([reader.follow(ended.signal), ...loops].map((one) => one.finally(end)));
       if (!signal.aborted) this.#options.warn('the connection to NATS is closed: the recording ends here');
       await this.#end(reader);
     } finally {

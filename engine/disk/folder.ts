@@ -11,9 +11,10 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, readdirSync, truncateSync } from 'node:fs';
+import { readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { damageOf, type FileName } from '../../protocol/actor.ts';
+import { makeFolder } from './durable-files.ts';
 import { type FileOperation, isFullDiskError, removeAllNow, runOperationsNow, syncFolder } from './file-operations.ts';
 import { FolderSyncer } from './folder-syncer.ts';
 import {
@@ -126,7 +127,7 @@ export class DiskFolder {
    */
   constructor(path: string, { isUsed = false, acceptsLoss = false }: FolderExpectations = {}) {
     this.path = path;
-    mkdirSync(path, { recursive: true, mode: 0o700 });
+    makeFolder(path);
     const names = readdirSync(path);
     const journals = numbersOf(names, 'journal');
     this.#blobs = Math.max(0, ...numbersOf(names, 'blob'));

@@ -1,6 +1,7 @@
 /** A file with the servers that a NATS cluster has announced, so that a client can start while its usual one is down. */
 
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { writeAtomically } from '../disk/durable-files.ts';
 
 /** Returns the servers in a file, each as `HOST:PORT`; none if it cannot be read. */
 export function readKnownServers(file: string | undefined): string[] {
@@ -16,10 +17,8 @@ export function readKnownServers(file: string | undefined): string[] {
 export function storeKnownServers(file: string, servers: readonly string[]): void {
   const known = readKnownServers(file);
   if (servers.length < known.length || servers.every((server) => known.includes(server))) return;
-  const newFile = `${file}.${process.pid}.new`;
   try {
-    writeFileSync(newFile, `${servers.join('\n')}\n`, { mode: 0o600, flush: true });
-    renameSync(newFile, file);
+    writeAtomically(file, `${servers.join('\n')}\n`, { isShared: true });
   } catch {
     // The connection works without the file, and the next one tries again.
   }

@@ -3,10 +3,12 @@
  * `kubectl config set-cluster` and similar commands do.
  */
 
-import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeSync } from 'node:fs';
+import { readFileSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Document, isMap, isSeq, stringify, type YAMLMap, type YAMLSeq } from 'yaml';
 import { parseSmallDocument } from '../../cluster/manifests/yaml-parser.ts';
+import { makeFolder, writeAtomically } from '../../engine/disk/durable-files.ts';
+import { isRunning, ticksOf } from '../../engine/process/running.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { KeyedCertificate } from '../certificates/authority.ts';
 
@@ -88,11 +90,11 @@ function setEntry(document: Document, list: string, entry: { name: string; [fiel
  */
 export function writeKubeconfig(path: string, access: KubeconfigEntry): void {
   try {
-    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    makeFolder(dirname(path));
     const lock = `${path}.lock`;
-    closeSync(openSync(lock, 'wx', 0));
+    takeLock(lock);
     try {
-      replaceFile(path, mergeKubeconfig(readIfExists(path), access, path));
+      writeAtomically(path, mergeKubeconfig(readIfExists(path), access, path));
     } finally {
       rmSync(lock, { force: true });
     }
@@ -105,6 +107,24 @@ export function writeKubeconfig(path: string, access: KubeconfigEntry): void {
   }
 }
 
+/**
+ * Takes the lock as a link that names this process, so that a lock which a crash or a power cut has left behind does not
+ * keep a host from starting. A lock of kubectl is an empty file, and is respected.
+ */
+function takeLock(lock: string): void {
+  const [, pid, startedTicks] = /^troupe-(\d+)-(\d+)?$/.exec(readLinkIfExists(lock)) ?? [];
+  if (pid !== undefined && !isRunning({ pid: Number(pid), startedTicks })) rmSync(lock, { force: true });
+  symlinkSync(`troupe-${process.pid}-${ticksOf(process.pid) ?? ''}`, lock);
+}
+
+function readLinkIfExists(path: string): string {
+  try {
+    return readlinkSync(path);
+  } catch {
+    return '';
+  }
+}
+
 function readIfExists(path: string): string {
   try {
     return readFileSync(path, 'utf8');
@@ -112,18 +132,6 @@ function readIfExists(path: string): string {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
     throw error;
   }
-}
-
-function replaceFile(path: string, text: string): void {
-  const aside = `${path}.${process.pid}`;
-  const file = openSync(aside, 'w', 0o600);
-  try {
-    writeSync(file, text);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  renameSync(aside, path);
 }
 
 function base64(pem: string): string {

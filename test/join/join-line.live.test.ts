@@ -7,9 +7,9 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { isRunning, ticksOf } from '../../deploy/live/run-file.ts';
 import { describeOnEachServer } from '../../engine/nats/testing/each-server.ts';
 import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
+import { isRunning, ticksOf } from '../../engine/process/running.ts';
 import { eventually } from '../hosts/eventually.ts';
 import { loopbackMachines } from './loopback-machines.ts';
 

@@ -1,6 +1,7 @@
 /** The folder of a flight recorder. It deletes the oldest segments before a write, so it never exceeds its size. */
 
-import { chmodSync, existsSync, mkdirSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, rmSync } from 'node:fs';
+import { makeFolder } from '../../engine/disk/durable-files.ts';
 import type { TraceHeader } from '../format/header.ts';
 import { TraceFile } from '../trace-file.ts';
 import { listSegments, type SegmentPart, segmentParts, segmentPath } from './segment-files.ts';
@@ -30,6 +31,8 @@ export class FlightFolder {
   readonly #options: FlightOptions;
   #segments: KeptSegment[] = [];
   #lastNumber = 0;
+  /** The files of the newest two segments. */
+  #files: TraceFile[] = [];
   /** Whether the last `beginSegment` has succeeded. */
   #hasBegun = false;
 
@@ -41,7 +44,7 @@ export class FlightFolder {
   beginSegment(): void {
     const { folder } = this.#options;
     this.#hasBegun = false;
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    makeFolder(folder);
     // Messages contain Secrets.
     chmodSync(folder, 0o700);
     const known = new Map(this.#segments.map(({ number, lastsMs }) => [number, lastsMs]));
@@ -58,7 +61,14 @@ export class FlightFolder {
   /** Creates a file of the newest segment. @throws NoRoomError, Error of the system; so does every write to the file */
   createFile(part: SegmentPart, header: TraceHeader): TraceFile {
     const path = segmentPath(this.#options.folder, this.#lastNumber, part);
-    return new TraceFile(path, header, (bytes) => this.#reserve(bytes));
+    const file = new TraceFile(path, header, (bytes) => this.#reserve(bytes));
+    this.#files = [...this.#files, file].slice(-2 * segmentParts.length);
+    return file;
+  }
+
+  /** Begins to take what was written to the disk, so that a trace can show the moments before a power cut. */
+  sync(): void {
+    for (const file of this.#files) file.sync();
   }
 
   /** Deletes the segment that was begun last, if that is possible. */

@@ -140,6 +140,7 @@ export class FlightRecorder {
   #tick(): void {
     const { engine, clock } = this.#host;
     this.flush();
+    this.#folder.sync();
     this.#tickAfter(this.#current === undefined ? flushAfterMs : quietFlushEveryMs);
     if (this.#current === undefined) {
       if (clock.now() >= (this.#failure?.retryAtMs ?? 0)) this.#begin();

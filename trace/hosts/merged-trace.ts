@@ -162,6 +162,12 @@ export class MergedTrace {
     this.#write(this.#merge.take());
   }
 
+  /** Begins to take what is in order to the disk, so that a power cut keeps it. */
+  sync(): void {
+    this.#finishBlock();
+    this.#file.sync();
+  }
+
   /** Writes the remaining records, and closes the file. */
   close(): void {
     this.#write(this.#merge.take(true));

@@ -1,12 +1,13 @@
 /** Finds the flight recorders of a cluster's hosts, and writes a trace of their last minutes. */
 
-import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import { readCluster } from '../../../deploy/hosts/cluster-admin.ts';
 import { hasCommonTime } from '../../../deploy/hosts/cluster-clock.ts';
 import { childrenFolderName } from '../../../deploy/live/data-folder.ts';
+import { renameDurably, syncFile } from '../../../engine/disk/durable-files.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { trimTrace } from '../../../replay/actor/trim-trace.ts';
 import { keepEarlierTrace } from '../../../trace/earlier-trace.ts';
@@ -136,7 +137,8 @@ export async function takeLastMinutes(
     const result = trim(taken.path, taken.fromMs, join(folder, 'trimmed.troupe'), warn);
     const earlier = keepEarlierTrace(path);
     if (earlier !== undefined) warn(earlier.notice);
-    renameSync(result, path);
+    syncFile(result);
+    renameDurably(result, path);
     const reader = new TraceReader(path);
     const lines = [describeTrace(reader, taken.untilMs), ...missingLines(path, reader)];
     reader.close();

@@ -14,6 +14,7 @@ import {
 import { join, posix } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { readTar } from '../../../actors/programs/shell/tar-format.ts';
+import { syncFile } from '../../../engine/disk/durable-files.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { cacheFolder } from '../../files/cache-folder.ts';
 import { disk } from '../../files/disk.ts';
@@ -102,10 +103,10 @@ function unpack(archive: Uint8Array): string {
   const partial = mkdtempSync(`${folder}.`);
   try {
     // With a kustomization, the folder would be given to Kustomize. Helm applies no .helmignore to an archive.
-    writeFiles(
-      partial,
-      files.filter(({ name }) => ![...kustomizeFiles, '.helmignore'].includes(name.split('/', 1)[0] ?? '')),
-    );
+    const kept = files.filter(({ name }) => ![...kustomizeFiles, '.helmignore'].includes(name.split('/', 1)[0] ?? ''));
+    writeFiles(partial, kept);
+    // After a power cut, an empty template would render without an error.
+    for (const { name } of kept) syncFile(join(partial, name));
     if (!existsSync(folder)) renameSync(partial, folder);
   } finally {
     rmSync(partial, { recursive: true, force: true });

@@ -1,9 +1,10 @@
 /** The results of a test that was ended early, so that the same command goes on with the plans that are left. */
 
 import { createHash } from 'node:crypto';
-import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { runFolder } from '../../../deploy/live/run-file.ts';
+import { completeLinesOf } from '../../../engine/disk/durable-files.ts';
 import { version } from '../../../engine/process/version.ts';
 import { planName } from '../plan.ts';
 import type { PlanResult } from '../play.ts';
@@ -36,8 +37,10 @@ export class SavedProgress {
     } catch {
       return new Map();
     }
-    // The last line is cut off where the process was killed while it wrote.
-    const lines = text.slice(0, text.lastIndexOf('\n') + 1).split('\n');
+    const complete = completeLinesOf(text);
+    // The next result must begin on a line of its own.
+    if (complete !== text) truncateSync(this.#path, Buffer.byteLength(complete));
+    const lines = complete.split('\n');
     const results = lines.filter((line) => line !== '').map((line) => JSON.parse(line) as PlanResult);
     return new Map(results.map((result) => [planName(result.plan), result]));
   }

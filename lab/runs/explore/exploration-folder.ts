@@ -6,9 +6,10 @@
  *   findings/        a story for each distinct failure
  */
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseSmallYaml } from '../../../cluster/manifests/yaml-parser.ts';
+import { makeFolder, writeAtomically } from '../../../engine/disk/durable-files.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
@@ -35,7 +36,7 @@ export class ExplorationFolder {
   /** Opens a folder or creates it. @throws InputError where it belongs to another base story */
   constructor(path: string, world: BaseStory) {
     this.path = path;
-    for (const part of ['corpus', 'findings']) mkdirSync(join(path, part), { recursive: true });
+    for (const part of ['corpus', 'findings']) makeFolder(join(path, part), 0o777);
     this.#checkWorld(world);
     this.stored = ['findings', 'corpus'].flatMap((part) => readStories(join(path, part)));
     this.#next =
@@ -69,14 +70,8 @@ export class ExplorationFolder {
   #write(world: BaseStory, path: string, candidate: ScheduleCandidate, about: string): string {
     const file = join(this.path, path);
     const { name, ...rest } = storyOf(world, candidate);
-    writeFileSync(
-      file,
-      storyText(
-        { name, about, ...rest },
-        [`Found by troupe lab explore: troupe run ${shellQuote(file)}`],
-        dirname(file),
-      ),
-    );
+    const comment = `Found by troupe lab explore: troupe run ${shellQuote(file)}`;
+    storeStory(file, storyText({ name, about, ...rest }, [comment], dirname(file)));
     return file;
   }
 
@@ -87,8 +82,13 @@ export class ExplorationFolder {
       const fix = 'choose another folder with --output, or remove this one to start over';
       throw new InputError([{ file, what: 'belongs to a story with different manifests', fix }]);
     }
-    writeFileSync(file, text);
+    storeStory(file, text);
   }
+}
+
+/** Writes a file of an exploration. The next search reads it, so a power cut must not leave a part of it. */
+export function storeStory(file: string, text: string): void {
+  writeAtomically(file, text, { mode: 0o666 });
 }
 
 /** Earlier releases quoted fewer texts. */

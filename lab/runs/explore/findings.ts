@@ -1,12 +1,11 @@
 /** Writes a finding as a story, and shrinks it. */
 
-import { writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { plural } from '../../../protocol/text/counts.ts';
 import { shrink } from '../shrink/shrink.ts';
 import { type BaseStory, scriptOf } from './base-story.ts';
 import type { DistinctFailure, DistinctFailures } from './distinct-failures.ts';
-import type { ExplorationFolder } from './exploration-folder.ts';
+import { type ExplorationFolder, storeStory } from './exploration-folder.ts';
 import type { Replay } from './explore.ts';
 import { shrinkSchedule } from './shrink-schedule.ts';
 
@@ -40,7 +39,7 @@ export async function shrinkFinding(found: StoredFinding, context: FindingContex
   if (world.aim === 'kubernetes') {
     const options = { budget: shrinkBudget, jobs, signal, file: { name: file, folder: dirname(file) } };
     const smaller = await shrink(scriptOf(world, candidate), options);
-    if (smaller !== undefined) writeFileSync(file, smaller.text);
+    if (smaller !== undefined) storeStory(file, smaller.text);
     return { ...found, loss: smaller?.reduction, isCutShort: smaller?.isCutShort ?? signal.aborted };
   }
   const smaller = await shrinkSchedule(found, replay);

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { appendFileSync, closeSync, existsSync, openSync, readFileSync, truncateSync } from 'node:fs';
 import { describeModule } from '../../../cluster/extensions/typescript/addon-module.ts';
+import { completeLinesOf } from '../../../engine/disk/durable-files.ts';
 import { currentFingerprint } from '../../../engine/process/code-version.ts';
 import { version } from '../../../engine/process/version.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
@@ -42,10 +43,9 @@ export class ResultsFile {
   static open(path: string, job: TrialJob): ResultsFile {
     const header = headerOf(job);
     const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
-    // An incomplete last line was being written when the lab was killed.
-    const complete = text.slice(0, text.lastIndexOf('\n') + 1);
+    const complete = completeLinesOf(text);
     const [first, ...lines] = complete.split('\n').slice(0, -1);
-    if (first === undefined && text !== '') refuse(path, 'does not contain lab results');
+    if (first === undefined && /[^\0]/.test(text)) refuse(path, 'does not contain lab results');
     if (first !== undefined) checkHeader(path, first, header);
     if (complete !== text) truncateSync(path, Buffer.byteLength(complete));
     const results = new ResultsFile(

@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { syncFile } from '../../../../engine/disk/durable-files.ts';
 import { InputError } from '../../../../protocol/text/input-error.ts';
 import { cacheFolder } from '../../../files/cache-folder.ts';
 import { hashOfBinary } from './binary.ts';
@@ -44,12 +45,13 @@ export function storeBinary(binary: Uint8Array): GoBinary {
   return { file: cachePath(`${hash}.wasm`), hash };
 }
 
-/** Writes a file at once, so that other processes find the old one or the new one. */
+/** Writes a file at once, so that other processes find the old one or the new one, also after a power cut. */
 export function writeCacheFile(name: string, content: string | Uint8Array): void {
   const unfinished = cachePath(`${randomUUID()}.new`);
   try {
     mkdirSync(cachePath(), { recursive: true });
     writeFileSync(unfinished, content);
+    syncFile(unfinished);
     renameSync(unfinished, cachePath(name));
   } catch (error) {
     const what = `cannot be written (${(error as NodeJS.ErrnoException).code})`;

@@ -17,15 +17,18 @@ const startHost = async ({ nats, host }: SoakHost) => {
   nats?.start();
   host.start();
 };
-const powerOff = ({ nats, host }: SoakHost) => Promise.all([nats?.end('SIGKILL'), host.end('SIGKILL')]);
+const power: FaultActions = {
+  begin: ({ machine }) => machine.losePower(),
+  end: (host) => host.machine.join().then(() => startHost(host)),
+};
 
 const actions: Record<FaultKind, FaultActions> = {
   kill: { begin: ({ host }) => host.end('SIGKILL'), end: startHost },
   freeze: { begin: async ({ host }) => host.signal('SIGSTOP'), end: async ({ host }) => host.signal('SIGCONT') },
   'kill-nats': { begin: ({ nats }) => nats?.end('SIGKILL'), end: startHost },
   'restart-nats': { begin: ({ nats }) => nats?.end('SIGTERM'), end: startHost },
-  power: { begin: powerOff, end: startHost },
-  'power-all': { begin: powerOff, end: startHost },
+  power,
+  'power-all': power,
   cut: { begin: ({ machine }) => machine.cut(), end: ({ machine }) => machine.join() },
   deaf: { begin: ({ machine }) => machine.lose(1), end: ({ machine }) => machine.loseNothing(1) },
   lose: { begin: ({ machine }) => machine.lose(lostShare), end: ({ machine }) => machine.loseNothing(lostShare) },

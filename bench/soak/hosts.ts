@@ -3,6 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { findServerProgram } from '../../deploy/join/server-process.ts';
 import { SoakMachine } from './machine.ts';
 import type { Program } from './program.ts';
 
@@ -57,7 +58,7 @@ export async function createHosts(
       args: ['--import', clockModule, troupeProgram, ...role, '--name', machine.name, '--log', log],
       env: {
         NATS_URL: servers.map((address) => `nats://${address}:${natsPort}`).join(','),
-        XDG_STATE_HOME: join(machine.folder, 'state'),
+        XDG_STATE_HOME: join(machine.disk.path, 'state'),
         SOAK_CLOCK: clock,
       },
       onEnd: (how) => onEnd(host, how),
@@ -78,12 +79,18 @@ function natsServer(
   servers: readonly string[],
   onEnd: (program: Program, how: string) => void,
 ): Program {
+  const { path, syncsWrites } = findServerProgram();
+  // Nobody rebuilds the store of one's own NATS, so one that cannot sync must not lose it.
+  const store = join(syncsWrites ? machine.disk.path : machine.folder, 'jetstream');
+  const config = join(machine.folder, 'nats.conf');
+  writeFileSync(config, syncsWrites ? 'jetstream: { sync_interval: always }' : 'jetstream: {}');
   const nats: Program = machine.program({
     name: 'nats',
-    command: 'nats-server',
+    command: path,
     args: [
+      ...['--config', config],
       ...['--server_name', machine.name, '--port', String(natsPort)],
-      ...['--jetstream', '--store_dir', join(machine.folder, 'jetstream')],
+      ...['--jetstream', '--store_dir', store],
       ...['--cluster_name', 'soak', '--cluster', `nats://0.0.0.0:${routePort}`],
       ...['--routes', servers.map((address) => `nats://${address}:${routePort}`).join(',')],
     ],

@@ -1,9 +1,10 @@
 /** The machines of the soak: network namespaces on one bridge, whose links can be cut and made bad. */
 
 import { execFile } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { SoakDisk } from './disk.ts';
 import { Program, type ProgramOptions } from './program.ts';
 
 const run = promisify(execFile);
@@ -22,18 +23,21 @@ export async function createNetwork(): Promise<void> {
   await run('ip', ['link', 'set', bridge, 'up']);
 }
 
-/** A machine with an address of its own and a folder for its files. */
+/** A machine with an address and a disk of its own. */
 export class SoakMachine {
   readonly name: string;
   readonly address: string;
+  /** For the output of its programs, which no power cut touches. */
   readonly folder: string;
+  readonly disk: SoakDisk;
+  readonly #programs: Program[] = [];
   /** The end of its cable at the bridge. */
   readonly #port: string;
 
   /** Creates the machine with this number, from 1 on, and plugs it in. */
   static async create(name: string, number: number, folder: string): Promise<SoakMachine> {
-    const machine = new SoakMachine(name, `${subnet}.${number}`, join(folder, name), `port${number}`);
-    mkdirSync(machine.folder, { recursive: true });
+    const disk = await SoakDisk.create(join(folder, name, 'disk'), join(folder, `${name}.ext4`));
+    const machine = new SoakMachine(name, number, join(folder, name), disk);
     await run('ip', ['netns', 'add', name]);
     await run('ip', ['link', 'add', machine.#port, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', name]);
     await run('ip', ['link', 'set', machine.#port, 'master', bridge, 'up']);
@@ -43,16 +47,40 @@ export class SoakMachine {
     return machine;
   }
 
-  private constructor(name: string, address: string, folder: string, port: string) {
+  private constructor(name: string, number: number, folder: string, disk: SoakDisk) {
     this.name = name;
-    this.address = address;
+    this.address = `${subnet}.${number}`;
     this.folder = folder;
-    this.#port = port;
+    this.disk = disk;
+    this.#port = `port${number}`;
   }
 
   /** Prepares a program that runs on this machine; nothing runs yet. */
   program(options: ProgramOptions): Program {
-    return new Program(`/run/netns/${this.name}`, this.folder, options);
+    const program = new Program(`/run/netns/${this.name}`, this.folder, options);
+    this.#programs.push(program);
+    return program;
+  }
+
+  /** Freezes all its processes, so that several machines can lose their power at the same moment. */
+  async freeze(): Promise<void> {
+    await this.#signalAll('SIGSTOP');
+  }
+
+  /**
+   * Ends all its processes without a word to their peers, and drops unsynced data. About `writtenBackShare` of the files
+   * are whole all the same. The cable stays pulled until `join`.
+   */
+  async losePower(writtenBackShare = 0.25): Promise<void> {
+    await this.freeze();
+    await this.cut();
+    await this.disk.losePower(
+      () => Math.random() < writtenBackShare,
+      async () => {
+        await Promise.all(this.#programs.map((program) => program.end('SIGKILL')));
+        while ((await this.#signalAll('SIGKILL')) > 0) await pause(20);
+      },
+    );
   }
 
   /** Pulls the cable. */
@@ -94,6 +122,19 @@ export class SoakMachine {
   /** Ends `slow`. */
   async speedUp(): Promise<void> {
     await this.#exec('tc', ['qdisc', 'del', 'dev', 'eth0', 'root']);
+  }
+
+  /** Returns how many processes there were. */
+  async #signalAll(signal: NodeJS.Signals): Promise<number> {
+    const pids = (await run('ip', ['netns', 'pids', this.name])).stdout.match(/\d+/g) ?? [];
+    for (const pid of pids) {
+      try {
+        process.kill(Number(pid), signal);
+      } catch {
+        // It has just ended.
+      }
+    }
+    return pids.length;
   }
 
   async #dropArriving(operation: '-A' | '-D', share: number): Promise<void> {

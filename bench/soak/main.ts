@@ -3,6 +3,7 @@
  *
  *   npm run bench soak -- --minutes 60 --seed 7
  *   npm run bench soak -- --mishaps 30           one mishap at a time, on a cluster from join lines
+ *   npm run bench soak -- --power-cuts 30        power cuts of one, two or all machines of such a cluster
  *
  * It runs in network, mount and process namespaces of its own, so that nothing is left of it, however it ends.
  */
@@ -14,8 +15,10 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { unmountDisks } from './disk.ts';
 import { runSoak } from './run.ts';
 import { runMishaps } from './served/mishap-run.ts';
+import { runPowerCuts } from './served/power-cut-run.ts';
 
 const program = fileURLToPath(new URL('../main.js', import.meta.url));
 const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
@@ -24,6 +27,7 @@ const options = {
   minutes: { type: 'string', default: '60' },
   seed: { type: 'string', default: String(Date.now() % 100_000) },
   mishaps: { type: 'string' },
+  'power-cuts': { type: 'string' },
   folder: { type: 'string' },
   'in-namespace': { type: 'boolean' },
 } as const;
@@ -32,14 +36,15 @@ const options = {
 export async function soak(args: string[]): Promise<number> {
   try {
     const { values } = parseArgs({ args, options });
-    for (const name of ['minutes', 'mishaps'] as const)
+    for (const name of ['minutes', 'mishaps', 'power-cuts'] as const)
       if (!/^[1-9]\d*$/.test(values[name] ?? '1')) throw new Error(`--${name} ${values[name]} is not a whole number`);
     if (values['in-namespace'] !== true) return await enterNamespaces(args, values.seed);
-    const { minutes, mishaps, seed } = values;
-    const run = (folder: string) =>
-      mishaps === undefined
-        ? runSoak({ minutes: Number(minutes), seed, folder })
-        : runMishaps(Number(mishaps), seed, folder);
+    const { minutes, mishaps, 'power-cuts': cuts, seed } = values;
+    const run = (folder: string) => {
+      if (cuts !== undefined) return runPowerCuts(Number(cuts), seed, folder);
+      if (mishaps !== undefined) return runMishaps(Number(mishaps), seed, folder);
+      return runSoak({ minutes: Number(minutes), seed, folder });
+    };
     return await runInNamespace(run, values.folder);
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n    fix: npm run bench soak -- --minutes 60 --seed 7\n`);
@@ -59,8 +64,9 @@ async function runInNamespace(
     console.log(`FAILED: ${error.stack}`);
     return false;
   });
+  await unmountDisks();
   if (isGood && givenFolder === undefined) rmSync(folder, { recursive: true, force: true });
-  else console.log(`the data, the logs and the output of all programs are in ${folder}`);
+  else console.log(`the images of the disks, the logs and the output of all programs are in ${folder}`);
   process.exit(isGood ? 0 : 1);
 }
 

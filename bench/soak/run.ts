@@ -2,10 +2,12 @@
 
 import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
+import { findServerProgram } from '../../deploy/join/server-process.ts';
 import { seedOf, splitRandom } from '../../engine/hash/random.ts';
 import { connectNats } from '../../engine/nats/nats-client.ts';
 import { ApiClient } from './api-client.ts';
 import { Audit } from './audit.ts';
+import { describeDisks } from './disk.ts';
 import { carryOut } from './faults.ts';
 import { createHosts, names, natsUrls, type SoakHost } from './hosts.ts';
 import { inTime } from './in-time.ts';
@@ -44,6 +46,8 @@ export async function runSoak({ minutes, seed, folder }: SoakOptions): Promise<b
       print(`${program.output} has ended by itself (${how}):\n${program.tail()}`);
     },
   });
+  const ofNats = findServerProgram().syncsWrites ? '' : '; this NATS cannot sync each write, so its store is spared';
+  print(describeDisks(hosts.map(({ machine }) => machine.disk)) + ofNats);
   const usage = new UsageLog(hosts);
   const clients = await inTime('all API servers listen', startCluster(hosts));
   const untilReady = () =>

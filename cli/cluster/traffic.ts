@@ -13,7 +13,7 @@ import { parseRate } from '../../story/value-formats.ts';
 import { findRun, noRunMessage } from '../live/find-runs.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { askRun, clusterArgs, isOverNats } from '../nats/reach-cluster.ts';
-import { badValue, UsageError } from '../shared/arguments.ts';
+import { badValue } from '../shared/arguments.ts';
 import { defineCommand, jsonLines, option, positional } from '../shared/cli-command.ts';
 import { printJson, printLine } from '../shared/terminal.ts';
 import { parsePositiveDuration } from '../trace/units.ts';
@@ -75,11 +75,10 @@ export const command = defineCommand({
     const command = `troupe cluster traffic ${url}`;
     const send = (ask: AskTraffic, signal: AbortSignal) =>
       sendTraffic(ask, start, { forMs, isJson: args.json === true }, signal);
-    if (isOverNats(args)) {
+    if (isOverNats(args) || args.host !== undefined) {
       const { withTrafficHost } = await import('./traffic-host.ts');
       return withTrafficHost(args, command, send);
     }
-    if (args.host !== undefined) throw new UsageError('--host needs the NATS servers', 'add --nats URL');
     const run = findRun(args, 'troupe cluster traffic');
     if (run === undefined) {
       printLine(noRunMessage(args));

@@ -12,6 +12,7 @@ import { parseServeNats } from '../hosts/serve-nats-option.ts';
 import { explainError, explainErrors } from '../live/expected-errors.ts';
 import { defaultHostName } from '../nats/host-name.ts';
 import {
+  chooseAddress,
   defaultMachineName,
   type JoinArgs,
   type JoinLine,
@@ -79,7 +80,7 @@ function serviceCommand(name: 'up' | 'host', command: CliCommand): CliCommand {
       const options = typedOptions(definitions, rawArgs, given.server);
       const isOwn = (option: string) =>
         option in natsArgs || option in ownArgs || option === 'name' || (name === 'host' && option in joinArgs);
-      const address = line === undefined ? [] : [formatServerAddress(line.address)];
+      const address = line === undefined ? [] : [line.addresses.map(formatServerAddress).join(',')];
       const words = [...address, ...options.filter((one) => !isOwn(one.name)).flatMap((one) => one.words)];
       // `host`, and the options as they were typed: the service must still start after a rollback to an earlier release.
       const files = serviceFiles(
@@ -113,14 +114,16 @@ function missingPaths(command: string, { role }: { role?: string }, options: rea
 const noVariables = { variables: {}, files: {} };
 
 /** Returns the token as an environment variable. The service joins with it, and so makes its keys itself. */
-async function tokenVariables({ address, token }: JoinLine, { role, root }: { role?: string; root?: string }) {
+async function tokenVariables(line: JoinLine, { role, root }: { role?: string; root?: string }) {
+  const { token } = line;
   if (token === undefined)
     throw new UsageError(
       'the service needs a token to join',
       'add --token; troupe cluster token makes one on a host that serves NATS',
     );
   if (token.role === 'nodes' && role !== undefined) throw noRoleError('this token');
-  if (root === undefined) await checkToken(address, token).catch((error) => Promise.reject(explainError(error)));
+  if (root === undefined)
+    await checkToken(await chooseAddress(line), token).catch((error) => Promise.reject(explainError(error)));
   return { ...noVariables, variables: { TROUPE_TOKEN: formatToken(token) } };
 }
 

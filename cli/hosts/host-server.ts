@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import type { OwnServer } from '../../deploy/hosts/health.ts';
+import { checkNoPeersWait } from '../../deploy/join/founding-check.ts';
 import { provideKeys } from '../../deploy/join/join-server.ts';
 import { parseServerAddress, type ServerAddress } from '../../deploy/join/join-token.ts';
 import type { JoinedMachine } from '../../deploy/join/machine-keys.ts';
@@ -15,13 +16,13 @@ import {
   chooseListenAddress,
   chooseRoutePort,
   drawSparePort,
+  isOwnAddress,
   type ServerPlace,
 } from '../../deploy/join/server-place.ts';
 import { findServerProgram } from '../../deploy/join/server-process.ts';
 import type { RunState } from '../../deploy/live/run-file.ts';
 import { readBucketReplicas } from '../../deploy/nats/bucket-replicas.ts';
 import { HostsError } from '../../deploy/nats/hosts-error.ts';
-import { jetStreamManager } from '../../deploy/nats/kv-bucket.ts';
 import { serverName } from '../../deploy/nats/leader-election.ts';
 import { issuePeerCertificate, makeAuthority } from '../../gateway/certificates/authority.ts';
 import { listWords } from '../../protocol/text/lists.ts';
@@ -32,6 +33,8 @@ import { ServerTokens } from './server-tokens.ts';
 
 /** What a server needs to know of its host. */
 export interface HostServerOptions extends Pick<HostOptions, 'cluster' | 'host' | 'modules' | 'advertise' | 'machine'> {
+  /** Whether the host is about to found a cluster that is meant to have three servers. */
+  readonly foundsGroup?: boolean;
   /** The value of `--serve-nats`, which a host that has joined need not have. */
   readonly serveNats?: ServerAddress | undefined;
   /** A data folder that this process has locked. */
@@ -42,6 +45,10 @@ export interface HostServerOptions extends Pick<HostOptions, 'cluster' | 'host' 
 
 const dayMs = 86_400_000;
 const pollMs = 500;
+const storePollMs = 100;
+/** After how many ms a host says that it waits for the store, and what to do if that never ends. */
+const waitReportedMs = 2_000;
+const waitAdvisedMs = 25_000;
 /** The interval between two attempts to become a server, in ms. */
 const enrolEveryMs = 5_000;
 /** For how many ms the start of the third server waits for the cluster to form. */
@@ -73,7 +80,8 @@ export class HostServer {
 
   /** Starts the server of the first host, or of one that has had one. Call `stop` also if it fails. @throws HostsError, DataError */
   async start(): Promise<void> {
-    const { machine } = this.#options;
+    const { machine, foundsGroup } = this.#options;
+    if (foundsGroup && this.#folder.readAuthority() === undefined) await checkNoPeersWait(await this.#choosePlace());
     if (machine === undefined || this.#hasServed(machine)) await this.#start(await this.#create());
   }
 
@@ -82,14 +90,16 @@ export class HostServer {
     await this.served?.stop();
   }
 
-  /** Returns when JetStream has a leader, for which one of three servers needs another. @throws the reason of the signal */
-  async waitForMajority(nats: NatsConnection, signal: AbortSignal): Promise<void> {
-    const { isReplicated, servers = [] } = this.served?.admissions ?? {};
-    if (!isReplicated) return;
+  /** Returns when the store works, for which one of three servers needs another. @throws HostsError, the reason of the signal */
+  async waitForStore(signal: AbortSignal): Promise<void> {
+    const { servers = [] } = this.served?.admissions ?? {};
     const others = servers.map(({ host }) => host).filter((host) => host !== this.#options.host);
-    for (let attempt = 1; (await jetStreamManager(nats).catch(() => undefined)) === undefined; attempt++) {
-      if (attempt === 1) this.#output.print(`waiting for ${others.join(' or ')}: NATS needs two of its three servers`);
-      await sleep(pollMs);
+    for (let waitedMs = 0; ; waitedMs += storePollMs) {
+      const problem = this.served?.findStoreProblem();
+      if (problem === undefined) return;
+      if (waitedMs === waitReportedMs) this.#output.print(`waiting for ${others.join(' or ')}: ${problem.message}`);
+      if (waitedMs === waitAdvisedMs) this.#output.warn(`still waiting: ${problem.fix}`);
+      await sleep(storePollMs);
       signal.throwIfAborted();
     }
   }
@@ -214,13 +224,16 @@ export class HostServer {
     });
   }
 
-  /** Returns the place that the options name, or else the earlier one, or else a new one. `otherPort` asks for a new one. */
+  /**
+   * Returns the place that the options name, or else the earlier one while the machine has its address, or else a new
+   * one. `otherPort` asks for a new one.
+   */
   async #choosePlace(otherPort?: number): Promise<ServerPlace> {
     const { serveNats, advertise, machine } = this.#options;
     const earlier = otherPort === undefined ? this.#folder.readPlace() : undefined;
-    if (earlier !== undefined && serveNats === undefined) return earlier;
+    if (earlier !== undefined && serveNats === undefined && (await isOwnAddress(earlier.listen.host))) return earlier;
     const first = parseServerAddress(machine?.server ?? '') as ServerAddress;
-    const listen = serveNats ?? (await chooseListenAddress(first, otherPort));
+    const listen = serveNats ?? (await chooseListenAddress(first, otherPort ?? earlier?.listen.port));
     // Without --serve-nats, --advertise is meant for the API server alone.
     const { kubeconfigHost = listen.host } = listenAddressOf({
       listen: listen.host,

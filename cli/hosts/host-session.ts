@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { externalMachine } from '../../cluster/cluster-part.ts';
 import { groupMachinesMax } from '../../cluster/cluster-spec.ts';
 import { nodesOfHost } from '../../deploy/hosts/cluster-document.ts';
@@ -13,7 +13,7 @@ import { Membership } from '../../deploy/hosts/membership.ts';
 import { checkNoNodes, totalNodes } from '../../deploy/hosts/node-claims.ts';
 import { requestNodes, whenRevoked } from '../../deploy/join/join-server.ts';
 import { type JoinedMachine, natsOptionsOf } from '../../deploy/join/machine-keys.ts';
-import { type RunFile, runFolder } from '../../deploy/live/run-file.ts';
+import type { RunFile } from '../../deploy/live/run-file.ts';
 import { publishCopies } from '../../deploy/nats/cluster-keys.ts';
 import { HostsError } from '../../deploy/nats/hosts-error.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
@@ -24,14 +24,9 @@ import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { currentCode } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
 import { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
-import { openEgress } from '../../gateway/egress/egress.ts';
-import type { LiveGatewayOptions } from '../../gateway/live/live-gateway.ts';
 import { apiFailureOf, healthCheckOf, serversReady } from '../../gateway/live/readiness.ts';
 import { controlPlaneAddress, hostAddress } from '../../protocol/subjects.ts';
-import type { RequestTracer } from '../../replay/export/otlp/request-tracer.ts';
 import { logAssumptions } from '../live/assumption-log.ts';
-import { readGatewayOptions } from '../live/gateway-options.ts';
-import { describeApiReach } from '../live/listen-address.ts';
 import { LiveSession } from '../live/live-session.ts';
 import type { ProcessMonitor } from '../live/serve-metrics.ts';
 import { describeSlowStart } from '../live/start-time.ts';
@@ -40,7 +35,9 @@ import { prepareHeapFor, watchHeap } from '../shared/larger-heap.ts';
 import { answerForCluster } from './answer-for-cluster.ts';
 import { ChildHosts } from './child-hosts.ts';
 import { describeEarlierHosts } from './earlier-name.ts';
+import { openDisks } from './etcd-members.ts';
 import { handOver } from './hand-over.ts';
+import { openAccess } from './host-access.ts';
 import { openHostBridge } from './host-bridge.ts';
 import { connectHost, leaveInTime } from './host-connection.ts';
 import type { OpenGateway } from './host-gateway.ts';
@@ -48,6 +45,14 @@ import type { HostServer, HostServerOptions } from './host-server.ts';
 import type { HostOptions } from './host-settings.ts';
 import { serveStories } from './host-stories.ts';
 import { reportJoin } from './join-report.ts';
+
+/** What a host has before it joins. */
+interface HostBase {
+  readonly nats: NatsOptions;
+  readonly link: NatsClient;
+  readonly state: RunFile;
+  readonly folder: HostFolder | undefined;
+}
 
 /** Runs one host. */
 export class HostSession extends LiveSession<HostOptions> {
@@ -63,12 +68,28 @@ export class HostSession extends LiveSession<HostOptions> {
   onJoined: ((line: string) => void) | undefined;
 
   protected override async runUntilSignal(): Promise<void> {
-    const { print, warn, log } = this.output;
-    log.bind({ cluster: this.options.cluster });
+    this.output.log.bind({ cluster: this.options.cluster });
     prepareHeapFor(this.#nodesMax());
     const monitor = await this.openMonitor();
     if (this.options.isNameDefault) this.#reportEarlierName();
-    const { nats, link, state, folder } = await this.#openNats();
+    const base = await this.#openNats();
+    const isServed = this.options.admittedAs !== undefined || this.server !== undefined;
+    // The machines of a cluster start in any order, and any of them may fail while this one starts.
+    const mayPass = (error: unknown): error is HostsError =>
+      isServed && error instanceof HostsError && (error.code === 'nats' || error.code === 'no-cluster');
+    const revoked = isServed ? [whenRevoked(base.link, base.nats)] : [];
+    for (const one of revoked) one.catch(() => (this.#isLost = true));
+    await this.retryStart(async () => {
+      if (this.#isLost) await Promise.all(revoked);
+      await this.server?.waitForStore(this.signal);
+      await this.#runPart(base, monitor, revoked);
+    }, mayPass);
+    this.output.print('ending: flushing writes and notifying the other hosts');
+  }
+
+  /** Joins, and runs the part of this host until the signal. */
+  async #runPart({ nats, link, state, folder }: HostBase, monitor: ProcessMonitor, revoked: Promise<never>[]) {
+    const { print, warn, log } = this.output;
     const { options, server } = this;
     const served = server?.served;
     const admit = options.admitChild ?? (served && ((name: string) => served.admitChild(name)));
@@ -79,7 +100,10 @@ export class HostSession extends LiveSession<HostOptions> {
       natsServer: this.options.joinedServer ?? served?.host.server ?? link.nats.getServer(),
     };
     for (const file of [state, folder?.lock]) file?.update(joined);
-    const disks = await this.#openDisks(membership, folder);
+    const disks = folder
+      ? await openDisks(membership, folder, options.acceptsLoss === true)
+      : new Map<string, DiskFolder>();
+    checkDisks(disks.values(), membership.document.frame.controlPlane.etcd, this.output);
     const tracer = await monitor.openTracer(hostAddress(membership.cluster, membership.host, 'gateway'));
     const host = await LiveHost.begin({
       natsClient: link,
@@ -99,8 +123,10 @@ export class HostSession extends LiveSession<HostOptions> {
     this.atEnd(() => host.stop());
     this.atEnd(() => handOver(host, membership));
     tracer?.attach(host.liveCluster.engine);
-    const gateway = await this.#openGateway(link, host, state, folder, tracer);
-    const revoked = options.admittedAs || server ? [whenRevoked(link, nats)] : [];
+    const gateway = await openAccess(options, { link, host, folder, tracer, warn, atEnd: (end) => this.atEnd(end) });
+    if (gateway !== undefined)
+      for (const file of [state, folder?.lock])
+        file?.update({ server: gateway.server, kubeconfig: gateway.kubeconfig });
     const running = Promise.race([host.start(), ...revoked]).catch((error) => {
       this.#isLost = (error instanceof HostsError && error.code === 'lost') || error instanceof NatsConnectionError;
       throw error;
@@ -126,7 +152,6 @@ export class HostSession extends LiveSession<HostOptions> {
       gateway,
       this.#ending(),
     );
-    print('ending: flushing writes and notifying the other hosts');
   }
 
   /** Starts the children, and returns the names of their nodes. A child waits for its API server instead. */
@@ -174,7 +199,7 @@ export class HostSession extends LiveSession<HostOptions> {
   }
 
   /** Connects to NATS and locks the data folder. A server of this host keeps its data there, so it starts in between. */
-  async #openNats() {
+  async #openNats(): Promise<HostBase> {
     const { nats: given, host, machine } = this.options;
     if ('servers' in given && machine === undefined)
       return { nats: given, link: await this.#connect(given), ...this.#claimData() };
@@ -182,19 +207,21 @@ export class HostSession extends LiveSession<HostOptions> {
     const server = folder && (await this.#startServer(state, folder));
     const nats =
       'servers' in given ? given : natsOptionsOf(server?.served?.host as JoinedMachine, 'cluster', `troupe up ${host}`);
-    const link = await this.#connect(nats);
-    await server?.waitForMajority(link.nats, this.signal);
-    return { nats, link, state, folder };
+    return { nats, link: await this.#connect(nats), state, folder };
   }
 
   async #startServer(state: RunFile, folder: HostFolder): Promise<HostServer> {
-    const { nats } = this.options;
+    const { nats, cluster, newCluster } = this.options;
     const { HostServer } = await import('./host-server.ts');
     const onOpen: HostServerOptions['onOpen'] = (servedNats) => {
       for (const file of [state, folder.lock]) file.update({ servedNats });
     };
     const serveNats = 'listen' in nats ? nats.listen : this.options.serveNats;
-    const server = new HostServer({ ...this.options, serveNats, dataFolder: folder.path, onOpen }, this.output);
+    const isFounding = 'listen' in nats && !nats.isPrivate && folder.readDocument() === undefined;
+    if (isFounding) this.output.print(`creating cluster ${cluster}, since ${folder.path} has none`);
+    const foundsGroup = isFounding && (newCluster?.frame.controlPlane.etcd ?? 1) > 1;
+    const options = { ...this.options, serveNats, foundsGroup, dataFolder: folder.path, onOpen };
+    const server = new HostServer(options, this.output);
     this.atEnd(() => server.stop());
     this.server = server;
     await server.start();
@@ -202,7 +229,8 @@ export class HostSession extends LiveSession<HostOptions> {
   }
 
   async #connect(nats: NatsOptions): Promise<NatsClient> {
-    const options = { ...nats, signal: this.signal, ownServer: () => this.server?.served?.addresses };
+    const patience = this.options.admittedAs !== undefined && { connectTimeoutMs: Number.POSITIVE_INFINITY };
+    const options = { ...nats, ...patience, signal: this.signal, ownServer: () => this.server?.served?.addresses };
     const link = await connectHost(this.options.host, options, this.output, () => this.isEnding);
     this.atEnd(() => link.close());
     return link;
@@ -266,67 +294,6 @@ export class HostSession extends LiveSession<HostOptions> {
     );
     this.onJoined?.(line);
     return membership;
-  }
-
-  /** Opens the disks of this host's etcd members. From then on these members run only with this data. */
-  async #openDisks(membership: Membership, folder: HostFolder | undefined): Promise<Map<string, DiskFolder>> {
-    const disks = new Map<string, DiskFolder>();
-    const members = membership.entry.roles.etcd ?? [];
-    const { acceptsLoss = false } = this.options;
-    if (folder === undefined) return disks;
-    for (const member of members) {
-      disks.set(controlPlaneAddress(membership.cluster, 'etcd', member), folder.disk(member, { acceptsLoss }));
-      await membership.startMember(member, folder.idOf(member));
-    }
-    checkDisks(disks.values(), membership.document.frame.controlPlane.etcd, this.output);
-    return disks;
-  }
-
-  /** Opens the egress, and the API gateway if this host has an API server and is not a child. */
-  async #openGateway(
-    client: NatsClient,
-    { liveCluster, part, clientFaults }: LiveHost,
-    state: RunFile,
-    folder: HostFolder | undefined,
-    tracer: RequestTracer | undefined,
-  ) {
-    const { port, listen, advertise, reachableHosts = [] } = this.options;
-    const servesNats = 'listen' in this.options.nats || this.options.serveNats !== undefined;
-    const replicas = part.masters.apiserver ?? [];
-    if (replicas.length === 0) {
-      for (const name of ['kubeconfig', 'listen', ...(servesNats ? [] : (['advertise'] as const))] as const)
-        if (this.options[name] !== undefined) this.output.warn(`--${name} has no effect: this host has no API server`);
-      openEgress(liveCluster.cluster, { allowedHosts: reachableHosts });
-      return undefined;
-    }
-    // Hosts that only have nodes start sooner without it.
-    const { openHostEgress, openHostGateway } = await import('./host-gateway.ts');
-    if (this.options.parent !== undefined) return openHostEgress(client, liveCluster.cluster, reachableHosts);
-    const address = { listen, advertise, servesNats };
-    const reach = await describeApiReach(address);
-    if (reach !== undefined) this.output.warn(reach);
-    const { close, ...files } = readGatewayOptions(this.options);
-    if (close !== undefined) this.atEnd(close);
-    const traceRequest: LiveGatewayOptions['traceRequest'] =
-      tracer && ((request, handle) => tracer.traceRequest(request, handle));
-    const kubeconfig = this.#kubeconfigPath(folder);
-    const gateway = await openHostGateway(client, liveCluster.cluster, {
-      port,
-      ...address,
-      kubeconfig,
-      replicas,
-      gatewayOptions: { ...files, traceRequest, reachableHosts, clientFaults },
-      copies: folder?.keys,
-    });
-    this.atEnd(() => gateway.gateway.close());
-    for (const file of [state, folder?.lock]) file?.update({ server: gateway.server, kubeconfig });
-    return { ...gateway, kubeconfig };
-  }
-
-  #kubeconfigPath(folder: HostFolder | undefined): string {
-    const { kubeconfig } = this.options;
-    if (kubeconfig !== undefined) return resolve(kubeconfig);
-    return join(folder?.path ?? runFolder(), 'kubeconfig');
   }
 
   async #serveControl({ state }: RunFile, membership: Membership, host: LiveHost, children: ChildHosts): Promise<void> {

@@ -23,7 +23,7 @@ export interface NodeOptions {
 /** Parses the groups of `--nodes` and `--hollow-nodes`. @throws UsageError, InputError naming the option */
 export function parseNodeGroups(options: NodeOptions): NodeGroup[] {
   const count = parseHollowCount(options['hollow-nodes']);
-  const full = options.nodes === undefined || (count && options.nodes === '0') ? [] : [parseNodeGroup(options)];
+  const full = options.nodes === undefined || options.nodes === '0' ? [] : [parseNodeGroup(options)];
   if (!count) return full;
   const gpus = full.length === 0 ? options.gpus : undefined;
   return [...full, parseNodeGroup({ ...options, nodes: String(count), gpus }, hollowGroup)];

@@ -80,7 +80,7 @@ export class ServerTokens {
       id: token.id,
       role,
       expiresAt: token.expiresAt,
-      command: formatJoinLine(this.#served.addresses[1], token),
+      command: formatJoinLine(this.#served.allAddresses, token),
       warnings,
     };
   }

@@ -74,7 +74,7 @@ async function runWorker(options: WorkerOptions, output: CommandOutput, signal: 
   let client: NatsClient | undefined;
   monitor.setCheck('nats', () => (client?.isConnected === true ? undefined : 'there is no connection'));
   try {
-    const machine = 'address' in source ? await provideMachine(source, 'worker', output, signal) : undefined;
+    const machine = 'addresses' in source ? await provideMachine(source, 'worker', output, signal) : undefined;
     const { name } = machine ?? options;
     const nats = machine ? natsOptionsOf(machine, 'labs', `troupe lab worker ${name}`) : (source as NatsOptions);
     if (machine !== undefined) output.log.bind({ worker: name });

@@ -2,6 +2,7 @@
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { type ControlHandler, type LiveStatus, serveControl } from '../../deploy/live/control.ts';
 import { type InitialRunState, RunFile, runFolder } from '../../deploy/live/run-file.ts';
@@ -22,6 +23,9 @@ import {
   whenAborted,
 } from './start-up.ts';
 import { SystemdNotifier } from './systemd-notifier.ts';
+
+/** The pause before a start is tried again, in ms. */
+const retryMs = 1_000;
 
 /** The options that both sessions have. */
 interface SessionOptions {
@@ -96,6 +100,25 @@ export abstract class LiveSession<Options extends SessionOptions> {
   }
 
   protected abstract runUntilSignal(): Promise<void>;
+
+  /**
+   * Runs the rest of the session. If that fails before the cluster is ready, and for a reason that `mayPass`, it cleans up
+   * after it, and begins it again.
+   */
+  protected async retryStart(rest: () => Promise<void>, mayPass: (error: unknown) => error is Error): Promise<void> {
+    const kept = this.#cleanups.length;
+    for (let reported = ''; ; ) {
+      try {
+        return await rest();
+      } catch (error) {
+        if (this.#isReady || !mayPass(error)) throw error;
+        if (error.message !== reported) this.output.warn(`${error.message}; retrying`);
+        reported = error.message;
+      }
+      for (const end of this.#cleanups.splice(kept).reverse()) await end();
+      await sleep(retryMs, undefined, { signal: this.signal }).catch(() => this.signal.throwIfAborted());
+    }
+  }
 
   /** Lets others watch over this process from now on. @throws InputError if the address cannot be used */
   protected async openMonitor(): Promise<ProcessMonitor> {

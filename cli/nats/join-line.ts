@@ -26,6 +26,7 @@ import {
 } from '../../deploy/join/machine-keys.ts';
 import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
 import { readKnownServers } from '../../engine/nats/known-servers.ts';
+import { reachServers } from '../../engine/nats/server-choice.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { badValue, conflictOf, refuseExtra, UsageError } from '../shared/arguments.ts';
@@ -39,7 +40,7 @@ export const joinArgs = {
     type: 'positional',
     required: false,
     valueHint: 'HOST:PORT',
-    description: 'The address that troupe up --serve-nats has printed; omit it with --nats',
+    description: 'The address in the join line, or several with commas between them; omit it with --nats',
   },
   ...under('token', {
     token: option('TOKEN', 'The token, which only the first start needs [TROUPE_TOKEN]'),
@@ -55,7 +56,8 @@ export type JoinArgs = { readonly [Name in keyof typeof joinArgs]?: string | und
 
 /** A parsed join line. */
 export interface JoinLine {
-  readonly address: ServerAddress;
+  /** Those of all servers when the line was made. Any will do. */
+  readonly addresses: readonly [ServerAddress, ...ServerAddress[]];
   readonly token: JoinToken | undefined;
   /** The name that the user chose. */
   readonly name: string | undefined;
@@ -73,9 +75,9 @@ const uses: Readonly<Record<MachineRole, readonly [noun: string, command: string
 };
 
 /** Formats the command with which a machine uses a token. */
-export function formatJoinLine(server: string, token: JoinToken): string {
+export function formatJoinLine(servers: readonly string[], token: JoinToken): string {
   const [, command, options] = uses[token.role];
-  return `${command} ${shellQuote(server)} --token ${formatToken(token)}${options}`;
+  return `${command} ${shellQuote(servers.join(','))} --token ${formatToken(token)}${options}`;
 }
 
 /**
@@ -90,8 +92,8 @@ export function parseJoinLine(args: JoinArgs & NatsArgs, roles: readonly Machine
     throw new UsageError('a token needs the address of its server', 'write HOST:PORT before it, without --nats');
   }
   refuseExtra(args._, 1);
-  const address = parseServerAddress(server);
-  if (address === undefined) throw new UsageError('the address must be HOST:PORT', 'write, for example, 10.0.0.1:4222');
+  const [first = '', ...others] = server.split(',');
+  const addresses = [parseAddress(first), ...others.map(parseAddress)] as const;
   const other = Object.keys(natsArgs).find((one) => args[one as keyof NatsArgs] !== undefined);
   if (other !== undefined) throw new UsageError(`--${other} cannot be used with HOST:PORT`, `omit --${other}`);
   if (name !== undefined && !machineNameForm.test(name))
@@ -108,7 +110,20 @@ export function parseJoinLine(args: JoinArgs & NatsArgs, roles: readonly Machine
   }
   // Every user of the machine can read a command line for as long as its process runs.
   if (args.token !== undefined) process.title = `${uses[roles[0] ?? 'nodes'][1]} ${server}`;
-  return { address, token, name };
+  return { addresses, token, name };
+}
+
+function parseAddress(text: string): ServerAddress {
+  const address = parseServerAddress(text);
+  if (address !== undefined) return address;
+  throw new UsageError('the address must be HOST:PORT', 'write, for example, 10.0.0.1:4222');
+}
+
+/** Returns the address of a line at which a server answers; the first if none does. */
+export async function chooseAddress({ addresses }: JoinLine): Promise<ServerAddress> {
+  const servers = addresses.map(formatServerAddress);
+  const [best] = servers.length === 1 ? [] : await reachServers(servers, servers.slice(0, 1));
+  return addresses[servers.indexOf(best?.server ?? '')] ?? addresses[0];
 }
 
 /** Returns the error for `--role` with a token or a key that is only for nodes. */
@@ -134,26 +149,28 @@ export function defaultMachineName(): string {
  * @throws InputError, HostsError, NatsConnectionError, DataError
  */
 export async function provideMachine(
-  { address, token, name }: JoinLine,
+  line: JoinLine,
   usual: MachineRole,
   output: CommandOutput,
   signal: AbortSignal,
 ): Promise<JoinedMachine> {
-  const server = formatServerAddress(address);
+  const { token, name } = line;
+  const servers = line.addresses.map(formatServerAddress);
   const kind = kindOf(token?.role ?? usual);
   const ofKind = joinedMachines().filter(({ role }) => kindOf(role) === kind);
   // Beside a machine's host, that of an add-on has a folder and a name of its own.
   const ofAddons = kind === 'host' ? joinedMachines().filter(({ role }) => role === 'addon') : [];
-  if (token === undefined) return findMachine([...ofKind, ...ofAddons], server, name, usual);
+  if (token === undefined) return findMachine([...ofKind, ...ofAddons], servers, name, usual);
   const unnamed = join(joinedFolder(), `${Buffer.from(token.authority, 'base64url').toString('hex', 0, 6)}.${kind}`);
   const known = ofKind.find((one) =>
     name ? one.name === name && one.folder.startsWith(unnamed) : one.folder === unnamed,
   );
   const { checkToken, joinServer } = await import('../../deploy/join/join-server.ts');
   if (known !== undefined) {
+    const server = servers.includes(known.server) ? known.server : formatServerAddress(await chooseAddress(line));
     const machine = { ...known, server };
     if (!(await isAdmitted(machine, output, signal))) {
-      await checkToken(address, token);
+      await checkToken(await chooseAddress(line), token);
       // A key that was revoked is never used again.
       rmSync(known.folder, { recursive: true });
     } else if (known.role !== 'nodes' || token.role !== 'control') {
@@ -163,7 +180,7 @@ export async function provideMachine(
   }
   const folder = known?.folder ?? (name === undefined ? unnamed : `${unnamed}.${name}`);
   const usualName = kind === 'host' ? defaultMachineName() : `${defaultMachineName()}-${kind}`;
-  const machine = await joinServer(address, token, folder, {
+  const machine = await joinServer(await chooseAddress(line), token, folder, {
     name: name ?? usualName,
     isNameChosen: name !== undefined,
   });
@@ -177,12 +194,13 @@ export async function provideMachine(
  * @throws InputError, HostsError, NatsConnectionError, DataError
  */
 export async function provideChild(
-  { address, token }: JoinLine,
+  line: JoinLine,
   parent: JoinedMachine,
   name: string,
   output: CommandOutput,
   signal: AbortSignal,
 ): Promise<JoinedMachine> {
+  const { token } = line;
   const folder = join(parent.folder, name);
   const stored = readMachine(folder);
   const known = stored && { ...stored, server: parent.server };
@@ -194,7 +212,7 @@ export async function provideChild(
   if (known !== undefined && !(await isAdmitted(known, output, signal))) rmSync(folder, { recursive: true });
   else if (known !== undefined && (known.role !== 'nodes' || token.role !== 'control')) return known;
   const { joinServer } = await import('../../deploy/join/join-server.ts');
-  return joinServer(address, token, folder, { name, isNameChosen: true, parent: parent.name });
+  return joinServer(await chooseAddress(line), token, folder, { name, isNameChosen: true, parent: parent.name });
 }
 
 /** A host keeps its name and its folder when it gets a token for the control plane. */
@@ -204,11 +222,11 @@ function kindOf(role: MachineRole): string {
 
 function findMachine(
   machines: readonly JoinedMachine[],
-  server: string,
+  servers: readonly string[],
   name: string | undefined,
   role: MachineRole,
 ): JoinedMachine {
-  const there = machines.filter((one) => knowsServer(one, server));
+  const there = machines.filter((one) => servers.some((server) => knowsServer(one, server)));
   const names = [...new Set(there.map((one) => one.name))];
   const isUnnamed = ({ folder }: JoinedMachine) => folder.endsWith(`.${kindOf(role)}`);
   const found = there.find((one) => (name === undefined ? names.length === 1 || isUnnamed(one) : one.name === name));
@@ -218,7 +236,7 @@ function findMachine(
     names.length === 0
       ? { what: `this machine has not joined it as a ${kindOf(role)}`, fix: tokenFix }
       : { what: `this machine has joined it as ${names.join(' and ')}`, fix: `choose with --name, or ${tokenFix}` };
-  throw new InputError([{ file: server, ...mistake }]);
+  throw new InputError([{ file: servers.join(','), ...mistake }]);
 }
 
 async function isAdmitted(machine: JoinedMachine, { warn }: CommandOutput, signal: AbortSignal): Promise<boolean> {
@@ -226,7 +244,8 @@ async function isAdmitted(machine: JoinedMachine, { warn }: CommandOutput, signa
   const options = natsOptionsOf(machine, machine.role === 'worker' ? 'labs' : 'cluster', 'troupe join');
   // When all machines start at once, the others may be waiting for the server of this one.
   const mayServe = machine.role === 'control' && readKnownServers(serversFileOf(machine.folder)).length > 0;
-  const patience = mayServe && { connectTimeoutMs: 0 };
+  const waits = ['nodes', 'control', 'addon', 'worker'].includes(machine.role);
+  const patience = mayServe ? { connectTimeoutMs: 0 } : waits && { connectTimeoutMs: Number.POSITIVE_INFINITY };
   try {
     await (
       await connectNats({

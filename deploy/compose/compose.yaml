@@ -22,6 +22,7 @@ x-nats: &nats
   restart: unless-stopped
   entrypoint:
     - nats-server
+    - --config=/nats.conf
     - --jetstream
     - --store_dir=/data
     - --cluster_name=troupe
@@ -64,16 +65,16 @@ services:
   nats-1:
     <<: *nats
     command: [--server_name=nats-1]
-    volumes: ["nats-1:/data"]
+    volumes: ["nats-1:/data", "./nats.conf:/nats.conf:ro"]
     ports: ["127.0.0.1:${NATS_PORT:-4222}:4222"]
   nats-2:
     <<: *nats
     command: [--server_name=nats-2]
-    volumes: ["nats-2:/data"]
+    volumes: ["nats-2:/data", "./nats.conf:/nats.conf:ro"]
   nats-3:
     <<: *nats
     command: [--server_name=nats-3]
-    volumes: ["nats-3:/data"]
+    volumes: ["nats-3:/data", "./nats.conf:/nats.conf:ro"]
 
   control-1:
     <<: *control

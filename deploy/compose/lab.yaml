@@ -19,8 +19,8 @@ services:
   nats:
     image: ${NATS_IMAGE:-nats:2.15}
     restart: unless-stopped
-    entrypoint: [nats-server, --jetstream, --store_dir=/data]
-    volumes: ["nats:/data"]
+    entrypoint: [nats-server, --config=/nats.conf, --jetstream, --store_dir=/data]
+    volumes: ["nats:/data", "./nats.conf:/nats.conf:ro"]
     ports: ["127.0.0.1:${NATS_PORT:-4222}:4222"]
 
   worker:

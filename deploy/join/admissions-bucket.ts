@@ -35,7 +35,7 @@ export class AdmissionsBucket {
       if (tried !== undefined && entry?.value === JSON.stringify(tried.admissions)) return tried;
       const stored = entry && (JSON.parse(entry.value) as Admissions);
       const latest = laterOf(stored ?? own, own);
-      const result = withNextCount(latest, decide(latest));
+      const result = withNextCount(latest, decide(latest), Date.now());
       if (deepEqual(result.admissions, stored)) return result;
       tried = result;
       const value = JSON.stringify(result.admissions);
@@ -49,12 +49,13 @@ export class AdmissionsBucket {
       const revision = await (entry ? bucket.replace(key, value, entry.revision) : bucket.create(key, value));
       return revision === undefined ? attempt() : result;
     };
-    return retryWhileElecting(this.#connection, 'changing the list of machines', attempt, { isOpen: true }).catch(
-      (error) => {
+    const attemptOnOpenBucket = () =>
+      attempt().catch((error) => {
+        // The store may have been rebuilt, without the bucket.
         this.#bucket = undefined;
         throw error;
-      },
-    );
+      });
+    return retryWhileElecting(this.#connection, 'changing the list of machines', attemptOnOpenBucket, { isOpen: true });
   }
 
   async #open(): Promise<Bucket> {

@@ -69,7 +69,7 @@ export interface Admissions {
   readonly servers?: readonly MemberServer[];
   /** Set for good once three servers have formed a cluster. */
   readonly isReplicated?: true;
-  /** How often they were changed. */
+  /** Grows with each change. */
   readonly changes?: number;
 }
 
@@ -95,10 +95,13 @@ const machinesMax = 5_000;
 /** The fix for any token that no longer works. */
 export const newTokenFix = 'make a new one on a host that serves NATS: troupe cluster token';
 
-/** Counts a decision as a change, unless it leaves everything as it was. */
-export function withNextCount<Result extends Decision>(before: Admissions, result: Result): Result {
+/**
+ * Counts a decision as a change, unless it leaves everything as it was. The count follows the clock, so that a change
+ * which a power cut has left on one server, unconfirmed, never equals a later one that the others have made.
+ */
+export function withNextCount<Result extends Decision>(before: Admissions, result: Result, nowMs: number): Result {
   if (deepEqual(result.admissions, before)) return result;
-  return { ...result, admissions: { ...result.admissions, changes: (before.changes ?? 0) + 1 } };
+  return { ...result, admissions: { ...result.admissions, changes: Math.max((before.changes ?? 0) + 1, nowMs) } };
 }
 
 /** Returns the admissions with more changes; the first if they have as many. */

@@ -203,7 +203,7 @@ async function fetchAuthority(address: ServerAddress, token: JoinToken): Promise
     if (error instanceof HostsError) throw error;
     const reason = signal.aborted ? 'no answer' : (error as Error).message || (error as NodeJS.ErrnoException).code;
     const fix =
-      'check that troupe up --serve-nats runs there, and that no firewall blocks the port; with three control machines, the address of any will do';
+      'check that a control machine runs there, and that no firewall blocks the port; the address of any will do';
     throw refuse(`cannot be reached (${reason})`, fix);
   } finally {
     socket.destroy();

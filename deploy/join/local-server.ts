@@ -20,14 +20,13 @@ import {
 } from './server-config.ts';
 import type { ServerFolder } from './server-folder.ts';
 import { localAddressOf } from './server-place.ts';
-import { ServerProcess } from './server-process.ts';
+import { ServerProcess, type ServerProgram } from './server-process.ts';
 import { checkEveryMs, findDiskProblem, findServerProblem, isDiskFull, StoreWatch } from './store-watch.ts';
 import { takeTurns } from './turn-queue.ts';
 
 /** The options of the server on this machine. */
 export interface LocalServerOptions extends Pick<ServerSettings, 'place' | 'cluster' | 'addons' | 'host' | 'isFirst'> {
-  /** The path of nats-server. */
-  readonly program: string;
+  readonly program: ServerProgram;
   readonly folder: ServerFolder;
   readonly answers: Record<JoinRequestKind, (sender: string, request: unknown) => Promise<object>>;
   readonly warn: (line: string) => void;
@@ -52,12 +51,20 @@ export class LocalServer {
 
   constructor(options: LocalServerOptions) {
     this.#options = options;
-    this.#process = new ServerProcess(options.program, options.folder.path, options.warn);
+    this.#process = new ServerProcess(options.program.path, options.folder.path, {
+      warn: options.warn,
+      onCrashes: () => this.#discardStore('nats-server keeps crashing'),
+    });
   }
 
   /** Those that are in force. */
   get admissions(): Admissions {
     return this.#admissions ?? { tokens: [], machines: [] };
+  }
+
+  /** That of its store; see `store-recovery.ts`. @throws DataError */
+  get generation(): number {
+    return this.#options.folder.readGeneration();
   }
 
   get serviceKeys(): string[] {
@@ -79,6 +86,11 @@ export class LocalServer {
         throw error;
       }
     });
+  }
+
+  /** Gives the server an empty store of a later generation. It may not have started yet. @throws DataError */
+  beginGeneration(generation: number): Promise<void> {
+    return this.#inTurn(() => this.#rebuild('the NATS servers cannot recover their store', generation));
   }
 
   /** Stops the server for a while, or lets it start again. */
@@ -109,6 +121,8 @@ export class LocalServer {
     const { isFirst, cluster, answers } = this.#options;
     const { servers = [], isReplicated } = this.admissions;
     if (!isFirst && !isReplicated && servers.length < serversWanted) return;
+    // What it had while it stood by is a copy of the first server's store, perhaps only in part.
+    if (!isFirst && !isReplicated) this.#options.folder.discardStore('replica', this.generation);
     await this.#process.start();
     if (this.#state === 'stopped') return;
     this.#state = 'started';
@@ -134,6 +148,24 @@ export class LocalServer {
     if (admissions.machines.some(isNewAccount)) await this.#process.reload();
   }
 
+  async #rebuild(reason: string, generation?: number): Promise<void> {
+    await this.#process.restart('SIGKILL');
+    this.#discardStore(reason, generation);
+    if (this.#admissions !== undefined) this.#store(this.#admissions);
+  }
+
+  #discardStore(reason: string, generation = this.generation): void {
+    const { folder, warn } = this.#options;
+    // Only three servers have generations, which a server may learn of before it has its admissions.
+    const isAlone = this.#isAlone && generation === 0;
+    const isLost = isAlone || generation > this.generation;
+    folder.discardStore(isAlone ? 'jetstream' : 'replica', generation);
+    const effect = isLost
+      ? "the hosts rebuild it from their folders, with all the cluster's objects, but recordings and labs that were stored in NATS are lost"
+      : 'the other two servers fill it';
+    warn(`${reason}: starting with an empty store; ${effect}. The old one is in ${folder.path}/discarded`);
+  }
+
   /** Stops the server of a machine that has been revoked. Its host learns of that from the other servers. */
   async #retire(admissions: Admissions): Promise<void> {
     this.#state = 'stopped';
@@ -143,12 +175,14 @@ export class LocalServer {
   }
 
   #store(admissions: Admissions): void {
-    const { folder } = this.#options;
+    const { folder, program } = this.#options;
     this.#storeBytesMax ??= folder.storeBytesMax();
     const settings = {
       ...this.#options,
       folder: folder.path,
       storeBytesMax: this.#storeBytesMax,
+      syncsWrites: program.syncsWrites,
+      generation: this.generation,
       publicKeyOf: (service: ServerService) => this.#serviceKeys[service].getPublicKey(),
     };
     folder.storeAdmissions(admissions);
@@ -163,6 +197,7 @@ export class LocalServer {
       findDiskProblem: () => findDiskProblem(folder.path),
       isAlone: () => this.#isAlone,
       restart: () => this.#process.restart(),
+      rebuild: (reason) => this.#rebuild(reason),
       warn,
     });
     while (this.#state === 'started') {

@@ -33,10 +33,9 @@ const replicated: Admissions = { ...three, isReplicated: true };
 
 function configOfB(admissions: Admissions): string {
   const place = { listen: { host: 'b', port: 1 }, advertisedHost: 'b', routePort: 2 };
-  return formatServerConfig(
-    { place, host: 'b', isFirst: false, cluster: 'c', addons: [], folder: '/f', storeBytesMax: 1, publicKeyOf: String },
-    admissions,
-  );
+  const store = { folder: '/f', storeBytesMax: 1, syncsWrites: true, generation: 0 };
+  const settings = { ...store, place, host: 'b', isFirst: false, cluster: 'c', addons: [], publicKeyOf: String };
+  return formatServerConfig(settings, admissions);
 }
 
 test('only three control machines run a server, each at an address of its own', () => {

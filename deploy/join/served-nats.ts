@@ -4,7 +4,6 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type NatsConnection, nkeys } from 'nats';
-import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
 import { storeKnownServers } from '../../engine/nats/known-servers.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { serverName } from '../nats/leader-election.ts';
@@ -16,8 +15,6 @@ import {
   admitMachine,
   assignNodes,
   type Decision,
-  laterOf,
-  type MemberServer,
   type Revocation,
   revoke,
   validToken,
@@ -29,10 +26,12 @@ import { fingerprintOf, formatServerAddress, type JoinToken, type MachineRole, t
 import { LocalServer, type LocalServerOptions } from './local-server.ts';
 import { type JoinedMachine, serversFileOf, storeMachine, storePrivately } from './machine-keys.ts';
 import { enrolServer, operatorNameOf, type UnnamedServer, withServer } from './member-servers.ts';
+import { exchangeWithPeers } from './peer-exchange.ts';
 import type { CertificateWithKey } from './server-folder.ts';
 import { ServerGroup } from './server-group.ts';
 import { askPeer, connectAsServer, type SharedState, withConnection } from './server-peers.ts';
 import { localAddressOf } from './server-place.ts';
+import { generationFor } from './store-recovery.ts';
 import { takeTurns } from './turn-queue.ts';
 
 /** The options of a served NATS. */
@@ -91,6 +90,18 @@ export class ServedNats {
     return this.#group?.cutFrom;
   }
 
+  /** The addresses at which other machines reach any of the servers; that of this one comes first. */
+  get allAddresses(): string[] {
+    return [...new Set([this.addresses[1], ...this.#openServers()])];
+  }
+
+  /** Returns why the store of three servers does not work; undefined if it does. @throws HostsError once this machine is revoked */
+  findStoreProblem(): HostsError | undefined {
+    const group = this.admissions.isReplicated ? this.#group : undefined;
+    if (group?.revocation !== undefined) throw group.revocation;
+    return group === undefined || group.store.state === 'works' ? undefined : group.noMajorityError();
+  }
+
   /** Starts the server with what its folder has. Call `stop` also if it fails. @throws HostsError, DataError */
   async start(): Promise<void> {
     const { folder, joined } = this.#options;
@@ -131,10 +142,12 @@ export class ServedNats {
     const { hosts, answeredBy } = await requestServer(connection, { server: this.#member(), operator });
     if (!hosts.includes(host) || folder.readAdmissions() !== undefined) return hosts;
     storePrivately(folder.path, 'ca.pem', readFileSync(join(this.host.folder, 'ca.pem'), 'utf8'));
-    const state = await this.#askForState({ host: answeredBy, address: connection.getServer() });
+    const connecting = connectAsServer(folder.path, 'peers', [connection.getServer()]);
+    const state = await withConnection(connecting, (nats) => askPeer<SharedState>(nats, answeredBy, 'state'));
     if (state === undefined)
       throw new HostsError('nats', `host ${answeredBy}`, 'does not answer', 'check that it runs');
     folder.storeAuthority(state.authority);
+    folder.discardStore('replica', state.store?.generation ?? 0);
     folder.storeAdmissions(state.admissions);
     return hosts;
   }
@@ -192,29 +205,17 @@ export class ServedNats {
     });
     const joined = stored.machines.filter((one) => (one.token ?? one.parent) && one.name !== this.operator.name);
     const admissions = { ...stored, machines: [...own, ...joined] };
-    return withNextCount(stored, { admissions: stored.servers ? withServer(admissions, this.#member()) : admissions })
-      .admissions;
+    const decision = { admissions: stored.servers ? withServer(admissions, this.#member()) : admissions };
+    return withNextCount(stored, decision, Date.now()).admissions;
   }
 
-  /**
-   * Returns the latest admissions that any server has, so that this one never lets in a machine that was revoked while it
-   * was down, or refuses a new one.
-   */
+  /** Returns the latest admissions that any server has, and discards a store that the others have given up. */
   async #catchUp(stored: Admissions): Promise<Admissions> {
-    const { host } = this.#options;
-    const others = stored.servers?.filter((one) => one.host !== host) ?? [];
-    const answers = await Promise.allSettled(others.map((server) => this.#askForState(server)));
-    const states = answers.flatMap((one) => (one.status === 'fulfilled' && one.value?.admissions) || []);
-    const latest = states.reduce(laterOf, stored);
-    const isRefused = states.length === 0 && answers.some((one) => one.status === 'rejected' && isRefusal(one.reason));
-    if (!isRefused && latest.servers?.some((one) => one.host === host)) return latest;
-    const fix = 'join again with the line that troupe cluster token control prints on a control machine';
-    throw new HostsError('lost', `machine ${host}`, 'has been revoked', fix);
-  }
-
-  #askForState({ host, address }: Pick<MemberServer, 'host' | 'address'>): Promise<SharedState | undefined> {
-    const connecting = connectAsServer(this.#options.folder.path, 'peers', [address]);
-    return withConnection(connecting, (nats) => askPeer<SharedState>(nats, host, 'state'));
+    const { folder, host } = this.#options;
+    const { admissions, stores } = await exchangeWithPeers(folder.path, host, stored);
+    const generation = generationFor({ generation: this.#local.generation, state: 'waits' }, stores);
+    if (generation > this.#local.generation) await this.#local.beginGeneration(generation);
+    return admissions;
   }
 
   #member(): UnnamedServer {
@@ -285,13 +286,9 @@ export class ServedNats {
           'does not serve NATS yet',
           'run this on the first host',
         );
-      const result = withNextCount(before, decide(before));
+      const result = withNextCount(before, decide(before), Date.now());
       await this.#local.apply(result.admissions);
       return result;
     });
   }
-}
-
-function isRefusal(error: unknown): boolean {
-  return error instanceof NatsConnectionError && error.kind === 'credentials' && !error.isTransient;
 }

@@ -22,6 +22,7 @@ import type { Admissions, AdmittedMachine, MemberServer } from './admissions.ts'
 import { formatServerAddress } from './join-token.ts';
 import { leaseProxySubject, relaySubject } from './lease-proxy.ts';
 import type { ServerPlace } from './server-place.ts';
+import { clusterNameOf } from './store-recovery.ts';
 import { healthSubjects } from './store-watch.ts';
 
 /** What does not change while a server runs. */
@@ -36,6 +37,10 @@ export interface ServerSettings {
   readonly folder: string;
   /** How much all streams together may reserve. */
   readonly storeBytesMax: number;
+  /** Whether the program can sync each write, as NATS 2.10 and later do on request. */
+  readonly syncsWrites: boolean;
+  /** See `store-recovery.ts`. */
+  readonly generation: number;
   readonly publicKeyOf: (service: ServerService) => string;
 }
 
@@ -91,7 +96,12 @@ export function formatServerConfig(settings: ServerSettings, admissions: Admissi
       : clusterLines(settings, admissions, tls)),
     `listen: ${text(formatServerAddress(place.listen))}`,
     `tls: { ${tls} }`,
-    `jetstream: { store_dir: ${text(isAlone ? folder : join(folder, 'replica'))}, max_file_store: ${settings.storeBytesMax} }`,
+    'jetstream: {',
+    `store_dir: ${text(isAlone ? folder : join(folder, 'replica'))}`,
+    `max_file_store: ${settings.storeBytesMax}`,
+    // By default NATS syncs its snapshots at once, and the messages that they refer to only every two minutes.
+    ...(settings.syncsWrites ? ['sync_interval: always'] : []),
+    '}',
     'accounts: {',
     // With a system account in its file, NATS 2.9 forgets at a reload what JetStream has to tell a returning peer.
     ...(isAlone ? [account('SYS', [], [service('health')])] : []),
@@ -120,14 +130,14 @@ export function formatServerConfig(settings: ServerSettings, admissions: Admissi
 }
 
 function clusterLines(
-  { place, host, folder }: ServerSettings,
+  { place, host, folder, generation }: ServerSettings,
   { servers = [], isReplicated }: Admissions,
   tls: string,
 ): string[] {
   const { listen, advertisedHost, routePort } = place;
   const at = (name: string, port: number) => text(formatServerAddress({ host: name, port }));
-  // A new JetStream cluster waits for as many servers as it has routes, and the first host's comes last.
-  const peers = isReplicated ? servers : servers.slice(1);
+  // A new JetStream cluster waits for as many servers as it has routes, and two must be enough to begin one.
+  const peers = isReplicated ? servers.filter((one) => one.host !== host) : servers.slice(1);
   const ownOnly = '{ deny: ["troupe-join.>"] }';
   return [
     `server_name: ${text(servers.find((one) => one.host === host)?.name)}`,
@@ -136,7 +146,7 @@ function clusterLines(
     'ping_interval: "5s"',
     'ping_max: 3',
     'cluster: {',
-    'name: troupe',
+    `name: ${clusterNameOf(generation)}`,
     `listen: ${at(listen.host, routePort)}`,
     `advertise: ${at(advertisedHost, routePort)}`,
     `routes: ${text(peers.map(({ route }) => `nats://${route}`))}`,

@@ -5,13 +5,16 @@
  *   ca.json, server*.pem     the certificate authority, and the server's certificate and key
  *   member.json, *.nk        its addresses and keys as one of several servers
  *   server.conf, server.log  the server's configuration, made from the admissions, and its log
- *   jetstream/, replica/     its data as the only server, and as one of three
+ *   jetstream/, replica/     its store as the only server, and as one of three
+ *   store.json, discarded/   the generation of that store, once it has been rebuilt, and the last one that was given up
  *   host/, operator/         the keys of the first host, and of the commands on this machine
  */
 
 import { createHash, createPublicKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
-import { existsSync, readFileSync, statfsSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
+import { renameDurably } from '../../engine/disk/durable-files.ts';
+import { writeBelow } from '../live/data-error.ts';
 import type { Admissions } from './admissions.ts';
 import { provideKey } from './join-server.ts';
 import { formatServerAddress } from './join-token.ts';
@@ -65,6 +68,21 @@ export class ServerFolder {
 
   readPlace(): ServerPlace | undefined {
     return this.#read('member.json');
+  }
+
+  readGeneration(): number {
+    return this.#read<{ generation: number }>('store.json')?.generation ?? 0;
+  }
+
+  /** Moves the store of a server that is down aside, so that it starts with an empty one of this generation. */
+  discardStore(name: 'jetstream' | 'replica', generation: number): void {
+    const [store, discarded] = [join(this.path, name), join(this.path, 'discarded')];
+    if (existsSync(store))
+      writeBelow(this.path, () => {
+        rmSync(discarded, { recursive: true, force: true });
+        renameDurably(store, discarded);
+      });
+    if (generation !== this.readGeneration()) storeVersioned(this.path, 'store.json', { generation });
   }
 
   /** Returns the server's private key in PEM, and makes it at the first call. The other servers know it by this key. */

@@ -3,18 +3,22 @@
  * and restarts as their peer. From then on all three are equal.
  */
 
+import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import { isListening } from '../../engine/nats/greeting.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { bucketName } from '../nats/cluster-buckets.ts';
+import { HostsError } from '../nats/hosts-error.ts';
 import { jetStreamManager } from '../nats/kv-bucket.ts';
 import { traceStreamName } from '../recording/trace-stream.ts';
-import type { Admissions, Decision, MemberServer } from './admissions.ts';
+import { type Admissions, type Decision, laterOf, type MemberServer } from './admissions.ts';
 import { AdmissionsBucket } from './admissions-bucket.ts';
 import { findCutLink } from './link-watch.ts';
 import type { LocalServer } from './local-server.ts';
 import { serversWanted } from './member-servers.ts';
+import { exchangeWithPeers } from './peer-exchange.ts';
 import type { CertificateWithKey } from './server-folder.ts';
 import {
   askPeer,
@@ -24,6 +28,8 @@ import {
   servePeers,
   withConnection,
 } from './server-peers.ts';
+import { checkStore } from './store-check.ts';
+import { conditionAfter, generationFor, type StoreReport, uncheckedStore } from './store-recovery.ts';
 import { copyStream, replicateStreams } from './stream-upkeep.ts';
 
 /** What a server needs to take part. */
@@ -43,7 +49,11 @@ export interface GroupOptions {
 }
 
 /** The pauses between two runs of each task, in ms. */
-const pausesMs = { form: 500, follow: 2_000, links: 250, streams: 2_000 };
+const pausesMs = { form: 500, follow: 2_000, links: 250, streams: 2_000, store: 500 };
+/** The pause between two checks of a store that works, in ms. */
+const workingPauseMs = 2_000;
+/** How long a change waits for a second server, in ms. */
+const secondServerMaxMs = 20_000;
 /** Servers that start need some seconds to find each other, so a problem is reported only after this many ms. */
 const patienceMs = 15_000;
 
@@ -51,6 +61,8 @@ const patienceMs = 15_000;
 export class ServerGroup {
   /** The host to whose server the link is cut, while this server is stopped for that. */
   cutFrom: string | undefined;
+  /** Set once the other servers have said that this machine is revoked. */
+  revocation: HostsError | undefined;
   readonly #options: GroupOptions;
   readonly #stopping = new AbortController();
   readonly #clients = new Map<string, Promise<NatsClient>>();
@@ -58,9 +70,14 @@ export class ServerGroup {
   #running: Promise<void> | undefined;
   #formingSince: number | undefined;
   #warning = '';
+  #condition = uncheckedStore;
 
   constructor(options: GroupOptions) {
     this.#options = options;
+  }
+
+  get store(): StoreReport {
+    return { generation: this.#options.local.generation, state: this.#condition.state };
   }
 
   /** Answers the other servers, and begins its tasks unless they run. @throws NatsConnectionError */
@@ -74,18 +91,47 @@ export class ServerGroup {
     await Promise.allSettled([...this.#clients.values()].map(async (client) => (await client).close()));
   }
 
-  /** Changes the admissions. They are in force on all servers that answer when this returns. @throws HostsError, DataError */
+  /**
+   * Changes the admissions. When this returns they are in force on all servers that answer, and on the disks of at least
+   * two. The bucket may have lost a change, but any two servers have every one that was confirmed.
+   *
+   * @throws HostsError, DataError
+   */
   async change<Result extends Decision>(decide: (latest: Admissions) => Result): Promise<Result> {
     const { local } = this.#options;
-    const nats = await this.#peers();
-    const before = local.admissions;
-    this.#bucket ??= new AdmissionsBucket(nats);
-    const result = await this.#bucket.change(before, decide);
-    if (result.admissions.changes === before.changes) return result;
-    // The others come first: a server that has been revoked loses its route with the reload here.
-    await Promise.all(this.#others.map(({ host }) => askPeer(nats, host, 'apply', JSON.stringify(result.admissions))));
-    await local.apply(result.admissions);
+    const { admissions: ofPeer } = await this.#askAnyPeer<SharedState>('state');
+    const result = await (await this.#openBucket()).change(laterOf(local.admissions, ofPeer), decide);
+    const { admissions } = result;
+    try {
+      // The others come first: a server that has been revoked loses its route with the reload here.
+      if (admissions.changes !== ofPeer.changes) await this.#askAnyPeer('apply', JSON.stringify(admissions));
+    } finally {
+      await local.apply(admissions);
+    }
     return result;
+  }
+
+  /** Asks both peers until one of them answers. For a change, it waits for the other too. @throws HostsError */
+  async #askAnyPeer<Answer>(request: 'state' | 'apply', text?: string): Promise<Answer> {
+    const { signal } = this.#stopping;
+    const nats = await this.#peers();
+    for (const until = performance.now() + secondServerMaxMs; performance.now() < until && !signal.aborted; ) {
+      const answers = this.#others.map(async ({ host }) => {
+        return (await askPeer<Answer>(nats, host, request, text)) ?? Promise.reject();
+      });
+      if (request === 'apply') await Promise.allSettled(answers);
+      const answer = await Promise.any(answers).catch(() => undefined);
+      if (answer !== undefined) return answer;
+      await sleep(pausesMs.form);
+    }
+    throw this.noMajorityError();
+  }
+
+  /** Returns the error for what cannot be done while this server is alone. */
+  noMajorityError(): HostsError {
+    const others = this.#others.map(({ host }) => host).join(' or ');
+    const fix = `start ${others}; if both are gone for good, stop this host and run: troupe up --restore ${shellQuote(dirname(this.#options.folder))}`;
+    return new HostsError('nats', 'NATS', 'needs two of its three servers', fix);
   }
 
   get #isReplicated(): boolean {
@@ -104,7 +150,8 @@ export class ServerGroup {
     const form = () =>
       (this.#options.isFirst ? this.#form() : this.#standBy()).catch((error) => this.#reportDelay(error));
     await this.#repeat(pausesMs.form, form, () => this.#isReplicated);
-    void this.#repeat(pausesMs.follow, () => this.change((admissions) => ({ admissions })));
+    void this.#repeat(pausesMs.follow, () => this.#follow());
+    void this.#repeat(pausesMs.store, () => this.#keepStore());
     void this.#repeat(pausesMs.links, () => this.#checkLinks());
     void this.#repeat(pausesMs.streams, () => this.#keepStreams());
   }
@@ -143,14 +190,14 @@ export class ServerGroup {
 
   /** Follows the admissions of the first server. */
   async #standBy(): Promise<void> {
-    const { folder, local } = this.#options;
-    const { host, address } = this.#others[0] as MemberServer;
-    const nats = await this.#connectOnce('first', () => connectAsServer(folder, 'peers', [address]));
-    const changes = await askPeer<number>(nats, host, 'ping');
-    if (changes === undefined || changes === local.admissions.changes) return;
-    const state = await askPeer<SharedState>(nats, host, 'state');
-    if (state !== undefined) await local.apply(state.admissions);
-    if (this.#isReplicated) await nats.close();
+    const { folder, host, local } = this.#options;
+    const first = this.#others[0] as MemberServer;
+    const connecting = this.#connectOnce('first', () => connectAsServer(folder, 'peers', [first.address]));
+    const nats = await connecting.catch(() => undefined);
+    if (nats && (await askPeer<number>(nats, first.host, 'ping')) === local.admissions.changes) return;
+    // If the first one has lost its power just after it has formed the cluster, the third may know that.
+    await local.apply((await exchangeWithPeers(folder, host, local.admissions)).admissions);
+    if (this.#isReplicated) await nats?.close();
   }
 
   #reportDelay({ message }: Error): void {
@@ -158,6 +205,31 @@ export class ServerGroup {
     if (performance.now() - this.#formingSince < patienceMs || message === this.#warning) return;
     this.#warning = message;
     if (!this.#stopping.signal.aborted) this.#options.warn(`NATS still runs on the first machine alone: ${message}`);
+  }
+
+  /** Takes later admissions from the bucket, or puts those of this server there. */
+  async #follow(): Promise<void> {
+    const { local } = this.#options;
+    const bucket = await this.#openBucket();
+    await local.apply((await bucket.change(local.admissions, (admissions) => ({ admissions }))).admissions);
+  }
+
+  /** Checks the store. While it does not work, this keeps in step with the peers, and rebuilds it with them in the end. */
+  async #keepStore(): Promise<void> {
+    const { host, folder, addresses, local } = this.#options;
+    if (this.#condition.state === 'works') await sleep(workingPauseMs, undefined, { signal: this.#stopping.signal });
+    const check = await checkStore(addresses[0], [this.#peers(), this.#streams()]);
+    this.#condition = conditionAfter(this.#condition, check);
+    if (check.works) return;
+    const { admissions, stores } = await exchangeWithPeers(folder, host, local.admissions).catch((error) => {
+      if (error instanceof HostsError) this.revocation = error;
+      throw error;
+    });
+    await local.apply(admissions);
+    const generation = generationFor(this.store, stores);
+    if (generation === local.generation) return;
+    await local.beginGeneration(generation);
+    this.#condition = uncheckedStore;
   }
 
   async #checkLinks(): Promise<void> {
@@ -180,12 +252,18 @@ export class ServerGroup {
     await replicateStreams(await this.#streams());
   }
 
+  async #openBucket(): Promise<AdmissionsBucket> {
+    const nats = await this.#peers();
+    this.#bucket ??= new AdmissionsBucket(nats);
+    return this.#bucket;
+  }
+
   #peers(): Promise<NatsConnection> {
     const { folder, addresses, host, local, authority } = this.#options;
     return this.#connectOnce('peers', async () => {
       const others = this.#isReplicated ? this.#others.map(({ address }) => address) : [];
       const client = await connectAsServer(folder, 'peers', [addresses[0], ...others], { ownServer: () => addresses });
-      servePeers(client.nats, host, local, authority);
+      servePeers(client.nats, host, local, () => ({ admissions: local.admissions, authority, store: this.store }));
       await client.nats.flush().catch(() => {});
       return client;
     });

@@ -1,7 +1,7 @@
 /**
  * What the hosts that run servers ask each other, in an account of their own:
  *
- *   troupe-servers.HOST.state   its admissions and the certificate authority, for a server that starts
+ *   troupe-servers.HOST.state   its admissions, the certificate authority, and the condition of its store
  *   troupe-servers.HOST.apply   puts admissions into force that were just stored in the bucket
  *   troupe-servers.HOST.ping    the count of its admissions
  *   troupe-servers.HOST.reach   whether it can connect to the server of another host
@@ -18,11 +18,14 @@ import type { Admissions, MemberServer } from './admissions.ts';
 import type { LinkTests } from './link-watch.ts';
 import type { LocalServer } from './local-server.ts';
 import type { CertificateWithKey } from './server-folder.ts';
+import type { StoreReport } from './store-recovery.ts';
 
 /** All that a further server needs. */
 export interface SharedState {
   readonly admissions: Admissions;
   readonly authority: CertificateWithKey;
+  /** Absent up to Troupe 0.7. */
+  readonly store?: StoreReport;
 }
 
 /** The timeout of each request, in ms. A cut must be found before JetStream's next election, after four seconds. */
@@ -61,14 +64,9 @@ export async function withConnection<Result>(
 }
 
 /** Answers the other servers until the connection closes. */
-export function servePeers(
-  nats: NatsConnection,
-  host: string,
-  local: LocalServer,
-  authority: CertificateWithKey,
-): void {
+export function servePeers(nats: NatsConnection, host: string, local: LocalServer, state: () => SharedState): void {
   const answers: Record<PeerRequest, (text: string) => unknown> = {
-    state: (): SharedState => ({ admissions: local.admissions, authority }),
+    state,
     apply: (text) => local.apply(JSON.parse(text)).then(() => true),
     ping: () => local.admissions.changes ?? 0,
     reach: (other) => {
@@ -79,7 +77,7 @@ export function servePeers(
   for (const [request, answer] of Object.entries(answers)) serveJson(nats, subjectOf(host, request), answer);
 }
 
-/** Asks the host of a server. Returns undefined if it does not answer. */
+/** Asks the host of a server. Returns undefined if it does not answer, or fails. */
 export async function askPeer<Answer>(
   nats: NatsConnection,
   host: string,
@@ -87,7 +85,9 @@ export async function askPeer<Answer>(
   text = '',
 ): Promise<Answer | undefined> {
   try {
-    return (await nats.request(subjectOf(host, request), text, { timeout: timeoutsMs[request] })).json<Answer>();
+    const message = await nats.request(subjectOf(host, request), text, { timeout: timeoutsMs[request] });
+    const answer = message.json<Answer>();
+    return 'error' in Object(answer) ? undefined : answer;
   } catch {
     return undefined;
   }

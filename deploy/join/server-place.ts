@@ -50,15 +50,25 @@ export function localAddressOf({ host, port }: ServerAddress): ServerAddress {
   return { host: host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host, port };
 }
 
+/** Returns whether this machine can listen on an address. */
+export async function isOwnAddress(host: string): Promise<boolean> {
+  return (await probePort(host, 0)) === undefined;
+}
+
 async function choosePort(host: string, port: number): Promise<number> {
+  // The server explains what is wrong with its address.
+  const isTaken = ['EADDRINUSE', 'EACCES'].includes(String(await probePort(host, port)));
+  return isTaken ? choosePort(host, drawSparePort()) : port;
+}
+
+/** Listens for a moment. Returns the code of the error, if that fails. */
+async function probePort(host: string, port: number): Promise<string | undefined> {
   const probe = createServer().listen(port, host);
   try {
     await once(probe, 'listening');
     await once(probe.close(), 'close');
-    return port;
+    return undefined;
   } catch (error) {
-    // The server explains what is wrong with its address.
-    const isTaken = ['EADDRINUSE', 'EACCES'].includes(String((error as NodeJS.ErrnoException).code));
-    return isTaken ? choosePort(host, drawSparePort()) : port;
+    return String((error as NodeJS.ErrnoException).code);
   }
 }

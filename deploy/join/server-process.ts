@@ -25,16 +25,36 @@ const suspendTimeoutMs = 1_000;
 const restartDelayMs = 1_000;
 /** A line about a client begins with its address, so no client can forge one of these. */
 const writeFailureForm = /^\[\d+\] \S+ \S+ \[ERR\] (?:JetStream|RAFT|Filestore).*(?:DISABLED|[Cc]ritical write error)/;
+/** Go ends a program that panics with this code. */
+const panicCode = 2;
+/** A server that crashes this often in a row, each time within `crashWithinMs` of its start, cannot read its store. */
+const crashesMax = 3;
+const crashWithinMs = 60_000;
 /** A larger log is moved to `server.log.1`. */
 const logBytesMax = 8 * 1024 * 1024;
 
+/** A `nats-server` on this machine. */
+export interface ServerProgram {
+  readonly path: string;
+  /** Whether it knows `sync_interval`. */
+  readonly syncsWrites: boolean;
+}
+
+/** What the process of a server reports. */
+export interface ProcessListener {
+  warn(line: string): void;
+  /** Called between two starts, when the server keeps crashing. */
+  onCrashes(): void;
+}
+
 /** Returns the first of these programs that exists. @throws HostsError if there is none, or it is too old */
-export function findServerProgram(candidates: readonly string[] = programs): string {
+export function findServerProgram(candidates: readonly string[] = programs): ServerProgram {
   for (const program of candidates) {
     const { stdout, error } = spawnSync(program, ['--version'], { encoding: 'utf8', timeout: startTimeoutMs });
     if (error !== undefined) continue;
     const [version = 'no known version', major = 0, minor = 0] = /v(\d+)\.(\d+)\S*/.exec(stdout) ?? [];
-    if (Number(major) * 1000 + Number(minor) >= 2009) return program;
+    const release = Number(major) * 1000 + Number(minor);
+    if (release >= 2009) return { path: program, syncsWrites: release >= 2010 };
     throw new HostsError('nats', program, `is too old (${version})`, installFix);
   }
   throw new HostsError('nats', 'nats-server', 'is not on the PATH', installFix);
@@ -46,7 +66,7 @@ export class ServerProcess {
   writeFailure: string | undefined;
   readonly #program: string;
   readonly #folder: string;
-  readonly #warn: (line: string) => void;
+  readonly #listener: ProcessListener;
   /** Emits each line of the server's log, and an error when it ends. */
   #log = new EventEmitter();
   #child: ChildProcess | undefined;
@@ -55,18 +75,20 @@ export class ServerProcess {
   /** Settles when the latest start has. */
   #started: Promise<void> = Promise.resolve();
   #isSuspended = false;
+  /** How often it has crashed since it last ran well. */
+  #crashes = 0;
   readonly #stopping = new AbortController();
 
-  constructor(program: string, folder: string, warn: (line: string) => void) {
+  constructor(program: string, folder: string, listener: ProcessListener) {
     this.#program = program;
     this.#folder = folder;
-    this.#warn = warn;
+    this.#listener = listener;
   }
 
   /** Starts the server, and returns when it accepts connections. @throws HostsError with the server's reason */
   async start(): Promise<void> {
     await this.#endLeftOver();
-    await this.#spawn();
+    await this.#spawnDespiteCrashes();
     void this.#supervise();
   }
 
@@ -91,10 +113,10 @@ export class ServerProcess {
     await this.#end();
   }
 
-  /** Stops the server, which is then started again. */
-  async restart(): Promise<void> {
+  /** Stops the server, which is started again a moment after this has returned. */
+  async restart(signal?: NodeJS.Signals): Promise<void> {
     this.#restarted = this.#child;
-    await this.#end();
+    await this.#end(stopTimeoutMs, signal);
   }
 
   /** Stops the server until this is called with false. */
@@ -123,20 +145,32 @@ export class ServerProcess {
         const [code, killedBy] = await once(child, 'close');
         if (signal.aborted) return;
         if (child !== this.#restarted)
-          this.#warn(`nats-server ended (${killedBy ?? `exit code ${code}`}): starting it again`);
+          this.#listener.warn(`nats-server ended (${killedBy ?? `exit code ${code}`}): starting it again`);
         lastProblem = '';
       }
       await sleep(restartDelayMs, undefined, { signal }).catch(() => {});
       if (signal.aborted) return;
       if (this.#isSuspended) continue;
       await this.#spawn().catch(({ message }: Error) => {
-        if (message !== lastProblem && !signal.aborted) this.#warn(`${message}; retrying`);
+        if (message !== lastProblem && !signal.aborted) this.#listener.warn(`${message}; retrying`);
         lastProblem = message;
       });
     }
   }
 
-  #spawn(): Promise<void> {
+  /** Returns after a start that succeeds, which may be the one after `onCrashes`. @throws HostsError */
+  async #spawnDespiteCrashes(attemptsLeft = crashesMax): Promise<void> {
+    try {
+      await this.#spawn();
+    } catch (error) {
+      if (this.#crashes === 0 || attemptsLeft === 0) throw error;
+      await this.#spawnDespiteCrashes(attemptsLeft - 1);
+    }
+  }
+
+  async #spawn(): Promise<void> {
+    if (this.#crashes === crashesMax) this.#listener.onCrashes();
+    const startedAt = performance.now();
     // In a process group of its own, so that Ctrl-C does not end it before the host has left the cluster.
     const child = spawn(this.#program, ['--config', join(this.#folder, 'server.conf')], {
       stdio: ['ignore', 'ignore', 'pipe'],
@@ -157,8 +191,10 @@ export class ServerProcess {
     child.on('error', ({ message }) => {
       lastLine = message;
     });
-    child.once('close', () => {
+    child.once('close', (code) => {
       this.#child = undefined;
+      const isCrash = code === panicCode || /\[FTL\].*JetStream/.test(lastLine);
+      this.#crashes = isCrash && performance.now() - startedAt < crashWithinMs ? this.#crashes + 1 : 0;
       log.emit('error', this.#explainEnd(withoutStamp(lastLine)));
     });
     if (child.pid !== undefined) this.#tieToThisProcess(child, child.pid);

@@ -6,12 +6,14 @@ import { StoreWatch } from './store-watch.ts';
 function watchedServer() {
   const lines = [] as string[];
   const restarts = [] as number[];
+  const rebuilds = [] as number[];
   let now: { check: number; server?: string; disk?: string } = { check: 0 };
   const watch = new StoreWatch({
     findProblem: async () => now.server,
     findDiskProblem: async () => now.disk,
     isAlone: () => true,
     restart: async () => void restarts.push(now.check),
+    rebuild: async () => void rebuilds.push(now.check),
     warn: (line) => lines.push(line),
   });
   const check = async (times: number, problems: { server?: string; disk?: string } = {}) => {
@@ -20,7 +22,7 @@ function watchedServer() {
       await watch.check();
     }
   };
-  return { lines, restarts, check };
+  return { lines, restarts, rebuilds, check };
 }
 
 test('a server is restarted only when its disk has room, and is said to work only when it does', async () => {
@@ -39,10 +41,10 @@ test('a problem that passes by itself is ignored', async () => {
   expect([lines, restarts]).toEqual([[], []]);
 });
 
-test('restarts that do not help become rare, but do not delay the one after a full disk', async () => {
-  const { restarts, check } = watchedServer();
+test('a store that a restart does not repair is rebuilt ever more rarely, but never after a full disk', async () => {
+  const { restarts, rebuilds, check } = watchedServer();
   await check(200, { server: 'damaged' });
   await check(1, { server: 'damaged', disk: 'full' });
   await check(1, { server: 'damaged' });
-  expect(restarts).toEqual([3, 34, 95, 202]);
+  expect({ restarts, rebuilds }).toEqual({ restarts: [3, 202], rebuilds: [34, 95] });
 });

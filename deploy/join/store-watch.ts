@@ -1,6 +1,7 @@
 /**
  * Restarts a served NATS that has stopped storing. After one failed write, as on a full disk, NATS closes the stream or
- * disables JetStream until its next start, and 2.9.10 hangs while it calls itself healthy.
+ * disables JetStream until its next start, and 2.9.10 hangs while it calls itself healthy. If a restart does not help,
+ * the store is damaged, as after a power cut, and the server gets an empty one.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -31,6 +32,8 @@ export interface WatchedServer {
   /** Returns whether the hosts have no other server. */
   isAlone(): boolean;
   restart(): Promise<void>;
+  /** Restarts it with an empty store, and says why. */
+  rebuild(reason: string): Promise<void>;
   warn(line: string): void;
 }
 
@@ -65,6 +68,7 @@ export class StoreWatch {
       const { restarts } = this.#backoff;
       this.#backoff = { restarts: restarts + 1, checks: backoffChecks * 2 ** restarts };
       this.#warning = `restarting nats-server: ${problem}`;
+      if (restarts > 0) return this.#server.rebuild(`a restart has not repaired nats-server (${problem})`);
       this.#server.warn(this.#warning);
       await this.#server.restart();
     }

@@ -11,8 +11,15 @@ data:
     pid_file: "/data/nats.pid"
     lame_duck_grace_period: "5s"
     lame_duck_duration: "30s"
-    # Less than the size of the volumes below.
-    jetstream: { store_dir: "/data", max_file_store: 8GB }
+    jetstream: {
+      store_dir: "/data"
+      # Less than the size of the volumes below.
+      max_file_store: 8GB
+      # Without this, a power cut can leave replicas among which no leader is ever elected.
+      sync_interval: always
+      # NATS 2.9 cannot do that, and refuses the line above unless it is used as a variable. This one has no other effect.
+      extension_hint: $sync_interval
+    }
     cluster: {
       name: "troupe"
       port: 6222

@@ -1,6 +1,6 @@
 /** Which NATS servers have a cluster's buckets. */
 
-import type { PeerInfo } from '@nats-io/jetstream';
+import type { PeerInfo, StreamInfo } from '@nats-io/jetstream';
 import type { NatsConnection } from 'nats';
 import { bucketName } from './cluster-buckets.ts';
 import { jetStreamManager, undefinedIfNotFound } from './kv-bucket.ts';
@@ -25,15 +25,16 @@ export function readBucketReplicas(connection: NatsConnection, cluster: string):
     const { streams } = await jetStreamManager(connection, { checkAPI: false });
     const infoOf = (content: Parameters<typeof bucketName>[1]) => streams.info(`KV_${bucketName(cluster, content)}`);
     const all = await Promise.all([infoOf('placement'), infoOf('leases'), infoOf('keys').catch(undefinedIfNotFound)]);
-    return all
-      .filter((info) => info !== undefined)
-      .map(({ cluster: group, config }) => {
-        const leader = group?.leader || (connection.info?.server_name ?? '');
-        const followers = (group?.replicas ?? []).filter(isCurrent).map(({ name }) => name);
-        return { current: [...new Set([leader, ...followers])], count: config.num_replicas };
-      });
+    return all.filter((info) => info !== undefined).map((info) => replicasOf(info, connection));
   };
   return retryWhileElecting(connection, `reading the replicas of cluster ${cluster}`, read, { isOpen: true });
+}
+
+/** Returns the replicas of a stream, from what a connection has read about it. */
+export function replicasOf({ cluster: group, config }: StreamInfo, connection: NatsConnection): BucketReplicas {
+  const leader = group?.leader || (connection.info?.server_name ?? '');
+  const followers = (group?.replicas ?? []).filter(isCurrent).map(({ name }) => name);
+  return { current: [...new Set([leader, ...followers])], count: config.num_replicas };
 }
 
 function isCurrent({ current, offline, active, lag = 0 }: PeerInfo): boolean {

@@ -22,7 +22,7 @@ const certificateCodes = new Map([
   ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'put the certificate of its issuer in the CA file'],
   ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', 'put the certificate of its issuer in the CA file'],
   ['CERT_SIGNATURE_FAILURE', 'put the certificate of its issuer in the CA file'],
-  ['CERT_HAS_EXPIRED', 'it has expired: give the server a new one'],
+  ['CERT_HAS_EXPIRED', 'it has expired: check the clock of this machine, or give the server a new one'],
   ['CERT_NOT_YET_VALID', 'it is not valid yet: check the clocks of both machines'],
   ['ERR_TLS_CERT_ALTNAME_INVALID', 'it is for other names: connect with one of them, or give the server another one'],
 ]);
@@ -64,6 +64,17 @@ export function toNatsConnectionError(error: unknown, servers: string): NatsConn
     }
   }
   return fromErrorClass(errorChain, reason, servers, options);
+}
+
+/** Returns whether a certificate was refused for its dates, which is what a wrong clock looks like. */
+export function isAboutValidity(error: NatsConnectionError): boolean {
+  return errorChainOf(error).some(({ code }) => code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID');
+}
+
+/** Returns the error for a key that a server has refused before it has met its peers. */
+export function loneServerError([server]: readonly string[]): NatsConnectionError {
+  const problem = `the NATS server at ${server} does not know this key, and has no peer to ask`;
+  return new NatsConnectionError('no server', problem, 'start another control machine', { mayPass: true });
 }
 
 /** Returns the error for a server that ends new connections, with its reason. */

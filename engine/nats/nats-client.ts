@@ -7,7 +7,7 @@ import { connect, errors, type NatsConnection } from 'nats';
 import { type Clock, every, sleep, systemClock } from '../event-loop/clock.ts';
 import { NatsConnectionError } from './connection-error.ts';
 import { type NatsCredentials, type NatsOptions, readCredentials } from './credentials.ts';
-import { toNatsConnectionError, toRefusalError } from './explain-connection-error.ts';
+import { isAboutValidity, loneServerError, toNatsConnectionError, toRefusalError } from './explain-connection-error.ts';
 import { Failover, failoverCheckMs, type MoveReason } from './failover.ts';
 import { type Greeting, readGreeting } from './greeting.ts';
 import { jetStreamConnectionOf, setJetStreamConnection, setJetStreamDomain } from './jetstream-domain.ts';
@@ -242,12 +242,15 @@ async function openConnection(options: ConnectOptions): Promise<NatsClient> {
       onEvent({ what: 'connected', text: `connected to NATS at ${server}`, server });
       return client;
     } catch (error) {
-      const problem = await explainFailure(error, credentials, greeting);
+      const explained = await explainFailure(error, credentials, greeting);
+      const problem = isUninformedRefusal(explained, credentials, options, greeting)
+        ? loneServerError(servers)
+        : explained;
       if (problem.kind === 'credentials' && !problem.isTransient && doubts-- > 0) {
         await sleep(clock, doubtMs, signal);
         continue;
       }
-      const meaning = options.refusals?.[problem.kind];
+      const meaning = isAboutValidity(problem) ? undefined : options.refusals?.[problem.kind];
       if (!problem.isTransient) throw meaning ? new NatsConnectionError(problem.kind, ...meaning) : problem;
       if (clock.now() + retryMs > until) throw timeoutError(problem, connectTimeoutMs);
       if (lastMessage !== problem.message) onEvent({ what: 'waiting', text: `${problem.message}; retrying` });
@@ -255,6 +258,16 @@ async function openConnection(options: ConnectOptions): Promise<NatsClient> {
       await sleep(clock, retryMs, signal);
     }
   }
+}
+
+/** Returns whether a key was refused by one of several served servers that is alone, and may have missed its admission. */
+function isUninformedRefusal(
+  { kind }: NatsConnectionError,
+  { servers }: NatsCredentials,
+  { serverName }: ConnectOptions,
+  greeting: Greeting | undefined,
+): boolean {
+  return kind === 'credentials' && serverName !== undefined && servers.length > 1 && (greeting?.announced ?? 0) < 2;
 }
 
 /** Returns the servers to try, in order, and with TLS how the first one greets. */

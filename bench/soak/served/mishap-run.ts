@@ -6,12 +6,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type JoinedMachine, joinedFolder, joinedMachines, natsOptionsOf } from '../../../deploy/join/machine-keys.ts';
 import { seedOf, splitRandom } from '../../../engine/hash/random.ts';
-import { connectNats } from '../../../engine/nats/nats-client.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
-import { ApiClient } from '../api-client.ts';
+import type { ApiClient } from '../api-client.ts';
 import { Audit } from '../audit.ts';
+import { describeDisks } from '../disk.ts';
 import { names } from '../hosts.ts';
 import { inTime } from '../in-time.ts';
 import { createNetwork } from '../machine.ts';
@@ -31,13 +30,13 @@ export async function runMishaps(count: number, seed: string, folder: string): P
   await createNetwork();
   const ownEnds: string[] = [];
   const cluster = new ServedCluster(folder, (problem) => ownEnds.push(problem));
-  await inTime('all machines join', cluster.start());
-  const clients = names.control.map((name) => new ApiClient(join(cluster.get(name).machine.folder, 'kubeconfig')));
+  await inTime('all machines join', cluster.start(names.workers));
+  console.log(describeDisks([...cluster.machines.values()].map(({ machine }) => machine.disk)));
+  const clients = cluster.clients();
   await inTime('the workloads are created', startWorkloads(clients));
   const service = { metadata: { name: 'web' }, spec: { selector: { app: 'web' }, ports: [{ port: 80 }] } };
   await clients[0]?.call('POST', '/api/v1/namespaces/default/services', service);
-  const [operator] = joinedMachines(joinedFolder(cluster.operator));
-  const nats = await connectNats(natsOptionsOf(operator as JoinedMachine, 'cluster', 'soak'));
+  const nats = await cluster.connect();
   const audit = new Audit({
     clients,
     nats,

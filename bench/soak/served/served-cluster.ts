@@ -1,10 +1,13 @@
-/** Five machines that make a cluster with nothing but the lines that the first one prints, and an operator beside them. */
+/** Machines that make a cluster with nothing but the lines that the first one prints, and an operator beside them. */
 
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { HostHealth } from '../../../deploy/hosts/health.ts';
+import { type JoinedMachine, joinedFolder, joinedMachines, natsOptionsOf } from '../../../deploy/join/machine-keys.ts';
+import { connectNats, type NatsClient } from '../../../engine/nats/nats-client.ts';
+import { ApiClient } from '../api-client.ts';
 import { names, troupeProgram } from '../hosts.ts';
 import { SoakMachine } from '../machine.ts';
 import { Program } from '../program.ts';
@@ -33,9 +36,9 @@ export async function untilPrinted({ output }: Program, pattern: RegExp): Promis
   }
 }
 
-function signalServer({ folder }: SoakMachine, signal: NodeJS.Signals): void {
+function signalServer({ disk }: SoakMachine, signal: NodeJS.Signals): void {
   try {
-    process.kill(JSON.parse(readFileSync(join(folder, 'data', 'nats', 'process.json'), 'utf8')).pid, signal);
+    process.kill(JSON.parse(readFileSync(join(disk.path, 'data', 'nats', 'process.json'), 'utf8')).pid, signal);
   } catch {
     // Its host is just replacing a server that has hung.
   }
@@ -47,25 +50,28 @@ export class ServedCluster {
   /** The environment of the operator's commands. */
   readonly operator: { readonly XDG_STATE_HOME: string; NATS_URL?: string };
   readonly #folder: string;
-  readonly #onEnd: (problem: string) => void;
+  readonly #onEnd: (problem: string, name: string) => void;
+  #added = 0;
 
   /** `onEnd` is told of a host that has ended by itself. */
-  constructor(folder: string, onEnd: (problem: string) => void) {
+  constructor(folder: string, onEnd: (problem: string, name: string) => void) {
     this.operator = { XDG_STATE_HOME: join(folder, 'operator') };
     this.#folder = folder;
     this.#onEnd = onEnd;
   }
 
-  /** Starts the first machine, and then all others at once. */
-  async start(): Promise<void> {
+  /** Starts the first machine, and then all others at once. `whileJoining` runs as soon as they have been started. */
+  async start(workers: readonly string[], whileJoining?: () => Promise<void>): Promise<void> {
     const [firstName = '', ...control] = names.control;
-    const first = await this.#add(firstName, (address) => `up --serve-nats ${address} --control-plane 3`);
+    const first = await this.add(firstName, (address) => `up --serve-nats ${address} --control-plane 3`);
     const lineFor = (role: string) => untilPrinted(first.host, new RegExp(`cluster join \\S+ --token ${role}.*`));
     const lines = { control: await lineFor('control'), nodes: await lineFor('nodes') };
-    for (const name of control) await this.#add(name, () => lines.control);
-    for (const name of names.workers) await this.#add(name, () => lines.nodes);
+    for (const name of control) await this.add(name, () => lines.control);
+    for (const name of workers) await this.add(name, () => lines.nodes);
+    await whileJoining?.();
     for (const { host } of this.machines.values()) await untilPrinted(host, /Ctrl-C/);
-    const line = await this.run(['cluster', 'token', 'operator', '--data-dir', join(first.machine.folder, 'data')]);
+    let line = '';
+    while (line === '') line = await this.runToken(['operator']);
     await this.run(line.trim().split(' ').slice(1));
     this.operator.NATS_URL = `${first.machine.address}:4222`;
   }
@@ -78,12 +84,28 @@ export class ServedCluster {
     return this.machines.get(name) as ServedMachine;
   }
 
+  /** Returns a client of each API server. */
+  clients(): ApiClient[] {
+    return names.control.map((name) => new ApiClient(join(this.get(name).machine.disk.path, 'kubeconfig')));
+  }
+
+  /** Connects to NATS as the operator. */
+  connect(): Promise<NatsClient> {
+    const [operator] = joinedMachines(joinedFolder(this.operator));
+    return connectNats(natsOptionsOf(operator as JoinedMachine, 'cluster', 'soak'));
+  }
+
   /** Runs a command of the operator, and returns its standard output. */
   run(args: readonly string[]): Promise<string> {
     const env = { ...process.env, ...this.operator };
     return new Promise((resolve) =>
       execFile(process.execPath, [troupeProgram, ...args], { env }, (_, text) => resolve(text)),
     );
+  }
+
+  /** Runs `troupe cluster token` on a control machine, by default the first. */
+  runToken(args: readonly string[], name = names.control[0] as string): Promise<string> {
+    return this.run(['cluster', 'token', ...args, '--data-dir', join(this.get(name).machine.disk.path, 'data')]);
   }
 
   /** Starts a command of the operator that runs until it is ended. */
@@ -122,19 +144,25 @@ export class ServedCluster {
       signalServer(machine, 'SIGSTOP');
       return async () => signalServer(machine, 'SIGCONT');
     }
+    if (kind === 'power') return machine.losePower().then(() => () => this.powerOn(name));
     const mend = kind === 'kill' ? undefined : await machine.silence(other && this.get(other).machine.address);
-    // First the server, which would otherwise shut down in good order when its host has gone.
-    if (kind === 'power' && names.control.includes(name)) signalServer(machine, 'SIGKILL');
-    if (kind === 'power' || kind === 'kill') await host.end('SIGKILL');
+    if (kind === 'kill') await host.end('SIGKILL');
     return async () => {
       await mend?.();
       host.start();
     };
   }
 
-  async #add(name: string, commandAt: (address: string) => string): Promise<ServedMachine> {
-    const machine = await SoakMachine.create(name, this.machines.size + 1, this.#folder);
-    const path = (file: string) => join(machine.folder, file);
+  /** Starts a machine after a power cut, with the same command. */
+  async powerOn(name: string): Promise<void> {
+    await this.get(name).machine.join();
+    this.get(name).host.start();
+  }
+
+  /** Creates a machine, and starts its host. */
+  async add(name: string, commandAt: (address: string) => string, nodes = 1): Promise<ServedMachine> {
+    const machine = await SoakMachine.create(name, ++this.#added, this.#folder);
+    const path = (file: string) => join(machine.disk.path, file);
     const ofControl = [
       '--listen',
       '0.0.0.0',
@@ -145,14 +173,20 @@ export class ServedCluster {
       '--data-dir',
       path('data'),
     ];
-    const options = ['--nodes', '1', '--log', path('host.log'), ...(names.control.includes(name) ? ofControl : [])];
+    const options = [
+      '--nodes',
+      String(nodes),
+      '--log',
+      join(machine.folder, 'host.log'),
+      ...(names.control.includes(name) ? ofControl : []),
+    ];
     const troupe = [process.execPath, troupeProgram, ...commandAt(machine.address).split(' '), ...options];
     const host: Program = machine.program({
       name: 'host',
       command: 'unshare',
       args: ['--uts', 'sh', '-c', 'hostname "$0" && exec "$@"', name, ...troupe],
       env: { XDG_STATE_HOME: path('state') },
-      onEnd: (how) => this.#onEnd(`the host of ${name} has ended by itself (${how}): ${host.tail(2)}`),
+      onEnd: (how) => this.#onEnd(`the host of ${name} has ended by itself (${how}): ${host.tail(2)}`, name),
     });
     host.start();
     this.machines.set(name, { machine, host });

@@ -1,0 +1,58 @@
+/** The ways into and out of the cluster on a host: its API gateway, if it has one, and its egress. */
+
+import { join, resolve } from 'node:path';
+import type { HostFolder } from '../../deploy/hosts/host-folder.ts';
+import type { LiveHost } from '../../deploy/hosts/live-host.ts';
+import { runFolder } from '../../deploy/live/run-file.ts';
+import type { NatsClient } from '../../engine/nats/nats-client.ts';
+import { openEgress } from '../../gateway/egress/egress.ts';
+import type { LiveGatewayOptions } from '../../gateway/live/live-gateway.ts';
+import type { RequestTracer } from '../../replay/export/otlp/request-tracer.ts';
+import { readGatewayOptions } from '../live/gateway-options.ts';
+import { describeApiReach } from '../live/listen-address.ts';
+import type { HostOptions } from './host-settings.ts';
+
+/** A host that has begun, and its session. */
+export interface AccessContext {
+  readonly link: NatsClient;
+  readonly host: LiveHost;
+  readonly folder: HostFolder | undefined;
+  readonly tracer: RequestTracer | undefined;
+  readonly warn: (line: string) => void;
+  readonly atEnd: (cleanup: () => void | Promise<void>) => void;
+}
+
+/** Opens the egress, and the API gateway if the host has an API server and is not a child. */
+export async function openAccess(options: HostOptions, { link, host, folder, tracer, warn, atEnd }: AccessContext) {
+  const { port, listen, advertise, reachableHosts = [] } = options;
+  const { liveCluster, part, clientFaults } = host;
+  const servesNats = 'listen' in options.nats || options.serveNats !== undefined;
+  const replicas = part.masters.apiserver ?? [];
+  if (replicas.length === 0) {
+    for (const name of ['kubeconfig', 'listen', ...(servesNats ? [] : (['advertise'] as const))] as const)
+      if (options[name] !== undefined) warn(`--${name} has no effect: this host has no API server`);
+    openEgress(liveCluster.cluster, { allowedHosts: reachableHosts });
+    return undefined;
+  }
+  // Hosts that only have nodes start sooner without it.
+  const { openHostEgress, openHostGateway } = await import('./host-gateway.ts');
+  if (options.parent !== undefined) return openHostEgress(link, liveCluster.cluster, reachableHosts);
+  const address = { listen, advertise, servesNats };
+  const reach = await describeApiReach(address);
+  if (reach !== undefined) warn(reach);
+  const { close, ...files } = readGatewayOptions(options);
+  if (close !== undefined) atEnd(close);
+  const traceRequest: LiveGatewayOptions['traceRequest'] =
+    tracer && ((request, handle) => tracer.traceRequest(request, handle));
+  const kubeconfig = resolve(options.kubeconfig ?? join(folder?.path ?? runFolder(), 'kubeconfig'));
+  const gateway = await openHostGateway(link, liveCluster.cluster, {
+    port,
+    ...address,
+    kubeconfig,
+    replicas,
+    gatewayOptions: { ...files, traceRequest, reachableHosts, clientFaults },
+    copies: folder?.keys,
+  });
+  atEnd(() => gateway.gateway.close());
+  return { ...gateway, kubeconfig };
+}

@@ -1,0 +1,61 @@
+/**
+ * When the store of three NATS servers is given up. After a power cut their replicas may lack so much that no leader is
+ * ever elected. The hosts' folders have all that a cluster needs, so the servers then start again with empty stores, as
+ * a new generation. Servers of different generations refuse each other's routes. All functions are pure.
+ */
+
+/** What one look at the store has found, through one's own server. */
+export interface StoreCheck {
+  readonly atMs: number;
+  /** Whether the server has a route to another one, so that the two are a majority. */
+  readonly hasMajority: boolean;
+  /** Whether every stream has a leader, and enough replicas to take a write. */
+  readonly works: boolean;
+}
+
+/** The store as one server sees it. It is `stuck` when a majority has run for too long without making it work. */
+export interface StoreCondition {
+  readonly state: 'works' | 'waits' | 'stuck';
+  /** Since when it has failed with a majority. */
+  readonly sinceMs?: number;
+}
+
+/** What a server tells the others about its store. */
+export interface StoreReport {
+  readonly generation: number;
+  readonly state: StoreCondition['state'];
+}
+
+/** Three elections of NATS fit into this many ms. */
+export const stuckAfterMs = 30_000;
+
+/** The condition of a store that has not been checked. */
+export const uncheckedStore: StoreCondition = { state: 'waits' };
+
+/** A server of Troupe 0.7 reports nothing. It could not follow a new generation, so none begins while it answers. */
+export const unreportedStore: StoreReport = { generation: 0, state: 'works' };
+
+/** Returns the condition of a store after another check. */
+export function conditionAfter(before: StoreCondition, { atMs, hasMajority, works }: StoreCheck): StoreCondition {
+  if (works) return { state: 'works' };
+  if (!hasMajority) return { state: 'waits' };
+  const { sinceMs = atMs } = before;
+  return { state: atMs - sinceMs >= stuckAfterMs ? 'stuck' : 'waits', sinceMs };
+}
+
+/**
+ * Returns the generation that a server's store must have, given the reports of the peers that answer. It follows a later
+ * one. It begins the next one only if a peer is stuck too, and the store works for none.
+ */
+export function generationFor(own: StoreReport, peers: readonly StoreReport[]): number {
+  const latest = Math.max(...[own, ...peers].map(({ generation }) => generation));
+  if (latest > own.generation) return latest;
+  const states = peers.filter(({ generation }) => generation === latest).map(({ state }) => state);
+  const isLost = own.state === 'stuck' && states.includes('stuck') && !states.includes('works');
+  return isLost ? latest + 1 : latest;
+}
+
+/** Returns the name of the NATS cluster in a generation. */
+export function clusterNameOf(generation: number): string {
+  return generation === 0 ? 'troupe' : `troupe-${generation}`;
+}

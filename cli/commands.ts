@@ -10,6 +10,7 @@ const cluster: CommandTable = {
   },
   token: { summary: 'Makes join tokens and revokes machines', load: () => import('./cluster/token.ts') },
   hosts: { summary: 'Lists the hosts and their health', formerly: 'hosts', load: () => import('./cluster/hosts.ts') },
+  backup: { summary: 'Saves a running cluster into a file', load: () => import('./cluster/backup.ts') },
   actors: {
     summary: 'Lists the actors and their states',
     formerly: 'actors',

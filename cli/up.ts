@@ -1,17 +1,10 @@
 /** `troupe up`: starts a live cluster with an API server for kubectl, and runs it until the process is asked to end. */
 
 import { hostname } from 'node:os';
-import type { ControlPlane } from '../cluster/cluster-spec.ts';
 import { loadManifests, ManifestError } from '../cluster/manifests/manifests.ts';
-import type { InitialCluster } from '../deploy/hosts/cluster-document.ts';
-import { parseRoles, type RoleRequest } from '../deploy/hosts/role-claims.ts';
-import { natsOptionsOf } from '../deploy/join/machine-keys.ts';
-import { temporaryFolder } from '../deploy/live/run-file.ts';
-import type { NatsOptions } from '../engine/nats/credentials.ts';
-import type { StoryCluster } from '../story/format/story.ts';
-import { dnsManifestsOf, nodeGroupsOf, withLargePodNetwork } from '../story/story-cluster.ts';
+import { defaultHostFolder } from '../deploy/hosts/host-folder.ts';
 import { checkDrillOptions, defaultTraceOf, drillArgs } from './drill/drill-options.ts';
-import { servingHostName } from './hosts/earlier-name.ts';
+import { firstHostOptions, runFirstHost } from './hosts/first-host.ts';
 import {
   accessArgs,
   addonArg,
@@ -22,23 +15,23 @@ import {
   quietArg,
   storageArgs,
 } from './hosts/host-options.ts';
-import type { HostOptions } from './hosts/host-settings.ts';
-import { partArg, partOfNodes } from './hosts/node-part.ts';
-import { parseServeNats, privateNats, serveNatsArg } from './hosts/serve-nats-option.ts';
-import { type ClusterOptions, parseClusterOptions, parseConfigAndName } from './live/cluster-options.ts';
+import { partArg } from './hosts/node-part.ts';
+import { serveNatsArg } from './hosts/serve-nats-option.ts';
+import { parseConfigAndName } from './live/cluster-options.ts';
 import { explainError, explainErrors } from './live/expected-errors.ts';
 import { inspectArgs, parseInspectOptions } from './live/inspect-options.ts';
 import { parseAdvertisedHost, parseListenHost } from './live/listen-address.ts';
 import { metricsArgs, parseMetricsAddress } from './live/metrics-address.ts';
-import { type PageAccess, pageArgs, parsePageAccess } from './live/page-access.ts';
-import type { ReadyCluster, StartUpOutput } from './live/start-up.ts';
+import { pageArgs, parsePageAccess } from './live/page-access.ts';
+import type { RestoreOptions } from './live/restore.ts';
+import { forgetRestore } from './live/restored-mark.ts';
+import type { ReadyCluster } from './live/start-up.ts';
 import { untilSignal } from './live/until-signal.ts';
 import { type UpOptions, UpSession } from './live/up-session.ts';
-import { defaultHostName } from './nats/host-name.ts';
-import { isOnNats, type NatsArgs, natsArgs, parseNatsOptions, secretsOf } from './nats/options.ts';
-import { badValue, isTurnedOff, UsageError } from './shared/arguments.ts';
+import { isOnNats, natsArgs, secretsOf } from './nats/options.ts';
+import { badValue, isTurnedOff } from './shared/arguments.ts';
 import { defineCommand, flag, input, option, under } from './shared/cli-command.ts';
-import { type LogArgs, logArgs, runWithLog } from './shared/command-log.ts';
+import { logArgs, runWithLog } from './shared/command-log.ts';
 import { parsePort } from './shared/ports.ts';
 import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
 import { repeatedValues } from './shared/repeated-options.ts';
@@ -100,7 +93,13 @@ export const command = defineCommand({
       'end-with-stdin': flag('Stops when standard input closes, so it cannot outlive its parent'),
     }),
     ...drillArgs,
-    ...under('storage', storageArgs),
+    ...under('storage', {
+      ...storageArgs,
+      restore: option(
+        'PATH',
+        'Goes on from a file of troupe cluster backup, or from the data folder of the last control machine, as a new cluster',
+      ),
+    }),
     ...under('access', {
       port: option('PORT', `The port of the API server; 0 for any free port (default: ${defaultPort})`),
       'server-port': option(
@@ -145,6 +144,17 @@ export const command = defineCommand({
     // A drill is always recorded, by default with just enough for a rerun.
     const isRecordedByDefault = story !== undefined && args.record === undefined;
     const recorded = isRecordedByDefault ? { record: defaultTraceOf(story), level: args.level ?? 'inputs' } : args;
+    const acceptsLoss = args['accept-data-loss'] === true;
+    const restore =
+      args.restore === undefined
+        ? undefined
+        : await prepareRestore({
+            source: args.restore,
+            dataDir: args['data-dir'],
+            name: args.name,
+            isHost,
+            acceptsLoss,
+          });
     const options: UpOptions = {
       ...parseConfigAndName(args),
       nodes: args.nodes,
@@ -167,8 +177,8 @@ export const command = defineCommand({
       seed: args.seed,
       port: parsePort(args.port ?? defaultPort),
       serverPort: args['server-port'] === undefined ? undefined : parsePort(args['server-port'], 'server-port'),
-      dataDir: args['data-dir'],
-      acceptsLoss: args['accept-data-loss'] === true,
+      dataDir: restore?.dataDir ?? args['data-dir'],
+      acceptsLoss,
       kubeconfig: args.kubeconfig,
       record: parseRecordingOptions(recorded),
       flight: parseFlightLimits(args),
@@ -188,7 +198,9 @@ export const command = defineCommand({
     const describe = (cluster: ReadyCluster) => {
       if (args.json === true) printJson(JSON.stringify(cluster));
     };
-    const first = isHost ? await firstHostOptions(options, args, repeatedValues(rawArgs, 'role')) : undefined;
+    const first = isHost
+      ? await firstHostOptions(options, args, repeatedValues(rawArgs, 'role'), restore?.hosts)
+      : undefined;
     const logOptions = {
       fields: { host: first?.host ?? hostname() },
       secrets: secretsOf(args),
@@ -198,6 +210,9 @@ export const command = defineCommand({
       const output = { ...commandOutput, ready: () => {}, describe };
       for (const name of first === undefined ? (['name', 'role', 'part'] as const) : [])
         if (args[name] !== undefined) output.warn(`--${name} has no effect without --nats or --serve-nats`);
+      const folder = options.dataDir ?? (first && defaultHostFolder(first.cluster, first.host));
+      if (restore !== undefined) explainErrors(() => restore.run(output));
+      else if (folder !== undefined) forgetRestore(folder);
       const endsWithInput = args['end-with-stdin'] === true;
       if (story !== undefined) {
         const { runDrill } = await import('./drill/run-drill.ts');
@@ -217,105 +232,14 @@ export const command = defineCommand({
   },
 });
 
+async function prepareRestore(options: RestoreOptions) {
+  const { Restore } = await import('./live/restore.ts');
+  return explainErrors(() => new Restore(options));
+}
+
 /** Returns whether a person reads the output: a program must find in it what it always found. */
 function isAtTerminal({ json, quiet }: { json?: boolean | undefined; quiet?: boolean | undefined }): boolean {
   return process.stdout.isTTY && process.stdin.isTTY && json !== true && quiet !== true;
-}
-
-/** Runs the first host of several. Once the cluster is ready it serves the page of all hosts, where one is wanted. */
-async function runFirstHost(
-  host: HostOptions,
-  { page }: UpOptions,
-  output: StartUpOutput,
-  signal: AbortSignal,
-): Promise<void> {
-  let close = async () => {};
-  const show = async (access: PageAccess, kubeconfig: string) => {
-    const { showHosts } = await import('./live/show-hosts.ts');
-    const answer = async (request: unknown) => session.answer?.(request);
-    const { operator } = session.server?.served ?? {};
-    const nats = operator === undefined ? (host.nats as NatsOptions) : natsOptionsOf(operator, 'cluster', '');
-    const served = await showHosts(access, { name: host.cluster, nats, kubeconfig, answer }, output.warn);
-    output.print(`page  ${served.url}`);
-    return served;
-  };
-  const describe = (cluster: ReadyCluster) => {
-    output.describe?.({ ...cluster, ...session.server?.tokens?.lines });
-    if (page === undefined || cluster.kubeconfig === undefined) return;
-    const shown = show(page, cluster.kubeconfig);
-    shown.catch((error: Error) => output.warn(`the page cannot be served: ${error.message}`));
-    close = () =>
-      shown.then(
-        (served) => served.close(),
-        () => {},
-      );
-  };
-  // What several hosts need takes a while to load.
-  const { HostSession } = await import('./hosts/host-session.ts');
-  // The page ends first: its hosts still answer then.
-  const ending = new AbortController();
-  signal.addEventListener('abort', () => close().finally(() => ending.abort(signal.reason)), { once: true });
-  const session: InstanceType<typeof HostSession> = new HostSession(host, { ...output, describe }, ending.signal);
-  try {
-    await session.run();
-  } finally {
-    if (!signal.aborted) await close();
-  }
-}
-
-/** Returns the options of the first host of a cluster on NATS. @throws UsageError for what hosts cannot do */
-async function firstHostOptions(
-  options: UpOptions,
-  args: NatsArgs &
-    LogArgs & { readonly [Name in 'name' | 'part' | 'serve-nats' | 'hosts']?: string | undefined } & {
-      readonly 'release-on-exit'?: boolean | undefined;
-    },
-  roles: readonly string[],
-): Promise<HostOptions> {
-  const { speed } = options;
-  if (options.opensBalancers === true)
-    throw new UsageError('--load-balancers cannot be used with NATS', 'omit it, and use kubectl port-forward');
-  if (options.serverPort !== undefined)
-    throw new UsageError('--server-port cannot be used with NATS', 'omit it: each host has its own --port');
-  if (options.inspect !== undefined) {
-    const fix = 'record the hosts with troupe trace record --level full, then use troupe trace export --format xstate';
-    throw new UsageError('--inspect cannot be used with NATS: it would show only the actors of this host', fix);
-  }
-  const toServe = parseServeNats(args) ?? (isOnNats(args) ? undefined : await privateNats());
-  // As in one process, only --data-dir keeps a cluster that no other machine can join.
-  const isDataTemporary = toServe?.isPrivate === true && options.dataDir === undefined;
-  const dataDir = isDataTemporary ? temporaryFolder() : options.dataDir;
-  const { requested, ...first } = decideFirstHost(options, roles);
-  const unnamed = { cluster: first.cluster, host: hostname(), dataDir };
-  const host = args.name ?? (toServe === undefined ? await defaultHostName(args) : servingHostName(unnamed));
-  const nats = toServe ?? parseNatsOptions(args, `troupe up ${host}`);
-  const manifests = [...dnsManifestsOf(requested), ...options.manifests];
-  const isNodeCountDefault =
-    (options.nodes ?? options.hollowNodes) === undefined &&
-    (requested.nodes === undefined || !isCountedElsewhere(options));
-  const newCluster = { ...first.newCluster, ...(speed === 'max' ? { isMax: true } : { speed }) };
-  return {
-    ...options,
-    ...first,
-    newCluster,
-    nodes: partOfNodes(first.nodes, args.part),
-    isNodeCountDefault,
-    manifests,
-    nats,
-    host,
-    isNameDefault: args.name === undefined,
-    takeOver: [],
-    releasesAtEnd: args['release-on-exit'] === true,
-    hostCount: parseHostCount(args.hosts),
-    logging: { log: args.log, 'log-level': args['log-level'], secrets: secretsOf(args) },
-    dataDir,
-    isDataTemporary,
-  };
-}
-
-/** Returns whether a file or `--set` may have given the number of nodes. */
-function isCountedElsewhere({ config, set }: ClusterOptions): boolean {
-  return config !== undefined || set.some((setting) => /^cluster\.nodes\b/.test(setting));
 }
 
 function parseSpeed(text: string | undefined): number | 'max' {
@@ -332,40 +256,4 @@ function readManifests(paths: readonly string[]): UpOptions['manifests'] {
   } catch (error) {
     throw error instanceof ManifestError ? explainError(error) : error;
   }
-}
-
-/** A cluster to create, and the part of it that the first host runs. */
-interface FirstHost extends Pick<HostOptions, 'cluster' | 'modules' | 'roles' | 'nodes'> {
-  readonly requested: StoryCluster;
-  readonly newCluster: InitialCluster;
-}
-
-/** Decides which cluster to create, and what its first host runs. @throws InputError, UsageError */
-function decideFirstHost(options: ClusterOptions & { seed?: string | undefined }, roles: readonly string[]): FirstHost {
-  const { requested, spec } = parseClusterOptions(options, undefined);
-  const { nodes, ...rest } = spec;
-  // Any number of nodes may join.
-  const settings = withLargePodNetwork(rest.settings);
-  const { seed = String(Math.floor(Math.random() * 2 ** 32)) } = options;
-  return {
-    requested,
-    cluster: spec.name,
-    newCluster: { frame: { ...rest, settings, metricsServer: true }, seed, foundedAt: Date.now() },
-    modules: spec.addons ?? [],
-    roles:
-      roles.length === 0
-        ? initialRoles({ ...spec.controlPlane, ...(options.apiServers !== undefined && { apiserver: 1 }) })
-        : explainErrors(() => parseRoles(roles.join(','), spec.addons)),
-    nodes: nodeGroupsOf(requested).filter(({ count }) => count > 0),
-  };
-}
-
-/** The first host runs all of a control plane without replicas; of a larger one, a replica of each component. */
-function initialRoles(controlPlane: ControlPlane): FirstHost['roles'] {
-  const masters = Math.max(...Object.entries(controlPlane).map(([name, count]) => (name === 'dns' ? 1 : count)));
-  if (masters > 1) return ['control-plane'];
-  const all = Object.entries(controlPlane).flatMap(([component, count]) =>
-    Array.from({ length: count }, (_, index): RoleRequest => ({ component, index })),
-  );
-  return [...all, 'control-plane'];
 }

@@ -18,7 +18,13 @@ import {
 } from '../../deploy/hosts/cluster-document.ts';
 import { type HostReport, queryHosts, relativeClocks } from '../../deploy/hosts/query-hosts.ts';
 import { describeSlowdown } from '../../deploy/hosts/speed-meter.ts';
-import { type ClusterNeed, describeSurvival, neededFor, needsOf } from '../../deploy/hosts/survival.ts';
+import {
+  type ClusterNeed,
+  describeStorage,
+  describeSurvival,
+  neededFor,
+  needsOf,
+} from '../../deploy/hosts/survival.ts';
 import { upgradeProgress } from '../../deploy/hosts/version-skew.ts';
 import { readBucketReplicas } from '../../deploy/nats/bucket-replicas.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
@@ -53,7 +59,7 @@ STATUS
       release: option('HOST', 'Releases the nodes and roles of a host that is gone for good'),
       'forget-etcd': option(
         'N',
-        'Lets an etcd member that lost its data start empty. Use it only while all other members are running with their data; otherwise acknowledged writes may be lost',
+        'Lets an etcd member that lost its data start empty, and catch up from a majority of the others. Without a majority, use troupe up --restore',
       ),
       remove: flag('Removes the cluster named by --cluster, once no host runs it'),
     }),
@@ -109,6 +115,7 @@ async function listHosts({ nats }: NatsClient, cluster: string, asJson: boolean)
     for (const module of specOf(document).addons ?? []) printLine(`add-on ${describeModule(module)}`);
     printNote(describeSurvival(needs));
   }
+  for (const warning of reports.flatMap(describeStorage)) printWarning(warning);
   for (const warning of new Set(reports.flatMap(describeCutLinks))) printWarning(warning);
   for (const [name, clock] of clocks) {
     if (Math.abs(clock.offsetMs) - clock.uncertaintyMs <= clockOffsetMaxMs) continue;

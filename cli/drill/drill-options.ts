@@ -48,8 +48,8 @@ export function checkDrillOptions(args: Readonly<Record<string, unknown>>): void
     refuse(`--${described}`, 'the story describes the cluster', 'omit it, or use --set, such as --set cluster.nodes=5');
   for (const name of ['nats', 'serve-nats', 'hosts'].filter(isGiven))
     refuse(`--${name}`, 'a drill runs in one process', 'omit it, or use troupe run STORY --nats URL on running hosts');
-  if (isGiven('data-dir'))
-    refuse('--data-dir', 'a drill begins with a new cluster', 'omit it; the trace keeps what has happened');
+  for (const name of ['data-dir', 'restore'].filter(isGiven))
+    refuse(`--${name}`, 'a drill begins with a new cluster', 'omit it; the trace keeps what has happened');
   if (args.speed === 'max') refuse('--speed max', 'nobody could act in time', 'give a number, such as 10');
 }
 

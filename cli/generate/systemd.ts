@@ -68,6 +68,11 @@ function serviceCommand(name: 'up' | 'host', command: CliCommand): CliCommand {
         JoinArgs & { 'serve-nats'?: string; 'data-dir'?: string; root?: string; overwrite?: boolean; role?: string };
       if (args['end-with-stdin'] === true)
         throw new UsageError('--end-with-stdin would stop the service immediately', 'omit it');
+      if (args.restore !== undefined)
+        throw new UsageError(
+          'a service would restore the cluster at each start',
+          'run troupe up --restore once by hand',
+        );
       // What is wrong with an option, an address or a key is said now, and not in the journal.
       checkValues(name, args as Record<string, string | undefined>, rawArgs);
       const line = name === 'host' ? parseJoinLine(given, ['nodes', 'control', 'addon']) : undefined;

@@ -38,7 +38,9 @@ export function describeEarlierHosts({ cluster, host, dataDir }: UnnamedHost): s
 /** Returns the stopped hosts of a cluster that have a default folder; none if `host` has one itself. */
 function earlierNames(cluster: string, host: string, servesNats: boolean): string[] {
   const root = defaultHostFolder(cluster, '');
-  const names = (existsSync(root) ? readdirSync(root) : []).filter((name) => hasJoined(join(root, name)));
+  // A restore keeps the folder that it replaces under another name.
+  const isOfHost = (name: string) => hasJoined(join(root, name)) && !/\.before-\d+$/.test(name);
+  const names = (existsSync(root) ? readdirSync(root) : []).filter(isOfHost);
   if (names.includes(host)) return [];
   const isEarlier = (path: string) =>
     existsSync(join(path, 'nats')) === servesNats && findRuns({ 'data-dir': path }).length === 0;

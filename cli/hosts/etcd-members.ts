@@ -1,9 +1,22 @@
-/** The members of etcd on a host, and their disks. */
+/** The members of etcd on a host: their disks, how one that starts empty gets into the group, and their backups. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
+import { newcomerFile } from '../../actors/control-plane/etcd/newcomer.ts';
+import { BackupService } from '../../deploy/backup/backup-service.ts';
+import { readKeysOf } from '../../deploy/backup/saved-cluster.ts';
+import { healthOfMembers } from '../../deploy/hosts/etcd-health.ts';
 import type { HostFolder } from '../../deploy/hosts/host-folder.ts';
 import type { Membership } from '../../deploy/hosts/membership.ts';
+import { writeBelow } from '../../deploy/live/data-error.ts';
 import type { DiskFolder } from '../../engine/disk/folder.ts';
+import type { Engine } from '../../engine/engine.ts';
+import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
+import type { MemberAdd, MemberPromote } from '../../protocol/messages/etcd.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
+
+/** The pause between two attempts to get into the group, and the timeout of a request, in ms. */
+const attemptEveryMs = 500;
+const deadlineMs = 2_000;
 
 /** Opens the disks of a host's members, by their addresses. From then on these members run only with this data. */
 export async function openDisks(
@@ -13,8 +26,63 @@ export async function openDisks(
 ): Promise<Map<string, DiskFolder>> {
   const disks = new Map<string, DiskFolder>();
   for (const member of membership.entry.roles.etcd ?? []) {
-    disks.set(controlPlaneAddress(membership.cluster, 'etcd', member), folder.disk(member, { acceptsLoss }));
+    const disk = folder.disk(member, { acceptsLoss });
+    if (membership.document.hasNewcomers && disk.contents().size === 0)
+      writeBelow(disk.path, () => disk.storeNow(new Map([[newcomerFile, [true]]])));
+    disks.set(controlPlaneAddress(membership.cluster, 'etcd', member), disk);
     await membership.startMember(member, folder.idOf(member));
   }
   return disks;
+}
+
+/**
+ * Gets the members of a host that do not vote into the group, as kubeadm does: each is added as a learner, and promoted
+ * when it has caught up. The leader refuses a step that is done already, or too early. Returns a function that ends it.
+ */
+export function joinGroup(
+  membership: Membership,
+  engine: Engine,
+  client: ClusterClient,
+  print: (line: string) => void,
+) {
+  const { cluster, entry } = membership;
+  const stopping = new AbortController();
+  const isVoter = (index: number) => healthOfMembers(engine, cluster, [index]).some((one) => one.isVoter);
+  const pause = () => sleep(attemptEveryMs, undefined, { signal: stopping.signal });
+  const join = async (index: number) => {
+    const member = controlPlaneAddress(cluster, 'etcd', index);
+    await pause();
+    if (isVoter(index)) return;
+    print(`etcd ${index} starts empty, and counts once it has caught up`);
+    for (let turn = 0; !isVoter(index); turn++) {
+      const others = Object.keys(membership.document.members).filter((one) => Number(one) !== index);
+      const other = controlPlaneAddress(cluster, 'etcd', Number(others[turn % others.length] ?? index));
+      await client.request<MemberAdd>(other, 'member.add', { member, isLearner: true }, { deadlineMs });
+      await client.request<MemberPromote>(other, 'member.promote', { member }, { deadlineMs });
+      await pause();
+    }
+    print(`etcd ${index} has caught up`);
+  };
+  // It fails only when the host ends.
+  for (const index of membership.document.hasNewcomers ? (entry.roles.etcd ?? []) : []) join(index).catch(() => {});
+  return () => stopping.abort();
+}
+
+/** Returns the service that answers `troupe cluster backup`. */
+export function backupsOfHost(
+  membership: Membership,
+  folder: HostFolder | undefined,
+  engine: Engine,
+  client: ClusterClient,
+) {
+  const { cluster, host, entry } = membership;
+  return new BackupService({
+    engine,
+    client,
+    members: (entry.roles.etcd ?? []).map((index) => ({ index, address: controlPlaneAddress(cluster, 'etcd', index) })),
+    describe: async () => ({
+      shape: { document: membership.document, host },
+      keys: folder ? readKeysOf(folder.keys) : {},
+    }),
+  });
 }

@@ -1,7 +1,7 @@
 /** The NATS server of a control host: the first host always runs one, and two more join it for a cluster of three. */
 
 import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import type { OwnServer } from '../../deploy/hosts/health.ts';
@@ -177,7 +177,7 @@ export class HostServer {
     const { cluster: key } = provideKeys(folder, 'control');
     if (stored.machines.some(({ keys }) => keys.cluster === key)) return true;
     if (!this.#folder.hasAuthorityOf(folder)) {
-      const fix = `use another --data-dir, or another --name than ${name}`;
+      const fix = `if it was restored here, start it with troupe up --serve-nats; otherwise move ${dirname(this.#folder.path)} away, or use another --data-dir, or another --name than ${name}`;
       throw new HostsError('differs', this.#folder.path, 'has the NATS server of another cluster', fix);
     }
     rmSync(this.#folder.path, { recursive: true });

@@ -5,6 +5,7 @@ import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { externalMachine } from '../../cluster/cluster-part.ts';
 import { groupMachinesMax } from '../../cluster/cluster-spec.ts';
+import { type BackupService, isBackupRequest } from '../../deploy/backup/backup-service.ts';
 import { nodesOfHost } from '../../deploy/hosts/cluster-document.ts';
 import { defaultHostFolder, HostFolder } from '../../deploy/hosts/host-folder.ts';
 import { checkKeyRights } from '../../deploy/hosts/key-rights.ts';
@@ -35,7 +36,7 @@ import { prepareHeapFor, watchHeap } from '../shared/larger-heap.ts';
 import { answerForCluster } from './answer-for-cluster.ts';
 import { ChildHosts } from './child-hosts.ts';
 import { describeEarlierHosts } from './earlier-name.ts';
-import { openDisks } from './etcd-members.ts';
+import { backupsOfHost, joinGroup, openDisks } from './etcd-members.ts';
 import { handOver } from './hand-over.ts';
 import { openAccess } from './host-access.ts';
 import { openHostBridge } from './host-bridge.ts';
@@ -135,7 +136,9 @@ export class HostSession extends LiveSession<HostOptions> {
     this.atEnd(serveStories(link, host, print, (options.admittedAs ?? 'control') !== 'control'));
     const access = this.#accessTo(host, gateway);
     this.answer = (request) => answerForCluster({ nats: link.nats, membership, host, client: access.link }, request);
-    await this.#serveControl(state, membership, host, children);
+    const { engine } = host.liveCluster;
+    this.atEnd(joinGroup(membership, engine, access.link, print));
+    await this.#serveControl(state, membership, host, children, backupsOfHost(membership, folder, engine, access.link));
     this.#observe(monitor, membership, host, gateway, access.link);
     if ('listen' in options.nats && !options.nats.isPrivate)
       await server?.tokens?.printJoinLines(membership.document, this.output);
@@ -194,6 +197,7 @@ export class HostSession extends LiveSession<HostOptions> {
     if (slowStart !== undefined) this.output.warn(slowStart);
     this.atEnd(logAssumptions(liveCluster, this.output));
     monitor.setCheck('lease', () => (lease.isCertainlyValid() ? undefined : 'cut off from the other hosts'));
+    monitor.setCheck('disk', () => unwritableFolders().map((path) => `${path} cannot be written`)[0]);
     const checkHealth = gateway?.gateway.checkHealth ?? healthCheckOf(client, liveCluster.cluster.apiserver);
     monitor.setCheck('apiserver', async () => apiFailureOf(await checkHealth()));
   }
@@ -296,7 +300,13 @@ export class HostSession extends LiveSession<HostOptions> {
     return membership;
   }
 
-  async #serveControl({ state }: RunFile, membership: Membership, host: LiveHost, children: ChildHosts): Promise<void> {
+  async #serveControl(
+    { state }: RunFile,
+    membership: Membership,
+    host: LiveHost,
+    children: ChildHosts,
+    backups: BackupService,
+  ): Promise<void> {
     const { document, nodes } = membership;
     const { engine } = host.liveCluster;
     const status = () => ({
@@ -306,12 +316,11 @@ export class HostSession extends LiveSession<HostOptions> {
       seed: document.seed,
       version: version(),
     });
-    // Only the control socket makes tokens; the page does not.
-    await this.serveControl(
-      state.control,
-      status,
-      (request) => this.server?.tokens?.answer(request, membership.document) ?? this.answer?.(request),
-    );
+    // Only the control socket makes tokens and backups; the page does not.
+    await this.serveControl(state.control, status, (request) => {
+      if (isBackupRequest(request)) return backups.answer(request);
+      return this.server?.tokens?.answer(request, membership.document) ?? this.answer?.(request);
+    });
   }
 
   #accessTo({ liveCluster: { cluster, engine }, part }: LiveHost, gateway: OpenGateway | undefined) {

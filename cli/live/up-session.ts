@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
+import { type BackupService, isBackupRequest } from '../../deploy/backup/backup-service.ts';
 import { ClockPersistence } from '../../deploy/live/clock-persistence.ts';
 import { DataFolder } from '../../deploy/live/data-folder.ts';
 import { etcdAddresses, LiveCluster, numbersPerIncarnation } from '../../deploy/live/live-cluster.ts';
@@ -34,6 +35,7 @@ import { FlightRecorder } from '../../trace/flight/flight-recorder.ts';
 import type { RecordingOptions } from '../../trace/run-recorder.ts';
 import { watchHeap } from '../shared/larger-heap.ts';
 import { logAssumptions } from './assumption-log.ts';
+import { backupsOfProcess } from './backups.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import type { FlightLimits } from './flight-folders.ts';
 import { readGatewayOptions } from './gateway-options.ts';
@@ -166,7 +168,8 @@ export class UpSession extends LiveSession<UpOptions> {
     keeper?.start();
     this.#startFlightRecorder(state, live, cluster, numbersFrom);
     const running = live.start(live.behindWallClockMs());
-    await this.#serveControl(state.state.control, cluster, live, clientFaults, front.client);
+    const backups = backupsOfProcess(cluster, live, front.client, credentials);
+    await this.#serveControl(state.state.control, cluster, live, { clientFaults, client: front.client, backups });
     const view = { cluster: cluster.spec.name, host: hostname(), engine: live.engine };
     this.atEnd(monitor.observeHost({ ...view, unwritableFolders: () => live.unwritableFolders() }, front));
     this.atEnd(watchHeap(() => live.cluster.nodesByName.size, this.output.warn));
@@ -278,8 +281,7 @@ export class UpSession extends LiveSession<UpOptions> {
     path: string,
     { spec, seed }: ClusterToStart,
     live: LiveCluster,
-    clientFaults: ClientFaults,
-    client: ClusterClient,
+    { clientFaults, client, backups }: { clientFaults: ClientFaults; client: ClusterClient; backups: BackupService },
   ): Promise<void> {
     const { engine, cluster } = live;
     const faults = new HostFaults({
@@ -311,9 +313,10 @@ export class UpSession extends LiveSession<UpOptions> {
     const stories = new StoryService({ cluster, faults, print: drill ? () => {} : this.output.print });
     drill?.attach({ engine, stories });
     this.atEnd(() => stories.stop());
-    await this.serveControl(path, status, (request) =>
-      isStoryRequest(request) ? stories.answer(request) : answer(request),
-    );
+    await this.serveControl(path, status, (request) => {
+      if (isBackupRequest(request)) return backups.answer(request);
+      return isStoryRequest(request) ? stories.answer(request) : answer(request);
+    });
     if (this.options.page === undefined) return;
     const answerPage = (request: unknown) =>
       isApplyRequest(request) ? answerApply(client, cluster.apiserver, request) : answer(request);

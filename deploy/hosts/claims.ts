@@ -276,8 +276,8 @@ export function startMember(
 }
 
 /**
- * Forgets that a member of etcd had data, so that it can start empty. This is safe only while all other members run and
- * have every acknowledged write: then one of them is the leader, and sends the new member everything.
+ * Forgets that a member of etcd had data, so that it can start empty. It then needs a majority of the others to catch up.
+ * When no member has data any more, etcd begins anew.
  *
  * @throws HostsError while the member runs, or when it was never started
  */
@@ -290,7 +290,8 @@ export function forgetMember(document: ClusterDocument, index: number, living: R
     throw new HostsError('in-use', `etcd ${index}`, `runs on host ${owner}`, 'stop that host first');
   }
   const members = Object.fromEntries(Object.entries(document.members).filter(([number]) => number !== String(index)));
-  return { ...document, members };
+  const { hasNewcomers, ...rest } = document;
+  return { ...rest, members, ...(Object.keys(members).length > 0 && { hasNewcomers: true }) };
 }
 
 /** Checks that a cluster that exists was created with the same settings, apart from its modules. @throws HostsError */

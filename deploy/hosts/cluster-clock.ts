@@ -6,6 +6,7 @@ import {
   type ClusterClock,
   type ClusterDocument,
   documentFormatAtMax,
+  documentFormatRestored,
   documentFormatWithClock,
 } from './cluster-document.ts';
 import { checkHostsAreCurrent, isPaced, olderHosts } from './version-skew.ts';
@@ -48,7 +49,8 @@ export function checkClockHosts(document: ClusterDocument): CodeVersion {
 /** Returns the document with another clock. @throws HostsError if a host would ignore it */
 export function withClock(document: ClusterDocument, clock: ClusterClock): ClusterDocument {
   if (clock.isMax) checkHostsAreCurrent(document, 'run at speed max', isPaced);
-  const format = clock.isMax ? documentFormatAtMax : documentFormatWithClock;
+  const ofClock = clock.isMax ? documentFormatAtMax : documentFormatWithClock;
+  const format = document.format === documentFormatRestored ? documentFormatRestored : ofClock;
   // An older host that is refused names `code` as the version to run.
   return { ...document, code: checkClockHosts(document), format, clock };
 }

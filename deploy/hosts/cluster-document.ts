@@ -16,6 +16,8 @@ export const documentFormatWithAddons = 2;
 export const documentFormatWithClock = 3;
 /** The format while a cluster is at speed `max`. It keeps out hosts of earlier releases, which would not wait for others. */
 export const documentFormatAtMax = 4;
+/** The format of a cluster that was restored. It keeps out hosts of earlier releases, whose etcd would found a group. */
+export const documentFormatRestored = 5;
 
 /** The settings of a cluster without its nodes, which belong to hosts. */
 export type ClusterSettings = Omit<ClusterSpec, 'nodes'>;
@@ -133,6 +135,8 @@ export interface ClusterDocument {
   readonly hosts: Readonly<Record<string, HostEntry>>;
   /** By the index of the member. */
   readonly members: Readonly<Record<string, StartedMember>>;
+  /** Set once etcd has lost or left out a member. One that starts empty must then catch up before it counts. */
+  readonly hasNewcomers?: true;
   /**
    * How often the document was changed. It only grows, also where NATS has lost the document and a host writes it again;
    * the revisions of NATS begin anew then. Documents of Troupe 0.1 have no count.

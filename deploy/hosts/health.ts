@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../engine/event-loop/clock.ts';
 import type { MeasuredOffset } from './clock-monitor.ts';
+import type { MemberHealth } from './etcd-health.ts';
 import type { Membership } from './membership.ts';
 import type { Slowdown } from './speed-meter.ts';
 
@@ -39,6 +40,10 @@ export interface HostHealth {
   readonly ownServer?: OwnServer | undefined;
   /** The NATS servers whose hosts renew their leases, but do not answer this one. */
   readonly unreachableServers?: readonly string[];
+  /** The folders of its data that cannot be written now; absent if there are none. */
+  readonly unwritable?: readonly string[];
+  /** Its members of etcd; absent if it has none, and up to Troupe 0.7. */
+  readonly etcd?: readonly MemberHealth[];
   /** The offsets of the other hosts' clocks from this one's. */
   readonly clocks: Readonly<Record<string, MeasuredOffset>>;
 }
@@ -48,6 +53,14 @@ export interface OwnServer {
   readonly name: string;
   /** The host to whose server the link is cut, while this one is stopped for that. */
   readonly cutFrom?: string;
+}
+
+/** Returns the part of a host's health that is about its data. */
+export function storageHealth(
+  unwritable: readonly string[],
+  etcd: readonly MemberHealth[],
+): Pick<HostHealth, 'unwritable' | 'etcd'> {
+  return { ...(unwritable.length > 0 && { unwritable }), ...(etcd.length > 0 && { etcd }) };
 }
 
 /** Envelopes to and from other hosts until now. */

@@ -40,6 +40,7 @@ export interface AgentOptions {
   readonly time?: Pick<HostClock, 'answer'>;
   readonly slowdown?: () => HostHealth['slowdown'];
   readonly servers?: () => Pick<HostHealth, 'ownServer' | 'unreachableServers'>;
+  readonly storage?: () => Pick<HostHealth, 'unwritable' | 'etcd'>;
   /** Returns the envelopes to and from other hosts until now. */
   readonly traffic: () => EnvelopeCounts;
   readonly warn: (line: string) => void;
@@ -108,6 +109,7 @@ export class HostAgent {
       ...healthOf(membership, engineHealth, this.#usage.rates, nats, this.clocks.offsets),
       ...(slowdown && { slowdown }),
       ...this.#options.servers?.(),
+      ...this.#options.storage?.(),
     };
   }
 

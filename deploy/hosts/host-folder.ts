@@ -19,7 +19,8 @@ export interface HostName {
   readonly host: string;
 }
 
-const documentFile = 'placement.json';
+/** The copy of the cluster's document. */
+export const documentFile = 'placement.json';
 
 /** Returns the folder of a host without `--data-dir`. */
 export function defaultHostFolder(cluster: string, host: string): string {
@@ -35,6 +36,15 @@ export function hasJoined(path: string): boolean {
 export function readHostName(path: string): string | undefined {
   try {
     return (JSON.parse(readFileSync(join(path, descriptionFile), 'utf8')).cluster as Partial<HostName>).host;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the document in a host's folder, without locking it; undefined if it has none that can be read. */
+export function peekDocument(path: string): ClusterDocument | undefined {
+  try {
+    return JSON.parse(readFileSync(join(path, documentFile), 'utf8'));
   } catch {
     return undefined;
   }

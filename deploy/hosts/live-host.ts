@@ -31,7 +31,8 @@ import { announceCloudMachines, cloudMachinesOf } from './cloud-machines.ts';
 import { hasCommonTime } from './cluster-clock.ts';
 import { type ClusterDocument, nodesOfHost, ownActorsOf, specOf } from './cluster-document.ts';
 import { hostsIn, inventoryOfDocument } from './document-inventory.ts';
-import type { EnvelopeCounts, OwnServer } from './health.ts';
+import { healthOfMembers } from './etcd-health.ts';
+import { type EnvelopeCounts, type OwnServer, storageHealth } from './health.ts';
 import { HostAgent } from './host-agent.ts';
 import { HostClock } from './host-clock.ts';
 import type { HostPacer } from './host-pacer.ts';
@@ -273,6 +274,8 @@ export class LiveHost {
       time: this.clock,
       slowdown,
       servers: () => ({ ownServer: options.ownServer?.(), unreachableServers: this.#others.unreachableServers }),
+      storage: () =>
+        storageHealth(this.liveCluster.unwritableFolders(), healthOfMembers(engine, cluster, entry.roles.etcd ?? [])),
       traffic,
       warn,
     });

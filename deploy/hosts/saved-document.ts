@@ -53,6 +53,7 @@ export function addSavedDocument(document: ClusterDocument, saved: ClusterDocume
     ...(hasLaterClock && { clock: saved.clock, format: saved.format }),
     hosts,
     members: { ...document.members, ...saved.members },
+    ...(saved.hasNewcomers && { hasNewcomers: true }),
     changes: Math.max(changesOf(document), savedChanges + skippedChanges),
     restoredFrom: savedChanges,
   };
@@ -102,6 +103,6 @@ function otherClusterError(document: ClusterDocument, saved: ClusterDocument, pl
     'differs',
     place,
     `has data of a cluster ${name} that was ${describe(saved)}, and NATS has another one, ${describe(document)}`,
-    `to keep this data, stop the hosts of the other cluster, remove it (troupe cluster hosts --cluster ${name} --remove), and start this host first; to join the other cluster, use another folder: --data-dir DIR`,
+    `to keep this data, stop the hosts of the other cluster, remove it (troupe cluster hosts --cluster ${name} --remove), and start this host first; to join the other cluster, also if it is this one restored, move the folder away or use another: --data-dir DIR`,
   );
 }

@@ -15,7 +15,7 @@ export interface ClusterNeed {
 /** A cluster needs one replica of each of these. */
 const components = ['apiserver', 'scheduler', 'controller-manager', 'dns'];
 
-/** Returns the needs of a cluster with so many members of etcd. */
+/** Returns the needs of a cluster that is meant to have so many members of etcd. */
 export function needsOf(
   hosts: readonly HostReport[],
   members: number,
@@ -30,6 +30,10 @@ export function needsOf(
   const running = hosts.filter(({ status }) => status === 'joined');
   const replicasOf = (component: string) =>
     running.flatMap((host) => (host.entry.roles[component] ?? []).map(() => placesOf(host)));
+  // A restored cluster has fewer voters until the others have joined.
+  const known = running.flatMap(({ health }) => health?.etcd ?? []).map(({ voters }) => voters);
+  const voters = Math.max(0, ...known) || members;
+  const ofEtcd = running.flatMap((host) => countingMembersOf(host).map(() => placesOf(host)));
   const placesOfServer = (server: string) => {
     const host = hosts.find(({ health }) => health?.ownServer?.name === server);
     return host === undefined ? [`NATS server ${server}`] : placesOf(host);
@@ -40,9 +44,29 @@ export function needsOf(
       needed: majorityOf(count),
       replicas: current.map(placesOfServer),
     })),
-    { name: 'etcd', needed: majorityOf(members), replicas: replicasOf('etcd') },
+    { name: 'etcd', needed: majorityOf(voters), replicas: ofEtcd },
     ...components.map((name) => ({ name, needed: 1, replicas: replicasOf(name) })),
   ];
+}
+
+/** Returns the members of etcd on a host that can store a write and vote. */
+function countingMembersOf({ entry, health }: HostReport): readonly number[] {
+  const counts = (member: number) =>
+    !health?.unwritable?.some((path) => path.endsWith(`/etcd/${member}`)) &&
+    health?.etcd?.find(({ index }) => index === member)?.isVoter !== false;
+  return (entry.roles.etcd ?? []).filter(counts);
+}
+
+/** Returns a warning for each disk of a host that takes no writes, and each member of etcd that has not caught up. */
+export function describeStorage({ name, health }: HostReport): string[] {
+  const { unwritable = [], etcd = [] } = health ?? {};
+  const ofDisk = `the disk of host ${name} is full or failing (${unwritable.join(', ')}): free up some space, and the host recovers by itself`;
+  const ofMembers = etcd
+    .filter(({ isVoter }) => !isVoter)
+    .map(
+      ({ index }) => `etcd ${index} on host ${name} counts once it has caught up, which needs a majority of the others`,
+    );
+  return [...(unwritable.length > 0 ? [ofDisk] : []), ...ofMembers];
 }
 
 /** Returns the names of the needs that are met now, and would not be without a place. */

@@ -9,9 +9,7 @@ import { HostsError } from '../nats/hosts-error.ts';
 import {
   type ClusterDocument,
   documentFormat,
-  documentFormatAtMax,
-  documentFormatWithAddons,
-  documentFormatWithClock,
+  documentFormatRestored,
   type ExchangeFormats,
   type HostCode,
   type HostEntry,
@@ -87,7 +85,7 @@ export function checkVersionSkew(
   living: ReadonlySet<string>,
 ): void {
   const { format, code, frame, hosts } = document;
-  if (![documentFormat, documentFormatWithAddons, documentFormatWithClock, documentFormatAtMax].includes(format)) {
+  if (!(format >= documentFormat && format <= documentFormatRestored)) {
     const what = `was created by Troupe ${code.version}, which writes format ${format}; this is ${own.version}, which writes format ${documentFormat}`;
     throw new HostsError('other-code', `cluster ${frame.name}`, what, `run Troupe ${code.version} on all hosts`);
   }

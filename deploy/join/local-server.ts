@@ -34,6 +34,8 @@ export interface LocalServerOptions extends Pick<ServerSettings, 'place' | 'clus
 
 /** The server on this machine. It starts with the first admissions that have a use for it. */
 export class LocalServer {
+  /** Set while the other two servers go on, and its replicas do not catch up. */
+  isLeftOut = false;
   readonly #options: LocalServerOptions;
   readonly #process: ServerProcess;
   readonly #serviceKeys = {
@@ -224,7 +226,8 @@ export class LocalServer {
   async #findProblem(): Promise<string | undefined> {
     if (this.#isAlone) return findServerProblem((this.#services.get('health') as NatsClient).nats);
     const isHung = !this.#services.get('leases')?.isConnected && (await readGreeting([this.#address]))?.isSilent;
-    return isHung ? 'it does not answer' : this.#process.writeFailure;
+    if (isHung) return 'it does not answer';
+    return this.#process.writeFailure ?? (this.isLeftOut ? 'its replicas do not catch up' : undefined);
   }
 
   async #connect(service: ServerService): Promise<NatsConnection> {

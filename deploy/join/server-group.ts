@@ -130,7 +130,7 @@ export class ServerGroup {
   /** Returns the error for what cannot be done while this server is alone. */
   noMajorityError(): HostsError {
     const others = this.#others.map(({ host }) => host).join(' or ');
-    const fix = `start ${others}; if both are gone for good, stop this host and run: troupe up --restore ${shellQuote(dirname(this.#options.folder))}`;
+    const fix = `start ${others}; if both are gone for good, stop this host and run: troupe up --serve-nats ${this.#options.addresses[1]} --restore ${shellQuote(dirname(this.#options.folder))}`;
     return new HostsError('nats', 'NATS', 'needs two of its three servers', fix);
   }
 
@@ -218,8 +218,10 @@ export class ServerGroup {
   async #keepStore(): Promise<void> {
     const { host, folder, addresses, local } = this.#options;
     if (this.#condition.state === 'works') await sleep(workingPauseMs, undefined, { signal: this.#stopping.signal });
-    const check = await checkStore(addresses[0], [this.#peers(), this.#streams()]);
+    const name = this.#servers.find((one) => one.host === host)?.name ?? '';
+    const check = await checkStore({ name, address: addresses[0] }, [this.#peers(), this.#streams()]);
     this.#condition = conditionAfter(this.#condition, check);
+    local.isLeftOut = this.#condition.isLeftOut === true;
     if (check.works) return;
     const { admissions, stores } = await exchangeWithPeers(folder, host, local.admissions).catch((error) => {
       if (error instanceof HostsError) this.revocation = error;

@@ -11,6 +11,8 @@ export interface StoreCheck {
   readonly hasMajority: boolean;
   /** Whether every stream has a leader, and enough replicas to take a write. */
   readonly works: boolean;
+  /** Whether the replicas on this server are among those. */
+  readonly isCurrent: boolean;
 }
 
 /** The store as one server sees it. It is `stuck` when a majority has run for too long without making it work. */
@@ -18,6 +20,10 @@ export interface StoreCondition {
   readonly state: 'works' | 'waits' | 'stuck';
   /** Since when it has failed with a majority. */
   readonly sinceMs?: number;
+  /** Since when it has worked without this server's replicas. */
+  readonly behindSinceMs?: number;
+  /** Whether that has lasted so long that they will not catch up. */
+  readonly isLeftOut?: boolean;
 }
 
 /** What a server tells the others about its store. */
@@ -28,6 +34,8 @@ export interface StoreReport {
 
 /** Three elections of NATS fit into this many ms. */
 export const stuckAfterMs = 30_000;
+/** The buckets are small, so a sound replica catches up well within this many ms. */
+export const leftOutAfterMs = 20_000;
 
 /** The condition of a store that has not been checked. */
 export const uncheckedStore: StoreCondition = { state: 'waits' };
@@ -36,11 +44,13 @@ export const uncheckedStore: StoreCondition = { state: 'waits' };
 export const unreportedStore: StoreReport = { generation: 0, state: 'works' };
 
 /** Returns the condition of a store after another check. */
-export function conditionAfter(before: StoreCondition, { atMs, hasMajority, works }: StoreCheck): StoreCondition {
-  if (works) return { state: 'works' };
-  if (!hasMajority) return { state: 'waits' };
-  const { sinceMs = atMs } = before;
-  return { state: atMs - sinceMs >= stuckAfterMs ? 'stuck' : 'waits', sinceMs };
+export function conditionAfter(before: StoreCondition, check: StoreCheck): StoreCondition {
+  const { atMs, hasMajority, works, isCurrent } = check;
+  const { sinceMs = atMs, behindSinceMs = atMs, isLeftOut = false } = before;
+  if (isCurrent) return { state: 'works' };
+  if (works) return { state: 'works', behindSinceMs, isLeftOut: isLeftOut || atMs - behindSinceMs >= leftOutAfterMs };
+  if (!hasMajority) return { state: 'waits', isLeftOut };
+  return { state: atMs - sinceMs >= stuckAfterMs ? 'stuck' : 'waits', sinceMs, isLeftOut };
 }
 
 /**

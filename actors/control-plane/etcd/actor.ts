@@ -8,6 +8,7 @@ import { nextExpiry } from './lease-expiry.ts';
 import { describeLease, revokeExpired, untilNextLease } from './lease-handlers.ts';
 import { machine } from './machine.ts';
 import {
+  giveUpLeadership,
   handleMemberAdd,
   handleMemberPromote,
   handleMemberRemove,
@@ -63,8 +64,8 @@ import {
   handleLeaseGrant,
   handleLeaseRevoke,
   handleTxn,
-  refuseForFullDisk,
   refuseForSpace,
+  refuseUnlessProposed,
 } from './write-handlers.ts';
 
 /** A member of etcd. */
@@ -98,7 +99,9 @@ export const etcd = defineActor({
       takeDisarm: asVoter(handleAlarmDisarm),
       refuseForSpace,
       reportFullDisk,
-      refuseForFullDisk,
+      refuseForFullDisk: refuseUnlessProposed('NoSpace'),
+      refuseAsStopped: refuseUnlessProposed('Stopped'),
+      giveUpLeadership,
       handleRange,
       handleReadIndex,
       retryReadIndex,
@@ -159,6 +162,7 @@ export const etcd = defineActor({
       hasSpace: (self) => self.state.store.noSpace.length === 0,
       // As the system says it: ENOSPC, or EDQUOT for this user.
       isDiskFull: (_self, { body }) => /no space left on device|quota exceeded/i.test(body.message),
+      isLeftBehind: ({ state: { raft, wal } }) => raft.commit > wal.durable,
       writesData: (_self, { body }) => !isReadOnly(body),
       addsData: (_self, { body }) => countPuts(body.success) + countPuts(body.failure) > 0,
       hasLeases: (self) => nextExpiry(self.state.leaseClock) !== undefined,

@@ -6,7 +6,7 @@
  *        │         ⇅              leadership   led ⇄ leaderless ─► forsaken
  *        │       faulted          log          idle ⇄ syncing → faulted    refuses everything
  *        ▼                        requests     none ⇄ waiting
- *     corrupt                     quota        withinQuota ⇄ exceeded; diskFull
+ *     corrupt                     quota        withinQuota ⇄ exceeded; diskFull ─► standingAside
  *                                 leases       none ⇄ running
  *                                 watches      closed ─► open: synced ⇄ behind
  *                                 progress     ticking
@@ -16,8 +16,9 @@
  * has stored it durably. Then each member applies it and notifies its watchers, and the member that received the
  * request replies. Writes that arrive during a sync share the next one (group commit). A read waits until the leader
  * has confirmed that it still leads, and until everything committed by then is applied. A failed sync is retried with
- * all it covered; while the disk is full, reads go on and new writes are refused. Requests that wait too long are refused as timed out, though they may still take effect. Requests
- * during recovery wait for its end.
+ * all it covered. While the disk is full, reads go on and new writes are refused; if the other members go on without this
+ * one, it sends its clients to them. Requests that wait too long are refused as timed out, though they may still take
+ * effect. Requests during recovery wait for its end.
  */
 
 import { actions, delays, guards } from '../../../protocol/declare-names.ts';
@@ -32,7 +33,7 @@ export const machine = setup({
     ...actions('readDisk', 'finishRecovery', 'beginServing', 'queueUntilReady', 'refuseCorrupt'),
     ...actions('syncLog', 'commit', 'rewriteLog', 'reportDiskFault', 'refuseOverdue'),
     ...actions('takeTxn', 'takeCompaction', 'takeGrant', 'takeRevocation', 'takeDisarm', 'refuseForSpace'),
-    ...actions('reportFullDisk', 'refuseForFullDisk'),
+    ...actions('reportFullDisk', 'refuseForFullDisk', 'refuseAsStopped', 'giveUpLeadership'),
     ...actions('handleRange', 'describeMember', 'answerDefragment', 'autoCompact'),
     ...actions('renewLease', 'describeLease', 'revokeExpired'),
     ...actions('startWatch', 'stopWatch', 'answerProgress', 'syncWatchers', 'notifyProgress', 'endWatches'),
@@ -68,6 +69,7 @@ export const machine = setup({
       'hasSpace',
       'addsData',
       'isDiskFull',
+      'isLeftBehind',
       'writesData',
     ),
     ...guards(
@@ -199,11 +201,23 @@ export const machine = setup({
             },
             // Without room for the log, not even a deletion can be kept.
             diskFull: {
+              always: { guard: 'isLeftBehind', target: 'standingAside' },
               on: {
                 'kv.txn': [{ guard: 'writesData', actions: 'refuseForFullDisk' }, { actions: 'takeTxn' }],
                 'lease.grant': { actions: 'refuseForFullDisk' },
                 'disk.synced': 'withinQuota',
               },
+            },
+            // etcd ends on a full disk, and so its clients move to the members that have room.
+            standingAside: {
+              entry: ['giveUpLeadership', 'endWatches'],
+              on: {
+                'kv.range': { actions: 'refuseAsStopped' },
+                'kv.txn': { actions: 'refuseAsStopped' },
+                'lease.grant': { actions: 'refuseAsStopped' },
+                'disk.synced': 'withinQuota',
+              },
+              after: { 1000: { target: 'standingAside', reenter: true } },
             },
           },
         },

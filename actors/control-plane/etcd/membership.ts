@@ -139,6 +139,17 @@ export function moveLeader(self: EtcdSelf, event: LeaderMove): void {
   processReady(self);
 }
 
+/** Offers leadership, if this member has it, to the voter with the longest log. */
+export function giveUpLeadership(self: EtcdSelf): void {
+  const { raft } = self.state;
+  if (!isLeading(raft) || raft.transferee !== '') return;
+  const matchOf = (voter: string) => raft.progress.get(voter)?.match ?? 0;
+  const [best] = raft.voters.filter((voter) => voter !== raft.id).sort((a, b) => matchOf(b) - matchOf(a));
+  if (best === undefined) return;
+  beginTransfer(raft, best, self.monotonic());
+  processReady(self);
+}
+
 /** Replies to requests for a leadership transfer, now that it has succeeded or failed. */
 export function replyToTransfers(self: EtcdSelf): void {
   const { raft } = self.state;

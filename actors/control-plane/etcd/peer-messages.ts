@@ -11,6 +11,7 @@ import type {
 } from '../../../protocol/messages/raft.ts';
 import { applyCommitted } from './commit.ts';
 import { updateMembers } from './membership.ts';
+import { isComplete, isNewcomer } from './newcomer.ts';
 import { processReady, raiseCaughtUp } from './process-ready.ts';
 import { acceptHeartbeat, acknowledgeEntries, appendEntries } from './raft/follower.ts';
 import { addEntry, enterTerm, isLeading } from './raft/raft.ts';
@@ -49,6 +50,11 @@ export function handleHeartbeat(self: EtcdSelf, event: RaftHeartbeat): void {
 /** Handles a snapshot from the leader, which replaces a store that is too far behind (§7). */
 export function installSnapshot(self: EtcdSelf, event: RaftSnapshot): void {
   if (!followLeader(self, event)) return;
+  // The leader sends another one when this has timed out.
+  if (isNewcomer(self) && !isComplete(event)) {
+    processReady(self);
+    return;
+  }
   const { raft } = self.state;
   const { lastIndex, lastTerm, records } = event.body;
   if (lastIndex <= raft.commit) acknowledgeEntries(raft, event.from, raft.commit);

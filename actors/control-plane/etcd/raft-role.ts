@@ -5,6 +5,7 @@ import type { FastForwardSwitched } from '../../../protocol/messages/system.ts';
 import { resumeQueued } from './leader-wait.ts';
 import { emptyLeaseExpiry } from './lease-expiry.ts';
 import { replyToTransfers } from './membership.ts';
+import { isNewcomer } from './newcomer.ts';
 import { processReady } from './process-ready.ts';
 import * as election from './raft/election.ts';
 import { enterTerm, isLeading } from './raft/raft.ts';
@@ -80,6 +81,7 @@ function drawElectionTimeout(self: EtcdSelf): void {
 export function handleVoteRequest(self: EtcdSelf, event: RaftVote): void {
   const { raft } = self.state;
   const { term, vote } = raft;
+  if (isNewcomer(self)) return;
   election.handleVoteRequest(raft, event, hasActiveLeader(self));
   if (raft.term > term) self.raise({ type: 'term.passed' });
   if (raft.vote !== '' && raft.vote !== vote) raft.quietSince = self.monotonic();

@@ -6,6 +6,7 @@ import type { XStateEvent } from '../../../protocol/setup.ts';
 import { startHistory } from './auto-compaction.ts';
 import type { EtcdEvent } from './events.ts';
 import { updateMembers } from './membership.ts';
+import { isDiskOfNewcomer } from './newcomer.ts';
 import { refuse } from './propose.ts';
 import { makeRaft } from './raft/raft.ts';
 import { lastIndex } from './raft/raft-log.ts';
@@ -17,7 +18,8 @@ import { markDurable, recoverLog, type SyncPoint } from './wal.ts';
 export function readDisk(self: EtcdSelf): void {
   const { members, flags } = self.state;
   const founders = { voters: members, learners: [] };
-  const recovered = recoverLog(self.disk, flags['initial-cluster-state'] === 'new' ? founders : noMembers);
+  const isFounder = flags['initial-cluster-state'] === 'new' && !isDiskOfNewcomer(self.disk);
+  const recovered = recoverLog(self.disk, isFounder ? founders : noMembers);
   if ('corrupt' in recovered) {
     self.state.corruption = recovered.corrupt;
     self.log('error', 'etcd does not start: its data is corrupt', { found: recovered.corrupt });

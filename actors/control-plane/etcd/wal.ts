@@ -65,7 +65,8 @@ export interface RecoveredLog {
   readonly applied: number;
 }
 
-const snapshotFile: FileName = 'snapshot';
+/** The file with the latest snapshot. */
+export const snapshotFile: FileName = 'snapshot';
 const stateFile: FileName = 'hard-state';
 const segmentPrefix = 'wal-';
 

@@ -12,6 +12,7 @@ import type { EtcdSelf } from './state.ts';
 import { maxLeaseTtlSeconds, minLeaseTtlSeconds } from './store/leases.ts';
 import { fitsQuota, measureTxn } from './store/quota.ts';
 import type { StoreCommand } from './store/store.ts';
+import type { StoreErrorCode } from './store/store-errors.ts';
 import { isReadOnly } from './store/txn.ts';
 
 /** Handles a transaction: refuses an invalid one, reads without the log if it only reads, and otherwise proposes it. */
@@ -49,11 +50,13 @@ export function refuseForSpace(self: EtcdSelf, message: Message): void {
   propose(self, { kind: 'alarm', member: self.address });
 }
 
-/** Refuses a write while the disk has no room for the log. One that is in the log already is answered from there. */
-export function refuseForFullDisk(self: EtcdSelf, message: Message): void {
-  const earlier = findProposal(self.state.proposals, message);
-  if (earlier === 'new') refuse(self, message, 'NoSpace');
-  else if (earlier !== 'waiting') self.reply(message, earlier.type, earlier.body);
+/** Returns a handler that refuses a request while the disk is full. One that is in the log already is answered from there. */
+export function refuseUnlessProposed(fault: StoreErrorCode): (self: EtcdSelf, message: Message) => void {
+  return (self, message) => {
+    const earlier = findProposal(self.state.proposals, message);
+    if (earlier === 'new') refuse(self, message, fault);
+    else if (earlier !== 'waiting') self.reply(message, earlier.type, earlier.body);
+  };
 }
 
 /** Proposes a request that needs no validation, unless it is a duplicate. */

@@ -12,6 +12,8 @@ import type { ApiServerSelf, ApiServerState } from '../state.ts';
 const callDeadlineMs = 10_000;
 /** The ms after which an unanswered call is sent again. A write has a mark, so that it is done once. */
 const resendMs = 3_000;
+/** The refusals of a member that serves no clients now, while another one may. */
+const notServingCodes = ['NoLeader', 'NotLeader', 'Stopped', 'NotSupportedForLearner'];
 
 /** Returns the address of the member in use. */
 export function currentMember(state: Pick<ApiServerState, 'members' | 'member'>): string {
@@ -82,7 +84,7 @@ export function shouldRetry(state: ApiServerState, request: InFlightRequest, cal
   if (request.tries >= state.members.length) return false;
   if (callFailure.type === 'request.expired')
     return callFailure.body.reason === 'refused' || request.call?.type === 'kv.range';
-  return ['NoLeader', 'NotLeader', 'Stopped'].includes(callFailure.body.code);
+  return notServingCodes.includes(callFailure.body.code);
 }
 
 /** Returns whether a failure is due to the member that was called, so that another member may succeed. */
@@ -91,7 +93,7 @@ export function isMemberFailure(state: ApiServerState, callFailure: CallFailure)
   // A timeout shows that the member is alive. The next one may be the leader whose machine has just died.
   if (['Timeout', 'TimeoutDueToLeaderFail'].includes(callFailure.body.code))
     return state.member !== state.ownMember?.index;
-  return ['NoLeader', 'NotLeader', 'Stopped', 'Corrupt'].includes(callFailure.body.code);
+  return [...notServingCodes, 'Corrupt'].includes(callFailure.body.code);
 }
 
 /** Returns the error for a failed call, in the words of kube-apiserver. */

@@ -133,6 +133,8 @@ export function recordAppendReply(raft: RaftState, { from, body }: RaftAppended,
   progress.isActive = true;
   if (body.isRefused) {
     if (body.needsSnapshot) {
+      // What an earlier member of this name has acknowledged is gone.
+      progress.match = 0;
       if (progress.mode !== 'snapshot') beginSnapshot(raft, from, progress, nowMs);
       return false;
     }

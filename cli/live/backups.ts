@@ -1,0 +1,31 @@
+/** What a backup has of a cluster in one process. */
+
+import { BackupService } from '../../deploy/backup/backup-service.ts';
+import { etcdAddresses, type LiveCluster } from '../../deploy/live/live-cluster.ts';
+import { version } from '../../engine/process/version.ts';
+import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
+import type { ServerCredentials } from '../../gateway/live/credentials.ts';
+import type { ClusterToStart } from './saved-cluster.ts';
+
+/** Returns the service that answers `troupe cluster backup`. */
+export function backupsOfProcess(
+  { spec, requested, seed, firstSeed = seed, starts, dataVersion = version() }: ClusterToStart,
+  { engine }: LiveCluster,
+  client: ClusterClient,
+  { authority, serviceAccountKey }: ServerCredentials,
+): BackupService {
+  const description = {
+    version: version(),
+    firstVersion: dataVersion,
+    seed: firstSeed,
+    cluster: requested,
+    starts: starts + 1,
+  };
+  const keys = { 'ca.crt': authority.certificate, 'ca.key': authority.key, 'sa.key': serviceAccountKey };
+  return new BackupService({
+    engine,
+    client,
+    members: etcdAddresses(spec).map((address, index) => ({ index, address })),
+    describe: async () => ({ shape: { description, clockMs: engine.now() }, keys }),
+  });
+}

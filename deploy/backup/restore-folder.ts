@@ -3,11 +3,10 @@
  * folder that was there is kept under another name.
  */
 
-import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { resetGroup } from '../../actors/control-plane/etcd/reset.ts';
-import { renameDurably, syncFile } from '../../engine/disk/durable-files.ts';
-import { syncFolder } from '../../engine/disk/file-operations.ts';
+import { renameDurably, syncTree } from '../../engine/disk/durable-files.ts';
 import { version } from '../../engine/process/version.ts';
 import { documentFile, HostFolder } from '../hosts/host-folder.ts';
 import { writeBelow } from '../live/data-error.ts';
@@ -86,7 +85,5 @@ function copyVolumes(from: string, to: string): void {
       recursive: true,
       filter: (path) => !ofOldCluster.includes(basename(path)),
     });
-  for (const entry of readdirSync(to, { recursive: true, withFileTypes: true }))
-    if (entry.isFile() || entry.isDirectory()) syncFile(join(entry.parentPath, entry.name));
-  syncFolder(to);
+  syncTree(to);
 }

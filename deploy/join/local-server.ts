@@ -9,6 +9,7 @@ import type { Admissions, AdmittedMachine } from './admissions.ts';
 import { serveRequests } from './join-requests.ts';
 import { formatServerAddress } from './join-token.ts';
 import { proxyLeases } from './lease-proxy.ts';
+import { LocalStore } from './local-store.ts';
 import { storePrivately } from './machine-keys.ts';
 import { serversWanted } from './member-servers.ts';
 import {
@@ -36,6 +37,7 @@ export interface LocalServerOptions extends Pick<ServerSettings, 'place' | 'clus
 export class LocalServer {
   /** Set while the other two servers go on, and its replicas do not catch up. */
   isLeftOut = false;
+  readonly store: LocalStore;
   readonly #options: LocalServerOptions;
   readonly #process: ServerProcess;
   readonly #serviceKeys = {
@@ -48,11 +50,13 @@ export class LocalServer {
   readonly #services = new Map<ServerService, NatsClient>();
   readonly #inTurn = takeTurns();
   #storeBytesMax: number | undefined;
+  #hasOpenedStore = false;
   #admissions: Admissions | undefined;
   #state: 'new' | 'started' | 'stopped' = 'new';
 
   constructor(options: LocalServerOptions) {
     this.#options = options;
+    this.store = new LocalStore(options.folder, options.warn);
     this.#process = new ServerProcess(options.program.path, options.folder.path, {
       warn: options.warn,
       onCrashes: () => this.#discardStore('nats-server keeps crashing'),
@@ -62,11 +66,6 @@ export class LocalServer {
   /** Those that are in force. */
   get admissions(): Admissions {
     return this.#admissions ?? { tokens: [], machines: [] };
-  }
-
-  /** That of its store; see `store-recovery.ts`. @throws DataError */
-  get generation(): number {
-    return this.#options.folder.readGeneration();
   }
 
   get serviceKeys(): string[] {
@@ -92,7 +91,7 @@ export class LocalServer {
 
   /** Gives the server an empty store of a later generation. It may not have started yet. @throws DataError */
   beginGeneration(generation: number): Promise<void> {
-    return this.#inTurn(() => this.#rebuild('the NATS servers cannot recover their store', generation));
+    return this.#inTurn(() => this.#restartAfter(() => this.store.beginGeneration(generation)));
   }
 
   /** Stops the server for a while, or lets it start again. */
@@ -105,6 +104,11 @@ export class LocalServer {
     await this.#closeServices();
     await this.#inTurn(() => this.#closeServices());
     await this.#process.stop();
+    try {
+      if (this.#hasOpenedStore) this.store.close();
+    } catch {
+      // The disk is full or failing, so the next start does not trust the store.
+    }
   }
 
   get #isAlone(): boolean {
@@ -120,11 +124,13 @@ export class LocalServer {
   }
 
   async #start(): Promise<void> {
-    const { isFirst, cluster, answers } = this.#options;
+    const { isFirst, cluster, answers, program } = this.#options;
     const { servers = [], isReplicated } = this.admissions;
     if (!isFirst && !isReplicated && servers.length < serversWanted) return;
     // What it had while it stood by is a copy of the first server's store, perhaps only in part.
-    if (!isFirst && !isReplicated) this.#options.folder.discardStore('replica', this.generation);
+    if (!isFirst && !isReplicated) this.store.begin(0);
+    this.store.open(program.syncsWrites);
+    this.#hasOpenedStore = true;
     await this.#process.start();
     if (this.#state === 'stopped') return;
     this.#state = 'started';
@@ -150,22 +156,16 @@ export class LocalServer {
     if (admissions.machines.some(isNewAccount)) await this.#process.reload();
   }
 
-  async #rebuild(reason: string, generation?: number): Promise<void> {
+  /** Does something to the store between two runs of the server, which may not have started yet. */
+  async #restartAfter(change: () => void): Promise<void> {
     await this.#process.restart('SIGKILL');
-    this.#discardStore(reason, generation);
+    change();
     if (this.#admissions !== undefined) this.#store(this.#admissions);
   }
 
-  #discardStore(reason: string, generation = this.generation): void {
-    const { folder, warn } = this.#options;
-    // Only three servers have generations, which a server may learn of before it has its admissions.
-    const isAlone = this.#isAlone && generation === 0;
-    const isLost = isAlone || generation > this.generation;
-    folder.discardStore(isAlone ? 'jetstream' : 'replica', generation);
-    const effect = isLost
-      ? "the hosts rebuild it from their folders, with all the cluster's objects, but recordings and labs that were stored in NATS are lost"
-      : 'the other two servers fill it';
-    warn(`${reason}: starting with an empty store; ${effect}. The old one is in ${folder.path}/discarded`);
+  #discardStore(reason: string): void {
+    if (this.#isAlone) this.store.discardOnly(reason);
+    else this.store.discardReplica(reason);
   }
 
   /** Stops the server of a machine that has been revoked. Its host learns of that from the other servers. */
@@ -184,7 +184,7 @@ export class LocalServer {
       folder: folder.path,
       storeBytesMax: this.#storeBytesMax,
       syncsWrites: program.syncsWrites,
-      generation: this.generation,
+      generation: this.store.record.generation,
       publicKeyOf: (service: ServerService) => this.#serviceKeys[service].getPublicKey(),
     };
     folder.storeAdmissions(admissions);
@@ -199,7 +199,7 @@ export class LocalServer {
       findDiskProblem: () => findDiskProblem(folder.path),
       isAlone: () => this.#isAlone,
       restart: () => this.#process.restart(),
-      rebuild: (reason) => this.#rebuild(reason),
+      rebuild: (reason) => this.#restartAfter(() => this.#discardStore(reason)),
       warn,
     });
     while (this.#state === 'started') {

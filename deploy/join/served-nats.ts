@@ -97,9 +97,7 @@ export class ServedNats {
 
   /** Returns why the store of three servers does not work; undefined if it does. @throws HostsError once this machine is revoked */
   findStoreProblem(): HostsError | undefined {
-    const group = this.admissions.isReplicated ? this.#group : undefined;
-    if (group?.revocation !== undefined) throw group.revocation;
-    return group === undefined || group.store.state === 'works' ? undefined : group.noMajorityError();
+    return this.admissions.isReplicated ? this.#group?.store.findProblem() : undefined;
   }
 
   /** Starts the server with what its folder has. Call `stop` also if it fails. @throws HostsError, DataError */
@@ -147,7 +145,7 @@ export class ServedNats {
     if (state === undefined)
       throw new HostsError('nats', `host ${answeredBy}`, 'does not answer', 'check that it runs');
     folder.storeAuthority(state.authority);
-    folder.discardStore('replica', state.store?.generation ?? 0);
+    this.#local.store.begin(state.store?.generation ?? 0);
     folder.storeAdmissions(state.admissions);
     return hosts;
   }
@@ -209,12 +207,15 @@ export class ServedNats {
     return withNextCount(stored, decision, Date.now()).admissions;
   }
 
-  /** Returns the latest admissions that any server has, and discards a store that the others have given up. */
+  /** Returns the latest admissions that any server has, and discards a store that cannot be trusted. */
   async #catchUp(stored: Admissions): Promise<Admissions> {
     const { folder, host } = this.#options;
     const { admissions, stores } = await exchangeWithPeers(folder.path, host, stored);
-    const generation = generationFor({ generation: this.#local.generation, state: 'waits' }, stores);
-    if (generation > this.#local.generation) await this.#local.beginGeneration(generation);
+    const { store } = this.#local;
+    const generation = generationFor({ generation: store.record.generation, state: 'waits' }, stores);
+    if (generation > store.record.generation) store.beginGeneration(generation);
+    else if (store.record.isUnsynced)
+      store.discardReplica('nats-server has not ended in good order, and syncs only since 2.10');
     return admissions;
   }
 

@@ -6,14 +6,14 @@
  *   member.json, *.nk        its addresses and keys as one of several servers
  *   server.conf, server.log  the server's configuration, made from the admissions, and its log
  *   jetstream/, replica/     its store as the only server, and as one of three
- *   store.json, discarded/   the generation of that store, once it has been rebuilt, and the last one that was given up
+ *   store.json, discarded/   the generation and the state of that store, and the last one that was given up
  *   host/, operator/         the keys of the first host, and of the commands on this machine
  */
 
 import { createHash, createPublicKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
-import { renameDurably } from '../../engine/disk/durable-files.ts';
+import { renameDurably, syncTree } from '../../engine/disk/durable-files.ts';
 import { writeBelow } from '../live/data-error.ts';
 import type { Admissions } from './admissions.ts';
 import { provideKey } from './join-server.ts';
@@ -21,12 +21,16 @@ import { formatServerAddress } from './join-token.ts';
 import { readVersioned, storePrivately, storeVersioned } from './machine-keys.ts';
 import type { UnnamedServer } from './member-servers.ts';
 import type { ServerPlace } from './server-place.ts';
+import type { StoreRecord } from './store-recovery.ts';
 
 /** A certificate and its private key, in PEM. */
 export interface CertificateWithKey {
   readonly certificate: string;
   readonly key: string;
 }
+
+/** The store of the only server, and that of one of three. */
+export type StoreName = 'jetstream' | 'replica';
 
 /** The format of admissions with servers or newer roles. It keeps out the releases that would misread them. */
 const secondFormat = 2;
@@ -70,19 +74,27 @@ export class ServerFolder {
     return this.#read('member.json');
   }
 
-  readGeneration(): number {
-    return this.#read<{ generation: number }>('store.json')?.generation ?? 0;
+  readStoreRecord(): StoreRecord {
+    return this.#read('store.json') ?? { generation: 0 };
   }
 
-  /** Moves the store of a server that is down aside, so that it starts with an empty one of this generation. */
-  discardStore(name: 'jetstream' | 'replica', generation: number): void {
+  writeStoreRecord(record: StoreRecord): void {
+    storeVersioned(this.path, 'store.json', record);
+  }
+
+  /** Makes the store of a server that is down durable. */
+  syncStore(name: StoreName): void {
+    if (existsSync(join(this.path, name))) writeBelow(this.path, () => syncTree(join(this.path, name)));
+  }
+
+  /** Moves the store of a server that is down aside, so that it starts with an empty one. */
+  discardStore(name: StoreName): void {
     const [store, discarded] = [join(this.path, name), join(this.path, 'discarded')];
     if (existsSync(store))
       writeBelow(this.path, () => {
         rmSync(discarded, { recursive: true, force: true });
         renameDurably(store, discarded);
       });
-    if (generation !== this.readGeneration()) storeVersioned(this.path, 'store.json', { generation });
   }
 
   /** Returns the server's private key in PEM, and makes it at the first call. The other servers know it by this key. */

@@ -3,20 +3,16 @@
  * and restarts as their peer. From then on all three are equal.
  */
 
-import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import { isListening } from '../../engine/nats/greeting.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
-import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { bucketName } from '../nats/cluster-buckets.ts';
-import { HostsError } from '../nats/hosts-error.ts';
 import { jetStreamManager } from '../nats/kv-bucket.ts';
 import { traceStreamName } from '../recording/trace-stream.ts';
 import { type Admissions, type Decision, laterOf, type MemberServer } from './admissions.ts';
 import { AdmissionsBucket } from './admissions-bucket.ts';
 import { findCutLink } from './link-watch.ts';
-import type { LocalServer } from './local-server.ts';
 import { serversWanted } from './member-servers.ts';
 import { exchangeWithPeers } from './peer-exchange.ts';
 import type { CertificateWithKey } from './server-folder.ts';
@@ -25,22 +21,17 @@ import {
   connectAsServer,
   linkTestsOver,
   type SharedState,
-  servePeers,
+  serveLinkTests,
+  serveState,
   withConnection,
 } from './server-peers.ts';
-import { checkStore } from './store-check.ts';
-import { conditionAfter, generationFor, type StoreReport, uncheckedStore } from './store-recovery.ts';
+import { type KeptServer, noMajorityError, StoreKeeper } from './store-keeper.ts';
 import { copyStream, replicateStreams } from './stream-upkeep.ts';
 
 /** What a server needs to take part. */
-export interface GroupOptions {
+export interface GroupOptions extends KeptServer {
   readonly cluster: string;
-  readonly host: string;
   readonly isFirst: boolean;
-  readonly folder: string;
-  /** The addresses of this server: the one for this machine, then the one for others. */
-  readonly addresses: readonly [local: string, advertised: string];
-  readonly local: LocalServer;
   readonly authority: CertificateWithKey;
   /** Restarts the first server as one of three. */
   readonly replicate: () => Promise<unknown>;
@@ -51,7 +42,7 @@ export interface GroupOptions {
 /** The pauses between two runs of each task, in ms. */
 const pausesMs = { form: 500, follow: 2_000, links: 250, streams: 2_000, store: 500 };
 /** The pause between two checks of a store that works, in ms. */
-const workingPauseMs = 2_000;
+const settledPauseMs = 2_000;
 /** How long a change waits for a second server, in ms. */
 const secondServerMaxMs = 20_000;
 /** Servers that start need some seconds to find each other, so a problem is reported only after this many ms. */
@@ -61,8 +52,7 @@ const patienceMs = 15_000;
 export class ServerGroup {
   /** The host to whose server the link is cut, while this server is stopped for that. */
   cutFrom: string | undefined;
-  /** Set once the other servers have said that this machine is revoked. */
-  revocation: HostsError | undefined;
+  readonly store: StoreKeeper;
   readonly #options: GroupOptions;
   readonly #stopping = new AbortController();
   readonly #clients = new Map<string, Promise<NatsClient>>();
@@ -70,19 +60,15 @@ export class ServerGroup {
   #running: Promise<void> | undefined;
   #formingSince: number | undefined;
   #warning = '';
-  #condition = uncheckedStore;
 
   constructor(options: GroupOptions) {
     this.#options = options;
-  }
-
-  get store(): StoreReport {
-    return { generation: this.#options.local.generation, state: this.#condition.state };
+    this.store = new StoreKeeper(options);
   }
 
   /** Answers the other servers, and begins its tasks unless they run. @throws NatsConnectionError */
   async start(): Promise<void> {
-    if (this.#options.isFirst || this.#isReplicated) await this.#peers();
+    if (this.#options.isFirst || this.#isReplicated) await Promise.all([this.#own(), this.#peers()]);
     this.#running ??= this.#run();
   }
 
@@ -124,14 +110,7 @@ export class ServerGroup {
       if (answer !== undefined) return answer;
       await sleep(pausesMs.form);
     }
-    throw this.noMajorityError();
-  }
-
-  /** Returns the error for what cannot be done while this server is alone. */
-  noMajorityError(): HostsError {
-    const others = this.#others.map(({ host }) => host).join(' or ');
-    const fix = `start ${others}; if both are gone for good, stop this host and run: troupe up --serve-nats ${this.#options.addresses[1]} --restore ${shellQuote(dirname(this.#options.folder))}`;
-    return new HostsError('nats', 'NATS', 'needs two of its three servers', fix);
+    throw noMajorityError(this.#options);
   }
 
   get #isReplicated(): boolean {
@@ -214,24 +193,9 @@ export class ServerGroup {
     await local.apply((await bucket.change(local.admissions, (admissions) => ({ admissions }))).admissions);
   }
 
-  /** Checks the store. While it does not work, this keeps in step with the peers, and rebuilds it with them in the end. */
   async #keepStore(): Promise<void> {
-    const { host, folder, addresses, local } = this.#options;
-    if (this.#condition.state === 'works') await sleep(workingPauseMs, undefined, { signal: this.#stopping.signal });
-    const name = this.#servers.find((one) => one.host === host)?.name ?? '';
-    const check = await checkStore({ name, address: addresses[0] }, [this.#peers(), this.#streams()]);
-    this.#condition = conditionAfter(this.#condition, check);
-    local.isLeftOut = this.#condition.isLeftOut === true;
-    if (check.works) return;
-    const { admissions, stores } = await exchangeWithPeers(folder, host, local.admissions).catch((error) => {
-      if (error instanceof HostsError) this.revocation = error;
-      throw error;
-    });
-    await local.apply(admissions);
-    const generation = generationFor(this.store, stores);
-    if (generation === local.generation) return;
-    await local.beginGeneration(generation);
-    this.#condition = uncheckedStore;
+    if (this.store.isSettled) await sleep(settledPauseMs, undefined, { signal: this.#stopping.signal });
+    await this.store.check(() => [this.#own(), this.#streams()]);
   }
 
   async #checkLinks(): Promise<void> {
@@ -260,12 +224,28 @@ export class ServerGroup {
     return this.#bucket;
   }
 
-  #peers(): Promise<NatsConnection> {
+  /** Returns the connection that stays with the own server, where a peer without a route looks for this host. */
+  #own(): Promise<NatsConnection> {
     const { folder, addresses, host, local, authority } = this.#options;
+    return this.#connectOnce('own', async () => {
+      const client = await connectAsServer(folder, 'peers', [addresses[0]]);
+      serveState(client.nats, host, local, () => ({
+        admissions: local.admissions,
+        authority,
+        store: this.store.report,
+      }));
+      await client.nats.flush().catch(() => {});
+      return client;
+    });
+  }
+
+  /** Returns the connection that moves to another server while the own one is down. */
+  #peers(): Promise<NatsConnection> {
+    const { folder, addresses, host, local } = this.#options;
     return this.#connectOnce('peers', async () => {
       const others = this.#isReplicated ? this.#others.map(({ address }) => address) : [];
       const client = await connectAsServer(folder, 'peers', [addresses[0], ...others], { ownServer: () => addresses });
-      servePeers(client.nats, host, local, () => ({ admissions: local.admissions, authority, store: this.store }));
+      serveLinkTests(client.nats, host, local);
       await client.nats.flush().catch(() => {});
       return client;
     });

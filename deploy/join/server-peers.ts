@@ -63,18 +63,19 @@ export async function withConnection<Result>(
   }
 }
 
-/** Answers the other servers until the connection closes. */
-export function servePeers(nats: NatsConnection, host: string, local: LocalServer, state: () => SharedState): void {
-  const answers: Record<PeerRequest, (text: string) => unknown> = {
-    state,
-    apply: (text) => local.apply(JSON.parse(text)).then(() => true),
-    ping: () => local.admissions.changes ?? 0,
-    reach: (other) => {
-      const server = local.admissions.servers?.find((one) => one.host === other);
-      return server !== undefined && isListening(server.route);
-    },
-  };
-  for (const [request, answer] of Object.entries(answers)) serveJson(nats, subjectOf(host, request), answer);
+/** Answers `state` and `apply` until the connection closes. */
+export function serveState(nats: NatsConnection, host: string, local: LocalServer, state: () => SharedState): void {
+  serveJson(nats, subjectOf(host, 'state'), state);
+  serveJson(nats, subjectOf(host, 'apply'), (text) => local.apply(JSON.parse(text)).then(() => true));
+}
+
+/** Answers `ping` and `reach` until the connection closes. */
+export function serveLinkTests(nats: NatsConnection, host: string, local: LocalServer): void {
+  serveJson(nats, subjectOf(host, 'ping'), () => local.admissions.changes ?? 0);
+  serveJson(nats, subjectOf(host, 'reach'), (other) => {
+    const server = local.admissions.servers?.find((one) => one.host === other);
+    return server !== undefined && isListening(server.route);
+  });
 }
 
 /** Asks the host of a server. Returns undefined if it does not answer, or fails. */
@@ -106,6 +107,6 @@ export function linkTestsOver(nats: NatsConnection): LinkTests {
   };
 }
 
-function subjectOf(host: string, request: string): string {
+function subjectOf(host: string, request: PeerRequest): string {
   return `troupe-servers.${escapeToken(host)}.${request}`;
 }

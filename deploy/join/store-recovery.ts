@@ -1,7 +1,8 @@
 /**
- * When the store of three NATS servers is given up. After a power cut their replicas may lack so much that no leader is
- * ever elected. The hosts' folders have all that a cluster needs, so the servers then start again with empty stores, as
- * a new generation. Servers of different generations refuse each other's routes. All functions are pure.
+ * When the store of three NATS servers is given up. A server whose store cannot be trusted gets an empty one, which the
+ * other two fill. If two have lost theirs, or no leader is ever elected, all three start again with empty stores, as a
+ * new generation: the hosts' folders have all that a cluster needs. Servers of different generations refuse each other's
+ * routes. All functions are pure.
  */
 
 /** What one look at the store has found, through one's own server. */
@@ -26,9 +27,17 @@ export interface StoreCondition {
   readonly isLeftOut?: boolean;
 }
 
-/** What a server tells the others about its store. */
-export interface StoreReport {
+/** What a server keeps on disk about its store. */
+export interface StoreRecord {
   readonly generation: number;
+  /** Set while the store may have writes that are not synced. After a power cut, NATS takes its remains for current. */
+  readonly isUnsynced?: true;
+  /** Set from when the store has been emptied until a peer has filled it. */
+  readonly isEmptied?: true;
+}
+
+/** What a server tells the others about its store. */
+export interface StoreReport extends Omit<StoreRecord, 'isUnsynced'> {
   readonly state: StoreCondition['state'];
 }
 
@@ -55,14 +64,22 @@ export function conditionAfter(before: StoreCondition, check: StoreCheck): Store
 
 /**
  * Returns the generation that a server's store must have, given the reports of the peers that answer. It follows a later
- * one. It begins the next one only if a peer is stuck too, and the store works for none.
+ * one. It begins the next one if a peer has lost its store too, or if a peer is stuck too and the store works for none.
  */
 export function generationFor(own: StoreReport, peers: readonly StoreReport[]): number {
   const latest = Math.max(...[own, ...peers].map(({ generation }) => generation));
   if (latest > own.generation) return latest;
-  const states = peers.filter(({ generation }) => generation === latest).map(({ state }) => state);
-  const isLost = own.state === 'stuck' && states.includes('stuck') && !states.includes('works');
-  return isLost ? latest + 1 : latest;
+  const equals = peers.filter(({ generation }) => generation === latest);
+  const states = equals.map(({ state }) => state);
+  const isStuck = own.state === 'stuck' && states.includes('stuck') && !states.includes('works');
+  // Two empty stores would elect a leader that knows nothing of the third's.
+  const isLost = own.isEmptied && equals.some(({ isEmptied }) => isEmptied);
+  return isStuck || isLost ? latest + 1 : latest;
+}
+
+/** Returns whether a store that was emptied has been filled: it is current, beside a peer's that was not emptied. */
+export function isRefilled({ generation }: StoreRecord, check: StoreCheck, peers: readonly StoreReport[]): boolean {
+  return check.isCurrent && peers.some((one) => one.generation === generation && !one.isEmptied);
 }
 
 /** Returns the name of the NATS cluster in a generation. */

@@ -1,8 +1,18 @@
 /** Writes files and folders that must be found again after a power cut. */
 
-import { closeSync, constants, fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { open } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { syncFolder } from './file-operations.ts';
 
 /** The ending of a file that is still being written. A crash may leave one behind. */
@@ -52,6 +62,15 @@ export function syncFile(path: string): void {
   } finally {
     closeSync(file);
   }
+}
+
+/** Makes a folder durable, with all that is in it. @throws the system's error */
+export function syncTree(path: string): void {
+  for (const entry of readdirSync(path, { withFileTypes: true })) {
+    if (entry.isDirectory()) syncTree(join(path, entry.name));
+    else if (entry.isFile()) syncFile(join(path, entry.name));
+  }
+  syncFolder(path);
 }
 
 /** Makes files or folders durable without blocking the process. It ignores errors, which the next write reports. */

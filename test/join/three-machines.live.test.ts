@@ -5,30 +5,17 @@
  * it leaves the sockets open and silent.
  */
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { afterAll, expect, test } from 'vitest';
 import { describeOnEachServer } from '../../engine/nats/testing/each-server.ts';
 import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
-import { eventually } from '../hosts/eventually.ts';
-import { loopbackMachines } from './loopback-machines.ts';
+import { loopbackCluster } from './loopback-cluster.ts';
 
 describeOnEachServer('three control machines', () => {
-  const { root, start, run } = loopbackMachines();
-  const hosts = new Map<string, ReturnType<typeof start> & { line: string }>();
+  const { start, run, host, startHost, pidsOf, names, untilListed, ...cluster } = loopbackCluster();
   const frozen: number[] = [];
-  const host = (name: string) => hosts.get(name) as ReturnType<typeof start> & { line: string };
-  const namespace = 'default';
-
-  function startHost(name: string, line: string) {
-    hosts.set(name, { ...start(name, `${line} --name ${name} --data-dir ${name}/data`), line });
-    return host(name);
-  }
 
   function cutPower(name: string): void {
-    const server = JSON.parse(readFileSync(join(root, name, 'data', 'nats', 'process.json'), 'utf8'));
-    frozen.push(server.pid, host(name).child.pid as number);
+    frozen.push(...pidsOf(name));
     for (const pid of frozen) process.kill(pid, 'SIGSTOP');
   }
 
@@ -37,21 +24,10 @@ describeOnEachServer('three control machines', () => {
   }
   afterAll(killFrozen);
 
-  function apiOf(name: string): CoreV1Api {
-    const config = new KubeConfig();
-    config.loadFromFile(join(root, name, 'data', 'kubeconfig'));
-    return config.makeApiClient(CoreV1Api);
-  }
-
   const acknowledged: string[] = [];
   async function write(name: string): Promise<void> {
-    const create = () =>
-      apiOf(name).createNamespacedConfigMap({ namespace, body: { metadata: { generateName: 'x-' } } });
-    acknowledged.push((await eventually('a write', () => create().catch(() => undefined))).metadata?.name ?? '');
+    acknowledged.push(await cluster.write(name));
   }
-
-  const untilListed = (machine: string, pattern: RegExp) =>
-    eventually(`${pattern}`, async () => pattern.test((await start(machine, 'cluster hosts').ended).text) || undefined);
 
   test('form a cluster from the printed line, which keeps what the first server had recorded', async () => {
     const first = startHost(
@@ -73,9 +49,10 @@ describeOnEachServer('three control machines', () => {
   });
 
   test('without the first take writes, machines, faults and recordings, and revoke', async () => {
+    const lineOfFirst = await run('a', 'cluster token');
     cutPower('a');
     await write('b');
-    const nodes = startHost('n', `${await run('b', 'cluster token')} --nodes 1`);
+    const nodes = startHost('n', `${lineOfFirst} --nodes 1`);
     await nodes.until(/nodes ready 1\/1/);
     await untilListed(
       'c',
@@ -117,7 +94,6 @@ describeOnEachServer('three control machines', () => {
     await startHost('d', host('d').line).until(/Ctrl-C/);
     await host('c').until(/Ctrl-C/);
     await write('c');
-    const { items } = await apiOf('c').listNamespacedConfigMap({ namespace });
-    expect(items.map(({ metadata }) => metadata?.name)).toEqual(expect.arrayContaining(acknowledged));
+    expect(await names('c')).toEqual(expect.arrayContaining(acknowledged));
   });
 });

@@ -66,7 +66,7 @@ export async function runPowerCuts(count: number, seed: string, folder: string):
   const median = seconds.toSorted((a, b) => a - b)[seconds.length >> 1];
   if (median !== undefined) console.log(`whole again after ${median} s (median), ${Math.max(...seconds)} s at most`);
   const writes = `${audit.ledger.count('acknowledged')} acknowledged writes`;
-  const rebuilds = `${countRebuilds(cluster)} stores given up`;
+  const rebuilds = `${countRebuilds(cluster)} rebuilds of the store`;
   console.log(`seed ${seed}: ${count} power cuts, ${writes}, ${rebuilds}, ${audit.problems.size} problems`);
   return audit.problems.size === 0;
 }
@@ -130,6 +130,6 @@ function listFiles(folder: string): string[] {
 }
 
 function countRebuilds(cluster: ServedCluster): number {
-  const outputs = names.control.map((name) => readFileSync(cluster.get(name).host.output, 'utf8'));
-  return outputs.join('').split('starting with an empty store').length - 1;
+  const { output } = cluster.get(names.control[0] as string).host;
+  return readFileSync(output, 'utf8').split('cannot recover their store').length - 1;
 }

@@ -98,7 +98,7 @@ export class HostServer {
       const problem = this.served?.findStoreProblem();
       if (problem === undefined) return;
       if (waitedMs === waitReportedMs) this.#output.print(`waiting for ${others.join(' or ')}: ${problem.message}`);
-      if (waitedMs === waitAdvisedMs) this.#output.warn(`still waiting: ${problem.fix}`);
+      if (waitedMs === waitAdvisedMs) this.#output.warn(`still waiting, since ${problem.message}: ${problem.fix}`);
       await sleep(storePollMs);
       signal.throwIfAborted();
     }

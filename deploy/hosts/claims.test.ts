@@ -275,6 +275,13 @@ describe('a member of etcd', () => {
     expect(rolesOf(withJoinedHost(forgetMember(started, 1, new Set()), 'b'), 'b')).toBe('etcd 1');
   });
 
+  test('then has to catch up, unless no member has data any more', () => {
+    const both = { ...started, members: { ...started.members, 0: { data: 'd0', host: 'a', at: 0 } } };
+    const withoutOne = forgetMember(both, 1, new Set());
+    expect(withoutOne.hasNewcomers).toBe(true);
+    expect(forgetMember(withoutOne, 0, new Set()).hasNewcomers).toBeUndefined();
+  });
+
   test('can only be started by its own host', async () => {
     expect((await refusalOf(() => startMember(started, 'b', 'older', 1, 'd', 0))).code).toBe('lost');
     expect((await refusalOf(() => startMember(started, 'b', 'b-id', 0, 'd', 0))).code).toBe('had');

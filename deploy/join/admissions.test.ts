@@ -1,7 +1,7 @@
 /** Tests of who is admitted under which name, with which nodes, and of the tokens' text. */
 
 import { describe, expect, test } from 'vitest';
-import { type Admissions, addToken, admitMachine, assignNodes, revoke } from './admissions.ts';
+import { type Admissions, addToken, admitMachine, assignNodes, laterOf, revoke, withNextCount } from './admissions.ts';
 import { formatServerAddress, formatToken, parseServerAddress, parseToken } from './join-token.ts';
 
 const start: Admissions = {
@@ -17,6 +17,14 @@ const request = (name: string, key: string, isNameChosen = false) => ({
   keys: { cluster: key, store: `${key}-store`, labs: `${key}-labs` },
 });
 const withB = admitMachine(start, 'n', request('b', 'B'), 0).admissions;
+
+test('a change that one server has kept, unconfirmed, does not hide a later revocation by the others', () => {
+  const unconfirmed = withNextCount(withB, admitMachine(withB, 'n', request('c', 'C'), 0), 100).admissions;
+  const revoked = withNextCount(withB, revoke(withB, 'b', 0), 200).admissions;
+  expect([laterOf(unconfirmed, revoked), laterOf(revoked, unconfirmed)]).toEqual([revoked, revoked]);
+  // A clock that has gone back still counts on.
+  expect(withNextCount(revoked, { admissions: withB }, 0).admissions.changes).toBe(201);
+});
 
 describe('a machine', () => {
   test('gets the role of its token, and only the keys of that role', () => {

@@ -1,6 +1,6 @@
 /** Tests of data folders on full disks, and of folders that have lost data. */
 
-import { existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -18,6 +18,12 @@ const newPath = () => mkdtempSync(join(root, 'cluster-'));
 function fill(path: string, file: string): void {
   symlinkSync('/dev/full', join(path, file));
 }
+
+test('a first start that has lost its power before the folder had a description can be repeated', () => {
+  const path = newPath();
+  writeFileSync(join(path, 'cluster.json.new'), '');
+  expect(new DataFolder(path, state).readDescription()).toBeUndefined();
+});
 
 describe.runIf(existsSync('/dev/full'))('on a full disk', () => {
   test('a start says so', () => {

@@ -1,6 +1,7 @@
 /** The kubeconfig: it merges like kubectl's, is private to its owner, and works for a TLS handshake. */
 
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
@@ -68,6 +69,16 @@ test('a file that is no kubeconfig, or is locked by kubectl, is not changed', ()
   writeFileSync(path, existing);
   writeFileSync(`${path}.lock`, '');
   expect(() => writeKubeconfig(path, access)).toThrow(`${path} is locked`);
+});
+
+test('a lock that a host has left behind is taken over, unless that host still runs', () => {
+  const path = join(folder, 'after-a-power-cut');
+  symlinkSync(`troupe-${process.pid}-`, `${path}.lock`);
+  expect(() => writeKubeconfig(path, access)).toThrow('is locked');
+  rmSync(`${path}.lock`);
+  symlinkSync(`troupe-${spawnSync('true').pid}-`, `${path}.lock`);
+  writeKubeconfig(path, access);
+  expect(readFileSync(path, 'utf8')).toContain(access.server);
 });
 
 test('stored keys are used again, and the authority issues new certificates', async () => {

@@ -70,6 +70,7 @@ async function recordClusters(work: Workshop, version: string): Promise<void> {
   );
   const joined = await work.start(`${/cluster join .*/.exec(first.printed)} --name b --nodes 1`, 'joined');
   work.run('trace record --level full --for 12s -o hosts.troupe');
+  work.run(`cluster backup ${work.path(`kept/backups/${version}-host.backup`)} --data-dir first`);
   await joined.stop();
   await first.stop();
   work.keep('hosts.troupe', `traces/${version}-hosts.troupe`);

@@ -17,6 +17,7 @@ import {
 import { afterAll, expect, test, vi } from 'vitest';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
+import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
 import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
 import { type StoredFile, storedFiles } from './stored-files.ts';
 
@@ -28,7 +29,11 @@ const namedFiles = (kind: string) =>
 const merge = setHeaderOptions('Content-Type', PatchStrategy.MergePatch);
 
 /** Runs a command that serves a copy of a data folder, while a task uses its API. */
-async function withCluster(stored: StoredFile, words: readonly string[], task: (config: KubeConfig) => Promise<void>) {
+async function withCluster(
+  stored: Pick<StoredFile, 'copyTo'>,
+  words: readonly string[],
+  task: (config: KubeConfig) => Promise<void>,
+) {
   const own = mkdtempSync(join(folder, 'cluster-'));
   const kubeconfig = join(own, 'kubeconfig');
   const others = process.listeners('SIGINT');
@@ -87,6 +92,16 @@ test.skipIf(!hasNatsServer).each(namedFiles('folder of a host'))(
     } finally {
       await server.dispose();
     }
+  },
+);
+
+test.skipIf(!hasNatsServer).each(['data folder', 'folder of a host', 'backup'].flatMap(namedFiles))(
+  'a cluster is restored from %s with all its objects',
+  async (name, stored) => {
+    const source = stored.copyTo(mkdtempSync(join(folder, 'source-')));
+    const served = name.includes('host') ? ['--serve-nats', `127.0.0.1:${await reservePort()}`] : [];
+    const emptyFolder = { copyTo: (own: string) => join(own, 'restored') };
+    await withCluster(emptyFolder, ['up', '--restore', source, '--no-wait', ...served], expectObjects);
   },
 );
 

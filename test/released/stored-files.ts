@@ -1,7 +1,7 @@
 /** The files that releases wrote, unpacked into a folder in which commands may change them. */
 
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** What a stored file or folder is. */
@@ -13,6 +13,7 @@ export type StoredKind =
   | 'data folder'
   | 'folder of a host'
   | 'folder of a first host'
+  | 'backup'
   | 'flight recorder'
   | 'checked folder';
 
@@ -26,7 +27,8 @@ export interface StoredFile {
 }
 
 const here = import.meta.dirname;
-const namesIn = (folder: string) => readdirSync(join(here, folder)).map((name) => `${folder}/${name}`);
+const namesIn = (folder: string) =>
+  (existsSync(join(here, folder)) ? readdirSync(join(here, folder)) : []).map((name) => `${folder}/${name}`);
 
 /** The releases of which `written/` and `output/` have a check. */
 export const checkedVersions = namesIn('output').flatMap((name) => /^output\/(.*)-check\.json$/.exec(name)?.[1] ?? []);
@@ -43,6 +45,7 @@ const writtenFiles = {
 /** All stored files. */
 export const storedFiles: readonly StoredFile[] = [
   ...namesIn('traces').map((name) => plainFile(name, 'trace')),
+  ...namesIn('backups').map((name) => plainFile(name, 'backup')),
   ...namesIn('labs').map((name) => plainFile(name, 'lab results')),
   ...namesIn('data').map((name) => archivedFile(name, '', name.includes('host') ? 'folder of a host' : 'data folder')),
   ...namesIn('written').flatMap((name) =>

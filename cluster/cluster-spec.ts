@@ -140,6 +140,9 @@ export function newMachineLike<Machine extends Pick<NodeGroup, 'labels' | 'taint
   };
 }
 
+/** The name of a cluster that its story does not name. */
+export const defaultClusterName = 'c';
+
 /** The most nodes of a cluster, and the most full ones that a story starts. */
 export const nodesMax = 120_000;
 export const fullNodesMax = 65_000;

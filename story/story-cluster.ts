@@ -4,6 +4,7 @@ import { defaultClusterDomain } from '../actors/network/resolver/pod-dns.ts';
 import {
   type ClusterSpec,
   type ControlPlane,
+  defaultClusterName,
   type NodeGroup,
   nodeOfGroup,
   nodesOf,
@@ -48,9 +49,6 @@ export function normalizeGroup({ hollow, ...written }: NodeGroup): NodeGroup {
   const amounts = Object.entries(group.capacity).map(([name, amount]) => [name, String(amount)]);
   return { ...group, capacity: Object.fromEntries(amounts) };
 }
-
-/** The name of a cluster that its story does not name. */
-export const defaultClusterName = 'c';
 
 /** Returns the nodes of a joining group. Their names and addresses continue those of the earlier groups. */
 export function joiningNodes(before: readonly NodeGroup[], group: NodeGroup): NodeConfig[] {

@@ -9,6 +9,7 @@ import type { HostFolder } from '../../deploy/hosts/host-folder.ts';
 import type { Membership } from '../../deploy/hosts/membership.ts';
 import { writeBelow } from '../../deploy/live/data-error.ts';
 import type { DiskFolder } from '../../engine/disk/folder.ts';
+import { storeFiles } from '../../engine/disk/store-files.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import type { MemberAdd, MemberPromote } from '../../protocol/messages/etcd.ts';
@@ -28,7 +29,7 @@ export async function openDisks(
   for (const member of membership.entry.roles.etcd ?? []) {
     const disk = folder.disk(member, { acceptsLoss });
     if (membership.document.hasNewcomers && disk.contents().size === 0)
-      writeBelow(disk.path, () => disk.storeNow(new Map([[newcomerFile, [true]]])));
+      writeBelow(disk.path, () => storeFiles(disk, new Map([[newcomerFile, [true]]])));
     disks.set(controlPlaneAddress(membership.cluster, 'etcd', member), disk);
     await membership.startMember(member, folder.idOf(member));
   }

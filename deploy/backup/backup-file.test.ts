@@ -26,7 +26,7 @@ function backupOf(keys: number): Buffer {
     const txn = { compare: [], success: [{ op: 'put' as const, key: `/${i}`, value: { i } }], failure: [] };
     applyCommand(store, { kind: 'txn', txn, valueBytes: [8], cost: 264 });
   }
-  return Buffer.concat([...{ [Symbol.iterator]: () => encodeBackup(outline, snapshotOf(store, keys, 1), '0.8.0') }]);
+  return Buffer.concat([...encodeBackup(outline, snapshotOf(store, keys, 1), '0.8.0')]);
 }
 
 function read(bytes: Buffer | string) {

@@ -25,7 +25,11 @@ export interface Backup extends ClusterOutline {
 }
 
 /** Encodes a backup, a piece at a time. */
-export function encodeBackup(outline: ClusterOutline, snapshot: readonly unknown[], version: string): Iterator<Buffer> {
+export function encodeBackup(
+  outline: ClusterOutline,
+  snapshot: readonly unknown[],
+  version: string,
+): Generator<Buffer, void> {
   // JSON keeps the header readable for any later release, and leaves out what is no data.
   return encodeBlob([JSON.stringify({ backupFormat, version, ...outline } satisfies BackupHeader), ...snapshot]);
 }

@@ -11,7 +11,6 @@ import { snapshotOfMember } from '../../actors/control-plane/etcd/reset.ts';
 import { isAlive } from '../../actors/control-plane/etcd/store/mvcc.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { version } from '../../engine/process/version.ts';
-import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import type { KvRange } from '../../protocol/messages/etcd.ts';
 import { stateOfMember } from '../hosts/etcd-health.ts';
 import { HostsError } from '../nats/hosts-error.ts';
@@ -37,7 +36,7 @@ export interface BackupPiece {
 /** The process that is asked. */
 export interface BackupSite {
   readonly engine: Engine;
-  readonly client: ClusterClient;
+  readonly client: { request(to: string, type: KvRange['type'], body: KvRange['body']): Promise<{ type: string }> };
   readonly members: ClusterOutline['members'];
   readonly describe: () => Promise<Pick<ClusterOutline, 'shape' | 'keys'>>;
 }
@@ -97,7 +96,7 @@ export class BackupService {
     if (engine.time.pace.isPaused)
       throw new HostsError('bad-ask', 'the cluster', 'is paused', 'resume it first: troupe cluster resume');
     const confirm = async ({ address }: ClusterOutline['members'][number]) => {
-      const { type } = await client.request<KvRange>(address, 'kv.range', { key: 'health' });
+      const { type } = await client.request(address, 'kv.range', { key: 'health' });
       return type === 'kv.ranged' ? address : Promise.reject(new Error(type));
     };
     const confirmed = Promise.any(members.map(confirm)).catch(() => undefined);

@@ -7,6 +7,7 @@ import { cpSync, existsSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { resetGroup } from '../../actors/control-plane/etcd/reset.ts';
 import { renameDurably, syncTree } from '../../engine/disk/durable-files.ts';
+import { storeFiles } from '../../engine/disk/store-files.ts';
 import { version } from '../../engine/process/version.ts';
 import { documentFile, HostFolder } from '../hosts/host-folder.ts';
 import { writeBelow } from '../live/data-error.ts';
@@ -75,7 +76,7 @@ function writeContent({ etcd, members, keys }: Backup, diskOf: HostFolder['disk'
     etcd,
     members.map(({ address }) => address),
   );
-  for (const { index } of members) diskOf(index).storeNow(files);
+  for (const { index } of members) storeFiles(diskOf(index), files);
   for (const [name, pem] of Object.entries(keys)) store.storeKey(name, pem);
 }
 

@@ -89,7 +89,8 @@ export class ServerFolder {
 
   /** Moves the store of a server that is down aside, so that it starts with an empty one. */
   discardStore(name: StoreName): void {
-    const [store, discarded] = [join(this.path, name), join(this.path, 'discarded')];
+    const store = join(this.path, name);
+    const discarded = join(this.path, 'discarded');
     if (existsSync(store))
       writeBelow(this.path, () => {
         rmSync(discarded, { recursive: true, force: true });

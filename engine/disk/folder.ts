@@ -150,16 +150,6 @@ export class DiskFolder {
     return new Map([...this.#files].map(([name, { records }]) => [name, records]));
   }
 
-  /** Stores files before a run has opened the folder; they are durable when this returns. @throws the system's error */
-  storeNow(files: ReadonlyMap<FileName, readonly unknown[]>): void {
-    const plan = this.plan(
-      [...files].map(([name, records]) => ({ name, records, length: records.length, exists: true })),
-    );
-    runOperationsNow(plan.steps);
-    this.settle(plan);
-    removeAllNow(plan.obsoletePaths);
-  }
-
   /** Returns what carries out the syncs of a run in this folder. */
   openSyncer(): FolderSyncer {
     return new FolderSyncer(this);

@@ -1,6 +1,5 @@
 /** The kubeconfig: it merges like kubectl's, is private to its owner, and works for a TLS handshake. */
 
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -76,7 +75,8 @@ test('a lock that a host has left behind is taken over, unless that host still r
   symlinkSync(`troupe-${process.pid}-`, `${path}.lock`);
   expect(() => writeKubeconfig(path, access)).toThrow('is locked');
   rmSync(`${path}.lock`);
-  symlinkSync(`troupe-${spawnSync('true').pid}-`, `${path}.lock`);
+  // No system has a process with this number.
+  symlinkSync(`troupe-${2 ** 30}-`, `${path}.lock`);
   writeKubeconfig(path, access);
   expect(readFileSync(path, 'utf8')).toContain(access.server);
 });

@@ -1,5 +1,6 @@
 /** Rewrites the short spellings of targets as objects, so that checks, runs and shrinking only know one form. */
 
+import { defaultClusterName } from '../../cluster/cluster-spec.ts';
 import type { ComponentTable } from '../../faults/component-table.ts';
 import { fieldsOfText } from '../../faults/fault-definition.ts';
 import { FaultError } from '../../faults/fault-error.ts';
@@ -18,7 +19,6 @@ import {
 } from '../format/target.ts';
 import { type TargetRole, targetRole } from '../schema/target.ts';
 import { visitStory } from '../schema/validator.ts';
-import { defaultClusterName } from '../story-cluster.ts';
 import type { StoryValidator } from './story-validator.ts';
 
 /** Returns the target that a text means. @throws FaultError */

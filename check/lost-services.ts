@@ -3,11 +3,11 @@
 import { fieldAt } from '../cluster/manifests/field-values.ts';
 import { fieldsOf, textsOf } from '../protocol/kubernetes/tables/fields.ts';
 import type { AppService } from '../story/application/application.ts';
+import { flowsOf, isOptional } from '../story/application/play/flows.ts';
 import { findWorkloads } from '../story/application/play/workloads.ts';
 import type { CheckInput } from './check-application.ts';
 import type { Obstacle } from './report/check-report.ts';
 import { findObject } from './report/object-changes.ts';
-import { flowsOf, isOptional } from './setup/flows.ts';
 import { idOf, needsOf } from './update/release.ts';
 
 type Side = Pick<CheckInput, 'manifests' | 'application'>;

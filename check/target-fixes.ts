@@ -3,13 +3,14 @@
 import { relative } from 'node:path';
 import { joinValues } from '../cluster/manifests/field-values.ts';
 import { listWords } from '../protocol/text/lists.ts';
+import type { Change } from '../story/application/remedies/changes.ts';
 import type { CheckedTarget } from './check-targets.ts';
 import { type FixPlan, planFixes } from './edit/fix-plan.ts';
 import { type CaptionedYaml, patchesOf } from './edit/patches.ts';
 import { quotePatch } from './edit/quoted-secrets.ts';
 import { formatBlock } from './edit/yaml-style.ts';
 import { failingFindings } from './report/base.ts';
-import type { Change, CheckFinding } from './report/check-report.ts';
+import type { CheckFinding } from './report/check-report.ts';
 import { changeKey, distinctChanges } from './report/object-changes.ts';
 import { renderedFolderOf } from './targets/target.ts';
 

@@ -5,12 +5,12 @@
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { type FieldPath, fieldAt } from '../../cluster/manifests/field-values.ts';
+import { zoneLabel } from '../../protocol/kubernetes/kinds/storage/csi-drivers.ts';
 import { fieldsOf, textsOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { KubernetesObject, NetworkPolicy, Service } from '../../protocol/objects.ts';
+import type { Flow } from '../../story/application/play/flows.ts';
 import { type DeployedWorkload, ownSelectorOf, targetPortOf } from '../../story/application/play/workloads.ts';
-import type { Flow } from '../setup/flows.ts';
-import { zoneLabel } from '../setup/played-objects.ts';
 import { isDescriptive, schemaPathOf } from './changed-fields.ts';
 import type { PlayedSide } from './played-side.ts';
 

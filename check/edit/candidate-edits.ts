@@ -4,7 +4,7 @@ import { dirname, relative } from 'node:path';
 import { type FieldPath, fieldAt, joinValues } from '../../cluster/manifests/field-values.ts';
 import { fieldsOf, objectsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { groupBy } from '../../protocol/multimap.ts';
-import type { Change } from '../report/check-report.ts';
+import type { Change } from '../../story/application/remedies/changes.ts';
 import type { RenderedSources } from '../targets/rendered-sources.ts';
 import { renderedFolderOf } from '../targets/target.ts';
 import type { TargetRead } from '../targets/target-choice.ts';

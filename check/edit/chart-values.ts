@@ -15,7 +15,8 @@ import { fieldsOf, objectsOf } from '../../protocol/kubernetes/tables/fields.ts'
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { withoutNullFields } from '../../story/application/learn/sources.ts';
-import type { Change, CheckFinding, CheckReport, FieldChange } from '../report/check-report.ts';
+import type { Change, FieldChange } from '../../story/application/remedies/changes.ts';
+import type { CheckFinding, CheckReport } from '../report/check-report.ts';
 import { changeKey, findObject } from '../report/object-changes.ts';
 import { wordsOf } from '../sources/environments.ts';
 import { PipelineGaps } from '../sources/pipeline-gaps.ts';

@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import { filesInMemory } from '../../cluster/files/files.ts';
 import { readManifestText } from '../../cluster/manifests/manifests.ts';
+import type { Change } from '../../story/application/remedies/changes.ts';
 import { changeOf, findingOf, reportOf } from '../output/testing/made-up-reports.ts';
-import type { Change } from '../report/check-report.ts';
 import { RenderedSources } from '../targets/rendered-sources.ts';
 import { planFixes } from './fix-plan.ts';
 import { overlayTexts } from './patches.ts';

@@ -4,7 +4,8 @@ import { pathOf } from '../../cluster/manifests/field-path.ts';
 import { joinValues, withField } from '../../cluster/manifests/field-values.ts';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import { listWords } from '../../protocol/text/lists.ts';
-import type { Change, CheckFinding, FieldChange } from '../report/check-report.ts';
+import type { Change, FieldChange } from '../../story/application/remedies/changes.ts';
+import type { CheckFinding } from '../report/check-report.ts';
 import type { CaptionedYaml } from './patches.ts';
 import { formatBlock, formatFlow } from './yaml-style.ts';
 

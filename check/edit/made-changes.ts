@@ -4,7 +4,7 @@ import { fieldAt, withField } from '../../cluster/manifests/field-values.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { JsonObject } from '../../protocol/json-object.ts';
 import { fieldsOf } from '../../protocol/kubernetes/tables/fields.ts';
-import type { Change, NewObject } from '../report/check-report.ts';
+import type { Change, NewObject } from '../../story/application/remedies/changes.ts';
 import { findObject } from '../report/object-changes.ts';
 
 const keyOf = ({ kind, metadata }: JsonObject) => `${kind} ${fieldsOf(metadata).name}`;

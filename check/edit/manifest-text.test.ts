@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import type { FieldPath } from '../../cluster/manifests/field-values.ts';
 import { readYaml } from '../../cluster/manifests/yaml-text.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import type { Change } from '../report/check-report.ts';
+import type { Change } from '../../story/application/remedies/changes.ts';
 import { editDocument } from './document-edit.ts';
 import { editManifestText } from './manifest-text.ts';
 

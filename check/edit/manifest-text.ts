@@ -5,7 +5,7 @@ import { splitJsonObjects } from '../../cluster/manifests/json-objects.ts';
 import { parseDocuments } from '../../cluster/manifests/yaml-parser.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { yamlOptions } from '../../protocol/yaml.ts';
-import type { Change } from '../report/check-report.ts';
+import type { Change } from '../../story/application/remedies/changes.ts';
 import { changedObject, findObject, newObjectBeside } from '../report/object-changes.ts';
 import { applySplices, editDocument, type Splice } from './document-edit.ts';
 import { formatBlock, formatInBrackets, lineStartOf, startOf, styleOf, type YamlStyle } from './yaml-style.ts';

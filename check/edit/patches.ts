@@ -7,7 +7,7 @@ import { deepEqual } from '../../protocol/deep-equal.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import type { ManifestName } from '../../story/application/application.ts';
-import type { Change, FieldChange } from '../report/check-report.ts';
+import type { Change, FieldChange } from '../../story/application/remedies/changes.ts';
 import { findObject, newObjectBeside } from '../report/object-changes.ts';
 import type { RenderedSources } from '../targets/rendered-sources.ts';
 import { renderedFolderOf } from '../targets/target.ts';

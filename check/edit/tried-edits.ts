@@ -1,7 +1,8 @@
 /** Tries a fix as it will be printed: edits a copy of the files, and renders each environment that they are a part of. */
 
 import { getOrCreate } from '../../protocol/memoize.ts';
-import type { Change, CheckFinding, CheckReport } from '../report/check-report.ts';
+import type { Change } from '../../story/application/remedies/changes.ts';
+import type { CheckFinding, CheckReport } from '../report/check-report.ts';
 import { changeKey } from '../report/object-changes.ts';
 import { withChanges } from '../setup/test-bed.ts';
 import { isUnchanged } from '../targets/changed-targets.ts';

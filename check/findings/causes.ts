@@ -6,17 +6,17 @@ import type { Cause } from '../../protocol/reasons/cause.ts';
 import { detailed, presentCauses } from '../../protocol/reasons/cause-words.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import type { ServiceCall } from '../../story/application/application.ts';
+import { disksOf } from '../../story/application/play/disks.ts';
+import { type Flow, isOptional } from '../../story/application/play/flows.ts';
 import { lacksReadiness } from '../../story/application/play/guesses.ts';
+import { balancerLagMs } from '../../story/application/play/pod-balancers.ts';
 import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
-import { keepsData } from '../fixes/choices.ts';
-import { neededWaitOf, remedies } from '../fixes/remedies.ts';
+import { findPin, keepsData } from '../../story/application/remedies/choices.ts';
+import { remedies } from '../../story/application/remedies/remedies.ts';
+import { neededWaitOf } from '../../story/application/remedies/shutdown.ts';
 import { isDeath } from '../report/dead-nodes.ts';
 import type { Loss } from '../scenarios/losses.ts';
 import type { PlayedScenario } from '../scenarios/scenario-player.ts';
-import { disksOf } from '../setup/disks.ts';
-import { type Flow, isOptional } from '../setup/flows.ts';
-import { findPin } from '../setup/played-objects.ts';
-import { balancerLagMs } from '../setup/pod-balancers.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import { isCache } from './static-findings.ts';
 
@@ -129,7 +129,7 @@ const waitInHook = ({ workload, bed }: Weakness) =>
 /** Says why pods do not take over from each other without a gap. */
 function whyUnclean({ scenario, workload, harsh, bed }: Weakness): Cause[] {
   const { strategy } = (workload.manifest.object as Deployment).spec;
-  const patient = { workload, checked: bed.checked, troubles: new Set([scenario]) };
+  const patient = { workload, deployed: bed.checked, troubles: new Set([scenario]) };
   const stopsFirst: Cause =
     strategy?.type === 'Recreate'
       ? presentCauses.oneAtATime('Its strategy Recreate')

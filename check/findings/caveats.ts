@@ -5,10 +5,10 @@ import type { AssumptionName } from '../../protocol/assumptions.ts';
 import type { Service } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import type { Application } from '../../story/application/application.ts';
+import { balancerLagMs } from '../../story/application/play/pod-balancers.ts';
 import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
 import type { ScenarioResult } from '../report/check-report.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
-import { balancerLagMs } from '../setup/pod-balancers.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 
 const listSome = (names: readonly string[]) => listWords(names, 3);

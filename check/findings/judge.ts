@@ -3,6 +3,8 @@
 import { groupBy } from '../../protocol/multimap.ts';
 import type { Application, Guesses } from '../../story/application/application.ts';
 import { isSideTool, wordsOf } from '../../story/application/learn/vocabulary.ts';
+import { contestedDisksOf } from '../../story/application/play/disks.ts';
+import { chainOf, type Flow, findUnsureCall, isAssumed } from '../../story/application/play/flows.ts';
 import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
 import type { PodSummary } from '../../story/outcome.ts';
 import { listChanges } from '../edit/fix-text.ts';
@@ -22,8 +24,6 @@ import type {
 import { explainWithOthers } from '../report/new-mistakes.ts';
 import { isSignificant, type Loss } from '../scenarios/losses.ts';
 import { keyOf, type Losses, type PlayedScenario, playedScenarios, scenarios } from '../scenarios/scenario-player.ts';
-import { contestedDisksOf } from '../setup/disks.ts';
-import { chainOf, type Flow, findUnsureCall, isAssumed } from '../setup/flows.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import type { Weakness } from './causes.ts';
 import { describeFix, describeWeakness } from './sentences.ts';

@@ -4,7 +4,7 @@ import { groupBy } from '../../protocol/multimap.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { lacksReadiness, startMsOf } from '../../story/application/play/guesses.ts';
 import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
-import { waitOf } from '../fixes/remedies.ts';
+import { waitOf } from '../../story/application/remedies/shutdown.ts';
 import { isSignificant } from '../scenarios/losses.ts';
 import { keyOf, type Losses } from '../scenarios/scenario-player.ts';
 import type { TestBed } from '../setup/test-bed.ts';

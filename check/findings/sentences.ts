@@ -1,16 +1,17 @@
 /** Says what a weak point costs, what is open about it, and what its fix has done. */
 
+import { disksOf, isSurelyAttached } from '../../story/application/play/disks.ts';
+import { isOptional } from '../../story/application/play/flows.ts';
 import { lacksReadiness, launchMsOf, startMsOf } from '../../story/application/play/guesses.ts';
-import { askAboutOnePod, askAboutRecreate, type ChoiceQuestion, keepsData } from '../fixes/choices.ts';
+import { balancerLagMs } from '../../story/application/play/pod-balancers.ts';
+import { keepsData } from '../../story/application/remedies/choices.ts';
+import { requestedPortOf } from '../../story/application/remedies/probes.ts';
+import { askAboutOnePod, askAboutRecreate, type ChoiceQuestion } from '../fixes/choice-questions.ts';
 import type { VerifiedFix } from '../fixes/fix-search.ts';
-import { requestedPortOf } from '../fixes/remedies.ts';
 import type { RankedFinding } from '../report/certainty.ts';
 import type { Fix } from '../report/check-report.ts';
 import { isDeath } from '../report/dead-nodes.ts';
 import { slowerByMs } from '../scenarios/known-figures.ts';
-import { disksOf, isSurelyAttached } from '../setup/disks.ts';
-import { isOptional } from '../setup/flows.ts';
-import { balancerLagMs } from '../setup/pod-balancers.ts';
 import { causeOf, type Weakness } from './causes.ts';
 
 type Sentences = Pick<

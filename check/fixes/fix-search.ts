@@ -4,8 +4,13 @@
  */
 
 import { type Guesses, guessNames } from '../../story/application/application.ts';
+import { contestedDisksOf, disksOf, rivalsFor } from '../../story/application/play/disks.ts';
+import { chainOf } from '../../story/application/play/flows.ts';
 import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
-import type { Change } from '../report/check-report.ts';
+import type { Change } from '../../story/application/remedies/changes.ts';
+import { hasOwnDisk } from '../../story/application/remedies/choices.ts';
+import { helps, type RemedyName, remedies, remedyNames } from '../../story/application/remedies/remedies.ts';
+import { stopFirst } from '../../story/application/remedies/rollouts.ts';
 import { isWhollyOn } from '../scenarios/dead-machines.ts';
 import { isSignificant, type Loss } from '../scenarios/losses.ts';
 import { podsOf } from '../scenarios/scenario.ts';
@@ -16,11 +21,7 @@ import {
   playedScenarios,
   type ScenarioPlayer,
 } from '../scenarios/scenario-player.ts';
-import { contestedDisksOf, disksOf, rivalsFor } from '../setup/disks.ts';
-import { chainOf } from '../setup/flows.ts';
 import { type CheckedApplication, TestBed } from '../setup/test-bed.ts';
-import { hasOwnDisk } from './choices.ts';
-import { helps, type RemedyName, remedies, remedyNames, stopFirst } from './remedies.ts';
 
 /** The changes that remove a workload's losses. */
 export interface VerifiedFix {
@@ -145,7 +146,7 @@ export class FixSearch {
     const options = new Map(
       remedyNames
         .filter((name) => [...troubles].some((scenario) => helps(name, scenario)))
-        .map((name) => [name, remedies[name].changesFor({ workload, checked: this.#checked, troubles })] as const)
+        .map((name) => [name, remedies[name].changesFor({ workload, deployed: this.#checked, troubles })] as const)
         .filter(([, changes]) => changes.length > 0),
     );
     const names = [...options.keys()];

@@ -1,12 +1,12 @@
 /** No fix is offered that a repair's guess has shaped. */
 
 import { expect, test } from 'vitest';
+import { remedies } from '../../story/application/remedies/remedies.ts';
 import { judge } from '../findings/judge.ts';
 import { TestBed } from '../setup/test-bed.ts';
 import { repairApplication } from '../start/repaired-application.ts';
 import { lossesOf } from '../testing/made-up-losses.ts';
 import { ingressTo, learntShopOf, type ShopPart } from '../testing/small-shop.ts';
-import { remedies } from './remedies.ts';
 
 /** Returns the finding on a rollout that a readiness probe has cured. */
 function rolloutWith({ set, ...part }: Partial<ShopPart>) {
@@ -16,7 +16,11 @@ function rolloutWith({ set, ...part }: Partial<ShopPart>) {
   );
   const { written, seen, checked } = repairApplication(shop);
   const bed = new TestBed(checked, 'harsh');
-  const changes = remedies.readiness.changesFor({ workload: bed.workloads[0]!, checked, troubles: new Set() });
+  const changes = remedies.readiness.changesFor({
+    workload: bed.workloads[0]!,
+    deployed: checked,
+    troubles: new Set(),
+  });
   const cured = new Set(['rollout'] as const);
   const fixes = new Map([
     ['tickets', { cured, changes, forRollout: changes, isReplicaUseless: false, hasStray: false }],

@@ -1,10 +1,10 @@
 /** Finds the remedies that rest on a guess: those that would be different without the repairs of the mistakes. */
 
 import { type DeployedWorkload, findWorkloads } from '../../story/application/play/workloads.ts';
-import type { Change } from '../report/check-report.ts';
+import type { Change } from '../../story/application/remedies/changes.ts';
+import { remedies } from '../../story/application/remedies/remedies.ts';
 import { changeKey } from '../report/object-changes.ts';
 import type { CheckedApplication } from '../setup/test-bed.ts';
-import { remedies, remedyNames } from './remedies.ts';
 
 /** Returns the titles of the changes that must not be offered for a workload of the repaired application. */
 export function findGuessedChanges(
@@ -22,5 +22,6 @@ export function findGuessedChanges(
 }
 
 function possibleChanges(workload: DeployedWorkload, checked: CheckedApplication): Change[] {
-  return remedyNames.flatMap((name) => remedies[name].changesFor({ workload, checked, troubles: new Set() }));
+  const patient = { workload, deployed: checked, troubles: new Set<never>() };
+  return Object.values(remedies).flatMap(({ helps, changesFor }) => (helps ? changesFor(patient) : []));
 }

@@ -1,15 +1,15 @@
 /** Tests that remedies fit the manifests, and undo no choice of the team. */
 
 import { expect, test } from 'vitest';
+import { type RemedyName, remedies } from '../../story/application/remedies/remedies.ts';
 import { bedOf } from '../testing/made-up-losses.ts';
 import { claimOf, ingressTo, learntShopOf, objectOf, type ShopPart, withDisk } from '../testing/small-shop.ts';
-import { type RemedyName, remedies } from './remedies.ts';
 
 /** Returns the changes of a remedy for the first part, by the ends of their paths. */
 function changesOf(remedy: RemedyName, parts: ShopPart[], more: object[] = []) {
   const { checked, workloads } = bedOf(learntShopOf(parts, more));
   const [changes = []] = workloads.map((workload) =>
-    remedies[remedy].changesFor({ workload, checked, troubles: new Set() }),
+    remedies[remedy].changesFor({ workload, deployed: checked, troubles: new Set() }),
   );
   return Object.fromEntries(
     changes.map((one) => [

@@ -1,8 +1,8 @@
 /** Tests which mistakes the manifests show, and that what the files merely lack is none. */
 
 import { expect, test } from 'vitest';
+import { flowsOf } from '../../story/application/play/flows.ts';
 import { findWorkloads } from '../../story/application/play/workloads.ts';
-import { flowsOf } from '../setup/flows.ts';
 import { claimOf, ingressTo, learntShopOf, objectOf, type ShopPart, withDisk } from '../testing/small-shop.ts';
 import { findMistakes } from './find-mistakes.ts';
 

@@ -3,8 +3,8 @@
 import { formatSelector, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { PodDisruptionBudget } from '../../protocol/objects.ts';
 import { ownSelectorOf } from '../../story/application/play/workloads.ts';
-import { correctBudget } from '../fixes/budget-remedy.ts';
-import { findStrayBudget } from '../fixes/stray-budgets.ts';
+import { correctBudget } from '../../story/application/remedies/budgets.ts';
+import { findStrayBudget } from '../../story/application/remedies/stray-budgets.ts';
 import type { MistakeFinder, WiringMistake, WrittenApplication } from './mistake.ts';
 import { findContestedDisk, findMissingKeys, findUnnamedProbePort } from './pods.ts';
 import { findClosedEntry, findStraySelector, findWrongTargetPort } from './requests.ts';

@@ -2,10 +2,11 @@
 
 import type { FilePosition, Manifest } from '../../cluster/manifests/manifests.ts';
 import type { Application } from '../../story/application/application.ts';
+import type { Flow } from '../../story/application/play/flows.ts';
 import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
+import type { Change } from '../../story/application/remedies/changes.ts';
 import type { RankedFinding } from '../report/certainty.ts';
-import type { Change, MistakeIdentity } from '../report/check-report.ts';
-import type { Flow } from '../setup/flows.ts';
+import type { MistakeIdentity } from '../report/check-report.ts';
 import type { ReleaseParts } from '../sources/read-application.ts';
 
 /** A mistake, as a finding of a workload. */

@@ -3,10 +3,10 @@
 import { type FieldPath, fieldAt } from '../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import { contestedDisksOf, isSurelyAttached, rivalsFor } from '../../story/application/play/disks.ts';
 import { objectNameOf } from '../../story/application/play/workloads.ts';
-import { fieldOf, setInWorkload } from '../fixes/changes.ts';
-import { adviceOnSharing } from '../fixes/choices.ts';
-import { contestedDisksOf, isSurelyAttached, rivalsFor } from '../setup/disks.ts';
+import { fieldOf, setInWorkload } from '../../story/application/remedies/changes.ts';
+import { adviceOnSharing } from '../fixes/choice-questions.ts';
 import { servedPortOf } from '../setup/played-objects.ts';
 import type { MistakeFinder } from './mistake.ts';
 

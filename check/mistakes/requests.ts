@@ -12,8 +12,8 @@ import {
   targetPortOf,
   targetPortsOf,
 } from '../../story/application/play/workloads.ts';
-import { setField, setInContainer } from '../fixes/changes.ts';
-import type { Change } from '../report/check-report.ts';
+import type { Change } from '../../story/application/remedies/changes.ts';
+import { setField, setInContainer } from '../../story/application/remedies/changes.ts';
 import { admitsController, type PolicyPeer, resemblesController } from './ingress-peers.ts';
 import { formatLabels, type MistakeFinder, type WrittenApplication } from './mistake.ts';
 

@@ -1,8 +1,8 @@
 /** Tests which routes surely cannot work, which may, and which do. */
 
 import { expect, test } from 'vitest';
+import { flowsOf } from '../../story/application/play/flows.ts';
 import { findWorkloads } from '../../story/application/play/workloads.ts';
-import { flowsOf } from '../setup/flows.ts';
 import { ingressTo, learntShopOf, objectOf } from '../testing/small-shop.ts';
 import { findMistakes } from './find-mistakes.ts';
 

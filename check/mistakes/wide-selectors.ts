@@ -8,8 +8,8 @@ import type { Pod, PodDisruptionBudget, Service } from '../../protocol/objects.t
 import { listWords } from '../../protocol/text/lists.ts';
 import type { Application } from '../../story/application/application.ts';
 import { type DeployedWorkload, targetPortOf } from '../../story/application/play/workloads.ts';
+import { setField, setInWorkload } from '../../story/application/remedies/changes.ts';
 import { templateOf } from '../../story/import/templates.ts';
-import { setField, setInWorkload } from '../fixes/changes.ts';
 import { formatLabels, type MistakeFinder, type WiringMistake, type WrittenApplication } from './mistake.ts';
 
 /** What follows the name of a workload in those of its variants. */

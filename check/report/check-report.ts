@@ -1,10 +1,10 @@
 /** The result of `troupe check` as plain data. All its outputs are made from this, and `--json` prints it. */
 
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
-import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { Cause, CauseChain } from '../../protocol/reasons/cause.ts';
 import type { ComparedLine } from '../../protocol/text/line-diff.ts';
 import type { Application, Guesses, ManifestName } from '../../story/application/application.ts';
+import type { Change } from '../../story/application/remedies/changes.ts';
 
 /** What can happen to a workload, the most frequent first. `start`, `data` and `budget` are seen without a fault. */
 export const scenarioNames = [
@@ -283,37 +283,4 @@ export interface Fix {
   readonly deadNodeLoss?: number;
   /** Set if requests in flight still fail unless the server finishes them at SIGTERM. */
   readonly needsGracefulShutdown?: true;
-}
-
-/** A change of the manifests. */
-export type Change = FieldChange | NewObject;
-
-interface ChangePlace {
-  /** Set if no edit of the files was found that makes it. */
-  readonly isAdvice?: true;
-  /** In a chart: the values that were seen to make this change, and where they belong. */
-  readonly values?: { readonly set: object; readonly position: FilePosition };
-}
-
-/** Sets a field of an object, and creates the maps on the way to it. `null` removes it. */
-export interface FieldChange extends ChangePlace {
-  readonly type: 'set';
-  /** `a readiness probe` */
-  readonly title: string;
-  readonly object: ManifestName;
-  /** Such as `['spec', 'template', 'spec', 'containers', 0, 'readinessProbe']`. */
-  readonly path: readonly (string | number)[];
-  readonly value: unknown;
-  /** Of the field, or of the innermost one on the way to it. */
-  readonly position: FilePosition;
-}
-
-/** Adds an object beside another one. */
-export interface NewObject extends ChangePlace {
-  readonly type: 'add';
-  readonly title: string;
-  /** The object that it belongs to, and where that is. */
-  readonly object: ManifestName;
-  readonly position: FilePosition;
-  readonly value: KubernetesObject;
 }

@@ -3,7 +3,7 @@
 import { fieldAt, withField } from '../../cluster/manifests/field-values.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { ManifestName } from '../../story/application/application.ts';
-import type { Change, FieldChange, NewObject } from './check-report.ts';
+import type { Change, FieldChange, NewObject } from '../../story/application/remedies/changes.ts';
 
 /** Returns changes without repetitions: several findings may share one. */
 export function distinctChanges(changes: readonly Change[]): Change[] {

@@ -4,12 +4,12 @@
  */
 
 import type { ClientSettings } from '../../protocol/client-settings.ts';
+import type { Flow } from '../../story/application/play/flows.ts';
 import { addressOf } from '../../story/application/play/programs.ts';
 import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
+import type { Change } from '../../story/application/remedies/changes.ts';
 import type { Step } from '../../story/format/step.ts';
 import { formatMs } from '../../story/value-formats.ts';
-import type { Change } from '../report/check-report.ts';
-import type { Flow } from '../setup/flows.ts';
 import { type CheckedApplication, TestBed, visitorTimeoutMs } from '../setup/test-bed.ts';
 import { releaseOf } from './planned-changes.ts';
 import { flowsTo, referenceTo, replacementMs, runOf, type ScenarioRun } from './scenario.ts';

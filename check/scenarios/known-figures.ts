@@ -1,10 +1,9 @@
 /** The scenarios that need figures from the team or its telemetry: a slow dependency, and twice the load. */
 
-import type { Application } from '../../story/application/application.ts';
-import { type DeployedWorkload, objectNameOf } from '../../story/application/play/workloads.ts';
+import { type Flow, isOptional } from '../../story/application/play/flows.ts';
+import { busyRateOf, objectNameOf } from '../../story/application/play/workloads.ts';
 import type { Step } from '../../story/format/step.ts';
 import { formatMs } from '../../story/value-formats.ts';
-import { type Flow, isOptional } from '../setup/flows.ts';
 import { TestBed } from '../setup/test-bed.ts';
 import { runOf, type Scenario, usualRate } from './scenario.ts';
 
@@ -33,22 +32,6 @@ export const slow: Scenario = (bed, workloads) =>
         return runOf(bed, `${workload.name} is slow`, { subjects: [workload], flows: [flow], rate: usualRate, story });
       }),
   );
-
-/** Returns the requests per second that each pod set of a workload gets at busy times; undefined if unknown. */
-export function busyRateOf(
-  { name }: Pick<DeployedWorkload, 'name'>,
-  { entries, calls, services }: Application,
-): number | undefined {
-  const rates = services
-    .filter(({ workloads }) => workloads.includes(name))
-    .flatMap((service) =>
-      [
-        ...entries.filter((one) => one.service === service.name),
-        ...calls.filter(({ to }) => to === service.name),
-      ].flatMap(({ rate }) => (rate === undefined ? [] : [rate / service.workloads.length])),
-    );
-  return rates.length === 0 ? undefined : rates.reduce((sum, rate) => sum + rate);
-}
 
 /** The most requests per second in a run. Beyond that, fewer and larger requests stand in. */
 const rateMax = 40;

@@ -1,11 +1,11 @@
 /** Reads what a run has cost each of its workloads. Where several fail at once, a failure belongs to the first on its way. */
 
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
+import { chainOf, type Flow } from '../../story/application/play/flows.ts';
 import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
 import type { PodSummary } from '../../story/outcome.ts';
 import type { ScenarioName } from '../report/check-report.ts';
 import { isDeath, noticedMs } from '../report/dead-nodes.ts';
-import { chainOf, type Flow } from '../setup/flows.ts';
 import { deathMs, watchedMs } from './dead-machines.ts';
 import { podsBehind, podsOf, readyEarlyMs, type ScenarioRun } from './scenario.ts';
 

@@ -3,10 +3,10 @@
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { Deployment, StatefulSet } from '../../protocol/objects.ts';
 import { listNames } from '../../protocol/text/lists.ts';
+import { disksOf } from '../../story/application/play/disks.ts';
 import { type DeployedWorkload, objectNameOf, ownSelectorOf } from '../../story/application/play/workloads.ts';
 import type { Step } from '../../story/format/step.ts';
 import { formatMs } from '../../story/value-formats.ts';
-import { disksOf } from '../setup/disks.ts';
 import { nodeNames } from '../setup/nodes.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import {

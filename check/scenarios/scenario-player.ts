@@ -2,11 +2,11 @@
 
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { TrialJob } from '../../lab/runs/trial/trial-job.ts';
+import type { Flow } from '../../story/application/play/flows.ts';
 import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
 import type { PodSummary } from '../../story/outcome.ts';
 import { formatMs } from '../../story/value-formats.ts';
 import type { ScenarioName } from '../report/check-report.ts';
-import type { Flow } from '../setup/flows.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import { node, zone } from './dead-machines.ts';
 import { load, slow } from './known-figures.ts';

@@ -1,13 +1,13 @@
 /** What scenarios have in common: their runs, the first steps of those, and which workloads can share a run. */
 
 import type { Deployment } from '../../protocol/objects.ts';
+import { chainOf, type Flow } from '../../story/application/play/flows.ts';
 import { lacksReadiness, launchMsOf, startMsOf } from '../../story/application/play/guesses.ts';
+import { balancerLagMs } from '../../story/application/play/pod-balancers.ts';
 import { type DeployedWorkload, objectNameOf } from '../../story/application/play/workloads.ts';
 import type { Step } from '../../story/format/step.ts';
 import type { PodSummary } from '../../story/outcome.ts';
 import { formatMs } from '../../story/value-formats.ts';
-import { chainOf, type Flow } from '../setup/flows.ts';
-import { balancerLagMs } from '../setup/pod-balancers.ts';
 import type { Plot, TestBed } from '../setup/test-bed.ts';
 
 /** Plans the runs in which something happens to each of some workloads. `pods` are those of the ready cluster. */

@@ -12,6 +12,7 @@ import { withField } from '../../cluster/manifests/field-values.ts';
 import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import { istioRoleOf } from '../../protocol/istio.ts';
+import { zoneLabel } from '../../protocol/kubernetes/kinds/storage/csi-drivers.ts';
 import { hostnameLabel } from '../../protocol/node-config.ts';
 import type {
   Container,
@@ -21,12 +22,11 @@ import type {
   Probe,
   StatefulSet,
 } from '../../protocol/objects.ts';
+import { isShared, rivalsFor } from '../../story/application/play/disks.ts';
 import { isTrivial } from '../../story/application/play/guesses.ts';
 import { referenceTest } from '../../story/application/play/references.ts';
 import { type DeployedWorkload, objectNameOf, targetPortsOf } from '../../story/application/play/workloads.ts';
-import { isShared, rivalsFor } from './disks.ts';
-
-export const zoneLabel = 'topology.kubernetes.io/zone';
+import { findPin } from '../../story/application/remedies/choices.ts';
 
 /** The kinds that are applied as they are, in this order. Autoscalers come only with more load. */
 const plainKinds = [
@@ -173,19 +173,6 @@ function playedPod(workload: DeployedWorkload, zone: string): PodSpec {
 
 /** The label of the one node that stands for all that pods are tied to. */
 export const firstNodeLabel = 'troupe/first-node';
-
-/** Returns the label by which a workload's pods are tied to one node or one zone. */
-export function findPin({ pod }: DeployedWorkload): typeof hostnameLabel | typeof zoneLabel | undefined {
-  const { nodeName, nodeSelector = {}, affinity } = pod.spec;
-  const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
-  const isTied = (label: string) =>
-    label in nodeSelector ||
-    (terms.length === 1 &&
-      terms[0]?.matchExpressions?.some(
-        ({ key, operator, values }) => key === label && operator === 'In' && values?.length === 1,
-      ));
-  return nodeName !== undefined || isTied(hostnameLabel) ? hostnameLabel : isTied(zoneLabel) ? zoneLabel : undefined;
-}
 
 const probeNames = ['startupProbe', 'readinessProbe', 'livenessProbe'] as const;
 

@@ -9,7 +9,9 @@ import type { ContainerProgram, ProgramDependency } from '../../protocol/contain
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { Service } from '../../protocol/objects.ts';
 import type { Application, Guesses } from '../../story/application/application.ts';
+import { type Flow, isOptional } from '../../story/application/play/flows.ts';
 import { launchMsOf } from '../../story/application/play/guesses.ts';
+import { balancerAddressOf, balancerServiceOf } from '../../story/application/play/pod-balancers.ts';
 import { addressOf, dependencyOf, programOf, withProgram } from '../../story/application/play/programs.ts';
 import {
   type DeployedWorkload,
@@ -17,15 +19,14 @@ import {
   keyOfObject,
   objectNameOf,
 } from '../../story/application/play/workloads.ts';
+import type { Change } from '../../story/application/remedies/changes.ts';
 import type { Step } from '../../story/format/step.ts';
 import type { Story, TrafficPlan } from '../../story/format/story.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
-import type { Change, CheckCluster } from '../report/check-report.ts';
+import type { CheckCluster } from '../report/check-report.ts';
 import { withoutBystanders } from './bystanders.ts';
-import { type Flow, isOptional } from './flows.ts';
 import { zoneOf } from './nodes.ts';
 import { besides, plainProgramOf, playedWorkload, supportingObjects } from './played-objects.ts';
-import { balancerAddressOf, balancerServiceOf } from './pod-balancers.ts';
 
 /** What all test beds of a check have in common. */
 export interface CheckedApplication {

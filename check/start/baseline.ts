@@ -3,6 +3,7 @@
 import type { FlowResult, Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { Service } from '../../protocol/objects.ts';
 import type { Guesses } from '../../story/application/application.ts';
+import { chainOf, type Flow } from '../../story/application/play/flows.ts';
 import { allowedStartMs, startMsOf } from '../../story/application/play/guesses.ts';
 import { mayListen } from '../../story/application/play/programs.ts';
 import { type DeployedWorkload, targetPortOf } from '../../story/application/play/workloads.ts';
@@ -10,7 +11,6 @@ import { formatMs } from '../../story/value-formats.ts';
 import type { Obstacle } from '../report/check-report.ts';
 import { podsOf, referenceTo } from '../scenarios/scenario.ts';
 import { BrokenRun, hasOnlyTimedOut, type ScenarioPlayer } from '../scenarios/scenario-player.ts';
-import { chainOf, type Flow } from '../setup/flows.ts';
 import { type CheckedApplication, type Plot, TestBed } from '../setup/test-bed.ts';
 
 /** Why a workload, or a Service with it, does not work while nothing happens. */

@@ -1,10 +1,10 @@
 /** Makes of a team's application the one that is simulated: with its mistakes repaired, and on nodes that fit it. */
 
 import type { AppWorkload } from '../../story/application/application.ts';
+import { flowsOf } from '../../story/application/play/flows.ts';
 import { findWorkloads } from '../../story/application/play/workloads.ts';
 import { findMistakes } from '../mistakes/find-mistakes.ts';
 import { withoutStrangers } from '../mistakes/wide-selectors.ts';
-import { flowsOf } from '../setup/flows.ts';
 import { clusterFor, nodeGroupsFor } from '../setup/nodes.ts';
 import { withChanges } from '../setup/test-bed.ts';
 import type { CheckInput } from './check-input.ts';

@@ -1,9 +1,16 @@
 /** Leaves out the parts of an application that do not work while nothing happens. */
 
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
+import {
+  chainOf,
+  type Flow,
+  isAssumed,
+  isNeeded,
+  isOptional,
+  withoutTwins,
+} from '../../story/application/play/flows.ts';
 import type { WiringMistake, WrittenApplication } from '../mistakes/mistake.ts';
 import type { ScenarioPlayer } from '../scenarios/scenario-player.ts';
-import { chainOf, type Flow, isAssumed, isNeeded, isOptional, withoutTwins } from '../setup/flows.ts';
 import { type CheckedApplication, TestBed } from '../setup/test-bed.ts';
 import { type Failure, findFailingFlows, start } from './baseline.ts';
 

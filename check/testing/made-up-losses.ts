@@ -1,9 +1,9 @@
 /** Test beds and losses for tests that play nothing. */
 
+import { flowsOf } from '../../story/application/play/flows.ts';
 import type { Loss } from '../scenarios/losses.ts';
 import type { ScenarioRun } from '../scenarios/scenario.ts';
 import type { Losses } from '../scenarios/scenario-player.ts';
-import { flowsOf } from '../setup/flows.ts';
 import { type CheckedApplication, TestBed } from '../setup/test-bed.ts';
 
 /** Returns the harsh test bed of an application. */

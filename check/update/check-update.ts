@@ -3,11 +3,11 @@
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import type { Guesses } from '../../story/application/application.ts';
+import type { Flow } from '../../story/application/play/flows.ts';
 import type { WiringMistake } from '../mistakes/mistake.ts';
 import { stoppedPartsOf } from '../report/base.ts';
 import type { CheckReport, DeployOutcome } from '../report/check-report.ts';
 import { ScenarioPlayer } from '../scenarios/scenario-player.ts';
-import type { Flow } from '../setup/flows.ts';
 import type { CheckInput } from '../start/check-input.ts';
 import { repairApplication } from '../start/repaired-application.ts';
 import { findWorkingPart } from '../start/working-part.ts';

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { ServiceCall } from '../../story/application/application.ts';
-import { flowsOf } from '../setup/flows.ts';
+import { flowsOf } from '../../story/application/play/flows.ts';
 import type { CheckedApplication } from '../setup/test-bed.ts';
 import { callingApi, checkedOf, type Edits, narrowerService, renamed, workload } from './testing/small-releases.ts';
 import { transitionOf } from './transition.ts';

@@ -4,10 +4,10 @@ import { withField } from '../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import type { Service } from '../../protocol/objects.ts';
 import type { Application } from '../../story/application/application.ts';
+import { type Flow, isNeeded, isOptional } from '../../story/application/play/flows.ts';
 import { findWorkloads } from '../../story/application/play/workloads.ts';
 import { formerNamesOf } from '../report/base.ts';
 import { findObject } from '../report/object-changes.ts';
-import { type Flow, isNeeded, isOptional } from '../setup/flows.ts';
 import { nodeGroupsFor } from '../setup/nodes.ts';
 import type { CheckedApplication } from '../setup/test-bed.ts';
 

@@ -3,11 +3,11 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
+import type { Flow } from '../../story/application/play/flows.ts';
 import { formatMs } from '../../story/value-formats.ts';
 import { readyEarlyMs } from '../scenarios/scenario.ts';
 import { BrokenRun } from '../scenarios/scenario-player.ts';
 import type { Deployer } from '../setup/deployer.ts';
-import type { Flow } from '../setup/flows.ts';
 import { actionsOf, breaksOff, type Ending, losing, timeoutAt, trialOf } from './testing/made-up-trials.ts';
 import {
   argo,

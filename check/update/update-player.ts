@@ -3,13 +3,13 @@
 import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { Guesses } from '../../story/application/application.ts';
+import type { Flow } from '../../story/application/play/flows.ts';
 import { programOf } from '../../story/application/play/programs.ts';
 import { findWorkloads } from '../../story/application/play/workloads.ts';
 import type { Step } from '../../story/format/step.ts';
 import { formatMs } from '../../story/value-formats.ts';
 import { readyEarlyMs, routeLag, usualRate, warmUpMs } from '../scenarios/scenario.ts';
 import { BrokenRun, hasOnlyTimedOut, type ScenarioPlayer } from '../scenarios/scenario-player.ts';
-import type { Flow } from '../setup/flows.ts';
 import { type Plot, TestBed, visitorTimeoutMs } from '../setup/test-bed.ts';
 import {
   type DeployerWait,

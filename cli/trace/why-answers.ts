@@ -13,7 +13,7 @@ import { describePlan } from '../../replay/why/cure/trial-words.ts';
 import type { FailedRequests } from '../../replay/why/failed-requests.ts';
 import { explainCluster } from '../../replay/why/object-answers.ts';
 import { trySettings } from '../../replay/why/settings/setting-trials.ts';
-import { describeSetting, type SettingsAnswer, settingsAnswerOf } from '../../replay/why/settings/setting-words.ts';
+import { describeChanges, type SettingsAnswer, settingsAnswerOf } from '../../replay/why/settings/setting-words.ts';
 import { symptomsOfStory } from '../../replay/why/symptoms/story-symptoms.ts';
 import { type Symptom, untestedAnswerOf } from '../../replay/why/symptoms/symptom.ts';
 import { printLine, printProgress } from '../shared/terminal.ts';
@@ -121,8 +121,7 @@ function settingsOf(
 ): SettingsAnswer {
   const trials = trySettings(reruns, symptom, answer, {
     isUnlimited: prove === true,
-    onTrial: (candidate, number, total) =>
-      printProgress(`Setting ${number} of ${total}: ${describeSetting(candidate)}`),
+    onTrial: (changes, number) => printProgress(`Setting ${number}: ${describeChanges(changes)}`),
   });
   printProgress('');
   return settingsAnswerOf(symptom, trials, reruns.script.folder);

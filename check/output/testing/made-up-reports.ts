@@ -1,7 +1,8 @@
 /** Reports of checks for tests, without playing anything. */
 
 import type { AppWorkload } from '../../../story/application/application.ts';
-import type { Change, CheckFinding, CheckReport, ScenarioName } from '../../report/check-report.ts';
+import type { Change } from '../../../story/application/remedies/changes.ts';
+import type { CheckFinding, CheckReport, ScenarioName } from '../../report/check-report.ts';
 
 const objectOf = (name: string) => ({ kind: 'Deployment', namespace: 'default', name });
 

@@ -86,9 +86,9 @@ export class InputReruns implements Reruns {
     return { entries, atMs: Math.min(omission?.atMs ?? Infinity, Math.floor(firstUs / 1000)) };
   }
 
-  readonly #start: StartRerun = (entries) => {
+  readonly #start = (entries: RepeatedRun['entries'], snapshotCount = 0): ReturnType<StartRerun> => {
     const { header } = this.#run;
-    const reader = new RerunReader(new RunFacts(undefined, header.epochMs));
+    const reader = new RerunReader(new RunFacts(undefined, header.epochMs), snapshotCount);
     return { rerun: new Rerun({ header, entries }, { recorder: reader.recorder }), reader };
   };
 
@@ -97,7 +97,7 @@ export class InputReruns implements Reruns {
     const others = this.candidates.filter(({ flow }) => flow === undefined);
     const { atMs } = this.#omit(others.length > 0 ? others : this.candidates);
     if (!canBranch(this.#run, atMs)) return { atMs, resume: this.#start };
-    const { rerun, reader } = this.#start(this.#run.entries);
+    const { rerun, reader } = this.#start(this.#run.entries, 1);
     const goBack = rerun.playTo(atMs).save();
     const beginReading = reader.mark();
     const resume: StartRerun = (entries) => {

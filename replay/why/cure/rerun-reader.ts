@@ -7,25 +7,22 @@ import type { EventRecorder } from '../../../trace/event-recorder.ts';
 import { streamRecords } from '../../../trace/record-stream.ts';
 import { RunFacts } from '../facts/run-facts.ts';
 
-/** The messages that tell what the cluster has at a later time. */
-const lastingTypes = new Set(['key.changed', 'kv.ranged', 'port.listen', 'process.exited', 'event.occurred']);
-const lastingRecords = new Set<TraceRecord['what']>(['actor.spawned', 'actor.ended', 'input.entered', 'fault.told']);
-
 export class RerunReader {
   readonly #recorder: EventRecorder;
   #facts: RunFacts;
-  /** What a run that starts from a snapshot must know of the time before. Only the first run adds to it. */
+  /** All records up to the last snapshot. A run that starts from one reads them again, so it has the facts of a whole run. */
   readonly #history: TraceRecord[] = [];
-  #isFirst = true;
+  #snapshotsLeft: number;
   #historyCount = 0;
 
-  /** The first run is read into `facts`. */
-  constructor(facts: RunFacts) {
+  /** The first run is read into `facts`. It will take at most `snapshotCount` snapshots. */
+  constructor(facts: RunFacts, snapshotCount = 0) {
+    this.#snapshotsLeft = snapshotCount;
     this.#facts = facts;
     this.#recorder = streamRecords('messages', facts.beginMs, (records) => {
       for (const record of records) {
         this.#facts.handleRecord(record);
-        if (this.#isFirst && isLasting(record)) this.#history.push(record);
+        if (this.#snapshotsLeft > 0) this.#history.push(record);
       }
     });
   }
@@ -37,10 +34,11 @@ export class RerunReader {
   /** Notes a snapshot of the first run. Returns a function that begins to read a run from there. */
   mark(): () => void {
     this.#recorder.flush();
+    this.#snapshotsLeft--;
     const { length } = this.#history;
     return () => {
       this.#recorder.flush();
-      this.#isFirst = false;
+      this.#snapshotsLeft = 0;
       this.#facts = new RunFacts(undefined, this.#facts.beginMs);
       for (const record of this.#history.slice(0, length)) this.#facts.handleRecord(record);
       this.#historyCount = this.#facts.messageCount;
@@ -52,14 +50,6 @@ export class RerunReader {
     this.#recorder.flush();
     return { facts: this.#facts.finish(), cost: this.#facts.messageCount - this.#historyCount };
   }
-}
-
-function isLasting(record: TraceRecord): boolean {
-  if (record.what !== 'message.sent') return lastingRecords.has(record.what);
-  const { type, body } = record.message;
-  return (
-    lastingTypes.has(type) || (body as { resource?: string } | undefined)?.resource?.startsWith?.('events') === true
-  );
 }
 
 /** Returns undefined if an actor fails while a changed run plays. Such a run shows nothing. */

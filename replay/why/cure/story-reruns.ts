@@ -42,13 +42,14 @@ export class StoryReruns implements Reruns {
   constructor(script: PreparedStory, facts: RunFacts) {
     this.script = script;
     let isRecorded = true;
-    this.#first = startRun(script, new RunFacts(facts.header, facts.beginMs), () => {
+    const snapshotTimes = snapshotTimesOf(script, facts);
+    this.#first = startRun(script, new RunFacts(facts.header, facts.beginMs), snapshotTimes.length, () => {
       if (isRecorded) this.#steps.handleInput();
     });
     const { run, reader } = this.#first;
     this.#steps.watch(run.context);
     const onSaved = (moment: SavedMoment) => this.#snapshots.push({ moment, beginReading: reader.mark() });
-    const savers = snapshotTimesOf(script, facts).map((untilMs) =>
+    const savers = snapshotTimes.map((untilMs) =>
       momentSaver({ run, script, invariants: undefined }, { untilMs, onSaved }),
     );
     // Parts of an outcome belong to its run, which will go back.
@@ -128,8 +129,8 @@ function snapshotTimesOf(script: PreparedStory, facts: RunFacts): number[] {
   return times.filter((_, i) => i % every === 0);
 }
 
-function startRun(script: PreparedStory, facts: RunFacts, input = () => {}): ReadRun {
-  const reader = new RerunReader(facts);
+function startRun(script: PreparedStory, facts: RunFacts, snapshotCount = 0, input = () => {}): ReadRun {
+  const reader = new RerunReader(facts, snapshotCount);
   const states = new ActorStates(facts.beginMs);
   const begin = (engine: Engine) => {
     engine.record(states);

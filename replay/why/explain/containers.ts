@@ -122,7 +122,9 @@ function explainOwnEnd(facts: RunFacts, course: PodCourse, run: ContainerRun, at
       edits,
       explainSlowServer(facts, course, run, atMs, atMs),
     ];
-    return chain(say([code, 'limit', course], `${own} was OOMKilled ${at(atMs)}${limit}.`), causes.find(leadsOn));
+    const grows = injected !== undefined || programOf(run.input.config, run.input.workload).memoryGrowthBytesPerSecond;
+    const killed = `${own} was OOMKilled ${at(atMs)}${limit}${grows ? ': its memory grows without end' : ''}.`;
+    return chain(say([code, grows ? 'leak' : 'limit', run.name, course], killed), causes.find(leadsOn));
   }
   const line = (status.message || status.log?.lines.at(-1)?.text)?.trim().slice(0, 160);
   const exited = say([code, run.name, course], `${text}${line ? `, after printing ${JSON.stringify(line)}` : ''}.`);

@@ -1,26 +1,24 @@
-/** The changes of one setting that are near a symptom, the likeliest first. */
+/** All changes of one setting that are near a symptom, the likeliest first. They show what it depends on, and may do harm. */
 
 import { componentsOf } from '../../../cluster/components.ts';
-import type { FieldPath } from '../../../cluster/manifests/field-values.ts';
 import type { Flag, Flags } from '../../../protocol/flags.ts';
 import { schemaOf } from '../../../protocol/kubernetes/schema/schema.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import { sentencesOf } from '../../../protocol/reasons/answer-lines.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import type { WhyAnswer } from '../answers.ts';
-import { titleOf } from '../facts/object-versions.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { subjectOf, weights } from '../observations/observation.ts';
 import { graphOf, totalsOf } from '../observations/run-observations.ts';
-import { type FieldChange, fieldChangesOf } from './field-changes.ts';
-import { type OtherValue, otherValuesOf } from './other-values.ts';
-import { partOfStory, type SettingSource, type WrittenObject, writtenObjectsOf } from './written-objects.ts';
+import { fieldChangesOf } from './field-changes.ts';
+import { type OtherValue, otherValuesOf, type SettingValue } from './other-values.ts';
+import { isScaledByStep, type SettingChange } from './setting-change.ts';
+import { ownerOf, partOfStory, type WrittenObject, writtenObjectsOf } from './written-objects.ts';
 
-export interface SettingCandidate extends Omit<FieldChange, 'path'> {
-  /** An object as `--set` names it, a component, or `cluster`. */
-  readonly owner: string;
-  /** The same change is made wherever the story writes the field. */
-  readonly places: readonly { readonly source: SettingSource; readonly path: FieldPath }[];
+export interface SettingCandidate extends SettingChange {
+  readonly value: SettingValue | null;
+  /** The lower, the sooner it is tried. */
+  readonly rank: number;
   /** If it leaves out a whole object: its subject. */
   readonly leftOut?: string;
 }
@@ -89,11 +87,6 @@ function ofObjects(
   });
 }
 
-function ownerOf({ target }: WrittenObject): string {
-  const { namespace } = target.metadata;
-  return namespace && namespace !== 'default' ? `${namespace}/${titleOf(target)}` : titleOf(target);
-}
-
 /** An object that a step writes is left out with that step. */
 function removalOf(leftOut: string, [source, other]: readonly WrittenObject[]): SettingCandidate[] {
   if (source?.role !== 'first' || other !== undefined) return [];
@@ -115,10 +108,7 @@ function ofFields(facts: RunFacts, versions: readonly WrittenObject[]): SettingC
     const { apiVersion, kind, metadata } = source.target;
     const list = facts.objects.versions.find(kind, metadata.namespace, metadata.name);
     const stored = source.role === 'first' ? list?.versions[0]?.value : list?.last;
-    // Where a step scales a workload, other replicas before it would only take that step away.
-    const isScaled = facts.events.all.some(
-      ({ what, write }) => what.startsWith('scale ') && write?.kind === kind && write.name === metadata.name,
-    );
+    const isScaled = isScaledByStep(facts, source.target);
     return fieldChangesOf(source.fields, stored, schemaOf(apiVersion, kind))
       .filter(({ names }) => !(isScaled && source.role === 'first' && names.join('.') === 'spec.replicas'))
       .map((change) => ({ ...change, source }));
@@ -174,9 +164,4 @@ function valuesOfFlag({ form, read, write }: Flag<unknown>, current: unknown): O
   const choices = form.startsWith('one of ') ? form.slice('one of '.length).split(', ') : [];
   const others = [...choices.map((value) => ({ value, rank: 0 })), ...otherValuesOf(write?.(current) ?? current)];
   return others.filter(({ value }) => read(value) !== undefined && read(value) !== current);
-}
-
-/** Returns the story with the change. */
-export function withSetting(script: PreparedStory, { places, value }: SettingCandidate): PreparedStory {
-  return places.reduce((story, { source, path }) => source.edit(story, path, value), script);
 }

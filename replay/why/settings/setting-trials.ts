@@ -1,124 +1,128 @@
-/** Plays a story with one setting changed at a time, and keeps the changes with which a symptom is gone. */
+/** Tries the remedies for a symptom, and on request every setting near it. It keeps those with which the symptom is gone. */
 
-import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { groupBy } from '../../../protocol/multimap.ts';
 import type { WhyAnswer } from '../answers.ts';
-import type { PlayedRerun } from '../cure/reruns.ts';
 import type { StoryReruns } from '../cure/story-reruns.ts';
-import type { Symptom, SymptomVerdict } from '../symptoms/symptom.ts';
+import type { Symptom } from '../symptoms/symptom.ts';
+import { findOffers, joinOffers, type Offer } from './offers.ts';
 import { isAmount } from './other-values.ts';
-import { findSettings, type SettingCandidate, withSetting } from './setting-candidates.ts';
-import { asksLess, breaksMore, isStillStuck } from './side-effects.ts';
+import { findSettings, type SettingCandidate } from './setting-candidates.ts';
+import type { SettingChange } from './setting-change.ts';
+import { type SettingCure, SettingPlayer } from './setting-player.ts';
 
 /** The budget for settings: this many reruns, or as many as simulate this many messages. */
 const rerunsMax = 24;
 const messagesMax = 400_000;
 /** What a cure by a switch or an enum gains in rank. It points at one behaviour, where many amounts only make room. */
 const switchGain = 1.5;
-/** How many other seeds are played to find one that has the symptom too. */
-const seedsMax = 3;
 
 export interface SettingLimits {
+  /** Lifts the budget, and tries every setting near the symptom after the remedies. */
   readonly isUnlimited?: boolean;
-  /** Called before each change is tried, with its number and that of all. */
-  readonly onTrial?: (candidate: SettingCandidate, number: number, total: number) => void;
+  /** Called before each try, with its number. */
+  readonly onTrial?: (changes: readonly SettingChange[], number: number) => void;
 }
 
-export interface SettingCure extends SymptomVerdict {
-  readonly candidate: SettingCandidate;
-  /** False if no other seed has the symptom, so that the change could not be tried a second time. */
-  readonly isConfirmed: boolean;
+export interface FoundRemedy extends SettingCure {
+  readonly offer: Offer;
 }
 
 export interface SettingTrials {
   /** The likeliest first. */
-  readonly cures: readonly SettingCure[];
+  readonly remedies: readonly FoundRemedy[];
+  /** The other settings that the symptom depends on. */
+  readonly evidence: readonly SettingCure[];
   readonly tried: number;
   readonly untried: number;
   readonly budget: number;
 }
 
-/** Tries the settings near a symptom. `answer` is what is known of it so far. */
+/** `answer` is what is known of the symptom so far. */
 export function trySettings(
   reruns: StoryReruns,
   symptom: Symptom,
   answer: WhyAnswer,
   { isUnlimited, onTrial }: SettingLimits = {},
 ): SettingTrials {
+  const { script } = reruns;
   const { facts } = reruns.recorded;
-  const candidates = findSettings(reruns.script, facts, symptom.subjects(), answer);
   const budget = isUnlimited ? Infinity : Math.min(rerunsMax, Math.floor(messagesMax / facts.messageCount));
   const player = new SettingPlayer(reruns, symptom);
-  const cures: SettingCure[] = [];
-  let tried = 0;
-  let untried = 0;
-  for (const candidate of candidates) {
-    if (cures.some((cure) => overlap(cure.candidate, candidate))) continue;
+  const counts = { tried: 0, untried: 0 };
+  const attempt: Attempt = (changes, leftOut) => {
     if (player.count >= budget) {
-      untried++;
-      continue;
+      counts.untried++;
+      return undefined;
     }
-    tried++;
-    onTrial?.(candidate, tried, candidates.length);
-    const cure = player.findCure(candidate);
-    if (cure !== undefined) cures.push(cure);
-  }
-  const rankOf = ({ candidate: { rank, value } }: SettingCure) =>
-    rank - (value === null || isAmount(value) ? 0 : switchGain);
-  return { cures: cures.sort((a, b) => rankOf(a) - rankOf(b)), tried, untried, budget };
+    counts.tried++;
+    onTrial?.(changes, counts.tried);
+    return player.findCure(changes, leftOut);
+  };
+  const remedies = tryOffers(findOffers(script, facts, symptom, answer), attempt);
+  const candidates = isUnlimited ? findSettings(script, facts, symptom.subjects(), answer) : [];
+  return { remedies, evidence: tryCandidates(candidates, remedies, attempt), ...counts, budget };
 }
 
-/** Returns whether two changes are of one field, or one is of a part of the other. The second would add little. */
-function overlap(a: SettingCandidate, b: SettingCandidate): boolean {
-  return a.owner === b.owner && a.names.every((name, i) => name === (b.names[i] ?? name));
+type Attempt = (changes: readonly SettingChange[], leftOut?: string) => SettingCure | undefined;
+
+/** Each entry of `offers` is one remedy in growing amounts. If none helps alone, those of a workload are tried together. */
+function tryOffers(offers: readonly (readonly Offer[])[], attempt: Attempt): FoundRemedy[] {
+  const tryOffer = (offer: Offer): FoundRemedy | undefined => {
+    const cure = offer.needsCompany ? undefined : attempt(offer.changes);
+    return cure && { ...cure, offer };
+  };
+  const found: FoundRemedy[] = [];
+  for (const amounts of offers) {
+    if (found.some((one) => amounts[0]?.changes.some((change) => isCoveredBy(change, one)))) continue;
+    const remedy = amounts.reduce<FoundRemedy | undefined>((known, offer) => known ?? tryOffer(offer), undefined);
+    if (remedy !== undefined) found.push(remedy);
+  }
+  const smallest = offers.flatMap((amounts) => amounts.slice(0, 1));
+  for (const own of groupBy(smallest, ({ workload }) => workload).values())
+    if (found.length === 0) found.push(...tryTogether(withoutConflicts(own), tryOffer));
+  return found;
 }
 
-class SettingPlayer {
-  /** The reruns so far. One that stops early counts in part. */
-  count = 0;
-  readonly #reruns: StoryReruns;
-  readonly #symptom: Symptom;
-  #control: { readonly seed: string | undefined } | undefined;
-
-  constructor(reruns: StoryReruns, symptom: Symptom) {
-    this.#reruns = reruns;
-    this.#symptom = symptom;
+/** Tries all of some offers, and then leaves out each that the others can do without. */
+function tryTogether(offers: readonly Offer[], tryOffer: (offer: Offer) => FoundRemedy | undefined): FoundRemedy[] {
+  const tryAll = ([first, ...rest]: readonly Offer[]) =>
+    first && rest.length > 0 ? tryOffer(joinOffers([first, ...rest])) : undefined;
+  let kept = offers;
+  let found = tryAll(kept);
+  if (found === undefined) return [];
+  for (const offer of offers.toReversed()) {
+    const fewer = kept.filter((one) => one !== offer);
+    const remedy = tryAll(fewer);
+    if (remedy === undefined) continue;
+    kept = fewer;
+    found = remedy;
   }
+  return [found];
+}
 
-  findCure(candidate: SettingCandidate): SettingCure | undefined {
-    const { script, recorded } = this.#reruns;
-    const edited = withSetting(script, candidate);
-    const played = this.#reruns.playEdited(edited, 'as written');
-    // A story whose first manifests are refused stops at once.
-    this.count += played?.outcome?.stop ? Math.min(1, played.cost / recorded.cost) : 1;
-    if (played?.outcome === undefined || played.outcome.stop) return undefined;
-    const verdict = this.#judge(played);
-    if (verdict.result !== 'cured' || isStillStuck(recorded, played, this.#symptom.answer)) return undefined;
-    if (asksLess(recorded, played, candidate.leftOut) || breaksMore(recorded, played)) return undefined;
-    // Any change shifts a run a little, so among many some cure by chance.
-    this.#control ??= { seed: this.#findFailingSeed() };
-    const { seed } = this.#control;
-    if (seed !== undefined && this.#resultWith(edited, seed) !== 'cured') return undefined;
-    return { ...verdict, candidate, isConfirmed: seed !== undefined };
-  }
+/** Of the offers that change the same field, the first stays. */
+function withoutConflicts(offers: readonly Offer[]): Offer[] {
+  return offers.filter(
+    ({ changes }, i) => !offers.slice(0, i).some((other) => changes.some((one) => isCoveredBy(one, other))),
+  );
+}
 
-  #findFailingSeed(): string | undefined {
-    const { script } = this.#reruns;
-    const seeds = Array.from({ length: seedsMax }, (_, i) => `${script.seed} again ${i + 1}`);
-    return seeds.find((seed) => ['failing', 'partial'].includes(this.#resultWith(script, seed)));
+function tryCandidates(
+  candidates: readonly SettingCandidate[],
+  remedies: readonly SettingCure[],
+  attempt: Attempt,
+): SettingCure[] {
+  const found: (SettingCure & { rank: number })[] = [];
+  for (const candidate of candidates) {
+    if ([...remedies, ...found].some((cure) => isCoveredBy(candidate, cure))) continue;
+    const { rank, value, leftOut } = candidate;
+    const cure = attempt([candidate], leftOut);
+    if (cure) found.push({ ...cure, rank: rank - (value === null || isAmount(value) ? 0 : switchGain) });
   }
+  return found.sort((a, b) => a.rank - b.rank);
+}
 
-  /** A symptom that is looked for at a time needs the steps at their recorded times. */
-  #resultWith(script: PreparedStory, seed: string): SymptomVerdict['result'] {
-    this.count++;
-    const played = this.#reruns.playEdited(
-      { ...script, seed },
-      this.#symptom.needsVerdict ? 'as written' : 'as recorded',
-    );
-    return played?.outcome && !played.outcome.stop ? this.#judge(played).result : 'unknown';
-  }
-
-  #judge(played: PlayedRerun): SymptomVerdict {
-    const verdict = this.#symptom.judge(played, []);
-    return verdict.result === 'cured' ? (this.#symptom.judgeWholeRun?.(played) ?? verdict) : verdict;
-  }
+/** Returns whether one of some changes is of the same field as another, or of a part of it, or the other way round. */
+function isCoveredBy({ owner, names }: SettingChange, { changes }: Pick<Offer, 'changes'>): boolean {
+  return changes.some((one) => one.owner === owner && one.names.every((name, i) => name === (names[i] ?? name)));
 }

@@ -1,21 +1,34 @@
-/** Says with which settings a symptom is gone, and how many were tried. It is evidence, and no advice. */
+/** Says with which remedies a symptom is gone, which other settings it depends on, and how many were tried. */
 
 import { relative } from 'node:path';
+import { stringify } from 'yaml';
+import { isJsonObject } from '../../../protocol/json-object.ts';
+import { groupBy } from '../../../protocol/multimap.ts';
 import { plural } from '../../../protocol/text/counts.ts';
+import { listWords } from '../../../protocol/text/lists.ts';
 import { describeCounts } from '../cure/trial-words.ts';
 import type { Symptom } from '../symptoms/symptom.ts';
-import type { SettingCandidate } from './setting-candidates.ts';
-import type { SettingCure, SettingTrials } from './setting-trials.ts';
+import type { SettingChange } from './setting-change.ts';
+import type { SettingCure } from './setting-player.ts';
+import type { FoundRemedy, SettingTrials } from './setting-trials.ts';
 
-/** The most settings in an answer. */
+/** The most remedies in an answer, and the most other settings. */
 const settingsMax = 3;
 
-/** A change of one setting with which a symptom was gone. */
-export interface FoundSetting extends Pick<SettingCandidate, 'owner' | 'value'>, Pick<SettingCure, 'isConfirmed'> {
+/** A change of one field. */
+export interface ChangedSetting extends Pick<SettingChange, 'owner' | 'value'> {
   /** The path of the field; empty for a whole object. */
   readonly field: string;
   /** Where it is written, or would be added. */
   readonly places: readonly { readonly file: string; readonly line?: number | undefined }[];
+}
+
+/** A change with which a symptom was gone. */
+export interface FoundSetting extends ChangedSetting, Pick<SettingCure, 'isConfirmed'> {
+  /** False for a change that only shows what the symptom depends on. */
+  readonly isRemedy: boolean;
+  /** The further changes of a remedy that has several. */
+  readonly with?: readonly ChangedSetting[];
   readonly text: string;
 }
 
@@ -28,39 +41,68 @@ export interface SettingsAnswer extends Pick<SettingTrials, 'tried' | 'untried'>
 
 /** Puts trials into words. They name files from the story's folder. */
 export function settingsAnswerOf(symptom: Symptom, trials: SettingTrials, folder: string): SettingsAnswer {
-  const { cures, tried, untried } = trials;
-  return {
-    found: cures.slice(0, settingsMax).map((cure) => foundSettingOf(symptom, cure, folder)),
-    tried,
-    untried,
-    text: describeEffort(trials),
+  const { remedies, evidence, tried, untried } = trials;
+  const ofRemedy = (remedy: FoundRemedy) => {
+    const { titles, caveats } = remedy.offer;
+    const result = `With ${listWords(titles)}, ${describeResult(symptom, remedy)}`;
+    const text = [`${result}: ${describeChanges(remedy.changes)} (${placesOf(remedy, folder)}).`, ...caveats].join(' ');
+    return foundSettingOf(remedy, true, text);
   };
+  const ofEvidence = (cure: SettingCure) => {
+    const [{ owner, names, value }] = cure.changes as [SettingChange];
+    const setting = names.length === 0 ? owner : `\`${shortPathOf(names)}\` in ${owner}`;
+    const other = value === null ? 'without it' : `with \`${value}\``;
+    const text = `It depends on ${setting} (${placesOf(cure, folder)}): ${other}, ${describeResult(symptom, cure)}.`;
+    return foundSettingOf(cure, false, text);
+  };
+  const found = [...remedies.slice(0, settingsMax).map(ofRemedy), ...evidence.slice(0, settingsMax).map(ofEvidence)];
+  return { found, tried, untried, text: describeEffort(trials, remedies.length + evidence.length - found.length) };
 }
 
-function foundSettingOf(symptom: Symptom, cure: SettingCure, folder: string): FoundSetting {
-  const { candidate, isConfirmed } = cure;
-  const { owner, names, value, isWritten } = candidate;
-  const places = candidate.places.map(({ source, path }) => source.locate(path));
-  const lines = places.map(
-    ({ file, line }) => `${file.startsWith(folder) ? relative(folder, file) : file}${line ? `:${line}` : ''}`,
-  );
-  const where = `${isWritten ? '' : 'added at '}${[...new Set(lines)].join(', ')}`;
+function foundSettingOf({ changes, isConfirmed }: SettingCure, isRemedy: boolean, text: string): FoundSetting {
+  // What a remedy sets says more than what it removes for that.
+  const inOrder = changes.toSorted((a, b) => Number(a.value === null) - Number(b.value === null));
+  const [first, ...others] = inOrder.map(({ owner, names, value, places }) => ({
+    owner,
+    field: joinPath(names),
+    value,
+    places: places.map(({ source, path }) => source.locate(path)),
+  }));
   const doubt = isConfirmed ? '' : ' That may be chance: no second seed has confirmed it.';
-  const text = `${describeResult(symptom, cure)} ${describeSetting(candidate)} (${where}).${doubt}`;
-  return { owner, field: joinPath(names), value, places, isConfirmed, text };
+  const further = others.length > 0 && { with: others };
+  return { ...(first as ChangedSetting), isConfirmed, isRemedy, ...further, text: `${text}${doubt}` };
+}
+
+function placesOf({ changes }: SettingCure, folder: string): string {
+  const lines = changes
+    .flatMap(({ places }) => places.map(({ source, path }) => source.locate(path)))
+    .map(({ file, line }) => `${file.startsWith(folder) ? relative(folder, file) : file}${line ? `:${line}` : ''}`);
+  return `${changes.some(({ isWritten }) => isWritten) ? '' : 'added at '}${[...new Set(lines)].join(', ')}`;
 }
 
 /** Fewer failed requests and faster ones count as a cure, although the symptom need not be gone. */
 function describeResult(symptom: Symptom, cure: SettingCure): string {
-  if (cure.counts?.failedWithout) return `In the whole run, ${describeCounts(cure)}`;
-  return symptom.answer.question?.about === 'latency' ? `In a rerun, ${symptom.cure}` : 'It does not happen';
+  if (cure.counts?.failedWithout) return `${describeCounts(cure)} in the whole run`;
+  return symptom.answer.question?.about === 'latency' ? symptom.cure : 'it does not happen';
 }
 
-/** Returns words that complete "the run". */
-export function describeSetting({ owner, names, value }: SettingCandidate): string {
-  if (names.length === 0) return `without ${owner}`;
-  const field = joinPath(names).replace(/^spec\.(jobTemplate\.spec\.)?(template\.spec\.)?/, '');
-  return value === null ? `without \`${field}\` in ${owner}` : `with \`${field}: ${value}\` in ${owner}`;
+/** Returns the changes as a manifest has them: `` `replicas: 2` in deployment/web ``. */
+export function describeChanges(changes: readonly SettingChange[]): string {
+  const describeOne = ({ names, value }: SettingChange) => {
+    const written = isJsonObject(value) && names.length === 0 ? `spec: ${inOneLine(value.spec)}` : undefined;
+    if (value === null) return names.length === 0 ? 'nothing' : `no \`${shortPathOf(names)}\``;
+    return `\`${written ?? `${shortPathOf(names)}: ${inOneLine(value)}`}\``;
+  };
+  const byOwner = [...groupBy(changes, ({ owner }) => owner)];
+  return byOwner.map(([owner, own]) => `${listWords(own.map(describeOne))} in ${owner}`).join('; ');
+}
+
+function inOneLine(value: unknown): string {
+  return stringify(value, { collectionStyle: 'flow', lineWidth: 0, aliasDuplicateObjects: false }).trim();
+}
+
+function shortPathOf(names: readonly string[]): string {
+  return joinPath(names).replace(/^spec\.(jobTemplate\.spec\.)?(template\.spec\.)?/, '');
 }
 
 function joinPath(names: readonly string[]): string {
@@ -70,10 +112,18 @@ function joinPath(names: readonly string[]): string {
     .replaceAll('.[', '[');
 }
 
-function describeEffort({ cures, tried, untried, budget }: SettingTrials): string {
-  const changes = plural(tried + untried, 'nearby change', 'nearby changes');
-  const more = cures.length > settingsMax ? ` It is also gone with ${cures.length - settingsMax} more of them.` : '';
-  const none = cures.length === 0 && tried > 0 ? 'None found. ' : '';
-  if (untried === 0) return `${none}Tried ${changes}, one at a time.${more}`;
-  return `${none}Tried ${tried} of ${changes}, with a budget of ${plural(budget, 'rerun', 'reruns')}.${more} --prove tries the other ${untried}.`;
+function describeEffort({ remedies, evidence, tried, untried, budget }: SettingTrials, unshown: number): string {
+  const isWhole = budget === Infinity;
+  const total = tried + untried;
+  const all = isWhole ? plural(total, 'nearby change', 'nearby changes') : plural(total, 'remedy', 'remedies');
+  const isNone = remedies.length + evidence.length === 0;
+  const sentences = [
+    total === 0 && (isWhole ? 'No setting is near it.' : 'No usual remedy applies.'),
+    isNone && tried > 0 && 'None found.',
+    total > 0 && untried === 0 && `Tried ${all}.`,
+    untried > 0 && `Tried ${tried} of ${all}, with a budget of ${plural(budget, 'rerun', 'reruns')}.`,
+    unshown > 0 && `It is also gone with ${unshown} more of them.`,
+    !isWhole && (isNone || untried > 0) && '--prove tries every setting nearby.',
+  ];
+  return sentences.filter(Boolean).join(' ');
 }

@@ -3,7 +3,7 @@
 import { LineCounter, parseAllDocuments, visit } from 'yaml';
 import { type FieldPath, withField } from '../../../cluster/manifests/field-values.ts';
 import { type FilePosition, locateIn } from '../../../cluster/manifests/manifests.ts';
-import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
+import { apiVersionOf, findKind, groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { fieldOf } from '../../../story/field-path.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
@@ -12,6 +12,7 @@ import { definitionsOf, kindsOf } from '../../../story/story-kinds.ts';
 import type { ValidManifest } from '../../../story/story-manifests.ts';
 import { findObjectName } from '../../../story/value-formats.ts';
 import { YamlSource } from '../../../story/yaml-source.ts';
+import { titleOf } from '../facts/object-versions.ts';
 
 /** A part of a story or of its files that has settings. */
 export interface SettingSource {
@@ -26,6 +27,8 @@ export interface WrittenObject extends SettingSource {
   /** Has at least the kind and the name of the object. */
   readonly target: KubernetesObject;
   readonly fields: object;
+  /** Absent for a patch. */
+  readonly manifest?: ValidManifest;
 }
 
 /** Returns the manifests, and then the patches. `files` has the texts of the story's other files. */
@@ -38,7 +41,8 @@ export function writtenObjectsOf(script: PreparedStory, files: ReadonlyMap<strin
       role,
       target: object,
       fields: object,
-      edit: (story, path, value) => withManifest(story, manifest, withField(object, path, value)),
+      manifest,
+      edit: (story, path, value) => withManifest(story, manifest, (current) => withField(current, path, value)),
       locate: (path) => locateField(text ?? '', position, path),
     };
   };
@@ -47,6 +51,12 @@ export function writtenObjectsOf(script: PreparedStory, files: ReadonlyMap<strin
     ...[...applied.values()].flat().map((one) => ofManifest(one, 'applied')),
     ...patchesOf(script),
   ];
+}
+
+/** Returns an object as `--set` names it. */
+export function ownerOf({ target }: Pick<WrittenObject, 'target'>): string {
+  const { namespace } = target.metadata;
+  return namespace && namespace !== 'default' ? `${namespace}/${titleOf(target)}` : titleOf(target);
 }
 
 function patchesOf(script: PreparedStory): WrittenObject[] {
@@ -62,6 +72,17 @@ function patchesOf(script: PreparedStory): WrittenObject[] {
   );
 }
 
+/** Returns the place for a further object among the first manifests. */
+export function newManifestAt(position: FilePosition): SettingSource {
+  const edit = (script: PreparedStory, _path: FieldPath, value: unknown) => {
+    const object = value as KubernetesObject;
+    const kind = findKind(object.apiVersion, object.kind);
+    const added = kind ? [{ object, kind, resource: groupResource(kind), position }] : [];
+    return { ...script, manifests: { ...script.manifests, first: [...script.manifests.first, ...added] } };
+  };
+  return { edit, locate: () => position };
+}
+
 /** Returns what the story itself has at a path. */
 export function partOfStory({ file, text }: PreparedStory, base: FieldPath): SettingSource {
   return {
@@ -70,9 +91,19 @@ export function partOfStory({ file, text }: PreparedStory, base: FieldPath): Set
   };
 }
 
-function withManifest(script: PreparedStory, old: ValidManifest, object: KubernetesObject | null): PreparedStory {
-  const replacement = object === null ? [] : [{ ...old, object }];
-  const replace = (list: readonly ValidManifest[]) => list.flatMap((one) => (one === old ? replacement : [one]));
+/** A manifest keeps its position when it is edited, so that further edits find it. */
+function withManifest(
+  script: PreparedStory,
+  { position, object: { kind, metadata } }: ValidManifest,
+  edit: (object: KubernetesObject) => KubernetesObject | null,
+): PreparedStory {
+  const isMeant = ({ object, ...one }: ValidManifest) =>
+    one.position === position && object.kind === kind && object.metadata.name === metadata.name;
+  const edited = (one: ValidManifest) => {
+    const object = edit(one.object);
+    return object === null ? [] : [{ ...one, object }];
+  };
+  const replace = (list: readonly ValidManifest[]) => list.flatMap((one) => (isMeant(one) ? edited(one) : [one]));
   const { manifests } = script;
   const applied = new Map([...manifests.applied].map(([action, list]) => [action, replace(list)]));
   return { ...script, manifests: { ...manifests, first: replace(manifests.first), applied } };

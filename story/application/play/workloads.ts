@@ -1,5 +1,6 @@
 /** The workloads of an application together with their objects: pod templates, Services, budgets and autoscalers. */
 
+import { fieldAt } from '../../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../../cluster/manifests/manifests.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type {
@@ -85,12 +86,38 @@ export function findWorkloads(application: Application, manifests: readonly Mani
   });
 }
 
+/** Returns the Jobs and CronJobs among some manifests. They are no part of an application, which serves requests. */
+export function findJobs(manifests: readonly Manifest[]): DeployedWorkload[] {
+  return manifests.flatMap((manifest): DeployedWorkload[] => {
+    const object = objectNameOf(manifest);
+    const templatePath = jobTemplatePaths[object.kind];
+    const pod = templatePath && ({ metadata: {}, ...(fieldAt(manifest.object, templatePath) as object) } as Pod);
+    const main = pod?.spec.containers[0];
+    if (templatePath === undefined || pod === undefined || main === undefined) return [];
+    const alone = { replicas: undefined, services: [], budgets: [], autoscaler: undefined };
+    const podPath = [...templatePath, 'spec'];
+    return [
+      { name: object.name, object, container: main.name, role: 'worker', manifest, pod, podPath, main, ...alone },
+    ];
+  });
+}
+
+const jobTemplatePaths: Partial<Record<string, readonly string[]>> = {
+  Job: ['spec', 'template'],
+  CronJob: ['spec', 'jobTemplate', 'spec', 'template'],
+};
+
 /** Returns the selector by which a workload finds its pods; undefined for a bare pod. */
 export function ownSelectorOf({ manifest }: DeployedWorkload): LabelSelector | undefined {
   const { selector } = (manifest.object as Deployment).spec;
   return selector && manifest.kind.kind === 'ReplicationController'
     ? ({ matchLabels: selector } as LabelSelector)
     : selector;
+}
+
+/** Returns the spec of a workload's object. */
+export function specOf({ manifest }: DeployedWorkload): Deployment['spec'] {
+  return (manifest.object as Deployment).spec;
 }
 
 /** Returns the spec of a HorizontalPodAutoscaler. */
@@ -118,4 +145,20 @@ export function targetPortsOf({ services, pod }: DeployedWorkload): number[] {
 export function numbersInSettings({ env = [], command = [], args = [] }: Container): number[] {
   const settings = [...env.map(({ value = '' }) => value), ...command, ...args];
   return settings.flatMap((setting) => String(setting).match(/\d+/g) ?? []).map(Number);
+}
+
+/** Returns the requests per second that each pod set of a workload gets at busy times; undefined if unknown. */
+export function busyRateOf(
+  { name }: Pick<DeployedWorkload, 'name'>,
+  { entries, calls, services }: Application,
+): number | undefined {
+  const rates = services
+    .filter(({ workloads }) => workloads.includes(name))
+    .flatMap((service) =>
+      [
+        ...entries.filter((one) => one.service === service.name),
+        ...calls.filter(({ to }) => to === service.name),
+      ].flatMap(({ rate }) => (rate === undefined ? [] : [rate / service.workloads.length])),
+    );
+  return rates.length === 0 ? undefined : rates.reduce((sum, rate) => sum + rate);
 }

@@ -1,7 +1,7 @@
 /** Applies the fixes of `troupe check --context --drain` to the real cluster, where the drain must then end. */
 
-import type { Change } from '../../../check/report/check-report.ts';
 import { distinctChanges } from '../../../check/report/object-changes.ts';
+import type { Change } from '../../../story/application/remedies/changes.ts';
 import { drawState } from './drain-states.ts';
 import { checkDrain, create, drain, enterState, leaveState, settle, withDrainCluster } from './forecasts.ts';
 import type { RealCluster } from './real-cluster.ts';

@@ -1,18 +1,14 @@
 /** Gives a workload one disruption budget that covers only its pods, and allows one eviction at a time. */
 
-import { scaledValue } from '../../actors/control-plane/controller-manager/pods/scaled-value.ts';
-import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
-import type { LabelSelector, PodDisruptionBudget } from '../../protocol/objects.ts';
-import {
-  type DeployedWorkload,
-  findWorkloads,
-  objectNameOf,
-  ownSelectorOf,
-} from '../../story/application/play/workloads.ts';
-import type { Change } from '../report/check-report.ts';
-import type { CheckedApplication } from '../setup/test-bed.ts';
+import { scaledValue } from '../../../actors/control-plane/controller-manager/pods/scaled-value.ts';
+import type { Manifest } from '../../../cluster/manifests/manifests.ts';
+import { matchesLabels, selectorFromLabelSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
+import type { LabelSelector, PodDisruptionBudget } from '../../../protocol/objects.ts';
+import { type DeployedWorkload, findWorkloads, objectNameOf, ownSelectorOf } from '../play/workloads.ts';
+import type { Change } from './changes.ts';
 import { setField } from './changes.ts';
+import type { DeployedApplication, Patient } from './patient.ts';
+import { canScale } from './scaling.ts';
 import { findStrayBudget } from './stray-budgets.ts';
 
 /** Returns a workload's own selector, unless it matches other pods too. Two budgets for a pod block its eviction. */
@@ -52,7 +48,7 @@ export function correctBudget(
 }
 
 /** Returns the changes that loosen or correct a workload's budget, or add one. */
-export function allowOneEviction(workload: DeployedWorkload, { application, manifests }: CheckedApplication): Change[] {
+function allowOneEviction(workload: DeployedWorkload, { application, manifests }: DeployedApplication): Change[] {
   const { budgets, manifest, object } = workload;
   const [budget, ...others] = budgets;
   if (budget !== undefined) return others.length > 0 ? [] : loosen(budget);
@@ -74,4 +70,18 @@ export function allowOneEviction(workload: DeployedWorkload, { application, mani
     spec: { maxUnavailable: 1, selector },
   };
   return [{ type: 'add', title: 'a disruption budget', object, position: manifest.position, value }];
+}
+
+/** A budget cannot keep an only pod running, and one that blocks its eviction may be meant to. */
+export function addBudget(patient: Patient): Change[] {
+  const { workload, deployed } = patient;
+  return workload.replicas === 1 && !canScale(patient) ? [] : allowOneEviction(workload, deployed);
+}
+
+/** Kubernetes recommends this, so that a pod that crashes does not hold up a drain. */
+export function evictUnhealthy({ workload }: Patient): Change[] {
+  const title = 'a disruption budget that lets unhealthy pods go';
+  return workload.budgets
+    .filter(({ object }) => (object as PodDisruptionBudget).spec?.unhealthyPodEvictionPolicy !== 'AlwaysAllow')
+    .map((budget) => setField(budget, title, ['spec', 'unhealthyPodEvictionPolicy'], 'AlwaysAllow'));
 }

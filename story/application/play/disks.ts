@@ -1,9 +1,9 @@
 /** The claims that only one node can mount, and the workloads that need them. */
 
-import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import type { PersistentVolumeClaim } from '../../protocol/objects.ts';
-import type { SourceManifest } from '../../story/application/learn/sources.ts';
-import { type DeployedWorkload, objectNameOf } from '../../story/application/play/workloads.ts';
+import type { Manifest } from '../../../cluster/manifests/manifests.ts';
+import type { PersistentVolumeClaim } from '../../../protocol/objects.ts';
+import type { SourceManifest } from '../learn/sources.ts';
+import { type DeployedWorkload, objectNameOf } from './workloads.ts';
 
 /** Returns whether several nodes can mount a claim. */
 export function isShared({ spec }: Pick<PersistentVolumeClaim, 'spec'>): boolean {

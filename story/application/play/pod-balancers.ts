@@ -1,9 +1,9 @@
 /** The cloud balancers that send clients straight to pods. They follow the endpoints much later than a proxy does. */
 
-import { type BalancerKind, balancerAnnotations, balancerKinds } from '../../protocol/load-balancing.ts';
-import type { Service } from '../../protocol/objects.ts';
-import type { Application, Entry, PodBalancer } from '../../story/application/application.ts';
-import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
+import { type BalancerKind, balancerAnnotations, balancerKinds } from '../../../protocol/load-balancing.ts';
+import type { Service } from '../../../protocol/objects.ts';
+import type { Application, Entry, PodBalancer } from '../application.ts';
+import type { DeployedWorkload } from './workloads.ts';
 
 /** The model of each. There is none of Azure's gateway, which is a proxy as AWS's is. */
 const models: Record<PodBalancer, { like: BalancerKind; annotations: Record<string, string> }> = {

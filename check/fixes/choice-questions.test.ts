@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { findWorkloads } from '../../story/application/play/workloads.ts';
 import { inputOf, withClaim } from '../update/testing/small-releases.ts';
-import { askAboutRecreate } from './choices.ts';
+import { askAboutRecreate } from './choice-questions.ts';
 
 const withDisk = {
   ...withClaim('a'),

@@ -1,6 +1,6 @@
 /** The flows of requests that a check sends: one from an entry to each Service that clients need. */
 
-import type { Application, Entry, ServiceCall } from '../../story/application/application.ts';
+import type { Application, Entry, ServiceCall } from '../application.ts';
 
 /** Requests that enter at an entry and go along one chain of calls, so that only the Services on it can fail them. */
 export interface Flow {

@@ -1,12 +1,12 @@
 /** Finds the disruption budgets that select no pods, and the workloads that they are meant for. */
 
-import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
-import type { PodDisruptionBudget } from '../../protocol/objects.ts';
-import { findMeant, waitsForLabel } from '../../story/application/learn/near-misses.ts';
-import { storeNamed, wordsOf } from '../../story/application/learn/vocabulary.ts';
-import { type DeployedWorkload, objectNameOf } from '../../story/application/play/workloads.ts';
-import { templateOf } from '../../story/import/templates.ts';
+import type { Manifest } from '../../../cluster/manifests/manifests.ts';
+import { matchesLabels, selectorFromLabelSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
+import type { PodDisruptionBudget } from '../../../protocol/objects.ts';
+import { templateOf } from '../../import/templates.ts';
+import { findMeant, waitsForLabel } from '../learn/near-misses.ts';
+import { storeNamed, wordsOf } from '../learn/vocabulary.ts';
+import { type DeployedWorkload, objectNameOf } from '../play/workloads.ts';
 
 /** A budget that misses its workload. */
 export interface StrayBudget {

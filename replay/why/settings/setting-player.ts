@@ -1,0 +1,69 @@
+/** Plays a story with other settings, and decides whether a symptom is gone with them. */
+
+import type { PreparedStory } from '../../../story/prepared-story.ts';
+import type { PlayedRerun } from '../cure/reruns.ts';
+import type { StoryReruns } from '../cure/story-reruns.ts';
+import type { Symptom, SymptomVerdict } from '../symptoms/symptom.ts';
+import { type SettingChange, withChanges } from './setting-change.ts';
+import { asksLess, breaksMore, isStillStuck } from './side-effects.ts';
+
+/** How many other seeds are played to find one that has the symptom too. */
+const seedsMax = 3;
+
+export interface SettingCure extends SymptomVerdict {
+  readonly changes: readonly SettingChange[];
+  /** False if no other seed has the symptom, so that the change could not be tried a second time. */
+  readonly isConfirmed: boolean;
+}
+
+export class SettingPlayer {
+  /** The reruns so far. One that stops early counts in part. */
+  count = 0;
+  readonly #reruns: StoryReruns;
+  readonly #symptom: Symptom;
+  #control: { readonly seed: string | undefined } | undefined;
+
+  constructor(reruns: StoryReruns, symptom: Symptom) {
+    this.#reruns = reruns;
+    this.#symptom = symptom;
+  }
+
+  /** `leftOut` is the subject of an object that the changes remove. */
+  findCure(changes: readonly SettingChange[], leftOut?: string): SettingCure | undefined {
+    const { script, recorded } = this.#reruns;
+    const edited = withChanges(script, changes);
+    const played = this.#reruns.playEdited(edited, 'as written');
+    // A story whose first manifests are refused stops at once.
+    this.count += played?.outcome?.stop ? Math.min(1, played.cost / recorded.cost) : 1;
+    if (played?.outcome === undefined || played.outcome.stop) return undefined;
+    const verdict = this.#judge(played);
+    if (verdict.result !== 'cured' || isStillStuck(recorded, played, this.#symptom.answer)) return undefined;
+    if (asksLess(recorded, played, leftOut) || breaksMore(recorded, played)) return undefined;
+    // Any change shifts a run a little, so among many some cure by chance.
+    this.#control ??= { seed: this.#findFailingSeed() };
+    const { seed } = this.#control;
+    if (seed !== undefined && this.#resultWith(edited, seed) !== 'cured') return undefined;
+    return { ...verdict, changes, isConfirmed: seed !== undefined };
+  }
+
+  #findFailingSeed(): string | undefined {
+    const { script } = this.#reruns;
+    const seeds = Array.from({ length: seedsMax }, (_, i) => `${script.seed} again ${i + 1}`);
+    return seeds.find((seed) => ['failing', 'partial'].includes(this.#resultWith(script, seed)));
+  }
+
+  /** A symptom that is looked for at a time needs the steps at their recorded times. */
+  #resultWith(script: PreparedStory, seed: string): SymptomVerdict['result'] {
+    this.count++;
+    const played = this.#reruns.playEdited(
+      { ...script, seed },
+      this.#symptom.needsVerdict ? 'as written' : 'as recorded',
+    );
+    return played?.outcome && !played.outcome.stop ? this.#judge(played).result : 'unknown';
+  }
+
+  #judge(played: PlayedRerun): SymptomVerdict {
+    const verdict = this.#symptom.judge(played, []);
+    return verdict.result === 'cured' ? (this.#symptom.judgeWholeRun?.(played) ?? verdict) : verdict;
+  }
+}

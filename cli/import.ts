@@ -11,6 +11,7 @@ import { experimentsFormat, formatNames, isTrace, readRecording } from '../story
 import { importRecording } from '../story/import/import.ts';
 import { filesAt, importError, openSource, type RecordingFile, sourceOf } from '../story/import/source.ts';
 import { parseNodeGroup } from './hosts/node-group.ts';
+import { comparePods } from './import/compare-pods.ts';
 import { importExperiments } from './import/experiments.ts';
 import { importReport } from './import/report.ts';
 import { writeImport } from './import/write-import.ts';
@@ -115,7 +116,8 @@ FORMATS
       throw importError(path, `has nothing to import${leftOut.join('')}`, 'record again, including what is missing');
     }
     const written = writeImport(imported, { story, changes: join(dir, changes) });
-    for (const line of importReport(recording, imported, written, { path, speed })) printLine(line);
+    const comparison = isTwin ? comparePods(story, Number(imported.peakPods)) : [];
+    for (const line of importReport(recording, imported, written, { path, speed, comparison })) printLine(line);
     return 0;
   },
 });

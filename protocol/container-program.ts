@@ -275,11 +275,13 @@ export interface ContainerProgram {
   forward?: string;
   /** Log lines in addition to those about its start, its end, its requests and their errors. */
   says?: readonly ProgramLogLine[];
+  /** In a pod's annotation, false leaves its log empty, as where nobody knows what the real program printed. */
+  writesLog?: boolean;
 }
 
 /**
  * The pod annotation with the program of all main containers. It replaces their commands and the programs of their
- * images. Without `exitAfterMs` they run until they are stopped. The init containers of such a pod always succeed.
+ * images. Without `exitAfterMs` they run until they are stopped. Its init containers succeed, unless it names one.
  */
 export const programAnnotation = 'troupe/workload';
 

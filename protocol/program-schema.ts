@@ -238,6 +238,10 @@ export const programSchema = object('What the program in an image does; everythi
     type: 'boolean',
     description: 'Whether it keeps serving open connections after SIGTERM; by default it closes idle ones.',
   },
+  writesLog: {
+    type: 'boolean',
+    description: "In a pod's annotation, false leaves the log of the container empty.",
+  },
   closesConnections: {
     type: 'boolean',
     description: 'Whether it closes each connection after one response; by default its clients decide.',

@@ -1,10 +1,11 @@
 /** Turns the dump of a running cluster into a story that begins with its twin. */
 
 import { withFields } from '../../protocol/copy-object.ts';
-import { controllerOf } from '../../protocol/kubernetes/meta.ts';
+import { controllerOf, withMeta } from '../../protocol/kubernetes/meta.ts';
 import type { ResourceKind } from '../../protocol/kubernetes/resources.ts';
-import type { KubernetesObject, Service } from '../../protocol/objects.ts';
+import type { KubernetesObject, Pod, Service } from '../../protocol/objects.ts';
 import { inCreationOrder } from '../../story/import/dump.ts';
+import { type DumpedState, dumpedAnnotation, stateOfPod } from '../../story/import/dumped-state.ts';
 import { formatStory, type ImportOptions, type ImportResult, linesOf } from '../../story/import/import.ts';
 import { describePlaceholders, withPlaceholders } from '../../story/import/placeholder-objects.ts';
 import { withUse } from '../../story/import/pod-use.ts';
@@ -16,6 +17,7 @@ import { selectRecordedObjects } from '../../story/import/select-objects.ts';
 import { changeTemplate, templateOf } from '../../story/import/templates.ts';
 import { formatMs } from '../../story/value-formats.ts';
 import type { ClusterDump } from './cluster-dump.ts';
+import { type PodTrouble, PodTroubles } from './pod-troubles.ts';
 import { assumptionsOfTwin, twinOf } from './twin.ts';
 import { wholePod } from './twin-pods.ts';
 
@@ -35,16 +37,28 @@ const allRights = {
 export function importDump(dump: ClusterDump, options: ImportOptions): ImportResult {
   const { recording } = dump;
   const measured = new Set<object>();
+  const troubles = new PodTroubles(dump.all<Pod>('Pod'));
   const twin = twinOf(dump, (real, behaviour) => {
-    const pod = wholePod(real, behaviour);
+    const trouble = troubles.of(real);
+    // What has a trouble of its own becomes ready once somebody mends that. A crashing pod never counts as ready.
+    const isMendable = trouble !== undefined && trouble.guess === undefined;
+    const pod = wholePod(real, isMendable ? { ...behaviour, health: 'ready' } : behaviour, trouble?.program);
     const version = versionOf(real);
     const use = recording.podUse.get(version.key) ?? recording.podUse.get(keyOf({ ...version, namespace: '' }));
     if (use !== undefined) measured.add(use);
-    return use === undefined ? pod : { ...pod, ...withUse(pod, [use]) };
+    return use === undefined || trouble?.program?.memoryBytes ? pod : { ...pod, ...withUse(pod, [use]) };
   });
   const unmatched = recording.podUse.size - measured.size;
   if (unmatched > 0) recording.skipped.add('because they match no imported workload', 'pod measurements', unmatched);
   const real = twin.workloads.flatMap(({ pods }) => pods);
+  const known = real.flatMap((pod) => troubles.of(pod) ?? []);
+  const images = [...new Map(known.flatMap(({ image }) => (image ? [[image.image, image] as const] : []))).values()];
+  const originals = new Map(twin.workloads.flatMap(({ twins }) => [...twins].map(([one, pod]) => [pod, one])));
+  const withDumpedState = (pod: Pod) => {
+    const original = originals.get(pod) as Pod;
+    const dumped: DumpedState = { ...stateOfPod(original), ...pickGuess(troubles.of(original)) };
+    return withMeta(pod, { annotations: { ...pod.metadata.annotations, [dumpedAnnotation]: JSON.stringify(dumped) } });
+  };
   const taken = new Set([...twin.supports, ...real, ...twin.owners].map((one) => versionOf(one).key));
   const selected = selectRecordedObjects(recording, ({ key }) => !taken.has(key)).filter((one) => {
     const object = recording.find(one);
@@ -77,12 +91,16 @@ export function importDump(dump: ClusterDump, options: ImportOptions): ImportRes
       ...twin.supports.filter((one) => !isBudget(one)).map((one) => versionOf(one)),
       ...programs.versions.filter((one) => !isLate(one)),
     ]),
-    ...twin.pods.map((one) => versionOf(one, one.spec.nodeName ? 2000 : 3000)),
+    ...twin.pods.map((one) => versionOf(withDumpedState(one), one.spec.nodeName ? 2000 : 3000)),
     ...twin.owners.map((one) => versionOf(one, one.kind === 'Deployment' ? 5000 : 4000)),
     ...programs.versions.filter(isLate).map((one) => ({ ...one, atMs: 5000 })),
     ...twin.supports.filter(isBudget).map((one) => versionOf(one, 8000)),
   ];
-  const { standings, added } = withPlaceholders(objects, recording.priorities);
+  const { standings, added } = withPlaceholders(
+    objects,
+    recording.priorities,
+    known.flatMap(({ absent }) => absent ?? []),
+  );
   const differences = [...assumptionsOfTwin(twin), ...describePlaceholders(added)];
   if (lacksRoles) differences.push('Service accounts may do anything: the dump has no roles.');
   const steps = twin.cordoned.map((cordon) => ({ at: cordonTime, cordon }));
@@ -95,7 +113,7 @@ export function importDump(dump: ClusterDump, options: ImportOptions): ImportRes
     end: formatMs(120_000),
     pods: real.length,
     pending,
-    cluster: twin.cluster,
+    cluster: { ...twin.cluster, ...(images.length > 0 && { images }) },
   };
   return {
     story: formatStory(recording, options, nodes, facts),
@@ -109,6 +127,10 @@ export function importDump(dump: ClusterDump, options: ImportOptions): ImportRes
     peakPods: real.length,
     kindsWithoutController: [],
   };
+}
+
+function pickGuess({ guess }: PodTrouble = {}): Pick<DumpedState, 'guess'> {
+  return guess === undefined ? {} : { guess };
 }
 
 function versionOf(object: KubernetesObject, atMs = 0): ObjectVersion {

@@ -252,10 +252,7 @@ class OwnerMaker {
 /** A pod without a node is assumed to work once it has one. */
 function healthOf(pod: Pod): PodBehaviour['health'] {
   if (wasPodReady(pod) || !pod.spec.nodeName) return 'ready';
-  if (pod.status?.phase === 'Pending') return 'waiting';
-  return pod.status?.containerStatuses?.some(({ state }) => state?.waiting?.reason === 'CrashLoopBackOff')
-    ? 'crashing'
-    : 'unready';
+  return pod.status?.phase === 'Pending' ? 'waiting' : 'unready';
 }
 
 function asMember(pod: Pod, name: string, subdomain?: string): Pod {

@@ -12,7 +12,7 @@ import { probeDelayMsOf } from './workloads.ts';
 
 /** How a pod behaves. `waiting` never starts its containers, as without its image, so it stays Pending on its node. */
 export interface PodBehaviour {
-  readonly health: 'ready' | 'unready' | 'crashing' | 'waiting';
+  readonly health: 'ready' | 'unready' | 'waiting';
   /** The time until it is ready: 0 for a pod that is running already, undefined if it is not known. */
   readonly readyMs: number | undefined;
 }
@@ -22,14 +22,14 @@ export type PodMaker = (pod: Pod, behaviour: PodBehaviour) => Pod;
 
 /** The time until a pod is ready where no pod shows it, besides the delay of its probes. */
 export const guessedStartMs = 10_000;
-const neverMs = 365 * 86_400_000;
+export const neverMs = 365 * 86_400_000;
 const podKind = findKind('v1', 'Pod') as ResourceKind;
 
 /** Returns a copy with other fields. Undefined removes one. */
 export const edited = withFields as <T extends object>(object: T, change: Readonly<Record<string, unknown>>) => T;
 
-/** Keeps a pod's containers, ports, probes and settings, for stories with traffic and any fault. */
-export const wholePod: PodMaker = (real, { health, readyMs }) => {
+/** Keeps a pod's containers, ports, probes and settings, for stories with traffic and any fault. `trouble` makes it fail. */
+export function wholePod(real: Pod, { health, readyMs }: PodBehaviour, trouble: ContainerProgram = {}): Pod {
   const pod = stripServerFields(real, podKind, true) as Pod;
   const { volumes, containers, initContainers, securityContext } = pod.spec;
   const probeOf = (probe: Container['readinessProbe'], isAtOnce = readyMs === 0) =>
@@ -65,12 +65,8 @@ export const wholePod: PodMaker = (real, { health, readyMs }) => {
     ),
   });
   const launchMs = Math.max(0, (readyMs ?? 0) - probeDelayMsOf(pod));
-  const program = {
-    ...(launchMs > 0 && { launchMs }),
-    ...(health === 'crashing' && { exitAfterMs: 1000, exitCode: 1 }),
-  };
-  return withHealth({ ...pod, spec }, program, health);
-};
+  return withHealth({ ...pod, spec }, { ...(launchMs > 0 && { launchMs }), ...trouble }, health);
+}
 
 const unknownToNodes = [
   'schedulerName',
@@ -133,11 +129,15 @@ export const leanPod: PodMaker = (real, { health, readyMs = probeDelayMsOf(real)
     labels,
     annotations: annotations?.[doNotDisrupt] === 'true' ? { [doNotDisrupt]: 'true' } : {},
   };
-  return withHealth({ apiVersion: 'v1', kind: 'Pod', metadata, spec } as Pod, program, health);
+  return withHealth(
+    { apiVersion: 'v1', kind: 'Pod', metadata, spec } as Pod,
+    health === 'waiting' ? { launchMs: neverMs } : program,
+    health,
+  );
 };
 
 function withHealth(pod: Pod, program: ContainerProgram, health: PodBehaviour['health']): Pod {
-  const text = JSON.stringify(health === 'waiting' ? { launchMs: neverMs } : program);
+  const text = JSON.stringify(program);
   return {
     ...pod,
     metadata: { ...pod.metadata, annotations: { [programAnnotation]: text, ...pod.metadata.annotations } },

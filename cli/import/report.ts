@@ -13,6 +13,8 @@ import type { WrittenImport } from './write-import.ts';
 interface ImportOptions {
   readonly path: string;
   readonly speed: number;
+  /** The rows on how a run of the story agrees with a dump. */
+  readonly comparison: readonly [string, string][];
 }
 
 /** Returns the lines of the report. */
@@ -34,6 +36,7 @@ export function importReport(
   if (imported.placeholders.length > 0)
     rows.push(['added', `${countByKind(imported.placeholders)}: named, but not recorded`]);
   for (const text of imported.differences) rows.push(['different', text]);
+  rows.push(...options.comparison);
   for (const kind of imported.kindsWithoutController) rows.push(['idle', `${kind}: no controller here acts on it`]);
   if (options.speed !== 1 && imported.objects.some(({ kind }) => kind.kind === 'CronJob'))
     rows.push(['idle', 'CronJobs keep their schedule at any speed']);

@@ -14,7 +14,6 @@ import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { ProgramPanic } from '../../protocol/container-program.ts';
 import { describeLoss } from '../../protocol/files/power-cut.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
-import { finalParts, labelledParts } from '../../protocol/reasons/answer-lines.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
@@ -177,7 +176,7 @@ function printEvidence(output: TextOutput, { reason, trial, file, candidate }: S
   const causes = isExplained || trial.messages > explainedMessagesMax ? [] : explainStoryFile(file);
   if (panic !== undefined || crashLogs.length + servers.length + causes.length > 0) output.print('');
   // The faults stand above, also where no chain in the trace leads back to them.
-  printWhy(output, { causes }, candidate.schedule.length > 0 ? labelledParts : finalParts);
+  printWhy(output, { causes }, candidate.schedule.length === 0);
   if (panic !== undefined) printStack(output, panic);
   printCrashLogs(output, crashLogs);
   for (const history of servers.slice(0, podsMax)) printHistory(output, history, candidate.schedule[0]?.atMs ?? 0);

@@ -11,7 +11,6 @@ import { StoryReruns } from '../../replay/why/cure/story-reruns.ts';
 import { symptomTester, type TestedAnswer } from '../../replay/why/cure/tested-answers.ts';
 import { describePlan } from '../../replay/why/cure/trial-words.ts';
 import type { FailedRequests } from '../../replay/why/failed-requests.ts';
-import { explainCluster } from '../../replay/why/object-answers.ts';
 import { trySettings } from '../../replay/why/settings/setting-trials.ts';
 import { describeChanges, type SettingsAnswer, settingsAnswerOf } from '../../replay/why/settings/setting-words.ts';
 import { symptomsOfStory } from '../../replay/why/symptoms/story-symptoms.ts';
@@ -51,22 +50,10 @@ export function answerSymptoms(inquiry: WhyInquiry, options: WhyOptions): Tested
   const { failed, symptoms, run, isOfWholeRun, addProof } = inquiry;
   const printer = options.json ? undefined : new AnswerPrinter();
   const shown = options.all || options.json ? symptoms : symptoms.slice(0, answersMax);
-  const [first] = shown;
-  // Of several stuck objects, the one that the story expects comes first. Only its verdict tells which that is.
-  const isFirstOpen =
-    isOfWholeRun &&
-    (first?.isBare || (first?.answer.question && explainCluster(failed.facts, failed.facts.endMs).length > 1));
-  const draft = (run ?? addProof) === undefined || isFirstOpen ? undefined : first;
-  if (draft) printer?.printDraft(draft.answer);
   try {
     const found: OpenAnswer[] =
-      run !== undefined && (first !== undefined || isOfWholeRun)
-        ? testSymptoms(
-            run,
-            { ...inquiry, symptoms: shown },
-            options,
-            draft ? undefined : (answer) => printer?.printDraft(answer),
-          )
+      run !== undefined && (shown.length > 0 || isOfWholeRun)
+        ? testSymptoms(run, { ...inquiry, symptoms: shown }, options)
         : shown.map((symptom) => ({ answer: untestedAnswerOf(failed.facts, symptom) }));
     const answers = found.map((open) => {
       const answer = addProof?.(open.answer) ?? open.answer;
@@ -83,12 +70,10 @@ export function answerSymptoms(inquiry: WhyInquiry, options: WhyOptions): Tested
   }
 }
 
-/** With `printDraft`, nothing is printed yet, and the failed expectations can come first. */
 function testSymptoms(
   run: RecordedRun,
   { failed, symptoms, isOfWholeRun }: WhyInquiry,
   options: WhyOptions,
-  printDraft: ((answer: TestedAnswer) => void) | undefined,
 ): OpenAnswer[] {
   const reruns = rerunsOf(run, failed);
   const { outcome, failedSteps } = reruns.recorded;
@@ -99,8 +84,9 @@ function testSymptoms(
   const isAside = ({ answer }: Symptom) =>
     ofVerdict.length > 0 && !options.prove && answer.question !== undefined && answer.trigger.length === 0;
   const tested = [...new Set([...ofVerdict, ...all.filter((symptom) => !isAside(symptom))])];
-  const inOrder = printDraft ? [...new Set([...ofVerdict, ...all])] : all;
-  if (inOrder[0] !== undefined) printDraft?.(inOrder[0].answer);
+  // Failed requests come first. Otherwise, that is what has failed the story.
+  const isOfRequests = all[0] !== undefined && 'requests' in all[0].answer;
+  const inOrder = isOfRequests && !outcome?.invariants?.violations.length ? all : [...new Set([...ofVerdict, ...all])];
   const onRerun = (plan: RerunPlan, number: number) => printProgress(`Rerun ${number}: ${describePlan(plan)}`);
   const ofTargets = options.prove ? new InputReruns(run, failed, 'target') : undefined;
   const test = symptomTester(reruns, tested, { isUnlimited: options.prove === true, onRerun }, ofTargets);

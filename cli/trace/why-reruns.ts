@@ -1,7 +1,8 @@
 /** Decides whether and how `troupe trace why` can play the run of a trace again. */
 
 import { parseRecordedStory } from '../../replay/incident/recorded-story.ts';
-import { isOneOfHosts, playsSameRun } from '../../replay/rerun/other-troupe.ts';
+import { describeVersions, isOneOfHosts, playsSameRun } from '../../replay/rerun/other-troupe.ts';
+import { problemOfAddons } from '../../replay/rerun/recorded-addons.ts';
 import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { InputReruns } from '../../replay/why/cure/input-reruns.ts';
 import { unlessActorFails } from '../../replay/why/cure/rerun-reader.ts';
@@ -28,7 +29,16 @@ export function cheapRunOf(given: TraceReader, { facts }: FailedRequests): Recor
     return undefined;
   }
   const run = singleRunOf(given);
-  return run !== undefined && playsSameRun(run) ? run : undefined;
+  if (run !== undefined && playsSameRun(run)) return run;
+  printNote(`No rerun tests the causes: ${whyNotRepeated(run)}.`);
+  return undefined;
+}
+
+function whyNotRepeated(run: RecordedRun | undefined): string {
+  if (run === undefined)
+    return 'a run of several hosts cannot be repeated. --prove tests them on a story that is made from it';
+  if (problemOfAddons(run.header) !== undefined) return 'the run needs its add-ons. Pass them with --addon';
+  return `the trace was ${describeVersions(run.header)}, which plays another run. --prove tests them on that one`;
 }
 
 /** Returns reruns of the story of a run, if that gives the recorded run, and otherwise of its inputs. */

@@ -39,14 +39,14 @@ async function why(...args: string[]): Promise<string> {
 }
 
 test('a failed story and its trace name the same cause', async () => {
-  const cause = /\n {2}Trigger {4}A fault from 0:15\.0 to 0:19\.0: hang container app of web-\S+\.\n/;
+  const cause = / failed .*, because of a fault from 0:15\.0 to 0:19\.0\s\(hang container app of\sweb-\S+\)\.\n/;
   expect(await why()).toMatch(cause);
   expect(printedByRun).toMatch(cause);
 });
 
 test('--prove says how many fail without the cause', async () => {
   expect((await why('--prove')).replace(/\s+/g, ' ')).toMatch(
-    /without "hang [^"]*" at 0:15\.0, 0 requests fail instead of \d+\. /,
+    /without the fault at 0:15\.0, 0 requests fail instead of \d+\. /,
   );
 });
 
@@ -60,7 +60,7 @@ test('one request is a table, a diagram or JSON', async () => {
 
 test('an object is explained at a time, and a wrong name gets the right ones', async () => {
   expect(await why('deploy/web', '--at', '17s')).toMatch(
-    /^pod\/web-\S+ counts as ready at 0:17\.0, but does not serve\.\n.*hang /,
+    /^pod\/web-\S+ counts as ready at 0:17\.0, but does not serve, because of a fault .*\(hang\s/,
   );
   expect(await why('node/node-1')).toContain('Nothing was found wrong with node/node-1');
   expect(JSON.parse(await why('--slow', '--json')).answers[0].mechanism[0].text).toMatch(/ in web\.$/);
@@ -106,7 +106,7 @@ test('a leak ends in the trace with each container that has it, and is still the
   const leaks = ['10s', '20s'].map((at) => ({ at, leak: { pod, rate: '50Mi/s' } }));
   const read = await recordWith(leaks, { manifests });
   expect(await read('info')).toMatch(/^10\.000s +12\.\d+s +leak .*\n20\.000s +22\.\d+s +leak /m);
-  expect(await read('why', '--no-prove')).toMatch(/Trigger +A fault from 0:20\.0 to .*: leak /);
+  expect(await read('why', '--no-prove')).toMatch(/because of a fault from 0:20\.0 to .* \(leak /);
 });
 
 test('a proof names the registry', async () => {
@@ -118,7 +118,9 @@ test('a proof names the registry', async () => {
     ],
     { manifests },
   );
-  expect(await read('why', '--prove')).toContain('Proven with two seeds: without "registry unavailable" at 0:10.0');
+  expect(await read('why', '--prove')).toMatch(
+    /at 0:10\.0 \(registry unavailable\).*Proven with two seeds: without the fault at 0:10\.0/s,
+  );
 });
 
 test('a reboot ends the faults of what ran on the node, but no cut', async () => {

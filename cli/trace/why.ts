@@ -10,6 +10,7 @@ import { ActorNames } from '../../replay/actor-names.ts';
 import { mermaidLines } from '../../replay/export/sequence-diagram.ts';
 import { describeVersions } from '../../replay/rerun/other-troupe.ts';
 import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
+import { differencesFromDump } from '../../replay/why/explain/dumped-pods.ts';
 import { ReplayedNotes } from '../../replay/why/facts/replayed-notes.ts';
 import { type FailedRequests, readFailedRequests } from '../../replay/why/failed-requests.ts';
 import { explainSlowRequests } from '../../replay/why/slow-requests.ts';
@@ -35,7 +36,7 @@ import { printWholeRun } from './why-run.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Explains what went wrong: failed and slow requests, refused writes, failed expectations and stuck objects. It prints what the trace shows, then repeats the run without each possible cause, shows what differs, and tries the settings near the failure. Exit code: 0 done, 1 the trace is incomplete or has no packets, 2 bad usage.',
+    'Explains what went wrong: failed and slow requests, refused writes, failed expectations and stuck objects. It repeats the run without each possible cause, shows what differs, and tries the usual remedies. Exit code: 0 done, 1 the trace is incomplete or has no packets, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe trace why run.troupe
@@ -87,6 +88,7 @@ export const command = defineCommand({
       failed.facts.hasCpuNotes = reader.header !== undefined && !lacksCpuNotes(reader.header);
       const isRerunUnasked = !args.prove && !isTurnedOff(args, 'prove') && args.request === undefined;
       if (isRerunUnasked) run = cheapRunOf(given, failed);
+      for (const line of differencesFromDump(failed.facts)) printNote(line);
       if (args.request !== undefined) printRequest(reader, failed, args.request, args);
       else if (isOfObjects || args.slow) {
         if (args.prove && run === undefined) printReconstructed(failed, args, rawArgs);

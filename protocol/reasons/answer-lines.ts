@@ -3,6 +3,7 @@
 import { showControls } from '../text/control-characters.ts';
 import { wrap } from '../text/text-output.ts';
 import type { Cause, CauseChain } from './cause.ts';
+import { shortAnswerOf } from './short-answer.ts';
 
 type LabelledPart<Link> = [label: string, links: readonly Link[]];
 
@@ -26,24 +27,29 @@ export function sentencesOf(answer: CauseChain): string[] {
   return [answer.headline, ...labelledParts(answer).flatMap(([, links]) => links.map(({ text }) => text))];
 }
 
-/** Returns the parts of an answer that is final. They say so if it has no trigger. */
-export function finalParts(answer: CauseChain): LabelledPart<Pick<Cause, 'text'>>[] {
-  if (answer.trigger.length > 0) return labelledParts(answer);
-  const why = answer.reruns?.length ? 'no rerun has proven one' : 'no chain leads here from a fault or a change';
-  return [['Trigger', [{ text: `None found: ${why}.` }]], ...labelledParts(answer)];
+/** An answer as it is shown. */
+export interface ShownAnswer {
+  readonly headline: string;
+  readonly parts: LabelledPart<Pick<Cause, 'text' | 'event'>>[];
 }
 
-/** Returns the headline of an answer and its parts, wrapped to a width. */
-export function answerLines(
-  answer: CauseChain,
-  width = Number.POSITIVE_INFINITY,
-  parts = finalParts(answer),
-): string[] {
-  return [...wrap(answer.headline, width).map(showControls), ...partLines(parts, width)];
+/** Shortens an answer. A final one says so if it has no trigger; for another, reruns may still find one. */
+export function showAnswer(answer: CauseChain, isFinal = true): ShownAnswer {
+  const short = shortAnswerOf(answer);
+  const parts: ShownAnswer['parts'] = labelledParts(short);
+  const why = answer.reruns?.length ? 'no rerun has proven one' : 'no chain leads here from a fault or a change';
+  if (isFinal && answer.trigger.length === 0) parts.unshift(['Trigger', [{ text: `None found: ${why}.` }]]);
+  return { headline: short.headline, parts };
+}
+
+/** Returns the lines of an answer, wrapped to a width. */
+export function answerLines(answer: CauseChain, width = Number.POSITIVE_INFINITY, isFinal = true): string[] {
+  const { headline, parts } = showAnswer(answer, isFinal);
+  return [...wrap(headline, width).map(showControls), ...partLines(parts, width)];
 }
 
 /** Returns only the lines of some parts. */
-export function partLines(parts: ReturnType<typeof finalParts>, width: number): string[] {
+export function partLines(parts: ShownAnswer['parts'], width: number): string[] {
   const indent = '  Mechanism  '.length;
   return parts.flatMap(([label, links]) =>
     links

@@ -34,7 +34,12 @@ export interface Cause {
   /** Causes with the same code and topic say the same, perhaps of other pods or times. */
   readonly topic?: string;
   readonly text: string;
+  /** The fault or change that it names. */
+  readonly event?: { readonly kind: string; readonly what: string; readonly atMs: number } | undefined;
 }
+
+/** The topic of the sentence that says that a symptom stays without its trigger. */
+export const refutedTopic = 'refuted';
 
 /** What went wrong, and why. A part is empty if the run does not show it. */
 export interface CauseChain<Link extends Cause = Cause> {

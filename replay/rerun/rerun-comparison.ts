@@ -1,12 +1,12 @@
 /** Compares the records of a rerun with those of the file that it is played from. */
 
-import { isDeepStrictEqual } from 'node:util';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { lacksCpuNotes } from '../../trace/cpu-notes.ts';
 import { readRecords } from '../../trace/format/block-reader.ts';
 import type { BlockContent } from '../../trace/format/block-writer.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { fileBlocks, TraceRecorder } from '../../trace/trace-recorder.ts';
+import { equalsApartFromNewSettings } from './new-settings.ts';
 import type { RecordedRun } from './recorded-run.ts';
 
 /** The first record in which two runs differ; one side is undefined where that run has no more records. */
@@ -98,7 +98,7 @@ export class RerunComparison {
   #compare(content: Buffer, block: BlockContent): void {
     const recorded = [...readRecords(content)];
     const current = [...readRecords(Buffer.from(block.bytes))];
-    const index = current.findIndex((record, i) => !isDeepStrictEqual(record, recorded[i]));
+    const index = current.findIndex((record, i) => !equalsApartFromNewSettings(record, recorded[i]));
     if (index >= 0)
       throw new RerunDivergedError({ place: this.#records + index, recorded: recorded[index], rerun: current[index] });
   }

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { machine } from '../../actors/node/container/app/machine.ts';
-import { answerLines } from '../../protocol/reasons/answer-lines.ts';
+import { sentencesOf } from '../../protocol/reasons/answer-lines.ts';
 import { images, smallStory, workload } from '../../story/testing/small-stories.ts';
 import type { WhyAnswer } from './answers.ts';
 import { workloadKinds } from './explain/services.ts';
@@ -13,7 +13,7 @@ import { all, inApp, limits, object, patch } from './testing/steps.ts';
 
 function read(fields: object) {
   const { facts, outcome } = readStory(smallStory({ cluster: { nodes: 1 }, ...fields })) ?? expect.unreachable();
-  const textOf = (answers: readonly WhyAnswer[]) => answers.flatMap((answer) => answerLines(answer)).join('\n');
+  const textOf = (answers: readonly WhyAnswer[]) => answers.flatMap(sentencesOf).join('\n');
   const why = (kind: string, name: string, atMs = facts.endMs) =>
     textOf(explainObject(facts, facts.objects.versions.find(kind, 'default', name) as VersionList, atMs));
   return { why, ofExpectations: () => textOf(explainOutcome(facts, outcome)) };

@@ -13,9 +13,11 @@ import { joinNames } from '../../protocol/text/lists.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { answerOf, describePeriod, explainRecovery, type WhyAnswer } from './answers.ts';
 import { explainExit, explainRemoval } from './explain/containers.ts';
+import { explainDumpedState } from './explain/dumped-pods.ts';
 import { editsOf, editsOfObjects, explainEdits, lastEdits, settingOf } from './explain/edits.ts';
 import { at, chain, type Explanation, gistOf, inRole, noExplanation, say, sayCause } from './explain/explanation.ts';
 import { explainDeadNode, explainOutage, explainSilentNode, explainStall } from './explain/faults.ts';
+import { explainHeldEdit } from './explain/held-edits.ts';
 import {
   endedRuns,
   endOfState,
@@ -154,7 +156,7 @@ function answerUnreadyPod(facts: RunFacts, course: PodCourse, atMs: number): Why
   const headline = `${titleOf(pod)} ${tenseOf(course, atMs)} ${state} ${at(atMs)}${restarted}.`;
   const hasEnded = endedRuns(facts, course, atMs).length > 0;
   const wait = hasEnded ? inRole('lasted', follow(facts, explainWait(facts, course, atMs))) : noExplanation;
-  return answer(facts, headline, explainUnserving(facts, course, atMs), wait);
+  return answer(facts, headline, chain(explainUnserving(facts, course, atMs), explainDumpedState(course)), wait);
 }
 
 /** Returns what was wrong with a pod that is fine now: its last restarts, or the last time that it was not ready. */
@@ -192,6 +194,11 @@ function answerWorkload(facts: RunFacts, list: VersionList, atMs: number, isPast
       .reverse()
       .flatMap((pod) => answerPod(facts, pod, atMs, isPastWanted));
   const active = pods.filter((pod) => isActiveAt(pod, atMs));
+  const held = explainHeldEdit(facts, list, atMs);
+  if (held && wait.links.length === 0 && isPastWanted) {
+    const edited = explainEdits(facts, lastEdits(facts, list, specInputs('template'), atMs));
+    return [answer(facts, `The rollout of ${title} has not finished ${at(atMs)}.`, chain(held, edited))];
+  }
   const isUnexplained = wait.links.length === 0 && isPastWanted && readiness?.holds === false;
   if ((wait.links.length === 0 && !isUnexplained) || (readiness?.holds && !wait.cause))
     return ofPods(isPastWanted ? pods : active);
@@ -217,7 +224,12 @@ function answerWorkload(facts: RunFacts, list: VersionList, atMs: number, isPast
   const down = active.findLast((pod) => !isReady(podAt(pod, atMs)));
   const first = down && lastUnreadyMs(down, atMs) !== undefined && follow(facts, explainUnserving(facts, down, atMs));
   return [
-    answer(facts, headline, chain(wait, start), ...(first ? [first] : [])),
+    answer(
+      facts,
+      headline,
+      chain(wait, down && explainDumpedState(down), start, held && inRole('lasted', held)),
+      ...(first ? [first] : []),
+    ),
     ...ofPods(active.filter((pod) => pod !== down)),
   ];
 }

@@ -13,9 +13,9 @@ export const convincingCount = 5;
 export function judgeIncident(count: number, failedWith: number, failedWithout: number): CureResult {
   const gone = failedWith - failedWithout;
   const others = failedWith - count;
-  // If other incidents are larger, what is gone may be theirs.
+  // If other incidents are larger, what is gone may be theirs, and a small one vanishes in their noise.
   if (others > count && failedWithout > (1 - goneShare) * count)
-    return gone < noiseOf(count, failedWith) ? 'failing' : 'unknown';
+    return gone < noiseOf(count, failedWith) && count > noiseOf(count, failedWith) ? 'failing' : 'unknown';
   if (gone >= Math.min(goneShare * count, Math.max(curedShare * count, noiseOf(count, failedWith)))) return 'cured';
   return gone - others >= Math.max(count / 3, noiseOf(count, failedWith)) ? 'partial' : 'failing';
 }

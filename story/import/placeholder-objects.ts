@@ -7,16 +7,26 @@ import { keyOf, type ObjectVersion } from './recording.ts';
 import { systemNamespaces } from './select-objects.ts';
 import { templateOf } from './templates.ts';
 
+/** A ConfigMap or a Secret that is known not to exist, or to lack a key. */
+export interface AbsentSetting {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly key: string | undefined;
+}
+
 /** Adds placeholders before the first version that needs them. `priorities` has the values of priority classes. */
 export function withPlaceholders(
   versions: readonly ObjectVersion[],
   priorities: ReadonlyMap<string, number>,
+  absent: readonly AbsentSetting[] = [],
 ): { standings: ObjectVersion[]; added: ObjectVersion[] } {
   const recordedKeys = new Set(versions.map(({ key }) => key));
   const needed = new Map<string, KubernetesObject>();
   const neededFirstBy = new Map<ObjectVersion, string[]>();
   for (const version of versions) {
-    for (const object of version.object === undefined ? [] : dependenciesOf(version.object, priorities)) {
+    const dependencies = version.object === undefined ? [] : dependenciesOf(version.object, priorities);
+    for (const object of dependencies.flatMap((one) => withoutAbsent(one, absent))) {
       const key = keyOf(identityOf(object));
       if (recordedKeys.has(key)) continue;
       const existing = needed.get(key);
@@ -34,6 +44,19 @@ export function withPlaceholders(
     return [...own, version];
   });
   return { standings: all, added };
+}
+
+function withoutAbsent(
+  object: KubernetesObject & { data?: object },
+  absent: readonly AbsentSetting[],
+): KubernetesObject[] {
+  const { namespace, name } = object.metadata;
+  const own = absent.filter((one) => one.kind === object.kind && one.namespace === namespace && one.name === name);
+  if (own.length === 0) return [object];
+  const data = Object.entries(object.data ?? {}).filter(([key]) => !own.some((one) => one.key === key));
+  return own.some(({ key }) => key === undefined)
+    ? []
+    : [{ ...object, data: Object.fromEntries(data) } as KubernetesObject];
 }
 
 /** Merges the data of two placeholders, as several pods may need different keys of the same ConfigMap or Secret. */

@@ -2,7 +2,7 @@
 
 import { textOnly } from '../../engine/process/visible-text.ts';
 import { describeCall, type ShownCall } from '../../protocol/client-history.ts';
-import { answerLines, finalParts, labelledParts } from '../../protocol/reasons/answer-lines.ts';
+import { answerLines } from '../../protocol/reasons/answer-lines.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { formatExactly, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { sumEvidence } from '../invariants/clients/client-runs.ts';
@@ -25,11 +25,11 @@ export function printWhy(
   output: TextOutput,
   { causes, why, whyHint }: Pick<RunOutcome, 'causes' | 'why' | 'whyHint'>,
   // With a hint, the search for the trigger is still to come.
-  partsOf = whyHint === undefined ? finalParts : labelledParts,
+  isFinal = whyHint === undefined,
 ): void {
   const { print, width } = textOnly(output);
   const blocks =
-    causes?.map((answer) => answerLines(answer, width, partsOf(answer))) ?? (why ? [wrap(why.join(' '), width)] : []);
+    causes?.map((answer) => answerLines(answer, width, isFinal)) ?? (why ? [wrap(why.join(' '), width)] : []);
   if (whyHint !== undefined) blocks.push(wrap(whyHint, width));
   for (const lines of blocks) for (const line of [...lines, '']) print(line);
 }

@@ -7,6 +7,7 @@ import { afterAll, expect, test } from 'vitest';
 import { defineAdapter } from '../../actors/programs/clients/adapter.ts';
 import { contradictionOf } from '../../lab/runs/report/contradiction.ts';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
+import { explainByReruns, readStory } from '../../replay/why/explain-run.ts';
 import { VirtualSite } from '../../story/live/testing/virtual-site.ts';
 import { loadStory } from '../../story/load-story.ts';
 import { clusterSpecOf } from '../../story/story-cluster.ts';
@@ -36,6 +37,14 @@ test('a write that was not synced is found lost, with its calls at the times of 
   expect(calls.at(-2)).toMatchObject({ outcome: 'acknowledged', server: 'db-0.db:8080' });
   expect([calls.at(-2)?.endMs, calls.at(-1)?.startMs].map((ms = 0) => ms > 12_000)).toEqual([false, true]);
   expect(faults).toMatchObject([{ atMs: 12_000, untilMs: 13_000 }]);
+});
+
+test('why names the fault without which the clients find no contradiction, and not a harmless one', () => {
+  const story = storyOf('no-sync', powerCut.replace('[', '[{ at: 11s, reset: { component: kube-scheduler } }, '));
+  const [answer] = explainByReruns(story, readStory(story)!.facts);
+  expect(answer?.headline).toMatch(/an acknowledged write is missing from a later read/);
+  expect(answer?.trigger.map(({ event }) => event?.atMs)).toEqual([12_000]);
+  expect(answer?.mechanism.at(-2)?.text).toMatch(/acknowledged/);
 });
 
 test('a run can end soon after its first failure', () => {

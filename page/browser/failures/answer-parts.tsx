@@ -1,27 +1,27 @@
 /** The answers of `troupe trace why`, as the verdict, the list of failures and a lab's report draw them. */
 
-import { finalParts, labelledParts } from '../../../protocol/reasons/answer-lines.ts';
+import { type ShownAnswer, showAnswer } from '../../../protocol/reasons/answer-lines.ts';
 import type { CauseChain } from '../../../protocol/reasons/cause.ts';
 import { EpisodeButton } from '../diagram/view-switch.tsx';
 import { track } from '../viewer.ts';
 
-interface ShownLink {
-  readonly text: string;
-  readonly event?: { readonly atMs: number } | undefined;
-}
-
 interface AnswerOptions {
-  /** False if reruns may still find a trigger. */
-  readonly isFinal: boolean;
   /** Shows the moment of a fault or a change; absent where no run is shown. */
   readonly goTo?: (atMs: number) => void;
 }
 
+interface AnswersProps extends AnswerOptions {
+  readonly answers: readonly CauseChain[];
+  /** False if reruns may still find a trigger. */
+  readonly isFinal: boolean;
+}
+
 /** Draws the answers of a run. Only the first is open. */
-export function Answers({ answers, ...options }: AnswerOptions & { answers: readonly CauseChain[] }) {
+export function Answers({ answers, isFinal, ...options }: AnswersProps) {
+  const shown = answers.map((answer) => showAnswer(answer, isFinal));
   return (
     <>
-      {answers.map((answer, i) => (
+      {shown.map((answer, i) => (
         <details key={answer.headline} class="why-answer" open={i === 0}>
           <summary>{answer.headline}</summary>
           <AnswerParts answer={answer} {...options} />
@@ -32,11 +32,10 @@ export function Answers({ answers, ...options }: AnswerOptions & { answers: read
 }
 
 /** Draws an answer without its headline. */
-export function AnswerParts({ answer, isFinal, goTo }: AnswerOptions & { answer: CauseChain }) {
-  const parts: [string, readonly ShownLink[]][] = isFinal ? finalParts(answer) : labelledParts(answer);
+export function AnswerParts({ answer, goTo }: AnswerOptions & { answer: ShownAnswer }) {
   return (
     <dl class="failure-reasons">
-      {parts.map(([label, links]) => (
+      {answer.parts.map(([label, links]) => (
         <div key={label}>
           <dt>{label}</dt>
           {links.map(({ text, event }) => (

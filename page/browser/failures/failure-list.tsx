@@ -12,6 +12,7 @@ import { hasVerdict } from '../outcome/outcome-offers.ts';
 import { outcome } from '../outcome/run-outcome.ts';
 import { isComplete, request, run, stayAt } from '../viewer.ts';
 import { formatCount, formatTime } from '../words.ts';
+import { labelledParts } from '../../../protocol/reasons/answer-lines.ts';
 import { AnswerParts } from './answer-parts.tsx';
 import { SeenFailures } from './seen-failures.tsx';
 
@@ -77,7 +78,7 @@ function Groups() {
 function IncidentParts({ incident }: { incident: RequestIncident }) {
   const answers = hasVerdict() ? outcome.value?.causes : undefined;
   const tested = answers?.find(({ headline }) => headline === incident.headline);
-  return <AnswerParts answer={tested ?? incident} isFinal={false} goTo={stayAt} />;
+  return <AnswerParts answer={{ headline: incident.headline, parts: labelledParts(tested ?? incident) }} goTo={stayAt} />;
 }
 
 function OneOfGroup({ group: { requests }, close }: { group: RequestIncident; close: () => void }) {

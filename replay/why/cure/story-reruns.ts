@@ -1,15 +1,17 @@
 /** Reruns of a story. Its steps find their targets anew, and its expectations are checked again. */
 
 import type { Engine } from '../../../engine/engine.ts';
+import { clientImagesOf } from '../../../story/invariants/clients/client-runs.ts';
 import type { RunOutcome } from '../../../story/outcome.ts';
+import { ClusterInvariants } from '../../../story/play/cluster-invariants.ts';
 import { newRun, type StoryRun } from '../../../story/play/play-story.ts';
 import { elapsed } from '../../../story/play/run-context.ts';
+import { combineObservers } from '../../../story/play/run-observer.ts';
 import { silentReporter } from '../../../story/play/run-reporter.ts';
 import { momentSaver, type SavedMoment } from '../../../story/play/saved-moment.ts';
 import { storyRandom } from '../../../story/play/story-random.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { canStartLate } from '../../../story/shared-beginning.ts';
-import { ActorStates } from '../facts/actor-states.ts';
 import { RunFacts } from '../facts/run-facts.ts';
 import { changedStory, hasRetries } from './changed-story.ts';
 import { RerunReader, unlessActorFails } from './rerun-reader.ts';
@@ -20,7 +22,8 @@ import { StepLog } from './step-log.ts';
 interface ReadRun {
   readonly run: StoryRun;
   readonly reader: RerunReader;
-  readonly states: ActorStates;
+  /** Only for a story with the clients of an adapter, whose verdict is among the invariants. */
+  readonly invariants: ClusterInvariants | undefined;
 }
 
 /** How long before a fault or change its snapshot is taken, in ms. A step reads before it writes. */
@@ -52,15 +55,15 @@ export class StoryReruns implements Reruns {
     const savers = snapshotTimes.map((untilMs) =>
       momentSaver({ run, script, invariants: undefined }, { untilMs, onSaved }),
     );
-    // Parts of an outcome belong to its run, which will go back.
-    const outcome = structuredClone(
+    const outcome = outcomeOf(
+      this.#first,
       run.play((ms) => {
         for (const save of savers) save(ms);
       }),
     );
     isRecorded = false;
     const { stoppedAt } = this.#steps;
-    this.recorded = { ...finishRun(this.#first), outcome, failedSteps: stoppedAt ? [stoppedAt] : [], missed: [] };
+    this.recorded = { ...reader.finish(), outcome, failedSteps: stoppedAt ? [stoppedAt] : [], missed: [] };
     const { candidates, repairs } = this.#steps.findCandidates(script.story, this.recorded.facts);
     this.candidates = candidates;
     this.#repairs = repairs;
@@ -97,7 +100,8 @@ export class StoryReruns implements Reruns {
     const failedSteps = this.#steps.guide(read.run.context, storyRandom(script.seed));
     return unlessActorFails(() => {
       const { virtualMs } = this.recorded.outcome;
-      const outcome = structuredClone(playUntil(read.run, Math.min(untilMs, virtualMs + overtimeMs)));
+      const played = playUntil(read.run, Math.min(untilMs, virtualMs + overtimeMs));
+      const outcome = played && outcomeOf(read, played);
       // A healthy story ends sooner, but both runs are compared over the same time.
       const { context } = read.run;
       if (!(endsAtStop && outcome?.stop))
@@ -105,7 +109,7 @@ export class StoryReruns implements Reruns {
       const missed = this.candidates.filter(
         ({ step = 0 }) => step !== this.#steps.stoppedAt && failedSteps.includes(step),
       );
-      return { ...finishRun(read), outcome, failedSteps, missed };
+      return { ...read.reader.finish(), outcome, failedSteps, missed };
     });
   }
 
@@ -121,7 +125,7 @@ export class StoryReruns implements Reruns {
 }
 
 function snapshotTimesOf(script: PreparedStory, facts: RunFacts): number[] {
-  if (!canStartLate(script)) return [];
+  if (!canStartLate(script) || clientImagesOf(script.story).size > 0) return [];
   const events = [...facts.events.all, ...facts.events.flows.values()];
   const named = events.filter((event) => event.what !== '' && !facts.isSetUp(event));
   const times = [...new Set(named.map(({ momentMs }) => Math.floor(momentMs) - snapshotLeadMs))].sort((a, b) => a - b);
@@ -131,13 +135,18 @@ function snapshotTimesOf(script: PreparedStory, facts: RunFacts): number[] {
 
 function startRun(script: PreparedStory, facts: RunFacts, snapshotCount = 0, input = () => {}): ReadRun {
   const reader = new RerunReader(facts, snapshotCount);
-  const states = new ActorStates(facts.beginMs);
+  const invariants = clientImagesOf(script.story).size > 0 ? new ClusterInvariants(script.story) : undefined;
   const begin = (engine: Engine) => {
-    engine.record(states);
     engine.record({ input });
     return reader.recorder;
   };
-  return { run: newRun(script, silentReporter, { begin }, undefined, options), reader, states };
+  const observer = invariants ? combineObservers([{ begin }, invariants]) : { begin };
+  return { run: newRun(script, silentReporter, observer, undefined, options), reader, invariants };
+}
+
+/** Returns a copy, since parts of an outcome belong to its run, which will go back. */
+function outcomeOf({ invariants }: ReadRun, played: RunOutcome): RunOutcome {
+  return structuredClone(invariants?.addResults(played) ?? played);
 }
 
 /** Returns the outcome, if the story ends by a time. */
@@ -148,10 +157,4 @@ function playUntil(run: StoryRun, untilMs: number): RunOutcome | undefined {
     if (elapsed(run.context) >= untilMs) return undefined;
     run.runForMs(next.value);
   }
-}
-
-function finishRun({ reader, states }: ReadRun): Pick<PlayedRerun, 'facts' | 'cost'> {
-  const { facts, cost } = reader.finish();
-  facts.stays = states.staysUntil(facts.endMs);
-  return { facts, cost };
 }

@@ -2,6 +2,7 @@
 
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { sentencesOf } from '../../../protocol/reasons/answer-lines.ts';
+import { refutedTopic } from '../../../protocol/reasons/cause.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { answerOf, type NamedCause, nameEvents, type WhyAnswer } from '../answers.ts';
 import { explainEvent } from '../explain/edits.ts';
@@ -16,7 +17,7 @@ import { type Counterfactual, counterfactualsOf } from './counterfactuals.ts';
 import { RerunBudget, type RerunLimits } from './rerun-budget.ts';
 import type { CauseCandidate, Reruns } from './reruns.ts';
 import { type CureTrial, namesCandidate, runTrials, type SymptomTrials } from './symptom-trials.ts';
-import { describeRetries, describeTrials } from './trial-words.ts';
+import { describeRetries, describeTrials, refutation } from './trial-words.ts';
 
 export interface TestedAnswer extends WhyAnswer {
   /** For failed requests: the reruns without one candidate each. */
@@ -101,7 +102,11 @@ function answerBy(reruns: Reruns, symptom: Symptom, trials: SymptomTrials): Test
     ...answer,
     difference,
     seen: isUnlinked ? specsAround(facts, symptom.subjects(), symptom.toMs).map(lineOf) : seen,
-    reruns: describeTrials(symptom, trials).map((text) => ({ code: 'rerun', text })),
+    reruns: describeTrials(symptom, trials).map((text) => ({
+      code: 'rerun',
+      ...(text === refutation && { topic: refutedTopic }),
+      text,
+    })),
     ...(proof.length > 0 && { proof }),
   };
 }

@@ -9,6 +9,8 @@ import { type CureTrial, isNamedBy, jointTrialsOf, type SymptomTrials } from './
 
 const namesMax = 3;
 
+export const refutation = 'So the trigger is not the only cause.';
+
 function listCandidates(candidates: readonly CauseCandidate[], nameOf: typeof nameEvents): string {
   const events = candidates.map((one) => nameOf(one.events)).sort((a, b) => a.atMs - b.atMs);
   return listWords(
@@ -44,15 +46,20 @@ export function describeTrials(symptom: Symptom, trials: SymptomTrials, nameOf =
     ...singles.filter(({ result }) => result === 'partial').map((one) => `Partial cause: ${resultOf(one)}.`),
     ...singles
       .filter(({ result }) => result === 'unknown' && cures.length === 0)
-      .map((one) => `Not proven: ${describePlan(one, nameOf)}, the run does not get to the same point.`),
+      .map((one) => `Not proven: ${describePlan(one, nameOf)}, ${whyUnknown(one)}.`),
   ];
   if (cleared.length > 0)
     lines.push(`It still fails without ${cleared.length > 1 ? 'any one of ' : ''}${list(cleared)}.`);
   const isRefuted = cleared.some((one) => isNamedBy(symptom, one));
-  if (isRefuted && cures.length === 0) lines.push('So the trigger is not the only cause.');
+  if (isRefuted && cures.length === 0) lines.push(refutation);
   if (untested.length > 0)
     lines.push(`Not tested: ${list(untested)}.${trials.isUnlimited ? '' : ' --prove allows more reruns.'}`);
   return lines;
+}
+
+function whyUnknown({ counts, played }: CureTrial): string {
+  const isHidden = counts !== undefined && counts.failedWithout > 0 && played.missed.length === 0;
+  return isHidden ? 'other failures hide whether these are gone' : 'the run does not get to the same point';
 }
 
 export function describeCounts({ counts }: SymptomVerdict): string | undefined {

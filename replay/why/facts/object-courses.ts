@@ -2,6 +2,7 @@
 
 import { renewedNodes } from '../../../protocol/hollow-nodes.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
+import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KeyEvent, KeyValue } from '../../../protocol/messages/etcd.ts';
 import type { EndpointSlice, KubernetesObject, Lease, Node, Pod, Service } from '../../../protocol/objects.ts';
@@ -15,8 +16,8 @@ export interface PodCourse {
   deleted?: Revision;
   goneMs?: number;
   readonly versions: Timed<Pod>[];
-  /** The workload that has its template, or else the pod itself. */
-  readonly workload: VersionList;
+  /** The workload that has its template or has adopted it, or else the pod itself. */
+  workload: VersionList;
 }
 
 export interface ServiceCourse {
@@ -93,6 +94,7 @@ export class ObjectCourses {
     this.#stored.set(key, { revision: modRevision, object });
     const when = { atMs, revision: modRevision };
     this.versions.add(object, isGone, when);
+    if (before && !controllerOf(before.object) && controllerOf(object)) this.#handOver(object);
     if (object.kind === 'Pod') this.#addPod(object as Pod, isGone, when);
     else if (object.kind === 'EndpointSlice') this.#addSlice(object as EndpointSlice, isGone, when);
     else if (object.kind === 'Service') {
@@ -110,6 +112,17 @@ export class ObjectCourses {
       addIfChanged(silences, when, isSilent ? renewedMs : undefined);
     } else if (object.metadata.namespace === 'kube-node-lease' && (object as Lease).spec?.renewTime !== undefined)
       for (const node of renewedNodes(object)) this.#nodeOf(node).renewedMs = atMs;
+  }
+
+  /** Gives an adopted pod, or the pods of an adopted ReplicaSet, to the new owner. */
+  #handOver(object: KubernetesObject): void {
+    const former = this.versions.find(object.kind, object.metadata.namespace, object.metadata.name) as VersionList;
+    const workload = this.versions.workloadOf(object);
+    const pods = this.podsOf(former);
+    if (workload === former) return;
+    this.#podsOfWorkloads.delete(former);
+    for (const course of pods) course.workload = workload;
+    getOrCreate(this.#podsOfWorkloads, workload, () => []).push(...pods);
   }
 
   #addPod(pod: Pod, isGone: boolean, when: Revision): void {

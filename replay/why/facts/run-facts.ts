@@ -9,7 +9,6 @@ import type { TraceRecord } from '../../../protocol/trace/records.ts';
 import type { TraceHeader } from '../../../trace/format/header.ts';
 import type { TraceOutline } from '../../../trace/outline/trace-outline.ts';
 import { clientMatcher } from '../../whatif/outside-inputs.ts';
-import type { StateStay } from './actor-states.ts';
 import { ApiOutcomes } from './api-outcomes.ts';
 import { ComplaintLog } from './complaint-log.ts';
 import { ObjectCourses } from './object-courses.ts';
@@ -29,8 +28,6 @@ export class RunFacts {
   readonly times = new RequestTimes(this.processes, this.tries);
   readonly complaints = new ComplaintLog();
   readonly api: ApiOutcomes;
-  /** Set by the reader of a rerun. */
-  stays: readonly StateStay[] = [];
   readonly header: TraceHeader | undefined;
   readonly waits: WorkerWaits;
   readonly sources: SourceLines;

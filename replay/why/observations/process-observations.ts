@@ -1,4 +1,4 @@
-/** What the processes of a run show: refused requests, failed calls, lines of their logs, and states that they stay in. */
+/** What the processes of a run show: refused requests, failed calls, and lines of their logs. */
 
 import { describeFields } from '../../../deploy/log/actor-names.ts';
 import { programLogged } from '../../../protocol/container-program.ts';
@@ -8,7 +8,6 @@ import { type LoggedRefusal, refusalMessage } from '../../../protocol/rest/logge
 import { nodeOf } from '../../../protocol/subjects.ts';
 import { describeWrite } from '../../../protocol/text/api-writes.ts';
 import { describeFailure } from '../explain/tries.ts';
-import type { StateStay } from '../facts/actor-states.ts';
 import { type FailedApiRequest, isRoutine } from '../facts/api-outcomes.ts';
 import { type Complaint, errorReplyMessage, errorResponseMessage, lastLineMessage } from '../facts/complaint-log.ts';
 import { uidOfWorker } from '../facts/process-courses.ts';
@@ -24,7 +23,6 @@ export function observeProcesses(facts: RunFacts): Observation[] {
   return [
     ...facts.api.failed.flatMap((request) => observeRefusal(facts, request)),
     ...facts.complaints.all.flatMap((complaint) => observeComplaint(facts, complaint)),
-    ...facts.stays.map((stay) => observeStay(facts, stay)),
   ];
 }
 
@@ -121,13 +119,4 @@ function observeForbidden(facts: RunFacts, refusal: LoggedRefusal, fromMs: numbe
   const why = isForbidden ? 'RBAC does not allow it' : 'the API server has no such resource';
   const text = `serviceaccount/${name} could not ${verb} ${resource}: ${why}`;
   return [{ code: 'refusal', subject: `${namespace}/serviceaccount/${name}`, text, weight: weights.refusal, fromMs }];
-}
-
-function observeStay(facts: RunFacts, { address, kind, state, fromMs, toMs }: StateStay): Observation {
-  const owner = facts.nameOf(address);
-  const text = `${owner.includes(kind) ? owner : `The ${kind} of ${owner}`} stays in the state ${state}`;
-  // An actor that has nothing to do, or has just been woken for its first object, is in no trouble.
-  const isAtWork = /idle|waiting|watching|running|ready|asleep|sleeping/i.test(state.split('.').at(-1) ?? '');
-  const weight = isAtWork ? weights.routine : weights.notable;
-  return { code: 'component', subject: subjectOfActor(facts, address), text, weight, fromMs, toMs };
 }

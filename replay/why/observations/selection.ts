@@ -71,7 +71,7 @@ function repeats(words: ReadonlySet<string>, earlier: ReadonlySet<string>): bool
 }
 
 /** Returns the line for an observation, which begins with its time. */
-export function lineOf({ code, subject, text, fromMs, toMs, count }: ObservationTotal): Cause {
+export function lineOf({ code, subject, text, fromMs, toMs, count }: ObservationTotal): Omit<Cause, 'event'> {
   let length = count > 1 ? ` (${count.toLocaleString('en')} times)` : '';
   if (toMs !== undefined) length = Number.isFinite(toMs) ? ` (until ${formatElapsed(toMs)})` : ' (to the end)';
   return { code, topic: subject, text: `${formatElapsed(fromMs)} ${shorten(text)}${length}.` };

@@ -16,6 +16,7 @@ import { explainCluster, explainObject, withoutRepeats } from '../object-answers
 import { subjectOf } from '../observations/observation.ts';
 import { graphOf } from '../observations/run-observations.ts';
 import { explainSlowRequests } from '../slow-requests.ts';
+import { clientSymptoms } from './client-symptoms.ts';
 import { incidentSymptom, writeSymptoms } from './request-symptoms.ts';
 import { type Symptom, subjectsIn, verdictOf } from './symptom.ts';
 import { symptomsOfAnswers } from './trace-symptoms.ts';
@@ -38,10 +39,11 @@ export function hasSymptoms({ verdicts, stop }: RunOutcome): boolean {
 }
 
 /** Returns the symptoms in the order of the failures. `stoppedAt` is the number of the step that could not be run. */
-export function symptomsOfStory(failed: FailedRequests, { verdicts, stop }: RunOutcome, stoppedAt?: number): Symptom[] {
+export function symptomsOfStory(failed: FailedRequests, outcome: RunOutcome, stoppedAt?: number): Symptom[] {
+  const { verdicts, stop } = outcome;
   const failures = verdicts.flatMap((verdict, i) => (verdict.holds ? [] : failedExpectation(verdict, i)));
   failures.sort((a, b) => a.atMs - b.atMs);
-  const all = failures.flatMap((failure) => symptomsOfFailure(failed, failure));
+  const all = [...clientSymptoms(failed.facts, outcome), ...failures.flatMap((one) => symptomsOfFailure(failed, one))];
   if (stop !== undefined) {
     const writes = stop.timedOut ? [] : writeSymptoms(failed.facts).filter(({ toMs }) => stop.atMs - toMs < 1000);
     all.push(...(writes.length > 0 ? writes : symptomsOfFailure(failed, failedStep(stop, stoppedAt))));

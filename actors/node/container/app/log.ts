@@ -56,6 +56,7 @@ export function logRequest(
 }
 
 function writeLine(self: AppContainerSelf, line: LogLine | RequestLine): void {
+  if (self.state.input.config.workload?.writesLog === false) return;
   storeLine(self, line);
   if (self.state.followers !== undefined) sendToFollowers(self, [readableLine(line)]);
 }

@@ -134,7 +134,8 @@ function readProgram(state: ContainerWorkerState): ContainerProgram | string | u
   if (text === undefined || (istioRoleOf(specOf(state)) ?? 'router') !== 'router') return undefined;
   const workload = parseProgram(text);
   if (typeof workload === 'string') return `annotation ${programAnnotation} ${workload}`;
-  return input.role === 'main' && (workload.container ?? input.name) === input.name ? workload : {};
+  const isMeant = workload.container === undefined ? input.role === 'main' : workload.container === input.name;
+  return isMeant ? workload : {};
 }
 
 /** Returns the attempt number of the next container, which is the restart count that the API shows. */

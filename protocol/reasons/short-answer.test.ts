@@ -1,0 +1,40 @@
+/** The first sentence of an answer has its symptom and its cause, and nothing comes twice. */
+
+import { expect, test } from 'vitest';
+import { answerLines } from './answer-lines.ts';
+import { type Cause, type CauseChain, refutedTopic } from './cause.ts';
+
+const crash: Cause = {
+  code: 'fault',
+  text: 'A fault at 0:25.0: crash kube-proxy of node-1.',
+  event: { kind: 'fault', what: 'crash kube-proxy of node-1', atMs: 25_000 },
+};
+const stale: Cause = { code: 'endpoints', text: 'The routes of node-1 were stale.' };
+const answer: CauseChain = { headline: '9 requests failed.', trigger: [crash], mechanism: [stale], lasted: [] };
+
+test('a fault is named once', () => {
+  const lasted: Cause[] = [{ code: 'component', text: 'kube-proxy of node-1 was down.' }, crash];
+  const reruns: Cause[] = [
+    { code: 'rerun', text: 'Proven: without "crash kube-proxy of node-1" at 0:25.0, none fail.' },
+  ];
+  expect(answerLines({ ...answer, lasted, reruns })).toEqual([
+    '9 requests failed, because of a fault at 0:25.0 (crash kube-proxy of node-1).',
+    '  Mechanism  The routes of node-1 were stale.',
+    '  Reruns     Proven: without the fault at 0:25.0, none fail.',
+  ]);
+});
+
+test('a trigger that a rerun has refuted is not given as the cause', () => {
+  const reruns: Cause[] = [{ code: 'rerun', topic: refutedTopic, text: 'So the trigger is not the only cause.' }];
+  expect(answerLines({ ...answer, reruns })[0]).toBe('9 requests failed, because the routes of node-1 were stale.');
+});
+
+test('without a trigger, the cause is the end of the mechanism, but not its back-off', () => {
+  const mechanism: Cause[] = [
+    { code: 'oom', text: 'The container app was OOMKilled.' },
+    { code: 'back-off', text: 'It is waiting for its next restart.' },
+  ];
+  expect(answerLines({ ...answer, trigger: [], mechanism })[0]).toBe(
+    '9 requests failed, because the container app was OOMKilled.',
+  );
+});

@@ -1,0 +1,67 @@
+/** An answer as people read it: one sentence with symptom and cause, and then only what that has not said. */
+
+import { formatElapsed } from '../text/text-output.ts';
+import { type Cause, type CauseChain, refutedTopic } from './cause.ts';
+
+/** Returns an answer whose headline has its cause, and whose parts repeat nothing. */
+export function shortAnswerOf(answer: CauseChain): CauseChain {
+  const { trigger, enabledBy = [], mechanism, lasted, reruns = [] } = answer;
+  const isRefuted = reruns.some(({ topic }) => topic === refutedTopic);
+  // Without a trigger, the end of the mechanism is nearest to the cause. A quotation is no cause.
+  const cause = (isRefuted ? undefined : trigger[0]) ?? mechanism.findLast(isReason);
+  const [earlier] = cause?.event ? enabledBy : [];
+  const clauses = [cause && `because ${clauseOf(cause, 'of ')}`, earlier && `after ${clauseOf(earlier, '')}`];
+  const headline = cause
+    ? `${[answer.headline.replace(/\.$/, ''), ...clauses.filter(Boolean)].join(', ')}.`
+    : answer.headline;
+  const told = [cause, earlier].filter((link) => link !== undefined);
+  const isNew = (link: Cause) => {
+    if (told.some((one) => repeats(link, one))) return false;
+    told.push(link);
+    return true;
+  };
+  const parts = {
+    trigger: trigger.filter(isNew),
+    enabledBy: enabledBy.filter(isNew),
+    mechanism: mechanism.filter(isNew),
+    lasted: lasted.filter(isNew),
+  };
+  return { ...answer, headline, ...parts, reruns: reruns.map((link) => withShortNames(link, told)) };
+}
+
+/** A back-off follows from the cause. The calls of clients, and what a dump shows, are only evidence. */
+function isReason({ code, topic, text }: Cause): boolean {
+  return code !== 'back-off' && !(code === 'state' && topic?.startsWith('dump')) && !/^\d+:\d/.test(text);
+}
+
+/** A component that was down says no more than the fault that has stopped it. */
+function repeats({ code, text, event }: Cause, told: Cause): boolean {
+  if (event !== undefined) return event.what === told.event?.what && event.atMs === told.event.atMs;
+  const down = code === 'component' ? /^(.+) was down\.$/.exec(text)?.[1] : undefined;
+  return text === told.text || (down !== undefined && told.event?.what.endsWith(down) === true);
+}
+
+/** Turns sentences into a part of one. `preposition` comes before `a fault at …`, which has no verb. */
+function clauseOf({ text }: Cause, preposition: string): string {
+  const whole = text.replace(/\.$/, '');
+  // What stands in parentheses or quotes is not taken apart.
+  const end = whole.replace(/\([^()]*\)|"[^"]*"/g, (part) => '_'.repeat(part.length)).search(/[:.] /);
+  const [start, details] = end < 0 ? [whole] : [whole.slice(0, end), whole.slice(end + 2)];
+  const hasVerb = !/^A (fault|change) (at|before|from) /.test(start);
+  return `${hasVerb ? '' : preposition}${inLowerCase(start)}${details ? ` (${inLowerCase(details)})` : ''}`;
+}
+
+function inLowerCase(text: string): string {
+  return /^(?!Istio|Kubernetes|Troupe)[A-Z][a-z]* /.test(text) ? text.charAt(0).toLowerCase() + text.slice(1) : text;
+}
+
+/** Calls the faults and changes that the answer has named by their times. */
+function withShortNames(link: Cause, told: readonly Cause[]): Cause {
+  const events = told.flatMap(({ event }) => event ?? []);
+  const text = events.reduce((known, { kind, what, atMs }) => {
+    const time = formatElapsed(atMs);
+    const isAlone = events.every((one) => one.what === what || formatElapsed(one.atMs) !== time);
+    return isAlone ? known.replaceAll(`"${what}" at ${time}`, `the ${kind} at ${time}`) : known;
+  }, link.text);
+  return { ...link, text };
+}

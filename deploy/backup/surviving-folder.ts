@@ -57,7 +57,10 @@ function readShape(folder: DataFolder<object>): { shape: ClusterOutline['shape']
   const { cluster, host } = description.cluster as HostName;
   const document = folder.readJson(documentFile) as ClusterDocument | undefined;
   const own = document?.hosts[host]?.roles.etcd ?? [];
-  if (document === undefined) throw new DataError(folder.path, 'has no data of etcd', otherFix);
+  if (document === undefined) {
+    const fix = 'start that host once with this release, which stores them, or use a backup';
+    throw new DataError(folder.path, "has no copy of the cluster's settings, as in release 0.1.0", fix);
+  }
   return { shape: { document, host }, cluster, indexes: own.filter((index) => present.includes(index)) };
 }
 

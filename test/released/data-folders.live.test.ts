@@ -95,7 +95,12 @@ test.skipIf(!hasNatsServer).each(namedFiles('folder of a host'))(
   },
 );
 
-test.skipIf(!hasNatsServer).each(['data folder', 'folder of a host', 'backup'].flatMap(namedFiles))(
+/** The hosts of 0.1.0 kept the cluster's settings only in NATS. */
+const restorable = ['data folder', 'folder of a host', 'backup']
+  .flatMap(namedFiles)
+  .filter(([name]) => !name.includes('0.1.0-host'));
+
+test.skipIf(!hasNatsServer).each(restorable)(
   'a cluster is restored from %s with all its objects',
   async (name, stored) => {
     const source = stored.copyTo(mkdtempSync(join(folder, 'source-')));

@@ -31,6 +31,15 @@ export function nameActor(address: string): NamedActor {
   return { name: `${component} of ${machine}`, component, machine };
 }
 
+/** Rewords the engine's description of a fault for people: `crash kube-proxy of node-1`. */
+export function inPlainWords(fault: string): string {
+  return fault
+    .replace(/^reset streams \{"between":"([^"]*) and \*"\}/, 'reset the connections of $1')
+    .replace(componentAddresses, (address) => nameActor(address).name);
+}
+
+const componentAddresses = /(?<![\w.-])[\w-]+\.(?:node\.[\w-]+\.[\w-]+|master\.[\w-]+\.\d+)(?![\w.-])/g;
+
 /** Returns fields as the end of a sentence, with names in the place of addresses: ` (term 4, leader etcd 1 on master-1)`. */
 export function describeFields(fields: Readonly<Record<string, unknown>>): string {
   const parts = Object.entries(fields).map(([name, value]) => {

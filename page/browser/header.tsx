@@ -62,7 +62,7 @@ export function Header() {
   const isUnnamed = source === 'live' && name === 'c';
   return (
     <header class="top">
-      <p class="name">
+      <p class="name" title={`${name} ${about}, seed ${seed}`}>
         <b>{isUnnamed ? 'Troupe' : name}</b> {about}, seed {seed}
       </p>
       <VerdictButton />

@@ -96,6 +96,7 @@ const listener: RunListener = {
       if (opened.atMs !== undefined || opened.diagram !== undefined) isPlaying.value = false;
       speed.value = 10;
       goTo(opened.atMs ?? 0);
+      isAsOpened = description.source !== 'live' && isPlaying.value;
     }
     if (opened.selection !== undefined) select(opened.selection);
     if (opened.changedRun !== undefined) showRun(opened.changedRun);
@@ -150,6 +151,8 @@ let shownRun = 0;
 let opened: AddressState = { token: '' };
 /** Whether the next `hello` is the first one of a run: then it shows what the address says. */
 let isNew = true;
+/** Whether a recorded run still plays from its start, as neither the address nor the viewer has chosen a moment. */
+let isAsOpened = false;
 /** How often the address is updated to what is shown. */
 const addressEveryMs = 500;
 /** While time passes, it need not be exact. */
@@ -286,6 +289,7 @@ function followLive(passedMs: number): void {
 
 /** Goes to a moment, and stays there unless the run plays. What stood still does not begin to play. */
 export function goTo(ms: number): void {
+  isAsOpened = false;
   if (isFollowing.value && !isMoving()) isPlaying.value = false;
   isFollowing.value = false;
   nowMs.value = Math.min(Math.max(ms, playhead.startMs), track.endMs);
@@ -298,6 +302,17 @@ export function goTo(ms: number): void {
 export function stayAt(atMs: number): void {
   isPlaying.value = false;
   goTo(atMs);
+}
+
+/** Stops at a moment, unless the viewer has chosen one or has paused. */
+export function openAt(atMs: number): void {
+  if (isAsOpened && isPlaying.value) stayAt(atMs);
+}
+
+/** Plays from a moment. */
+export function playFrom(atMs: number): void {
+  goTo(atMs);
+  isPlaying.value = true;
 }
 
 /** Returns to the present of a live cluster. */

@@ -20,7 +20,7 @@ export function episodeSubject(atMs: number, sentence: string, objects: RunObjec
   const outage = objects.outages.findLast(
     (one) => one.atMs <= atMs + sameMomentMs && one.words.some((words) => sentence.includes(words)),
   );
-  const named = outage?.topics ?? topicsNamed(sentence, objects);
+  const named = outage?.topics ?? topicsNamed(sentence, atMs, objects);
   const earlier = objects.acts.filter((act) => act.atMs <= atMs + sameMomentMs);
   const meant = named.length > 0 ? named : lastOf(earlier, sameMomentMs).map(({ topic }) => topic);
   const first = new Set(meant.flatMap((topic) => standIns(topic, atMs, objects)));
@@ -87,8 +87,22 @@ function asWord(topic: string): string {
   return topic.replace(/^component /, '').replace(' ', '/');
 }
 
+/** Of namesakes, those count whose namespace the sentence names, or else that in which somebody has acted last. */
+function inOneNamespace(topics: readonly string[], words: readonly string[], atMs: number, objects: RunObjects) {
+  const byNamespace = groupBy(topics, namespaceOf);
+  const acted = objects.acts.findLast(
+    (act) => act.atMs <= atMs + sameMomentMs && byNamespace.has(namespaceOf(act.topic)),
+  );
+  const named = words.flatMap((word) => word.split('/')).find((part) => part !== '' && byNamespace.has(part));
+  return byNamespace.get(named ?? namespaceOf(acted?.topic ?? '')) ?? topics;
+}
+
+function namespaceOf(topic: string): string {
+  return / (.*)\//.exec(topic)?.[1] ?? '';
+}
+
 /** Returns the objects in a sentence: the first that it names, and the others of the same list. */
-function topicsNamed(sentence: string, objects: RunObjects): string[] {
+function topicsNamed(sentence: string, atMs: number, objects: RunObjects): string[] {
   const byName = groupBy([...objects.all.keys()], (topic) => topic.split(/[ /]/).at(-1)!);
   const words = sentence.split(/[\s“”"()]+/).map((word) => word.replace(/([:.;]|['’]s)$/, ''));
   const found: string[] = [];
@@ -111,7 +125,7 @@ function topicsNamed(sentence: string, objects: RunObjects): string[] {
     );
     const topics = [ofKind, likely, component ? [`component ${component}`] : []].find(({ length }) => length > 0);
     if (topics === undefined) continue;
-    found.push(...topics);
+    found.push(...inOneNamespace(topics, words, atMs, objects));
     lastName = name;
   }
   return found;

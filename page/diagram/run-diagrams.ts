@@ -114,7 +114,6 @@ export class RunDiagrams {
   *#subjectOf(text: string): SlicedWork<DiagramSubject> {
     const [, atMs, sentence = ''] = /^episode\/(\d+)(?: (.*))?$/s.exec(text) ?? [];
     const host = /\bto https?:\/\/([\w.-]+)/.exec(sentence)?.[1];
-    if (host !== undefined) return yield* callSubject(host, Number(atMs), this.#source);
     // These need the names of objects and pods.
     if (atMs !== undefined || /^(causes|effects)\/.*\.pod\./.test(text))
       yield* inSlices(
@@ -122,6 +121,7 @@ export class RunDiagrams {
         () => false,
         ({ record, position }) => this.learn(record, position),
       );
+    if (host !== undefined) return yield* callSubject(host, Number(atMs), this.#source, this.#objects);
     if (Number(atMs) < this.#firstMs - 100) throw new Error('The recorded messages begin after this moment.');
     if (atMs !== undefined) return episodeSubject(Number(atMs), sentence, this.#objects);
     return parseSubject(text, this.#source, this.places, this.#objects);

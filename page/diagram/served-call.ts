@@ -2,18 +2,41 @@
 
 import { messageId } from '../../protocol/message.ts';
 import type { Packet } from '../../protocol/messages/network.ts';
+import type { Service } from '../../protocol/objects.ts';
 import { RecentMap } from '../../replay/export/recent-map.ts';
 import { CausedEvents, eventIdOf } from '../../trace/causality.ts';
 import { messageOf } from '../../trace/record-filter.ts';
 import type { DiagramSource } from './diagram-source.ts';
+import type { RunObjects } from './run-objects.ts';
 import { inSlices, type SlicedWork } from './sliced-work.ts';
 import type { DiagramSubject } from './subjects.ts';
 
 /** How long an answer is looked for, in ms. */
 const patienceMs = 60_000;
 
+/** For `NAME.NAMESPACE`, a request to the short name counts too, if it goes to that Service and not to its namesake. */
+function hostTest(wanted: string, objects: RunObjects): (host: string, packet: Packet, client: string) => boolean {
+  const [name, namespace] = wanted.split('.');
+  const service = objects.all.get(`services ${namespace}/${name}`)?.value as Service | undefined;
+  return (hostAndPort, { dst, originalDst = dst }, client) => {
+    const [host] = hostAndPort.split(':');
+    if (`${host}.`.startsWith(`${wanted}.`)) return true;
+    if (service === undefined || host !== name) return false;
+    const { clusterIP } = service.spec;
+    return clusterIP === 'None'
+      ? objects.topicOfActor(client).startsWith(`pods ${namespace}/`)
+      : originalDst.ip === clusterIP;
+  };
+}
+
 /** Finds the first request to a host from a time on. @throws Error if there is none */
-export function* callSubject(host: string, fromMs: number, source: DiagramSource): SlicedWork<DiagramSubject> {
+export function* callSubject(
+  host: string,
+  fromMs: number,
+  source: DiagramSource,
+  objects: RunObjects,
+): SlicedWork<DiagramSubject> {
+  const isToHost = hostTest(host, objects);
   /** By connection, the packets that have opened it. Only its first request gets them. */
   const openings = new RecentMap<string, string[]>(5_000);
   const ids = new Set<string>();
@@ -43,7 +66,7 @@ export function* callSubject(host: string, fromMs: number, source: DiagramSource
       const isByServer = [...servers.values()].includes(message.from);
       if (payload.kind === 'request' && record.what === 'message.sent') {
         const isWanted =
-          record.clockMs >= source.beginMs + fromMs && `${payload.host.split(':')[0]}.`.startsWith(`${host}.`);
+          record.clockMs >= source.beginMs + fromMs && isToHost(payload.host, message.body as Packet, message.from);
         if (first === undefined && isWanted) {
           const title = `${payload.method} ${payload.host}${payload.path}`;
           first = { client: message.from, exchange, effects: new CausedEvents(message), title };

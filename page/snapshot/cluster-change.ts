@@ -123,6 +123,8 @@ export interface RequestCount {
   readonly failed: number;
   /** How many of the failed ones got no address for its name. */
   readonly unresolved?: number;
+  /** How many of the failed ones were sent, but came to none of its pods. */
+  readonly unreached?: number;
   /** What one of its pods has told about its failures. */
   readonly cause?: Cause;
   /** The median and the 99th percentile of the latency, in ms; 0 without an answer. */

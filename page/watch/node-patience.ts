@@ -17,6 +17,7 @@ export function watchOptionsOf({ settings, addons = [] }: ClusterSpec): Omit<Run
   });
   return {
     graceMs: manager['node-monitor-grace-period'],
+    checkEveryMs: manager['node-monitor-period'],
     evictionMs: server['default-unreachable-toleration-seconds'] * 1000,
     hasDnsPods: dns['in-pods'],
     addons: addons.flatMap(({ components }) => components),

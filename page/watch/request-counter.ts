@@ -61,12 +61,15 @@ interface PendingRequest {
   node: string;
   /** The nodes on the way on which it was lost. */
   lostOn: readonly string[];
+  /** Whether it has come to a pod of the Service. */
+  hasArrived?: boolean;
 }
 
 interface SecondOfService {
   answered: number;
   failed: number;
   unresolved: number;
+  unreached: number;
   readonly latency: Record<number, number>;
   readonly nodes: Tally;
   readonly callers: Tally;
@@ -144,6 +147,7 @@ export class RequestCounter {
     if (beginsRequest(packet)) {
       const pending = this.#pending.find(packet) ?? this.#begin(packet, sentMs);
       if (pending !== undefined && originalDst !== undefined) pending.node = nodeOf(receiver) ?? '';
+      if (pending !== undefined) pending.hasArrived ||= this.#isServer(receiver, pending.service);
       return;
     }
     if (receiver !== origin) return;
@@ -199,7 +203,7 @@ export class RequestCounter {
     this.#unreachable.clear();
     this.#addUnseenFailures();
     const counts = [...this.#second].map(([service, second]): RequestCount => {
-      const { answered, failed, unresolved, latency } = second;
+      const { answered, failed, unresolved, unreached, latency } = second;
       const tallies = { nodes: Object.fromEntries(second.nodes), callers: Object.fromEntries(second.callers) };
       const quantile = (share: number) => (answered === 0 ? 0 : Math.round(quantileMs(latency, share) * 10) / 10);
       const latencies = { p50Ms: quantile(0.5), p99Ms: quantile(0.99) };
@@ -212,6 +216,7 @@ export class RequestCounter {
         ...tallies,
         ...latencies,
         ...(unresolved > 0 && { unresolved }),
+        ...(unreached > 0 && { unreached }),
         ...(cause && { cause }),
       };
     });
@@ -250,6 +255,11 @@ export class RequestCounter {
     return pod === undefined || service === undefined || isPodOf(service, pod) ? undefined : service;
   }
 
+  #isServer(address: string, service: string): boolean {
+    const pod = this.#pods.podOf(address);
+    return pod !== undefined && isPodOf(service, pod);
+  }
+
   #requestOf(service: string, client: string, { flow, exchange }: RequestId, fromMs: number): PendingRequest {
     const isVisitor = !isComponent(client) && !client.endsWith(storyProbe);
     const caller = isVisitor ? visitors : this.#pods.podOf(client)?.group;
@@ -267,13 +277,15 @@ export class RequestCounter {
       answered: 0,
       failed: 0,
       unresolved: 0,
+      unreached: 0,
       latency: {},
       nodes: new Map(),
       callers: new Map(),
     }));
   }
 
-  #count({ service, client, caller, flow, fromMs, node }: PendingRequest, isAnswered: boolean, atMs: number): void {
+  #count(request: PendingRequest, isAnswered: boolean, atMs: number): void {
+    const { service, client, caller, flow, fromMs, node, hasArrived } = request;
     // A pod that starts may poll for others.
     if (!isAnswered && this.#pods.podOf(client)?.health === 'starting') return;
     const second = this.#secondOf(service);
@@ -286,6 +298,7 @@ export class RequestCounter {
     } else {
       second.failed++;
       if (flow === '') second.unresolved++;
+      else if (!hasArrived) second.unreached++;
       const counted = this.#failedByGenerator.get(client);
       if (counted !== undefined) this.#failedByGenerator.set(client, counted + 1);
     }

@@ -49,7 +49,7 @@ function play(isWatched: boolean, played = text): Played {
   let watcher: RunWatcher | undefined;
   const observer = {
     begin: (engine: Engine) => {
-      const options = { epochMs: engine.epochMs, graceMs: 40_000, evictionMs: 300_000 };
+      const options = { epochMs: engine.epochMs, graceMs: 50_000, evictionMs: 300_000, checkEveryMs: 5000 };
       watcher = new RunWatcher(options, (change) => changes.push(change));
       watcher.readFrom(engine, 'c');
       return watcher;
@@ -101,6 +101,16 @@ test('the page is told what is so and what the API says, and changes nothing in 
   expect(Math.abs(failed - failedRequests)).toBeLessThanOrEqual(3);
   expect(counts.every(({ nodes }) => (nodes['node-2']?.[1] ?? 0) === 0)).toBe(true);
   expect([...dark.faults.values()].map(({ text }) => text)).toEqual(['power off node-1']);
+});
+
+test.each([21, 24, 28, 33])('the countdown of a node that dies at %i s ends when it becomes NotReady', (second) => {
+  const { changes } = play(
+    true,
+    text.replace('at: 30s', `at: ${second}s`).replace('end: 40s', 'end: 100s').replace('20/s', '1/s'),
+  );
+  const { silentToMs = 0 } = snapshotAt(changes, second * 1000 + 500).nodes.get('node-1') ?? {};
+  const statusAt = (atMs: number) => snapshotAt(changes, atMs).nodes.get('node-1')?.status;
+  expect([statusAt(silentToMs - 300), statusAt(silentToMs + 300)]).toEqual(['Ready', 'NotReady']);
 });
 
 const busyText = `

@@ -1,6 +1,7 @@
 /** Watches a run through the hooks of a recorder, and tells what the page shows of it. It changes nothing in the run. */
 
 import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
+import { inPlainWords } from '../../deploy/log/actor-names.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -112,7 +113,7 @@ export class RunWatcher implements Recorder {
     this.#onSecret = onSecret;
     this.#collector = new ChangeCollector(sink);
     this.#faults = new WatchedFaults(epochMs, (fault) =>
-      this.#collector.addFault({ ...fault, text: this.#namePods(fault.text) }),
+      this.#collector.addFault({ ...fault, text: inPlainWords(this.#namePods(fault.text)) }),
     );
     this.#pods = new WatchedPods(this.#collector);
     this.#nodes = new WatchedNodes(this.#collector, patience);
@@ -202,6 +203,9 @@ export class RunWatcher implements Recorder {
 
   readonly spawned: NonNullable<Recorder['spawned']> = ({ address, input }, atMs) => {
     this.setProcess(address, true, atMs);
+    this.#faults.handleSpawned(address, atMs);
+    if (input !== undefined && address.endsWith('.node-lifecycle-controller'))
+      this.#nodes.beginChecks(atMs - this.#epochMs);
     // What ran before the recording began comes without its input.
     if (input !== undefined) this.#setListening(address, Number.POSITIVE_INFINITY);
   };

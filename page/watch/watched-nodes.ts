@@ -17,6 +17,8 @@ interface WatchedNode {
   use: NodeUse | undefined;
   /** The last renewal of its lease, in ms since the start. */
   renewedMs: number;
+  /** The last heartbeat in its status, and when that was written. */
+  posted?: { readonly heartbeat: unknown; readonly atMs: number };
   /** Whether the kubelet runs, and the network in the node's kernel. */
   hasKubelet: boolean;
   hasNetwork: boolean;
@@ -26,6 +28,8 @@ interface WatchedNode {
 export interface NodePatience {
   readonly graceMs: number;
   readonly evictionMs: number;
+  /** How often it checks the nodes. */
+  readonly checkEveryMs?: number;
 }
 
 const zoneLabel = 'topology.kubernetes.io/zone';
@@ -42,6 +46,8 @@ export class WatchedNodes {
   readonly #collector: ChangeCollector;
   readonly #patience: NodePatience;
   #isFastForward = false;
+  /** When the node controller made its first check; unknown if that was before the watching began. */
+  #firstCheckMs: number | undefined;
 
   constructor(collector: ChangeCollector, patience: NodePatience) {
     this.#collector = collector;
@@ -67,6 +73,8 @@ export class WatchedNodes {
     const { name = '', labels = {} } = node.metadata;
     const watched = this.#nodeOf(name);
     const status = nodeStatus(node);
+    const heartbeat = conditionOf(node.status?.conditions, 'Ready')?.lastHeartbeatTime;
+    if (heartbeat !== watched.posted?.heartbeat) watched.posted = { heartbeat, atMs };
     const isNew = watched.shown === undefined || watched.shown.joinsUntilMs !== undefined;
     this.#show(watched, atMs, {
       name,
@@ -87,6 +95,30 @@ export class WatchedNodes {
     watched.shown = undefined;
     watched.use = undefined;
     this.#collector.setNode(name, undefined);
+  }
+
+  /** Handles the start of the node controller. */
+  beginChecks(atMs: number): void {
+    this.#firstCheckMs = atMs;
+  }
+
+  /** Returns when the node controller first checks the nodes from a time on. */
+  #nextCheckMs(atMs: number): number {
+    const { checkEveryMs } = this.#patience;
+    if (this.#firstCheckMs === undefined || checkEveryMs === undefined) return atMs;
+    return (
+      this.#firstCheckMs + Math.max(0, Math.ceil((atMs - this.#firstCheckMs) / checkEveryMs - 1e-9)) * checkEveryMs
+    );
+  }
+
+  /**
+   * Returns the check from which the grace period counts. A new status makes the controller forget the lease, as in
+   * Kubernetes, so the check after that takes the old lease for a renewal.
+   */
+  #heardMs({ renewedMs, posted }: WatchedNode): number {
+    const ofLease = this.#nextCheckMs(renewedMs);
+    const ofStatus = this.#nextCheckMs(posted?.atMs ?? 0);
+    return ofStatus > ofLease ? this.#nextCheckMs(ofStatus + 1) : ofLease;
   }
 
   /** Handles the renewal of a node's lease. */
@@ -140,7 +172,7 @@ export class WatchedNodes {
     const isReady = node.status.startsWith('Ready');
     const wasReady = watched.shown?.status.startsWith('Ready') === true;
     const fromMs = isReady === wasReady ? (silentFromMs ?? atMs) : atMs;
-    const toMs = isReady ? renewedMs + graceMs : fromMs + evictionMs;
+    const toMs = isReady ? this.#nextCheckMs(this.#heardMs(watched) + graceMs) : fromMs + evictionMs;
     const shown = { ...node, ...(isSilent && renewedMs > 0 && { silentFromMs: fromMs, silentToMs: toMs }) };
     if (isSame(watched.shown, shown)) return;
     watched.shown = shown;

@@ -37,7 +37,7 @@ export interface ShownAnswer {
 export function showAnswer(answer: CauseChain, isFinal = true): ShownAnswer {
   const short = shortAnswerOf(answer);
   const parts: ShownAnswer['parts'] = labelledParts(short);
-  const why = answer.reruns?.length ? 'no rerun has proven one' : 'no chain leads here from a fault or a change';
+  const why = answer.reruns?.length ? 'no rerun has proven one' : 'the trace shows no chain from a fault or a change';
   if (isFinal && answer.trigger.length === 0) parts.unshift(['Trigger', [{ text: `None found: ${why}.` }]]);
   return { headline: short.headline, parts };
 }

@@ -38,7 +38,9 @@ export function explainProbe(
     if (settings === undefined) return { code: 'starting', text: `${own} has just started`, isUsual: true };
     return { code: 'starting', text: `${name} has not succeeded yet`, isUsual: true };
   }
-  const isServer = (container?.ports ?? []).length > 0 || last.includes('connection refused');
+  // A script need not open the ports that it declares, and its probe may ask for anything.
+  const isScripted = settings?.exec !== undefined && container?.command !== undefined;
+  const isServer = (!isScripted && (container?.ports ?? []).length > 0) || last.includes('connection refused');
   if (listeningMs !== undefined && isServer) {
     const { periodSeconds = 10, successThreshold = 1 } = settings ?? {};
     if (listeningMs < 0)

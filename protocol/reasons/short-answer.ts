@@ -2,6 +2,7 @@
 
 import { formatElapsed } from '../text/text-output.ts';
 import { type Cause, type CauseChain, refutedTopic } from './cause.ts';
+import { clauseOf } from './cause-words.ts';
 
 /** Returns an answer whose headline has its cause, and whose parts repeat nothing. */
 export function shortAnswerOf(answer: CauseChain): CauseChain {
@@ -10,7 +11,7 @@ export function shortAnswerOf(answer: CauseChain): CauseChain {
   // Without a trigger, the end of the mechanism is nearest to the cause. A quotation is no cause.
   const cause = (isRefuted ? undefined : trigger[0]) ?? mechanism.findLast(isReason);
   const [earlier] = cause?.event ? enabledBy : [];
-  const clauses = [cause && `because ${clauseOf(cause, 'of ')}`, earlier && `after ${clauseOf(earlier, '')}`];
+  const clauses = [cause && `because ${partOf(cause, 'of ')}`, earlier && `after ${partOf(earlier, '')}`];
   const headline = cause
     ? `${[answer.headline.replace(/\.$/, ''), ...clauses.filter(Boolean)].join(', ')}.`
     : answer.headline;
@@ -42,17 +43,13 @@ function repeats({ code, text, event }: Cause, told: Cause): boolean {
 }
 
 /** Turns sentences into a part of one. `preposition` comes before `a fault at …`, which has no verb. */
-function clauseOf({ text }: Cause, preposition: string): string {
+function partOf({ text }: Cause, preposition: string): string {
   const whole = text.replace(/\.$/, '');
   // What stands in parentheses or quotes is not taken apart.
   const end = whole.replace(/\([^()]*\)|"[^"]*"/g, (part) => '_'.repeat(part.length)).search(/[:.] /);
   const [start, details] = end < 0 ? [whole] : [whole.slice(0, end), whole.slice(end + 2)];
-  const hasVerb = !/^A (fault|change) (at|before|from) /.test(start);
-  return `${hasVerb ? '' : preposition}${inLowerCase(start)}${details ? ` (${inLowerCase(details)})` : ''}`;
-}
-
-function inLowerCase(text: string): string {
-  return /^(?!Istio|Kubernetes|Troupe)[A-Z][a-z]* /.test(text) ? text.charAt(0).toLowerCase() + text.slice(1) : text;
+  const hasVerb = !/^(A fault|A change|More load) (at|before|from) /.test(start);
+  return `${hasVerb ? '' : preposition}${clauseOf({ text: start })}${details ? ` (${clauseOf({ text: details })})` : ''}`;
 }
 
 /** Calls the faults and changes that the answer has named by their times. */

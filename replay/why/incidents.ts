@@ -28,6 +28,8 @@ export interface ExplainedRequest {
 
 /** A rarer way to fail is not told, unless it names another fault or change. */
 const leastShare = 0.05;
+/** Requests that were sent only this much before their trigger, in ms, were just on their way. */
+const earlyMs = 300;
 
 /** Returns the incidents, the largest first. What fails before `firstEventMs` does not stand for what fails later. */
 export function findIncidents(
@@ -98,9 +100,13 @@ function incidentOf(facts: RunFacts, all: readonly ExplainedRequest[]): RequestI
   const targets = [...new Set(all.map(({ target }) => target))];
   const isOpen = all.length > 1 && facts.endMs - (all.at(-1)?.endedMs ?? 0) < promptMs;
   const count = `${all.length.toLocaleString('en')} ${all.length > 1 ? 'requests' : 'request'}`;
-  const headline = `${count} to ${joinNames(targets)} failed ${describePeriod(facts, fromMs, toMs, isOpen)}.`;
+  const answer = answerOf('', [...explanations, ...recoveries]);
+  const period = describePeriod(facts, fromMs, toMs, isOpen);
+  // The period is that of their sending. Long requests can have been sent before what has made them fail.
+  const isEarly = (answer.trigger[0]?.event?.atMs ?? 0) > fromMs + earlyMs;
   return {
-    ...answerOf(headline, [...explanations, ...recoveries]),
+    ...answer,
+    headline: `${count} to ${joinNames(targets)}${isEarly ? `, sent ${period}, failed` : ` failed ${period}`}.`,
     fromMs,
     toMs,
     requests: all.map(({ number }) => number),

@@ -86,7 +86,7 @@ export function DiagramGrid({ rows, diagram: { subject, lanes, foldedLast, next 
               {'key' in row ? (
                 <ArrowRow row={row} lanes={lanes} layout={layout} isSelected={i === selected} />
               ) : (
-                <SentenceRow row={row} layout={layout} />
+                <SentenceRow row={row} lanes={lanes} layout={layout} />
               )}
             </li>
           );

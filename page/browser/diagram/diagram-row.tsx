@@ -86,8 +86,9 @@ function describeRow({ atMs, text, from, to, states }: EventRow, lanes: readonly
   return [`${formatTime(atMs)} ${describeLane(lanes[from]!)} ${text}`, receiver, ...entered].filter(Boolean).join('; ');
 }
 
-/** Draws a wait, a note or a fault. A fault is hatched on the lanes of the hosts, machines and pods that it names. */
-export function SentenceRow({ row, layout }: Omit<RowProps<WaitRow | NoteRow>, 'lanes'>) {
+/** Draws a wait, a note or a fault. A wait is a bar on its lane, and a fault is hatched on the lanes that it names. */
+export function SentenceRow({ row, lanes, layout }: RowProps<WaitRow | NoteRow>) {
+  const waiting = row.is === 'wait' ? layout.columnOf[lanes.findIndex(({ address }) => address === row.actor?.address)] : undefined;
   const words = row.is === 'fault' ? row.text.split(/[\s,:/]+/) : [];
   const struck = layout.groups.filter(({ name }) => words.includes(name));
   const text = sentenceOf(row);
@@ -96,6 +97,7 @@ export function SentenceRow({ row, layout }: Omit<RowProps<WaitRow | NoteRow>, '
       <span class="row-head">
         <time>{row.is !== 'wait' && formatTime(row.atMs)}</time> <span>{text}</span>
       </span>
+      {waiting !== undefined && <i class="wait-bar" style={{ '--column': waiting }} />}
       {struck.map(({ key, first, count }) => (
         <i key={key} class="struck" style={{ '--column': first, '--span': count }} />
       ))}

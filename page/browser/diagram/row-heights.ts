@@ -1,7 +1,7 @@
 /** Where the rows stand. Each is as high as its sentence needs, which must be known without drawing it. */
 
 import { getOrCreate } from '../../../protocol/memoize.ts';
-import type { ActorLane, DiagramRow } from '../../snapshot/diagram-requests.ts';
+import type { ActorLane, DiagramRow, WaitRow } from '../../snapshot/diagram-requests.ts';
 import { predicateOf, sentenceOf, subjectOfLane } from './diagram-words.ts';
 
 /** Returns the top of each row and the end of the last, in px. `sample` is an element in the place of a sentence. */
@@ -25,10 +25,19 @@ export function topsOfRows(rows: readonly DiagramRow[], lanes: readonly ActorLan
       'key' in row
         ? [...bold(subjectOfLane(lanes[row.from]!)), ...plain(predicateOf(row, lanes))]
         : plain(sentenceOf(row));
-    tops.push(tops.at(-1)! + Math.round((countLines(words, roomPx) + 0.5) * linePx));
+    tops.push(
+      tops.at(-1)! + Math.round((countLines(words, roomPx) + 0.5) * linePx) + (row.is === 'wait' ? waitPxOf(row) : 0),
+    );
   }
   return tops;
 }
+
+/** A wait is higher by the root of its length, so that one of 1 s is visible, and one of 5 min still fits the screen. */
+function waitPxOf({ forMs }: WaitRow): number {
+  return Math.round(Math.min(waitPxMax, 14 * Math.sqrt(forMs / 1000)));
+}
+
+const waitPxMax = 280;
 
 /** A browser also breaks at hyphens, so it needs no more lines than this. */
 function countLines(widths: readonly number[], roomPx: number): number {

@@ -32,7 +32,7 @@ export function MessagesButton({ selected }: { selected: Selection }) {
       {selected.is === 'service' && (
         <button
           type="button"
-          onClick={() => showEpisode(nowMs.value, `a request to http://${selected.key.split('/')[1]}`)}
+          onClick={() => showEpisode(nowMs.value, `a request to http://${selected.key.split('/').reverse().join('.')}`)}
         >
           Follow the next request
         </button>

@@ -16,13 +16,13 @@ interface AnswersProps extends AnswerOptions {
   readonly isFinal: boolean;
 }
 
-/** Draws the answers of a run. Only the first is open. */
+/** Draws the answers of a run. Each shows its first sentence, and the rest unfolds. */
 export function Answers({ answers, isFinal, ...options }: AnswersProps) {
   const shown = answers.map((answer) => showAnswer(answer, isFinal));
   return (
     <>
-      {shown.map((answer, i) => (
-        <details key={answer.headline} class="why-answer" open={i === 0}>
+      {shown.map((answer) => (
+        <details key={answer.headline} class="why-answer">
           <summary>{answer.headline}</summary>
           <AnswerParts answer={answer} {...options} />
         </details>

@@ -18,6 +18,8 @@ export interface CallFacts extends Link {
 /** A Service whose failures no call of its own explains. */
 export interface FailureStart extends Cause {
   readonly id: string;
+  /** Whether the calls fail on their way, so that its pods are not to blame. */
+  readonly isUnreached?: true;
 }
 
 interface ServiceFacts {
@@ -34,6 +36,8 @@ const delayMs = 7_000;
 const silenceMs = 3_000;
 /** A call that takes this long may be what makes its caller too slow, in ms. */
 const slowMs = 200;
+/** The share of the failed calls that must have been lost on their way. */
+const unreachedShare = 0.8;
 
 /** Returns whether no pod of a Service is ready and really runs. One without a selector needs no pods. */
 export function isDown(id: string, pods: readonly ShownPod[], { reasons }: DescribedCluster): boolean {
@@ -56,6 +60,9 @@ export function explainFailure(id: string, facts: ServiceFacts): FailureStart | 
     ({ name, power }) => power === 'no power' && failsOn(name, new Map([[id, incoming]]), atMs),
   );
   if (dead !== undefined) return { id, ...detailed(presentCauses.nodeDown(dead.name), ', and still gets requests') };
+  const unreached = incoming.map((count) => ({ ...count, failed: count.unreached ?? 0 }));
+  if (facts.pods.length > 0 && sumRecent(unreached, atMs).failed > unreachedShare * sumRecent(incoming, atMs).failed)
+    return { id, isUnreached: true, code: 'route', text: 'It has ready pods, but they do not get these calls' };
   const msOf = ({ counts }: CallFacts) =>
     Math.max(0, ...counts.flatMap((count) => (count.atMs >= atMs - 2 * delayMs ? count.p99Ms : [])));
   const [slowest] = outgoing.toSorted((a, b) => msOf(b) - msOf(a));

@@ -95,6 +95,20 @@ describe('the graph names the last Service that failing calls reach', () => {
   });
 });
 
+test('a Service whose pods do not get the calls is not blamed', () => {
+  const steps = [
+    { at: '15s', crash: { component: 'kube-proxy', node: 'node-1' } },
+    { at: '20s', delete: { pod: { matching: 'app=db' } } },
+  ];
+  const manifests = ['web', 'cart', 'db'].flatMap((name) => workload(name, { pod: { nodeName: 'node-1' } }));
+  const stale = watch(shop(steps, { manifests })).seconds[42]!;
+  expect(stale.starts).toMatchObject([{ name: 'db', isUnreached: true }]);
+  const hung = watch(
+    shop([{ at: '20s', hang: { pod: { matching: 'app=db' } }, for: '9s' }], { toDb: { timeoutMs: 500 } }),
+  );
+  expect(hung.seconds[25]!.starts.map(({ name, isUnreached }) => [name, isUnreached])).toEqual([['db', undefined]]);
+});
+
 test('an optional call fails without the clients', () => {
   // A Service without endpoints refuses only one connection a second, so the call needs a short timeout.
   const graph = watch(shop([scaleDb('20s', 0)], { toDb: { required: false, timeoutMs: 200 } })).seconds[40]!;

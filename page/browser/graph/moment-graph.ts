@@ -39,7 +39,7 @@ export function graphAt(links: readonly CallLink[], cluster: DescribedCluster, a
     const own = calls.filter(({ from, to }) => (isCalled ? to : from) === id);
     const counts = own.flatMap((call) => call.counts);
     const { answered, failed } = sumRecent(counts, atMs);
-    const isStart = starts.some((start) => start.id === id);
+    const start = starts.find((one) => one.id === id);
     const isFailing = own.some(({ state }) => state === 'failing');
     const rate = rateOf(counts, atMs);
     const traffic = failed > 0 ? describeFailed(failed / (answered + failed)) : rate > 0 ? `${formatRate(rate)}/s` : '';
@@ -47,10 +47,10 @@ export function graphAt(links: readonly CallLink[], cluster: DescribedCluster, a
       id,
       name: nameOf(id),
       kind: id === visitors ? 'visitors' : id.startsWith('workload:') ? 'workload' : 'service',
-      state: isFailing ? 'failing' : rate > 0 ? 'well' : 'idle',
+      state: start?.isUnreached ? 'idle' : isFailing ? 'failing' : rate > 0 ? 'well' : 'idle',
       ...(id !== visitors && { pods: pods.get(id) ?? [] }),
       // Callers that back off send little, so the share of failures would look too small.
-      note: isStart && isDown(id, pods.get(id) ?? [], cluster) ? 'down' : traffic,
+      note: start?.isUnreached ? 'not reached' : start && isDown(id, pods.get(id) ?? [], cluster) ? 'down' : traffic,
     };
   });
   const edges = calls.map(({ from, to, state, counts }): GraphEdge => {

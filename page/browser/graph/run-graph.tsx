@@ -36,9 +36,9 @@ export function RunGraph() {
   return (
     <section class="run-graph" aria-label="Graph of Services">
       <p>
-        {starts.slice(0, startsMax).map(({ id, name, text }) => (
+        {starts.slice(0, startsMax).map(({ id, name, text, isUnreached }) => (
           <span key={id} class="start">
-            <b class="wrong">Requests fail at {name}:</b> {clauseOf({ text })}.{' '}
+            <b class="wrong">{isUnreached ? `Calls do not reach ${name}:` : `Requests fail at ${name}:`}</b> {clauseOf({ text })}.{' '}
           </span>
         ))}
         {starts.length > startsMax && `They also fail at ${starts.length - startsMax} more. `}

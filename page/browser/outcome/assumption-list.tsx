@@ -3,7 +3,7 @@
 import { type AssumptionSummary, linesOf } from '../../../story/assumptions/assumption.ts';
 import { assumptionsHeading, effectHeading } from '../../../story/assumptions/wording.ts';
 import { narrowPage } from '../element-size.ts';
-import { runAssumptions } from './run-outcome.ts';
+import { outcome, runAssumptions } from './run-outcome.ts';
 
 /** Draws assumptions, each with the name by which a story accepts it. */
 export function AssumptionList({
@@ -29,7 +29,7 @@ export function AssumptionList({
   );
 }
 
-/** Draws the assumptions of the story that the page shows. A phone has room only for their heading. */
+/** Draws the assumptions of the story that the page shows. A phone, or a failed run, has room only for their heading. */
 export function RunAssumptions() {
-  return <AssumptionList assumptions={runAssumptions.value} isOpen={!narrowPage.matches} />;
+  return <AssumptionList assumptions={runAssumptions.value} isOpen={!narrowPage.matches && outcome.value?.passed !== false} />;
 }

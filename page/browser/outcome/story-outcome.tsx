@@ -6,9 +6,10 @@ import { Answers } from '../failures/answer-parts.tsx';
 import { showFailures } from '../failures/failure-state.ts';
 import { experiments, fileOf, playedStory } from '../share/played-story.ts';
 import { isPlayedInTab } from '../tab-run.ts';
-import { stayAt } from '../viewer.ts';
+import { playFrom, stayAt } from '../viewer.ts';
 import { formatTime } from '../words.ts';
-import { isExplaining, isOutcomeClosed, judgementsOf, outcome } from './run-outcome.ts';
+import { beforeTriggerMs } from './first-failure.ts';
+import { failureMsOf, isExplaining, isOutcomeClosed, judgementsOf, outcome } from './run-outcome.ts';
 
 /** Draws the result: why the story has failed, then each expectation and what came out. */
 export function StoryOutcome() {
@@ -25,6 +26,11 @@ export function StoryOutcome() {
           Over the whole run, up to {formatTime(ended.virtualMs)}, {held} of {verdicts.length} expectations were met.
           {isPlayedInTab() && ' The cluster keeps running.'}
         </span>
+        {!passed && (
+          <button type="button" onClick={() => playFrom(beforeTriggerMs(ended, failureMsOf(ended)))}>
+            Watch it happen
+          </button>
+        )}
         <button type="button" onClick={() => (isOutcomeClosed.value = true)}>
           Close
         </button>
@@ -55,7 +61,7 @@ export function StoryOutcome() {
           <pre class="content">{lines.join('\n')}</pre>
         </details>
       ))}
-      {verdicts.some(({ lost }) => lost !== undefined) && (
+      {causes.length === 0 && verdicts.some(({ lost }) => lost !== undefined) && (
         <button type="button" class="link" onClick={showFailures}>
           Why did requests fail?
         </button>

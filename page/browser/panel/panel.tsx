@@ -4,6 +4,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { TrackLine } from '../../snapshot/cluster-change.ts';
 import { hasEmbedded } from '../data-elements.ts';
 import { EpisodeButton } from '../diagram/view-switch.tsx';
+import { useSize } from '../element-size.ts';
 import { FailureList } from '../failures/failure-list.tsx';
 import { areFailuresShown, hideFailures, showFailures } from '../failures/failure-state.ts';
 import { hasEvents } from '../messages/event-loading.ts';
@@ -87,14 +88,15 @@ function HappenedList() {
   trackVersion.value;
   snapshotVersion.value;
   const list = useRef<HTMLOListElement>(null);
+  const [, height] = useSize(list);
   const present = track.lines.findLastIndex(({ atMs }) => atMs <= shownMs.value);
   const from = Math.max(0, present - shownBefore);
   useEffect(() => {
     const item = list.current?.querySelector<HTMLElement>('[aria-current]');
     const box = list.current;
     if (item == null || box === null || box.matches(':hover')) return;
-    box.scrollTop = item.offsetTop - box.offsetTop - box.clientHeight / 2;
-  }, [present]);
+    box.scrollTop += item.getBoundingClientRect().top - box.getBoundingClientRect().top - height / 2;
+  }, [present, height]);
   return (
     <ol class="happened" ref={list}>
       {playhead.startMs > track.startMs + 1000 && from === 0 && (

@@ -4,6 +4,7 @@ import type { ShownReplica } from '../../snapshot/cluster-change.ts';
 import { isOutside } from '../shown-addons.ts';
 import { playhead, select, selection, shownMs, snapshotVersion } from '../viewer.ts';
 import { byName, describeRole, formatCount, isOut, leads, programs } from '../words.ts';
+import { faultsOnReplica } from './fault-marks.tsx';
 
 /** Draws everything above the nodes. */
 export function ControlPlane() {
@@ -49,6 +50,7 @@ function Replica({ replica, name, children }: { replica: ShownReplica; name: str
       type="button"
       class={`replica ${state}`}
       data-place={address}
+      data-faulty={faultsOnReplica(address).length > 0}
       aria-pressed={isSelected}
       onClick={() => select({ is: 'replica', address })}
     >

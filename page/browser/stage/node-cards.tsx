@@ -4,6 +4,7 @@ import type { NodeUse, ShownNode, ShownPod } from '../../snapshot/cluster-change
 import { Shortage } from '../node-use.tsx';
 import { playhead, select, selection, shownMs, snapshotVersion } from '../viewer.ts';
 import { formatDuration, nameOfZone } from '../words.ts';
+import { FaultMarks, faultsOnNode } from './fault-marks.tsx';
 import { PodButtons } from './pod-buttons.tsx';
 
 /** The pods that a card has room for. */
@@ -32,13 +33,15 @@ interface NodeCardProps {
   readonly use: NodeUse | undefined;
 }
 
-/** Draws a node. As long as it is the same, with the same pods, its card stays as it is. */
+/** Draws a node. */
 function NodeCard({ node, pods, use }: NodeCardProps) {
   const { name, zone, status, power } = node;
   const selected = selection.value;
+  const faults = faultsOnNode(name);
   return (
     <div
       class={`node ${power === 'on' ? '' : 'dead'}`}
+      data-faulty={faults.length > 0}
       data-place={`node/${name}`}
       data-selected={selected?.is === 'node' && selected.name === name}
     >
@@ -50,6 +53,7 @@ function NodeCard({ node, pods, use }: NodeCardProps) {
         </em>
       </button>
       <Truth node={node} />
+      <FaultMarks faults={faults} />
       <Shortage node={node} use={use} />
       <PodButtons pods={pods} most={podsShown} />
     </div>

@@ -9,6 +9,7 @@ import { titleOf } from '../panel/selection-details.tsx';
 import { EnlargedStatechart } from '../panel/statechart.tsx';
 import { nowMs, playhead, selection, shownSpeed, snapshotVersion } from '../viewer.ts';
 import { ControlPlane } from './control-plane.tsx';
+import { OtherFaults } from './fault-marks.tsx';
 import { MessageLines } from './message-lines.ts';
 import { NodeCards } from './node-cards.tsx';
 import { NodeMap } from './node-map.tsx';
@@ -42,6 +43,7 @@ export function Stage() {
   const { snapshot } = playhead;
   const nodes = snapshot.nodeNames.flatMap((name) => snapshot.nodes.get(name) ?? []);
   const perRow = Math.floor((width || innerWidth) / cardWidthPx);
+  const hasCards = nodes.length <= Math.max(cardsMin, perRow * cardRowsMax);
   return (
     <section class="stage" aria-label="Cluster">
       <Headline />
@@ -49,10 +51,11 @@ export function Stage() {
       {enlargedChart.value !== undefined && selection.value !== undefined && (
         <EnlargedStatechart of={titleOf(selection.value)} />
       )}
+      <OtherFaults cards={hasCards ? nodes : []} />
       <div class="snapshot">
         <canvas ref={canvas} class="lines" />
         <ControlPlane />
-        {nodes.length <= Math.max(cardsMin, perRow * cardRowsMax) ? (
+        {hasCards ? (
           <NodeCards nodes={nodes} />
         ) : (
           <NodeMap nodes={nodes} />

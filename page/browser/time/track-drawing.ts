@@ -1,5 +1,6 @@
 /** The picture of the track. */
 
+import { groupBy } from '../../../protocol/multimap.ts';
 import type { MovedSentence } from '../../snapshot/page-messages.ts';
 import type { RunTrack, TrackPart } from '../../snapshot/run-track.ts';
 import { colourOf, fontOf } from '../colours.ts';
@@ -9,6 +10,8 @@ import { editsOf, type TrackLabel } from './track-edits.ts';
 
 /** The rows from above, with their height in px. */
 const rowHeights = { story: 18, faults: 18, edits: 16, requests: 44, events: 12, moved: 16, axis: 16 } as const;
+/** A lower track, as on a phone, has only the faults and the requests. In px. */
+const wholeHeightMin = 100;
 /** Steps between two times on the axis, in ms. */
 const axisSteps = [
   1, 5, 10, 50, 100, 500, 1000, 5000, 10_000, 30_000, 60_000, 300_000, 600_000, 1_800_000, 3_600_000, 21_600_000,
@@ -54,6 +57,12 @@ export class TrackDrawing {
     context.font = fontOf(600, 12);
     context.textBaseline = 'middle';
     this.#span = [fromMs, toMs];
+    if (height < wholeHeightMin) {
+      this.#drawFaults(track, 0);
+      this.#drawRequests(track, before, rowHeights.faults, height - rowHeights.faults - rowHeights.axis);
+      this.#drawAxis(height - rowHeights.axis);
+      return;
+    }
     let y = 4;
     const chapters = track.lines.filter(({ weight }) => weight === 'chapter');
     const edits = editsOf(track.lines);
@@ -102,18 +111,29 @@ export class TrackDrawing {
     }
   }
 
+  /** Each label has the room up to the next fault, also beyond its band. Faults that begin together have one label. */
   #drawFaults({ faults, endMs }: RunTrack, y: number): void {
     const context = this.#context;
     if (faults.size > 0) this.#name('Faults', y + 8);
-    for (const { fromMs, toMs = endMs, text } of faults.values()) {
-      const x = Math.max(TrackDrawing.left, this.#xOf(fromMs));
-      const width = Math.max(2, this.#xOf(toMs) - x);
-      if (this.#xOf(toMs) < TrackDrawing.left || x > TrackDrawing.left + this.#width) continue;
-      context.fillStyle = colourOf('fault-soft');
-      context.fillRect(x, y + 1, width, 14);
-      context.fillStyle = colourOf('fault');
+    const rightX = TrackDrawing.left + this.#width;
+    const bands = [...faults.values()]
+      .map(({ fromMs, toMs = endMs, text }) => ({
+        x: Math.max(TrackDrawing.left, this.#xOf(fromMs)),
+        endX: this.#xOf(toMs),
+        text,
+      }))
+      .filter(({ x, endX }) => endX >= TrackDrawing.left && x <= rightX)
+      .sort((a, b) => a.x - b.x);
+    context.fillStyle = colourOf('fault-soft');
+    for (const { x, endX } of bands) context.fillRect(x, y + 1, endX - x, 14);
+    context.fillStyle = colourOf('fault');
+    const starts = [...groupBy(bands, ({ x }) => Math.round(x))];
+    for (const [i, [x, together]] of starts.entries()) {
+      const label = together.map(({ text }) => text).join('; ');
       context.fillRect(x, y + 1, 2, 14);
-      context.fillText(shortened(context, text, width - 10), x + 6, y + 8);
+      context.fillText(shortened(context, label, (starts[i + 1]?.[0] ?? rightX) - x - 10), x + 6, y + 8);
+      // Where bands overlap, a line shows how far each goes.
+      for (const { endX } of together) context.fillRect(x, y + 14, endX - x, 1);
     }
   }
 

@@ -28,7 +28,11 @@ export function describePlan({ without, change }: RerunPlan, nameOf = nameEvents
 /** Each sentence is about reruns that were played. `nameOf` names what they have left out. */
 export function describeTrials(symptom: Symptom, trials: SymptomTrials, nameOf = nameEvents): string[] {
   const { all, cures, doubtful, cleared, untested } = trials;
-  const resultOf = (trial: CureTrial) => `${describePlan(trial, nameOf)}, ${describeCounts(trial) ?? symptom.cure}`;
+  const resultOf = (trial: CureTrial) => {
+    const ofOthers =
+      trial.counts && trial.without.some(({ flow }) => flow && !flow.isRise) ? ' in the other flows' : '';
+    return `${describePlan(trial, nameOf)}, ${describeCounts(trial) ?? symptom.cure}${ofOthers}`;
+  };
   const singles = all.filter(({ without }) => without.length === 1);
   const list = (candidates: readonly CauseCandidate[]) => listCandidates(candidates, nameOf);
   const describeSufficient = (one: CauseCandidate) => {

@@ -101,7 +101,12 @@ function capacityFieldOf(facts: RunFacts, { spec }: Deployment, { deleted, creat
   const isOutdated = lastEdits(facts, workload, specInputs('template'), deleted?.atMs ?? 0).some(
     ({ atMs }) => atMs > created.atMs,
   );
-  if (!isByOwner || !isOutdated) return 'replicas';
+  const isScaledDown = lastEdits(facts, workload, specInputs('replicas'), deleted?.atMs ?? 0).some(
+    ({ atMs, fields }) =>
+      atMs > created.atMs &&
+      fields.some(({ path, one, other }) => path === 'spec.replicas' && Number(other) < Number(one)),
+  );
+  if (!isByOwner || !isOutdated || isScaledDown) return 'replicas';
   return spec?.strategy?.type === 'Recreate' ? 'strategy.type' : 'strategy.rollingUpdate.maxUnavailable';
 }
 

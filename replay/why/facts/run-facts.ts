@@ -1,6 +1,6 @@
 /** All that one reading of a trace finds out, and the names in which it is told. */
 
-import { nameActor } from '../../../deploy/log/actor-names.ts';
+import { inPlainWords, nameActor } from '../../../deploy/log/actor-names.ts';
 import { componentTableOf } from '../../../faults/component-table.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import type { KeyEvent, KvRanged } from '../../../protocol/messages/etcd.ts';
@@ -83,6 +83,7 @@ export class RunFacts {
       const isOnMessages = ['cut', 'fault', 'loseNext'].includes(event.command?.do ?? '');
       const target = isOnMessages ? '' : String(event.command?.args[0]);
       if (isComponent(target)) event.what = event.what.replace(target, this.#targetNameOf(target));
+      event.what = inPlainWords(event.what);
       if (this.#faults.get(target)?.push(event) === undefined) this.#faults.set(target, [event]);
     }
     for (const fault of this.#outline?.hostFaults ?? []) this.events.addHostFault(fault);

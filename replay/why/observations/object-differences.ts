@@ -85,6 +85,9 @@ function describeAbsence(facts: RunFacts, cured: RunFacts, object: KubernetesObj
   }
   const root = rootObjectOf(cured, object);
   const isGenerated = root !== object && normalizeText(metadata.name) !== metadata.name;
+  const isAlike = ({ last }: VersionList) => last.kind === kind && subjectOf(facts, last) === subject;
+  // Generated names differ between runs, so one that only the healthy run has is no news while this run has others.
+  if (isGenerated && facts.objects.versions.all.some((one) => isAlike(one) && objectAt(one, atMs))) return [];
   const what = isGenerated ? `a ${kind} of ${titleOf(root)}` : titleOf(object);
   return [once('missing', subject, `Only the healthy run has ${what}`, weights.notable, atMs)];
 }

@@ -34,7 +34,7 @@ export function findOffers(script: PreparedStory, facts: RunFacts, symptom: Symp
     (workload): Patient => ({ workload, deployed, causes, troubles: new Set(losesZone(facts) ? ['zone'] : []) }),
   );
   const isAnswering = ({ answers }: Remedy) => answers !== undefined && hasCause({ causes }, answers);
-  const all = Object.values(remedies);
+  const all = Object.values(remedies).filter(({ hides }) => hides === undefined || !hasCause({ causes }, hides));
   const groups = [all.filter(isAnswering), all.filter((one) => one.isGeneral && !isAnswering(one))];
   const offers = groups.flatMap((group) =>
     patients.flatMap((patient) => group.map((remedy) => offersOf(remedy, patient, objects))),

@@ -17,6 +17,8 @@ export interface Remedy {
   readonly answers?: RegExp;
   /** Whether it is good practice, so that `why` tries it for other causes too. */
   readonly isGeneral?: boolean;
+  /** The causes for which it would only hide the symptom. */
+  readonly hides?: RegExp;
   /** Whether it raises an amount, so that a greater `factor` may help where a smaller one does not. */
   readonly isGradual?: boolean;
   /** What to know before making it, which no run can show. */
@@ -32,8 +34,8 @@ const noRoom = /^(unschedulable|volume|admission) /;
 const table = {
   replicas: {
     helps: [...orderly, 'node', 'zone'],
-    answers: /^(budget|no-endpoints) /,
-    isGeneral: true,
+    answers: /^(budget|no-endpoints|route|endpoints|node-down|hung|deleted) /,
+    hides: /^(evicted|oom|exit) /,
     changesFor: scaling.addReplica,
   },
   capacity: { helps: ['load'], changesFor: scaling.addCapacity },
@@ -67,6 +69,11 @@ const table = {
     caveat: 'A run that is due meanwhile starts late, or not at all.',
     changesFor: rollouts.forbidOverlap,
   },
+  replaceRun: {
+    answers: /^(node-down|hung) /,
+    caveat: 'A Job that is only slow is stopped too.',
+    changesFor: rollouts.replaceLastRun,
+  },
   retries: { isGeneral: true, caveat: 'The Job must be safe to repeat.', changesFor: rollouts.retryJob },
 
   slowStart: {
@@ -82,6 +89,7 @@ const table = {
 
   memory: { answers: /^oom limit/, isGradual: true, changesFor: (one) => resources.raiseLimit('memory', one) },
   memoryRequest: { answers: /^(evicted |oom node)/, changesFor: resources.reserveMemory },
+  scratch: { answers: /^evicted /, isGradual: true, changesFor: resources.raiseDiskLimits },
   cpu: {
     answers: /^(cpu-limit |probe liveness initialDelaySeconds)/,
     isGradual: true,
@@ -95,7 +103,7 @@ const table = {
   scaleDown: { isGeneral: true, changesFor: scaling.scaleDownLater },
   scaleOut: { answers: overload, isGradual: true, changesFor: scaling.scaleOut },
 
-  unhealthyPods: { answers: /^budget /, changesFor: evictUnhealthy },
+  unhealthyPods: { answers: /^budget /, isGeneral: true, changesFor: evictUnhealthy },
   tolerations: {
     answers: /^node-(down|unready) /,
     caveat: 'A short loss of the network then moves pods too.',

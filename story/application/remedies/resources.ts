@@ -2,7 +2,7 @@
 
 import { formatQuantity, parseQuantity } from '../../../protocol/kubernetes/quantity.ts';
 import type { Container } from '../../../protocol/objects.ts';
-import { type Change, setInContainer } from './changes.ts';
+import { type Change, setInContainer, setInWorkload } from './changes.ts';
 import { hasCause, leastFactor, type Patient } from './patient.ts';
 
 function times(quantity: string | number, factor: number): string {
@@ -22,6 +22,23 @@ export function raiseLimit(resource: 'cpu' | 'memory', patient: Patient): Change
       setInContainer(workload, title, ['resources', part, resource], times(limit, factor), container),
     );
   });
+}
+
+export function raiseDiskLimits({ workload, factor = leastFactor }: Patient): Change[] {
+  const title = 'a higher limit for its files';
+  const { containers, volumes = [] } = workload.pod.spec;
+  const ofVolumes = volumes.flatMap(({ emptyDir }, i) => {
+    const path = [...workload.podPath, 'volumes', i, 'emptyDir', 'sizeLimit'];
+    return emptyDir?.sizeLimit === undefined
+      ? []
+      : setInWorkload(workload, title, path, times(emptyDir.sizeLimit, factor));
+  });
+  const ofContainers = containers.flatMap((container) => {
+    const path = ['resources', 'limits', 'ephemeral-storage'];
+    const limit = container.resources?.limits?.['ephemeral-storage'];
+    return limit === undefined ? [] : setInContainer(workload, title, path, times(limit, factor), container);
+  });
+  return [...ofVolumes, ...ofContainers];
 }
 
 /** Returns the containers that were killed at their limits, or else the main one. */

@@ -96,6 +96,13 @@ export function forbidOverlap({ workload }: Patient): Change[] {
   return isOpen ? [setInWorkload(workload, 'a CronJob that lets its last Job finish', path, 'Forbid')] : [];
 }
 
+/** With `Forbid`, one Job that never ends stops all later ones. */
+export function replaceLastRun({ workload }: Patient): Change[] {
+  const path = ['spec', 'concurrencyPolicy'];
+  const isBlocked = workload.object.kind === 'CronJob' && fieldAt(workload.manifest.object, path) === 'Forbid';
+  return isBlocked ? [setInWorkload(workload, 'a CronJob that replaces its last Job', path, 'Replace')] : [];
+}
+
 /** The default of Kubernetes. */
 const usualBackoffLimit = 6;
 

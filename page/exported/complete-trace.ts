@@ -19,7 +19,7 @@ import type { TraceHeader } from '../../trace/format/header.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { ActorArchive } from '../recorded/actor-archive.ts';
 import { withAnswers } from '../recorded/story-answers.ts';
-import { storyOfTrace } from '../recorded/trace-page.ts';
+import { repeatableStoryOf } from '../recorded/trace-page.ts';
 import type { ClusterChange, TrackLine } from '../snapshot/cluster-change.ts';
 import { trackLineOf } from '../watch/track-lines.ts';
 import { RecordedUses } from './recorded-uses.ts';
@@ -47,8 +47,7 @@ export function completeTrace(reader: TraceReader, toMs: number): CompleteTrace 
   const { header } = reader;
   // Where the records are not read, this finds the damage that is reported at the end.
   if (header?.level !== 'full') reader.verify();
-  // Other code may play another run, whose sentences would not fit these records.
-  const story = header !== undefined && isOwnTrace(header) ? storyOfTrace(header) : undefined;
+  const story = repeatableStoryOf(reader);
   if (story !== undefined) return playStory(reader, story, toMs);
   const played = header === undefined || header.level === 'full' ? undefined : playAgain(reader, header, toMs);
   if (played === undefined) return { reader, close: () => {} };

@@ -5,11 +5,13 @@ import { isOwnFile } from '../../cluster/extensions/typescript/recorded-modules.
 import { disk } from '../../cluster/files/disk.ts';
 import { combineRecorders } from '../../engine/core/recorder.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
+import { runOnce } from '../../lab/runs/trial/run-once.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
 import { parseStory } from '../../story/parse-story.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { filesOfRecorded, isRendered } from '../../story/record.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
@@ -48,6 +50,16 @@ export function storyOfTrace({ story, seed, changes = [], cluster }: TraceHeader
   } catch {
     return undefined;
   }
+}
+
+/** Returns the story of a trace if this version plays it as it was recorded. The sentences of another run would not fit. */
+export function repeatableStoryOf({ path, header }: TraceReader): PreparedStory | undefined {
+  const story = header && storyOfTrace(header);
+  if (header === undefined || story === undefined || isOwnTrace(header)) return story;
+  const last = header.source === 'hosts' ? undefined : readRecordedRun(path).entries.at(-1);
+  if (last === undefined || !('fingerprint' in last)) return undefined;
+  const { fingerprint } = runOnce(story, silentReporter, { isWatched: false, hasAssumptions: false });
+  return fingerprint === last.fingerprint ? story : undefined;
 }
 
 /** The file that the user named, and what keeps its page from showing the recorded run whole. */

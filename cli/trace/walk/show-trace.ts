@@ -2,8 +2,7 @@
 
 import { runOnce } from '../../../lab/runs/trial/run-once.ts';
 import { StoryPage } from '../../../page/recorded/story-page.ts';
-import { storyOfTrace, TracePage } from '../../../page/recorded/trace-page.ts';
-import { isOwnTrace } from '../../../replay/rerun/other-troupe.ts';
+import { repeatableStoryOf, TracePage } from '../../../page/recorded/trace-page.ts';
 import { notesOnAddons } from '../../../replay/rerun/recorded-addons.ts';
 import { headerOf } from '../../../replay/rerun/recorded-run.ts';
 import { silentReporter } from '../../../story/play/run-reporter.ts';
@@ -32,8 +31,7 @@ export async function showTrace(
     const reader = played?.reader ?? recorded;
     const header = headerOf(reader);
     const recording = { path: reader.path, file: path, isComplete: true } as const;
-    // Another Troupe's story may be another run here.
-    const story = isOwnTrace(header) ? storyOfTrace(header) : undefined;
+    const story = repeatableStoryOf(reader);
     const { page, url, read } = await openPage(access.port, async () => {
       if (story === undefined) {
         const { page, url } = await TracePage.start(

@@ -62,7 +62,7 @@ export function explainFailure(id: string, facts: ServiceFacts): FailureStart | 
   if (dead !== undefined) return { id, ...detailed(presentCauses.nodeDown(dead.name), ', and still gets requests') };
   const unreached = incoming.map((count) => ({ ...count, failed: count.unreached ?? 0 }));
   if (facts.pods.length > 0 && sumRecent(unreached, atMs).failed > unreachedShare * sumRecent(incoming, atMs).failed)
-    return { id, isUnreached: true, code: 'route', text: 'It has ready pods, but they do not get these calls' };
+    return { id, isUnreached: true, code: 'route', text: 'It has ready pods, but these calls do not arrive in time' };
   const msOf = ({ counts }: CallFacts) =>
     Math.max(0, ...counts.flatMap((count) => (count.atMs >= atMs - 2 * delayMs ? count.p99Ms : [])));
   const [slowest] = outgoing.toSorted((a, b) => msOf(b) - msOf(a));

@@ -47,3 +47,12 @@ test.each(faultKinds.flatMap((kind) => faultVariants[kind].map((value) => [kind,
       expect(faultsOn([...namesOf({ is: 'node', name: 'node-1' }, snapshot), ...pods], faults)).not.toEqual([]);
   },
 );
+
+test('a crash of one component marks no other component of its machine', () => {
+  const { track, snapshot } = watch(storyWithFault('crash', { component: 'dns', replica: 'all' }));
+  const faults = faultsAt(track.faults.values(), 13_000);
+  const marked = [...snapshot.replicas.values()].filter(
+    ({ address }) => faultsOn(namesOf({ is: 'replica', address }, snapshot), faults).length > 0,
+  );
+  expect(marked.map(({ component, index }) => `${component}-${index}`).sort()).toEqual(['dns-0', 'dns-1']);
+});

@@ -37,13 +37,12 @@ export function namesOf(selected: Selection, { nodes, pods, replicas }: ClusterS
   // A story names a component without a number if it has one replica.
   const isAlone = [...replicas.values()].every((one) => one === replica || one.component !== component);
   const alone = isAlone ? [programs[component] ?? component] : [];
-  return [...alone, `master.${component}.${index}`, `${programs[component]}-${index}`, `master-${index}`];
+  return [...alone, `master.${component}.${index}`, `${programs[component] ?? component}-${index}`, `master-${index}`];
 }
 
 /** Returns whether the description of a fault has a name as a word of its own. */
 function hits(text: string, name: string): boolean {
-  return (
-    name !== '' &&
-    text.split(/[\s,:"]+/).some((word) => word === name || word.endsWith(`/${name}`) || word.startsWith(`${name}.`))
-  );
+  // `crash dns 0 on master-0` hits one process, and not the others of that machine.
+  const words = text.replaceAll(/ (\d+) on master-\d+/g, '-$1').split(/[\s,:"]+/);
+  return name !== '' && words.some((word) => word === name || word.endsWith(`/${name}`) || word.startsWith(`${name}.`));
 }

@@ -55,7 +55,7 @@ export function explainFailure(id: string, facts: ServiceFacts): FailureStart | 
   if (outgoing.some(({ state }) => state === 'failing')) return undefined;
   const incoming = calls.flatMap((call) => (call.to === id ? call.counts : []));
   const unresolved = incoming.map((count) => ({ ...count, failed: count.unresolved ?? 0 }));
-  if (sumRecent(unresolved, atMs).failed > 0) return { id, ...presentCauses.unresolved(nameOf(id)) };
+  if (sumRecent(unresolved, atMs).failed > 0) return { id, isUnreached: true, ...presentCauses.unresolved(nameOf(id)) };
   const dead = [...cluster.nodes.values()].find(
     ({ name, power }) => power === 'no power' && failsOn(name, new Map([[id, incoming]]), atMs),
   );

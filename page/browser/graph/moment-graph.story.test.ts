@@ -91,7 +91,9 @@ describe('the graph names the last Service that failing calls reach', () => {
 
   test('when DNS is down', () => {
     const { seconds } = watch(shop([{ at: '20s', crash: { component: 'dns', replica: 'all' } }]));
-    expect(seconds[40]!.starts).toMatchObject([{ name: 'cart', text: 'The name cart is not resolved' }]);
+    expect(seconds[40]!.starts).toMatchObject([
+      { name: 'cart', isUnreached: true, text: 'The name cart is not resolved' },
+    ]);
   });
 });
 

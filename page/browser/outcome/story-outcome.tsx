@@ -56,7 +56,7 @@ export function StoryOutcome() {
       {crashLogs.slice(-1).map(({ pod, exitCode, lines }) => (
         <details key={pod}>
           <summary>
-            {pod} exited with {exitCode}: {lines.at(-1)}
+            {pod} exited with {exitCode}. Its log ends with: {lines.at(-1)}
           </summary>
           <pre class="content">{lines.join('\n')}</pre>
         </details>

@@ -1,13 +1,13 @@
 /** Looks up the objects of a commit by their names, and by what they need and refer to. */
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { fieldsOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { memoizeByObject } from '../../protocol/memoize.ts';
 import { appendTo, groupBy } from '../../protocol/multimap.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { hasRightTypes } from '../../story/import/recording.ts';
-import { templateOf } from '../../story/import/templates.ts';
 import { type GeneratedObject, generatedBy } from '../update/generated-objects.ts';
 import { dataKeysOf, needsOf } from '../update/release.ts';
 import type { RenderedObject } from './object-diff.ts';

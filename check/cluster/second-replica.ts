@@ -7,6 +7,7 @@ import { podRequirementsOf } from '../../actors/control-plane/scheduler/pod-requ
 import { selectNode } from '../../actors/control-plane/scheduler/select-node.ts';
 import { makeStorage } from '../../actors/control-plane/scheduler/storage.ts';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { amountsOf, podRequests } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
 import type { ResourceQuota } from '../../protocol/kubernetes/quota/scopes.ts';
@@ -14,7 +15,6 @@ import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { databaseFile } from '../../story/application/learn/roles.ts';
 import { hasEnded } from '../../story/import/dump.ts';
 import { wasReady } from '../../story/import/recorded-nodes.ts';
-import { templateOf } from '../../story/import/templates.ts';
 import type { ClusterTwin } from '../dump/twin.ts';
 import type { TwinWorkload } from '../dump/twin-owners.ts';
 import { edited } from '../dump/twin-pods.ts';

@@ -1,5 +1,6 @@
 /** A dump: the objects of a running cluster at one moment, with their statuses. */
 
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import { isMirror } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
@@ -7,7 +8,6 @@ import { groupBy } from '../../protocol/multimap.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { ManifestName } from '../../story/application/application.ts';
 import { findRecordedKind, type ImportedRecording, sourceKeyOf } from '../../story/import/recording.ts';
-import { templateOf } from '../../story/import/templates.ts';
 
 /** Finds the objects of a dump by kind and name. */
 export class ClusterDump {

@@ -1,5 +1,6 @@
 /** Turns the dump of a running cluster into a story that begins with its twin. */
 
+import { changeTemplate, templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { withFields } from '../../protocol/copy-object.ts';
 import { controllerOf, withMeta } from '../../protocol/kubernetes/meta.ts';
 import type { ResourceKind } from '../../protocol/kubernetes/resources.ts';
@@ -14,7 +15,6 @@ import { cordonTime } from '../../story/import/recorded-nodes.ts';
 import { findRecordedKind, keyOf, type ObjectVersion } from '../../story/import/recording.ts';
 import { withoutSecrets } from '../../story/import/secrets.ts';
 import { selectRecordedObjects } from '../../story/import/select-objects.ts';
-import { changeTemplate, templateOf } from '../../story/import/templates.ts';
 import { formatMs } from '../../story/value-formats.ts';
 import type { ClusterDump } from './cluster-dump.ts';
 import { type PodTrouble, PodTroubles } from './pod-troubles.ts';

@@ -1,6 +1,7 @@
 /** The nodes of a dump as the groups of a story, with their names, zones, taints and room. */
 
 import { type NodeGroup, newMachineLike } from '../../cluster/cluster-spec.ts';
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { zoneLabel } from '../../protocol/kubernetes/kinds/storage/csi-drivers.ts';
 import { labelValue, qualifiedName } from '../../protocol/kubernetes/names.ts';
@@ -15,7 +16,6 @@ import { hasEnded, staticPodRequests } from '../../story/import/dump.ts';
 import { poolLabels, prefixOfPool } from '../../story/import/node-pools.ts';
 import { requiredLabelsOf } from '../../story/import/nodes.ts';
 import { wasReady } from '../../story/import/recorded-nodes.ts';
-import { templateOf } from '../../story/import/templates.ts';
 import { formatMs } from '../../story/value-formats.ts';
 import type { ClusterDump } from './cluster-dump.ts';
 import { providerOf, upgradePoolOf } from './node-providers.ts';

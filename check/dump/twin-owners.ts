@@ -4,6 +4,7 @@
  */
 
 import { templateHash } from '../../actors/control-plane/controller-manager/pods/template-hash.ts';
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { decodeObject } from '../../protocol/kubernetes/decoding/decode.ts';
 import { defaultTemplate } from '../../protocol/kubernetes/kinds/core/pod/pod-defaults.ts';
 import { controllerOf, withMeta } from '../../protocol/kubernetes/meta.ts';
@@ -12,7 +13,6 @@ import { groupBy } from '../../protocol/multimap.ts';
 import { troubleTaint } from '../../protocol/node-config.ts';
 import type { Deployment, Job, KubernetesObject, Pod, PodSpec, StatefulSet } from '../../protocol/objects.ts';
 import { compareTexts, fnv1a } from '../../protocol/texts.ts';
-import { templateOf } from '../../story/import/templates.ts';
 import type { ClusterDump } from './cluster-dump.ts';
 import { edited, type PodBehaviour, type PodMaker } from './twin-pods.ts';
 import { type DumpWorkload, wasPodReady } from './workloads.ts';

@@ -1,5 +1,6 @@
 /** Groups the pods of a dump by their workloads, and finds out how long they took to become ready. */
 
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import { isMirror } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';
@@ -9,7 +10,6 @@ import type { ManifestName } from '../../story/application/application.ts';
 import { hasEnded } from '../../story/import/dump.ts';
 import { wasReady } from '../../story/import/recorded-nodes.ts';
 import { findRecordedKind, sourceKeyOf } from '../../story/import/recording.ts';
-import { templateOf } from '../../story/import/templates.ts';
 import { type ClusterDump, nameOfObject } from './cluster-dump.ts';
 
 /** The pods of one owner. A bare pod is its own. */

@@ -12,8 +12,7 @@ import {
   targetPortOf,
   targetPortsOf,
 } from '../../story/application/play/workloads.ts';
-import type { Change } from '../../story/application/remedies/changes.ts';
-import { setField, setInContainer } from '../../story/application/remedies/changes.ts';
+import { type Change, setField, setInContainer } from '../../story/application/remedies/changes.ts';
 import { admitsController, type PolicyPeer, resemblesController } from './ingress-peers.ts';
 import { formatLabels, type MistakeFinder, type WrittenApplication } from './mistake.ts';
 

@@ -3,13 +3,13 @@
 import { listeningPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { withoutVersion } from '../../protocol/image-reference.ts';
 import type { Pod, PodDisruptionBudget, Service } from '../../protocol/objects.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import type { Application } from '../../story/application/application.ts';
 import { type DeployedWorkload, targetPortOf } from '../../story/application/play/workloads.ts';
 import { setField, setInWorkload } from '../../story/application/remedies/changes.ts';
-import { templateOf } from '../../story/import/templates.ts';
 import { formatLabels, type MistakeFinder, type WiringMistake, type WrittenApplication } from './mistake.ts';
 
 /** What follows the name of a workload in those of its variants. */

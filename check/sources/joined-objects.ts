@@ -3,12 +3,12 @@
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { hookEventsOf } from '../../cluster/manifests/helm-release.ts';
 import { formatPosition, type ManifestProblem } from '../../cluster/manifests/manifests.ts';
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import type { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
-import { templateOf } from '../../story/import/templates.ts';
 import { isHook } from './deployed-objects.ts';
 import { type Dump, identityOf } from './dump.ts';
 import { backendsOf } from './neighbours.ts';

@@ -4,6 +4,7 @@ import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { disk } from '../../cluster/files/disk.ts';
 import type { Files } from '../../cluster/files/files.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
@@ -15,7 +16,6 @@ import {
   learnApplication,
 } from '../../story/application/learn/learn-application.ts';
 import { readApplicationFile } from '../../story/application-file.ts';
-import { templateOf } from '../../story/import/templates.ts';
 import { mistakeOfProblem } from '../../story/story-manifests.ts';
 import { withoutSecretValues } from './blank-secrets.ts';
 import type { OverwrittenObject } from './joined-objects.ts';

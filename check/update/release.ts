@@ -2,12 +2,12 @@
 
 import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts';
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { SourceManifest } from '../../story/application/learn/sources.ts';
 import { podDependenciesOf } from '../../story/import/placeholder-objects.ts';
 import { hasRightTypes } from '../../story/import/recording.ts';
-import { templateOf } from '../../story/import/templates.ts';
 import { type Deployer, helmDeployer, kubectlDeployer } from '../setup/deployer.ts';
 import { withoutSecretValues } from '../sources/blank-secrets.ts';
 import { isHook } from '../sources/deployed-objects.ts';

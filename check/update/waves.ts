@@ -2,7 +2,7 @@
 
 import { type HookEvent, hookEventsOf, hooksOf, isDeletedAt, listIn } from '../../cluster/manifests/helm-release.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import { templateOf } from '../../story/import/templates.ts';
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { settingsFor } from '../setup/deployer.ts';
 import { isGenerated } from './generated-objects.ts';
 import { idOf, isTask, type Release } from './release.ts';

@@ -10,6 +10,7 @@ import { RunTrack } from '../snapshot/run-track.ts';
 import { type AddressState, type DiagramPlace, formatAddress, parseAddress, type Selection } from './address-state.ts';
 import { drawFrames, requestFrame } from './frames.ts';
 import type { RunListener, RunSource } from './message-source.ts';
+import { failureMsOf, outcome } from './outcome/run-outcome.ts';
 import { withPart } from './panel/actor-names.ts';
 import { Playhead } from './playhead.ts';
 import { openRunSource } from './run-source.ts';
@@ -304,10 +305,10 @@ export function stayAt(atMs: number): void {
   goTo(atMs);
 }
 
-/** Stops at a moment, unless the viewer has chosen one or has paused. */
-export function openAt(atMs: number): void {
-  if (isAsOpened && isPlaying.value) stayAt(atMs);
-}
+// A failed run stops at its first failure, unless the viewer has chosen a moment or has paused.
+outcome.subscribe((ended) => {
+  if (ended?.passed === false && isAsOpened && isPlaying.value) stayAt(failureMsOf(ended, track));
+});
 
 /** Plays from a moment. */
 export function playFrom(atMs: number): void {

@@ -98,7 +98,7 @@ function inOneNamespace(topics: readonly string[], words: readonly string[], atM
 }
 
 function namespaceOf(topic: string): string {
-  return / (.*)\//.exec(topic)?.[1] ?? '';
+  return topic.includes('/') ? topic.slice(topic.indexOf(' ') + 1, topic.lastIndexOf('/')) : '';
 }
 
 /** Returns the objects in a sentence: the first that it names, and the others of the same list. */

@@ -1,6 +1,7 @@
 /** Counts messages between places: the replicas of the control plane and the nodes, or the zones of a large cluster. */
 
 import { getOrCreate } from '../../protocol/memoize.ts';
+import type { Message } from '../../protocol/message.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
 import type { MessageCount } from '../snapshot/cluster-change.ts';
 
@@ -25,6 +26,16 @@ export class PlacedMessageCounter {
   /** `placeOfNode` returns the place of a node: itself, or its zone. */
   constructor(placeOfNode: (node: string) => string) {
     this.#placeOfNode = placeOfNode;
+  }
+
+  /** Counts a message on each part of its way. */
+  countWay({ from, options }: Message, receiver: string): void {
+    let here = from;
+    for (const hop of options?.via ?? []) {
+      this.count(here, hop);
+      here = hop;
+    }
+    this.count(here, receiver);
   }
 
   count(from: string, to: string): void {

@@ -251,23 +251,13 @@ export class RunWatcher implements Recorder {
     if (message.type === 'send.failed') this.#handleFailure(message as SendFailed, elapsedMs);
     if (message.type === 'fast-forward.switched')
       this.#nodes.switchFastForward((message as FastForwardSwitched).body, elapsedMs);
-    this.#countParts(message, receiver);
+    this.#messages.countWay(message, receiver);
     if (message.type === 'key.changed') {
       for (const { kv } of (message as KeyChanged).body.events) this.handleStored(kv, atMs);
     } else if (message.type === 'kv.ranged') {
       for (const kv of (message as KvRanged).body.kvs) this.handleStored(kv, atMs);
     }
   };
-
-  /** Counts a message on each part of its way. */
-  #countParts({ from, options }: Message, receiver: string): void {
-    let here = from;
-    for (const hop of options?.via ?? []) {
-      this.#messages.count(here, hop);
-      here = hop;
-    }
-    this.#messages.count(here, receiver);
-  }
 
   #handleFailure({ body: { type, to, body } }: SendFailed, atMs: number): void {
     if (type === 'packet.forward') this.#requests.handleDropped(body as PacketForward['body'], to, atMs);

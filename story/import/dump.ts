@@ -1,11 +1,11 @@
 /** What counts for the objects of a real cluster at one moment: which are left out, and their order. */
 
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { isMirror } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { podRequests } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { localPathProvisioner } from '../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import type { Job, KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { ImportedRecording, ObjectVersion } from './recording.ts';
-import { templateOf } from './templates.ts';
 
 type ResourceAmounts = Readonly<Record<string, number>>;
 

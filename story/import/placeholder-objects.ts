@@ -1,11 +1,11 @@
 /** Placeholders for objects that pods need and the recording lacks: namespaces, accounts, settings, claims, priorities. */
 
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { findKind, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, PodSpec } from '../../protocol/objects.ts';
 import { storageClassOf } from './dump.ts';
 import { keyOf, type ObjectVersion } from './recording.ts';
 import { systemNamespaces } from './select-objects.ts';
-import { templateOf } from './templates.ts';
 
 /** A ConfigMap or a Secret that is known not to exist, or to lack a key. */
 export interface AbsentSetting {

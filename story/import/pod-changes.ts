@@ -1,10 +1,10 @@
 /** Numbers of pods over time: by their recorded lifetimes, or else by the replicas that were requested. */
 
+import { type RecordedPodTemplate, templateOf } from '../../cluster/manifests/pod-templates.ts';
 import type { PodCountSample } from '../play/pod-counts.ts';
 import type { PodLifetime } from './pod-lifetimes.ts';
 import type { ImportedRecording, ObjectVersion } from './recording.ts';
 import { hasController } from './select-objects.ts';
-import { type RecordedPodTemplate, templateOf } from './templates.ts';
 
 /** Pods that start, or end where `change` is negative. */
 export interface PodChange {

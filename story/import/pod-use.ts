@@ -1,5 +1,6 @@
 /** The CPU and memory that pods really used, as metrics-server measured it: their programs here use the same. */
 
+import { changeTemplate, type RecordedPodTemplate, templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { type ContainerProgram, programAnnotation, programListLabel } from '../../protocol/container-program.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { findResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
@@ -7,7 +8,6 @@ import type { KubernetesObject } from '../../protocol/objects.ts';
 import { parseProgram } from '../../protocol/parse-program.ts';
 import type { ObjectName } from '../value-formats.ts';
 import { type ImportedRecording, keyOf, type ObjectVersion, type PodUse } from './recording.ts';
-import { changeTemplate, type RecordedPodTemplate, templateOf } from './templates.ts';
 
 interface Usage {
   readonly cpu?: string;

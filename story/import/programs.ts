@@ -1,5 +1,6 @@
 /** The programs of imported pods, which end after the same time as in the recording. */
 
+import { changeTemplate, type RecordedPodTemplate, templateOf } from '../../cluster/manifests/pod-templates.ts';
 import {
   type ContainerProgram,
   programAnnotation,
@@ -11,7 +12,6 @@ import { appendTo } from '../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { PodLifetime } from './pod-lifetimes.ts';
 import type { ImportedRecording, ObjectVersion } from './recording.ts';
-import { changeTemplate, type RecordedPodTemplate, templateOf } from './templates.ts';
 
 /** Objects whose pods have programs, and the program lists of objects whose pods differ. */
 export interface ObjectsWithPrograms {

@@ -1,10 +1,10 @@
 /** The selection of the objects to play: not those that every cluster has, nor those that controllers create. */
 
 import { reconcilers } from '../../actors/control-plane/controller-manager/reconcilers.ts';
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { prepareDump, whyNotInDump } from './dump.ts';
 import type { ImportedRecording, ObjectVersion } from './recording.ts';
-import { templateOf } from './templates.ts';
 
 /** The controllers that create objects for an owner, by the owner's kind. */
 const controllersByOwner: Readonly<Record<string, string>> = {

@@ -1,10 +1,10 @@
 /** Removes from a recorded object what its cluster had set, so that it is as a client wrote it. */
 
+import { changeTemplate } from '../../cluster/manifests/pod-templates.ts';
 import { withFields } from '../../protocol/copy-object.ts';
 import type { JsonObject } from '../../protocol/json-object.ts';
 import { apiVersionOf, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import { changeTemplate } from './templates.ts';
 
 /** The metadata that is kept. Owners and finalizers are not: the controllers that handle them may not exist here. */
 const keptMetadata = ['name', 'namespace', 'labels', 'annotations'];

@@ -88,7 +88,8 @@ function describeRow({ atMs, text, from, to, states }: EventRow, lanes: readonly
 
 /** Draws a wait, a note or a fault. A wait is a bar on its lane, and a fault is hatched on the lanes that it names. */
 export function SentenceRow({ row, lanes, layout }: RowProps<WaitRow | NoteRow>) {
-  const waiting = row.is === 'wait' ? layout.columnOf[lanes.findIndex(({ address }) => address === row.actor?.address)] : undefined;
+  const waiting =
+    row.is === 'wait' ? layout.columnOf[lanes.findIndex(({ address }) => address === row.actor?.address)] : undefined;
   const words = row.is === 'fault' ? row.text.split(/[\s,:/]+/) : [];
   const struck = layout.groups.filter(({ name }) => words.includes(name));
   const text = sentenceOf(row);

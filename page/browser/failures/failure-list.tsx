@@ -1,6 +1,7 @@
 /** The failed requests of the whole run, grouped by cause, and one of them with its way. */
 
 import { useEffect, useState } from 'preact/hooks';
+import { labelledParts } from '../../../protocol/reasons/answer-lines.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import type { FailedRequest } from '../../../replay/why/failed-requests.ts';
 import type { RequestIncident } from '../../../replay/why/incidents.ts';
@@ -12,7 +13,6 @@ import { hasVerdict } from '../outcome/outcome-offers.ts';
 import { outcome } from '../outcome/run-outcome.ts';
 import { isComplete, request, run, stayAt } from '../viewer.ts';
 import { formatCount, formatTime } from '../words.ts';
-import { labelledParts } from '../../../protocol/reasons/answer-lines.ts';
 import { AnswerParts } from './answer-parts.tsx';
 import { SeenFailures } from './seen-failures.tsx';
 
@@ -78,7 +78,9 @@ function Groups() {
 function IncidentParts({ incident }: { incident: RequestIncident }) {
   const answers = hasVerdict() ? outcome.value?.causes : undefined;
   const tested = answers?.find(({ headline }) => headline === incident.headline);
-  return <AnswerParts answer={{ headline: incident.headline, parts: labelledParts(tested ?? incident) }} goTo={stayAt} />;
+  return (
+    <AnswerParts answer={{ headline: incident.headline, parts: labelledParts(tested ?? incident) }} goTo={stayAt} />
+  );
 }
 
 function OneOfGroup({ group: { requests }, close }: { group: RequestIncident; close: () => void }) {

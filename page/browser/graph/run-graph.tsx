@@ -38,7 +38,8 @@ export function RunGraph() {
       <p>
         {starts.slice(0, startsMax).map(({ id, name, text, isUnreached }) => (
           <span key={id} class="start">
-            <b class="wrong">{isUnreached ? `Calls do not reach ${name}:` : `Requests fail at ${name}:`}</b> {clauseOf({ text })}.{' '}
+            <b class="wrong">{isUnreached ? `Calls do not reach ${name}:` : `Requests fail at ${name}:`}</b>{' '}
+            {clauseOf({ text })}.{' '}
           </span>
         ))}
         {starts.length > startsMax && `They also fail at ${starts.length - startsMax} more. `}

@@ -31,5 +31,10 @@ export function AssumptionList({
 
 /** Draws the assumptions of the story that the page shows. A phone, or a failed run, has room only for their heading. */
 export function RunAssumptions() {
-  return <AssumptionList assumptions={runAssumptions.value} isOpen={!narrowPage.matches && outcome.value?.passed !== false} />;
+  return (
+    <AssumptionList
+      assumptions={runAssumptions.value}
+      isOpen={!narrowPage.matches && outcome.value?.passed !== false}
+    />
+  );
 }

@@ -3,8 +3,8 @@
 import { signal } from '@preact/signals';
 import type { AssumptionSummary } from '../../../story/assumptions/assumption.ts';
 import type { RunOutcome } from '../../../story/outcome.ts';
+import type { RunTrack } from '../../snapshot/run-track.ts';
 import { narrowPage } from '../element-size.ts';
-import { openAt, track } from '../viewer.ts';
 import { firstFailureMs } from './first-failure.ts';
 
 export const outcome = signal<RunOutcome | undefined>(undefined);
@@ -15,17 +15,16 @@ export const isExplaining = signal(false);
 /** The assumptions; a cluster without steps has them too. */
 export const runAssumptions = signal<readonly AssumptionSummary[]>([]);
 
-/** Shows an outcome, or none. A failed run stops at its first failure. Warnings are open if there is room for them. */
+/** Shows an outcome, or none. Warnings are open if there is room for them. */
 export function showOutcome(ended: RunOutcome | undefined, awaitsReruns = false): void {
   outcome.value = ended;
   if (!isExplaining.value)
     isOutcomeClosed.value = ended?.passed === true && (narrowPage.matches || ended.warnings === undefined);
-  if (ended?.passed === false) openAt(failureMsOf(ended));
   isExplaining.value = awaitsReruns;
   runAssumptions.value = ended?.assumptions ?? [];
 }
 
-export function failureMsOf(ended: RunOutcome): number {
+export function failureMsOf(ended: RunOutcome, track: RunTrack): number {
   return firstFailureMs(ended, track, judgementsOf(ended)[0]?.atMs ?? ended.virtualMs);
 }
 

@@ -6,7 +6,7 @@ import { Answers } from '../failures/answer-parts.tsx';
 import { showFailures } from '../failures/failure-state.ts';
 import { experiments, fileOf, playedStory } from '../share/played-story.ts';
 import { isPlayedInTab } from '../tab-run.ts';
-import { playFrom, stayAt } from '../viewer.ts';
+import { playFrom, stayAt, track } from '../viewer.ts';
 import { formatTime } from '../words.ts';
 import { beforeTriggerMs } from './first-failure.ts';
 import { failureMsOf, isExplaining, isOutcomeClosed, judgementsOf, outcome } from './run-outcome.ts';
@@ -27,7 +27,7 @@ export function StoryOutcome() {
           {isPlayedInTab() && ' The cluster keeps running.'}
         </span>
         {!passed && (
-          <button type="button" onClick={() => playFrom(beforeTriggerMs(ended, failureMsOf(ended)))}>
+          <button type="button" onClick={() => playFrom(beforeTriggerMs(ended, failureMsOf(ended, track)))}>
             Watch it happen
           </button>
         )}

@@ -44,4 +44,3 @@ export function ActiveFaults({ selected }: { selected: Selection }) {
     </section>
   );
 }
-

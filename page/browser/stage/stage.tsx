@@ -55,11 +55,7 @@ export function Stage() {
       <div class="snapshot">
         <canvas ref={canvas} class="lines" />
         <ControlPlane />
-        {hasCards ? (
-          <NodeCards nodes={nodes} />
-        ) : (
-          <NodeMap nodes={nodes} />
-        )}
+        {hasCards ? <NodeCards nodes={nodes} /> : <NodeMap nodes={nodes} />}
         <Services />
         <WaitingPods />
       </div>

@@ -85,8 +85,12 @@ export function letPodsSettle({ workload, factor = leastFactor }: Patient): Chan
 /** An image with the tag `latest`, or without one, must be pulled to be up to date. */
 export function useCachedImage({ workload }: Patient): Change[] {
   return workload.pod.spec.containers
-    .filter(({ imagePullPolicy, image = '' }) => imagePullPolicy === 'Always' && /:(?!latest$)[^/]+$/.test(image))
+    .filter(({ imagePullPolicy, image = '' }) => imagePullPolicy === 'Always' && hasFixedTag(image))
     .map((one) => setInContainer(workload, "the node's copy of the image", ['imagePullPolicy'], 'IfNotPresent', one));
+}
+
+function hasFixedTag(image: string): boolean {
+  return image.includes(':', image.lastIndexOf('/')) && !image.endsWith(':latest');
 }
 
 export function forbidOverlap({ workload }: Patient): Change[] {

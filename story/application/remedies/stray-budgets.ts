@@ -1,9 +1,9 @@
 /** Finds the disruption budgets that select no pods, and the workloads that they are meant for. */
 
 import type { Manifest } from '../../../cluster/manifests/manifests.ts';
+import { templateOf } from '../../../cluster/manifests/pod-templates.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { PodDisruptionBudget } from '../../../protocol/objects.ts';
-import { templateOf } from '../../import/templates.ts';
 import { findMeant, waitsForLabel } from '../learn/near-misses.ts';
 import { storeNamed, wordsOf } from '../learn/vocabulary.ts';
 import { type DeployedWorkload, objectNameOf } from '../play/workloads.ts';

@@ -297,7 +297,7 @@ describe('invariants', () => {
 
 describe('commands', () => {
   const lab = { failed: 0, unseen: [], suffix: '' };
-  const search = { runs: 5, reasons: 0, hasTargets: true, suffix: '' };
+  const search = { runs: 5, reasons: 0, isInterrupted: false, hasTargets: true, suffix: '' };
   const controllerTest = (verdicts: PlanResult['verdict'][], planned = verdicts.length) => {
     const results = verdicts.map((verdict) => ({ verdict }));
     return exitCodeOfTest(wordForTest(results, planned), results.length < planned);
@@ -307,6 +307,7 @@ describe('commands', () => {
     ['a lab in which no seed has finished', exitCodeOfLab({ ...lab, played: 0, missing: 5 }), 130],
     ['a lab that was interrupted', exitCodeOfLab({ ...lab, played: 4, missing: 1 }), 130],
     ['a search in which no run has finished', exitCodeOfSearch({ ...search, runs: 0, hasTargets: false }), 130],
+    ['a search that was interrupted', exitCodeOfSearch({ ...search, isInterrupted: true }), 130],
     ['a search with nothing to hit', exitCodeOfSearch({ ...search, runs: 1, hasTargets: false }), 1],
     ['a search that has used up its time', exitCodeOfSearch(search), 0],
     ['a search that has found something', exitCodeOfSearch({ ...search, reasons: 1 }), 1],

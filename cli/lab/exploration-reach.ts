@@ -1,7 +1,8 @@
 /** Prints what a search has reached in each of the user's workloads, and what it could not test. */
 
 import { reaches } from '../../lab/runs/explore/aim.ts';
-import { faultKinds, hintedFaults } from '../../lab/runs/explore/fault-kinds.ts';
+import { faultKinds } from '../../lab/runs/explore/fault-kinds.ts';
+import { hintedFaultsOf } from '../../lab/runs/explore/hinted-faults.ts';
 import type { SilentRuns, WorkloadReach } from '../../lab/runs/explore/search-reach.ts';
 import type { WorkloadSchedules } from '../../lab/runs/explore/workload-schedules.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
@@ -75,7 +76,7 @@ export function describeUntried(search: WorkloadSchedules): string[] {
   if (timerMs !== undefined) add(noRuns, `a fault that outlasts a program's timer of ${formatMs(timerMs)}`);
   if (search.hasPrograms && search.nemeses.played === 0)
     add(search.nemeses.isForbidden ? 'since the story does not allow it' : noRuns, 'many faults in one run');
-  for (const name of hintedFaults)
+  for (const name of hintedFaultsOf(search.cluster, (kind) => search.fits(kind)))
     if (!reach.actions.has(name)) add('since the search does not draw them by itself', name);
   const describe = ([fault, of]: [string, string[]]) => (of.length === 0 ? fault : `${fault} (${of.join(', ')})`);
   return [...groups].map(([title, faults]) => `${title}: ${[...faults].map(describe).join('; ')}`);

@@ -47,7 +47,7 @@ interface ExploreOptions extends ExplorationLimits {
 /** The command. */
 export const command = defineCommand({
   description:
-    'Searches for faults that break the workloads of a story, or Kubernetes itself, and builds on those that reach new behaviour. Each failure is saved as a story in the folder findings. Exit code: 0 nothing failed, 1 something failed, nothing may have a fault, or bad input, 2 bad usage, 130 stopped before a run finished.',
+    'Searches for faults that break the workloads of a story, or Kubernetes itself, and builds on those that reach new behaviour. Each failure is saved as a story in the folder findings. Exit code: 0 nothing failed, 1 something failed, nothing may have a fault, or bad input, 2 bad usage, 130 stopped by Ctrl-C, or before a run finished.',
   examples: `EXAMPLES
 
   troupe lab explore                         breaks Kubernetes for ten minutes
@@ -153,6 +153,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
   const progress = new ExplorationProgress(stderrStatus, explorer, options, options.log);
   const stories = new Map<number, StoredFinding>();
   let silentFile: string | undefined;
+  let isInterrupted = false;
   await untilSignal(async (interrupted) => {
     // Not AbortSignal.timeout: when it is joined with another signal, Node 20 may collect it, and it never fires.
     const over = new AbortController();
@@ -192,6 +193,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
         },
       });
     } finally {
+      isInterrupted = interrupted.aborted;
       clearTimeout(timer);
       end();
       await workers?.end();
@@ -218,6 +220,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
   const result = {
     runs: progress.runs,
     reasons: found.length,
+    isInterrupted,
     hasTargets: explorer.workloads?.hasTargets !== false,
     suffix: caveatOf(explorer) + verdictSuffix(progress, ', '),
   };

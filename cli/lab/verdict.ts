@@ -1,5 +1,6 @@
 /** The last line and the exit code of `troupe lab run` and `troupe lab explore`. */
 
+import { plural } from '../../protocol/text/counts.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { interruptedExitCode } from '../live/until-signal.ts';
 
@@ -36,6 +37,8 @@ export interface SearchResult {
   readonly runs: number;
   /** For how many reasons they have failed. */
   readonly reasons: number;
+  /** Whether a signal has ended it before its runs or its time were over. */
+  readonly isInterrupted: boolean;
   /** Whether anything runs that may have a fault. */
   readonly hasTargets: boolean;
   /** What a pass adds about what it could not check, and about warnings and assumptions. */
@@ -44,20 +47,21 @@ export interface SearchResult {
 
 export function describeSearch(
   colours: TextOutput['colours'],
-  { runs, reasons, hasTargets, suffix }: SearchResult,
+  { runs, reasons, isInterrupted, hasTargets, suffix }: SearchResult,
 ): string {
   const stopped = colours.bold(colours.yellow('STOPPED'));
   if (reasons > 0)
     return `${colours.bold(colours.red('FAILED'))}   for ${reasons === 1 ? 'one reason' : `${reasons} reasons`}`;
   if (runs === 0) return `${stopped}   no run finished in that time`;
+  if (isInterrupted) return `${stopped}   nothing had failed after ${plural(runs, 'run', 'runs')}${suffix}`;
   if (!hasTargets) return `${stopped}   no fault was injected: nothing that runs may have one`;
   const caveat = runs === 1 ? ' in the only run, which had no faults' : '';
   return `${colours.bold(colours.green('PASSED'))}   nothing failed${caveat}${suffix}`;
 }
 
-/** Returns the exit code. A search never passes without a finished run, or where more time would inject no fault. */
-export function exitCodeOfSearch({ runs, reasons, hasTargets }: SearchResult): number {
+/** Returns the exit code. A search never passes if it was interrupted, has finished no run, or could inject no fault. */
+export function exitCodeOfSearch({ runs, reasons, isInterrupted, hasTargets }: SearchResult): number {
   if (reasons > 0) return 1;
-  if (runs === 0) return interruptedExitCode;
+  if (runs === 0 || isInterrupted) return interruptedExitCode;
   return hasTargets ? 0 : 1;
 }

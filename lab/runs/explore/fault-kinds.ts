@@ -1,6 +1,5 @@
 /** The kinds of faults that a search in workloads knows, and which of them a story asks for. */
 
-import { faultCatalog, faultKinds as storyFaults } from '../../../faults/kinds/fault-catalog.ts';
 import type { StoryAction } from '../../../story/format/step.ts';
 import { type ExploreLimits, type SearchedFault, searchedFaults } from '../../../story/format/story.ts';
 
@@ -71,11 +70,6 @@ export function kindOf(act: StoryAction): SearchedFault | undefined {
   if (act.delete) return 'delete-pod';
   return act.pause ? 'pause' : act.skew && 'clock';
 }
-
-/** The faults of stories that belong to no kind. The search tries one only if the story has a step with it. */
-export const hintedFaults = storyFaults.filter(
-  (name) => !faultCatalog[name].isRepair && kindOf({ [name]: { pod: 'any' } }) === undefined,
-);
 
 /** Returns the harms of some actions. */
 export function harmsOf(actions: readonly { readonly act: StoryAction }[]): Set<Harm> {

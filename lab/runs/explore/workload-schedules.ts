@@ -3,7 +3,7 @@
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { addToSet } from '../../../protocol/multimap.ts';
 import type { StoryAction } from '../../../story/format/step.ts';
-import type { SearchedFault } from '../../../story/format/story.ts';
+import type { SearchedFault, StoryCluster } from '../../../story/format/story.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import type { Activity, Moment } from '../coverage/activity.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
@@ -82,6 +82,7 @@ export class WorkloadSchedules {
   classics: readonly PlannedClassic[] = [];
   /** The lengths of the timers of all programs. */
   readonly timersMs = new Set<number>();
+  readonly cluster: StoryCluster;
   readonly #random: RandomChoice;
   readonly #hints: readonly StoryAction[];
   readonly #horizonMs: number;
@@ -98,6 +99,7 @@ export class WorkloadSchedules {
 
   constructor(world: Pick<PreparedStory, 'story' | 'manifests'>, random: RandomChoice, isGuided: boolean) {
     this.#random = random;
+    this.cluster = world.story.cluster ?? {};
     this.aim = new Aim(world);
     this.#hints = hintsOf(world.story).filter((hint) => this.aim.allows(hint));
     this.reach = new SearchReach(this.aim, world.story);

@@ -60,6 +60,16 @@ test('maintenance comes about every 4 s', () => {
   expect([1000, 5999, 6000].map(isDue)).toEqual([true, false, true]);
 });
 
+test('a slow client reads back all its appends, and half of its writes to a register', () => {
+  const readsBack = (kind: DataKind, draw: number) =>
+    readAfterWrite(clientsOf(kind, {}, { count: 1, intervalMs: 2000 }), '', always(draw)) !== undefined;
+  expect([readsBack('log', 0.99), readsBack('register', 0.49), readsBack('register', 0.5)]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});
+
 test('some writes are read back, except in a queue, and half are swaps if the adapter has those', () => {
   const reads = [readAfterWrite(clientsOf('set'), '', always(0.05)), readAfterWrite(clientsOf('set'), '', always(0.2))];
   expect([...reads, readAfterWrite(clientsOf('queue'), '', always(0))]).toEqual([

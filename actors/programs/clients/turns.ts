@@ -8,8 +8,10 @@ const keyCount = 24;
 const writesPerKey = 8;
 /** The share of turns that read a set or a log. */
 const readShare = 0.2;
-/** The share of writes that their client reads at once. */
+/** The least share of writes that their client reads at once. */
 const readBackShare = 0.1;
+/** Slow clients read back more of their writes: up to so many a second. */
+const readBacksPerSecond = 0.75;
 const maintenanceEveryMs = 4000;
 /** Other clients stop adding to a queue that takes longer than this to empty. */
 const drainMs = 1000;
@@ -39,8 +41,16 @@ export function beginMaintenance(state: ClientsState, nowMs: number, random: () 
 }
 
 /** Returns the read that sometimes follows a write at once. It finds a server that acknowledges a write too early. */
-export function readAfterWrite({ kind }: ClientsState, key: string, random: () => number): ClientTask | undefined {
-  return kind !== 'queue' && random() < readBackShare ? { is: 'read', key } : undefined;
+export function readAfterWrite(
+  { kind, settings }: ClientsState,
+  key: string,
+  random: () => number,
+): ClientTask | undefined {
+  const turnsPerSecond = (settings.count * 1000) / settings.intervalMs;
+  // Each read of a register leads to another write, and the turn must end.
+  const most = kind === 'register' ? 0.5 : 1;
+  const share = Math.min(most, Math.max(readBackShare, readBacksPerSecond / turnsPerSecond));
+  return kind !== 'queue' && random() < share ? { is: 'read', key } : undefined;
 }
 
 /** Returns the write that follows the read of a register at once. */

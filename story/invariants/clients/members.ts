@@ -25,8 +25,12 @@ export interface Member {
   hasRefused: boolean;
   /** Whether a read has failed here after the story. */
   hasRefusedAtEnd: boolean;
-  /** The keys that its final reads have yet to return. */
-  unread: Set<string>;
+  /** Whether any call has failed here after the story. */
+  hasFailedAtEnd: boolean;
+  /** Whether the queue has delivered an item that was written here after the story. */
+  hasFinalItem: boolean;
+  /** The keys that its final reads have yet to return, each with the place in the history that they must follow. */
+  unread: Map<string, number>;
   /** What went wrong last. */
   problem: string | undefined;
 }
@@ -49,7 +53,9 @@ export function initialMembers(servers: readonly string[]): Members {
     read: role(),
     hasRefused: false,
     hasRefusedAtEnd: false,
-    unread: new Set<string>(),
+    hasFailedAtEnd: false,
+    hasFinalItem: false,
+    unread: new Map<string, number>(),
     problem: undefined,
   }));
   return { all, endedAt: Number.POSITIVE_INFINITY, hasHadFault: false, servedMs: undefined, problem: undefined };
@@ -60,7 +66,7 @@ export function beginFinalCalls(members: Members, { timesMs, writes, queue }: Cl
   members.endedAt = timesMs.length;
   queue.dueBefore = timesMs.length;
   const keys = [...writes.values()].filter(isAcknowledged).map(({ key }) => key);
-  for (const member of members.all) member.unread = new Set(keys);
+  for (const member of members.all) member.unread = new Map(keys.map((key) => [key, members.endedAt]));
 }
 
 /** Notes a call that has succeeded, or that has failed with an error. */
@@ -82,6 +88,7 @@ export function noteCall(
     noteProblem(members, member, describeFailure(call.name, call.server, error));
     member.hasRefused ||= !members.hasHadFault && tellsOfReads && members.servedMs !== undefined;
     member.hasRefusedAtEnd ||= isFinal && tellsOfReads;
+    member.hasFailedAtEnd ||= isFinal;
     // No write follows a read that has failed.
     member.write.lastServed = undefined;
     member[role].lastServed = undefined;
@@ -93,13 +100,30 @@ export function noteCall(
   member[role].lastServed = isFaultFree ? call : undefined;
   if (!isRead(call)) {
     members.servedMs = call.endMs;
-    member.write.isFinal ||= isFinal;
-  } else if (isFinal && !member.read.isFinal) {
-    const problem = history.setup.kind === 'queue' ? undefined : describeMissed(members, history, call);
-    if (problem === undefined) member.unread.delete(call.key);
-    else noteProblem(members, member, problem);
-    member.read.isFinal = member.unread.size === 0;
+    if (isFinal && !member.write.isFinal) noteFinalWrite(members, member, call);
+  } else if (isFinal) noteFinalRead(members, member, history, call);
+}
+
+/** An acknowledgement alone does not show that a server keeps what it takes, so every server is read again. */
+function noteFinalWrite({ all }: Members, member: Member, { key, end }: HistoryCall): void {
+  member.write.isFinal = true;
+  for (const other of all) {
+    other.unread.set(key, end + 1);
+    other.read.isFinal = false;
   }
+}
+
+function noteFinalRead(members: Members, member: Member, history: ClientHistory, read: Read): void {
+  const isQueue = history.setup.kind === 'queue';
+  const item = isQueue ? history.writes.get(read.seen[0] ?? Number.NaN) : undefined;
+  if (item !== undefined && item.start >= members.endedAt)
+    for (const one of members.all) one.hasFinalItem ||= one.server === item.server;
+  const dueFrom = member.unread.get(read.key) ?? members.endedAt;
+  if (member.read.isFinal || read.start < dueFrom) return;
+  const problem = isQueue ? undefined : describeMissed(history, read, dueFrom);
+  if (problem === undefined) member.unread.delete(read.key);
+  else noteProblem(members, member, problem);
+  member.read.isFinal = member.unread.size === 0;
 }
 
 function noteProblem(members: Members, member: Member, problem: string): void {
@@ -107,9 +131,9 @@ function noteProblem(members: Members, member: Member, problem: string): void {
   members.problem = problem;
 }
 
-/** A read that may be stale is final only once it has all that was acknowledged during the story. */
-function describeMissed({ endedAt }: Members, history: ClientHistory, read: Read) {
-  const missed = findMissed(history, read, endedAt);
+/** A read that may be stale is final only once it has all that was acknowledged before a place in the history. */
+function describeMissed(history: ClientHistory, read: Read, before: number) {
+  const missed = findMissed(history, read, before);
   return missed && `reads${read.server === '' ? '' : ` at ${read.server}`} miss the write of ${missed.value}`;
 }
 
@@ -129,10 +153,14 @@ export function findUnserved(members: Members, history: ClientHistory, isGone: (
   }
   const unasked = all.find(({ read, hasRefusedAtEnd }) => !read.isFinal && !hasRefusedAtEnd);
   if (unasked !== undefined) return `they cannot read everything: ${unasked.problem ?? 'no call has ended'}`;
+  const unwritten = all.find(({ write, hasFailedAtEnd }) => !write.isFinal && !hasFailedAtEnd);
+  if (unwritten !== undefined) return `no write has ended at ${unwritten.server} after the story`;
   if (history.setup.kind !== 'queue') return undefined;
   if (!isDrained(history.queue)) return `the queue is never empty: ${problem}`;
   const owed = findUnexcused(history.queue);
-  return owed && `the queue is empty, but has not delivered ${owed.value}`;
+  if (owed !== undefined) return `the queue is empty, but has not delivered ${owed.value}`;
+  const dropping = all.find(({ write, hasFinalItem }) => write.isFinal && !hasFinalItem);
+  return dropping && `the queue has delivered nothing that ${dropping.server || 'it'} acknowledged after the story`;
 }
 
 function isStuck({ write, read }: Member): boolean {

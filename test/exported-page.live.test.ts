@@ -159,7 +159,7 @@ describe.skipIf(!hasChromium)('in a browser', () => {
     expect(shown).toMatch(/Failed\s+all 2 seeds failed\s+a <short> cut\s+Does nobody notice/);
     expect(shown).toMatch(/Resilience score\s+66\.\d+%/);
     expect(shown).toMatch(
-      /✗ the node was not given up: \d such Events?\s+2 seeds: 1, 2\s.*Trigger\s[^\n]*node-2.*troupe run cut.yaml --seed 1/s,
+      /✗ the node was not given up: \d such Events?\s+2 seeds: 1, 2\s.*because of a fault [^\n]*node-2.*troupe run cut.yaml --seed 1/s,
     );
     expect(shown).toMatch(/cut off node node-2\s+2\s+2\s+[\d,]+ messages/);
     expect(shown).toMatch(/kubelet\s+\d+ of \d+ states\s+\d+ of \d+ transitions/);

@@ -184,8 +184,8 @@ function recordHoldUp(ms: number, timeout: string): string {
 
 test('why names the host whose outage has only slowed requests', async () => {
   const { out } = await troupe('trace', 'why', recordHoldUp(4_000, '10s'));
-  expect(out).toMatch(
-    /^Requests from \S+ took .*\n +Trigger +A fault from .*: a link or a NATS server failed between host b and the others/m,
+  expect(out.replaceAll(/\s+/g, ' ')).toMatch(
+    /Requests from \S+ took .*, because of a fault from [^(]*\(a link or a NATS server failed between host b and the others/,
   );
 });
 

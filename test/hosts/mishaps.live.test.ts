@@ -106,6 +106,6 @@ test.each(drawn)('$name $kind for $seconds s', async ({ i, kind, name, seconds }
   await Promise.all([recorder.ended, traffic.ended]);
 
   const { text } = await operator.start('operator', `trace why ${path}`).ended;
-  expect(text).toMatch(new RegExp(`Trigger +A fault .*: host ${name} `));
+  expect(text.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(`because of a fault [^(]*\\(host ${name} `));
   expect(text).not.toMatch(/program/);
 });

@@ -1,17 +1,12 @@
 /** The faults that wait for a container which is down, or outlast its restarts. */
 
 import type { Engine } from '../engine/engine.ts';
-import {
-  type ContainerInput,
-  type GoroutinesInterleave,
-  type KillArm,
-  killedAfterCall,
-} from '../protocol/messages/container.ts';
+import { type ContainerInput, type KillArm, killedAfterCall } from '../protocol/messages/container.ts';
 import type { PodInput } from '../protocol/messages/pod-worker.ts';
 import { childAddress, podOf } from '../protocol/subjects.ts';
-import { type ActorFault, injectWhenAlive, messageContent } from './actor-faults.ts';
+import { type ActorFault, injectWhenAlive } from './actor-faults.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext, type TargetScope } from './fault-context.ts';
-import type { PodTarget } from './fault-target.ts';
+import { type FaultTarget, isPod, type PodTarget } from './fault-target.ts';
 import { countImpact, type ImpactCounter } from './impact-counter.ts';
 import { matchProcesses, podWorkersOf } from './match-targets.ts';
 
@@ -58,14 +53,14 @@ export function affectContainers(
   );
 }
 
-/** Interleaves the goroutines in containers. Only those with a Go program count as affected. */
-export function interleaveGoroutines(context: FaultContext, target: PodTarget, byMs: number): ActiveFault {
+/** Begins a fault of Go programs. Only the containers that have one count as affected. */
+export function affectGoPrograms(
+  context: FaultContext,
+  target: FaultTarget,
+  fault: Omit<ActorFault, 'kind'>,
+): ActiveFault {
+  if (!isPod(target)) return activeFaultOn([]);
   const containers = matchPods(context, target).flatMap(({ meant }) => meant);
-  const fault = {
-    begin: messageContent<GoroutinesInterleave>('goroutines.interleave', { byMs }),
-    end: messageContent<GoroutinesInterleave>('goroutines.interleave', {}),
-    severity: byMs,
-  };
   const runsGo = (address: string) => containerInputOf(context.engine, address)?.workload.go !== undefined;
   return {
     ...affectContainers(

@@ -353,6 +353,8 @@ export interface ActorDefinition<Memory = any, Input = any, Context = any> {
    * unchanged and without another effect. The message then skips the actor. It must not change anything.
    */
   readonly nextHop?: (state: Memory, message: AnyEvent) => string | undefined;
+  /** Returns whether a message is handled even while the process is paused, as its kernel would. It must not change anything. */
+  readonly isForKernel?: (state: Memory, message: Message) => boolean;
   /** How diagrams tell the messages, waits and states of an add-on. Those of built-in actors are in `protocol/words/`. */
   readonly words?: ActorWords;
   /** What a run with `fastForward` may leave out. */

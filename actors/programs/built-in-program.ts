@@ -31,7 +31,17 @@ import type { HttpClient } from '../network/http/http-client.ts';
 import type { Invocation, ProgramStart, RunningExecutable } from './executable.ts';
 import type { FileSystem } from './files/file-system.ts';
 import type { ProcessPlan } from './process-plan.ts';
-import type { ApiRequest, CallResult, Handlers, HttpRequest, PortProtocol, Process, Socket, Timer } from './program.ts';
+import type {
+  ApiRequest,
+  CallResult,
+  Handlers,
+  HttpRequest,
+  PortProtocol,
+  Process,
+  Socket,
+  SocketCall,
+  Timer,
+} from './program.ts';
 
 /** With `both`, simulated clients send whole requests to the port, and sockets send bytes. */
 export type ListenProtocol = PortProtocol | 'both';
@@ -105,6 +115,21 @@ export type ApiClientMessage =
   | OutputWritten
   | CommandEnded;
 
+/** The calls for streams: TCP sockets with the buffers and timers of Linux. */
+export interface StreamCalls {
+  /** Makes the sockets of an open port streams. */
+  serve(port: number): void;
+  /** Takes room in the send buffer for a `write`, and returns how much. After 0, `onWritable` says when there is some. */
+  reserve(socket: Socket, bytes: number): number;
+  write(socket: Socket, text: string, bytes: number): void;
+  /** Says that the program has accepted a socket, and has read so many more bytes from it. */
+  consume(socket: Socket, bytes: number): void;
+  setOption(socket: Socket, name: string, value: number): void;
+}
+
+/** A call for a socket, which may be for a stream. */
+export type WholeSocketCall = SocketCall & { readonly isStream?: boolean };
+
 /** The process as a built-in program sees it. */
 export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Process<State, Note>, 'useCertificate'> {
   /** It is made by `initialState` when it is first read. Without a state the program gets no more events. */
@@ -122,6 +147,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   /** During the fault `interleave`: for how long a goroutine can be held. */
   readonly interleaveMs: number | undefined;
 
+  readonly streams: StreamCalls;
+  connect(call: WholeSocketCall, note: Note): Socket;
   /** The sockets of the port get the note. */
   listen(port: number, protocol?: ListenProtocol, ip?: string, note?: Note): void;
   /** Returns whether the other end of a socket is simulated, and speaks only HTTP without TLS. */
@@ -219,6 +246,8 @@ export interface BuiltInProgram<State = unknown, Note = unknown, View = BuiltInP
   onAttach?(process: View, event: AttachRun): boolean;
   /** The port of a `listen` is in use. */
   onPortRefused?(process: View, note: Note | undefined): void;
+  /** The send buffer of a stream has room again. */
+  onWritable?(process: View, socket: Socket, note: Note | undefined): void;
   onLookup?(process: View, lookup: Lookup): void;
   onObjects?(process: View, changed: InformerChanged['body']): void;
   /** An informer knows all objects of its resource. */

@@ -59,6 +59,8 @@ const variants: Readonly<Record<FaultKind, readonly unknown[]>> = {
   renew: [node],
   hang: [pod],
   interleave: [{ ...pod, by: '100ms' }],
+  splitReads: [pod],
+  shrinkBuffers: [pod],
   leak: [{ ...pod, rate: '100Mi/s' }],
   failProbes: [{ ...pod, match: '/' }],
   freeze: [{ ...pod, resource: 'configmaps', skip: true }],

@@ -1,7 +1,7 @@
 /** The messages that a fault affects: by sender, receiver, type and path, with limits on number and time. */
 
 import type { Message } from '../../protocol/message.ts';
-import type { DnsQueries, Packet, PacketForward } from '../../protocol/messages/network.ts';
+import type { DnsQueries, Packet, PacketAck, PacketForward } from '../../protocol/messages/network.ts';
 import { podOf } from '../../protocol/subjects.ts';
 import { wildcardTest } from '../../protocol/wildcards.ts';
 import { finalizeHash, mixHash } from '../hash/hash.ts';
@@ -201,13 +201,16 @@ function podsOf(ends: readonly PathEnd[]): ReadonlySet<string> {
   return new Set(ends.flatMap((end) => (typeof end === 'string' ? [] : (podOf(end.process) ?? []))));
 }
 
+function isFromClient({ payload: { kind }, connection }: Packet): boolean {
+  return kind === 'request' || kind === 'open' || kind === 'datagram' || connection !== undefined;
+}
+
 /** Returns the sending and the receiving pod of the packet in a message, where it counts. */
 function podsOfPacket(message: Message, receiver: string): [from: string, to: string] | undefined {
-  if (message.type !== 'packet.forward') return undefined;
-  const { origin, payload, connection } = (message as PacketForward).body;
-  const client = podOf(origin);
-  const isRequest =
-    payload.kind === 'request' || payload.kind === 'open' || payload.kind === 'datagram' || connection !== undefined;
+  if (message.type !== 'packet.forward' && message.type !== 'packet.ack') return undefined;
+  const { body } = message as PacketForward | PacketAck;
+  const client = podOf(body.origin);
+  const isRequest = 'payload' in body ? isFromClient(body) : body.isToServer;
   const [pause, network] = isRequest ? [receiver, message.from] : [message.from, receiver];
   const server = pause.endsWith('.pause') && network.endsWith('.network') ? podOf(pause) : undefined;
   if (client === undefined || server === undefined) return undefined;

@@ -6,7 +6,8 @@ import { Envelope } from '../core/envelope.ts';
 import type { QueuedEvent } from '../core/queued-event.ts';
 
 /**
- * Defers an event for a paused process until the pause ends, in order. Returns false when the process is not paused.
+ * Defers an event for a paused process until the pause ends, in order. Returns false when the process is not paused,
+ * or the event is for its kernel.
  */
 export function deferIfPaused({ queue, nowUs }: EngineCore, event: QueuedEvent, slot: ActorSlot): boolean {
   const root = slot.instance?.root;
@@ -15,6 +16,7 @@ export function deferIfPaused({ queue, nowUs }: EngineCore, event: QueuedEvent, 
     root.deferred = undefined;
     return false;
   }
+  if (event instanceof Envelope && slot.instance?.definition.isForKernel?.(slot.instance.state, event)) return false;
   const handle = queue.push(root.pausedUntilUs, slot, ++slot.queueOrder, event, slot);
   if (!(event instanceof Envelope) && event.handle !== undefined) event.handle = handle;
   root.deferred ??= new Map();

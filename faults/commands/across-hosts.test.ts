@@ -167,6 +167,8 @@ const tried: Readonly<Record<FaultKind, readonly string[]>> = {
   breakGpu: ['node-1 --device gpu-1 --evicts'],
   hang: ['pod/web --container web'],
   interleave: ['pod/web --by 10ms'],
+  splitReads: ['pod/web'],
+  shrinkBuffers: ['pod/web'],
   leak: ['pod/web --rate 1Mi/s'],
   failProbes: ['pod/web --match /'],
   registry: ['unavailable'],

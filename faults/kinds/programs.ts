@@ -2,24 +2,30 @@
 
 import type { Message } from '../../protocol/message.ts';
 import type {
+  BuffersShrink,
   ContainerHang,
   ContainerResume,
+  GoroutinesInterleave,
   MemoryLeak,
   ProbeFail,
   ProbeRecover,
+  ReadsSplit,
 } from '../../protocol/messages/container.ts';
 import type { ContainerExec } from '../../protocol/messages/cri.ts';
 import type { PacketForward } from '../../protocol/messages/network.ts';
 import type { RegistryFail, RegistryRecover } from '../../protocol/messages/registry.ts';
 import { hostAddress, registryAddress } from '../../protocol/subjects.ts';
 import { messageContent } from '../actor-faults.ts';
-import { interleaveGoroutines } from '../container-faults.ts';
-import { activeFaultOn, type FaultContext } from '../fault-context.ts';
+import { affectGoPrograms } from '../container-faults.ts';
+import type { FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
-import { addressesOf, type FaultTarget, isPod } from '../fault-target.ts';
+import { addressesOf, type FaultTarget } from '../fault-target.ts';
 import { bytesPerSecondOf, msOf } from '../field-formats.ts';
 import { countImpact, type ImpactCounter } from '../impact-counter.ts';
 import { affectActors } from '../match-targets.ts';
+
+/** What Linux still grants a socket when it is short of memory (net.ipv4.tcp_rmem and tcp_wmem). */
+const smallBufferBytes = 4096;
 
 export const programFaults = {
   hang: defineFault({
@@ -94,8 +100,42 @@ export const programFaults = {
     parameters: { by: { format: 'span', says: 'How long a goroutine can be held.', isNeeded: true } },
     examples: ['interleave pod/db-0 --by 100ms --for 5s'],
     apply: (context, target, { by }) =>
-      isPod(target) ? interleaveGoroutines(context, target, msOf(by)) : activeFaultOn([]),
+      affectGoPrograms(context, target, {
+        begin: messageContent<GoroutinesInterleave>('goroutines.interleave', { byMs: msOf(by) }),
+        end: messageContent<GoroutinesInterleave>('goroutines.interleave', {}),
+        severity: msOf(by),
+      }),
     describe: ({ by }, target) => `hold goroutines for up to ${by} in ${target}`,
+    endedBy: 'heal',
+    impact: 'actors',
+  }),
+
+  splitReads: defineFault({
+    says: 'Joins what arrives at the TCP sockets of a Go program, and splits it at any byte.',
+    aim: 'Go programs',
+    parameters: {},
+    examples: ['split-reads pod/db-0 --for 30s'],
+    apply: (context, target) =>
+      affectGoPrograms(context, target, {
+        begin: messageContent<ReadsSplit>('reads.split', { isOn: true }),
+        end: messageContent<ReadsSplit>('reads.split', { isOn: false }),
+      }),
+    describe: (_, target) => `split the reads of ${target}`,
+    endedBy: 'heal',
+    impact: 'actors',
+  }),
+
+  shrinkBuffers: defineFault({
+    says: "Shrinks the buffers of a Go program's TCP sockets to 4 KiB, so that a write blocks soon if the peer does not read.",
+    aim: 'Go programs',
+    parameters: {},
+    examples: ['shrink-buffers pod/db-0 --for 30s'],
+    apply: (context, target) =>
+      affectGoPrograms(context, target, {
+        begin: messageContent<BuffersShrink>('buffers.shrink', { toBytes: smallBufferBytes }),
+        end: messageContent<BuffersShrink>('buffers.shrink', {}),
+      }),
+    describe: (_, target) => `shrink the socket buffers of ${target}`,
     endedBy: 'heal',
     impact: 'actors',
   }),

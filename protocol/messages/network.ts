@@ -33,15 +33,25 @@ export type Payload =
   /**
    * Opens a connection (SYN). It passes all hops, as every packet without an open connection does. With `lookup` it has
    * queries to a DNS server in a pod instead, over UDP. The server answers its client directly. With `isRaw` the
-   * client can send bytes.
+   * client can send bytes. `streamOf` has the ID of the client's container if its socket is a stream, with Linux's buffers.
    */
-  | { kind: 'open'; bytes: number; lookup?: Lookup; isRaw?: true }
+  | { kind: 'open'; bytes: number; lookup?: Lookup; isRaw?: true; streamOf?: string }
   /** Bytes on an open connection, as the text of `byte-text.ts`, or the reply to a datagram. `isLast` is TCP's FIN. */
-  | { kind: 'data'; bytes: number; text: string; isLast?: true }
+  | {
+      kind: 'data';
+      bytes: number;
+      text: string;
+      isLast?: true;
+      /** A stream has sent it, and expects a `packet.ack`. */
+      isOfStream?: true;
+      fillsWindow?: true;
+      /** From a server's stream: the way for a reset. */
+      connection?: TcpConnection;
+    }
   /** A UDP datagram to a port on which somebody may listen. It passes all hops, and so does a reply. */
   | { kind: 'datagram'; bytes: number; text: string }
   /** The kernel of the server's pod has opened it (SYN-ACK), whatever its program is doing. */
-  | { kind: 'accepted'; bytes: number; connection: TcpConnection }
+  | { kind: 'accepted'; bytes: number; connection: TcpConnection; isOfStream?: true }
   /** A request on an open connection, or one that opens its own. */
   | {
       kind: 'request';
@@ -148,6 +158,28 @@ export type PacketForward = Message<'packet.forward', Packet>;
  * answered, as after SIGTERM. Otherwise the process has exited. With `flow`, it is about that connection only.
  */
 export type ConnectionsEnded = Message<'connections.ended', { process: string; isIdleOnly: boolean; flow?: string }>;
+/**
+ * A packet without data between the kernels of two containers, of which one has a stream: a TCP socket with Linux's
+ * buffers. It says what has arrived, and up to which byte the stream may send. Faults treat it like any other packet.
+ */
+export type PacketAck = Message<
+  'packet.ack',
+  {
+    flow: string;
+    /** The address of the client. */
+    origin: string;
+    isToServer: boolean;
+    number?: number;
+    receivedBytes?: number;
+    windowEnd?: number;
+    /** Makes it a probe, which asks for an acknowledgement on this connection. */
+    probe?: TcpConnection;
+    /** The answer to a probe of a connection that is gone. */
+    isReset?: true;
+  }
+>;
+/** Tells a pause container of a server to which a container has a stream. If the container is killed, the server is told. */
+export type ConnectionTrack = Message<'connection.track', { process: string; connection: TcpConnection }>;
 /**
  * A client has closed a connection. The networks on its path, and its server, stop tracking it. With `isOpening` its
  * SYN had no answer, and each network tells the next.

@@ -52,6 +52,8 @@ const faults: MessagePhrases = {
   'kill.arm': 'arms a kill during file access',
   'volumes.fill': 'fills the volumes',
   'goroutines.interleave': 'interleaves the goroutines',
+  'reads.split': 'splits the reads',
+  'buffers.shrink': 'shrinks the buffers',
   'volume.damage': 'damages a file in {volume}',
   'device.break': 'breaks {device}',
   'manifest.place': 'writes the static pod {file}',

@@ -118,6 +118,8 @@ export const nodeMessages: MessagePhrases = {
   'packet.forward': describePacket,
   'connections.ended': 'closes its connections',
   'connection.release': 'closes the connection',
+  'packet.ack': 'acknowledges data',
+  'connection.track': 'reports a connection',
   'address.allocate': 'asks for a pod IP',
   'address.allocated': 'assigns {ip}',
   'address.refused': 'refuses: {message}',

@@ -69,6 +69,8 @@ export const searchedFaults = [
   'truncation',
   'duplicate',
   'reorder',
+  'split-reads',
+  'small-buffers',
 ] as const;
 
 export type SearchedFault = (typeof searchedFaults)[number];

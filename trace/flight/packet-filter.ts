@@ -37,7 +37,7 @@ export class PacketFilter {
   omitsMessage(address: string, message: Message): boolean {
     const { type, role } = message as Envelope;
     // What the host tells such an actor, such as that its work on a request is done, is as frequent as its packets.
-    if (type !== 'packet.forward' && type !== 'connection.release')
+    if (type !== 'packet.forward' && type !== 'packet.ack' && type !== 'connection.release')
       return role === SYSTEM && this.#leftOut.has(address);
     if (!this.#leftOut.has(address)) this.#add(address);
     return true;

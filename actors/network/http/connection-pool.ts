@@ -331,10 +331,10 @@ function closeConnection(self: Self, pool: ConnectionPool, connection: ClientCon
 }
 
 /** Tells those who keep track of a connection that its client has closed it. The packet is the one that accepted it. */
-export function releaseWay(self: Self, { flow, payload }: Packet): void {
+export function releaseWay(self: Self, { flow, payload }: Packet, tellsServer = true): void {
   if (payload.kind !== 'accepted') return;
   const { way, server, isTracked } = payload.connection;
-  if (isTracked)
+  if (isTracked && tellsServer)
     self.send<ConnectionRelease>(
       server,
       'connection.release',

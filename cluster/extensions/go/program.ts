@@ -64,6 +64,8 @@ export function goProgram(name: string, read: () => Uint8Array, options: GoProgr
       if (isOfUdpPort(socket, note)) steps.step(process, datagramFrame(process, socket, body));
       else steps.step(process, { kind: 'data', id: streamOf(process.state, socket, note), body });
     },
+    onWritable: (process, socket, note) =>
+      steps.step(process, { kind: 'writable', id: streamOf(process.state, socket, note) }),
     onClose(process, socket, error, note) {
       if (isApiNote(note)) api.onClose?.(process, socket, error, note);
       else if (isOfUdpPort(socket, note)) steps.step(process, ...refusalFrames(process, socket, error));

@@ -24,6 +24,8 @@ const faults = {
   'reordered datagrams': ['reorder', 'reorder'],
   pause: ['pause', 'pause'],
   'kill while goroutines are held up': ['interleave', 'interleave'],
+  'split reads': ['split-reads', 'splitReads'],
+  'pause with small buffers': ['small-buffers', 'smallBuffers'],
   'flipped bit': ['bit-flip', 'flip'],
   'cut-off file': ['truncation', 'truncate'],
 } as const satisfies Record<string, readonly [SearchedFault, ...FaultName[]]>;
@@ -35,6 +37,8 @@ export interface Classic {
   readonly kind: SearchedFault;
   readonly of: 'one' | 'a majority' | 'all';
 }
+
+const commonFaults = ['partition', 'pause', 'kill', 'power cut'] as const;
 
 /** Those that lose the most come first. */
 const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
@@ -48,9 +52,10 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
   ['reordered datagrams', 'one'],
   ['flipped bit', 'one'],
   ['cut-off file', 'one'],
-  ...(['one', 'a majority'] as const).flatMap((of) =>
-    (['partition', 'pause', 'kill', 'power cut'] as const).map((fault) => [fault, of] as const),
-  ),
+  ...commonFaults.map((fault) => [fault, 'one'] as const),
+  ['split reads', 'all'],
+  ['pause with small buffers', 'one'],
+  ...commonFaults.map((fault) => [fault, 'a majority'] as const),
   ['restart while the majority changes', 'one'],
   ['full volume', 'all'],
   ['kill while goroutines are held up', 'all'],
@@ -59,12 +64,19 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
 ];
 
 /** Replicas that talk to each other have different roles, so these hit each in turn, beginning with the leader. */
-const faultsInTurn: readonly Classic['fault'][] = ['quick restart', 'partition', 'pause', 'kill', 'power cut'];
+const faultsInTurn: readonly Classic['fault'][] = ['quick restart', ...commonFaults, 'pause with small buffers'];
 const turnsMax = 5;
 /** The time between two turns, unless a replica has to restart. */
 const catchUpMs = 2000;
 
-const lastingFaults: readonly Classic['fault'][] = ['pause', 'partition', 'repeated datagrams', 'reordered datagrams'];
+const lastingFaults: readonly Classic['fault'][] = [
+  'pause',
+  'partition',
+  'repeated datagrams',
+  'reordered datagrams',
+  'split reads',
+  'pause with small buffers',
+];
 /** Such a fault outlasts the timers up to this length. */
 const usualTimerMs = 10_000;
 /** That of a single replica outlasts the timers up to this length. */

@@ -77,6 +77,8 @@ function describeAction(act: StoryAction, name: (target: Target) => string): [wh
   if (fill?.pod) return ['fill the volumes of', names(fill)];
   if (decay?.pod) return ['damage a file of', names(decay)];
   if (interleave) return [`hold up goroutines by up to ${interleave.by} in`, names(interleave)];
+  if (act.splitReads) return ['split the reads of', names(act.splitReads)];
+  if (act.shrinkBuffers) return ['shrink the socket buffers of', names(act.shrinkBuffers)];
   if (skew?.ahead ?? skew?.behind)
     return [`set the clock ${skew.ahead ? `${skew.ahead} ahead` : `${skew.behind} back`} in`, names(skew)];
   if ((act.delete as Target | undefined)?.pod) return ['delete', names(act.delete)];

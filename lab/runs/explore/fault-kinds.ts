@@ -42,6 +42,8 @@ export const faultKinds: Readonly<Record<SearchedFault, FaultKind>> = {
   'failed-sync': { words: 'failed syncs', harm: 'failed sync', needs: 'files' },
   'full-volume': { words: 'a full volume', harm: 'full volume', needs: 'files' },
   interleave: { words: 'goroutines that are held up', needs: 'go' },
+  'split-reads': { words: 'reads that are split and joined', needs: 'go' },
+  'small-buffers': { words: 'small socket buffers', needs: 'go' },
   'bit-flip': { words: 'a flipped bit', harm: 'damage', needs: 'replicated files' },
   truncation: { words: 'a cut-off file', harm: 'damage', needs: 'replicated files' },
 };
@@ -68,6 +70,8 @@ export function kindOf(act: StoryAction): SearchedFault | undefined {
   if (ofPackets) return ofPackets;
   if (act.fill?.pod) return 'full-volume';
   if (act.interleave) return 'interleave';
+  if (act.splitReads) return 'split-reads';
+  if (act.shrinkBuffers) return 'small-buffers';
   if (act.delete) return 'delete-pod';
   return act.pause ? 'pause' : act.skew && 'clock';
 }

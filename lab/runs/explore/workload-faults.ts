@@ -301,6 +301,16 @@ const draws = {
     const held = { interleave: { ...process.target, by: formatMs(byMs) }, for: formatMs(lengthMs) };
     return [held, ...(crash(targets, process) ?? []).map((act) => ({ ...act, afterMs: lengthMs - 1 }))];
   },
+  splitReads: (targets, { target, runs }) => (runs === 'go' ? lasting(targets, { splitReads: target }) : undefined),
+  /** It stops reading, and its peers soon fill their buffers. */
+  smallBuffers(targets, process) {
+    const peers = peersOf(targets, process).filter((one) => one !== process && one.runs === 'go');
+    if (process.runs !== 'go' || !process.pod || peers.length === 0) return undefined;
+    const length = drawLength(targets);
+    const shrunk = [process, ...peers.filter((one) => may(targets, one, 'disturbed'))];
+    const acts = shrunk.map(({ target }) => ({ shrinkBuffers: target, for: length }));
+    return [...acts, { pause: process.target, for: length, afterMs: 1 }];
+  },
   clock(targets, process) {
     const by = formatMs(targets.random.ms(1000, 600_000));
     if (!process.pod || !may(targets, process, 'crashed')) return undefined;
@@ -359,12 +369,13 @@ const weights: Readonly<Partial<Record<FaultName, number>>> = {
   interleave: 1,
   clock: 1.5,
 };
+const goWeights: typeof weights = { ...weights, splitReads: 1, smallBuffers: 1 };
 
 /** Returns the actions of a random fault of a process; none if no fault is allowed. */
 export function drawFault(targets: FaultTargets, process: UserProcess): DrawnAction[] {
-  const left = new Set(Object.keys(weights) as FaultName[]);
+  const left = new Set(Object.keys(process.runs === 'go' ? goWeights : weights) as FaultName[]);
   while (left.size > 0) {
-    const name = targets.random.weighted([...left], (one) => weights[one] ?? 0) as FaultName;
+    const name = targets.random.weighted([...left], (one) => goWeights[one] ?? 0) as FaultName;
     left.delete(name);
     const acts = drawNamedFault(targets, name, process);
     if (acts !== undefined) return acts;

@@ -23,7 +23,7 @@ import { readEndpoints } from '../../../programs/ingress/proxy.ts';
 import * as cpu from './cpu.ts';
 import * as work from './due-work.ts';
 import { withEntrypoint } from './executables.ts';
-import { armKill, fillVolumes, interleave } from './faults.ts';
+import { armKill, fillVolumes, interleave, shrinkBuffers, splitReads } from './faults.ts';
 import {
   type Kernel,
   makeProgramTable,
@@ -42,6 +42,7 @@ import * as life from './process.ts';
 import { continueAfterCalls } from './program-calls.ts';
 import * as serving from './serve-requests.ts';
 import { handleSocketPacket } from './sockets/socket-packets.ts';
+import { handleAck, isForKernel } from './sockets/stream-packets.ts';
 import { type AppContainerSelf, initialState } from './state.ts';
 import { findSteadyAnswer } from './steady-probes.ts';
 import { ContainerProcess } from './system-calls.ts';
@@ -69,6 +70,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
     kind: 'container',
     machine,
     initialState: (input: ContainerInput) => initialState(withEntrypoint(input)),
+    isForKernel,
     fastForward: {
       answers: (self, ...rest) => findSteadyAnswer(new ContainerProcess(self as AppContainerSelf, programs), ...rest),
     },
@@ -120,6 +122,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
           else if (kernel.self.state.listeners?.has(dst.port)) serving.handlePacket(kernel, event);
           else serving.refusePacket(kernel.self, event);
         }),
+        handleAck,
         refusePacket: besideSockets(({ self }, event) => serving.refusePacket(self, event)),
         queuePacket: besideSockets((kernel, event: PacketForward) => {
           if (event.body.payload.kind === 'request') serving.queuePacket(kernel.self, event);
@@ -138,6 +141,8 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         armKill,
         fillVolumes,
         interleave,
+        splitReads,
+        shrinkBuffers,
         exitWhenDue: inKernel(life.exitWhenDue),
         recordExit: (self, { body }: ProcessExit) => {
           const { exitCode, reason = exitCode === 0 ? 'Completed' : 'Error' } = body;

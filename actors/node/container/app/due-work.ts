@@ -19,6 +19,7 @@ import {
   type AppContainerSelf,
   addTask,
   type CountersNote,
+  dropTask,
   type LookupNote,
   type ScheduledWork,
   type TokenNote,
@@ -77,9 +78,23 @@ export function runDue(kernel: Kernel): void {
   const now = kernel.self.monotonic() + timerToleranceMs;
   // After a pause, a user's program meets its timers before or after the messages that have waited.
   const isLate = state.plan?.workload.program !== undefined && (state.due[0]?.at ?? now) < now - lateMs;
-  if (isLate && kernel.self.random() < 0.5) return;
+  if (isLate && kernel.self.random() < 0.5) {
+    runStreamTasks(kernel, now);
+    return;
+  }
   for (let task = state.due[0]; task !== undefined && task.at <= now; task = state.due[0]) {
     state.due.shift();
+    runTask(kernel, task);
+  }
+}
+
+/** Runs only the due tasks of streams, whose packets the kernel has taken during a pause. */
+function runStreamTasks(kernel: Kernel, nowMs: number): void {
+  const { due } = kernel.self.state;
+  for (const task of due.filter((one) => one.at <= nowMs && one.kind === 'socket' && one.socket.stream !== undefined)) {
+    // An earlier task may have cancelled it.
+    if (!kernel.self.state.due.includes(task)) continue;
+    dropTask(kernel.self, task);
     runTask(kernel, task);
   }
 }

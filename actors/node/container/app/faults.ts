@@ -2,13 +2,16 @@
 
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import {
+  type BuffersShrink,
   type GoroutinesInterleave,
   type KillArm,
   killedAfterCall,
+  type ReadsSplit,
   type VolumesFill,
 } from '../../../../protocol/messages/container.ts';
 import { programOf } from '../../../programs/process-plan.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
+import { acknowledge, wakeWriter } from './sockets/stream-flow.ts';
 import type { AppContainerSelf, AppContainerState } from './state.ts';
 
 /** Lets the container die after some more file calls. Of two such faults the earlier one kills it. */
@@ -41,6 +44,19 @@ export function fillVolumes(self: AppContainerSelf, { body: { volumes } }: Volum
 /** Sets how long the goroutines of a Go program can be held, or ends that fault. */
 export function interleave({ state }: AppContainerSelf, { body }: GoroutinesInterleave): void {
   state.interleaveMs = body.byMs;
+}
+
+export function splitReads({ state }: AppContainerSelf, { body }: ReadsSplit): void {
+  state.splitsReads = body.isOn;
+}
+
+/** Limits the buffers of all streams, or ends that fault. Their peers learn the new windows. */
+export function shrinkBuffers(self: AppContainerSelf, { body }: BuffersShrink): void {
+  self.state.bufferBytesMax = body.toBytes;
+  for (const socket of self.state.sockets?.values() ?? []) {
+    if (socket.stream?.peer === 'stream') acknowledge(self, socket);
+    if (socket.stream !== undefined) wakeWriter(self, socket, socket.stream);
+  }
 }
 
 /** Returns whether a path is in a volume that a fault has filled. */

@@ -15,7 +15,7 @@
 import { actions, delays, guards } from '../../../../protocol/declare-names.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type * as container from '../../../../protocol/messages/container.ts';
-import type { PacketForward } from '../../../../protocol/messages/network.ts';
+import type { PacketAck, PacketForward } from '../../../../protocol/messages/network.ts';
 import type { LogRead } from '../../../../protocol/messages/streaming.ts';
 import type { StreamClosed } from '../../../../protocol/messages/system.ts';
 import { setup } from '../../../../protocol/setup.ts';
@@ -43,8 +43,11 @@ export const machine = setup({
       | container.KillArm
       | container.VolumesFill
       | container.GoroutinesInterleave
+      | container.ReadsSplit
+      | container.BuffersShrink
       | WithNote<container.VolumeWritten, number | undefined>
       | PacketForward
+      | PacketAck
       | LogRead
       | StreamClosed
       | KernelEvent
@@ -66,6 +69,7 @@ export const machine = setup({
     'deliverSignal',
     'closePorts',
     'handlePacket',
+    'handleAck',
     'handleReply',
     'refusePacket',
     'handleLatePacket',
@@ -91,6 +95,8 @@ export const machine = setup({
     'armKill',
     'fillVolumes',
     'interleave',
+    'splitReads',
+    'shrinkBuffers',
   ),
   guards: guards(
     'isMine',
@@ -123,9 +129,12 @@ export const machine = setup({
     'attach.run': { actions: 'refuseStream' },
     'content.read': { actions: 'refuseStream' },
     'stream.closed': { actions: 'removeReader' },
+    'packet.ack': { actions: 'handleAck' },
     'kill.arm': { actions: 'armKill' },
     'volumes.fill': { actions: 'fillVolumes' },
     'goroutines.interleave': { actions: 'interleave' },
+    'reads.split': { actions: 'splitReads' },
+    'buffers.shrink': { actions: 'shrinkBuffers' },
   },
   states: {
     created: {

@@ -270,6 +270,11 @@ export interface AppContainerState {
   fileCallsLeft?: number;
   /** For how long a fault lets goroutines be held. */
   interleaveMs?: number | undefined;
+  /** The faults of its streams. */
+  splitsReads?: boolean;
+  bufferBytesMax?: number | undefined;
+  /** The IDs of the containers that its pause container tells if it is killed. */
+  trackedServers?: Set<string>;
   /** The volumes that faults have filled. */
   fullVolumes?: readonly string[] | undefined;
   /** The files that programs have written or removed. Those in volumes stay until `volumes` shows them. */

@@ -16,6 +16,7 @@ import type {
   ListenProtocol,
   ServedRequest,
   WholeApiRequest,
+  WholeSocketCall,
 } from '../../../programs/built-in-program.ts';
 import type { Invocation, ProgramStart, RunningExecutable } from '../../../programs/executable.ts';
 import { containerUser } from '../../../programs/files/users.ts';
@@ -28,7 +29,6 @@ import type {
   HttpResponse,
   PortProtocol,
   Socket,
-  SocketCall,
   Timer,
 } from '../../../programs/program.ts';
 import { portKey } from '../../network/host-ports.ts';
@@ -50,6 +50,7 @@ import type { Purpose } from './purpose.ts';
 import { passOn, sendResponse } from './serve-requests.ts';
 import { listen, stopListening } from './sockets/listeners.ts';
 import * as sockets from './sockets/socket-calls.ts';
+import { ContainerStreams } from './sockets/stream-calls.ts';
 import { type AppContainerSelf, addTask, dropTask, type ScheduledWork } from './state.ts';
 import { awaitsToken } from './tokens.ts';
 
@@ -183,7 +184,10 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     const key = portKey(port, protocol === 'udp');
     stopListening(this.self, ({ program }, one) => program === this.program.name && one === key);
   }
-  connect(call: SocketCall, note: unknown) {
+  get streams() {
+    return new ContainerStreams(this.self);
+  }
+  connect(call: WholeSocketCall, note: unknown) {
     return sockets.connect(this.self, call, this.purposeOf(note));
   }
   send({ id }: Socket, text: string) {

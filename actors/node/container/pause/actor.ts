@@ -52,6 +52,7 @@ import {
   type PauseContainerState,
   passConnection,
   socketsOf,
+  trackConnection,
 } from './connections.ts';
 import { machine } from './machine.ts';
 import { connectionRefused, crossesPod, leavesPod, routePacket } from './route.ts';
@@ -99,6 +100,7 @@ export const pause = defineActor({
       },
       listen,
       closePorts,
+      trackConnection,
       listPorts: (self, event: PortsList) => {
         const { listeners, sockets } = self.state;
         const ports = [...listeners.keys()].map(

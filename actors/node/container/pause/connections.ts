@@ -4,6 +4,7 @@ import type { Self } from '../../../../protocol/actor.ts';
 import type { PauseInput, ProcessStart, VolumesRead, VolumeWrite } from '../../../../protocol/messages/container.ts';
 import type {
   ConnectionsEnded,
+  ConnectionTrack,
   HostPort,
   Packet,
   PacketForward,
@@ -82,6 +83,12 @@ export function passConnection(self: PauseContainerSelf, packet: Packet, server:
   clientsOf(self, socketsOf(server), process).set(origin, connection);
   const open = payload.kind === 'open' ? payload : ({ kind: 'open', bytes: 0, isRaw: true } as const);
   self.send<PacketForward>(server, 'packet.forward', { ...packet, connection, payload: open });
+}
+
+/** Remembers a server of a container's streams. It is told like a client, if the container is killed. */
+export function trackConnection(self: PauseContainerSelf, { from, body }: ConnectionTrack): void {
+  const { process, connection } = body;
+  clientsOf(self, socketsOf(from), process).set(connection.server, { ...connection, wayBack: connection.way });
 }
 
 /** Returns the name under which the clients of a container's sockets are kept. It ends these itself, unless it has died. */

@@ -23,7 +23,13 @@ import type {
   VolumesRead,
   VolumeWrite,
 } from '../../../../protocol/messages/container.ts';
-import type { PacketForward, PortClose, PortListen, PortsList } from '../../../../protocol/messages/network.ts';
+import type {
+  ConnectionTrack,
+  PacketForward,
+  PortClose,
+  PortListen,
+  PortsList,
+} from '../../../../protocol/messages/network.ts';
 import type { DiskFailed, DiskSynced } from '../../../../protocol/messages/system.ts';
 import { setup } from '../../../../protocol/setup.ts';
 
@@ -33,6 +39,7 @@ const ofSandbox = {
   'packet.forward': { actions: 'routePacket' },
   'port.listen': { actions: 'listen' },
   'port.close': { actions: 'closePorts' },
+  'connection.track': { actions: 'trackConnection' },
   'ports.list': { actions: 'listPorts' },
   'port.redirect': { actions: 'redirect' },
   'volumes.read': { actions: 'listVolumes' },
@@ -53,6 +60,7 @@ export const machine = setup({
       | PacketForward
       | PortListen
       | PortClose
+      | ConnectionTrack
       | PortsList
       | PortRedirect
       | VolumesRead
@@ -71,6 +79,7 @@ export const machine = setup({
     'reportKilled',
     'listen',
     'closePorts',
+    'trackConnection',
     'listPorts',
     'redirect',
     'routePacket',

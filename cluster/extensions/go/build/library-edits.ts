@@ -24,6 +24,11 @@ function rename(file: string, head: string, name: string, to = '_'): SourceEdit 
   return { file, text: `\nfunc ${head}${name}(`, by: `\nfunc ${head}${to}(` };
 }
 
+/** Adds code after a text, on the same line. */
+function append(file: string, text: string, added: string): SourceEdit {
+  return { file, text, by: text + added };
+}
+
 const fipsSetting = 'godebug.Value("#fips140")\n';
 const descriptorCalls = {
   'net/fd_fake.go': ['accept', 'Close', 'Read', 'Write', 'SetReadDeadline', 'SetWriteDeadline'],
@@ -109,6 +114,14 @@ export const libraryEdits: readonly SourceEdit[] = [
   { file: 'os/signal/signal_unix.go', text: 'watchSignalLoop = loop', by: 'watchSignalLoop = func() {}' },
   rename('time/sleep.go', '', 'when', 'goWhen'),
   { file: 'runtime/time.go', text: 'func timeSleep(ns int64) {', by: 'func timeSleep(ns int64) { TroupeNoteTimer(ns)' },
+  // A goroutine that polls the clock sleeps now and then.
+  append('runtime/runtime2.go', '\tcoroarg *coro', '; troupe troupePolling'),
+  append('runtime/proc.go', '\tnewg.gopc = callerpc', '; newg.troupe = troupePolling{}'),
+  append('runtime/proc.go', '\tmp.waitlock = lock', '; troupeNoteBlocking(gp, reason)'),
+  append('runtime/time.go', 'func (t *timer) maybeRunChan(c *hchan) {', ' TroupeReadClock()'),
+  append('time/time.go', '\nfunc Now() Time {', ' troupeReadClock()'),
+  append('time/time.go', '\nfunc Since(t Time) Duration {', ' troupeReadClock()'),
+  append('time/time.go', '\nfunc Until(t Time) Duration {', ' troupeReadClock()'),
   { file: 'runtime/os_wasm.go', text: '_NSIG = 0', by: '_NSIG = 65' },
   { file: 'runtime/runtime.go', text: 'return int(physPageSize)', by: 'return 4096' },
   { file: 'syscall/syscall_linux.go', text: '"internal/runtime/syscall/linux"', by: '' },
@@ -128,12 +141,17 @@ export const libraryEdits: readonly SourceEdit[] = [
     text: command,
     by: `${command.trim()} runtime.TroupeOmit("starting the program " + name)\n`,
   },
-  { file: 'net/fd_fake.go', text: '\t*fakeNetFD\n', by: '\t*fakeNetFD; troupe TroupeSocket; troupeIsClosed bool\n' },
+  {
+    file: 'net/fd_fake.go',
+    text: '\t*fakeNetFD\n',
+    by: '\t*fakeNetFD; troupe TroupeSocket; troupeIsClosed bool; troupeOptions []troupeOption\n',
+  },
   rename('net/fd_fake.go', '(fd *netFD) ', 'SetDeadline'),
   ...Object.entries(descriptorCalls).flatMap(([file, names]) =>
     names.map((name) => rename(file, '(fd *netFD) ', name, `go${name.charAt(0).toUpperCase()}${name.slice(1)}`)),
   ),
   { file: 'net/rawconn.go', text: 'c.fd.pfd.RawRead(f)', by: 'c.fd.troupeRawRead(f)' },
+  { file: 'net/rawconn.go', text: 'c.fd.pfd.RawControl(f)', by: 'c.fd.troupeRawControl(f)' },
   rename('net/lookup_unix.go', '(r *Resolver) ', 'lookupHost'),
   rename('net/lookup_unix.go', '(r *Resolver) ', 'lookupIP', 'goOwnLookupIP'),
   rename('net/net_fake.go', '', 'socket', 'goSocket'),

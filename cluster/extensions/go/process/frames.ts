@@ -20,6 +20,11 @@ const kinds = [
   'bind',
   'unbind',
   'datagram',
+  // These two open streams, where `dial` and `listen` of 0.7.0 and earlier open the kinder sockets of other programs.
+  'connect',
+  'serve',
+  'option',
+  'writable',
 ] as const;
 
 export interface Frame {
@@ -29,6 +34,8 @@ export interface Frame {
   /** A first line and headers, an address, or the name of an error. */
   readonly head?: string | undefined;
   readonly body?: string | Uint8Array;
+  /** The size of the program's data, whose body is text. */
+  readonly bytes?: number;
 }
 
 export function kindOf(number: number): Frame['kind'] {

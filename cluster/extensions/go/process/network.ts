@@ -25,11 +25,16 @@ export function apiClientOf(process: GoProcess): GoApiClient {
 }
 
 /** Does what a frame of the program asks for. A stream without a socket is a request to the API, or a look-up. */
-export function carryOut(process: GoProcess, { kind, id, head = '', body }: Frame): void {
+export function carryOut(process: GoProcess, { kind, id, head = '', body, bytes: size = 0 }: Frame): void {
   const { sockets, accepted } = process.state;
   const socket = sockets.get(id);
   if (kind === 'data' && socket !== undefined) {
-    process.send(socket, body as string);
+    process.streams.write(socket, body as string, size);
+    return;
+  }
+  if (kind === 'option') {
+    const [name = '', value] = head.split(' ');
+    if (socket !== undefined) process.streams.setOption(socket, name, Number(value));
     return;
   }
   const bytes = typeof body === 'string' ? encodeBytes(body) : (body as Uint8Array);
@@ -42,6 +47,13 @@ export function carryOut(process: GoProcess, { kind, id, head = '', body }: Fram
     const [protocol, host, port, from] = first as ['tcp' | 'udp', string, string, string?];
     const call = { protocol, host, port: Number(port), ...(from && { localPort: Number(from) }) };
     sockets.set(id, process.connect(call, { stream: id }));
+  } else if (kind === 'connect') {
+    const [host = '', port, from] = first;
+    const call = { host, port: Number(port), isStream: true, ...(from && { localPort: Number(from) }) };
+    sockets.set(id, process.connect(call, { stream: id }));
+  } else if (kind === 'serve') {
+    process.listen(id, 'both', head);
+    process.streams.serve(id);
   } else if (kind === 'lookup') {
     const target = { host: head, port: 0, method: 'HOST', path: '', timeoutMs: Number.POSITIVE_INFINITY } as const;
     const result = process.startCall(target, { stream: id });

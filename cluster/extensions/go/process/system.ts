@@ -201,7 +201,21 @@ class ProcessCalls {
     const kind = kindOf(number);
     const bytes = new Uint8Array(this.memory.buffer, at >>> 0, size);
     // Sockets carry text, so their data needs no copy of the bytes.
-    this.#effects.frames.push({ kind, id, head, body: kind === 'data' ? decodeBytes(bytes) : bytes.slice() });
+    this.#effects.frames.push({
+      kind,
+      id,
+      head,
+      body: kind === 'data' ? decodeBytes(bytes) : bytes.slice(),
+      bytes: size,
+    });
+  }
+  reserve(id: number, bytes: number) {
+    const socket = this.#process.state.sockets.get(id);
+    return socket === undefined ? bytes : this.#process.streams.reserve(socket, bytes);
+  }
+  consume(id: number, bytes: number) {
+    const socket = this.#process.state.sockets.get(id);
+    if (socket !== undefined) this.#process.streams.consume(socket, bytes);
   }
   omit(at: number, size: number) {
     const { omissions } = this.#effects;

@@ -8,7 +8,7 @@ import { readHttp, writeRequest, writeResponse } from '../../../../network/http/
 import { answerTo, replyTo } from '../../../network/packet.ts';
 import { sendPacket } from '../outgoing-calls.ts';
 import type { AppContainerSelf } from '../state.ts';
-import { notify, notifyEnd, stopTimer } from './socket-events.ts';
+import { notify, notifyData, notifyEnd, stopTimer } from './socket-events.ts';
 import type { OpenSocket } from './socket-state.ts';
 
 /** Sends something on the connection of a socket, in order. Returns the packet. */
@@ -60,7 +60,7 @@ export function takeResponse(
   const isRaw = asked.ping !== undefined && response.status === 200;
   const isLast = !isRaw && (asked.ping !== undefined || http.isLast === true || response.closes === true);
   const text = isRaw ? response.content : writeResponse(response, asked.method, isLast, self.now());
-  if (text) notify(self, socket, { is: 'data', text });
+  if (text) notifyData(self, socket, text);
   if (isLast) notifyEnd(self, socket);
   else passRequests(self, socket);
 }

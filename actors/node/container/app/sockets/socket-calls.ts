@@ -4,7 +4,8 @@ import type { CommandAnswer } from '../../../../../protocol/messages/container.t
 import type { Packet, PacketForward } from '../../../../../protocol/messages/network.ts';
 import { releaseWay } from '../../../../network/http/connection-pool.ts';
 import { localPort } from '../../../../network/http/local-ports.ts';
-import type { Socket, SocketCall, SocketError } from '../../../../programs/program.ts';
+import type { WholeSocketCall } from '../../../../programs/built-in-program.ts';
+import type { Socket, SocketError } from '../../../../programs/program.ts';
 import { replyTo } from '../../../network/packet.ts';
 import { randomPort } from '../../../network/udp-flows.ts';
 import { socketLookup } from '../call-notes.ts';
@@ -16,12 +17,14 @@ import { stopListening } from './listeners.ts';
 import { notify, stopTimer, viewOf } from './socket-events.ts';
 import { noteClosed, noteSent } from './socket-notes.ts';
 import type { OpenSocket } from './socket-state.ts';
+import { enqueue, sendSegments } from './stream-flow.ts';
+import { isAcknowledged, type TcpStream } from './stream-state.ts';
 
 /** When Linux gives up a connection that nobody answers (net.ipv4.tcp_syn_retries). */
 const connectTimeoutMs = 131_000;
 
 /** Opens a socket to a server. Its program gets `onConnection`, or `onClose` with an error. */
-export function connect(self: AppContainerSelf, call: SocketCall, owner: Purpose): Socket {
+export function connect(self: AppContainerSelf, call: WholeSocketCall, owner: Purpose): Socket {
   const { state } = self;
   const { host, port, protocol = 'tcp', timeoutMs = connectTimeoutMs } = call;
   const socket: OpenSocket = {
@@ -32,6 +35,7 @@ export function connect(self: AppContainerSelf, call: SocketCall, owner: Purpose
     peer: { ip: '', port },
     owner,
     unsent: [],
+    ...(call.isStream && { wantsStream: true }),
     ...(protocol === 'tcp' && { client: { host, line: '', sinceMs: self.monotonic() } }),
   };
   state.sockets ??= new Map();
@@ -64,7 +68,12 @@ export function dialSocket(self: AppContainerSelf, note: unknown, { addresses: [
     dst,
     origin: self.address,
     hops: 0,
-    payload: { kind: 'open', bytes: 0, isRaw: true },
+    payload: {
+      kind: 'open',
+      bytes: 0,
+      isRaw: true,
+      ...(socket.wantsStream && { streamOf: self.state.input.containerId }),
+    },
   };
   socket.peer = dst;
   if (isUdp) establish(self, socket, packet);
@@ -77,6 +86,7 @@ export function dialSocket(self: AppContainerSelf, note: unknown, { addresses: [
 /** Marks the socket of a client as connected, and sends what has waited for that. */
 export function establish(self: AppContainerSelf, socket: OpenSocket, packet: Packet): void {
   stopTimer(self, socket);
+  socket.timer = undefined;
   socket.packet = packet;
   notify(self, socket, { is: 'open' });
   for (const text of socket.unsent?.splice(0) ?? []) transmit(self, socket, text);
@@ -84,14 +94,15 @@ export function establish(self: AppContainerSelf, socket: OpenSocket, packet: Pa
 }
 
 /** Sends data, or with `isLast` the end of all data. A socket that is closed takes nothing. */
-export function send(self: AppContainerSelf, id: string, text: string, isLast = false): void {
+export function send(self: AppContainerSelf, id: string, text: string, isLast = false, bytes = text.length): void {
   const socket = self.state.sockets?.get(id);
   if (socket === undefined || socket.hasEnded || (text === '' && !isLast)) return;
   socket.hasEnded = isLast;
   noteSent(self, socket, text);
   if (socket.isPeerGone) {
     if (!isLast) failSocket(self, socket, 'reset');
-  } else if (socket.packet !== undefined) transmit(self, socket, text, isLast);
+  } else if (isAcknowledged(socket.stream)) enqueue(self, socket, socket.stream, { text, bytes });
+  else if (socket.packet !== undefined) transmit(self, socket, text, isLast);
   else if (!isLast) socket.unsent?.push(text);
 }
 
@@ -113,10 +124,23 @@ function transmit(self: AppContainerSelf, socket: OpenSocket, text: string, isLa
 export function close(self: AppContainerSelf, socket: OpenSocket | undefined): void {
   if (socket === undefined) return;
   noteClosed(self, socket, undefined);
-  send(self, socket.id, '', true);
+  if (isAcknowledged(socket.stream)) closeStream(self, socket, socket.stream);
+  else send(self, socket.id, '', true);
   socket.owner = undefined;
   // The request of an HTTP client may still be on its way to a response that is written already.
   if (!(socket.isServer && socket.http !== undefined) || socket.isPeerGone) removeSocket(self, socket);
+}
+
+/** Resets a connection with unread data, as Linux does. Otherwise the rest of the send buffer leaves at once. */
+function closeStream(self: AppContainerSelf, socket: OpenSocket, stream: TcpStream): void {
+  if (socket.isPeerGone) return;
+  if (stream.options.linger === 0 || stream.readBytes < (socket.receivedBytes ?? 0))
+    sendOnSocket(self, socket, { kind: 'reset', reason: 'refused' });
+  else {
+    stream.peerWindowEnd = Number.MAX_SAFE_INTEGER;
+    sendSegments(self, socket, stream);
+    send(self, socket.id, '', true);
+  }
 }
 
 /** Ends a socket with an error. */
@@ -130,8 +154,11 @@ export function removeSocket(self: AppContainerSelf, socket: OpenSocket): void {
   const { id, packet, peer } = socket;
   stopTimer(self, socket);
   self.state.sockets?.delete(id);
+  if (socket.backlog !== undefined) socket.backlog.count--;
+  socket.backlog = undefined;
   if (socket.isServer || socket.protocol === 'udp' || peer.ip === '') return;
-  if (packet !== undefined) releaseWay(self, packet);
+  // A server's stream hears of the end only by packets, which a cut can stop.
+  if (packet !== undefined) releaseWay(self, packet, socket.stream?.peer !== 'stream');
   else self.send(routeTo(self, peer.ip, 0).network, 'connection.release', { flow: id, isOpening: true });
 }
 

@@ -1,10 +1,12 @@
 /** The events that the programs of a process get from their sockets. */
 
+import { decodeBytes, encodeBytes } from '../../../../../protocol/byte-text.ts';
 import type { Socket } from '../../../../programs/program.ts';
 import { type Kernel, ownerOf } from '../kernel.ts';
 import { type AppContainerSelf, addTask, dropTask } from '../state.ts';
 import { noteClosed, noteReceived } from './socket-notes.ts';
 import type { OpenSocket, SocketEvent, SocketTask } from './socket-state.ts';
+import type { TcpStream } from './stream-state.ts';
 
 /** The time that a program needs to notice an event. So no exchange within one process stops the clock. */
 export const eventDelayMs = 0.01;
@@ -28,6 +30,38 @@ export function notify(self: AppContainerSelf, socket: OpenSocket, event: Socket
   return task;
 }
 
+/** During the fault `splitReads`: how long data waits for more to join it, and how long after one piece the next comes. */
+const joinMsMax = 5;
+const pieceMsMax = 0.5;
+/** Half of the cuts are within this many bytes, where messages have their length. */
+const headerBytes = 8;
+
+/** Hands data to a program. On a stream it joins what has arrived since the program last ran. */
+export function notifyData(self: AppContainerSelf, socket: OpenSocket, text: string): void {
+  const { stream } = socket;
+  if (stream === undefined) {
+    notify(self, socket, { is: 'data', text });
+    return;
+  }
+  noteReceived(self, socket, text);
+  const waitMs = self.state.splitsReads ? joinMsMax * self.random() * self.random() : 0;
+  if (stream.arrived === '') notify(self, socket, { is: 'arrival' }, eventDelayMs + waitMs);
+  stream.arrived += text;
+}
+
+/** Takes what has arrived on a stream. A fault may leave a part of it for later, unless `isWhole`. */
+function takeArrived(self: AppContainerSelf, socket: OpenSocket, stream: TcpStream, isWhole: boolean): string {
+  const { arrived } = stream;
+  stream.arrived = '';
+  if (isWhole || !self.state.splitsReads || self.random() < 0.5) return arrived;
+  const bytes = encodeBytes(arrived);
+  const at = 1 + Math.floor(self.random() * (self.random() < 0.5 ? headerBytes : bytes.length));
+  if (at >= bytes.length) return arrived;
+  stream.arrived = decodeBytes(bytes.subarray(at));
+  notify(self, socket, { is: 'arrival' }, eventDelayMs + pieceMsMax * self.random());
+  return decodeBytes(bytes.subarray(0, at));
+}
+
 /** Tells a program once that no more data will come. */
 export function notifyEnd(self: AppContainerSelf, socket: OpenSocket): void {
   if (!socket.hasPeerEnded) notify(self, socket, { is: 'close' });
@@ -41,12 +75,16 @@ export function stopTimer(self: AppContainerSelf, { timer }: OpenSocket): void {
 
 /** Hands an event to the program of a socket, unless that has closed it since. */
 export function deliver(kernel: Kernel, socket: OpenSocket, event: SocketEvent): void {
+  const { stream } = socket;
+  if (stream?.arrived && (event.is === 'arrival' || event.is === 'close'))
+    deliver(kernel, socket, { is: 'data', text: takeArrived(kernel.self, socket, stream, event.is === 'close') });
   const { owner } = socket;
-  if (owner === undefined) return;
+  if (owner === undefined || event.is === 'arrival') return;
   const program = ownerOf(kernel, owner);
   const process = kernel.processOf(program);
   const view = viewOf(socket);
   if (event.is === 'open') program.onConnection?.(process, view, owner.note);
+  else if (event.is === 'writable') program.onWritable?.(process, view, owner.note);
   else if (event.is === 'data') program.onData?.(process, view, event.text, owner.note);
   else if (event.is === 'close') {
     if (event.error !== undefined) socket.owner = undefined;

@@ -4,6 +4,7 @@ import type { Packet, SocketAddress } from '../../../../../protocol/messages/net
 import type { ListenProtocol } from '../../../../programs/built-in-program.ts';
 import type { Socket, SocketError } from '../../../../programs/program.ts';
 import type { Purpose } from '../purpose.ts';
+import type { TcpStream } from './stream-state.ts';
 
 /** A port that a program has opened. Without an owner it is closed again. */
 export interface Listener {
@@ -11,6 +12,14 @@ export interface Listener {
   readonly protocol: ListenProtocol;
   /** The only address at which it listens. */
   readonly ip?: string;
+  /** Set if its sockets are streams. */
+  backlog?: Backlog;
+}
+
+/** How many connections of a port wait for the program to accept them, and the handshakes that wait for room. */
+export interface Backlog {
+  count: number;
+  readonly overflow: Packet[];
 }
 
 /** One end of a TCP connection, or of the datagrams between two ports. */
@@ -27,7 +36,15 @@ export interface OpenSocket {
   packet?: Packet;
   /** What a client has sent before it was connected. */
   unsent?: string[];
-  timer?: SocketTask;
+  timer?: SocketTask | undefined;
+  /** A client's socket becomes a stream when it is connected. */
+  readonly wantsStream?: true;
+  stream?: TcpStream;
+  /** Where a stream waits until its program accepts it. */
+  backlog?: Backlog | undefined;
+  /** If either end is a stream: the bytes that have arrived, and the acknowledgements that were sent. */
+  receivedBytes?: number;
+  ackCount?: number;
   /** For the notes of a TCP client, until it has ended: the HTTP request without an answer, or '', and since when. */
   client?: { readonly host: string; line: string; sinceMs: number } | undefined;
   /** Whether this end has finished sending, whether the other end has, and whether that no longer reads either. */
@@ -38,9 +55,9 @@ export interface OpenSocket {
   http?: { text: string; request?: Packet | undefined; isLast?: boolean };
 }
 
-/** What happens to a socket. `timeout` is for the kernel. */
+/** What happens to a socket. `timeout` is for the kernel. With `arrival`, the data is in the stream. */
 export type SocketEvent =
-  | { readonly is: 'open' | 'timeout' }
+  | { readonly is: 'open' | 'timeout' | 'writable' | 'arrival' }
   | { readonly is: 'data'; readonly text: string }
   | { readonly is: 'close'; readonly error?: SocketError };
 

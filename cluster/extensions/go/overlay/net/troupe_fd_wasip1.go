@@ -25,7 +25,6 @@ type troupeStream interface {
 	Conn
 	CloseRead() error
 	CloseWrite() error
-	SetLinger(seconds int)
 	IsReadable() bool
 	// AwaitRead waits until isDone, unless the socket is closed or its deadline passes.
 	AwaitRead(isDone func() bool) error
@@ -53,7 +52,7 @@ func (fd *netFD) accept() (*netFD, error) {
 	if err != nil {
 		return nil, err
 	}
-	return troupeFD(fd.net, fd.family, s), nil
+	return troupeFD(fd.net, fd.family, s).troupeInherit(fd), nil
 }
 
 func (fd *netFD) Close() error {
@@ -120,22 +119,6 @@ func (fd *netFD) SetWriteDeadline(t time.Time) error {
 func (fd *netFD) dup() (*os.File, error) {
 	runtime.TroupeOmit("the file of a socket")
 	return nil, os.NewSyscallError("dup", syscall.ENOSYS)
-}
-
-// The network has no buffers, no small packets to join, and no probes of idle connections.
-func setReadBuffer(fd *netFD, _ int) error                  { return fd.troupeCheck() }
-func setWriteBuffer(fd *netFD, _ int) error                 { return fd.troupeCheck() }
-func setNoDelay(fd *netFD, _ bool) error                    { return fd.troupeCheck() }
-func setKeepAlive(fd *netFD, _ bool) error                  { return fd.troupeCheck() }
-func setKeepAliveIdle(fd *netFD, _ time.Duration) error     { return fd.troupeCheck() }
-func setKeepAliveInterval(fd *netFD, _ time.Duration) error { return fd.troupeCheck() }
-func setKeepAliveCount(fd *netFD, _ int) error              { return fd.troupeCheck() }
-
-func setLinger(fd *netFD, seconds int) error {
-	if s, ok := fd.troupe.(troupeStream); ok {
-		s.SetLinger(seconds)
-	}
-	return fd.troupeCheck()
 }
 
 func (fd *netFD) readFromInet4(into []byte, from *syscall.SockaddrInet4) (int, error) {

@@ -5,6 +5,7 @@ package net
 import (
 	"errors"
 	"io"
+	"runtime"
 	"sync"
 	"syscall"
 )
@@ -35,12 +36,18 @@ func troupeWithDescriptor(s troupeStream, read func(uintptr) bool) bool {
 	}
 }
 
+// troupeRefuseRead answers a read outside of RawConn.Read.
+func troupeRefuseRead() (int, syscall.Errno) {
+	runtime.TroupeOmit("using the descriptor of a socket")
+	return -1, syscall.EAGAIN
+}
+
 // troupeReadNow is read(2) on a socket that does not block.
 func troupeReadNow(fd uintptr, into []byte) (int, syscall.Errno) {
 	found, _ := troupeRawReaders.Load(fd)
 	s, isOpen := found.(troupeStream)
 	if !isOpen {
-		return -1, syscall.EBADF
+		return troupeRefuseRead()
 	} else if len(into) == 0 {
 		return 0, 0
 	} else if !s.IsReadable() {

@@ -39,6 +39,7 @@ func socket(ctx context.Context, network string, family, sotype, proto int, ipv6
 	case TroupeOpen == nil:
 		runtime.TroupeOmit("a socket that a dependency opens in its init")
 	default:
+		unconnected := troupeFD(network, family, nil)
 		if control != nil {
 			address, version := raddr, "4"
 			if raddr == nil {
@@ -47,7 +48,7 @@ func socket(ctx context.Context, network string, family, sotype, proto int, ipv6
 			if family == syscall.AF_INET6 {
 				version = "6"
 			}
-			if err := control(ctx, network[:3]+version, address.String(), newRawConn(troupeFD(network, family, nil))); err != nil {
+			if err := control(ctx, network[:3]+version, address.String(), newRawConn(unconnected)); err != nil {
 				return nil, err
 			}
 		}
@@ -55,7 +56,7 @@ func socket(ctx context.Context, network string, family, sotype, proto int, ipv6
 		if err != nil {
 			return nil, mapErr(err)
 		}
-		return troupeFD(network, family, s), nil
+		return troupeFD(network, family, s).troupeInherit(unconnected), nil
 	}
 	return goSocket(ctx, network, family, sotype, proto, ipv6only, laddr, raddr, control)
 }

@@ -16,6 +16,9 @@ const TroupeSocket = 1 << 30
 // TroupeRead reads from a descriptor above TroupeSocket, which a connection has during RawConn.Read.
 var TroupeRead func(fd uintptr, into []byte) (int, Errno)
 
+// TroupeSetOption sets an option of a descriptor that a socket has during RawConn.Control, or returns false.
+var TroupeSetOption func(fd, level, option uintptr, value int) bool
+
 // A stack may move while its goroutine waits, so all that the arguments point to is on the heap.
 // As on amd64, the second result is the third argument, which some callers of mremap rely on.
 //
@@ -24,6 +27,11 @@ func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) 
 	if trap == SYS_READ && int(a1) > TroupeSocket && TroupeRead != nil {
 		n, err := TroupeRead(a1, unsafe.Slice((*byte)(unsafe.Pointer(a2)), a3))
 		return uintptr(n), a3, err
+	}
+	if trap == SYS_SETSOCKOPT && a5 == 4 && a4 != 0 && TroupeSetOption != nil {
+		if TroupeSetOption(a1, a2, a3, int(*(*int32)(unsafe.Pointer(a4)))) {
+			return 0, a3, 0
+		}
 	}
 	result := runtime.TroupeSyscall(&[7]uintptr{trap, a1, a2, a3, a4, a5, a6})
 	if result < 0 {

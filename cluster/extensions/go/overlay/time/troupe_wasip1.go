@@ -1,8 +1,10 @@
-// The search for failures makes its faults outlast the program's timers.
+// The runtime hears of the program's timers, which the search's faults outlast, and of its readings of the clock.
 
 package time
 
 import "runtime"
+
+func troupeReadClock() { runtime.TroupeReadClock() }
 
 func when(d Duration) int64 {
 	runtime.TroupeNoteTimer(int64(d))

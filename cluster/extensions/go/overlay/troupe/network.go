@@ -79,11 +79,11 @@ func dial(ctx context.Context, from, peer *net.TCPAddr) (net.TroupeSocket, error
 	if isAPI(host, port) {
 		return dialAPI(tcpAddr(host + ":" + port)), nil
 	}
-	head := "tcp " + host + " " + port
+	head := host + " " + port
 	if from != nil && from.Port != 0 {
 		head += " " + strconv.Itoa(from.Port)
 	}
-	s := open(frameDial, head, nil)
+	s := open(frameConnect, head, nil)
 	answer, err := s.answer(ctx)
 	if err != nil {
 		return nil, connectError(err)
@@ -93,7 +93,7 @@ func dial(ctx context.Context, from, peer *net.TCPAddr) (net.TroupeSocket, error
 	if kind == "http" {
 		plainPeers[s.remote] = true
 	}
-	return s, nil
+	return &connection{s}, nil
 }
 
 var standIns = map[string]*tls.Config{}

@@ -93,7 +93,7 @@ func listen(network string, address *net.TCPAddr) (net.TroupeSocket, error) {
 	l := &listener{address: &net.TCPAddr{IP: at.ip, Port: at.port}}
 	if at.hostIP != "" {
 		listeners[at.port] = l
-		send(frameListen, uint32(at.port), at.hostIP, nil)
+		send(frameServe, uint32(at.port), at.hostIP, nil)
 	}
 	return l, nil
 }
@@ -126,11 +126,14 @@ func (l *listener) Accept() (net.TroupeSocket, error) {
 	}
 	s := l.waiting[0]
 	l.waiting = l.waiting[1:]
-	return s, nil
+	return accepted(s), nil
 }
 
 func (l *listener) Close() error {
 	for _, s := range l.waiting {
+		if s.peer == nil {
+			(&connection{s}).SetOption("linger", 0)
+		}
 		s.Close()
 	}
 	l.waiting = nil

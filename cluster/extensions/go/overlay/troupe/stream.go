@@ -1,4 +1,4 @@
-// A stream is one end of a connection, of a request to the API, or of a look-up. Writes never block.
+// A stream is one end of a connection, of a request to the API, or of a look-up. `connection.go` adds the buffers of TCP.
 
 package troupe
 
@@ -8,7 +8,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"runtime"
 	"syscall"
 )
 
@@ -42,8 +41,8 @@ type stream struct {
 	hasEnded, hasStoppedReading bool
 	// isBroken says that an error has ended it. That may follow an orderly end, which is all that a read reports.
 	isBroken bool
-	// resets says that the program has asked for a reset in place of an orderly end.
-	resets bool
+	// isWritable says that the send buffer has room again.
+	isWritable bool
 	waits
 }
 
@@ -72,6 +71,8 @@ func (s *stream) receive(kind uint32, head string, body []byte) {
 			s.err = failures[head]
 		}
 		s.isBroken = s.isBroken || head != ""
+	case frameWritable:
+		s.isWritable = true
 	case frameClose:
 		s.receive(frameEnd, "", nil)
 	default:
@@ -118,16 +119,21 @@ func (s *stream) IsReadable() bool { return len(s.chunks) > 0 || s.err != nil ||
 
 func (s *stream) AwaitRead(isDone func() bool) error { return s.await(isDone) }
 
+// takeChunk copies from the first chunk, and returns how many bytes.
+func (s *stream) takeChunk(into []byte) int {
+	count := copy(into, s.chunks[0])
+	if s.chunks[0] = s.chunks[0][count:]; len(s.chunks[0]) == 0 {
+		s.chunks[0], s.chunks = nil, s.chunks[1:]
+	}
+	return count
+}
+
 func (s *stream) Read(into []byte) (int, error) {
 	switch err := s.await(s.IsReadable); {
 	case err != nil:
 		return 0, err
 	case len(s.chunks) > 0:
-		count := copy(into, s.chunks[0])
-		if s.chunks[0] = s.chunks[0][count:]; len(s.chunks[0]) == 0 {
-			s.chunks[0], s.chunks = nil, s.chunks[1:]
-		}
-		return count, nil
+		return s.takeChunk(into), nil
 	case s.err != nil:
 		return 0, s.failure("read", s.err)
 	}
@@ -163,18 +169,14 @@ func (s *stream) CloseWrite() error {
 	if !s.hasEnded {
 		s.hasEnded = true
 		s.send(frameEnd, nil)
+		s.wake()
 	}
 	return nil
 }
 
-func (s *stream) SetLinger(seconds int) { s.resets = seconds == 0 }
-
 func (s *stream) Close() error {
 	if s.isClosed {
 		return net.ErrClosed
-	}
-	if s.resets {
-		runtime.TroupeOmit("the reset of a connection after SetLinger(0)")
 	}
 	delete(streams, s.id)
 	delete(plainPeers, s.remote)

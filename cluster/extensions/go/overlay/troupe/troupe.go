@@ -20,9 +20,9 @@ const (
 	frameData
 	frameEnd
 	frameClose
-	frameDial
+	_ // Earlier releases dial with this frame.
 	frameOpen
-	frameListen
+	_ // They listen with this one.
 	frameUnlisten
 	frameAccept
 	frameLookup
@@ -31,6 +31,10 @@ const (
 	frameBind
 	frameUnbind
 	frameDatagram
+	frameConnect
+	frameServe
+	frameOption
+	frameWritable
 )
 
 //go:wasmimport troupe send

@@ -12,6 +12,8 @@ type waits struct {
 	changed                     chan struct{}
 	isClosed                    bool
 	readDeadline, writeDeadline time.Time
+	// isWriting says that a write is under way. Others wait for it, so that its bytes stay together.
+	isWriting bool
 }
 
 // wake wakes all who wait for a change.
@@ -36,27 +38,33 @@ func (w *waits) close() {
 
 // check returns why a call with this deadline cannot be made.
 func (w *waits) check(deadline time.Time) error {
+	// Reading the clock may let other goroutines run, so it comes first.
+	isLate := !deadline.IsZero() && time.Until(deadline) <= 0
 	if w.isClosed {
 		return net.ErrClosed
-	} else if !deadline.IsZero() && time.Until(deadline) <= 0 {
+	} else if isLate {
 		return os.ErrDeadlineExceeded
 	}
 	return nil
 }
 
 // await waits until there is something to read, or returns why there will not be.
-func (w *waits) await(isReady func() bool) error {
+func (w *waits) await(isReady func() bool) error { return w.awaitUntil(&w.readDeadline, isReady) }
+
+// awaitUntil waits until isReady, unless the socket is closed or a deadline passes, which may change meanwhile.
+func (w *waits) awaitUntil(deadline *time.Time, isReady func() bool) error {
 	for {
-		if err := w.check(w.readDeadline); err != nil || isReady() {
+		if err := w.check(*deadline); err != nil || isReady() {
 			return err
 		}
-		if w.readDeadline.IsZero() {
-			<-w.changes()
+		changed := w.changes()
+		if deadline.IsZero() {
+			<-changed
 			continue
 		}
-		timer := time.NewTimer(time.Until(w.readDeadline))
+		timer := time.NewTimer(time.Until(*deadline))
 		select {
-		case <-w.changes():
+		case <-changed:
 		case <-timer.C:
 		}
 		timer.Stop()
@@ -76,5 +84,8 @@ func (w *waits) SetReadDeadline(t time.Time) error {
 
 func (w *waits) SetWriteDeadline(t time.Time) error {
 	w.writeDeadline = t
+	if w.isWriting {
+		w.wake()
+	}
 	return nil
 }

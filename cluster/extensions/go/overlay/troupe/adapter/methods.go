@@ -11,9 +11,13 @@ import (
 )
 
 type (
-	ctx     = context.Context
-	writer  interface{ Write(ctx, string, string) error }
-	reader  interface{ Read(ctx, string) (string, error) }
+	ctx    = context.Context
+	writer interface {
+		Write(ctx, string, string) error
+	}
+	reader interface {
+		Read(ctx, string) (string, error)
+	}
 	swapper interface {
 		CompareAndSwap(ctx, string, string, string) (bool, error)
 	}

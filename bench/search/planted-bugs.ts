@@ -1,4 +1,4 @@
-/** Ten bugs of published kinds in small programs, and their stories. No story names a fault. */
+/** Twelve bugs of published kinds in small programs, and their stories. No story names a fault. */
 
 import { join } from 'node:path';
 import { packageFolder } from '../../story/shipped-experiments.ts';
@@ -24,6 +24,8 @@ export const plantedBugs: readonly PlantedBug[] = [
   { name: 'stale-cache', language: 'Go', faults: 1, servers: { database: 1, cache: 1 } },
   { name: 'lost-backlog', language: 'Go', faults: 2, servers: { primary: 1, backup: 1 } },
   { name: 'clock-ids', language: 'Go', faults: 1, servers: { ids: 1 } },
+  { name: 'read-as-message', language: 'Go', faults: 1, servers: { adder: 1 } },
+  { name: 'blocked-leader', language: 'Go', faults: 2, servers: { leader: 1, follower: 2 } },
 ];
 
 export const programs = join(packageFolder, 'bench', 'search', 'programs');

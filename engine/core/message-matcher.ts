@@ -1,7 +1,14 @@
 /** The messages that a fault affects: by sender, receiver, type and path, with limits on number and time. */
 
 import type { Message } from '../../protocol/message.ts';
-import type { DnsQueries, Packet, PacketAck, PacketForward } from '../../protocol/messages/network.ts';
+import type {
+  ConnectionsEnded,
+  DnsQueries,
+  Packet,
+  PacketAck,
+  PacketDirection,
+  PacketForward,
+} from '../../protocol/messages/network.ts';
 import { podOf } from '../../protocol/subjects.ts';
 import { wildcardTest } from '../../protocol/wildcards.ts';
 import { finalizeHash, mixHash } from '../hash/hash.ts';
@@ -115,7 +122,9 @@ export class MessageMatcher {
 
   #matchesHead(message: MessageHead, { receiver }: MessagePath): boolean {
     const { type, from, to, except } = this.match;
-    if (type !== undefined && !(this.types?.test(message.type) ?? type === message.type)) return false;
+    // A fault of packets also affects those without data.
+    const ownType = type === 'packet.forward' && message.type === 'packet.ack' ? type : message.type;
+    if (type !== undefined && !(this.types?.test(ownType) ?? type === ownType)) return false;
     if (from !== undefined && !isUnder(from, message.from)) return false;
     if (to !== undefined && !isUnder(to, receiver) && !isUnder(to, message.to)) return false;
     return except === undefined || (message.from !== except && receiver !== except);
@@ -201,16 +210,25 @@ function podsOf(ends: readonly PathEnd[]): ReadonlySet<string> {
   return new Set(ends.flatMap((end) => (typeof end === 'string' ? [] : (podOf(end.process) ?? []))));
 }
 
-function isFromClient({ payload: { kind }, connection }: Packet): boolean {
-  return kind === 'request' || kind === 'open' || kind === 'datagram' || connection !== undefined;
+/** Returns which way a packet goes; undefined for any other message. */
+function directionOf(message: Message): PacketDirection | undefined {
+  if (message.type === 'packet.ack') return (message as PacketAck).body;
+  if (message.type === 'connections.ended') return (message as ConnectionsEnded).body.direction;
+  if (message.type !== 'packet.forward') return undefined;
+  const { origin, payload, connection } = (message as PacketForward).body;
+  const { kind } = payload;
+  return {
+    origin,
+    isToServer: kind === 'request' || kind === 'open' || kind === 'datagram' || connection !== undefined,
+  };
 }
 
 /** Returns the sending and the receiving pod of the packet in a message, where it counts. */
 function podsOfPacket(message: Message, receiver: string): [from: string, to: string] | undefined {
-  if (message.type !== 'packet.forward' && message.type !== 'packet.ack') return undefined;
-  const { body } = message as PacketForward | PacketAck;
-  const client = podOf(body.origin);
-  const isRequest = 'payload' in body ? isFromClient(body) : body.isToServer;
+  const direction = directionOf(message);
+  if (direction === undefined) return undefined;
+  const { origin, isToServer: isRequest } = direction;
+  const client = podOf(origin);
   const [pause, network] = isRequest ? [receiver, message.from] : [message.from, receiver];
   const server = pause.endsWith('.pause') && network.endsWith('.network') ? podOf(pause) : undefined;
   if (client === undefined || server === undefined) return undefined;

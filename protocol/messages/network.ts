@@ -157,22 +157,33 @@ export type PacketForward = Message<'packet.forward', Packet>;
  * Tells each client once that a container has closed its connections. With `isIdleOnly`, requests in flight are still
  * answered, as after SIGTERM. Otherwise the process has exited. With `flow`, it is about that connection only.
  */
-export type ConnectionsEnded = Message<'connections.ended', { process: string; isIdleOnly: boolean; flow?: string }>;
+export type ConnectionsEnded = Message<
+  'connections.ended',
+  {
+    process: string;
+    isIdleOnly: boolean;
+    flow?: string;
+    /** Set for the end of streams, which faults treat like a packet. */
+    direction?: PacketDirection;
+  }
+>;
+/** The address of a connection's client, and which way a message goes. */
+export interface PacketDirection {
+  origin: string;
+  isToServer: boolean;
+}
 /**
  * A packet without data between the kernels of two containers, of which one has a stream: a TCP socket with Linux's
  * buffers. It says what has arrived, and up to which byte the stream may send. Faults treat it like any other packet.
  */
 export type PacketAck = Message<
   'packet.ack',
-  {
+  PacketDirection & {
     flow: string;
-    /** The address of the client. */
-    origin: string;
-    isToServer: boolean;
     number?: number;
     receivedBytes?: number;
     windowEnd?: number;
-    /** Makes it a probe, which asks for an acknowledgement on this connection. */
+    /** Asks for a reset if the receiver no longer has this connection. Without `number`, it asks for an acknowledgement too. */
     probe?: TcpConnection;
     /** The answer to a probe of a connection that is gone. */
     isReset?: true;

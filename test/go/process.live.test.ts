@@ -143,7 +143,6 @@ describe.skipIf(!hasGo)('a Go program', { timeout: 300_000 }, () => {
     expect(named).toEqual([
       'the file of a socket',
       'using the descriptor of a socket',
-      'the reset of a connection after SetLinger(0)',
       'a port for IPv6',
       'a Unix socket between processes',
       'a raw IP socket',
@@ -324,7 +323,6 @@ describe.skipIf(!hasGo)('a Go program', { timeout: 300_000 }, () => {
   test.each([
     ['spin', 'a goroutine never blocks', 'main.spin'],
     ['churn', 'a goroutine never blocks', 'main.churn'],
-    ['poll', 'a goroutine never blocks', 'main.poll'],
     ['recurse', 'stack overflow', 'main.pong'],
   ])('ends with its place if it runs away: %s', (command, what, name) => {
     const cluster = startCluster({ nodes: 1 });
@@ -332,6 +330,22 @@ describe.skipIf(!hasGo)('a Go program', { timeout: 300_000 }, () => {
     expect(log[0]).toBe(`fatal error: ${what}`);
     expect(log[log.indexOf(`${name}(...)`) + 1]).toMatch(/^\texample.com\/probe\/runaways.go:\d+$/);
     expect(endOf(cluster, 'run-0')?.exitCode).toBe(2);
+  });
+
+  test.each([
+    ['clock', 2],
+    ['file', 2],
+    ['timer', 2],
+    ['clock', 600],
+  ])('lets time pass while it polls a %s for %d s', (what, seconds) => {
+    const cluster = startCluster({ nodes: 1 });
+    const named = notSimulatedIn(cluster);
+    start(cluster, ['poll', what, `${seconds}s`]);
+    expect(finish(cluster, 'poll', 700_000)).toEqual([`${seconds}s`]);
+    const { startedAt = '', finishedAt = '', exitCode } = endOf(cluster, 'poll') ?? {};
+    expect(exitCode).toBe(0);
+    expect([seconds, seconds + 1]).toContain((Date.parse(finishedAt) - Date.parse(startedAt)) / 1000);
+    expect(named).toEqual(['the speed of a goroutine that reads the clock 100,000 times without blocking']);
   });
 
   test('is killed at its memory limit, and ends with a panic', () => {

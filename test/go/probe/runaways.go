@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
 	"time"
 )
@@ -19,9 +20,22 @@ func churn([]string) {
 	}
 }
 
-func poll([]string) {
-	for start := time.Now(); time.Since(start) < time.Hour; {
+// poll waits without blocking: for the clock, with a file, or for a timer.
+func poll(args []string) {
+	start, wait := time.Now(), must(time.ParseDuration(args[1]))
+	for timer := time.After(wait); args[0] == "timer"; {
+		select {
+		case <-timer:
+			args[0] = ""
+		default:
+		}
 	}
+	for time.Since(start) < wait {
+		if args[0] == "file" {
+			os.Stat("/ready")
+		}
+	}
+	say(fmt.Sprint(time.Since(start).Round(100*time.Millisecond).Seconds(), "s"))
 }
 
 func recurse([]string) { say(ping(0)) }

@@ -147,7 +147,6 @@ func descriptors([]string) {
 		return true
 	})
 	tell(err)
-	conn.SetLinger(0)
 	conn.Close()
 	tell(second(net.Listen("tcp6", ":80")), second(net.Dial("unix", "/none.sock")) != nil, second(net.ListenIP("ip4:1", nil)) != nil)
 	tell(second(net.ListenMulticastUDP("udp4", nil, &net.UDPAddr{IP: net.IPv4(224, 0, 0, 251), Port: 5353})) != nil)

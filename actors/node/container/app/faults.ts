@@ -54,7 +54,7 @@ export function splitReads({ state }: AppContainerSelf, { body }: ReadsSplit): v
 export function shrinkBuffers(self: AppContainerSelf, { body }: BuffersShrink): void {
   self.state.bufferBytesMax = body.toBytes;
   for (const socket of self.state.sockets?.values() ?? []) {
-    if (socket.stream?.peer === 'stream') acknowledge(self, socket);
+    if (socket.stream?.peer === 'stream') acknowledge(self, socket, 'window');
     if (socket.stream !== undefined) wakeWriter(self, socket, socket.stream);
   }
 }

@@ -7,6 +7,7 @@ import type {
   ConnectionTrack,
   HostPort,
   Packet,
+  PacketDirection,
   PacketForward,
   PortListen,
   TcpConnection,
@@ -40,7 +41,10 @@ export interface PauseContainerState extends VolumeFiles {
 export type PauseContainerSelf = Self<PauseContainerState, VolumesRead | VolumeWrite>;
 
 /** The clients of programs, by the addresses of their containers: each client with its last connection. */
-export type ConnectedClients = Map<string, { process: string; clients: Map<string, TcpConnection> }>;
+export type ConnectedClients = Map<string, { process: string; clients: Map<string, KnownConnection> }>;
+
+/** That of a stream has the direction in which its end is told. */
+type KnownConnection = TcpConnection & { readonly direction?: PacketDirection };
 
 /**
  * Accepts a connection to a program that listens. The answer goes straight back on the way that the packet took. Its way
@@ -80,7 +84,9 @@ export function passConnection(self: PauseContainerSelf, packet: Packet, server:
   const process = self.state.processes.get(server) ?? '';
   const way = [...(packet.way ?? []), self.address];
   const connection = { server, process, way, wayBack: way.toReversed(), isTracked: true, isRaw: true } as const;
-  clientsOf(self, socketsOf(server), process).set(origin, connection);
+  const isOfStream = payload.kind === 'open' && payload.streamOf !== undefined;
+  const known = isOfStream ? { ...connection, direction: { origin, isToServer: false } } : connection;
+  clientsOf(self, socketsOf(server), process).set(origin, known);
   const open = payload.kind === 'open' ? payload : ({ kind: 'open', bytes: 0, isRaw: true } as const);
   self.send<PacketForward>(server, 'packet.forward', { ...packet, connection, payload: open });
 }
@@ -88,7 +94,12 @@ export function passConnection(self: PauseContainerSelf, packet: Packet, server:
 /** Remembers a server of a container's streams. It is told like a client, if the container is killed. */
 export function trackConnection(self: PauseContainerSelf, { from, body }: ConnectionTrack): void {
   const { process, connection } = body;
-  clientsOf(self, socketsOf(from), process).set(connection.server, { ...connection, wayBack: connection.way });
+  const direction = { origin: from, isToServer: true };
+  clientsOf(self, socketsOf(from), process).set(connection.server, {
+    ...connection,
+    wayBack: connection.way,
+    direction,
+  });
 }
 
 /** Returns the name under which the clients of a container's sockets are kept. It ends these itself, unless it has died. */
@@ -96,11 +107,11 @@ export function socketsOf(container: string): string {
   return `${container} sockets`;
 }
 
-function clientsOf({ state }: PauseContainerSelf, container: string, process: string): Map<string, TcpConnection> {
+function clientsOf({ state }: PauseContainerSelf, container: string, process: string): Map<string, KnownConnection> {
   state.clients ??= new Map();
   const known = state.clients.get(container);
   if (known?.process === process) return known.clients;
-  const clients = new Map<string, TcpConnection>();
+  const clients = new Map<string, KnownConnection>();
   state.clients.set(container, { process, clients });
   return clients;
 }
@@ -110,11 +121,11 @@ export function endConnections(self: PauseContainerSelf, container: string, isId
   const known = self.state.clients?.get(container);
   if (known === undefined) return;
   const { process, clients } = known;
-  for (const [client, { wayBack }] of clients) {
+  for (const [client, { wayBack, direction }] of clients) {
     self.send<ConnectionsEnded>(
       client,
       'connections.ended',
-      { process, isIdleOnly },
+      { process, isIdleOnly, ...(direction && { direction }) },
       { via: wayBack, resends: 'data' },
     );
   }

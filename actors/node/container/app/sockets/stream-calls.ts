@@ -31,6 +31,7 @@ export class ContainerStreams implements StreamCalls {
     if (socket === undefined) return 0;
     const { stream } = socket;
     if (!isAcknowledged(stream)) return bytes;
+    if (stream.hasBlockedWriter) return 0;
     const room = Math.max(0, sendBufferOf(state, stream) - (stream.writtenBytes - stream.ackedBytes));
     // Other programs get each write in one piece.
     const granted = stream.peer === 'socket' && room > 0 ? bytes : Math.min(bytes, room, segmentBytesMax);

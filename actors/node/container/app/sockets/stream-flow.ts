@@ -67,7 +67,7 @@ export function noteSegment(self: AppContainerSelf, socket: OpenSocket, segment:
   socket.receivedBytes = (socket.receivedBytes ?? 0) + bytes;
   if (stream !== undefined) noteHeard(self, stream);
   if (stream !== undefined && segment.fillsWindow) stream.hasLimitedPeer = true;
-  if (segment.isOfStream && bytes > 0) acknowledge(self, socket);
+  if (segment.isOfStream && bytes > 0) acknowledge(self, socket, 'data');
 }
 
 export function noteHeard(self: AppContainerSelf, stream: TcpStream): void {
@@ -75,8 +75,8 @@ export function noteHeard(self: AppContainerSelf, stream: TcpStream): void {
   stream.probeCount = 0;
 }
 
-/** Tells the peer what has arrived, and how much more it may send. */
-export function acknowledge(self: AppContainerSelf, socket: OpenSocket, isResent = true): void {
+/** Tells the peer what has arrived, and how much more it may send. A peer that is gone resets an update of the window. */
+export function acknowledge(self: AppContainerSelf, socket: OpenSocket, of: 'data' | 'probe' | 'window'): void {
   const { stream, receivedBytes = 0 } = socket;
   socket.ackCount = (socket.ackCount ?? 0) + 1;
   const ack: Ack = ackOf(socket);
@@ -86,7 +86,8 @@ export function acknowledge(self: AppContainerSelf, socket: OpenSocket, isResent
     stream.windowEnd = stream.readBytes + receiveBufferOf(self.state, stream);
     ack.windowEnd = stream.windowEnd;
   }
-  sendAck(self, socket, ack, isResent);
+  if (of === 'window') ack.probe = connectionOf(socket);
+  sendAck(self, socket, ack, of !== 'probe');
 }
 
 /** Asks the peer's kernel for an acknowledgement. */
@@ -153,5 +154,6 @@ export function reopenWindow(self: AppContainerSelf, socket: OpenSocket, stream:
   if (stream.peer !== 'stream' || hasPeerEnded) return;
   const bufferBytes = receiveBufferOf(self.state, stream);
   const windowBytes = stream.readBytes + bufferBytes - receivedBytes;
-  if (windowBytes >= Math.max(2 * (stream.windowEnd - receivedBytes), bufferBytes / 2)) acknowledge(self, socket);
+  if (windowBytes >= Math.max(2 * (stream.windowEnd - receivedBytes), bufferBytes / 2))
+    acknowledge(self, socket, 'window');
 }

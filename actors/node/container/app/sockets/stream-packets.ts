@@ -38,16 +38,18 @@ export function isForStreams({ listeners }: AppContainerState, { payload, connec
   return isRaw && listeners?.get(dst.port)?.backlog !== undefined;
 }
 
-/** Handles an acknowledgement or a probe. */
+/** Handles an acknowledgement or a probe. As on Linux, a probe does not put off the receiver's own. */
 export function handleAck(self: AppContainerSelf, { body: ack }: PacketAck): void {
   const socket = self.state.sockets?.get(ack.isToServer ? serverId(ack.flow) : ack.flow);
   if (socket === undefined && ack.probe !== undefined) answerStrayProbe(self, ack, ack.probe);
   if (socket?.packet === undefined) return;
   const { stream } = socket;
-  if (stream !== undefined) noteHeard(self, stream);
   if (ack.isReset) failSocket(self, socket, 'reset');
-  else if (ack.probe !== undefined) acknowledge(self, socket, false);
-  else if (stream !== undefined) takeAck(self, socket, stream, ack);
+  else if (ack.probe !== undefined && ack.number === undefined) acknowledge(self, socket, 'probe');
+  else if (stream !== undefined) {
+    noteHeard(self, stream);
+    takeAck(self, socket, stream, ack);
+  }
 }
 
 /** Resets a connection without a socket. A server of whole HTTP messages has none, and answers as long as it runs. */

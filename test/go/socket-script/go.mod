@@ -1,0 +1,3 @@
+module example.com/socket-script
+
+go 1.26

@@ -63,7 +63,7 @@ const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
   'fast-forward': () =>
     'probes and heartbeats were left out while nothing disturbed the cluster, so Leases and heartbeat times are older, and etcd has fewer revisions',
   go: ({ subjects, word }) =>
-    `${list(subjects)} ${word('uses', 'use')} no CPU time and ${word('sends', 'send')} no TCP keep-alives, and goroutines switch only where they block, unlock or make a system call, so most data races do not show`,
+    `${list(subjects)} ${word('uses', 'use')} no CPU time, and goroutines switch only where they block, unlock or make a system call, so most data races do not show`,
   'outside-servers': ({ subjects, word }) =>
     `${list(subjects)} ${word('is', 'are')} assumed to exist outside the cluster, and to answer every request`,
   'uncalled-services': ({ subjects, word }) =>
@@ -135,7 +135,7 @@ const briefs: Partial<Record<AssumptionName, (subjects: readonly string[]) => st
   tasks: () => 'init containers and Jobs succeed',
   fields: () => 'programs work within their securityContext',
   'uncalled-services': (all) => `nothing calls ${list(all)}`,
-  go: () => 'Go programs use no CPU time, send no TCP keep-alives and show few data races',
+  go: () => 'Go programs use no CPU time and show few data races',
   'fast-forward': () => 'idle heartbeats change nothing',
 };
 

@@ -13,13 +13,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { BuiltInProgram } from '../../actors/programs/built-in-program.ts';
 import { buildGoPackage } from '../../cluster/extensions/go/build/build-package.ts';
 import { goProgram } from '../../cluster/extensions/go/program.ts';
-import type { Pod } from '../../protocol/objects.ts';
-import { beginFaultIn } from '../fault-words.ts';
 import { hasGo } from './has-go.ts';
-import { start, startCluster } from './probe-cluster.ts';
-import { formatStep, type ScriptStep, scriptOf } from './socket-scripts.ts';
+import { folder, formatStep, inOrder, playInTroupe, type ScriptStep, scriptOf } from './socket-scripts.ts';
 
-const folder = join(import.meta.dirname, 'socket-script');
 const [first = 1, last = 30] = process.env.SOCKET_SCRIPTS?.split('..').map(Number) ?? [];
 const seeds = Array.from({ length: last - first + 1 }, (_, i) => first + i);
 const canCut = spawnSync('unshare', ['-rn', 'iptables', '-A', 'INPUT', '-j', 'DROP']).status === 0;
@@ -27,39 +23,10 @@ const canCut = spawnSync('unshare', ['-rn', 'iptables', '-A', 'INPUT', '-j', 'DR
 const leadMs = 3000;
 const staggerMs = 130;
 
-function inOrder(lines: readonly string[]): string[] {
-  return lines.filter((line) => line !== '').sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
-}
-
 async function playOnLinux(binary: string, script: readonly ScriptStep[]): Promise<string[]> {
   const args = ['-rn', binary, 'linux', '127.0.0.1', String(Date.now() + leadMs), ...script.map(formatStep)];
   const { stdout } = await promisify(execFile)('unshare', args);
   return inOrder(stdout.split('\n'));
-}
-
-function playInTroupe(programs: BuiltInProgram[], script: readonly ScriptStep[]): string[] {
-  const cluster = startCluster({ programs });
-  const startMs = Math.round(cluster.engine.now()) + 30_000;
-  const startSide = (side: string, host: string) =>
-    start(cluster, [side, host, String(startMs), ...script.map(formatStep)]);
-  startSide('server', 'any');
-  cluster.until('the server is Ready', () => cluster.readyPods().length === 1);
-  startSide('client', cluster.get<Pod>('pods', 'server').status?.podIP ?? '');
-  const lastLogs = new Map<string, string[]>();
-  const lasting = new Map<string, { end(): void }>();
-  for (const { atMs, who, what } of script) {
-    cluster.advance(startMs + atMs - cluster.engine.now());
-    if (who === 'pause') lasting.set('pause', beginFaultIn(cluster, `pause pod/${what} --for 1h`));
-    else if (who === 'cut') lasting.set('cut', beginFaultIn(cluster, 'cut pod/client pod/server'));
-    else if (who === 'resume') lasting.get('pause')?.end();
-    else if (who === 'heal') lasting.get('cut')?.end();
-    else if (who === 'kill') {
-      lastLogs.set(what, cluster.logs(what));
-      beginFaultIn(cluster, `crash pod/${what}`);
-    }
-  }
-  lasting.get('pause')?.end();
-  return inOrder(['client', 'server'].flatMap((side) => lastLogs.get(side) ?? cluster.logs(side)));
 }
 
 describe.skipIf(!hasGo || !canCut)('a script of socket calls', () => {

@@ -1,6 +1,14 @@
-/** Generates scripts of socket calls and faults for the two ends of one connection. `socket-script/` plays them. */
+/** Generates scripts of socket calls and faults for the two ends of one connection. Plays them in Troupe. */
 
+import { join } from 'node:path';
+import type { BuiltInProgram } from '../../actors/programs/built-in-program.ts';
 import { streamOf } from '../../engine/statechart/testing/chart-test-run.ts';
+import type { Pod } from '../../protocol/objects.ts';
+import { beginFaultIn } from '../fault-words.ts';
+import { start, startCluster } from './probe-cluster.ts';
+
+/** The program that plays one end. */
+export const folder = join(import.meta.dirname, 'socket-script');
 
 type Side = 'client' | 'server';
 
@@ -73,4 +81,40 @@ export function scriptOf(seed: number): ScriptStep[] {
 
 export function formatStep({ atMs, who, what }: ScriptStep): string {
   return `${Math.round(atMs)}:${who}:${what}`;
+}
+
+export function inOrder(lines: readonly string[]): string[] {
+  return lines.filter((line) => line !== '').sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
+}
+
+/** Returns the results of the calls. `faults` are in force from the first step on. */
+export function playInTroupe(
+  programs: BuiltInProgram[],
+  script: readonly ScriptStep[],
+  faults: readonly string[] = [],
+): string[] {
+  const cluster = startCluster({ programs });
+  const startMs = Math.round(cluster.engine.now()) + 30_000;
+  const startSide = (side: string, host: string) =>
+    start(cluster, [side, host, String(startMs), ...script.map(formatStep)]);
+  startSide('server', 'any');
+  cluster.until('the server is Ready', () => cluster.readyPods().length === 1);
+  startSide('client', cluster.get<Pod>('pods', 'server').status?.podIP ?? '');
+  const lastLogs = new Map<string, string[]>();
+  const lasting = new Map<string, { end(): void }>();
+  cluster.advance(startMs - 1000 - cluster.engine.now());
+  for (const fault of faults) beginFaultIn(cluster, fault);
+  for (const { atMs, who, what } of script) {
+    cluster.advance(startMs + atMs - cluster.engine.now());
+    if (who === 'pause') lasting.set('pause', beginFaultIn(cluster, `pause pod/${what} --for 1h`));
+    else if (who === 'cut') lasting.set('cut', beginFaultIn(cluster, 'cut pod/client pod/server'));
+    else if (who === 'resume') lasting.get('pause')?.end();
+    else if (who === 'heal') lasting.get('cut')?.end();
+    else if (who === 'kill') {
+      lastLogs.set(what, cluster.logs(what));
+      beginFaultIn(cluster, `crash pod/${what}`);
+    }
+  }
+  lasting.get('pause')?.end();
+  return inOrder(['client', 'server'].flatMap((side) => lastLogs.get(side) ?? cluster.logs(side)));
 }

@@ -98,6 +98,8 @@ func (e *end) call(name string) string {
 		return describe(e.conn.Close())
 	case "keepAlive":
 		return describe(e.conn.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: time.Second, Interval: time.Second, Count: 1}))
+	case "usualKeepAlive":
+		return describe(e.conn.SetKeepAlive(true))
 	case "userTimeout":
 		raw, _ := e.conn.SyscallConn()
 		return describe(raw.Control(func(fd uintptr) { syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpUserTimeout, 1500) }))

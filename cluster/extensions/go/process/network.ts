@@ -39,6 +39,8 @@ export function carryOut(process: GoProcess, { kind, id, head = '', body, bytes:
   }
   const bytes = typeof body === 'string' ? encodeBytes(body) : (body as Uint8Array);
   const { first, headers } = parseHead(head);
+  if (kind === 'listen' || (kind === 'dial' && first[0] === 'tcp'))
+    process.notSimulated('the buffers and keep-alives of TCP for a binary that Troupe 0.7.0 or earlier has built');
   if (kind === 'request') {
     const [method = '', url = '', host = '', port] = first;
     apiClientOf(process).request(id, host, Number(port), { method, url, headers, body: bytes });

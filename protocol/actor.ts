@@ -300,10 +300,7 @@ export type Delay<Memory, Context> = (
   context: Context,
 ) => number;
 
-/**
- * The implementations of a statechart's actions, guards and delays.
- * They are functions, shared by all actors of the kind.
- */
+/** The implementations of a statechart's actions, guards and delays: functions that all actors of the kind share. */
 export interface Implementations<Memory, Context> {
   actions?: Record<string, Action<Memory, Context>>;
   guards?: Record<string, Guard<Memory, Context>>;

@@ -52,7 +52,7 @@ function startSearch(explore = {}, events = ['OK'], receivers = processes) {
 
 test('it begins with the classics, just after a reply', () => {
   const search = startSearch();
-  const drawn = Array.from({ length: 39 }, () => search.next()).filter(({ classic }) => classic !== undefined);
+  const drawn = Array.from({ length: 43 }, () => search.next()).filter(({ classic }) => classic !== undefined);
   expect(drawn).toEqual(search.classics.map(({ candidate }) => candidate));
   const runs = drawn.map(({ schedule }) => describeFaults(schedule, [0, 1, 2].map(historyOf)));
   expect(new Set(runs.map(([first]) => first?.atMs))).toEqual(new Set([9000.001]));

@@ -335,7 +335,8 @@ export function drawNamedFault(
   // The restart that goes with another fault is a part of that.
   const isRestart = (act: DrawnAction, i: number) =>
     name === 'afterRestart' ? i === 0 : (act.crash ?? act.delete) !== undefined;
-  const others = acts?.filter((act, i) => !isRestart(act, i)) ?? [];
+  // So is the pause that fills small buffers.
+  const others = acts?.filter((act, i) => !isRestart(act, i) && !(name === 'smallBuffers' && act.pause)) ?? [];
   return (others.length > 0 ? others : acts)?.every((act) => targets.aim.allows(act)) ? acts : undefined;
 }
 

@@ -3,7 +3,10 @@
  * are kinder. All sizes count the bytes of the program, without the kernel's overhead.
  */
 
-import type { AppContainerState } from '../state.ts';
+/** What a fault allows the buffers of a container. */
+interface BufferLimit {
+  readonly bufferBytesMax?: number | undefined;
+}
 
 /** The options that a program can set, in the units of setsockopt(2). */
 export interface StreamOptions {
@@ -107,16 +110,16 @@ export function isAcknowledged(stream: TcpStream | undefined): stream is TcpStre
   return stream?.peer === 'stream' || stream?.peer === 'socket';
 }
 
-export function sendBufferOf(state: AppContainerState, { options, sendBufferBytes }: TcpStream): number {
+export function sendBufferOf(state: BufferLimit, { options, sendBufferBytes }: TcpStream): number {
   return sizeOf(state, options.sendBuffer, sendBufferBytes);
 }
 
-export function receiveBufferOf(state: AppContainerState, { options, receiveBufferBytes }: TcpStream): number {
+export function receiveBufferOf(state: BufferLimit, { options, receiveBufferBytes }: TcpStream): number {
   return sizeOf(state, options.receiveBuffer, receiveBufferBytes);
 }
 
 /** The kernel doubles the size that a program sets. */
-function sizeOf({ bufferBytesMax }: AppContainerState, option: number | undefined, tunedBytes: number): number {
+function sizeOf({ bufferBytesMax }: BufferLimit, option: number | undefined, tunedBytes: number): number {
   const bytes = option === undefined ? tunedBytes : Math.max(optionBytesMin, 2 * Math.min(option, optionBytesMax));
   return Math.min(bytes, bufferBytesMax ?? bytes);
 }

@@ -68,6 +68,8 @@ test('it begins with the classics, just after a reply', () => {
       "pause db-1; pause db-0; pause db-2",
       "kill db-1; kill db-0; kill db-2",
       "cut the power of n1 (db-1); cut the power of n0 (db-0); cut the power of n2 (db-2)",
+      "split the reads of db-1, db-0, db-2",
+      "shrink the socket buffers of db-1, db-0, db-2; pause db-1; shrink the socket buffers of db-0, db-1, db-2; pause db-0; shrink the socket buffers of db-2, db-0, db-1; pause db-2",
       "cut the network of db-1, of db-0",
       "pause db-1, db-0",
       "kill db-1, db-0",

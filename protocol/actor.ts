@@ -300,10 +300,7 @@ export type Delay<Memory, Context> = (
   context: Context,
 ) => number;
 
-/**
- * The implementations of a statechart's actions, guards and delays.
- * They are functions, shared by all actors of the kind.
- */
+/** The implementations of a statechart's actions, guards and delays: functions that all actors of the kind share. */
 export interface Implementations<Memory, Context> {
   actions?: Record<string, Action<Memory, Context>>;
   guards?: Record<string, Guard<Memory, Context>>;
@@ -353,6 +350,8 @@ export interface ActorDefinition<Memory = any, Input = any, Context = any> {
    * unchanged and without another effect. The message then skips the actor. It must not change anything.
    */
   readonly nextHop?: (state: Memory, message: AnyEvent) => string | undefined;
+  /** Returns whether a message is handled even while the process is paused, as its kernel would. It must not change anything. */
+  readonly isForKernel?: (state: Memory, message: Message) => boolean;
   /** How diagrams tell the messages, waits and states of an add-on. Those of built-in actors are in `protocol/words/`. */
   readonly words?: ActorWords;
   /** What a run with `fastForward` may leave out. */

@@ -43,6 +43,8 @@ export const faultVariants: Readonly<Record<FaultKind, readonly unknown[]>> = {
   renew: [node],
   hang: [pod],
   interleave: [{ ...pod, by: '100ms' }],
+  splitReads: [pod],
+  shrinkBuffers: [pod],
   leak: [{ ...pod, rate: '100Mi/s' }],
   failProbes: [{ ...pod, match: '/' }],
   freeze: [{ ...pod, resource: 'configmaps', skip: true }],

@@ -52,7 +52,7 @@ function startSearch(explore = {}, events = ['OK'], receivers = processes) {
 
 test('it begins with the classics, just after a reply', () => {
   const search = startSearch();
-  const drawn = Array.from({ length: 39 }, () => search.next()).filter(({ classic }) => classic !== undefined);
+  const drawn = Array.from({ length: 43 }, () => search.next()).filter(({ classic }) => classic !== undefined);
   expect(drawn).toEqual(search.classics.map(({ candidate }) => candidate));
   const runs = drawn.map(({ schedule }) => describeFaults(schedule, [0, 1, 2].map(historyOf)));
   expect(new Set(runs.map(([first]) => first?.atMs))).toEqual(new Set([9000.001]));
@@ -68,6 +68,8 @@ test('it begins with the classics, just after a reply', () => {
       "pause db-1; pause db-0; pause db-2",
       "kill db-1; kill db-0; kill db-2",
       "cut the power of n1 (db-1); cut the power of n0 (db-0); cut the power of n2 (db-2)",
+      "split the reads of db-1, db-0, db-2",
+      "shrink the socket buffers of db-1, db-0, db-2; pause db-1; shrink the socket buffers of db-0, db-1, db-2; pause db-0; shrink the socket buffers of db-2, db-0, db-1; pause db-2",
       "cut the network of db-1, of db-0",
       "pause db-1, db-0",
       "kill db-1, db-0",

@@ -201,7 +201,7 @@ test('why proves the cause of a stuck object on several hosts by a reconstructio
   recordHosts(path, '{ at: 12s, patch: { service/web: { spec: { selector: { app: other } } } } }');
   const { out, err } = await troupe('trace', 'why', path, 'service/web', '--prove');
   expect(err).toContain('The answers are about the reconstruction.');
-  expect(out).toMatch(/Proven: without "\w+ services\/web"/);
+  expect(out).toMatch(/because service\/web was changed at (\S+) .*Proven: without the change at \1/s);
 });
 
 /** Times count from the beginning of the trace. */

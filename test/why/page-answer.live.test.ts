@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sentencesOf } from '../../protocol/reasons/answer-lines.ts';
+import { shortAnswerOf } from '../../protocol/reasons/short-answer.ts';
 import { Browser, hasChromium } from '../../replay/export/testing/browser.ts';
 import { images, workload } from '../../story/testing/small-stories.ts';
 import { builtProgram } from '../built.ts';
@@ -39,7 +40,7 @@ describe.skipIf(!hasChromium)('when CoreDNS has lost its rights', () => {
   beforeAll(async () => {
     writeFileSync(join(cwd, 'dns.yaml'), JSON.stringify(story));
     troupe('run dns.yaml --quiet --record run.troupe');
-    sentences = sentencesOf(JSON.parse(troupe('trace why run.troupe --json')).incidents[0]);
+    sentences = sentencesOf(shortAnswerOf(JSON.parse(troupe('trace why run.troupe --json')).incidents[0]));
     browser = await Browser.open();
   });
   afterAll(async () => {
@@ -74,7 +75,7 @@ describe.skipIf(!hasChromium)('when CoreDNS has lost its rights', () => {
     await browser.clickOn('document.querySelector(".verdict-button")');
     await browser.waitFor('document.querySelector(".story-outcome:not(:has(.waiting))") !== null');
     const shown = await browser.evaluate<string[]>(
-      `[...document.querySelectorAll('header + .why-answer[open] :is(summary, dd)')].map((one) => one.textContent)`,
+      `[...document.querySelectorAll('header + .why-answer :is(summary, dd)')].map((one) => one.textContent)`,
     );
     expect(shown).toEqual(sentences);
     expect(shown.join()).toContain('system:coredns');

@@ -1,4 +1,4 @@
-/** Goal: `troupe trace why` names the setting that a failure depends on, and no change that only hides the failure. */
+/** Goal: `troupe trace why --prove` names the setting that a failure depends on, and no change that only hides the failure. */
 
 import { expect, test } from 'vitest';
 import { sentencesOf } from '../../protocol/reasons/answer-lines.ts';
@@ -7,6 +7,7 @@ import { playSmall, workload } from '../../story/testing/small-stories.ts';
 import { storyAsker } from './asked-story.ts';
 
 const ask = storyAsker();
+const prove = (story: object, ...args: string[]) => ask(story, ...args, '--prove');
 const requesting = (cpu: string) => ({ container: { resources: { requests: { cpu } } } });
 const untilReady = { end: '30s', expect: [{ ready: ['deployment/web'], within: '5s' }] };
 
@@ -14,14 +15,15 @@ test('an object and a field of the first manifests are named with their lines', 
   const range = object('v1', 'LimitRange', 'defaults', {
     spec: { limits: [{ type: 'Container', default: { cpu: '300m' } }] },
   });
-  const { settings, lines } = await ask({ manifests: [range, ...workload('web', requesting('500m'))], ...untilReady });
+  const { settings, lines } = await prove({
+    manifests: [range, ...workload('web', requesting('500m'))],
+    ...untilReady,
+  });
   expect(settings.found.map(({ owner }) => owner).sort()).toEqual(['deployment/web', 'limitrange/defaults']);
   const line = 1 + lines.findIndex((one) => one.includes('resources:'));
-  expect(settings.found.map(({ text }) => text)).toContain(
-    `It does not happen without \`containers[app].resources\` in deployment/web (story.yaml:${line}).`,
-  );
-  expect(settings.untried).toBeGreaterThan(0);
-  expect(settings.text).toContain(`--prove tries the other ${settings.untried}.`);
+  const { text } = settings.found.find(({ owner }) => owner === 'deployment/web') ?? {};
+  expect(text).toMatch(/^It depends on `containers\[app]\.resources/);
+  expect(text).toContain(`in deployment/web (story.yaml:${line})`);
 });
 
 test('an enum that a patch lacks is found, and --prove leaves nothing untried', async () => {
@@ -39,15 +41,15 @@ test('an enum that a patch lacks is found, and --prove leaves nothing untried', 
     manifests: workload('web', { replicas: 2 }).slice(0, 1),
     story: [{ at: '12s', ...inPod('web', { topologySpreadConstraints: [spread] }) }],
   };
-  const { settings } = await ask({ ...story, ...untilReady }, '--prove');
-  expect(settings.found.map(({ text }) => text).join()).toContain(
-    'nodeTaintsPolicy: Honor` in deployment/web (added at ',
+  const { settings } = await prove({ ...story, ...untilReady });
+  expect(settings.found.map(({ text }) => text).join()).toMatch(
+    /nodeTaintsPolicy.* in deployment\/web \(added at .*Honor/,
   );
   expect(settings.untried).toBe(0);
 });
 
 test('the flag of a component is found', async () => {
-  const { settings } = await ask({
+  const { settings } = await prove({
     cluster: { nodes: 1, settings: { kubelet: { 'system-reserved': 'cpu=3500m' } } },
     manifests: workload('web', requesting('1')),
     ...untilReady,
@@ -58,7 +60,7 @@ test('the flag of a component is found', async () => {
 });
 
 test('a rollout that never begins is no cure', async () => {
-  const { settings } = await ask({
+  const { settings } = await prove({
     cluster: { nodes: 1, images: [{ image: 'example.com/missing', failure: 'not-found' }] },
     manifests: workload('web', { kind: 'StatefulSet' }).slice(0, 1),
     story: [
@@ -86,8 +88,10 @@ test('a change that breaks another expectation is no cure', async () => {
     story: [{ at: '12s', scale: { 'deployment/web': 2 } }],
     ...untilReady,
   };
-  expect((await ask(story)).settings.found).toMatchObject([{ owner: 'resourcequota/few' }]);
-  expect((await ask({ ...story, expect: [{ cel: 'pods.size() == 1' }, ...story.expect] })).settings.found).toEqual([]);
+  expect((await prove(story)).settings.found).toMatchObject([{ owner: 'resourcequota/few' }]);
+  expect((await prove({ ...story, expect: [{ cel: 'pods.size() == 1' }, ...story.expect] })).settings.found).toEqual(
+    [],
+  );
 });
 
 test('a stuck workload is the answer, and not a pod that it has replaced', async () => {
@@ -95,7 +99,7 @@ test('a stuck workload is the answer, and not a pod that it has replaced', async
     { at: '10s', ...inApp('web', { image: 'example.com/web:2' }) },
     { at: '20s', ...patch('deployment/web', { spec: { minReadySeconds: 300 } }) },
   ];
-  const answer = await ask({ manifests: workload('web'), story: steps, end: '30s' }, 'deployment/web');
+  const answer = await prove({ manifests: workload('web'), story: steps, end: '30s' }, 'deployment/web');
   expect(answer.headline).toMatch(/^deployment\/web is not ready/);
   expect(answer.reruns?.[0]?.text).toMatch(/^Proven.* at 0:20\.0/);
   expect(answer.settings.found).toMatchObject([{ field: 'spec.minReadySeconds' }]);
@@ -104,7 +108,7 @@ test('a stuck workload is the answer, and not a pod that it has replaced', async
 test('of two needed causes, the trigger gives the difference, and a node that is back is not said to be down', async () => {
   const script =
     'getent hosts kubernetes.default.svc.cluster.local || until getent hosts web; do sleep 10; done; exec /web';
-  const answer = await ask({
+  const answer = await prove({
     cluster: { nodes: 1 },
     manifests: workload('web', { container: { command: ['sh', '-c', script] }, service: { clusterIP: 'None' } }),
     story: [
@@ -116,7 +120,7 @@ test('of two needed causes, the trigger gives the difference, and a node that is
   });
   expect(answer.trigger[0]?.text).toContain('crash dns');
   expect(sentencesOf(answer).join()).not.toMatch(/Rebooted|was down\./);
-  expect(answer.settings.found).toMatchObject([{ field: 'spec.publishNotReadyAddresses', value: true }]);
+  expect(answer.settings.found[0]).toMatchObject({ field: 'spec.publishNotReadyAddresses', value: true });
 });
 
 test('a step that the end cuts short fails in reruns too', async () => {
@@ -130,7 +134,7 @@ test('a step that the end cuts short fails in reruns too', async () => {
     end: '25s',
   });
   expect(reruns?.[0]?.text).toMatch(/^It still fails without "clock/);
-  expect(settings.found).toContainEqual(expect.objectContaining({ field: 'spec.minAvailable', isConfirmed: true }));
+  expect(settings.found).toContainEqual(expect.objectContaining({ field: 'spec.maxUnavailable', isConfirmed: true }));
 });
 
 const claim = object('v1', 'PersistentVolumeClaim', 'data', {

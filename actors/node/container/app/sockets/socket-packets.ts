@@ -199,11 +199,10 @@ export function releaseSocket(self: AppContainerSelf, flow: string): void {
   if (socket !== undefined) endPeer(self, socket);
 }
 
-/** Handles a peer that is gone. Data that it has not taken would meet a reset. Between streams, so does the next write. */
+/** Handles a peer that is gone. Data that it has not taken would meet a reset. */
 function endPeer(self: AppContainerSelf, socket: OpenSocket): void {
   const { stream } = socket;
   if (isAcknowledged(stream) && stream.ackedBytes < stream.writtenBytes) failSocket(self, socket, 'reset');
-  else if (stream?.peer === 'stream') notifyEnd(self, socket);
   else losePeer(self, socket);
 }
 

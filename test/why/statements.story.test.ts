@@ -67,9 +67,12 @@ test.each([0, 1, 2, 3, 4, 5])('drawn story %i', async (number) => {
       expect(passes(edited), text).toBe(text.includes('the expectation holds'));
     }
   expect(reruns[0]?.text).toMatch(hasOneCause ? /^Proven/ : /without/);
-  for (const { owner, field, value, text } of settings.found) {
-    const step = story.story.findIndex((one) => valueAt(one, `patch[${owner}].${field}`) !== undefined);
-    const place = step < 0 ? owner : `story[${step}].patch[${owner}]`;
-    expect(passes(story, [`${place}.${field}=${JSON.stringify(value)}`]), text).toBe(true);
+  for (const setting of settings.found) {
+    const set = [setting, ...(setting.with ?? [])].map(({ owner, field, value }) => {
+      const step = story.story.findIndex((one) => valueAt(one, `patch[${owner}].${field}`) !== undefined);
+      const place = step < 0 ? owner : `story[${step}].patch[${owner}]`;
+      return `${place}.${field}=${JSON.stringify(value)}`;
+    });
+    expect(passes(story, set), setting.text).toBe(true);
   }
 });

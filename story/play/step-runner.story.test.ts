@@ -164,10 +164,10 @@ test('a mistake within a group is reported with its position', () => {
       "story[0].steps[0].cutt: there is no such field; did you mean "cut"?",
       "story[0].steps: is empty; write steps that run one after the other while the story continues. Their times count from the start of the group",
       "story[0].steps[1].at: comes after a step at 60s; put the steps in chronological order",
-      "story[0].for: "for" only applies to a lasting fault; the lasting faults are crash, shutdown, cut, forget, slow, hold, lose, corrupt, duplicate, reorder, throttle, refuse, flushRoutes, lag, skew, disk, fill, pause, breakGpu, hang, leak, failProbes, interleave, registry, soldOut, failCloud, slowCloud, outage, freeze, withhold, failWrite, inject, failPod",
+      "story[0].for: "for" only applies to a lasting fault; the lasting faults are crash, shutdown, cut, forget, slow, hold, lose, corrupt, duplicate, reorder, throttle, refuse, flushRoutes, lag, skew, disk, fill, pause, breakGpu, hang, leak, failProbes, interleave, splitReads, shrinkBuffers, registry, soldOut, failCloud, slowCloud, outage, freeze, withhold, failWrite, inject, failPod",
       "story[0].swizzle: the first target would be healed before the last is affected; add "for", at least 10s",
       "story[0].swizzle: there are no targets to affect one by one; choose targets of a lasting fault: { node: { pick: 50% } }",
-      "story[0].for: "for" only applies to a lasting fault; the lasting faults are crash, shutdown, cut, forget, slow, hold, lose, corrupt, duplicate, reorder, throttle, refuse, flushRoutes, lag, skew, disk, fill, pause, breakGpu, hang, leak, failProbes, interleave, registry, soldOut, failCloud, slowCloud, outage, freeze, withhold, failWrite, inject, failPod",
+      "story[0].for: "for" only applies to a lasting fault; the lasting faults are crash, shutdown, cut, forget, slow, hold, lose, corrupt, duplicate, reorder, throttle, refuse, flushRoutes, lag, skew, disk, fill, pause, breakGpu, hang, leak, failProbes, interleave, splitReads, shrinkBuffers, registry, soldOut, failCloud, slowCloud, outage, freeze, withhold, failWrite, inject, failPod",
       "story[0].every: "abuot 1m" is not a duration such as 1m, or "about 1m"; expected: repeats the action at this interval while the story continues; with \`about\`, at random intervals with this mean",
     ]
   `);

@@ -80,7 +80,7 @@ function natsServer(
   onEnd: (program: Program, how: string) => void,
 ): Program {
   const { path, syncsWrites } = findServerProgram();
-  // Nobody rebuilds the store of one's own NATS, so one that cannot sync must not lose it.
+  // Troupe does not rebuild the store of an external NATS server. If that cannot sync, its store escapes the power cuts.
   const store = join(syncsWrites ? machine.disk.path : machine.folder, 'jetstream');
   const config = join(machine.folder, 'nats.conf');
   writeFileSync(config, syncsWrites ? 'jetstream: { sync_interval: always }' : 'jetstream: {}');

@@ -120,7 +120,10 @@ test('of two needed causes, the trigger gives the difference, and a node that is
   });
   expect(answer.trigger[0]?.text).toContain('crash dns');
   expect(sentencesOf(answer).join()).not.toMatch(/Rebooted|was down\./);
-  expect(answer.settings.found[0]).toMatchObject({ field: 'spec.publishNotReadyAddresses', value: true });
+  expect(answer.settings.found).toMatchObject([
+    { field: 'spec.publishNotReadyAddresses', value: true },
+    { field: 'spec.clusterIP', value: null },
+  ]);
 });
 
 test('a step that the end cuts short fails in reruns too', async () => {

@@ -2,6 +2,7 @@
 
 import type { ImpactUnit } from '../faults/impact-counter.ts';
 import type { FailureKind } from '../protocol/messages/traffic.ts';
+import type { ProgramAssertion } from '../protocol/program-assertions.ts';
 import type { CauseChain } from '../protocol/reasons/cause.ts';
 import type { Assumption } from './assumptions/assumption.ts';
 import type { Violation } from './invariants/cluster/violation.ts';
@@ -266,6 +267,8 @@ export interface RunOutcome {
   };
   /** Only for a story with the clients of an adapter, where the invariants were checked. */
   readonly clients?: ClientEvidence;
+  /** Only where a Go program has assertions of the Antithesis SDK. */
+  readonly assertions?: readonly ProgramAssertion[];
   /** What the outage has cost; only for a story about one, and in a drill. */
   readonly impact?: OutageImpact;
   /** The same with the variant `fixed`, where that was played too. */

@@ -14,6 +14,7 @@ import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { ProgramPanic } from '../../protocol/container-program.ts';
 import { describeLoss } from '../../protocol/files/power-cut.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
+import { mergeAssertions, type ProgramAssertion } from '../../protocol/program-assertions.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
@@ -23,6 +24,7 @@ import { type AssumptionSummary, commonAssumptions, linesOf } from '../../story/
 import { clientsServed } from '../../story/invariants/cluster/clients.ts';
 import type { RunWarning } from '../../story/outcome.ts';
 import { describePanic } from '../../story/play/warnings/panics.ts';
+import { printAssertions } from '../../story/report/assertion-lines.ts';
 import { printAssumptions } from '../../story/report/assumption-lines.ts';
 import {
   printCallCounts,
@@ -50,6 +52,8 @@ export class ExplorationProgress {
   warnings: readonly RunWarning[] | undefined;
   /** The evidence of the clients in each run. */
   readonly evidence: Pick<Trial, 'clients'>[] = [];
+  /** The programs' own assertions, and whether any run has reached them. */
+  assertions: readonly ProgramAssertion[] = [];
   /** The first run that has passed with fewer servers at its end than the run without faults, in words. */
   lostServers: string | undefined;
   readonly #line: StatusLine;
@@ -79,6 +83,7 @@ export class ExplorationProgress {
     if (trial.passed) this.warnings = (this.warnings ?? warnings).filter(isRepeated);
     this.runs += 1;
     if (trial.clients !== undefined) this.evidence.push({ clients: trial.clients });
+    this.assertions = mergeAssertions([...this.assertions, ...(trial.assertions ?? [])]);
     this.lostServers ??= describeLostServers(trial, this.evidence[0]?.clients);
     this.messages += messages;
     this.virtualMs += virtualMs;
@@ -206,7 +211,7 @@ function printHistory(output: TextOutput, history: ProgramHistory, faultMs: numb
 /** Prints what the runs have assumed, and how many runs, messages and transitions there were. */
 export function printEffort(
   output: TextOutput,
-  { runs, messages, virtualMs, assumptions, warnings, evidence, lostServers }: ExplorationProgress,
+  { runs, messages, virtualMs, assumptions, warnings, evidence, assertions, lostServers }: ExplorationProgress,
   explorer: Explorer,
 ): void {
   const { print, colours } = output;
@@ -216,6 +221,7 @@ export function printEffort(
   printWarnings(output, warnings);
   if (lostServers !== undefined) printWarnings(output, [{ text: lostServers }]);
   printCallCounts(output, evidence);
+  printAssertions(output, [{ assertions }]);
   if (explorer.unrepeated > 0) {
     const what = `${counted(explorer.unrepeated)} runs failed from a snapshot, but not from the start, and do not count`;
     print(colours.yellow(`${what}: a program may keep data outside of its state`));

@@ -23,6 +23,7 @@ import { linesOf } from '../../story/assumptions/assumption.ts';
 import { verdictSuffix } from '../../story/assumptions/wording.ts';
 import { loadStory } from '../../story/load-story.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
+import { printAssertions } from '../../story/report/assertion-lines.ts';
 import { printAssumptions } from '../../story/report/assumption-lines.ts';
 import { printCallCounts, printWarnings } from '../../story/report/warning-lines.ts';
 import { untilSignal } from '../live/until-signal.ts';
@@ -201,6 +202,7 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   printAssumptions(output, linesOf(assumptions));
   printWarnings(output, summary.warnings);
   printCallCounts(output, trials);
+  printAssertions(output, trials);
   const result = { failed, played: trials.length, missing, unseen, suffix };
   print(describeResult(colours, result));
   return exitCodeOfLab(result);

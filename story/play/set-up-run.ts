@@ -132,6 +132,7 @@ export function setUpRun(
       if (isRequestNote(message)) return;
       warnings.crashLogs.handleLog(address, message);
       warnings.panics.handleLog(address, message, fields, atMs - startMs);
+      warnings.handleAssertions(message, fields);
       warnings.clients.handleLog(address, level, message, fields, atMs);
       // A single member of etcd always leads.
       const election =

@@ -12,6 +12,7 @@ import type { PreparedStory } from '../prepared-story.ts';
 import { formatTable, type Rows } from '../tables/table.ts';
 import { formatLine } from '../timeline/print.ts';
 import { optionOf } from '../variant-choice.ts';
+import { printAssertions } from './assertion-lines.ts';
 import { printAssumptions } from './assumption-lines.ts';
 import { isIncomplete, printChanges, printLosses } from './drill-lines.ts';
 import { describeImpact } from './impact-sentence.ts';
@@ -135,6 +136,7 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   printWarnings(paper, outcome.warnings);
   for (const { text } of live?.caveats ?? []) for (const line of wrap(`! ${text}`, width)) print(colours.yellow(line));
   printCallCounts(paper, [outcome]);
+  printAssertions(paper, [outcome]);
   const run = live ? `live at speed ${live.speed}` : `fingerprint ${fingerprint}`;
   print(colours.dim(`seed ${seed}   ${run}   ${counts}${held}`));
   const failure = isIncomplete(outcome) ? colours.yellow('INCOMPLETE') : colours.red('FAILED');

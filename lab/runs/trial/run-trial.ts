@@ -68,6 +68,8 @@ export interface Trial {
   readonly warnings?: readonly RunWarning[];
   /** As in `RunOutcome`. */
   readonly clients?: RunOutcome['clients'];
+  /** As in `RunOutcome`. */
+  readonly assertions?: RunOutcome['assertions'];
 }
 
 /** The result of one claim. */
@@ -172,6 +174,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     ...(assumptions.length > 0 && { assumptions }),
     ...(outcome?.warnings !== undefined && { warnings: outcome.warnings }),
     ...(outcome?.clients !== undefined && { clients: outcome.clients }),
+    ...(outcome?.assertions !== undefined && { assertions: outcome.assertions }),
     ...(outcome?.history !== undefined && { history: outcome.history }),
     ...(outcome?.pods !== undefined && { pods: outcome.pods }),
   };

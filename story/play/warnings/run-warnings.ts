@@ -2,6 +2,7 @@
 
 import type { AddonModule } from '../../../cluster/extensions/typescript/addon-module.ts';
 import type { Pod } from '../../../protocol/objects.ts';
+import { mergeAssertions, type ProgramAssertion, programAsserted } from '../../../protocol/program-assertions.ts';
 import type { RunOutcome, RunWarning } from '../../outcome.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { FaultInjection } from '../fault-record.ts';
@@ -23,6 +24,7 @@ export class RunWarnings {
   readonly panics = new Panics();
   readonly clients: StuckClients;
   private readonly ofSteps: RunWarning[] = [];
+  private assertions: readonly ProgramAssertion[] = [];
 
   constructor(modules: readonly AddonModule[] = []) {
     this.clients = new StuckClients(modules);
@@ -36,6 +38,11 @@ export class RunWarnings {
   /** Adds a warning about a claim or an expectation that has held, if there is a reason why that proves nothing. */
   addUnchecked(claim: string, why: string | undefined): void {
     if (why !== undefined) this.add({ name: 'unchecked', text: describeUnchecked(claim, why) });
+  }
+
+  handleAssertions(message: string, fields: Readonly<Record<string, unknown>> = {}): void {
+    if (message !== programAsserted) return;
+    this.assertions = mergeAssertions([...this.assertions, ...(fields.assertions as ProgramAssertion[])]);
   }
 
   handlePod(view: ClusterView, now: Pod | undefined, before: Pod | undefined): void {
@@ -53,7 +60,7 @@ export class RunWarnings {
   find(
     context: EndOfRun & { faults: readonly FaultInjection[] },
     hasPassed: boolean,
-  ): Pick<RunOutcome, 'warnings' | 'crashLogs'> {
+  ): Pick<RunOutcome, 'warnings' | 'crashLogs' | 'assertions'> {
     const warnings = [
       ...this.ofSteps,
       ...(hasPassed ? findUnserved(context, this.workloads) : []),
@@ -61,7 +68,12 @@ export class RunWarnings {
       ...(hasPassed ? this.#findPanic(context.faults) : []),
     ];
     const crashLogs = hasPassed ? [] : this.crashLogs.latest;
-    return { ...(warnings.length > 0 && { warnings }), ...(crashLogs.length > 0 && { crashLogs }) };
+    const { assertions } = this;
+    return {
+      ...(warnings.length > 0 && { warnings }),
+      ...(crashLogs.length > 0 && { crashLogs }),
+      ...(assertions.length > 0 && { assertions }),
+    };
   }
 
   /** An exception in TypeScript is among the assumptions already. */

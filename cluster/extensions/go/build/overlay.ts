@@ -6,6 +6,7 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { isInside } from '../../../files/repository-disk.ts';
 import { adapterMainOf, mainFolderOf } from './adapter-main.ts';
+import { assertionListOf } from './assertions.ts';
 import { libraryEdits, librarySwaps, type SourceEdit } from './library-edits.ts';
 import { type ModuleEdit, moduleEdits } from './module-edits.ts';
 import { filesOf, type GoModule, type GoPackage } from './packages.ts';
@@ -14,6 +15,8 @@ import { BuildFailure, runGo, type Toolchain } from './toolchain.ts';
 const ownFolder = join(import.meta.dirname, '..', 'overlay');
 const modulesFolder = join(ownFolder, 'modules');
 const addedFile = 'zzz_troupe.go';
+/** It sorts before all others, so that the run has the list even if an `init` of package main fails. */
+const assertionsFile = '000_troupe.go';
 /** The last file of package main, so that its `init` runs after all others. */
 const lastFile = 'package main\n\nimport zzz "troupe"\n\nfunc init() { zzz.Initialized() }\n';
 
@@ -44,6 +47,8 @@ export function writeOverlay(go: Toolchain, packages: readonly GoPackage[], scra
   const mainFolder = join(go.folder, mainFolderOf(last));
   overlay.write(join(mainFolder, addedFile), lastFile);
   if (last.Name !== 'main') overlay.write(join(mainFolder, 'main.go'), adapterMainOf(last));
+  const assertions = assertionListOf(packages);
+  if (assertions !== undefined) overlay.write(join(mainFolder, assertionsFile), assertions);
 
   const { GOWORK, GOMOD, GOMODCACHE } = go.settings;
   const [verb, list] = GOWORK === '' || GOWORK === 'off' ? ['mod', GOMOD] : ['work', GOWORK];

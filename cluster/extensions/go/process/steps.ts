@@ -5,6 +5,7 @@ import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { resultOf } from '../kernel/call-errors.ts';
 import type { Image, ProgramEnd } from '../wasm/instance.ts';
 import { type InstancePool, ProcessMemory } from '../wasm/process-memory.ts';
+import { reportAssertions } from './assertions.ts';
 import { endProcess, printOutput } from './endings.ts';
 import type { Frame } from './frames.ts';
 import { carryOut } from './network.ts';
@@ -85,6 +86,7 @@ export class GoSteps {
 
   #finish(process: GoProcess, effects: Effects, ending?: ProgramEnd): void {
     for (const what of effects.omissions) process.notSimulated(what);
+    if (effects.assertions.length > 0) reportAssertions(process, effects.assertions);
     // What a program that never blocks has sent would only be a part of what a real one sends.
     if (ending === undefined || ending.is === 'exit') for (const frame of effects.frames) carryOut(process, frame);
     if (ending === undefined) printOutput(process, effects.output);

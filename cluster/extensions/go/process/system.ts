@@ -7,6 +7,7 @@ import { StepKernel } from '../kernel/step-kernel.ts';
 import { callWasi } from '../kernel/wasi-calls.ts';
 import { Exit, type GoInstance, type StepCalls, type System } from '../wasm/instance.ts';
 import type { StackTop } from '../wasm/runaway.ts';
+import type { AssertionReport } from './assertions.ts';
 import { encodeFrame, type Frame, kindOf, writeWord } from './frames.ts';
 import type { GoProcess } from './state.ts';
 
@@ -39,12 +40,13 @@ export interface Effects {
   readonly output: { readonly stream: 'stdout' | 'stderr'; text: string }[];
   readonly frames: Frame[];
   readonly omissions: Set<string>;
+  readonly assertions: AssertionReport[];
 }
 
 type Call = (...args: readonly (number | bigint)[]) => number | bigint | undefined;
 
 export class GoSystem implements System {
-  readonly effects: Effects = { output: [], frames: [], omissions: new Set() };
+  readonly effects: Effects = { output: [], frames: [], omissions: new Set(), assertions: [] };
   readonly kernel: StepKernel;
   readonly heapBytesMax: number;
   readonly #calls: ProcessCalls;
@@ -220,6 +222,9 @@ class ProcessCalls {
   omit(at: number, size: number) {
     const { omissions } = this.#effects;
     if (omissions.size < 100) omissions.add(this.memory.toString('utf8', at, at + size));
+  }
+  assertions(at: number, size: number) {
+    this.#effects.assertions.push(...JSON.parse(this.memory.toString('utf8', at, at + size)));
   }
   stack(at: number, size: number) {
     const { stack } = this.#input;

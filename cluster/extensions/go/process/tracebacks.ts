@@ -44,8 +44,13 @@ export function findPanic(output: string, hasEnded: boolean): Pick<ProgramPanic,
   const frames = programFrames(all.slice(all.findLastIndex(({ name }) => name === 'panic') + 1));
   return {
     text: fatal >= 0 ? line : `panic in an HTTP handler: ${line.split(': ').slice(2).join(': ')}`,
-    stack: frames.map(({ name, place }) => `${name.split('/').at(-1)} (${place.split('/').at(-1)})`),
+    stack: describeFrames(frames),
   };
+}
+
+/** Returns frames in their short form: `main.start (main.go:48)`. */
+export function describeFrames(frames: readonly StackFrame[]): string[] {
+  return frames.map(({ name, place }) => `${name.split('/').at(-1)} (${place.split('/').at(-1)})`);
 }
 
 /** Reports the panic in the output of a step, if it has one. */

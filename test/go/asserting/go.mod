@@ -1,0 +1,5 @@
+module example.com/asserting
+
+go 1.26
+
+require github.com/antithesishq/antithesis-sdk-go v0.9.0

@@ -34,8 +34,9 @@ export interface AdapterCall {
   /** The number of the client. Each has a connection of its own. */
   readonly client: number;
   readonly server: string;
-  /** Only a register has keys. */
+  /** Only a register has keys. For `watch` it is the name of the watch, which calls with the same name continue. */
   readonly key: string;
+  /** For `watch`, the revision from which on it asks for events. */
   readonly value: string;
   /** What `compareAndSwap` expects. */
   readonly old: string;
@@ -93,10 +94,22 @@ export interface CallInvocation extends HistoryEvent {
   /** As in the adapter. */
   readonly name: string;
   readonly key: string;
-  /** Only of a write. No two writes have the same. */
+  /** Only of a write or a delete. No two writes have the same. */
   readonly value?: number;
   /** The value that a compare-and-swap replaces. An earlier read has returned it. */
   readonly old?: number;
+  /** Only of a watch: the revision from which on it asks for events. */
+  readonly revision?: number;
+  /** Set for a watch that only looks at old events, and need not catch up. */
+  readonly isReplay?: boolean;
+}
+
+/** A change of a register, as a watch has delivered it. */
+export interface WatchEvent {
+  readonly revision: number;
+  readonly key: string;
+  /** 0 for a delete. */
+  readonly value: number;
 }
 
 /** The result of a call. It is empty for a write that was acknowledged, and for maintenance that has succeeded. */
@@ -106,7 +119,11 @@ export interface CallOutcome {
   readonly isRefused?: boolean;
   /** The values that a read has returned. A register or a queue returns at most one. */
   readonly seen?: readonly number[];
-  /** The start and the length of a text that a read has returned, and that is not that of any value. */
+  /** What a watch has delivered, in that order. */
+  readonly events?: readonly WatchEvent[];
+  /** The oldest revision that the server still has, if it has refused a watch because of compaction. */
+  readonly oldest?: number;
+  /** The start and the length of a text that a read or a watch has returned, and that is not that of any value. */
   readonly foreign?: { readonly start: string; readonly length: number };
 }
 

@@ -219,6 +219,8 @@ export interface ClientEvidence {
   /** How many servers the clients call, and how many of those have answered the final reads. */
   readonly servers: number;
   readonly finalServers: number;
+  /** How many events watches have delivered; only if the adapter has those. They are not among the calls. */
+  readonly events?: number;
 }
 
 /** The last lines that a container printed before it crashed. */

@@ -26,6 +26,8 @@ spec:
             - --data-dir=/data/etcd
             - --listen-client-urls=http://0.0.0.0:2379
             - --advertise-client-urls=http://etcd-0.etcd:2379
+            # With so little data, a compaction would otherwise be a single step.
+            - --experimental-compaction-batch-limit=1
           env: [{ name: ETCD_UNSUPPORTED_ARCH, value: wasm }]
           readinessProbe: { httpGet: { path: /health, port: 2379 }, periodSeconds: 2 }
           volumeMounts: [{ name: data, mountPath: /data }]

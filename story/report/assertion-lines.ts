@@ -20,7 +20,10 @@ export function printAssertions(
     return some.length === 0 ? [] : `${some.filter(({ isReached }) => isReached).length} of ${some.length} ${kind}`;
   });
   print(`Assertions reached: ${counts.join(', ')}`);
-  for (const { kind, message, place, isReached } of all)
-    if (!isReached && wantedKinds.includes(kind))
-      print(`  not reached: ${kind}${message && ` ${JSON.stringify(message)}`} (${place.split('/').at(-1)})`);
+  for (const { kind, message, place, isReached } of all) {
+    const name = `${kind}${message && ` ${JSON.stringify(message)}`} (${place.split('/').at(-1)})`;
+    if (!isReached && wantedKinds.includes(kind)) print(`  not reached: ${name}`);
+    // It is no finding of its own if a disk error explains it, or if its run had failed before.
+    else if (isReached && kind === 'Unreachable') print(`  reached: ${name}`);
+  }
 }

@@ -60,10 +60,11 @@ export function printCallCounts(
 ): void {
   const all = runs.flatMap(({ clients }) => clients ?? []);
   if (all.length === 0) return;
-  const { succeeded, failed, unknown, excused, servers, finalServers } = sumEvidence(all);
+  const { succeeded, failed, unknown, excused, servers, finalServers, events } = sumEvidence(all);
   const count = (calls: number) => calls.toLocaleString('en-US');
   const title = all.length > 1 ? `Calls in ${count(all.length)} runs` : 'Calls';
   const calls = `${count(succeeded)} succeeded, ${count(failed)} failed, ${count(unknown)} unknown`;
   const reads = all.length === 1 && servers > 1 ? `; final reads at ${finalServers} of ${servers} servers` : '';
-  print(`${title}: ${calls}; ${plural(excused, 'item', 'items')} excused${reads}`);
+  const watched = events === undefined ? '' : `; ${count(events)} events watched`;
+  print(`${title}: ${calls}; ${plural(excused, 'item', 'items')} excused${watched}${reads}`);
 }

@@ -74,6 +74,18 @@ test('the clients work on several hosts', () => {
   expect(play('no-sync').invariants?.violations).toMatchObject([{ calls: expect.any(Array) }]);
 });
 
+test('a watch resumes after a kill, and one that has lost its log is found, also on several hosts', () => {
+  const watchedStory = (mistake: string) =>
+    loadStory([writeStoreStory(folder, mistake, kill, 'adapter', 'watched-store.ts')]);
+  const { reasons, clients } = runTrial(watchedStory('none'));
+  expect(reasons).toEqual([]);
+  expect(clients?.events).toBeGreaterThan(100);
+  const story = watchedStory('forgets-log');
+  const skipped = [{ what: 'a watch has skipped an event' }];
+  expect(runTrial(story).violations).toMatchObject(skipped);
+  expect(new VirtualSite(clusterSpecOf(story.story)).play(story).invariants?.violations).toMatchObject(skipped);
+});
+
 test('an exception counts as a panic, unless the story excepts it or a disk error came before', () => {
   expect(reasonsOf('throws', kill + noPanics)).toEqual([
     expect.stringMatching(/^no panics: pod\/db-0: exception: .*the journal is open, in .*store\.ts:\d+/),

@@ -97,6 +97,14 @@ describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, (
     expect(troupe(cwd, 'run story.yaml --set', 'story=[{ at: 15s, delete: pod/db-0 }]')).toMatch(/^PASSED/m);
   });
 
+  test.each([
+    ['none', /[1-9][\d,]+ events watched\n.*\nPASSED/],
+    ['skips', /a watch has skipped an event/],
+    ['stalls', /the watch of client 4 does not catch up: it waits for revision \d+/],
+  ])('that deletes, compacts and is watched, with the mistake %s', (mistake, expected) => {
+    expect(troupe(init(mistake, join(import.meta.dirname, 'watched')), 'run story.yaml')).toMatch(expected);
+  });
+
   test('is refused with the right signature if its Open has another', () => {
     const adapter = join(folder, 'wrong');
     mkdirSync(adapter);

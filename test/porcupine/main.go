@@ -13,7 +13,7 @@ import (
 )
 
 type operation struct {
-	Is            string
+	Is, Key       string
 	Start, End    int64
 	IsUnknown     bool
 	Value, Old    int
@@ -23,6 +23,11 @@ type operation struct {
 type problem struct {
 	Kind       string
 	Operations []operation
+
+	// These are only for the kind "watched".
+	IsOneLog        bool
+	Log             []event
+	MayFollowHidden []bool
 }
 
 func without(values []int, removed ...int) []int {
@@ -99,6 +104,10 @@ func main() {
 		var p problem
 		if err := input.Decode(&p); err != nil {
 			log.Fatal(err)
+		}
+		if p.Kind == "watched" {
+			fmt.Println(isWatchedRight(p))
+			continue
 		}
 		model := porcupine.NondeterministicModel{
 			Init:  func() []any { return []any{[]int{}} },

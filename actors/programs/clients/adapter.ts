@@ -22,11 +22,26 @@ export interface TcpCall {
 }
 
 /** A call of an adapter. It yields requests, and gets their results. If it throws, the outcome is unknown. */
-type Steps<Result> = (call: Omit<AdapterCall, 'timeoutMs'>) => Generator<HttpCall | TcpCall, Result, CallResult>;
+type Steps<Result, Call = Omit<AdapterCall, 'timeoutMs'>> = (
+  call: Call,
+) => Generator<HttpCall | TcpCall, Result, CallResult>;
+
+/** The next changes of the registers, of which a delete has no value; or the oldest revision after a compaction. */
+type WatchAnswer =
+  | readonly { readonly revision: number; readonly key: string; readonly value?: string | undefined }[]
+  | { readonly oldest: number };
+
+interface RegisterCalls {
+  readonly write: Steps<void>;
+  readonly read: Steps<string | undefined>;
+  readonly compareAndSwap?: Steps<boolean>;
+  readonly delete?: Steps<void>;
+  readonly watch?: Steps<WatchAnswer, Pick<AdapterCall, 'client' | 'server'> & { readonly from: number }>;
+}
 
 /** How to call a server: one of the four pairs, and what else it offers. */
 export type Adapter = { readonly maintain?: Steps<void> } & (
-  | { readonly write: Steps<void>; readonly read: Steps<string | undefined>; readonly compareAndSwap?: Steps<boolean> }
+  | RegisterCalls
   | { readonly add: Steps<void>; readonly members: Steps<readonly string[]> }
   | { readonly append: Steps<void>; readonly entries: Steps<readonly string[]> }
   | { readonly enqueue: Steps<void>; readonly dequeue: Steps<string | undefined> }
@@ -41,7 +56,7 @@ interface Progress {
 
 /** What each socket has received. */
 type AdapterProcess = Process<Map<string, string>, Progress>;
-type StepsByName = Readonly<Record<string, Steps<unknown> | undefined>>;
+type StepsByName = Readonly<Record<string, Steps<unknown, object> | undefined>>;
 
 const names = [...Object.values(dataKinds).flatMap((pair) => Object.values(pair)), ...optionalCalls];
 
@@ -85,7 +100,10 @@ function advance(process: AdapterProcess, calls: StepsByName, progress: Progress
   const { request } = progress;
   const results = latest === undefined ? progress.results : [...progress.results, latest];
   const { timeoutMs, ...call } = JSON.parse(request.body) as AdapterCall;
-  const steps = (calls[request.path.slice(1)] as Steps<unknown>)(call);
+  const name = request.path.slice(1);
+  const steps = (calls[name] as Steps<unknown, object>)(
+    name === 'watch' ? { ...call, from: Number(call.value) } : call,
+  );
   let next: IteratorResult<HttpCall | TcpCall, unknown>;
   try {
     next = steps.next();
@@ -97,13 +115,21 @@ function advance(process: AdapterProcess, calls: StepsByName, progress: Progress
     process.respond(request, { status: 502, body: error instanceof Error ? error.message : String(error) });
     return;
   }
-  if (next.done) process.respond(request, { body: formatResult(next.value) });
+  if (next.done)
+    process.respond(request, {
+      body: formatResult(name === 'watch' ? linesOf(next.value as WatchAnswer) : next.value),
+    });
   else if (!('address' in next.value)) process.call({ timeoutMs, ...next.value }, { request, results });
   else {
     const { address, send, until = '\n' } = next.value;
     const [host = '', port] = address.split(':');
     process.send(process.connect({ host, port: Number(port), timeoutMs }, { request, results, until }), send);
   }
+}
+
+function linesOf(answer: WatchAnswer): string[] {
+  if ('oldest' in answer) return [`oldest ${answer.oldest}`];
+  return answer.map(({ revision, key, value }) => `${revision} ${key} ${value ?? ''}`);
 }
 
 function formatResult(result: unknown): string {

@@ -19,7 +19,7 @@ import {
   nextEvent,
   type OpenCall,
 } from './state.ts';
-import { beginMaintenance, beginTurn, readAfterWrite, writeAfterRead, writeAfterStaleRead } from './turns.ts';
+import { beginTurn, maintainAfterWrite, readAfterWrite, writeAfterRead, writeAfterStaleRead } from './turns.ts';
 import { parseAnswer } from './values.ts';
 
 const errorLengthMax = 200;
@@ -43,6 +43,7 @@ export function endCall(process: ClientsProcess, client: Client, result: CallRes
   const isAcknowledged = call.is === 'write' && error === undefined && !isRefused;
   if (isAcknowledged) {
     state.acknowledged++;
+    if (call.isDelete) state.deleting?.delete(call.key);
     noteAcknowledged(state, call);
   }
   // The turn follows its audit. Otherwise clients with long pauses would make nothing but audits.
@@ -50,7 +51,7 @@ export function endCall(process: ClientsProcess, client: Client, result: CallRes
     return continueAudit(state, call.audit, outcome, nowMs) ?? beginTurn(state, nowMs, random);
   if (error !== undefined) client.failingSinceMs ??= nowMs;
   else if (call.is === 'write') client.failingSinceMs = undefined;
-  if (isAcknowledged) return beginMaintenance(state, nowMs, random) ?? readAfterWrite(state, call.key, random);
+  if (isAcknowledged) return maintainAfterWrite(state, call, nowMs, random) ?? readAfterWrite(state, call.key, random);
   if (state.kind !== 'register' || seen === undefined) return undefined;
   return noteRead(state, call.key, seen[0]) ? writeAfterStaleRead : writeAfterRead(state, call.key, seen[0], random);
 }

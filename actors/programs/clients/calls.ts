@@ -2,8 +2,8 @@
 
 import { type DataKind, dataKinds } from '../../../protocol/client-history.ts';
 
-/** The calls that an adapter may have besides its pair. Only a register has the first. */
-export const optionalCalls = ['compareAndSwap', 'maintain'] as const;
+/** The calls that an adapter may have besides its pair. All but `maintain` are only for a register. */
+export const optionalCalls = ['compareAndSwap', 'maintain', 'delete', 'watch'] as const;
 
 /** Returns the kind of data of an adapter with these calls, or else what is wrong with them. */
 export function findDataKind(names: readonly string[]): { kind: DataKind } | { problem: string } {

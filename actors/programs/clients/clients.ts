@@ -25,9 +25,11 @@ import {
   initialClients,
   nameOf,
   nextEvent,
+  type Watcher,
 } from './state.ts';
 import { beginTurn, nextServer, nextTurnMs } from './turns.ts';
-import { formatValue } from './values.ts';
+import { formatValue, parseEvents } from './values.ts';
+import { endWatchCall } from './watchers.ts';
 
 const askAgainMs = 500;
 /** The adapter's own timeout comes first, since its error says more. */
@@ -43,10 +45,12 @@ export const checkingClients = defineBuiltIn<ClientsState, number>({
   },
   onTimer(process, number) {
     if (number === 0) process.call({ url: urlOf(process, '') }, 0);
+    else if (isWatcher(process, number)) beginWatchCall(process, watcherOf(process, number));
     else takeTurn(process, clientOf(process, number));
   },
   onResponse(process, result, number) {
     if (number === 0) startClients(process, result);
+    else if (isWatcher(process, number)) readWatchAnswer(process, watcherOf(process, number), result);
     else continueTurn(process, clientOf(process, number), endCall(process, clientOf(process, number), result));
   },
 });
@@ -61,6 +65,14 @@ function urlOf(process: ClientsProcess, name: string): string {
 
 function clientOf({ state }: ClientsProcess, number: number): Client {
   return state.clients[number - 1] as Client;
+}
+
+function isWatcher({ state }: ClientsProcess, number: number): boolean {
+  return number > state.clients.length;
+}
+
+function watcherOf({ state }: ClientsProcess, number: number): Watcher {
+  return state.watches?.watchers.find((one) => one.number === number) as Watcher;
 }
 
 function startClients(process: ClientsProcess, result: CallResult): void {
@@ -90,6 +102,7 @@ function startClients(process: ClientsProcess, result: CallResult): void {
   } satisfies ClientSetup);
   process.log(`${count} clients call a ${kind} with ${listWords(calls)} (a story judges the answers)`);
   for (const client of process.state.clients.slice(0, count)) continueTurn(process, client, undefined);
+  for (const watcher of process.state.watches?.watchers ?? []) beginWatchCall(process, watcher);
 }
 
 function takeTurn(process: ClientsProcess, client: Client): void {
@@ -112,13 +125,14 @@ function continueTurn(process: ClientsProcess, client: Client, task: ClientTask 
 
 function beginCall(process: ClientsProcess, client: Client, task: ClientTask): void {
   const { state } = process;
-  const { servers, valueBytes, timeoutMs } = state.settings;
+  const { servers, valueBytes } = state.settings;
   const { key } = task;
   const name = nameOf(state, task);
   const server = servers[task.audit?.server ?? client.server] ?? '';
   const value = task.is === 'write' ? ++state.written : 0;
   const old = task.is === 'write' ? task.old : undefined;
   if (task.is === 'write') state.keys.add(key);
+  if (name === 'delete') state.deleting?.add(key);
   client.call = { ...task, server, value, replaces: valuesReplacedBy(state, task) };
   const invocation = {
     ...nextEvent(process, client),
@@ -130,10 +144,33 @@ function beginCall(process: ClientsProcess, client: Client, task: ClientTask): v
   };
   process.actor.log('debug', clientLogs.invoked, invocation satisfies CallInvocation);
   const textOf = (number = 0) => (number === 0 ? '' : formatValue(number, valueBytes));
-  const call: AdapterCall = { client: client.number, server, key, value: textOf(value), old: textOf(old), timeoutMs };
-  const body = JSON.stringify(call);
-  process.call(
-    { url: urlOf(process, name), method: 'POST', body, timeoutMs: timeoutMs + adapterDelayMs },
-    client.number,
-  );
+  const text = name === 'delete' ? '' : textOf(value);
+  callAdapter(process, name, { client: client.number, server, key, value: text, old: textOf(old) });
+}
+
+function beginWatchCall(process: ClientsProcess, watcher: Watcher): void {
+  const { number, home, watch, from } = watcher;
+  const server = process.state.settings.servers[watcher.server] ?? '';
+  process.actor.log('debug', clientLogs.invoked, {
+    ...nextEvent(process, watcher),
+    server,
+    name: 'watch',
+    key: '',
+    revision: from,
+    ...(home === undefined && { isReplay: true }),
+  } satisfies CallInvocation);
+  callAdapter(process, 'watch', { client: number, server, key: `w${watch}`, value: String(from), old: '' });
+}
+
+function readWatchAnswer(process: ClientsProcess, watcher: Watcher, result: CallResult): void {
+  const { valueBytes } = process.state.settings;
+  const outcome =
+    result.status === 200 ? parseEvents(result.body, watcher.from, valueBytes) : { error: errorOf(result) };
+  endWatchCall(process, watcher, outcome);
+}
+
+function callAdapter(process: ClientsProcess, name: string, call: Omit<AdapterCall, 'timeoutMs'>): void {
+  const { timeoutMs } = process.state.settings;
+  const body = JSON.stringify({ ...call, timeoutMs } satisfies AdapterCall);
+  process.call({ url: urlOf(process, name), method: 'POST', body, timeoutMs: timeoutMs + adapterDelayMs }, call.client);
 }

@@ -13,7 +13,9 @@ export function valuesReplacedBy(state: ClientsState, { is, key }: ClientTask): 
   return is === 'write' ? [...(knownValuesOf(state, key)?.current ?? [])] : [];
 }
 
-export function noteAcknowledged(state: ClientsState, { key, value, replaces }: OpenCall): void {
+export function noteAcknowledged(state: ClientsState, call: OpenCall): void {
+  const { key, replaces } = call;
+  const value = 'isDelete' in call ? 0 : call.value;
   const known = knownValuesOf(state, key);
   if (known === undefined) return;
   for (const old of replaces) {
@@ -21,12 +23,15 @@ export function noteAcknowledged(state: ClientsState, { key, value, replaces }: 
     known.replaced.add(old);
   }
   known.current.add(value);
+  // After a delete, a read of nothing is no longer stale.
+  if (value === 0) known.replaced.delete(0);
 }
 
 /** Notes the value that a read has returned. Returns whether it is stale. */
 export function noteRead(state: ClientsState, key: string, value = 0): boolean {
   const known = knownValuesOf(state, key);
-  if (known?.replaced.has(value)) return true;
+  const mayBeDeleted = value === 0 && state.deleting?.has(key);
+  if (known?.replaced.has(value) && !mayBeDeleted) return true;
   known?.current.add(value);
   return false;
 }

@@ -12,7 +12,7 @@ export interface Audit {
 
 /** What a client does next. A write with `old` is a compare-and-swap. */
 export type ClientTask = { readonly key: string; readonly audit?: Audit } & (
-  | { readonly is: 'write'; readonly old?: number | undefined }
+  | { readonly is: 'write'; readonly old?: number | undefined; readonly isDelete?: true }
   | { readonly is: 'read' | 'maintain' }
 );
 
@@ -52,6 +52,27 @@ export interface Readers {
   wokenMs: number;
 }
 
+/** A client of `watchers.ts`. */
+export interface Watcher {
+  readonly number: number;
+  /** The index of the server that it returns to. The one that replays has none. */
+  readonly home: number | undefined;
+  server: number;
+  /** The number of its current watch. */
+  watch: number;
+  /** The revision from which on it asks for events. */
+  from: number;
+}
+
+export interface Watches {
+  /** They are numbered after all other clients. */
+  readonly watchers: readonly Watcher[];
+  /** The oldest revision that the last refusal has named. */
+  oldest: number;
+  /** The revision after the newest event. */
+  next: number;
+}
+
 export interface ClientsState {
   readonly settings: Required<ClientsProgram>;
   readonly kind: DataKind;
@@ -60,6 +81,10 @@ export interface ClientsState {
   /** The readers come last. */
   readonly clients: readonly Client[];
   readonly readers: Readers;
+  /** Only if the adapter can watch. */
+  readonly watches?: Watches;
+  /** Only if it can delete: the keys with a delete that is not acknowledged. They get no other, so that it stays clear which one a read has seen. */
+  readonly deleting?: Set<string>;
   /** The keys that were written. All but registers have only the empty one. */
   readonly keys: Set<string>;
   /** By key; only where reads may be stale. */
@@ -109,6 +134,8 @@ export function initialClients(
       isOutage: false,
       wokenMs: 0,
     },
+    ...(options.includes('watch') && { watches: initialWatches(servers, clients.length + 1) }),
+    ...(options.includes('delete') && { deleting: new Set<string>() }),
     keys: new Set(),
     registers: new Map(),
     events: 0,
@@ -122,8 +149,14 @@ export function initialClients(
   };
 }
 
+function initialWatches(servers: readonly string[], firstNumber: number): Watches {
+  const homes = [...servers.keys(), undefined];
+  const watchers = homes.map((home, i) => ({ number: firstNumber + i, home, server: home ?? 0, watch: 1, from: 1 }));
+  return { watchers, oldest: 1, next: 1 };
+}
+
 /** Counts the start or the end of a call, and returns its place in the history. */
-export function nextEvent(process: ClientsProcess, client: Client) {
+export function nextEvent(process: ClientsProcess, client: Client | Watcher) {
   return { order: process.state.events++, atMs: process.monotonic(), client: client.number };
 }
 
@@ -135,5 +168,6 @@ export function slowdownOf({ acknowledged }: ClientsState): number {
 /** Returns the name that a call has in the adapter. */
 export function nameOf({ kind }: ClientsState, task: ClientTask): string {
   if (task.is === 'maintain') return task.is;
+  if (task.is === 'write' && task.isDelete) return 'delete';
   return task.is === 'write' && task.old !== undefined ? 'compareAndSwap' : dataKinds[kind][task.is];
 }

@@ -12,6 +12,10 @@ const readShare = 0.2;
 const readBackShare = 0.1;
 /** Slow clients read back more of their writes: up to so many a second. */
 const readBacksPerSecond = 0.75;
+/** The share of writes after the read of a value that are deletes. */
+const deleteShare = 0.2;
+/** The share of other writes that maintenance may then follow. Compaction right after a delete is the harder case. */
+const maintainedWriteShare = 0.25;
 const maintenanceEveryMs = 4000;
 /** Other clients stop adding to a queue that takes longer than this to empty. */
 const drainMs = 1000;
@@ -33,7 +37,18 @@ export function beginTurn(state: ClientsState, nowMs: number, random: () => numb
   return { is: 'read', key: `k${Math.floor(acknowledged / writesPerKey + 2 * random()) % keyCount}` };
 }
 
-/** Returns the maintenance, if it is due. It usually follows a write at once, which the server may still have in a buffer. */
+/** Returns the maintenance that follows a write at once, which the server may still have in a buffer. */
+export function maintainAfterWrite(
+  state: ClientsState,
+  write: ClientTask,
+  nowMs: number,
+  random: () => number,
+): ClientTask | undefined {
+  const waitsForDelete = state.deleting !== undefined && !('isDelete' in write) && random() >= maintainedWriteShare;
+  return waitsForDelete ? undefined : beginMaintenance(state, nowMs, random);
+}
+
+/** Returns the maintenance, if it is due. */
 export function beginMaintenance(state: ClientsState, nowMs: number, random: () => number): ClientTask | undefined {
   if (!state.options.includes('maintain') || nowMs < state.maintenanceDueMs) return undefined;
   state.maintenanceDueMs = nowMs + maintenanceEveryMs * (0.5 + random());
@@ -60,6 +75,8 @@ export function writeAfterRead(
   seen: number | undefined,
   random: () => number,
 ): ClientTask {
+  if (seen !== undefined && state.deleting?.has(key) === false && random() < deleteShare)
+    return { is: 'write', key, isDelete: true };
   return { is: 'write', key, old: state.options.includes('compareAndSwap') && random() < 0.5 ? seen : undefined };
 }
 

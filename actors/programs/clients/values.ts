@@ -1,6 +1,6 @@
 /** The text of a value: its number, and letters that depend on it. They fill the server's files, and show damage. */
 
-import type { CallOutcome, DataKind } from '../../../protocol/client-history.ts';
+import type { CallOutcome, DataKind, WatchEvent } from '../../../protocol/client-history.ts';
 
 const filler = lettersWithoutPattern(8191);
 
@@ -37,8 +37,28 @@ export function parseAnswer(kind: DataKind, body: string, bytesMax: number): Cal
   const seen: number[] = [];
   for (const text of kind === 'set' || kind === 'log' ? whole.split('\n') : [whole]) {
     const value = parseValue(text, bytesMax);
-    if (value === undefined) return { foreign: { start: text.slice(0, 24), length: text.length } };
+    if (value === undefined) return foreign(text);
     seen.push(value);
   }
   return { seen };
+}
+
+/** Returns the events in an adapter's answer to a watch from some revision on, or its refusal. */
+export function parseEvents(body: string, from: number, bytesMax: number): CallOutcome {
+  const oldest = Number(/^oldest (\d{1,16})\n?$/.exec(body)?.[1]);
+  if (oldest > from) return { oldest };
+  if (oldest <= from) return { error: `it refuses revision ${from} as compacted, but names ${oldest} as the oldest` };
+  const events: WatchEvent[] = [];
+  for (const line of body.split('\n').filter(Boolean)) {
+    const [, digits, key, text = ''] = /^(\d{1,16}) (\S{1,24})(?: (.*))?$/.exec(line) ?? [];
+    const revision = Number(digits);
+    const value = text === '' ? 0 : parseValue(text, bytesMax);
+    if (!Number.isSafeInteger(revision) || key === undefined || value === undefined) return foreign(line);
+    events.push({ revision, key, value });
+  }
+  return { events };
+}
+
+function foreign(text: string): CallOutcome {
+  return { foreign: { start: text.slice(0, 24), length: text.length } };
 }

@@ -84,8 +84,10 @@ export class Nemesis implements RunObserver {
   begin(): Recorder {
     return {
       logged: (_address, _level, message, fields) => {
-        const { client = 0, value, error } = (fields ?? {}) as Partial<CallInvocation & CallCompletion>;
-        if (message === clientLogs.invoked) this.#calls.set(client, value === undefined ? 'call' : 'write');
+        const { client = 0, name, value, error } = (fields ?? {}) as Partial<CallInvocation & CallCompletion>;
+        // A watch also ends without an error if nothing has answered.
+        if (message === clientLogs.invoked && name !== 'watch')
+          this.#calls.set(client, value === undefined ? 'call' : 'write');
         const kind = message === clientLogs.completed && error === undefined && this.#calls.get(client);
         if (message === clientLogs.completed && error !== undefined) this.#failedCalls++;
         if (kind) this.#served.add(kind);

@@ -1,6 +1,6 @@
 /** The calls of a history. Their starts and ends are places in its order, so no two are equal. */
 
-import type { ClientSetup } from '../../../protocol/client-history.ts';
+import type { ClientSetup, WatchEvent } from '../../../protocol/client-history.ts';
 
 export interface HistoryCall {
   readonly client: number;
@@ -16,6 +16,7 @@ export interface HistoryCall {
   endMs: number;
 }
 
+/** A write, or the delete of a register. */
 export interface Write extends HistoryCall {
   readonly value: number;
   /** The value that it replaces, if it is a compare-and-swap. */
@@ -31,6 +32,23 @@ export interface Read extends HistoryCall {
   readonly from: number;
   /** The values that it has returned. A register or a queue returns at most one. */
   seen: readonly number[];
+  /** If it has returned nothing: the value of the only delete that explains that, or 0 if the key was never written. */
+  emptiedBy?: number;
+}
+
+/** A call that fetches the next events of a watch. */
+export interface Watch extends HistoryCall {
+  /** It asks for the events from this revision on. */
+  readonly revision: number;
+  readonly isReplay: boolean;
+}
+
+/** An event in the answer to a watch. */
+export interface Delivery {
+  readonly call: Watch;
+  /** The revision from which on the watch has no other event before this one. */
+  readonly from: number;
+  readonly event: WatchEvent;
 }
 
 /** What each checker knows of a history. */
@@ -38,6 +56,8 @@ export interface RecordedCalls {
   readonly setup: ClientSetup;
   /** All writes by their values, from their start on. */
   readonly writes: Map<number, Write>;
+  /** The deletes among them, by key. */
+  readonly deletes: Map<string, Write[]>;
   /** The calls that wait for their answers, by client. */
   readonly open: Map<number, HistoryCall>;
 }
@@ -48,6 +68,18 @@ export function isRead(call: HistoryCall): call is Read {
 
 export function isWrite(call: HistoryCall): call is Write {
   return 'value' in call;
+}
+
+export function isDelete({ name }: HistoryCall): boolean {
+  return name === 'delete';
+}
+
+export function isWatch(call: HistoryCall): call is Watch {
+  return call.name === 'watch';
+}
+
+export function deletesOf({ deletes }: RecordedCalls, key: string): readonly Write[] {
+  return deletes.get(key) ?? [];
 }
 
 export function isAcknowledged({ end }: Write): boolean {

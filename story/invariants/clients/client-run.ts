@@ -9,7 +9,8 @@ import {
 import { plural } from '../../../protocol/text/counts.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
 import type { ClientEvidence, RunWarning } from '../../outcome.ts';
-import { type HistoryCall, isRead, isWrite } from './calls.ts';
+import { type HistoryCall, isRead, isWatch, isWrite, type Watch } from './calls.ts';
+import { advanceFollower, describeLag, type Follower } from './followers.ts';
 import { type ClientHistory, complete, emptyHistory, invoke } from './history.ts';
 import { beginFinalCalls, findSilent, findUnserved, initialMembers, type Members, noteCall } from './members.ts';
 import { countExcused } from './queue-account.ts';
@@ -18,6 +19,10 @@ export class ClientRun {
   readonly history: ClientHistory;
   private readonly members: Members;
   private readonly counts = { succeeded: 0, failed: 0, unknown: 0 };
+  /** By client. */
+  private readonly followers = new Map<number, Follower>();
+  /** How many events all watches have delivered. */
+  private events = 0;
   /** The kinds of calls that have never succeeded, each with what went wrong last. */
   private readonly untested: Map<string, string | undefined>;
   /** Whether an event is missing, as after the loss of a host. What follows cannot be judged. */
@@ -37,6 +42,10 @@ export class ClientRun {
     if (!this.#isNext(end)) return;
     const { error, isRefused } = end;
     const call = complete(this.history, end);
+    if (isWatch(call)) {
+      this.#handleWatch(call, end);
+      return;
+    }
     if (error === undefined && !isRefused) {
       this.counts.succeeded++;
       this.untested.delete(call.name);
@@ -59,7 +68,9 @@ export class ClientRun {
   /** Returns what the calls after the story have not shown yet. `isGone` tells whether a server was removed. */
   findUnserved(isGone: (server: string) => boolean): string | undefined {
     if (this.history.contradiction !== undefined) return undefined;
-    return findUnserved(this.members, this.history, isGone);
+    const followers = [...this.followers.values()].filter(({ call }) => !isGone(call.server));
+    const lags = followers.flatMap((one) => describeLag(one, this.members.endedAt) ?? []);
+    return findUnserved(this.members, this.history, isGone) ?? lags[0];
   }
 
   /** Returns the kinds of calls that have never succeeded, in words. */
@@ -90,7 +101,18 @@ export class ClientRun {
   get evidence(): ClientEvidence {
     const { all } = this.members;
     const finalServers = all.filter(({ read }) => read.isFinal).length;
-    return { ...this.counts, excused: countExcused(this.history.queue), servers: all.length, finalServers };
+    const watched = this.history.setup.calls.includes('watch') && { events: this.events };
+    return { ...this.counts, excused: countExcused(this.history.queue), servers: all.length, finalServers, ...watched };
+  }
+
+  /** A watch has succeeded only once it has delivered an event. */
+  #handleWatch(call: Watch, end: CallCompletion): void {
+    const { name, server, client, isReplay } = call;
+    const { events = [], error = 'it delivers no event' } = end;
+    this.events += events.length;
+    if (this.events > 0) this.untested.delete(name);
+    else this.untested.set(name, describeFailure(name, server, error));
+    if (!isReplay) this.followers.set(client, advanceFollower(this.history, this.followers.get(client), call, end));
   }
 
   #changesData(call: HistoryCall): boolean {

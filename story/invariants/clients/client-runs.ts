@@ -119,7 +119,7 @@ export class ClientRuns {
 
 /** Adds up the evidence of several containers or runs. */
 export function sumEvidence(all: readonly ClientEvidence[]): ClientEvidence {
-  const sum = (field: keyof ClientEvidence) => all.reduce((total, one) => total + one[field], 0);
+  const sum = (field: keyof ClientEvidence) => all.reduce((total, one) => total + (one[field] ?? 0), 0);
   return {
     succeeded: sum('succeeded'),
     failed: sum('failed'),
@@ -127,6 +127,7 @@ export function sumEvidence(all: readonly ClientEvidence[]): ClientEvidence {
     excused: sum('excused'),
     servers: sum('servers'),
     finalServers: sum('finalServers'),
+    ...(all.some(({ events }) => events !== undefined) && { events: sum('events') }),
   };
 }
 

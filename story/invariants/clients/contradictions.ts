@@ -2,7 +2,18 @@
 
 import type { CallOutcome, ClientSetup, Contradiction, ShownCall } from '../../../protocol/client-history.ts';
 import { plural } from '../../../protocol/text/counts.ts';
-import { isAcknowledged, isRead, isWrite, type Read, type Write } from './calls.ts';
+import {
+  type Delivery,
+  isAcknowledged,
+  isDelete,
+  isRead,
+  isWatch,
+  isWrite,
+  type Read,
+  type RecordedCalls,
+  type Watch,
+  type Write,
+} from './calls.ts';
 
 export const anomalies = {
   lost: 'an acknowledged write is missing from a later read',
@@ -12,6 +23,12 @@ export const anomalies = {
   repeated: 'a read has returned one write twice',
   order: 'no order of these calls explains their results',
   undelivered: 'an acknowledged item is never delivered',
+  skipped: 'a watch has skipped an event',
+  backwards: 'a watch has gone back to an earlier revision',
+  twice: 'a write has events at two revisions',
+  forked: 'two watches have different events at one revision',
+  uncaused: 'a watch has delivered an event that no call has caused',
+  disputed: 'a read has returned a value that was replaced according to a watch',
 } as const;
 
 /** Returns the contradiction of a read that misses a write, although `proof` has shown that to be in effect. */
@@ -33,11 +50,29 @@ export function explainOrder(setup: ClientSetup, calls: readonly (Write | Read)[
 
 /** Returns the contradiction of a read that has returned a text which was not written, or not to this key. */
 export function explainInvented(read: Read, text: CallOutcome['foreign'] | number, like?: Write): Contradiction {
-  const cut = typeof text === 'object' && text.length > text.start.length ? '…' : '';
-  const shown =
-    typeof text === 'object' ? `${JSON.stringify(text.start + cut)} (${plural(text.length, 'byte', 'bytes')})` : text;
+  const shown = typeof text === 'object' ? describeForeign(text) : text;
   const calls = [...(like === undefined ? [] : [showWrite(like)]), showRead(read, `returned ${shown}`)];
   return { anomaly: anomalies.invented, calls: calls.toSorted((one, other) => one.startMs - other.startMs) };
+}
+
+function describeForeign({ start, length }: NonNullable<CallOutcome['foreign']>): string {
+  return `${JSON.stringify(start + (length > start.length ? '…' : ''))} (${plural(length, 'byte', 'bytes')})`;
+}
+
+export function explainForeignEvent(call: Watch, text: NonNullable<CallOutcome['foreign']>): Contradiction {
+  return { anomaly: anomalies.uncaused, calls: [showWatch(call, `delivered ${describeForeign(text)}`)] };
+}
+
+/** Returns a contradiction between events and other calls. A watch is shown only through its events. */
+export function explainWatch(
+  { setup }: RecordedCalls,
+  anomaly: string,
+  parts: readonly (Write | Read | Watch | Delivery)[],
+): Contradiction {
+  const deliveries = [...new Set(parts)].filter((one) => 'event' in one);
+  const others = parts.filter((one): one is Write | Read => !('event' in one) && !isWatch(one));
+  const calls = [...showCalls(setup, others), ...deliveries.map(showDelivery)];
+  return { anomaly, calls: calls.toSorted((one, other) => one.startMs - other.startMs) };
 }
 
 export function explainRepeated(read: Read, write: Write): Contradiction {
@@ -78,7 +113,8 @@ function describeSeen({ kind }: ClientSetup, { seen }: Read, values: readonly nu
 
 function showWrite(write: Write): ShownCall {
   const { client, server, name, key, value, old, startMs, endMs, error } = write;
-  const plain = key === '' ? `${name} ${value}` : `${name} ${key} = ${value}`;
+  const written = isDelete(write) ? key : `${key} = ${value}`;
+  const plain = `${name} ${key === '' ? value : written}`;
   const shown = { client, server, what: old === undefined ? plain : `swap ${key} from ${old} to ${value}`, startMs };
   if (isAcknowledged(write)) return { ...shown, outcome: 'acknowledged', endMs };
   return { ...shown, outcome: error === undefined ? 'no answer yet' : `unknown outcome (${error})` };
@@ -86,4 +122,13 @@ function showWrite(write: Write): ShownCall {
 
 function showRead({ client, server, name, key, startMs, endMs }: Read, outcome: string): ShownCall {
   return { client, server, what: key === '' ? name : `${name} ${key}`, outcome, startMs, endMs };
+}
+
+function showDelivery({ call, from, event: { revision, key, value } }: Delivery): ShownCall {
+  const what = `revision ${revision} (${value === 0 ? `delete ${key}` : `${key} = ${value}`})`;
+  return showWatch(call, from === call.revision ? `began with ${what}` : `went from revision ${from - 1} to ${what}`);
+}
+
+function showWatch({ client, server, revision, startMs, endMs }: Watch, outcome: string): ShownCall {
+  return { client, server, what: `watch from revision ${revision}`, outcome, startMs, endMs };
 }

@@ -11,7 +11,9 @@ import { getOrCreate } from '../../../protocol/memoize.ts';
 import {
   type HistoryCall,
   isAcknowledged,
+  isDelete,
   isRead,
+  isWatch,
   isWrite,
   type Read,
   type RecordedCalls,
@@ -21,6 +23,7 @@ import { addCollectionRead, type KeptRead, writesMissingFrom } from './collectio
 import { explainInvented, explainRepeated } from './contradictions.ts';
 import { addDequeue, addEnqueue, addFailedDequeue, emptyAccount, type QueueAccount } from './queue-account.ts';
 import { addRegisterRead, addRegisterWrite, emptyRegister, findReplacing, type Register } from './registers.ts';
+import { addWatch, emptyLog, findStaleRead, type WatchLog } from './watches.ts';
 
 export interface ClientHistory extends RecordedCalls {
   /** The time of each event, by its place. */
@@ -31,6 +34,7 @@ export interface ClientHistory extends RecordedCalls {
   readonly registers: Map<string, Register>;
   readonly keptReads: KeptRead[];
   readonly queue: QueueAccount;
+  readonly watched: WatchLog;
   /** The first one. Later calls are not judged. */
   contradiction: Contradiction | undefined;
 }
@@ -39,12 +43,14 @@ export function emptyHistory(setup: ClientSetup): ClientHistory {
   return {
     setup,
     writes: new Map(),
+    deletes: new Map(),
     open: new Map(),
     timesMs: [],
     oldEvents: 0,
     registers: new Map(),
     keptReads: [],
     queue: emptyAccount(),
+    watched: emptyLog(),
     contradiction: undefined,
   };
 }
@@ -52,17 +58,23 @@ export function emptyHistory(setup: ClientSetup): ClientHistory {
 /** Adds the start of a call. */
 export function invoke(
   history: ClientHistory,
-  { order, atMs, client, server, name, key, value, old }: CallInvocation,
+  { order, atMs, client, server, name, key, value, old, revision, isReplay = false }: CallInvocation,
 ): void {
   history.timesMs.push(atMs);
   const end = Number.POSITIVE_INFINITY;
   const call: HistoryCall = { client, server, name, key, start: order, end, startMs: atMs, endMs: end };
   // Each read of a set or a log visits all writes. Copies by a spread would differ in their hidden classes, and be slow.
-  if (value !== undefined)
-    history.writes.set(value, Object.assign(call, { value, old, error: undefined, seenBy: undefined }));
+  if (value !== undefined) addWrite(history, Object.assign(call, { value, old, error: undefined, seenBy: undefined }));
   else if (name === dataKinds[history.setup.kind].read)
     Object.assign(call, { from: oldestAllowed(history, order, atMs), seen: [] });
+  else if (revision !== undefined) Object.assign(call, { revision, isReplay });
   history.open.set(client, call);
+}
+
+function addWrite({ writes, deletes, watched }: ClientHistory, write: Write): void {
+  writes.set(write.value, write);
+  watched.unseen.add(write);
+  if (isDelete(write)) getOrCreate(deletes, write.key, (): Write[] => []).push(write);
 }
 
 /** Returns the place whose state a read may still return. That of a stale read lies between two events. */
@@ -91,6 +103,7 @@ export function complete(history: ClientHistory, end: CallCompletion): HistoryCa
   call.endMs = atMs;
   if (isRead(call)) history.contradiction ??= judgeRead(history, call, end);
   else if (isWrite(call)) history.contradiction ??= judgeWrite(history, call);
+  else if (isWatch(call)) history.contradiction ??= addWatch(history, call, end);
   return call;
 }
 
@@ -111,13 +124,14 @@ function judgeRead(
   const values = new Set<number>();
   for (const value of seen) {
     const write = writes.get(value);
-    if (write?.key !== read.key) return explainInvented(read, value, write);
+    if (write?.key !== read.key || isDelete(write)) return explainInvented(read, value, write);
     if (values.has(value)) return explainRepeated(read, write);
     values.add(value);
     if (!isAcknowledged(write)) write.seenBy ??= read;
   }
   if (setup.kind === 'queue') return addDequeue(history.queue, read);
-  if (setup.kind === 'register') return addRegisterRead(history, registerOf(history, read), read);
+  if (setup.kind === 'register')
+    return addRegisterRead(history, registerOf(history, read), read) ?? findStaleRead(history, read.key);
   return addCollectionRead(history, history.keptReads, read);
 }
 

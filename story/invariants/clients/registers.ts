@@ -5,10 +5,12 @@
  * A write and the reads of its value are a version, and a version with the swaps that follow it is a chain. Nothing can
  * come between the calls of either. So a history is linearizable unless two versions, or two chains, each have a call
  * that ended before a call of the other began, or two swaps have replaced the same value.
+ *
+ * A delete is a write with a value of its own. A read of nothing counts as a read of that, if no other explains it.
  */
 
 import type { ClientSetup, Contradiction } from '../../../protocol/client-history.ts';
-import { isAcknowledged, isRead, proofOf, type Read, type RecordedCalls, type Write } from './calls.ts';
+import { deletesOf, isAcknowledged, isRead, proofOf, type Read, type RecordedCalls, type Write } from './calls.ts';
 import { explainMissed, explainOrder } from './contradictions.ts';
 
 interface Version {
@@ -38,7 +40,8 @@ export function addRegisterWrite(
 /** Adds a read that has returned nothing, or the value of a write to this register. */
 export function addRegisterRead(calls: RecordedCalls, register: Register, read: Read): Contradiction | undefined {
   const { setup } = calls;
-  const [value = 0] = read.seen;
+  if (read.seen.length === 0 && !attributeEmptyRead(calls, register, read)) return undefined;
+  const value = valueSeenBy(read);
   const version = register.get(value);
   if (version !== undefined) {
     if (read.from > (version.lastRead?.from ?? Number.NEGATIVE_INFINITY)) version.lastRead = read;
@@ -51,9 +54,40 @@ export function addRegisterRead(calls: RecordedCalls, register: Register, read: 
   return hidden && explainMissed(setup, read, hidden, hidden, [write, write.seenBy as Read]);
 }
 
+function valueSeenBy({ seen, emptiedBy = 0 }: Read): number {
+  return seen[0] ?? emptiedBy;
+}
+
+/** Decides which delete a read of nothing has seen. Returns false if several explain it. With none, the last gets the blame. */
+function attributeEmptyRead(calls: RecordedCalls, register: Register, read: Read): boolean {
+  const [value = deletesOf(calls, read.key).at(-1)?.value ?? 0, other] = findEmptying(
+    calls,
+    register,
+    read.key,
+    read.from,
+  );
+  if (other !== undefined) return false;
+  read.emptiedBy = value;
+  const write = calls.writes.get(value);
+  if (write !== undefined && !isAcknowledged(write)) write.seenBy ??= read;
+  return true;
+}
+
+/** Returns the values of a key's deletes, and 0 for the empty register, without those that were replaced before some place. */
+function findEmptying(calls: RecordedCalls, register: Register, key: string, before: number): number[] {
+  const { setup } = calls;
+  const earlier = [...register.values()].filter((one) => endOf(setup, one) < before);
+  return [0, ...deletesOf(calls, key).map(({ value }) => value)].filter((value) => {
+    const version = register.get(value);
+    return version === undefined || !earlier.some((one) => one !== version && precedes(setup, version, one));
+  });
+}
+
 /** Returns a write that has replaced the value of a read, and that was acknowledged before some place. */
 export function findReplacing(calls: RecordedCalls, register: Register, read: Read, before: number): Write | undefined {
-  const seen = calls.writes.get(read.seen[0] ?? 0);
+  const isAmbiguous = read.seen.length === 0 && read.emptiedBy === undefined;
+  if (isAmbiguous && findEmptying(calls, register, read.key, before).length > 0) return undefined;
+  const seen = calls.writes.get(valueSeenBy(read));
   const proof = seen && (isAcknowledged(seen) ? proofOf(calls.setup, seen) : seen.seenBy);
   const shownAt = proof?.end ?? -1;
   return [...register.values()].findLast(({ write }) => write && write.start > shownAt && write.end < before)?.write;

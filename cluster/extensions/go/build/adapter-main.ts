@@ -14,15 +14,21 @@ export function mainFolderOf({ Name }: GoPackage): string {
 }
 
 export function isAdapter(one: GoPackage): boolean {
-  const { Name, Dir = '' } = one;
-  return Name !== 'main' && filesOf(one).some((file) => /^func Open\(/m.test(readFileSync(join(Dir, file), 'utf8')));
+  return one.Name !== 'main' && declares(one, /^func Open\(/m);
+}
+
+function declares(one: GoPackage, pattern: RegExp): boolean {
+  return filesOf(one).some((file) => pattern.test(readFileSync(join(one.Dir ?? '', file), 'utf8')));
 }
 
 /** Returns the source of the main package. `overlay/troupe/adapter/` has what it calls. */
-export function adapterMainOf({ ImportPath }: GoPackage): string {
-  const imports = `import (\n\t"troupe/adapter"\n\n\tuser ${JSON.stringify(ImportPath)}\n)`;
+export function adapterMainOf(one: GoPackage): string {
+  const imports = `import (\n\t"troupe/adapter"\n\n\tuser ${JSON.stringify(one.ImportPath)}\n)`;
+  const offers = ['Delete', 'Watch']
+    .filter((name) => declares(one, new RegExp(`^func \\(.*\\) ${name}\\([^)]*\\bContext\\b`, 'm')))
+    .map((name) => `adapter.Offer${name}(user.Open); `);
   // The constraint allows generics in a module for an older Go.
-  return `//go:build go1.21\n\npackage main\n\n${imports}\n\nfunc main() { adapter.Main(user.Open) }\n`;
+  return `//go:build go1.21\n\npackage main\n\n${imports}\n\nfunc main() { ${offers.join('')}adapter.Main(user.Open) }\n`;
 }
 
 /** Returns the failure for the output of `go build`, if it is the added package that does not compile. */

@@ -38,6 +38,7 @@ export class Store {
 export interface Play {
   readonly kind: DataKind;
   readonly seed?: number;
+  readonly store?: Store;
   readonly settings?: ClientsProgram;
   readonly forMs?: number;
   /** The longest way to the store or back, in ms. */
@@ -61,7 +62,7 @@ export interface Play {
 export function playClients(play: Play) {
   const { kind, seed = 1, settings = {}, forMs = 30_000, delayMs = 2, lossShare = 0, at = {}, isUnanswered } = play;
   const { isRefused, faultMs = Number.POSITIVE_INFINITY, waitMs = 20_000, objects = new StoredObjects() } = play;
-  const store = new Store();
+  const store = play.store ?? new Store();
   const runs = new ClientRuns(undefined, objects);
   const events: { readonly atMs: number; run(): void }[] = [];
   const printed: string[] = [];

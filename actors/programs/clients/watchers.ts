@@ -1,0 +1,59 @@
+/**
+ * The clients that watch the registers. Each server has one that follows all changes, and resumes after a break. One
+ * more replays old events, since a crash or a compaction may have changed those.
+ */
+
+import { type CallCompletion, type CallOutcome, clientLogs } from '../../../protocol/client-history.ts';
+import { type ClientsProcess, nextEvent, slowdownOf, type Watcher, type Watches } from './state.ts';
+
+/** The share of its answers after which a follower ends its watch, and its longest pause until it resumes. */
+const breakShare = 0.02;
+const breakMsMax = 5000;
+/** The mean pauses before a follower fetches more events, after an error, and between two replays. */
+const fetchMs = 150;
+const retryMs = 400;
+const replayMs = 700;
+/** The share of replays that begin at the oldest revision, right at the edge of what was compacted. */
+const oldestShare = 0.6;
+
+/** Logs the result of a watcher's call, and sets the time of its next one. */
+export function endWatchCall(process: ClientsProcess, watcher: Watcher, outcome: CallOutcome): void {
+  const watches = process.state.watches as Watches;
+  const { events = [], oldest } = outcome;
+  process.actor.log('debug', clientLogs.completed, {
+    ...nextEvent(process, watcher),
+    ...outcome,
+  } satisfies CallCompletion);
+  watcher.from = oldest ?? Math.max(watcher.from, ...events.map(({ revision }) => revision + 1));
+  watches.oldest = oldest ?? watches.oldest;
+  watches.next = Math.max(watches.next, watcher.from);
+  const pause = watcher.home === undefined ? pauseReplay : pauseFollower;
+  if (oldest !== undefined) watcher.watch++;
+  const pauseMs = oldest === undefined ? pause(process, watcher, outcome) : 10;
+  process.setTimer(pauseMs * (0.5 + process.random()) * slowdownOf(process.state), watcher.number);
+}
+
+/** A follower never ends a watch that is silent, since that would hide one that is stuck. */
+function pauseFollower(process: ClientsProcess, watcher: Watcher, { events = [], error }: CallOutcome): number {
+  if (error === undefined && (events.length === 0 || process.random() >= breakShare)) return fetchMs;
+  watcher.watch++;
+  watcher.server = process.random() < 0.5 ? (watcher.home as number) : anyServer(process);
+  return error === undefined ? breakMsMax * process.random() * process.random() : retryMs;
+}
+
+/** Maintenance waits for a replay that got no events: a compaction would hide what an outage has done to them. */
+function pauseReplay(process: ClientsProcess, watcher: Watcher, { events = [] }: CallOutcome): number {
+  const { state } = process;
+  const { oldest, next } = state.watches as Watches;
+  watcher.watch++;
+  watcher.server = anyServer(process);
+  watcher.from = process.random() < oldestShare ? oldest : oldest + Math.floor(process.random() * (next - oldest));
+  if (events.length > 0) return replayMs;
+  const dueMs = process.monotonic() + state.settings.timeoutMs + 2 * retryMs;
+  state.maintenanceDueMs = Math.max(state.maintenanceDueMs, dueMs);
+  return retryMs;
+}
+
+function anyServer(process: ClientsProcess): number {
+  return Math.floor(process.random() * process.state.settings.servers.length);
+}

@@ -18,9 +18,20 @@ export interface ClientsProgram {
   dirtyReads?: boolean;
   /** For how long after its acknowledgement reads may still miss a write. */
   staleForMs?: number;
+  /** Under which faults the system promises to serve. Without it, an outage during a fault is only a warning. */
+  tolerates?: Tolerance;
+  /** Within what time it must take writes again. By default the run measures what a clean kill costs. */
+  recoveryMs?: number;
 }
 
-export function withDefaults(given: ClientsProgram): Required<ClientsProgram> {
+/** A system serves only while all its members are healthy, while a majority is, or also with partial partitions. */
+export const tolerances = ['nothing', 'minority', 'partial-partitions'] as const;
+export type Tolerance = (typeof tolerances)[number];
+
+/** The settings by which the clients make their calls. */
+export type CallSettings = Required<Omit<ClientsProgram, 'tolerates' | 'recoveryMs'>>;
+
+export function withDefaults(given: ClientsProgram): CallSettings {
   const { servers = [''], adapter = '127.0.0.1', count = Math.max(3, servers.length) } = given;
   const { intervalMs = 400, timeoutMs = 2000, valueBytes = 1000, dirtyReads = false, staleForMs = 0 } = given;
   return { servers, adapter, count, intervalMs, timeoutMs, valueBytes, dirtyReads, staleForMs };

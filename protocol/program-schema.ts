@@ -1,6 +1,6 @@
 /** The JSON schema of a program's description, for cluster files and for the annotation of pods. */
 
-import type { ClientsProgram } from './client-history.ts';
+import { type ClientsProgram, tolerances } from './client-history.ts';
 import { type ClientSettings, clientNames } from './client-settings.ts';
 import {
   type CommandReply,
@@ -139,6 +139,12 @@ const clients = object('Clients that call a server through an adapter. Troupe ch
     ...whole('How long reads may miss an acknowledged write; by default they must be linearizable.'),
     maximum: 120_000,
   },
+  tolerates: {
+    type: 'string',
+    enum: tolerances,
+    description: 'Under which faults the system must keep serving; without it, an outage is only a warning.',
+  },
+  recoveryMs: whole('How soon it must take writes again; by default 20,000, or more if it is slow after a kill.', 100),
 } satisfies Fields<ClientsProgram>);
 
 const routing = object('How an ingress controller or a mesh proxy gets its routes, and when it loses them.', {

@@ -203,6 +203,7 @@ export interface RunWarning {
     | 'component-down'
     | 'panic'
     | 'excused-items'
+    | 'outage'
     | 'clients-unchecked';
   readonly text: string;
 }
@@ -218,6 +219,28 @@ export interface ClientEvidence {
   /** How many servers the clients call, and how many of those have answered the final reads. */
   readonly servers: number;
   readonly finalServers: number;
+  /** Absent if no write was acknowledged. */
+  readonly longestGap?: WriteGap;
+  /** Only for a run that has failed. */
+  readonly rates?: CallRates;
+}
+
+/** A time without an acknowledged write, in ms since the start. */
+export interface WriteGap {
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** The faults in it, as in the timeline. */
+  readonly faults: readonly string[];
+  /** The pods that were healthy and connected throughout, and how many members the system has. */
+  readonly healthy: readonly string[];
+  readonly members: number;
+}
+
+/** How many reads and writes have succeeded in each step of a run, and how many of those were writes. */
+export interface CallRates {
+  readonly stepMs: number;
+  readonly succeeded: readonly number[];
+  readonly written: readonly number[];
 }
 
 /** The last lines that a container printed before it crashed. */

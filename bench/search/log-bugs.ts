@@ -22,6 +22,9 @@ export const logBugs: readonly LogBug[] = [
   { name: 'skips-log-check', program: 'raft', runs: 40 },
   { name: 'obeys-old-leader', program: 'raft', runs: 40 },
   { name: 'answers-before-sync', program: 'raft', runs: 40 },
+  { name: 'one-lock', program: 'raft', runs: 40 },
+  { name: 'leads-without-disk', program: 'raft', runs: 40 },
+  { name: 'waits-for-slowest', program: 'raft', runs: 40 },
   { name: 'counts-old-term', program: 'raft', runs: 200 },
   { name: 'forgets-vote', program: 'raft', runs: 200 },
 ];
@@ -55,7 +58,7 @@ export function storyOfLog({ name, program }: Pick<LogBug, 'name' | 'program'>):
       nodes: sets.reduce((sum, [, replicas]) => sum + replicas, 1),
       images: [
         ...sets.map(([app]) => imageOf(app, program, { ports: [8080] })),
-        imageOf('clients', 'adapter', { clients: { servers, valueBytes: 0, intervalMs: 1000 } }),
+        imageOf('clients', 'adapter', { clients: { servers, valueBytes: 0, intervalMs: 1000, tolerates: 'minority' } }),
       ],
     },
     manifests: [

@@ -54,6 +54,10 @@ function programAt(path: string, folder: string): string {
   return `${field}: ${/^[\w./][\w./-]*$/.test(fromStory) ? fromStory.replace(/^(?!\.)/, './') : JSON.stringify(fromStory)}`;
 }
 
+const promise = `
+          # It must keep serving while a minority of its members is down or cut off. Write "nothing" if it has no failover.
+          tolerates: minority`;
+
 function serverImages(server: string, adapter: string, replicas: number, port: number): string {
   const servers = Array.from({ length: replicas }, (_, i) => `"db-${i}.db:${port}"`);
   return `    - image: example.com/db
@@ -62,7 +66,7 @@ function serverImages(server: string, adapter: string, replicas: number, port: n
       workload:
         ${adapter}
         clients:
-          servers: [${servers.join(', ')}]`;
+          servers: [${servers.join(', ')}]${replicas < 3 ? '' : promise}`;
 }
 
 function embeddedImages(adapter: string): string {

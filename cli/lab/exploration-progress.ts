@@ -20,7 +20,7 @@ import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatElapsed, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { explainStoryFile } from '../../replay/why/explain-run.ts';
 import { type AssumptionSummary, commonAssumptions, linesOf } from '../../story/assumptions/assumption.ts';
-import { clientsServed } from '../../story/invariants/cluster/clients.ts';
+import { clientsServed, serviceKept } from '../../story/invariants/cluster/clients.ts';
 import type { RunWarning } from '../../story/outcome.ts';
 import { describePanic } from '../../story/play/warnings/panics.ts';
 import { printAssumptions } from '../../story/report/assumption-lines.ts';
@@ -52,6 +52,8 @@ export class ExplorationProgress {
   readonly evidence: Pick<Trial, 'clients'>[] = [];
   /** The first run that has passed with fewer servers at its end than the run without faults, in words. */
   lostServers: string | undefined;
+  /** The runs that have passed with an outage: how many, the warning of the first, and its story. */
+  outages: { times: number; readonly text: string; readonly file: string } | undefined;
   readonly #line: StatusLine;
   readonly #colours: StatusOutput['colours'];
   readonly #explorer: Explorer;
@@ -72,7 +74,7 @@ export class ExplorationProgress {
   countTrial(trial: Trial, found: DistinctFailure | undefined): void {
     const { messages, virtualMs } = trial;
     this.assumptions = commonAssumptions([this, trial]);
-    const { warnings = [] } = trial;
+    const warnings = (trial.warnings ?? []).filter(({ name }) => name !== 'outage');
     // Only its text says which claim has checked nothing.
     const isRepeated = ({ name, text }: RunWarning) =>
       warnings.some((one) => one.name === name && (name !== 'unchecked' || one.text === text));
@@ -87,6 +89,14 @@ export class ExplorationProgress {
       this.#log.write('warn', `run ${this.runs} failed for a new reason: ${found.reason.what}`, { run: this.runs });
     }
     this.#line.update(this.#inWords());
+  }
+
+  /** Counts the outage of a run that has passed. `keep` stores the story of the first. Returns whether it was that. */
+  countOutage({ passed, warnings }: Trial, keep: () => string): boolean {
+    const warning = warnings?.find(({ name }) => name === 'outage');
+    if (!passed || warning === undefined) return false;
+    this.outages ??= { times: 0, text: warning.text, file: keep() };
+    return ++this.outages.times === 1;
   }
 
   /** Prints what lab workers and NATS do. */
@@ -141,7 +151,8 @@ export function printFinding(
   if (isCutShort) print(colours.yellow('  not fully shrunk: the same command resumes, or use troupe lab shrink'));
   print(`  repeat: troupe run ${shellQuote(file)}`);
   const seeds = `--seeds ${candidate.seed}..${candidate.seed}`;
-  if (calls) print(`  draw it: troupe lab run ${shellQuote(file)} ${seeds} --no-shrink --report report.html`);
+  if (calls || reason.group === serviceKept.name)
+    print(`  draw it: troupe lab run ${shellQuote(file)} ${seeds} --no-shrink --report report.html`);
   for (const other of alike) {
     const text = `probably the same bug, in ${plural(other.times, 'run', 'runs')}: ${other.reason.what}`;
     for (const line of wrap(text, Math.max(30, width - 2))) print(`  ${line}`);
@@ -172,7 +183,7 @@ function printEvidence(output: TextOutput, { reason, trial, file, candidate }: S
     .filter(({ pod, lines, losses }) => losses.length > 0 || (lines.length > 0 && !hasSpoken(pod)))
     .sort((a, b) => Number(b.isUnready) - Number(a.isUnready) || b.losses.length - a.losses.length);
   const hasOwnCrash = histories.some(({ pod, lines }) => lines.length > 0 && hasSpoken(pod));
-  const isExplained = hasOwnCrash || hasCalls || reason.group === clientsServed.name;
+  const isExplained = hasOwnCrash || hasCalls || [clientsServed.name, serviceKept.name].includes(reason.group);
   const causes = isExplained || trial.messages > explainedMessagesMax ? [] : explainStoryFile(file);
   if (panic !== undefined || crashLogs.length + servers.length + causes.length > 0) output.print('');
   // The faults stand above, also where no chain in the trace leads back to them.
@@ -206,7 +217,7 @@ function printHistory(output: TextOutput, history: ProgramHistory, faultMs: numb
 /** Prints what the runs have assumed, and how many runs, messages and transitions there were. */
 export function printEffort(
   output: TextOutput,
-  { runs, messages, virtualMs, assumptions, warnings, evidence, lostServers }: ExplorationProgress,
+  { runs, messages, virtualMs, assumptions, warnings, evidence, lostServers, outages }: ExplorationProgress,
   explorer: Explorer,
 ): void {
   const { print, colours } = output;
@@ -215,6 +226,12 @@ export function printEffort(
   printAssumptions(output, linesOf(assumptions));
   printWarnings(output, warnings);
   if (lostServers !== undefined) printWarnings(output, [{ text: lostServers }]);
+  if (outages !== undefined) {
+    const others =
+      outages.times === 1 ? '' : ` ${plural(outages.times - 1, 'other run', 'other runs')} had an outage too.`;
+    printWarnings(output, [{ text: outages.text + others }]);
+    print(`  repeat: troupe run ${shellQuote(outages.file)}`);
+  }
   printCallCounts(output, evidence);
   if (explorer.unrepeated > 0) {
     const what = `${counted(explorer.unrepeated)} runs failed from a snapshot, but not from the start, and do not count`;

@@ -68,8 +68,8 @@ export function describeUntried(search: WorkloadSchedules): string[] {
   for (const kind of searchedFaults) {
     if (reach.kinds.has(kind) || classics.some((one) => one.kind === kind && one.state !== 'tried')) continue;
     const { words } = faultKinds[kind];
-    if (!search.fits(kind)) add('with nothing to hit', words);
-    else if (!aim.kinds.has(kind)) add('since --faults does not name it', `${words} (${kind})`);
+    if (!search.fits(kind)) continue;
+    if (!aim.kinds.has(kind)) add('since --faults does not name it', `${words} (${kind})`);
     else add(noRuns, words);
   }
   const [timerMs] = [...timersMs].filter((ms) => ms >= reach.longestMs).sort((a, b) => a - b);

@@ -179,10 +179,10 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
         first: stored,
         firstSeed: clusterSeedOf(options.seed),
         onTrial: (world, draft, trial, { isKept, finding, fresh, transitions }) => {
-          if (explorer.workloads?.reach.silent?.first === draft)
-            silentFile =
-              'file' in draft ? String(draft.file) : folder.keep(world, draft, 'A server answers nobody again.');
-          else if (isKept && !('file' in draft)) folder.keep(world, draft, describeNovelty(transitions, fresh));
+          const keep = (why: string) => ('file' in draft ? String(draft.file) : folder.keep(world, draft, why));
+          const isFirstOutage = progress.countOutage(trial, () => keep('The clients have an outage.'));
+          if (explorer.workloads?.reach.silent?.first === draft) silentFile = keep('A server answers nobody again.');
+          else if (isKept && !isFirstOutage) keep(describeNovelty(transitions, fresh));
           progress.countTrial(trial, finding);
         },
         onFinding: async (world, finding, replay) => {

@@ -10,7 +10,7 @@ import { joinNames } from '../../protocol/text/lists.ts';
 import type { Story } from '../format/story.ts';
 import { ClientRuns, clientImagesOf } from '../invariants/clients/client-runs.ts';
 import { clientInvariants, livenessProperties, safetyInvariants } from '../invariants/cluster/built-in.ts';
-import { clientsTested } from '../invariants/cluster/clients.ts';
+import { clientsTested, serviceKept } from '../invariants/cluster/clients.ts';
 import { EtcdView } from '../invariants/cluster/etcd-view.ts';
 import { FaultFreePeriods } from '../invariants/cluster/fault-free-periods.ts';
 import { ForbiddenWrites } from '../invariants/cluster/forbidden-writes.ts';
@@ -22,7 +22,9 @@ import type {
 } from '../invariants/cluster/invariant.ts';
 import { LeaderLeases } from '../invariants/cluster/leader-leases.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';
+import { type KillMeter, ServiceWatch } from '../invariants/service/service-watch.ts';
 import type { RunOutcome, RunWarning } from '../outcome.ts';
+import type { FaultInjection } from './fault-record.ts';
 import type { RunObserver } from './run-observer.ts';
 
 export type { Violation } from '../invariants/cluster/violation.ts';
@@ -60,11 +62,15 @@ export class ClusterInvariants implements RunObserver {
   private readonly faultFreePeriods = new FaultFreePeriods();
   private readonly forbiddenWrites = new ForbiddenWrites();
   private readonly clients: ClientRuns;
+  private readonly service: ServiceWatch;
   private hasCheckedRecovery = false;
+  /** The faults of the run, when it has ended, and whether a failure has cut it short. */
+  private ending: { faults: readonly FaultInjection[]; atMs: number; isCutShort: boolean } | undefined;
 
   /** By default all safety invariants are checked. Those of clients always are; the story says which have to start. */
   constructor(story?: Story, invariants: readonly Invariant[] = safetyInvariants) {
     this.clients = new ClientRuns(story, this.etcd.objects);
+    this.service = new ServiceWatch(story);
     this.invariants = [...invariants, ...clientInvariants];
   }
 
@@ -82,7 +88,9 @@ export class ClusterInvariants implements RunObserver {
       faultFreePeriods: calm,
       forbiddenWrites: this.forbiddenWrites,
       clients: this.clients,
+      service: this.service,
       now: () => engine.now(),
+      elapsed: () => engine.now() - engine.epochMs,
       stateOf: memoryOf,
       keep: (state) => keep(engine, state),
     };
@@ -108,8 +116,12 @@ export class ClusterInvariants implements RunObserver {
   }
 
   /** Checks a last time. If the story has healed all its faults, it runs on until the liveness properties hold. */
-  end(engine: Engine, hasFailed: boolean): void {
-    if (hasFailed) return;
+  end(engine: Engine, hasFailed: boolean, faults: readonly FaultInjection[]): void {
+    if (!hasFailed) this.#awaitRecovery(engine);
+    this.ending = { faults, atMs: engine.now() - engine.epochMs, isCutShort: hasFailed };
+  }
+
+  #awaitRecovery(engine: Engine): void {
     this.afterEvent(engine);
     // A real cluster does not recover either while one of its components lacks permissions.
     if (engine.actors('*.master.apiserver.*').some((server) => engine.read(server, 'restrictsComponents'))) return;
@@ -128,26 +140,32 @@ export class ClusterInvariants implements RunObserver {
   }
 
   /** Adds the results to the outcome of a story. It passes only where all invariants held. */
-  addResults(outcome: RunOutcome): RunOutcome {
+  addResults(outcome: RunOutcome, measureKills?: KillMeter): RunOutcome {
     const tried = [...this.checked.values()].filter((times) => times > 0).length;
     const violations = [...this.violations];
     // Each kind of call must have succeeded, even if a lasting fault has kept the recovery from being checked.
     const untested = outcome.passed && violations.length === 0 ? this.clients.findUntested() : undefined;
     if (untested !== undefined)
       violations.push({ invariant: clientsTested.name, atMs: outcome.virtualMs, what: untested });
+    const { faults = [], atMs = outcome.virtualMs, isCutShort = true } = this.ending ?? {};
+    const { longestGap, judge } = this.service.findResults(faults, this.etcd.objects, atMs);
+    const outages = outcome.passed && violations.length === 0 && !isCutShort ? judge(measureKills) : [];
+    for (const { violation } of outages) if (violation) violations.push({ invariant: serviceKept.name, ...violation });
     const passed = outcome.passed && violations.length === 0;
     const { stopped } = this.faultFreePeriods;
     const text = `The run ended with ${joinNames(stopped)} down, so the cluster's recovery was not checked.`;
     const warnings: RunWarning[] = [
       ...(outcome.passed && stopped.length > 0 ? [{ name: 'component-down', text } as const] : []),
       ...(passed ? this.clients.findWarnings() : []),
+      ...outages.flatMap(({ warning }) => warning ?? []),
     ];
     const { evidence } = this.clients;
+    const overTime = { ...(longestGap && { longestGap }), ...(!passed && { rates: this.service.findRates(atMs) }) };
     return {
       ...outcome,
       passed,
       invariants: { tried, violations, ...(passed && !this.hasCheckedRecovery && { isRecoveryUnchecked: true }) },
-      ...(evidence !== undefined && { clients: evidence }),
+      ...(evidence !== undefined && { clients: { ...evidence, ...overTime } }),
       ...(warnings.length > 0 && { warnings: [...(outcome.warnings ?? []), ...warnings] }),
     };
   }

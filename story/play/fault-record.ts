@@ -4,6 +4,23 @@ import type { FaultSpec } from '../../faults/commands/fault-command.ts';
 import type { ActiveFault } from '../../faults/fault-context.ts';
 import type { ImpactCounter, ImpactUnit } from '../../faults/impact-counter.ts';
 
+/** A pod, a machine, or everything that is not at the other end of a link. */
+export type FaultEnd = { readonly podUid: string } | { readonly machine: string } | '*';
+
+/** What a fault does to pods and machines. */
+export interface FaultReach {
+  /**
+   * What a fault `stops` is silent, and what it `breaks` still talks but cannot work. A fault `cuts` a link if it lets
+   * nothing through in either direction; any other fault of a link `disturbs` it.
+   */
+  readonly effect: 'kills' | 'stops' | 'breaks' | 'slows' | 'cuts' | 'disturbs' | 'none';
+  readonly at: readonly FaultEnd[];
+  /** The other end of a link. */
+  readonly to?: readonly FaultEnd[];
+  /** For how long it can still have its effect after its end. */
+  readonly lingersMs?: number;
+}
+
 /** The effect of a fault on one target. */
 export interface FaultEffect {
   /** The name of the target: `node node-2`. */
@@ -23,6 +40,8 @@ export interface FaultEffect {
   readonly isOnApiPath?: true;
   /** It makes the file calls of programs fail, or damages their files. */
   readonly diskHarm?: 'errors' | 'damage';
+  /** Undefined where its effect cannot be put down to certain pods or machines. */
+  readonly reach?: FaultReach | undefined;
   /** ms since the start when it ended. */
   untilMs?: number;
   /** Its impact when it ended. */

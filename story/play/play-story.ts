@@ -107,7 +107,7 @@ export class StoryRun {
       hasFailed = this.hooks.options?.endsAtFailure === true && (!outcome.passed || this.failedAtMs !== undefined);
       return outcome;
     } finally {
-      this.hooks.witness?.end?.(this.context.engine, hasFailed);
+      this.hooks.witness?.end?.(this.context.engine, hasFailed, this.context.faults);
     }
   }
 

@@ -2,6 +2,7 @@
 
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
+import type { FaultInjection } from './fault-record.ts';
 
 /** Observes a whole run. */
 export interface RunObserver {
@@ -12,7 +13,7 @@ export interface RunObserver {
   /** Returns whether it has seen something that fails the run. */
   hasViolation?(): boolean;
   /** Called at the end; `hasFailed` where a failure has stopped the run, so that it must not go on. */
-  end?(engine: Engine, hasFailed: boolean): void;
+  end?(engine: Engine, hasFailed: boolean, faults: readonly FaultInjection[]): void;
 }
 
 /**
@@ -29,9 +30,9 @@ export function combineObservers(observers: readonly RunObserver[]): RunObserver
       for (const one of observers) one.afterEvent?.(engine);
     },
     hasViolation: () => observers.some((one) => one.hasViolation?.()),
-    end: (engine, hasFailed) => {
+    end: (engine, hasFailed, faults) => {
       for (const [i, one] of observers.entries()) {
-        one.end?.(engine, hasFailed);
+        one.end?.(engine, hasFailed, faults);
         stopRecording[i]?.();
       }
     },

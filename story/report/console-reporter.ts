@@ -5,6 +5,7 @@ import { formatElapsed, formatLength, type TextOutput, wrap } from '../../protoc
 import { linesOf } from '../assumptions/assumption.ts';
 import { verdictSuffix } from '../assumptions/wording.ts';
 import type { Outage } from '../format/story.ts';
+import { serviceKept } from '../invariants/cluster/clients.ts';
 import type { InjectedFault, RunOutcome } from '../outcome.ts';
 import type { PrintedTable, RunReporter } from '../play/run-reporter.ts';
 import { explainFailures, trafficCells } from '../play/traffic-rows.ts';
@@ -134,7 +135,8 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   printAssumptions(paper, isStrict ? assumptions.flatMap(({ items }) => items) : linesOf(assumptions));
   printWarnings(paper, outcome.warnings);
   for (const { text } of live?.caveats ?? []) for (const line of wrap(`! ${text}`, width)) print(colours.yellow(line));
-  printCallCounts(paper, [outcome]);
+  const hasOutage = violations.some(({ invariant }) => invariant === serviceKept.name);
+  printCallCounts(paper, [outcome], hasOutage || outcome.warnings?.some(({ name }) => name === 'outage'));
   const run = live ? `live at speed ${live.speed}` : `fingerprint ${fingerprint}`;
   print(colours.dim(`seed ${seed}   ${run}   ${counts}${held}`));
   const failure = isIncomplete(outcome) ? colours.yellow('INCOMPLETE') : colours.red('FAILED');

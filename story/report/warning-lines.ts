@@ -6,7 +6,9 @@ import { answerLines } from '../../protocol/reasons/answer-lines.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { formatExactly, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { sumEvidence } from '../invariants/clients/client-runs.ts';
-import type { ClientEvidence, CrashLog, RunOutcome, RunWarning } from '../outcome.ts';
+import { describeGap } from '../invariants/service/outages.ts';
+import { longer } from '../invariants/service/write-gaps.ts';
+import type { ClientEvidence, CrashLog, RunOutcome, RunWarning, WriteGap } from '../outcome.ts';
 
 /** Returns the warnings of several runs, each once. Counts differ from seed to seed, and do not make another warning. */
 export function commonWarnings(runs: readonly { readonly warnings?: readonly RunWarning[] }[]): RunWarning[] {
@@ -55,9 +57,11 @@ export function printCalls(output: TextOutput, calls: readonly ShownCall[] = [])
 
 /** Prints what the verdict on the clients of an adapter rests on, in one run or in several. */
 export function printCallCounts(
-  { print }: TextOutput,
+  output: TextOutput,
   runs: readonly { readonly clients?: ClientEvidence | undefined }[],
+  isOutageShown = false,
 ): void {
+  const { print, width } = textOnly(output);
   const all = runs.flatMap(({ clients }) => clients ?? []);
   if (all.length === 0) return;
   const { succeeded, failed, unknown, excused, servers, finalServers } = sumEvidence(all);
@@ -66,4 +70,8 @@ export function printCallCounts(
   const calls = `${count(succeeded)} succeeded, ${count(failed)} failed, ${count(unknown)} unknown`;
   const reads = all.length === 1 && servers > 1 ? `; final reads at ${finalServers} of ${servers} servers` : '';
   print(`${title}: ${calls}; ${plural(excused, 'item', 'items')} excused${reads}`);
+  const gap = all.flatMap(({ longestGap }) => longestGap ?? []).reduce<WriteGap | undefined>(longer, undefined);
+  if (gap === undefined || isOutageShown) return;
+  const lines = wrap(`Longest time without a write: ${describeGap(gap)}`, width - 2);
+  for (const [i, line] of lines.entries()) print(i === 0 ? line : `  ${line}`);
 }

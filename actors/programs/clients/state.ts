@@ -1,6 +1,6 @@
 /** What the clients of one container know. It serves only to choose their next calls. */
 
-import { type ClientsProgram, type DataKind, dataKinds } from '../../../protocol/client-history.ts';
+import { type CallSettings, type DataKind, dataKinds } from '../../../protocol/client-history.ts';
 import type { BuiltInProcess } from '../built-in-program.ts';
 
 /** One client reads everything at one server. */
@@ -53,7 +53,7 @@ export interface Readers {
 }
 
 export interface ClientsState {
-  readonly settings: Required<ClientsProgram>;
+  readonly settings: CallSettings;
   readonly kind: DataKind;
   /** The optional calls that the adapter has. */
   readonly options: readonly string[];
@@ -84,11 +84,7 @@ export type ClientsProcess = BuiltInProcess<ClientsState, number>;
 /** Each so many acknowledged writes make the pauses longer by their first length, since reads grow with them. */
 const writesPerSlowdown = 2000;
 
-export function initialClients(
-  settings: Required<ClientsProgram>,
-  kind: DataKind,
-  options: readonly string[],
-): ClientsState {
+export function initialClients(settings: CallSettings, kind: DataKind, options: readonly string[]): ClientsState {
   const { count, servers } = settings;
   const hasReaders = kind !== 'queue' && servers.length > 1 && count > 1;
   const clients = Array.from({ length: count + (hasReaders ? servers.length : 0) }, (_, i) => ({

@@ -4,7 +4,8 @@ import { addToSet } from '../../../protocol/multimap.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { matchesSelector } from '../../../story/conditions/counts.ts';
 import type { StoryAction } from '../../../story/format/step.ts';
-import type { SearchedFault } from '../../../story/format/story.ts';
+import type { SearchedFault, Story } from '../../../story/format/story.ts';
+import { usualBoundMs } from '../../../story/invariants/service/outages.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { parseObjectName } from '../../../story/value-formats.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
@@ -48,12 +49,23 @@ function workloadOfObject({ object, kind }: PreparedStory['manifests']['first'][
   return `${namespace}/${kind.kind.toLowerCase()}/${name}`;
 }
 
+/** It outlasts the bound on outages, and the time in which the name of a new member may not be known. */
+function heldMsOf({ cluster }: Story): number | undefined {
+  const clients = (cluster?.images ?? []).flatMap(({ workload }) => workload?.clients ?? []);
+  const boundsMs = clients.flatMap(({ tolerates, recoveryMs = usualBoundMs }) =>
+    tolerates === 'nothing' ? [] : recoveryMs,
+  );
+  return boundsMs.length === 0 ? undefined : Math.max(...boundsMs) + 40_000;
+}
+
 /** The rules of one story. */
 export class Aim {
   /** How many pods and add-ons may have a fault at the same time. */
   readonly atOnce: number;
   /** The kinds of faults that the story asks for. */
   readonly kinds: ReadonlySet<SearchedFault>;
+  /** How long a fault of one member lasts to show whether the others serve; undefined if no clients would tell. */
+  readonly heldMs: number | undefined;
   /** The kinds of watches and writes that each workload has made in any run. */
   readonly requests = new Map<string, Set<string>>();
   readonly #aimed: readonly string[] | undefined;
@@ -68,6 +80,7 @@ export class Aim {
     const { aim, spare = [], atOnce = Number.POSITIVE_INFINITY } = story.explore ?? {};
     this.atOnce = atOnce;
     this.kinds = chosenKinds(story.explore);
+    this.heldMs = heldMsOf(story);
     this.#aimed = aim === undefined ? undefined : [aim].flat().map(workloadOf);
     this.#spared = [spare].flat().map(workloadOf);
     this.#own = manifests.first.map(workloadOfObject);

@@ -26,6 +26,9 @@ const faults = {
   'kill while goroutines are held up': ['interleave', 'interleave'],
   'split reads': ['split-reads', 'splitReads'],
   'pause with small buffers': ['small-buffers', 'smallBuffers'],
+  'held partition': ['partition', 'partition', 'isolate'],
+  'held pause': ['pause', 'pause'],
+  'stalled disk': ['slow-disk', 'stalledDisk'],
   'flipped bit': ['bit-flip', 'flip'],
   'cut-off file': ['truncation', 'truncate'],
 } as const satisfies Record<string, readonly [SearchedFault, ...FaultName[]]>;
@@ -39,6 +42,9 @@ export interface Classic {
 }
 
 const commonFaults = ['partition', 'pause', 'kill', 'power cut'] as const;
+
+/** These last until it shows whether the other members serve on their own. */
+const heldFaults: readonly Classic['fault'][] = ['held partition', 'held pause', 'stalled disk'];
 
 /** Those that lose the most come first. */
 const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
@@ -55,6 +61,7 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
   ...commonFaults.map((fault) => [fault, 'one'] as const),
   ['split reads', 'all'],
   ['pause with small buffers', 'one'],
+  ...heldFaults.map((fault) => [fault, 'one'] as const),
   ...commonFaults.map((fault) => [fault, 'a majority'] as const),
   ['restart while the majority changes', 'one'],
   ['full volume', 'all'],
@@ -87,6 +94,7 @@ export function classicsOf(
   processes: readonly UserProcess[],
   fits: (kind: SearchedFault, process: UserProcess) => boolean,
   formsMajority: (process: UserProcess) => boolean,
+  holdsFaults = false,
 ): Classic[] {
   const workloads = [...new Set(processes.map(({ workload }) => workload))];
   return order.flatMap(([fault, of]) =>
@@ -95,6 +103,7 @@ export function classicsOf(
       const count = new Set(own.map(replicaOf)).size;
       const [kind, draw] = faults[fault];
       if (draw === 'changeMajority' && !own.some(formsMajority)) return [];
+      if (isHeld({ fault }) && !(holdsFaults && own.some(formsMajority))) return [];
       const isFirst = order.find(([other]) => other === fault)?.[1] === of;
       const isDistinct = isFirst || count >= (of === 'a majority' ? 3 : 2);
       return isDistinct && own.some((one) => fits(kind, one))
@@ -102,6 +111,10 @@ export function classicsOf(
         : [];
     }),
   );
+}
+
+export function isHeld({ fault }: Pick<Classic, 'fault'>): boolean {
+  return heldFaults.includes(fault);
 }
 
 function replicaOf({ target }: UserProcess): string {
@@ -133,12 +146,13 @@ export function drawClassic(
   first: UserProcess,
   atMs: number,
 ): ScheduledAction[] | undefined {
-  if (classic.of !== 'one' || !faultsInTurn.includes(classic.fault) || !targets.links.has(linkOf(first, first)))
-    return drawTogether(targets, classic, first, atMs);
   const others = targets.processes.filter(
     (one) => one !== first && one.workload === first.workload && one.target.container === first.target.container,
   );
   const turns = [first, ...others].sort((a, b) => Number(b.isLeader ?? false) - Number(a.isLeader ?? false));
+  if (isHeld(classic)) return drawHeld(targets, classic, turns, atMs);
+  if (classic.of !== 'one' || !faultsInTurn.includes(classic.fault) || !targets.links.has(linkOf(first, first)))
+    return drawTogether(targets, classic, first, atMs);
   const actions: ScheduledAction[] = [];
   for (const [i, one] of turns.slice(0, turnsMax).entries()) {
     const last = actions.at(-1);
@@ -146,6 +160,24 @@ export function drawClassic(
     // Only the first turn outlasts the long timers.
     actions.push(...(drawTogether(i === 0 ? targets : { ...targets, timersMs: [] }, classic, one, startMs) ?? []));
   }
+  return actions.length > 0 ? actions : undefined;
+}
+
+/** Hits a follower and then the leader, or each replica if none says that it leads. Each gets as long again to return. */
+function drawHeld(
+  targets: FaultTargets,
+  { fault }: Classic,
+  replicas: readonly UserProcess[],
+  atMs: number,
+): ScheduledAction[] | undefined {
+  const lengthMs = targets.aim.heldMs ?? 0;
+  const [, name, fallback = name] = faults[fault];
+  const held = { ...targets, lengthMs };
+  const turns = replicas[0]?.isLeader ? replicas.slice(0, 2).reverse() : replicas.slice(0, turnsMax);
+  const actions = turns.flatMap((one, i) => {
+    const acts = drawNamedFault(held, name, one) ?? drawNamedFault(held, fallback, one) ?? [];
+    return startAt(atMs + i * (2 * lengthMs + catchUpMs), acts);
+  });
   return actions.length > 0 ? actions : undefined;
 }
 

@@ -1,6 +1,6 @@
 /** The failures of an exploration, one for each bug as far as that can be told, each with its shortest schedule. */
 
-import { clientsServed, clientsTested } from '../../../story/invariants/cluster/clients.ts';
+import { clientsServed, clientsTested, serviceKept } from '../../../story/invariants/cluster/clients.ts';
 import { withoutValues } from '../coverage/abstractions.ts';
 import { describeCrash, type FailureReason, patternOf } from '../trial/reasons.ts';
 import type { Trial } from '../trial/run-trial.ts';
@@ -58,7 +58,7 @@ export function reasonOfFinding(trial: Trial, schedule: Schedule = []): FindingR
 
 /** Returns whether a failure is that a server has crashed or does not serve. */
 export function isOutage({ group }: FailureReason): boolean {
-  return [noPanicClaim, recoveryClaim, clientsServed.name, clientsTested.name].includes(group);
+  return [noPanicClaim, recoveryClaim, serviceKept.name, clientsServed.name, clientsTested.name].includes(group);
 }
 
 /** A finding, and the number of actions that a schedule has to stay below to replace its own. */

@@ -13,7 +13,7 @@ export function hintedFaultsOf(cluster: StoryCluster, fits: (kind: SearchedFault
     GPUs: groups.some(({ gpus }) => gpus !== undefined),
     'the cloud': nodeGroups.length > 0,
     zones: [cluster, ...groups].some((one) => 'zones' in one || 'zone' in one),
-    'add-ons': addons.length > 0,
+    'add-ons': addons.some(({ components }) => components.length > 0),
     'Go programs': fits('interleave'),
     clients: fits('api'),
   };

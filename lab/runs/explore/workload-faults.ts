@@ -276,6 +276,13 @@ const draws = {
     node !== undefined && targets.users.write.has(workload) && mayPowerOff(targets, node)
       ? lasting(targets, { disk: { node, fsync: formatMs(targets.random.ms(50, 3000)) } })
       : undefined,
+  /** No sync ends while it lasts. */
+  stalledDisk(targets, process) {
+    const { node } = process;
+    if (node === undefined || !writesFiles(targets, process) || !mayPowerOff(targets, node)) return undefined;
+    const length = drawLength(targets);
+    return [{ disk: { node, fsync: length }, for: length }];
+  },
   /** A recovery reads from the page cache, and writes files of its own. Neither may be on the disk yet. */
   afterRestart(targets, process) {
     const cut = writesFiles(targets, process) ? cutPower(targets, process) : undefined;

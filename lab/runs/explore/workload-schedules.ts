@@ -8,7 +8,7 @@ import type { PreparedStory } from '../../../story/prepared-story.ts';
 import type { Activity, Moment } from '../coverage/activity.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { Aim, reaches } from './aim.ts';
-import { type Classic, chooseBusyMoment, classicsOf, drawClassic } from './classics.ts';
+import { type Classic, chooseBusyMoment, classicsOf, drawClassic, isHeld } from './classics.ts';
 import { DamageSweep } from './damage-sweep.ts';
 import { minorityOf, withinMinority, withTornWrite } from './disk-faults.ts';
 import { faultKinds } from './fault-kinds.ts';
@@ -147,7 +147,8 @@ export class WorkloadSchedules {
     // The story's author knows which faults matter, so those come first.
     if (this.#hints.length > 0 && random.chance(Math.max(0.1, 3 / (3 + this.#drawn)))) return this.#generate(calm, 1);
     const classic = this.classics.find(({ candidate, state }) => candidate && state === 'planned');
-    if (classic?.candidate && (this.#drawn <= classicsInRow || this.#drawn % 2 === 0)) {
+    const inRow = classicsInRow + this.classics.filter(isHeld).length;
+    if (classic?.candidate && (this.#drawn <= inRow || this.#drawn % 2 === 0)) {
       classic.state = 'drawn';
       return classic.candidate;
     }
@@ -204,7 +205,7 @@ export class WorkloadSchedules {
       });
     const fits = (kind: SearchedFault, one: UserProcess) => this.aim.kinds.has(kind) && this.fits(kind, one);
     const formsMajority = (one: UserProcess) => minorityOf(one, running) > 0 && this.#links.has(linkOf(one, one));
-    return classicsOf(running, fits, formsMajority).map((one, classic) => {
+    return classicsOf(running, fits, formsMajority, this.aim.heldMs !== undefined).map((one, classic) => {
       const { atMs, process } = busy.get(one.workload) as Moment;
       const actions = drawClassic(this.#targetsOf(processes, atMs), one, process, atMs + instantMs);
       const schedule = this.#limit(actions ?? [], processes);

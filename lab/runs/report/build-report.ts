@@ -9,6 +9,7 @@ import type { Distribution, Summary } from '../trial/summary.ts';
 import { contradictionOf } from './contradiction.ts';
 import { createReport, type LabRun, type Report, type ReportedFailure, type SmallestStory } from './report.ts';
 import { type DetailObserver, type RunDetails, recordDetails } from './run-details.ts';
+import { servedCallsOf } from './served-calls.ts';
 
 /** Configures how a report is built. */
 export interface ReportOptions {
@@ -50,8 +51,10 @@ export async function* buildReport(labRun: LabRun, options: ReportOptions): Asyn
     const [seed = preparedStory.seed] = group.seeds;
     const run = runs.findIndex((one) => one.seed === seed);
     const [contradiction] = trials.filter((one) => one.seed === seed).map(contradictionOf);
+    const [calls] = trials.filter((one) => one.seed === seed).map(servedCallsOf);
     const replay = replayCommand({ ...preparedStory, seed });
-    return { ...group, replay, ...(run >= 0 && { run }), ...(contradiction && { contradiction }) };
+    const figures = { ...(contradiction && { contradiction }), ...(calls && { calls }) };
+    return { ...group, replay, ...(run >= 0 && { run }), ...figures };
   });
   yield createReport(labRun, failures, runs);
   for (const [index, failure] of failures.slice(0, explainedMax).entries()) {

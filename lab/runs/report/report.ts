@@ -7,6 +7,7 @@ import type { FailureGroup, Summary } from '../trial/summary.ts';
 import type { ReportedContradiction } from './contradiction.ts';
 import type { CoverageSummary } from './coverage-summary.ts';
 import type { RunDetails } from './run-details.ts';
+import type { ReportedCalls } from './served-calls.ts';
 
 /** Holds the results of a lab. */
 export interface Report {
@@ -42,6 +43,8 @@ export interface ReportedFailure extends FailureGroup {
   readonly answers?: readonly CauseChain[];
   /** The calls of clients that contradict each other in that seed, if that is the reason. */
   readonly contradiction?: ReportedContradiction;
+  /** With the clients of an adapter: how they were served in the first seed. */
+  readonly calls?: ReportedCalls;
   /** The smallest story that fails for this reason; absent if nobody searched for it, or none was found. */
   readonly smallest?: SmallestStory;
 }

@@ -7,11 +7,13 @@ import { clientInvariants, livenessProperties } from '../../../story/invariants/
 import type { Violation } from '../../../story/invariants/cluster/violation.ts';
 import type { OutcomeOptions, RunOutcome } from '../../../story/outcome.ts';
 import { ClusterInvariants, withoutInvariants } from '../../../story/play/cluster-invariants.ts';
+import type { FaultInjection } from '../../../story/play/fault-record.ts';
 import { newRun, type StoryRun } from '../../../story/play/play-story.ts';
 import { combineObservers, type RunObserver } from '../../../story/play/run-observer.ts';
 import type { RunReporter } from '../../../story/play/run-reporter.ts';
 import { type MomentRequest, momentSaver, type SavedMoment } from '../../../story/play/saved-moment.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { killMeterOf } from './clean-kills.ts';
 import type { SteeredRun } from './nemesis.ts';
 
 /** The result of a run. */
@@ -78,7 +80,7 @@ export function runOnce(
     steer?.(steeredRunOf(run, story, observer, options));
     const saver = saving && !steer ? momentSaver({ run, script: story, invariants }, saving) : undefined;
     const played = run.playToEnd(saver);
-    const outcome = invariants?.addResults(played) ?? withoutInvariants(played, story.story);
+    const outcome = invariants?.addResults(played, killMeterOf(story)) ?? withoutInvariants(played, story.story);
     return { outcome, error: undefined, fingerprint: outcome.fingerprint };
   } catch (error) {
     return { outcome: undefined, error, fingerprint: fingerprintObserver.fingerprint };
@@ -127,9 +129,9 @@ class FirstViolationObserver implements RunObserver {
     if (first !== undefined) throw new InvariantViolated(first);
   }
 
-  end(engine: Engine, hasFailed: boolean): void {
+  end(engine: Engine, hasFailed: boolean, faults: readonly FaultInjection[]): void {
     const awaited = [...livenessProperties, ...clientInvariants];
-    if (awaited.some(({ name }) => name.startsWith(this.#sought))) this.#invariants.end(engine, hasFailed);
+    if (awaited.some(({ name }) => name.startsWith(this.#sought))) this.#invariants.end(engine, hasFailed, faults);
   }
 }
 

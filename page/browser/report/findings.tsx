@@ -8,6 +8,7 @@ import type { ReportContents } from '../../exported/report-contents.ts';
 import { Command } from '../command.tsx';
 import { Answers } from '../failures/answer-parts.tsx';
 import { AssumptionList } from '../outcome/assumption-list.tsx';
+import { CallsFigure } from './calls-figure.tsx';
 import { ContradictionFigure } from './contradiction-figure.tsx';
 import { countOf, formatLength, formatPercent, formatValue } from './number-text.ts';
 
@@ -98,7 +99,7 @@ export function Failures({ report, show }: ReportProps & { show: (run: number) =
     );
   return (
     <>
-      {report.failures.map(({ what, seeds, replay, run, answers, smallest, contradiction }) => (
+      {report.failures.map(({ what, seeds, replay, run, answers, smallest, contradiction, calls }) => (
         <article class="failure" key={what}>
           <h3>✗ {what}</h3>
           <p>
@@ -107,6 +108,7 @@ export function Failures({ report, show }: ReportProps & { show: (run: number) =
           </p>
           {answers && <Answers answers={answers} isFinal />}
           {contradiction && <ContradictionFigure contradiction={contradiction} />}
+          {calls && <CallsFigure calls={calls} />}
           <Command text={replay} />
           {lookAt(run, `View seed ${seeds[0]}`)}
           {smallest !== undefined && (

@@ -10,6 +10,7 @@ import {
 import type { Story } from '../../format/story.ts';
 import type { ClientEvidence, RunWarning } from '../../outcome.ts';
 import type { StoredObjects } from '../cluster/stored-objects.ts';
+import { hostOf } from '../service/pod-lives.ts';
 import { ClientRun } from './client-run.ts';
 
 /** Follows the logs of all containers with clients. */
@@ -110,7 +111,7 @@ export class ClientRuns {
 
   /** A server whose address begins with the name of a pod is gone once that pod is, as when the story scales down. */
   #isGone(server: string): boolean {
-    const [name = ''] = server.replace(/^\w+:\/\//, '').split(/[.:]/);
+    const name = hostOf(server);
     return (
       this.knownPods.has(name) && ![...this.objects.of('pods').values()].some(({ metadata }) => metadata.name === name)
     );
@@ -119,7 +120,8 @@ export class ClientRuns {
 
 /** Adds up the evidence of several containers or runs. */
 export function sumEvidence(all: readonly ClientEvidence[]): ClientEvidence {
-  const sum = (field: keyof ClientEvidence) => all.reduce((total, one) => total + one[field], 0);
+  const sum = (field: Exclude<keyof ClientEvidence, 'longestGap' | 'rates'>) =>
+    all.reduce((total, one) => total + one[field], 0);
   return {
     succeeded: sum('succeeded'),
     failed: sum('failed'),

@@ -3,7 +3,7 @@
 import { boundOnce } from './bound-once.ts';
 import { cacheConsistency } from './cache-consistency.ts';
 import { caughtExceptions } from './caught-exceptions.ts';
-import { clientHistory, clientsServed, clientsTested } from './clients.ts';
+import { clientHistory, clientsServed, clientsTested, serviceKept } from './clients.ts';
 import { durableWrites } from './durable-writes.ts';
 import { endedPods } from './ended-pods.ts';
 import { endpoints } from './endpoints.ts';
@@ -50,4 +50,4 @@ export const safetyInvariants: readonly Invariant[] = [
 export const livenessProperties: readonly LivenessProperty[] = [nodesReady, controllersDone, podsRun, servicesWhole];
 
 /** What holds for the clients of an adapter. A run without such clients does not test these. */
-export const clientInvariants: readonly Invariant[] = [clientHistory, clientsServed, clientsTested];
+export const clientInvariants: readonly Invariant[] = [clientHistory, serviceKept, clientsServed, clientsTested];

@@ -1,6 +1,7 @@
-/** The invariants of `workload.clients`. The checkers of their history are in `story/invariants/clients/`. */
+/** The invariants of `workload.clients`. The checkers of their history are in `story/invariants/clients/`, and of outages in `service/`. */
 
 import { clientLogs, shiftCalls } from '../../../protocol/client-history.ts';
+import type { Pod } from '../../../protocol/objects.ts';
 import type { Invariant } from './invariant.ts';
 
 export const clientHistory: Invariant = {
@@ -16,6 +17,26 @@ export const clientHistory: Invariant = {
         const contradiction = clients.runs.get(address)?.history.contradiction;
         if (contradiction !== undefined)
           violated(contradiction.anomaly, shiftCalls(contradiction.calls, -Number(fields?.atMs)));
+      },
+    };
+  },
+};
+
+/** It is judged after the run, when it is known how long each outage has lasted. */
+export const serviceKept: Invariant = {
+  name: 'healthy servers keep serving',
+  checks: 'during the faults that the system tolerates, a write is acknowledged again within a bound',
+  watch({ service, elapsed }, { checked }) {
+    if (!service.hasClients) return {};
+    return {
+      wrote({ resource, now, before }) {
+        if (resource === 'pods') service.pods.handlePod((now ?? before) as Pod, now === undefined, elapsed());
+      },
+      spawned: (actor) => service.pods.handleSpawned(actor, elapsed()),
+      ended: (actor) => service.pods.handleEnded(actor, elapsed()),
+      logged(address, message, fields = {}) {
+        service.handleLog(address, message, fields, elapsed());
+        if (message === clientLogs.prepared && service.hasPromise) checked();
       },
     };
   },

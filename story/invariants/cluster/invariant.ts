@@ -3,6 +3,7 @@
 import type { EndedActor, SpawnedActor } from '../../../engine/core/recorder.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ClientRuns } from '../clients/client-runs.ts';
+import type { ServiceWatch } from '../service/service-watch.ts';
 import type { CommittedLog } from './committed-log.ts';
 import type { FaultFreePeriods } from './fault-free-periods.ts';
 import type { ForbiddenWrites } from './forbidden-writes.ts';
@@ -18,8 +19,11 @@ export interface InvariantContext {
   readonly faultFreePeriods: FaultFreePeriods;
   readonly forbiddenWrites: ForbiddenWrites;
   readonly clients: ClientRuns;
+  readonly service: ServiceWatch;
   /** Returns ms since the Unix epoch, independent of the machines' clocks. */
   now(): number;
+  /** Returns ms since the start. */
+  elapsed(): number;
   /** Returns the state of a living actor. It is read-only. */
   stateOf(address: string): unknown;
   /** Returns an object, which a saved moment then includes. All that an invariant remembers must be in such objects. */

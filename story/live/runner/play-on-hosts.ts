@@ -171,7 +171,8 @@ function play(
     if (drill !== undefined) outcome = drill.complete(outcome, caveats);
     const live = { hosts, speed: feed.speed, lagMs: Math.round(feed.lagMs) };
     if (invariants !== undefined) {
-      untilHostIsLost(() => invariants.end(engine, feed.failure !== undefined || feed.losses.length > 0));
+      const isHostLost = feed.failure !== undefined || feed.losses.length > 0;
+      untilHostIsLost(() => invariants.end(engine, isHostLost, run.context.faults));
       // The history of an adapter's clients comes from one host, and is judged only while it is whole.
       const late = invariants.violations.splice(violationCount);
       invariants.violations.push(...late.filter(({ calls }) => calls !== undefined));

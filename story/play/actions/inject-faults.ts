@@ -22,6 +22,7 @@ import type { BegunFault, FaultEffect } from '../fault-record.ts';
 import type { ActionContext } from '../run-context.ts';
 import { StoryError } from '../story-error.ts';
 import { endByRestart, markEnded } from './fault-effect.ts';
+import { reachOf } from './fault-reach.ts';
 import { resolveLinks } from './links.ts';
 import { resolveTargets } from './resolve-targets.ts';
 
@@ -35,7 +36,10 @@ export function injectFault(
 ): { verb: string; effects: FaultEffect[] } {
   const faults = faultsOf(context, kind, action);
   const begin = faultStarterOf(context);
-  const effects = faults.map((fault) => effectOf(context, fault, begin(fault, String(context.faults.length))));
+  const { inventory } = faultContextOf(context);
+  const effects = faults.map((fault) =>
+    effectOf(context, fault, begin(fault, String(context.faults.length)), reachOf(inventory, fault)),
+  );
   return { verb: faults[0] === undefined ? kind : describeFaultOf(faults[0]), effects };
 }
 
@@ -172,6 +176,7 @@ function effectOf(
   context: ActionContext,
   fault: AimedFault & ResolvedAim,
   { active, impact }: BegunFault,
+  reach: FaultEffect['reach'],
 ): FaultEffect {
   const { kind, aimedAt, title, ends } = fault;
   const { endedBy, missing } = faultCatalog[kind];
@@ -185,6 +190,7 @@ function effectOf(
     impact: { unit: faultCatalog[kind].impact, ...impact },
     endedBy: isEnded ? undefined : endedBy,
     end: () => active.end(),
+    reach,
     ...(isOnApiPath(fault) && { isOnApiPath: true }),
     ...(kind === 'hold' && { isHold: true }),
     ...(isDelayed && { isDelayed }),

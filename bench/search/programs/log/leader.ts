@@ -1,7 +1,17 @@
 /** The leader of the replicated log: it replicates entries, commits them, and answers the clients. */
 
 import type { HttpRequest } from 'troupe/actors';
-import { type AppendNote, callPeer, has, type PeerReply, peersOf, type RaftProcess, store, termAt } from './member.ts';
+import {
+  type AppendNote,
+  callPeer,
+  has,
+  type PeerReply,
+  peersOf,
+  type RaftProcess,
+  store,
+  sync,
+  termAt,
+} from './member.ts';
 
 export function lead(member: RaftProcess): void {
   const { state } = member;
@@ -19,6 +29,7 @@ export function lead(member: RaftProcess): void {
 export function handleClient(member: RaftProcess, request: HttpRequest): void {
   const { state } = member;
   if (state.role !== 'leader') member.respond(request, { status: 503, body: 'not the leader' });
+  else if (request.method === 'POST' && isHeldBack(member)) member.respond(request, { status: 503, body: 'busy' });
   else if (request.method === 'POST') {
     append(member, request.body);
     state.waiting.push({ request, length: state.log.length, read: 0 });
@@ -29,17 +40,23 @@ export function handleClient(member: RaftProcess, request: HttpRequest): void {
   }
 }
 
+function isHeldBack(member: RaftProcess): boolean {
+  const { followers, log } = member.state;
+  return has(member, 'waits-for-slowest') && Object.values(followers).some(({ next }) => log.length - next > 30);
+}
+
 function append(member: RaftProcess, value: string): void {
   const { term, log } = member.state;
   log.push([term, value]);
   store(member);
-  member.syncFiles({ is: 'entry', term, length: log.length });
+  sync(member, { is: 'entry', term, length: log.length });
 }
 
 /** Sends followers what they lack, or a heartbeat. Each has one request at a time. */
 export function replicate(member: RaftProcess, peers = peersOf(member)): void {
   const { state } = member;
   const { term, log, committed, synced, reads } = state;
+  if (has(member, 'one-lock') && Object.values(state.followers).some(({ isAsked }) => isAsked)) return;
   for (const peer of peers) {
     const follower = state.followers[peer];
     if (follower === undefined || follower.isAsked) continue;

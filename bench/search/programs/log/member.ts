@@ -19,7 +19,13 @@ export type RaftBug =
   /** A follower answers before its entries are on its disk (figure 2). */
   | 'answers-before-sync'
   /** A vote is not stored (figure 2). */
-  | 'forgets-vote';
+  | 'forgets-vote'
+  /** One lock guards all calls of a leader, and they have no timeout. */
+  | 'one-lock'
+  /** A leader whose disk hangs still sends heartbeats. */
+  | 'leads-without-disk'
+  /** A leader takes no writes while its slowest follower is far behind. */
+  | 'waits-for-slowest';
 
 type Entry = readonly [term: number, value: string];
 
@@ -66,6 +72,8 @@ export interface MemberState {
   synced: number;
   inherited: number;
   reads: number;
+  /** When the syncs have begun that have not ended. */
+  syncsMs: number[];
   /** The calls that wait until so many entries are committed. A write has 0 as its `read`. */
   waiting: { request: HttpRequest; length: number; read: number }[];
 }
@@ -102,7 +110,18 @@ export function termAt({ log }: MemberState, length: number): number {
 
 export function callPeer(member: RaftProcess, peer: string, request: VoteRequest | AppendRequest, note: Note): void {
   const url = `http://${peer}.db:8080/${note.is}`;
-  member.call({ url, method: 'POST', body: JSON.stringify(request), timeoutMs: 600 }, note);
+  const timeoutMs = note.is === 'append' && has(member, 'one-lock') ? 120_000 : 600;
+  member.call({ url, method: 'POST', body: JSON.stringify(request), timeoutMs }, note);
+}
+
+export function sync(member: RaftProcess, note: Note): void {
+  member.state.syncsMs.push(member.monotonic());
+  member.syncFiles(note);
+}
+
+export function isDiskStalled(member: RaftProcess): boolean {
+  const [sinceMs] = member.state.syncsMs;
+  return sinceMs !== undefined && member.monotonic() - sinceMs > 4000 && !has(member, 'leads-without-disk');
 }
 
 /** Writes what must survive a crash, without a sync. */

@@ -7,12 +7,14 @@ import {
   type AppendRequest,
   callPeer,
   has,
+  isDiskStalled,
   type MemberState,
   type Note,
   type PeerReply,
   peersOf,
   type RaftProcess,
   store,
+  sync,
   termAt,
   type VoteRequest,
 } from './member.ts';
@@ -32,6 +34,7 @@ export const db = defineProgram<MemberState, Note>({
     synced: 0,
     inherited: 0,
     reads: 0,
+    syncsMs: [],
     waiting: [],
   }),
   onStart(member) {
@@ -41,7 +44,10 @@ export const db = defineProgram<MemberState, Note>({
   },
   onTimer(member) {
     const { state } = member;
-    if (state.role === 'leader') replicate(member);
+    if (isDiskStalled(member)) {
+      follow(member, state.term);
+      postponeElection(member);
+    } else if (state.role === 'leader') replicate(member);
     else if (member.monotonic() >= state.electionMs) campaign(member);
     const leftMs = Math.ceil(state.electionMs - member.monotonic());
     member.setTimer(state.role === 'follower' ? leftMs : heartbeatMs, { is: 'tick' });
@@ -53,6 +59,7 @@ export const db = defineProgram<MemberState, Note>({
   onSynced(member, note) {
     const { state } = member;
     const { term, log } = state;
+    state.syncsMs.shift();
     if (note.is === 'reply') member.respond(note.request, { body: note.body });
     else if (note.is === 'vote' && note.term === term) {
       const request = { term, candidate: member.hostname, length: log.length, lastTerm: termAt(state, log.length) };
@@ -82,7 +89,7 @@ function campaign(member: RaftProcess): void {
   state.vote = member.hostname;
   postponeElection(member);
   store(member);
-  member.syncFiles({ is: 'vote', term: state.term });
+  sync(member, { is: 'vote', term: state.term });
 }
 
 function follow(member: RaftProcess, term: number): void {
@@ -104,7 +111,7 @@ function handlePeer(member: RaftProcess, request: HttpRequest): void {
   const isAccepted = isAppend ? acceptEntries(member, asked) : grantVote(member, asked);
   const body = JSON.stringify({ term: state.term, isAccepted, committed: state.committed } satisfies PeerReply);
   if (isAppend && (asked.entries.length === 0 || has(member, 'answers-before-sync'))) member.respond(request, { body });
-  else member.syncFiles({ is: 'reply', request, body });
+  else sync(member, { is: 'reply', request, body });
 }
 
 function grantVote(member: RaftProcess, { term, candidate, length, lastTerm }: VoteRequest): boolean {

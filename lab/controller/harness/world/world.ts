@@ -213,7 +213,7 @@ export class World {
   end(): void {
     this.#runTask(this.end, () => {
       this.#record = undefined;
-      this.#observer.end?.(this.#context.engine, false);
+      this.#observer.end?.(this.#context.engine, false, this.#context.faults);
     });
   }
 

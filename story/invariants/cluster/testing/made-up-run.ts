@@ -6,6 +6,7 @@ import { storageKey } from '../../../../protocol/kubernetes/storage/storage-keys
 import type { Message } from '../../../../protocol/message.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { ClientRuns } from '../../clients/client-runs.ts';
+import { ServiceWatch } from '../../service/service-watch.ts';
 import { CommittedLog } from '../committed-log.ts';
 import { FaultFreePeriods } from '../fault-free-periods.ts';
 import { ForbiddenWrites } from '../forbidden-writes.ts';
@@ -41,6 +42,8 @@ export class MadeUpRun {
       forbiddenWrites,
       clients,
       now: () => this.nowMs,
+      service: new ServiceWatch(undefined),
+      elapsed: () => 0,
       stateOf: (address) => this.states.get(address),
       keep: (state) => state,
     };

@@ -1,0 +1,194 @@
+/**
+ * Divides a run into phases, and finds the healthy core of each: the members that run, have no fault, and reach each
+ * other and the clients. As in TigerBeetle's simulator, a core that is a majority must serve while the rest stays broken.
+ */
+
+import type { Tolerance } from '../../../protocol/client-history.ts';
+import type { FaultEnd, FaultReach } from '../../play/fault-record.ts';
+import type { Party, ServedSystem } from './pod-lives.ts';
+import type { Period } from './write-gaps.ts';
+
+export interface TimedFault extends Period {
+  /** As in the timeline. */
+  readonly what: string;
+  readonly reach: FaultReach | undefined;
+}
+
+/** What a system may have to tolerate, from the least to the most. No story can promise the last. */
+export const demands = ['nothing', 'minority', 'partial-partitions', 'slow-members'] as const;
+export type Demand = Tolerance | 'slow-members';
+
+export interface Phase extends Period {
+  /** The names of the members that are healthy and connected. */
+  readonly healthy: readonly string[];
+  /** What a system must tolerate to serve now; undefined if none can be expected to. */
+  readonly demand: Demand | undefined;
+  /** Why it is not known whether the system can serve. */
+  readonly doubt: string | undefined;
+  /** Whether it begins with a new fault or the end of a member, after which a system may have to start over. */
+  readonly isNewTrouble: boolean;
+}
+
+/** TCP and most clients double their pauses between retries, up to about this. */
+const backOffMsMax = 120_000;
+/** The cluster gets this long to get over a fault of one of its components. */
+const settleMs = 30_000;
+
+/** Returns the most members that a system had at once. */
+export function sizeOf({ members }: ServedSystem): number {
+  return Math.max(0, ...members.map(({ createdMs }) => members.filter((one) => exists(one, createdMs)).length));
+}
+
+/** Returns the phases of a run, in order. */
+export function phasesOf(system: ServedSystem, faults: readonly TimedFault[], endMs: number): Phase[] {
+  const { members, clients, others } = system;
+  const troubles = new Set([
+    ...faults.filter(({ reach }) => reach?.effect !== 'none').map(({ fromMs }) => fromMs),
+    ...members.flatMap(({ runs, deletedMs }) => [
+      deletedMs,
+      ...runs.flatMap((run) => (run.hasExited ? [] : run.untilMs)),
+    ]),
+  ]);
+  const periods = [...members, ...others, ...(clients ? [clients] : [])].flatMap((party) => [
+    { fromMs: party.createdMs, untilMs: party.deletedMs },
+    ...party.runs,
+    ...party.unknownAt,
+  ]);
+  const edges = [...periods, ...faults, ...faults.map(withAftermath)].flatMap((one) => [one.fromMs, one.untilMs]);
+  const times = [...new Set([0, ...edges])].filter((ms) => ms < endMs).sort((a, b) => a - b);
+  const size = sizeOf(system);
+  let core: readonly Party[] = [];
+  return times.map((fromMs, i) => {
+    const moment = new Moment(system, faults, fromMs, core);
+    const { demand, doubt } = moment.judge(size);
+    core = demand === undefined ? [] : moment.core;
+    const healthy = moment.findHealthy().map(({ name }) => name);
+    const untilMs = times[i + 1] ?? endMs;
+    return { fromMs, untilMs, healthy: healthy.sort(), demand, doubt, isNewTrouble: troubles.has(fromMs) };
+  });
+}
+
+/** After a silence, the next retry may take as long again. */
+function withAftermath(fault: TimedFault): TimedFault {
+  const { fromMs, untilMs, reach } = fault;
+  const isSilence = reach?.effect === 'stops' || reach?.to !== undefined;
+  const retryMs = isSilence ? Math.min(untilMs - fromMs, backOffMsMax) : 0;
+  return { ...fault, untilMs: untilMs + (reach === undefined ? settleMs : (reach.lingersMs ?? retryMs)) };
+}
+
+/** A system and its faults at one moment. */
+class Moment {
+  /** It leaves out the members that may still feel a fault which has ended. */
+  readonly core: readonly Party[];
+  readonly #atMs: number;
+  readonly #clients: Party | undefined;
+  readonly #members: readonly Party[];
+  /** The clients, and all else that is no member. */
+  readonly #outside: readonly Party[];
+  /** The faults that have begun, those of them that last, and those that last or may still be felt. */
+  readonly #begun: readonly TimedFault[];
+  readonly #lasting: readonly TimedFault[];
+  readonly #felt: readonly TimedFault[];
+  readonly #coreBefore: readonly Party[];
+
+  constructor(system: ServedSystem, faults: readonly TimedFault[], atMs: number, coreBefore: readonly Party[]) {
+    const { members, clients, others } = system;
+    this.#atMs = atMs;
+    this.#clients = clients;
+    this.#members = members.filter((one) => exists(one, atMs));
+    this.#outside = [...others.filter((one) => exists(one, atMs)), ...(clients ? [clients] : [])];
+    this.#begun = faults.filter(({ fromMs, reach }) => fromMs <= atMs && reach?.effect !== 'none');
+    this.#lasting = this.#begun.filter((fault) => covers(fault, atMs));
+    this.#felt = this.#begun.filter((fault) => covers(withAftermath(fault), atMs));
+    this.#coreBefore = coreBefore;
+    this.core = this.findHealthy(this.#felt);
+  }
+
+  findHealthy(faults = this.#lasting): Party[] {
+    const isFit = (one: Party) => this.#isHealthy(one, faults) && isLinked(one, this.#outside, faults);
+    return connectedOf(this.#members.filter(isFit), faults);
+  }
+
+  judge(size: number): { demand?: Demand; doubt?: string } {
+    if (size === 0) return { doubt: 'no pod or Service has the name of a server' };
+    const found = this.core.filter(({ unknownAt }) => !unknownAt.some((period) => covers(period, this.#atMs)));
+    if (found.length <= size / 2 || !(this.#clients && this.#isHealthy(this.#clients, this.#felt))) return {};
+    const doubt = this.#findDoubt();
+    if (doubt !== undefined) return { doubt };
+    if (found.length === size) return { demand: 'nothing' };
+    const asked = this.#members.filter((one) => !found.includes(one)).map((one) => this.#demandOf(one));
+    return { demand: demands.findLast((demand) => asked.includes(demand)) ?? 'minority' };
+  }
+
+  #findDoubt(): string | undefined {
+    const felt = this.#felt;
+    const unknown = felt.find(({ reach }) => reach === undefined);
+    if (unknown !== undefined) return `"${unknown.what}" is not a fault of certain members`;
+    const broken = this.#outside.find((one) => !this.#isHealthy(one, felt) || !isLinked(one, this.#outside, felt));
+    return broken && `${broken.name} was not healthy or not reachable, and the servers may need it`;
+  }
+
+  /** Returns what a system must tolerate because of a member outside its core. */
+  #demandOf(member: Party): Demand {
+    const lasting = this.#lasting;
+    const effects = effectsOn(member, lasting);
+    const isCutOff = this.core.every((one) => linkOf(member, one, lasting) === 'cut');
+    if (!this.#runs(member) || effects.includes('stops') || isCutOff) return 'minority';
+    if (effects.includes('slows')) return 'slow-members';
+    return isLinked(member, [...this.core, ...this.#outside], lasting) ? 'minority' : 'partial-partitions';
+  }
+
+  #isHealthy(party: Party, faults: readonly TimedFault[]): boolean {
+    return effectsOn(party, faults).length === 0 && (this.#runs(party) || this.#hasGivenUp(party));
+  }
+
+  #runs({ runs }: Party): boolean {
+    return runs.some((run) => covers(run, this.#atMs));
+  }
+
+  /** A member of the core that exits by itself, and never had a fault, cannot blame the outage on that. */
+  #hasGivenUp(party: Party): boolean {
+    const last = party.runs.findLast(({ fromMs }) => fromMs <= this.#atMs);
+    return last?.hasExited === true && this.#coreBefore.includes(party) && effectsOn(party, this.#begun).length === 0;
+  }
+}
+
+/** Drops the member with the most faulty links, until no such link is left. */
+function connectedOf(members: Party[], faults: readonly TimedFault[]): Party[] {
+  const counts = members.map((one) => members.filter((other) => linkOf(one, other, faults) !== 'whole').length);
+  const most = Math.max(0, ...counts);
+  return most === 0 ? members : connectedOf(members.toSpliced(counts.lastIndexOf(most), 1), faults);
+}
+
+function isLinked(party: Party, others: readonly Party[], faults: readonly TimedFault[]): boolean {
+  return others.every((other) => linkOf(party, other, faults) === 'whole');
+}
+
+function linkOf(one: Party, other: Party, faults: readonly TimedFault[]): 'whole' | 'cut' | 'disturbed' {
+  const effects = faults.flatMap(({ reach }) => (reach && isBetween(reach, one, other) ? reach.effect : []));
+  return effects.includes('cuts') ? 'cut' : effects.length > 0 ? 'disturbed' : 'whole';
+}
+
+function effectsOn(party: Party, faults: readonly TimedFault[]): FaultReach['effect'][] {
+  const isHit = ({ at, to }: FaultReach) => to === undefined && (at.includes('*') || isNamed(party, at));
+  return faults.flatMap(({ reach }) => (reach && isHit(reach) ? reach.effect : []));
+}
+
+function isBetween({ at, to }: FaultReach, one: Party, other: Party): boolean {
+  if (to === undefined || one === other) return false;
+  const isAt = (party: Party, ends: readonly FaultEnd[], opposite: readonly FaultEnd[]) =>
+    isNamed(party, ends) || (ends.includes('*') && !isNamed(party, opposite));
+  return (isAt(one, at, to) && isAt(other, to, at)) || (isAt(other, at, to) && isAt(one, to, at));
+}
+
+function isNamed({ podUid, machine }: Party, ends: readonly FaultEnd[]): boolean {
+  return ends.some((end) => end !== '*' && ('podUid' in end ? end.podUid === podUid : end.machine === machine));
+}
+
+function exists({ createdMs, deletedMs }: Party, atMs: number): boolean {
+  return createdMs <= atMs && atMs < deletedMs;
+}
+
+function covers({ fromMs, untilMs }: Period, atMs: number): boolean {
+  return fromMs <= atMs && atMs < untilMs;
+}

@@ -33,6 +33,8 @@ const serverArgs = {
   server: input(option('PATH', 'With --adapter: the server, in Go or TypeScript; omit it for an embedded store')),
   replicas: option('N', "The number of the server's replicas (default: 1)"),
   port: option('PORT', 'The port that the server listens on (default: 8080)'),
+  'peer-port': option('PORT', 'The port on which its replicas call each other (default: the same)'),
+  'first-id': option('N', 'The number of its first replica; many Raft libraries need 1 (default: 0)'),
 };
 
 /** The command. */

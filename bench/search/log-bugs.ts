@@ -25,6 +25,7 @@ export const logBugs: readonly LogBug[] = [
   { name: 'one-lock', program: 'raft', runs: 40 },
   { name: 'leads-without-disk', program: 'raft', runs: 40 },
   { name: 'waits-for-slowest', program: 'raft', runs: 40 },
+  { name: 'lease-ignores-drift', program: 'raft', runs: 40 },
   { name: 'counts-old-term', program: 'raft', runs: 200 },
   { name: 'forgets-vote', program: 'raft', runs: 200 },
 ];
@@ -32,6 +33,7 @@ export const logBugs: readonly LogBug[] = [
 /** The same programs without a bug. */
 export const logTwins: readonly LogBug[] = [
   { name: 'raft-twin', program: 'raft', runs: 200 },
+  { name: 'lease-twin', program: 'raft', runs: 200 },
   { name: 'datagram-twin', program: 'repeated-datagram', runs: 200 },
 ];
 
@@ -66,5 +68,6 @@ export function storyOfLog({ name, program }: Pick<LogBug, 'name' | 'program'>):
       { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'clients' }, spec: clients },
     ],
     end: '30s',
+    ...(name.startsWith('lease') && { explore: { drift: '50000ppm' } }),
   };
 }

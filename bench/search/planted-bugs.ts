@@ -1,4 +1,4 @@
-/** Twelve bugs of published kinds in small programs, and their stories. No story names a fault. */
+/** Thirteen bugs of published kinds in small programs, and their stories. No story names a fault. */
 
 import { join } from 'node:path';
 import { packageFolder } from '../../story/shipped-experiments.ts';
@@ -20,6 +20,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   { name: 'interrupted-recovery', language: 'TypeScript', faults: 2, servers: { store: 1 } },
   { name: 'forgotten-commit', language: 'TypeScript', faults: 2, servers: { coordinator: 1, participant: 1 } },
   { name: 'mixed-snapshot', language: 'TypeScript', faults: 3, servers: { leader: 1, follower: 1 } },
+  { name: 'forgotten-vote', language: 'TypeScript', faults: 2, servers: { member: 3 } },
   { name: 'torn-transfer', language: 'Go', faults: 1, servers: { bank: 1 } },
   { name: 'stale-cache', language: 'Go', faults: 1, servers: { database: 1, cache: 1 } },
   { name: 'lost-backlog', language: 'Go', faults: 2, servers: { primary: 1, backup: 1 } },

@@ -13,6 +13,16 @@ export interface AdapterOptions {
   readonly server?: string | undefined;
   readonly replicas?: string | undefined;
   readonly port?: string | undefined;
+  readonly 'peer-port'?: string | undefined;
+  readonly 'first-id'?: string | undefined;
+}
+
+/** The replicas of a server. */
+interface Replicas {
+  /** The numbers in the names of their pods. */
+  readonly ids: readonly number[];
+  readonly port: number;
+  readonly peerPort: number;
 }
 
 const replicasMax = 15;
@@ -22,22 +32,32 @@ export function filesForAdapter(options: AdapterOptions, folder: string): Record
   const adapter = programAt(options.adapter, folder);
   const name = JSON.stringify(`${basename(resolve(folder))} keeps what it has acknowledged`);
   if (options.server === undefined) {
-    const needsServer = (['replicas', 'port'] as const).find((option) => options[option] !== undefined);
+    const needsServer = (['replicas', 'port', 'peer-port', 'first-id'] as const).find(
+      (option) => options[option] !== undefined,
+    );
     if (needsServer !== undefined || !adapter.startsWith('go:')) {
       const what = needsServer === undefined ? 'an adapter in TypeScript' : `--${needsServer}`;
       throw new UsageError(`${what} needs a server`, 'add --server PATH, with its main package or its module');
     }
     const images = embeddedImages(adapter);
-    return { [storyFile]: storyOf(name, 1, images), 'manifests.yaml': manifestsOf(1, adapterPort, true) };
+    const store = { ids: [0], port: adapterPort, peerPort: adapterPort };
+    return { [storyFile]: storyOf(name, 1, images), 'manifests.yaml': manifestsOf(store, true) };
   }
-  const replicas = parseUpTo('replicas', options.replicas, replicasMax) ?? 1;
-  const port = parseUpTo('port', options.port, 65_535) ?? 8080;
-  const images = serverImages(programAt(options.server, folder), adapter, replicas, port);
-  return { [storyFile]: storyOf(name, replicas, images), 'manifests.yaml': manifestsOf(replicas, port, false) };
+  const replicas = parseReplicas(options);
+  const images = serverImages(programAt(options.server, folder), adapter, replicas);
+  return { [storyFile]: storyOf(name, replicas.ids.length, images), 'manifests.yaml': manifestsOf(replicas, false) };
 }
 
-function parseUpTo(name: string, text: string | undefined, max: number): number | undefined {
-  const value = parseWholeNumber(name, text, 1);
+function parseReplicas(options: AdapterOptions): Replicas {
+  const length = parseUpTo('replicas', options.replicas, replicasMax) ?? 1;
+  const firstId = parseUpTo('first-id', options['first-id'], 1_000_000, 0) ?? 0;
+  const port = parseUpTo('port', options.port, 65_535) ?? 8080;
+  const peerPort = parseUpTo('peer-port', options['peer-port'], 65_535) ?? port;
+  return { ids: Array.from({ length }, (_, i) => firstId + i), port, peerPort };
+}
+
+function parseUpTo(name: string, text: string | undefined, max: number, min = 1): number | undefined {
+  const value = parseWholeNumber(name, text, min);
   if (value === undefined || value <= max) return value;
   throw new UsageError(`--${name} ${text} is too large`, `write at most ${max}`);
 }
@@ -58,15 +78,15 @@ const promise = `
           # It must keep serving while a minority of its members is down or cut off. Write "nothing" if it has no failover.
           tolerates: minority`;
 
-function serverImages(server: string, adapter: string, replicas: number, port: number): string {
-  const servers = Array.from({ length: replicas }, (_, i) => `"db-${i}.db:${port}"`);
+function serverImages(server: string, adapter: string, { ids, port }: Replicas): string {
+  const servers = ids.map((id) => `"db-${id}.db:${port}"`);
   return `    - image: example.com/db
       workload: { ${server} }
     - image: example.com/clients
       workload:
         ${adapter}
         clients:
-          servers: [${servers.join(', ')}]${replicas < 3 ? '' : promise}`;
+          servers: [${servers.join(', ')}]${ids.length < 3 ? '' : promise}`;
 }
 
 function embeddedImages(adapter: string): string {
@@ -99,10 +119,22 @@ expect:
 
 const embeddedArgs = `# The adapter's Open gets this.
           args: [/data]`;
-const serverArgs = `# The server's arguments. Its host name is db-0, db-1 and so on, and its peers are db-0.db, db-1.db.
+const serverArgs = `# The server's arguments. They can use the variables below, as in ["--id=$(ID)", "--peers=$(PEERS)"].
           args: []`;
 
-function manifestsOf(replicas: number, port: number, isEmbedded: boolean): string {
+/** Returns the variables by which a replica knows itself and its peers. */
+function variablesOf({ ids, peerPort }: Replicas): string {
+  const name = '{ name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }';
+  if (ids.length === 1) return `env: [${name}]`;
+  return `env:
+            - ${name}
+            - { name: ID, valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } } }
+            - { name: ADDRESS, value: "$(POD_NAME).db:${peerPort}" }
+            - { name: PEERS, value: "${ids.map((id) => `db-${id}.db:${peerPort}`).join(',')}" }`;
+}
+
+function manifestsOf(replicas: Replicas, isEmbedded: boolean): string {
+  const { ids, port } = replicas;
   const probe = isEmbedded ? `httpGet: { path: /, port: ${port} }` : `tcpSocket: { port: ${port} }`;
   return `apiVersion: v1
 kind: Service
@@ -113,7 +145,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata: { name: db }
 spec:
-  replicas: ${replicas}
+  replicas: ${ids.length}${ids[0] === 0 ? '' : `\n  ordinals: { start: ${ids[0]} }`}
   serviceName: db
   podManagementPolicy: Parallel
   selector: { matchLabels: { app: db } }
@@ -129,7 +161,7 @@ spec:
         - name: db
           image: example.com/db
           ${isEmbedded ? embeddedArgs : serverArgs}
-          env: [{ name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
+          ${variablesOf(replicas)}
           ports: [{ containerPort: ${port} }]
           readinessProbe: { ${probe}, periodSeconds: 2 }
           volumeMounts: [{ name: data, mountPath: /data }]

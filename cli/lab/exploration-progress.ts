@@ -99,6 +99,10 @@ export class ExplorationProgress {
     return ++this.outages.times === 1;
   }
 
+  get allWarnings(): Pick<RunWarning, 'text'>[] {
+    return [...(this.warnings ?? []), ...(this.outages ? [this.outages] : [])];
+  }
+
   /** Prints what lab workers and NATS do. */
   printNotice(text: string): void {
     this.#line.printAbove(this.#colours.dim(text));

@@ -72,6 +72,8 @@ export function describeUntried(search: WorkloadSchedules): string[] {
     if (!aim.kinds.has(kind)) add('since --faults does not name it', `${words} (${kind})`);
     else add(noRuns, words);
   }
+  if (aim.drift === undefined && aim.kinds.has('clock') && search.hasPrograms)
+    add('since the story sets no explore.drift', 'clocks that drift');
   const [timerMs] = [...timersMs].filter((ms) => ms >= reach.longestMs).sort((a, b) => a - b);
   if (timerMs !== undefined) add(noRuns, `a fault that outlasts a program's timer of ${formatMs(timerMs)}`);
   if (search.hasPrograms && search.nemeses.played === 0)

@@ -222,7 +222,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
     reasons: found.length,
     isInterrupted,
     hasTargets: explorer.workloads?.hasTargets !== false,
-    suffix: caveatOf(explorer) + verdictSuffix(progress, ', '),
+    suffix: caveatOf(explorer) + verdictSuffix({ ...progress, warnings: progress.allWarnings }, ', '),
   };
   print(describeSearch(colours, result));
   return exitCodeOfSearch(result);

@@ -71,6 +71,7 @@ export const searchedFaults = [
   'reorder',
   'split-reads',
   'small-buffers',
+  'empty-disk',
 ] as const;
 
 export type SearchedFault = (typeof searchedFaults)[number];
@@ -83,8 +84,10 @@ export interface ExploreLimits {
   spare?: string | readonly string[];
   /** How many pods may have a fault at the same time; by default all. */
   atOnce?: number;
-  /** The kinds of faults. `default` stands for all but `bit-flip` and `truncation`. */
+  /** The kinds of faults. `default` stands for all but `bit-flip`, `truncation` and `empty-disk`. */
   faults?: readonly (SearchedFault | 'default')[];
+  /** By how much a clock may run fast or slow, such as `500ppm`. Without it, clocks only jump. */
+  drift?: string;
   /** Panics that are no finding: all, or those whose message contains one of these texts. */
   allowPanics?: boolean | readonly string[];
 }

@@ -134,7 +134,13 @@ export const storySchema = {
           type: 'array',
           minItems: 1,
           items: { type: 'string', enum: ['default', ...searchedFaults], description: 'A kind of fault.' },
-          description: 'The kinds of faults to inject. `default` stands for all but `bit-flip` and `truncation`.',
+          description:
+            'The kinds of faults to inject. `default` stands for all but `bit-flip`, `truncation` and `empty-disk`.',
+        },
+        drift: {
+          ...textSchema('By how much a clock may run fast or slow; by default clocks only jump.', '500ppm'),
+          pattern: '^[1-9][0-9]{0,5}ppm$',
+          title: 'parts per million from 1ppm to 999999ppm',
         },
         allowPanics: {
           type: ['boolean', 'array'],

@@ -20,6 +20,7 @@ import { describeEvent, describeRequest, shapeOf, withoutValues } from './abstra
 import { type FileCall, type FileCaller, FileCalls } from './file-calls.ts';
 import { LeaderWatch } from './leader-watch.ts';
 import { RandomNameFilter } from './random-names.ts';
+import { RareSteps } from './rare-steps.ts';
 import type { UserProcess } from './user-process.ts';
 
 /** What a process does at a moment. */
@@ -78,6 +79,7 @@ interface Observed extends FileCaller {
 /** Records the activity of one run, or of its part after a saved moment. */
 export class ActivityObserver implements RunObserver {
   readonly leaders = new LeaderWatch();
+  readonly rareSteps = new RareSteps();
   /** The receivers of datagrams by their flows, since a reply does not name its sender. */
   readonly #datagramServers = new Map<string, UserProcess>();
   readonly #processes: UserProcess[] = [];
@@ -150,7 +152,9 @@ export class ActivityObserver implements RunObserver {
     this.#observed.set(address, { process, isRestarted, ...start, interrupted, state: undefined, logged });
   }
 
-  #containerAt(address: string): Pick<UserProcess, 'target' | 'workload' | 'node' | 'pod' | 'runs'> | undefined {
+  #containerAt(
+    address: string,
+  ): Pick<UserProcess, 'target' | 'workload' | 'node' | 'pod' | 'runs' | 'claims'> | undefined {
     const worker = podOf(address);
     const [, , , , , kind, token = '', ...below] = address.split('.');
     if (worker === undefined || kind !== 'container' || below.length > 0) return undefined;
@@ -167,6 +171,7 @@ export class ActivityObserver implements RunObserver {
       workload: `${namespace}/${ownerOf(pod)}`,
       node: nodeOf(address),
       pod: { labels, isRestarted: pod.spec.restartPolicy !== 'Never', hasReadinessProbe: 'readinessProbe' in spec },
+      claims: ownClaimsOf(pod),
       runs: clients ? 'clients' : go ? 'go' : program === undefined ? undefined : 'typescript',
     };
   }
@@ -248,6 +253,7 @@ export class ActivityObserver implements RunObserver {
     const { last } = observed;
     const event = this.#names.reduce(observed.process.workload, `${kind} ${what}`);
     observed.last = event;
+    this.rareSteps.add(observed.process, kind, event);
     if (kind === 'receive') observed.interrupted = undefined;
     this.#count(observed, kind, event);
     if (last !== undefined) this.#count(observed, kind, `${event}\n${last}\n${observed.interrupted ?? ''}`, true);
@@ -276,6 +282,14 @@ export class ActivityObserver implements RunObserver {
     observed.isKept = false;
     return observed.moment;
   }
+}
+
+/** The name of a claim that a StatefulSet has made for a pod ends with that of the pod. */
+function ownClaimsOf(pod: Pod): string[] {
+  const { name, namespace = 'default' } = pod.metadata;
+  const volumes = controllerOf(pod)?.kind === 'StatefulSet' ? (pod.spec.volumes ?? []) : [];
+  const own = volumes.filter((one) => one.persistentVolumeClaim?.claimName === `${one.name}-${name}`);
+  return own.map((one) => `${namespace}/persistentvolumeclaim/${one.name}-${name}`);
 }
 
 /** Returns `KIND/NAME` of a pod's controller. The ReplicaSet of a Deployment has the hash of its template in its name. */

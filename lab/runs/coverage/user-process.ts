@@ -12,6 +12,8 @@ export interface UserProcess {
   readonly node: string | undefined;
   /** Absent for an add-on. */
   readonly pod?: { readonly labels: Labels; readonly isRestarted: boolean; readonly hasReadinessProbe?: boolean };
+  /** The claims that its StatefulSet creates again when they are deleted, as steps name them. */
+  readonly claims?: readonly string[];
   /** What runs in its container, unless that is only described. */
   readonly runs?: 'go' | 'typescript' | 'clients' | undefined;
   /** When it first started and last ended, in ms since the start. */

@@ -64,6 +64,8 @@ export class Aim {
   readonly atOnce: number;
   /** The kinds of faults that the story asks for. */
   readonly kinds: ReadonlySet<SearchedFault>;
+  /** By how much a clock may run fast or slow, if the story says so. */
+  readonly drift: string | undefined;
   /** How long a fault of one member lasts to show whether the others serve; undefined if no clients would tell. */
   readonly heldMs: number | undefined;
   /** The kinds of watches and writes that each workload has made in any run. */
@@ -80,6 +82,7 @@ export class Aim {
     const { aim, spare = [], atOnce = Number.POSITIVE_INFINITY } = story.explore ?? {};
     this.atOnce = atOnce;
     this.kinds = chosenKinds(story.explore);
+    this.drift = story.explore?.drift;
     this.heldMs = heldMsOf(story);
     this.#aimed = aim === undefined ? undefined : [aim].flat().map(workloadOf);
     this.#spared = [spare].flat().map(workloadOf);

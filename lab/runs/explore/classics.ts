@@ -3,6 +3,7 @@
 import type { SearchedFault } from '../../../story/format/story.ts';
 import type { Moment } from '../coverage/activity.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
+import type { Aim } from './aim.ts';
 import { diskFaultMs } from './disk-faults.ts';
 import { restartMs } from './fault-limit.ts';
 import type { RandomChoice } from './random-choice.ts';
@@ -29,6 +30,8 @@ const faults = {
   'held partition': ['partition', 'partition', 'isolate'],
   'held pause': ['pause', 'pause'],
   'stalled disk': ['slow-disk', 'stalledDisk'],
+  'partition while clocks drift': ['clock', 'driftAndPartition'],
+  'empty disk': ['empty-disk', 'emptyDisk'],
   'flipped bit': ['bit-flip', 'flip'],
   'cut-off file': ['truncation', 'truncate'],
 } as const satisfies Record<string, readonly [SearchedFault, ...FaultName[]]>;
@@ -58,6 +61,8 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
   ['reordered datagrams', 'one'],
   ['flipped bit', 'one'],
   ['cut-off file', 'one'],
+  ['empty disk', 'one'],
+  ['partition while clocks drift', 'one'],
   ...commonFaults.map((fault) => [fault, 'one'] as const),
   ['split reads', 'all'],
   ['pause with small buffers', 'one'],
@@ -71,7 +76,12 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
 ];
 
 /** Replicas that talk to each other have different roles, so these hit each in turn, beginning with the leader. */
-const faultsInTurn: readonly Classic['fault'][] = ['quick restart', ...commonFaults, 'pause with small buffers'];
+const faultsInTurn: readonly Classic['fault'][] = [
+  'quick restart',
+  ...commonFaults,
+  'pause with small buffers',
+  'partition while clocks drift',
+];
 const turnsMax = 5;
 /** The time between two turns, unless a replica has to restart. */
 const catchUpMs = 2000;
@@ -83,6 +93,7 @@ const lastingFaults: readonly Classic['fault'][] = [
   'reordered datagrams',
   'split reads',
   'pause with small buffers',
+  'partition while clocks drift',
 ];
 /** Such a fault outlasts the timers up to this length. */
 const usualTimerMs = 10_000;
@@ -94,7 +105,7 @@ export function classicsOf(
   processes: readonly UserProcess[],
   fits: (kind: SearchedFault, process: UserProcess) => boolean,
   formsMajority: (process: UserProcess) => boolean,
-  holdsFaults = false,
+  { heldMs, drift }: Partial<Pick<Aim, 'heldMs' | 'drift'>> = {},
 ): Classic[] {
   const workloads = [...new Set(processes.map(({ workload }) => workload))];
   return order.flatMap(([fault, of]) =>
@@ -103,7 +114,8 @@ export function classicsOf(
       const count = new Set(own.map(replicaOf)).size;
       const [kind, draw] = faults[fault];
       if (draw === 'changeMajority' && !own.some(formsMajority)) return [];
-      if (isHeld({ fault }) && !(holdsFaults && own.some(formsMajority))) return [];
+      if (isHeld({ fault }) && (heldMs === undefined || !own.some(formsMajority))) return [];
+      if (draw === 'driftAndPartition' && (drift === undefined || count === 1)) return [];
       const isFirst = order.find(([other]) => other === fault)?.[1] === of;
       const isDistinct = isFirst || count >= (of === 'a majority' ? 3 : 2);
       return isDistinct && own.some((one) => fits(kind, one))

@@ -3,7 +3,7 @@
 import type { StoryAction } from '../../../story/format/step.ts';
 import { formatMs } from '../../../story/value-formats.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
-import { kindOf } from './fault-kinds.ts';
+import { claimOf, kindOf } from './fault-kinds.ts';
 import { type DrawnAction, endOf, type Schedule } from './schedule.ts';
 
 /** How long syncs are slow or fail, or a volume is full, before the restart, in ms. Several writes begin in that time. */
@@ -57,7 +57,9 @@ export function minorityOf({ workload }: UserProcess, processes: readonly UserPr
 export function withinMinority(schedule: Schedule, processes: readonly UserProcess[]): Schedule {
   const damaged: UserProcess[] = [];
   return schedule.filter(({ act }) => {
-    const process = act.decay && processes.find(({ target }) => target.pod === act.decay?.pod);
+    const isDamaged = ({ target, claims = [] }: UserProcess) =>
+      act.decay ? target.pod === act.decay.pod : claims.includes(claimOf(act) ?? '');
+    const process = processes.find(isDamaged);
     if (process === undefined || damaged.includes(process)) return true;
     const isAllowed =
       damaged.filter((one) => one.workload === process.workload).length < minorityOf(process, processes);

@@ -7,6 +7,7 @@ import type { LinkSelector, Target } from '../../../story/format/target.ts';
 import type { InjectedFault } from '../../../story/outcome.ts';
 import { withoutValues } from '../coverage/abstractions.ts';
 import type { ProgramHistory, TimedLine } from '../trial/program-histories.ts';
+import { claimOf } from './fault-kinds.ts';
 import type { Schedule, ScheduledAction } from './schedule.ts';
 
 /** Returns a line for each fault. Those of one kind at one time share it. */
@@ -81,6 +82,8 @@ function describeAction(act: StoryAction, name: (target: Target) => string): [wh
   if (act.shrinkBuffers) return ['shrink the socket buffers of', names(act.shrinkBuffers)];
   if (skew?.ahead ?? skew?.behind)
     return [`set the clock ${skew.ahead ? `${skew.ahead} ahead` : `${skew.behind} back`} in`, names(skew)];
+  if (skew?.drift) return [`let the clock drift by ${skew.drift} on`, names(skew)];
+  if (claimOf(act)) return ['delete the claim', claimOf(act)?.split('/').at(-1) ?? ''];
   if ((act.delete as Target | undefined)?.pod) return ['delete', names(act.delete)];
   return ['', asYaml({ ...act, for: undefined })];
 }

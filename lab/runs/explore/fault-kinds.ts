@@ -21,7 +21,7 @@ interface FaultKind {
   /** Absent for a fault that only changes the timing. */
   readonly harm?: Harm;
   /** What a workload must have or do for it. */
-  readonly needs?: 'files' | 'api' | 'go' | 'datagrams' | 'replicated files';
+  readonly needs?: 'files' | 'api' | 'go' | 'datagrams' | 'replicated files' | 'replicated claims';
 }
 
 export const faultKinds: Readonly<Record<SearchedFault, FaultKind>> = {
@@ -45,9 +45,10 @@ export const faultKinds: Readonly<Record<SearchedFault, FaultKind>> = {
   'small-buffers': { words: 'small socket buffers', needs: 'go' },
   'bit-flip': { words: 'a flipped bit', harm: 'damage', needs: 'replicated files' },
   truncation: { words: 'a cut-off file', harm: 'damage', needs: 'replicated files' },
+  'empty-disk': { words: 'a member that returns with an empty disk', harm: 'damage', needs: 'replicated claims' },
 };
 
-/** Returns the kinds that a story asks for. Few servers promise to survive damaged files, so those must be named. */
+/** Returns the kinds that a story asks for. Few servers promise to survive damaged or lost files, so those must be named. */
 export function chosenKinds({ faults = ['default'] }: ExploreLimits = {}): Set<SearchedFault> {
   const usual = searchedFaults.filter((kind) => faultKinds[kind].harm !== 'damage');
   return new Set(faults.flatMap((name) => (name === 'default' ? usual : name)));
@@ -71,8 +72,13 @@ export function kindOf(act: StoryAction): SearchedFault | undefined {
   if (act.interleave) return 'interleave';
   if (act.splitReads) return 'split-reads';
   if (act.shrinkBuffers) return 'small-buffers';
-  if (act.delete) return 'delete-pod';
+  if (act.delete) return claimOf(act) === undefined ? 'delete-pod' : 'empty-disk';
   return act.pause ? 'pause' : act.skew && 'clock';
+}
+
+/** Returns the PersistentVolumeClaim that an action deletes, as `UserProcess` names it. */
+export function claimOf({ delete: name }: StoryAction): string | undefined {
+  return typeof name === 'string' && name.includes('/persistentvolumeclaim/') ? name : undefined;
 }
 
 /** Returns the harms of some actions. */

@@ -24,7 +24,7 @@ const outages: FaultWeights = {
   killAtCall: 0.5,
 };
 /** The faults that last beside those. */
-const disturbances: FaultWeights = { duplicate: 4, reorder: 4, delay: 2, lose: 1, disk: 1, clock: 1 };
+const disturbances: FaultWeights = { duplicate: 4, reorder: 4, delay: 2, lose: 1, disk: 1, clock: 1, drift: 8 };
 
 /** How long a fault lasts once the system has recovered, and the rest after it. Both are multiples of its recovery time. */
 interface Rhythm {
@@ -50,6 +50,8 @@ const rhythms: readonly Rhythm[] = [
     leaderShare: 0.5,
     kinds: [2, 3],
   },
+  // A member restarts right after a rare step, such as a vote, and the one that was cut off returns soon after it.
+  { awaits: ['rare step'], linger: [0.2, 0.4, 0.7], rest: [0.5, 1], leaderShare: 0.8, kinds: [1, 1, 2] },
 ];
 
 /** The recovery time until one has been measured, and the limits of what counts. */
@@ -90,7 +92,9 @@ export class NemesisPlans {
     const { random, aim, processes } = all;
     const { recoveryMs } = this;
     const targets = { ...all, members };
-    const rhythm = rhythms[this.#drawn++ % rhythms.length] as Rhythm;
+    const hitsTwo = members.length > 1 && !Number.isFinite(aim.atOnce);
+    const fitting = rhythms.filter(({ awaits }) => hitsTwo || !awaits.includes('rare step'));
+    const rhythm = fitting[this.#drawn++ % fitting.length] as Rhythm;
     const main = members.length > 1 ? outages : { killAtCall: 3, reboot: 1, pause: 0.2 };
     const chosen = chooseFaults(targets, main, members.length > 1 ? (random.oneOf(rhythm.kinds) ?? 1) : 2);
     const beside = chooseFaults(targets, disturbances, chosen.length === 0 ? 2 : (random.oneOf([0, 0, 1]) ?? 0));
@@ -100,6 +104,16 @@ export class NemesisPlans {
     const scaled = (factors: readonly number[]) =>
       Math.round(((random.oneOf(factors) ?? 0) * recoveryMs * random.ms(70, 140)) / 100);
     let restarts = 0;
+    const restartOf = (one: UserProcess) =>
+      drawNamedFault(targets, 'reboot', one) ?? drawNamedFault(targets, 'crash', one) ?? [];
+    const drawWait = (): Pick<Strike, 'awaits' | 'restarts'> => {
+      if (!rhythm.awaits.includes('rare step'))
+        return { awaits: (hasAdapter && random.oneOf(rhythm.awaits)) || 'leader' };
+      return {
+        awaits: 'rare step',
+        restarts: { acts: members.map(restartOf), skips: random.oneOf([0, 0, 1, 2]) ?? 0 },
+      };
+    };
     const drawStrike = (): Strike => {
       const isBeside = beside.length > 0 && (chosen.length === 0 || random.chance(0.3));
       const name = random.oneOf(isBeside ? beside : chosen) as FaultName;
@@ -112,8 +126,7 @@ export class NemesisPlans {
         const drawn = drawNamedFault({ ...targets, lengthMs }, name, hit) ?? [];
         return withinLimit(startAt(0, drawn), processes, aim.atOnce).map(({ act }) => act);
       });
-      const awaits = (hasAdapter && random.oneOf(rhythm.awaits)) || 'leader';
-      const strike = { acts, awaits, timeoutMs, lingerMs };
+      const strike = { acts, ...drawWait(), timeoutMs, lingerMs };
       if (!Number.isFinite(aim.atOnce)) return isBeside ? strike : { ...strike, restMs: scaled(rhythm.rest) };
       // Within a limit no faults overlap, and each pod gets its time to restart.
       const isRestart = acts.flat().some(({ crash }) => crash !== undefined);

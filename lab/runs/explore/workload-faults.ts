@@ -7,6 +7,7 @@ import type { UserProcess } from '../coverage/user-process.ts';
 import { type Aim, reaches } from './aim.ts';
 import { drawClientFault } from './client-faults.ts';
 import { beforePowerCut, beforeRestart, diskFaultMs, minorityOf } from './disk-faults.ts';
+import { claimOf } from './fault-kinds.ts';
 import {
   cutAroundBridge,
   cutOffMinority,
@@ -164,6 +165,17 @@ function changeMajority(targets: FaultTargets, process: UserProcess): DrawnActio
   return [...others.slice(0, count).map(cutOff), ...change];
 }
 
+/** Its clock runs as slow as the story allows, and those of its peers as fast, so its lease ends after theirs. */
+function driftApart(targets: FaultTargets, process: UserProcess): StoryAction[] | undefined {
+  const { drift } = targets.aim;
+  if (drift === undefined || process.node === undefined || !mayPowerOff(targets, process.node)) return undefined;
+  const length = drawLength(targets);
+  const nodes = new Set([process, ...peersOf(targets, process)].flatMap(({ node }) => node ?? []));
+  return [...nodes]
+    .filter((node) => mayPowerOff(targets, node))
+    .map((node) => ({ skew: { node, drift: node === process.node ? `-${drift}` : drift }, for: length }));
+}
+
 /** The most processes that go down together. */
 const togetherMax = 7;
 
@@ -300,6 +312,12 @@ const draws = {
   },
   flip: ofDamage('flip'),
   truncate: ofDamage('truncate'),
+  /** The claims go once the pod has, and its StatefulSet makes new ones. */
+  emptyDisk(targets, process) {
+    const { claims = [] } = process;
+    const deletion = claims.length > 0 && minorityOf(process, targets.processes) > 0 && remove(targets, process);
+    return deletion ? [...claims.map((claim) => ({ delete: claim })), ...deletion] : undefined;
+  },
   /** A goroutine may be in the middle of anything when the kill comes. */
   interleave(targets, process) {
     if (process.runs !== 'go') return undefined;
@@ -318,7 +336,14 @@ const draws = {
     const acts = shrunk.map(({ target }) => ({ shrinkBuffers: target, for: length }));
     return [...acts, { pause: process.target, for: length, afterMs: 1 }];
   },
+  drift: driftApart,
+  driftAndPartition(targets, process): DrawnAction[] | undefined {
+    const drifts = driftApart(targets, process);
+    const cut = drifts && drawNamedFault(targets, 'partition', process);
+    return cut && [...drifts, ...cut.map((act) => ({ ...act, afterMs: 1000 }))];
+  },
   clock(targets, process) {
+    if (targets.aim.drift !== undefined && targets.random.chance(0.5)) return driftApart(targets, process);
     const by = formatMs(targets.random.ms(1000, 600_000));
     if (!process.pod || !may(targets, process, 'crashed')) return undefined;
     return lasting(targets, {
@@ -341,52 +366,8 @@ export function drawNamedFault(
   const acts = isAllowed ? (draws[name] as Draw)(targets, process, peer) : undefined;
   // The restart that goes with another fault is a part of that.
   const isRestart = (act: DrawnAction, i: number) =>
-    name === 'afterRestart' ? i === 0 : (act.crash ?? act.delete) !== undefined;
+    name === 'afterRestart' ? i === 0 : (act.crash ?? act.delete) !== undefined && claimOf(act) === undefined;
   // So is the pause that fills small buffers.
   const others = acts?.filter((act, i) => !isRestart(act, i) && !(name === 'smallBuffers' && act.pause)) ?? [];
   return (others.length > 0 ? others : acts)?.every((act) => targets.aim.allows(act)) ? acts : undefined;
-}
-
-/** How likely each fault is at a random time. */
-const weights: Readonly<Partial<Record<FaultName, number>>> = {
-  crash: 4,
-  delete: 1,
-  replicas: 2,
-  all: 1,
-  power: 1.5,
-  reboot: 0.5,
-  changeMajority: 1,
-  pause: 3,
-  isolate: 2,
-  partition: 2,
-  oneWay: 0.5,
-  bridge: 0.5,
-  lose: 0.5,
-  duplicate: 2,
-  reorder: 2,
-  cut: 2,
-  delay: 1,
-  api: 3,
-  disk: 0.5,
-  afterRestart: 0.5,
-  slowSyncs: 0.5,
-  failedSyncs: 1,
-  fullVolume: 1,
-  flip: 4,
-  truncate: 3,
-  interleave: 1,
-  clock: 1.5,
-};
-const goWeights: typeof weights = { ...weights, splitReads: 1, smallBuffers: 1 };
-
-/** Returns the actions of a random fault of a process; none if no fault is allowed. */
-export function drawFault(targets: FaultTargets, process: UserProcess): DrawnAction[] {
-  const left = new Set(Object.keys(process.runs === 'go' ? goWeights : weights) as FaultName[]);
-  while (left.size > 0) {
-    const name = targets.random.weighted([...left], (one) => goWeights[one] ?? 0) as FaultName;
-    left.delete(name);
-    const acts = drawNamedFault(targets, name, process);
-    if (acts !== undefined) return acts;
-  }
-  return [];
 }

@@ -18,6 +18,7 @@ import { drawHint, hintsOf } from './hints.ts';
 import { type FaultAttempt, type KnownMoment, type KnownPlace, MomentCorpus } from './moment-corpus.ts';
 import { membersOf, NemesisPlans } from './nemesis-plans.ts';
 import type { RandomChoice } from './random-choice.ts';
+import { drawFault } from './random-faults.ts';
 import {
   type DrawnAction,
   endOf,
@@ -28,7 +29,7 @@ import {
   startAt,
 } from './schedule.ts';
 import { SearchReach } from './search-reach.ts';
-import { drawFault, drawLongMs, drawNamedFault, type FaultTargets, linkOf, mayPowerOff } from './workload-faults.ts';
+import { drawLongMs, drawNamedFault, type FaultTargets, linkOf, mayPowerOff } from './workload-faults.ts';
 
 /** A run without faults. */
 interface CalmRun {
@@ -132,7 +133,8 @@ export class WorkloadSchedules {
       if (needs === 'datagrams') return one.hasDatagrams === true;
       if (needs === undefined || needs === 'go') return needs === undefined || one.runs === 'go';
       if (!this.#users[needs === 'api' ? 'api' : 'write'].has(one.workload)) return false;
-      return needs !== 'replicated files' || minorityOf(one, processes) > 0;
+      if (needs === 'replicated claims' && !one.claims?.length) return false;
+      return !needs.startsWith('replicated') || minorityOf(one, processes) > 0;
     };
     return (only ? [only] : processes).some((one) => this.#isTarget(one) && has(one));
   }
@@ -205,7 +207,7 @@ export class WorkloadSchedules {
       });
     const fits = (kind: SearchedFault, one: UserProcess) => this.aim.kinds.has(kind) && this.fits(kind, one);
     const formsMajority = (one: UserProcess) => minorityOf(one, running) > 0 && this.#links.has(linkOf(one, one));
-    return classicsOf(running, fits, formsMajority, this.aim.heldMs !== undefined).map((one, classic) => {
+    return classicsOf(running, fits, formsMajority, this.aim).map((one, classic) => {
       const { atMs, process } = busy.get(one.workload) as Moment;
       const actions = drawClassic(this.#targetsOf(processes, atMs), one, process, atMs + instantMs);
       const schedule = this.#limit(actions ?? [], processes);

@@ -14,6 +14,7 @@ import type { RunObserver } from '../../../story/play/run-observer.ts';
 import { pollIntervalMs, resolutionMs } from '../../../story/play/waits.ts';
 import { formatMs, parseMs } from '../../../story/value-formats.ts';
 import type { LeaderWatch } from '../coverage/leader-watch.ts';
+import type { RareSteps } from '../coverage/rare-steps.ts';
 
 /** One fault of a nemesis, and the wait for the next. */
 export interface Strike {
@@ -21,9 +22,11 @@ export interface Strike {
   readonly acts: readonly (readonly StoryAction[])[];
   /**
    * What it then waits for, at most for `timeoutMs`: another leader, a call that succeeds, or an acknowledged write. A
-   * write ends each of these waits.
+   * write ends each of these waits. Or it waits for a member's rare step, such as a vote.
    */
-  readonly awaits: 'leader' | 'call' | 'write';
+  readonly awaits: 'leader' | 'call' | 'write' | 'rare step';
+  /** The actions that follow a rare step at once, for each member that may take it, and how many such steps pass first. */
+  readonly restarts?: { readonly acts: readonly (readonly StoryAction[])[]; readonly skips: number };
   readonly timeoutMs: number;
   /** How long it lasts after that. */
   readonly lingerMs: number;
@@ -69,15 +72,17 @@ export class Nemesis implements RunObserver {
   readonly log: NemesisLog = { schedule: [], strikesMs: [], recoveriesMs: [] };
   readonly #plan: NemesisPlan;
   readonly #leaders: LeaderWatch;
+  readonly #rareSteps: RareSteps;
   /** The open calls that have begun since the last strike, by client, and the kinds that have succeeded. */
   readonly #calls = new Map<number, Strike['awaits']>();
   readonly #served = new Set<Strike['awaits']>();
   #failedCalls = 0;
   #leader: string;
 
-  constructor(plan: NemesisPlan, leaders: LeaderWatch) {
+  constructor(plan: NemesisPlan, { leaders, rareSteps }: { leaders: LeaderWatch; rareSteps: RareSteps }) {
     this.#plan = plan;
     this.#leaders = leaders;
+    this.#rareSteps = rareSteps;
     this.#leader = plan.members[0] ?? '';
   }
 
@@ -99,6 +104,7 @@ export class Nemesis implements RunObserver {
     const { context } = steered.run;
     this.#wait(steered, watchesFromMs(this.#plan) - elapsed(context));
     this.#leaders.clear();
+    this.#rareSteps.learn();
     this.#wait(steered, fromMs - elapsed(context));
     for (const strike of strikes) {
       if (steered.hasFailed() || elapsed(context) + 1 > untilMs) return;
@@ -115,13 +121,16 @@ export class Nemesis implements RunObserver {
     this.#leader = this.#leaders.leaderOf(members) ?? this.#leader;
     strikesMs.push(atMs);
     const acts = strike.acts[members.indexOf(this.#leader)] ?? [];
+    this.#rareSteps.clear();
     const lasting = acts.flatMap((act) => this.#inject(steered, atMs, act));
-    if (strike.timeoutMs > 0) this.#awaitRecovery(steered, strike);
+    const lastAction = schedule.length;
+    if (strike.timeoutMs > 0 && strike.restarts) this.#restartAfterRareStep(steered, strike.timeoutMs, strike.restarts);
+    else if (strike.timeoutMs > 0) this.#awaitRecovery(steered, strike);
     this.#wait(steered, Math.max(1, strike.lingerMs));
     if (strike.restMs === undefined || steered.hasFailed()) return;
     const lengthMs = Math.round(elapsed(context)) - atMs;
     for (const fault of lasting) endFault(context, fault);
-    for (const action of schedule.slice(firstAction)) action.act = lastingAtMost(action.act, lengthMs);
+    for (const action of schedule.slice(firstAction, lastAction)) action.act = lastingAtMost(action.act, lengthMs);
     this.#wait(steered, strike.restMs);
   }
 
@@ -134,6 +143,17 @@ export class Nemesis implements RunObserver {
     setFirstSteps(schedule.map((one) => ({ at: formatMs(one.atMs), ...one.act })));
     run.runStep(schedule.length - 1);
     return act.for === undefined ? [] : faults.slice(before);
+  }
+
+  #restartAfterRareStep(steered: SteeredRun, timeoutMs: number, { acts, skips }: NonNullable<Strike['restarts']>) {
+    const { members, untilMs } = this.#plan;
+    const findPod = () => this.#rareSteps.pods.filter((pod) => members.includes(pod))[skips];
+    this.#wait(steered, timeoutMs, () => findPod() !== undefined);
+    // What it has sent must leave its node first.
+    this.#wait(steered, 2);
+    const atMs = Math.round(elapsed(steered.run.context));
+    if (steered.hasFailed() || atMs + 1 > untilMs) return;
+    for (const act of acts[members.indexOf(findPod() ?? '')] ?? []) this.#inject(steered, atMs, act);
   }
 
   #awaitRecovery(steered: SteeredRun, { awaits, timeoutMs }: Strike): void {

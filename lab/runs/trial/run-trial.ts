@@ -128,7 +128,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
   const activityObserver = options.hasActivity === true ? new ActivityObserver(components) : undefined;
   const linesObserver = options.hasCrashLogs === true ? new HistoryObserver() : undefined;
   const skippedSteps: number[] = [];
-  const nemesis = options.nemesis && activityObserver && new Nemesis(options.nemesis, activityObserver.leaders);
+  const nemesis = options.nemesis && activityObserver && new Nemesis(options.nemesis, activityObserver);
   const { optionalSteps = 0 } = options;
   const skipsStep = (name: string) =>
     Number(name) <= (nemesis?.log.schedule.length ?? optionalSteps) && skippedSteps.push(Number(name) - 1) > 0;

@@ -4,7 +4,10 @@ import type { HttpRequest } from 'troupe/actors';
 import {
   type AppendNote,
   callPeer,
+  driftPpm,
   has,
+  hasLeases,
+  leaseMs,
   type PeerReply,
   peersOf,
   type RaftProcess,
@@ -19,7 +22,8 @@ export function lead(member: RaftProcess): void {
   member.log(`leads in term ${state.term}`);
   state.role = 'leader';
   state.synced = next;
-  for (const peer of peersOf(member)) state.followers[peer] = { next, matched: 0, read: 0, isAsked: false };
+  for (const peer of peersOf(member))
+    state.followers[peer] = { next, matched: 0, read: 0, confirmedMs: -leaseMs, isAsked: false };
   // A leader that commits old entries by counting has no need for an empty one of its own.
   if (has(member, 'counts-old-term')) replicate(member);
   else append(member, '');
@@ -63,13 +67,20 @@ export function replicate(member: RaftProcess, peers = peersOf(member)): void {
     follower.isAsked = true;
     const at = follower.next;
     const request = { term, at, termBefore: termAt(state, at), entries: log.slice(at, synced), committed };
-    callPeer(member, peer, request, { is: 'append', term, peer, length: synced, read: reads });
+    callPeer(member, peer, request, {
+      is: 'append',
+      term,
+      peer,
+      length: synced,
+      read: reads,
+      sentMs: member.monotonic(),
+    });
   }
 }
 
 export function handleAppended(
   member: RaftProcess,
-  { peer, length, read }: AppendNote,
+  { peer, length, read, sentMs }: AppendNote,
   reply: PeerReply | undefined,
 ): void {
   const { state } = member;
@@ -79,12 +90,19 @@ export function handleAppended(
   if (reply === undefined) return;
   const isRetried = !reply.isAccepted && follower.next > 0;
   follower.read = read;
+  follower.confirmedMs = sentMs;
   // With a bug, even committed entries may differ.
   const agreed = reply.committed < follower.next ? reply.committed : 0;
   follower.next = reply.isAccepted ? length : agreed;
   if (reply.isAccepted) follower.matched = length;
   commit(member);
   if (isRetried || length < state.synced || read < state.reads) replicate(member, [peer]);
+}
+
+function holdsLease(member: RaftProcess): boolean {
+  const lastsMs = has(member, 'lease-twin') ? leaseMs * (1 - (2 * driftPpm) / 1e6) : leaseMs;
+  const isRecent = ({ confirmedMs }: { confirmedMs: number }) => member.monotonic() < confirmedMs + lastsMs;
+  return hasLeases(member) && Object.values(member.state.followers).some(isRecent);
 }
 
 /** The leader sends only what it has synced, so one follower completes a majority. */
@@ -94,7 +112,8 @@ function commit(member: RaftProcess): void {
   const replicated = Math.max(...followers.map(({ matched }) => matched));
   if (termAt(state, replicated) === state.term || has(member, 'counts-old-term'))
     state.committed = Math.max(state.committed, replicated);
-  const confirmed = has(member, 'stale-read') ? state.reads : Math.max(...followers.map(({ read }) => read));
+  const isSure = has(member, 'stale-read') || holdsLease(member);
+  const confirmed = isSure ? state.reads : Math.max(...followers.map(({ read }) => read));
   const done = state.waiting.filter(({ length, read }) => length <= state.committed && read <= confirmed);
   state.waiting = state.waiting.filter((call) => !done.includes(call));
   for (const { request, read } of done) {

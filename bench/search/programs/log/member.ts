@@ -25,7 +25,16 @@ export type RaftBug =
   /** A leader whose disk hangs still sends heartbeats. */
   | 'leads-without-disk'
   /** A leader takes no writes while its slowest follower is far behind. */
-  | 'waits-for-slowest';
+  | 'waits-for-slowest'
+  /** The leader answers reads from a lease that makes no allowance for drifting clocks (§6.4.1 of the thesis). */
+  | 'lease-ignores-drift'
+  /** No mistake: its lease is short enough. */
+  | 'lease-twin';
+
+/** With leases, a member that has heard from a leader neither votes nor campaigns for this long. */
+export const leaseMs = 5000;
+/** The bound that the stories with leases state: 5 %. */
+export const driftPpm = 50_000;
 
 type Entry = readonly [term: number, value: string];
 
@@ -57,6 +66,8 @@ interface Progress {
   matched: number;
   /** The last read for which it has confirmed the leader. */
   read: number;
+  /** When the last request was sent that it has answered. */
+  confirmedMs: number;
   isAsked: boolean;
 }
 
@@ -67,6 +78,8 @@ export interface MemberState {
   committed: number;
   role: 'follower' | 'candidate' | 'leader';
   electionMs: number;
+  /** When it has started, or last heard from a leader. */
+  heardMs: number;
   followers: Record<string, Progress>;
   /** How many entries the leader has on its disk, and how many it must commit before it answers reads. */
   synced: number;
@@ -91,12 +104,17 @@ export interface AppendNote {
   readonly peer: string;
   readonly length: number;
   readonly read: number;
+  readonly sentMs: number;
 }
 
 export type RaftProcess = Process<MemberState, Note>;
 
 export function has({ env }: RaftProcess, bug: RaftBug): boolean {
   return env.BUG === bug;
+}
+
+export function hasLeases(member: RaftProcess): boolean {
+  return has(member, 'lease-ignores-drift') || has(member, 'lease-twin');
 }
 
 export function peersOf({ hostname }: RaftProcess): string[] {

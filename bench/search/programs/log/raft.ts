@@ -7,7 +7,9 @@ import {
   type AppendRequest,
   callPeer,
   has,
+  hasLeases,
   isDiskStalled,
+  leaseMs,
   type MemberState,
   type Note,
   type PeerReply,
@@ -30,6 +32,7 @@ export const db = defineProgram<MemberState, Note>({
     committed: 0,
     role: 'follower',
     electionMs: 0,
+    heardMs: 0,
     followers: {},
     synced: 0,
     inherited: 0,
@@ -39,6 +42,7 @@ export const db = defineProgram<MemberState, Note>({
   }),
   onStart(member) {
     load(member);
+    member.state.heardMs = member.monotonic();
     postponeElection(member);
     member.setTimer(heartbeatMs, { is: 'tick' });
   },
@@ -79,7 +83,8 @@ export const db = defineProgram<MemberState, Note>({
 });
 
 function postponeElection(member: RaftProcess): void {
-  member.state.electionMs = member.monotonic() + electionTimeoutMs * (1 + member.random());
+  const leastMs = hasLeases(member) ? leaseMs : electionTimeoutMs;
+  member.state.electionMs = member.monotonic() + leastMs + electionTimeoutMs * member.random();
 }
 
 function campaign(member: RaftProcess): void {
@@ -106,8 +111,12 @@ function follow(member: RaftProcess, term: number): void {
 function handlePeer(member: RaftProcess, request: HttpRequest): void {
   const { state } = member;
   const asked = JSON.parse(request.body) as VoteRequest | AppendRequest;
-  if (asked.term > state.term) follow(member, asked.term);
   const isAppend = 'entries' in asked;
+  if (!isAppend && hasLeases(member) && member.monotonic() < state.heardMs + leaseMs) {
+    member.respond(request, { status: 503, body: 'a lease may last' });
+    return;
+  }
+  if (asked.term > state.term) follow(member, asked.term);
   const isAccepted = isAppend ? acceptEntries(member, asked) : grantVote(member, asked);
   const body = JSON.stringify({ term: state.term, isAccepted, committed: state.committed } satisfies PeerReply);
   if (isAppend && (asked.entries.length === 0 || has(member, 'answers-before-sync'))) member.respond(request, { body });
@@ -130,6 +139,7 @@ function acceptEntries(member: RaftProcess, { term, at, termBefore, entries, com
   if (term < state.term && !has(member, 'obeys-old-leader')) return false;
   follow(member, term);
   postponeElection(member);
+  state.heardMs = member.monotonic();
   if (at > state.log.length || (termAt(state, at) !== termBefore && !has(member, 'skips-log-check'))) return false;
   for (const [i, entry] of entries.entries())
     if (termAt(state, at + i + 1) !== entry[0]) state.log.splice(at + i, state.log.length, entry);

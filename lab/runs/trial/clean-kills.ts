@@ -33,6 +33,8 @@ function measure(script: PreparedStory, pods: readonly string[]): number | undef
     story: [{ when: { ready: 'all' } }, { after: '10s' }, ...kills],
   } as Story;
   const invariants = new ClusterInvariants(story, []);
-  const { stop, clients } = invariants.addResults(playStory({ ...script, story }, silentReporter, invariants));
-  return stop === undefined && clients?.longestGap !== undefined ? lengthOf(clients.longestGap) : undefined;
+  const { stop, clients, faults } = invariants.addResults(playStory({ ...script, story }, silentReporter, invariants));
+  const gap = stop === undefined ? clients?.longestGap : undefined;
+  // An outage that no kill has begun says nothing about the time of a failover.
+  return gap && faults.some(({ atMs }) => Math.abs(atMs - gap.fromMs) < 5000) ? lengthOf(gap) : undefined;
 }

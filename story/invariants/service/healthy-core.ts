@@ -21,6 +21,8 @@ export type Demand = Tolerance | 'slow-members';
 export interface Phase extends Period {
   /** The names of the members that are healthy and connected. */
   readonly healthy: readonly string[];
+  /** Those of them that have got over their last fault. */
+  readonly core: readonly string[];
   /** What a system must tolerate to serve now; undefined if none can be expected to. */
   readonly demand: Demand | undefined;
   /** Why it is not known whether the system can serve. */
@@ -62,10 +64,14 @@ export function phasesOf(system: ServedSystem, faults: readonly TimedFault[], en
     const moment = new Moment(system, faults, fromMs, core);
     const { demand, doubt } = moment.judge(size);
     core = demand === undefined ? [] : moment.core;
-    const healthy = moment.findHealthy().map(({ name }) => name);
+    const healthy = namesOf(moment.findHealthy());
     const untilMs = times[i + 1] ?? endMs;
-    return { fromMs, untilMs, healthy: healthy.sort(), demand, doubt, isNewTrouble: troubles.has(fromMs) };
+    return { fromMs, untilMs, healthy, core: namesOf(moment.core), demand, doubt, isNewTrouble: troubles.has(fromMs) };
   });
+}
+
+function namesOf(parties: readonly Party[]): string[] {
+  return parties.map(({ name }) => name).sort();
 }
 
 /** After a silence, the next retry may take as long again. */

@@ -24,7 +24,7 @@ export interface ServiceVerdict {
   readonly warning?: RunWarning;
 }
 
-/** A part of a wait in which nothing new went wrong. */
+/** A part of a wait in which the system could have served. */
 interface Outage extends Wait {
   readonly whole: Wait;
   readonly phases: readonly Phase[];
@@ -73,12 +73,13 @@ function rankOf(demand: Demand): number {
 }
 
 /** Returns the longest outage whose phases all count, if it is longer than `leastMs`. */
-function findOutage({ waits, phases }: ServiceRecord, counts: (phase: Phase) => boolean, leastMs: number) {
+function findOutage(record: ServiceRecord, counts: (phase: Phase) => boolean, leastMs: number) {
+  const { waits, phases } = record;
   let longest: Outage | undefined;
   for (const whole of waits) {
     let stretch: Phase[] = [];
     for (const phase of phases.filter((one) => overlaps(one, whole))) {
-      stretch = !counts(phase) ? [] : phase.isNewTrouble ? [phase] : [...stretch, phase];
+      stretch = counts(phase) ? [...stillCounting(record, stretch, phase), phase] : [];
       if (stretch[0] === undefined) continue;
       const fromMs = Math.max(stretch[0].fromMs, whole.fromMs);
       const untilMs = Math.min(phase.untilMs, whole.untilMs);
@@ -86,6 +87,20 @@ function findOutage({ waits, phases }: ServiceRecord, counts: (phase: Phase) => 
     }
   }
   return longest !== undefined && lengthOf(longest) > leastMs ? longest : undefined;
+}
+
+/**
+ * Returns the earlier phases that count with a new one: those in which the same majority was healthy. A story's own
+ * bound has no margin for a second failover, so it starts again with each fault.
+ */
+function stillCounting({ recoveryMs, size }: ServiceRecord, earlier: readonly Phase[], phase: Phase): Phase[] {
+  if (recoveryMs !== undefined && phase.isNewTrouble) return [];
+  let common = phase.core;
+  const lastOther = earlier.findLastIndex(({ core }) => {
+    common = common.filter((name) => core.includes(name));
+    return size > 0 && common.length <= size / 2;
+  });
+  return earlier.slice(lastOther + 1);
 }
 
 /** Returns a period with its faults, and the members that were healthy throughout. */

@@ -77,7 +77,7 @@ export class PodLives {
     const run = life?.party.runs.at(-1);
     if (!life?.running.delete(address) || run?.untilMs !== never) return;
     run.untilMs = nowMs;
-    run.hasExited = reason === 'done';
+    run.hasExited = reason !== 'crashed';
   }
 
   /** A server that has answered under its name can be found. */

@@ -1,0 +1,89 @@
+/** Holds the healthy core against a judge that tries every set of members, on drawn faults. */
+
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { FaultReach } from '../../play/fault-record.ts';
+import { phasesOf, type TimedFault } from './healthy-core.ts';
+import type { Party, ServedSystem } from './pod-lives.ts';
+
+const forever = Number.POSITIVE_INFINITY;
+
+function partyOf(name: string): Party {
+  const runs = [{ fromMs: 0, untilMs: forever, hasExited: false }];
+  return { name, podUid: name, machine: `node-${name}`, createdMs: 0, deletedMs: forever, runs, unknownAt: [] };
+}
+
+function systemOf(names: readonly string[]): ServedSystem {
+  return { members: names.map(partyOf), clients: partyOf('clients'), others: [] };
+}
+
+interface Drawn {
+  readonly effect: FaultReach['effect'];
+  readonly at: readonly string[];
+  readonly to?: readonly string[];
+}
+
+function faultOf({ effect, at, to }: Drawn, fromMs = 1000, untilMs = forever): TimedFault {
+  const endsOf = (names: readonly string[]) => names.map((podUid) => ({ podUid }));
+  return { what: effect, fromMs, untilMs, reach: { effect, at: endsOf(at), ...(to && { to: endsOf(to) }) } };
+}
+
+function drawnCases(names: string[]) {
+  const some = fc.subarray([...names, 'clients'], { minLength: 1, maxLength: names.length - 1 });
+  const ofMember = fc.record({
+    effect: fc.constantFrom('stops', 'breaks', 'slows'),
+    at: fc.subarray(names, { minLength: 1, maxLength: 1 }),
+  });
+  const ofLink = fc.record({ effect: fc.constantFrom('cuts', 'cuts', 'disturbs'), at: some, to: some });
+  return fc.record({ names: fc.constant(names), drawn: fc.array(fc.oneof(ofMember, ofLink), { maxLength: 3 }) });
+}
+
+/** Returns whether some majority is whole, and whether one is that the other members cannot get in the way of. */
+function judge(names: readonly string[], drawn: readonly Drawn[]) {
+  const has = (name: string, effect?: string) =>
+    drawn.some((one) => one.to === undefined && one.at.includes(name) && (effect ?? one.effect) === one.effect);
+  const between = (a: string, b: string) =>
+    drawn.filter(
+      ({ at, to = [] }) => a !== b && ((at.includes(a) && to.includes(b)) || (at.includes(b) && to.includes(a))),
+    );
+  const sets = Array.from({ length: 2 ** names.length }, (_, bits) => names.filter((_, i) => (bits >> i) & 1));
+  const reaches = (name: string, set: readonly string[]) =>
+    [...set, 'clients'].every((other) => between(name, other).length === 0);
+  const cores = sets.filter(
+    (set) => 2 * set.length > names.length && set.every((one) => !has(one) && reaches(one, set)),
+  );
+  const isOutOfTheWay = (name: string, core: readonly string[]) =>
+    has(name, 'stops') ||
+    core.every((other) => between(name, other).some(({ effect }) => effect === 'cuts')) ||
+    (has(name, 'breaks') && !has(name, 'slows') && reaches(name, core));
+  const isClean = (core: readonly string[]) => names.every((name) => core.includes(name) || isOutOfTheWay(name, core));
+  return { hasMajority: cores.length > 0, isClean: cores.some(isClean) };
+}
+
+test('service is demanded only of a whole majority, and of a plain Raft exactly if the rest is out of its way', () => {
+  const seen = new Set<string | undefined>();
+  const cases = fc.oneof(drawnCases(['a', 'b', 'c']), drawnCases(['a', 'b', 'c', 'd', 'e']));
+  const agrees = fc.property(cases, ({ names, drawn }) => {
+    const faults = drawn.map((one) => faultOf(one));
+    const { demand } = phasesOf(systemOf(names), faults, 2000).at(-1) ?? {};
+    const { hasMajority, isClean } = judge(names, drawn);
+    seen.add(demand);
+    if (demand !== undefined) expect(hasMajority).toBe(true);
+    expect(demand === 'nothing' || demand === 'minority').toBe(isClean);
+  });
+  fc.assert(agrees, { numRuns: 3000 });
+  expect(seen.size).toBe(5);
+});
+
+test('a member that was cut off joins the core only after as long again, since its connections back off', () => {
+  const cutOff = faultOf({ effect: 'cuts', at: ['a'], to: ['b', 'c'] }, 10_000, 40_000);
+  const paused = faultOf({ effect: 'stops', at: ['b'] }, 45_000);
+  const phases = phasesOf(systemOf(['a', 'b', 'c']), [cutOff, paused], 100_000);
+  expect(phases.map(({ fromMs, demand, isNewTrouble }) => [fromMs / 1000, demand, isNewTrouble])).toEqual([
+    [0, 'nothing', false],
+    [10, 'minority', true],
+    [40, 'minority', false],
+    [45, undefined, true],
+    [70, 'minority', false],
+  ]);
+});

@@ -1,0 +1,103 @@
+/** Servers that differ only in when they go wrong, and what a story's promise makes of their outages. */
+
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { servedCallsOf } from '../../lab/runs/report/served-calls.ts';
+import { runTrial } from '../../lab/runs/trial/run-trial.ts';
+import type { ClientsProgram } from '../../protocol/client-history.ts';
+import { clientHistory, clientsServed, serviceKept } from '../../story/invariants/cluster/clients.ts';
+import { smallStory, workload } from '../../story/testing/small-stories.ts';
+import type { Mistake } from './timed-server.ts';
+
+const others = [{ pod: 'db-0' }, { pod: 'db-1' }];
+const partition = { at: '25s', cut: { between: [{ pod: 'db-2' }, others] }, for: '30s' };
+const restart = [0, 1, 2].map((i) => ({ at: '56s', crash: { pod: `db-${i}` } }));
+const never: Mistake = { does: 'drop', until: 0 };
+const duringFault: Mistake = { does: 'refuse', from: 25, until: 55 };
+
+function play(mistake: Mistake, promise: ClientsProgram, story: readonly object[] = [partition], end = '60s') {
+  const servers = [0, 1, 2].map((i) => `db-${i}.db:8080`);
+  const imageOf = (name: string, exported: string, fields: object) => ({
+    image: `example.com/${name}`,
+    workload: { program: `${join(import.meta.dirname, 'timed-server.ts')}#${exported}`, ...fields },
+  });
+  const container = {
+    readinessProbe: undefined,
+    env: [{ name: 'MISTAKE', value: JSON.stringify(mistake) }],
+    volumeMounts: [{ name: 'data', mountPath: '/data' }],
+  };
+  const options = { container, pod: { volumes: [{ name: 'data', emptyDir: {} }] } };
+  const service = { clusterIP: 'None', ports: [{ port: 8080 }] };
+  const [set, headless] = workload('db', { ...options, kind: 'StatefulSet', replicas: 3, service });
+  Object.assign((set as { spec: object }).spec, { serviceName: 'db', podManagementPolicy: 'Parallel' });
+  const images = [
+    imageOf('db', 'server', { ports: [8080] }),
+    imageOf('store', 'store', { ports: [8080] }),
+    imageOf('clients', 'clients', { clients: { servers, valueBytes: 0, intervalMs: 1000, ...promise } }),
+  ];
+  const manifests = [
+    set,
+    headless,
+    ...workload('store', { ...options, service: { ports: service.ports } }),
+    workload('clients', { ...options, kind: 'Pod', pod: { ...options.pod, restartPolicy: 'Never' } })[0],
+  ];
+  return runTrial(smallStory({ cluster: { nodes: 2, images }, manifests, story, end }));
+}
+
+test.each<[string, Mistake, { name: string } | undefined]>([
+  ['never goes wrong', never, undefined],
+  ['drops writes at the start', { does: 'drop', until: 12 }, clientHistory],
+  ['drops writes during a fault', { does: 'drop', from: 30, until: 33 }, clientHistory],
+  ['drops writes just after a restart', { does: 'drop', afterRestart: 2 }, clientHistory],
+  ['drops writes for good after a restart', { does: 'drop', afterRestart: 1e6, at: 'db-1' }, clientHistory],
+  ['drops writes in the last second', { does: 'drop', from: 79, until: 80 }, clientHistory],
+  ['drops writes after the story', { does: 'drop', from: 80, at: 'db-2' }, clientHistory],
+  ['refuses writes at the start', { does: 'refuse', until: 40 }, serviceKept],
+  ['refuses writes during a fault', duringFault, serviceKept],
+  ['refuses writes after a restart', { does: 'refuse', afterRestart: 25 }, serviceKept],
+  ['refuses writes from the last second on', { does: 'refuse', from: 79 }, clientsServed],
+])('a server that %s', (_, mistake, invariant) => {
+  const { violations, warnings } = play(mistake, { tolerates: 'minority' }, [partition, ...restart], '80s');
+  expect([violations[0]?.invariant, warnings]).toEqual([invariant?.name, undefined]);
+});
+
+const oneWay = { ...partition, cut: { from: { pod: 'db-2' }, to: others } };
+const ofMajority = ['db-1', 'db-2'].map((pod) => ({ at: '25s', pause: { pod }, for: '30s' }));
+const ofStore = { at: '25s', pause: { pod: { matching: 'app=store' } }, for: '30s' };
+
+test.each<[string, ClientsProgram, object[], string]>([
+  ['without a promise', {}, [partition], 'set clients.tolerates to minority'],
+  ['without failover', { tolerates: 'nothing' }, [partition], 'passes'],
+  ['without failover or a fault', { tolerates: 'nothing' }, [], 'fails'],
+  ['within the bound of the story', { tolerates: 'minority', recoveryMs: 35_000 }, [partition], 'passes'],
+  ['in a one-way partition', { tolerates: 'minority' }, [oneWay], 'can stall a sound Raft'],
+  ['in a one-way partition that it tolerates', { tolerates: 'partial-partitions' }, [oneWay], 'fails'],
+  ['without a majority', { tolerates: 'minority' }, ofMajority, 'passes'],
+  ['while something else has a fault', { tolerates: 'minority' }, [ofStore], 'That was not judged, since store-'],
+])('an outage %s', (_, promise, steps, verdict) => {
+  const { passed, warnings = [] } = play(duringFault, promise, steps);
+  expect(passed ? (warnings[0]?.text ?? 'passes') : 'fails').toContain(verdict);
+});
+
+test('members that exit because a peer is silent are to blame for the outage', () => {
+  const { violations } = play({ ...duringFault, exits: true }, { tolerates: 'minority' });
+  expect(violations.map(({ invariant }) => invariant)).toEqual([serviceKept.name]);
+});
+
+test('a system that is slow after a clean kill gets a wider bound, and a warning', () => {
+  const kill = { at: '25s', crash: { pod: 'db-0' } };
+  const slow: Mistake = { does: 'refuse', afterRestart: 25, isShared: true };
+  const { passed, warnings } = play(slow, { tolerates: 'minority' }, [kill]);
+  expect([passed, warnings?.[0]?.text]).toEqual([true, expect.stringContaining('where a clean kill costs')]);
+});
+
+test('a finding has the longest gap with its fault and the healthy members, and the calls over time', () => {
+  const {
+    longestGap,
+    written = [],
+    faults,
+  } = servedCallsOf(play(duringFault, { tolerates: 'minority', recoveryMs: 5000 })) ?? {};
+  expect(longestGap).toMatchObject({ healthy: ['db-0', 'db-1'], members: 3, faults: [faults?.[0]?.what] });
+  expect([longestGap?.fromMs, longestGap?.untilMs].map((ms = 0) => Math.round(ms / 5000) * 5)).toEqual([25, 55]);
+  expect([written.slice(20, 25), written.slice(26, 55)].map((counts) => counts.some(Boolean))).toEqual([true, false]);
+});

@@ -22,6 +22,10 @@ export const logBugs: readonly LogBug[] = [
   { name: 'skips-log-check', program: 'raft', runs: 40 },
   { name: 'obeys-old-leader', program: 'raft', runs: 40 },
   { name: 'answers-before-sync', program: 'raft', runs: 40 },
+  { name: 'one-lock', program: 'raft', runs: 40 },
+  { name: 'leads-without-disk', program: 'raft', runs: 40 },
+  { name: 'waits-for-slowest', program: 'raft', runs: 40 },
+  { name: 'lease-ignores-drift', program: 'raft', runs: 40 },
   { name: 'counts-old-term', program: 'raft', runs: 200 },
   { name: 'forgets-vote', program: 'raft', runs: 200 },
 ];
@@ -29,6 +33,7 @@ export const logBugs: readonly LogBug[] = [
 /** The same programs without a bug. */
 export const logTwins: readonly LogBug[] = [
   { name: 'raft-twin', program: 'raft', runs: 200 },
+  { name: 'lease-twin', program: 'raft', runs: 200 },
   { name: 'datagram-twin', program: 'repeated-datagram', runs: 200 },
 ];
 
@@ -55,7 +60,7 @@ export function storyOfLog({ name, program }: Pick<LogBug, 'name' | 'program'>):
       nodes: sets.reduce((sum, [, replicas]) => sum + replicas, 1),
       images: [
         ...sets.map(([app]) => imageOf(app, program, { ports: [8080] })),
-        imageOf('clients', 'adapter', { clients: { servers, valueBytes: 0, intervalMs: 1000 } }),
+        imageOf('clients', 'adapter', { clients: { servers, valueBytes: 0, intervalMs: 1000, tolerates: 'minority' } }),
       ],
     },
     manifests: [
@@ -63,5 +68,6 @@ export function storyOfLog({ name, program }: Pick<LogBug, 'name' | 'program'>):
       { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'clients' }, spec: clients },
     ],
     end: '30s',
+    ...(name.startsWith('lease') && { explore: { drift: '50000ppm' } }),
   };
 }

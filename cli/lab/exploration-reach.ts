@@ -68,10 +68,12 @@ export function describeUntried(search: WorkloadSchedules): string[] {
   for (const kind of searchedFaults) {
     if (reach.kinds.has(kind) || classics.some((one) => one.kind === kind && one.state !== 'tried')) continue;
     const { words } = faultKinds[kind];
-    if (!search.fits(kind)) add('with nothing to hit', words);
-    else if (!aim.kinds.has(kind)) add('since --faults does not name it', `${words} (${kind})`);
+    if (!search.fits(kind)) continue;
+    if (!aim.kinds.has(kind)) add('since --faults does not name it', `${words} (${kind})`);
     else add(noRuns, words);
   }
+  if (aim.drift === undefined && aim.kinds.has('clock') && search.hasPrograms)
+    add('since the story sets no explore.drift', 'clocks that drift');
   const [timerMs] = [...timersMs].filter((ms) => ms >= reach.longestMs).sort((a, b) => a - b);
   if (timerMs !== undefined) add(noRuns, `a fault that outlasts a program's timer of ${formatMs(timerMs)}`);
   if (search.hasPrograms && search.nemeses.played === 0)

@@ -3,6 +3,7 @@
 import type { SearchedFault } from '../../../story/format/story.ts';
 import type { Moment } from '../coverage/activity.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
+import type { Aim } from './aim.ts';
 import { diskFaultMs } from './disk-faults.ts';
 import { restartMs } from './fault-limit.ts';
 import type { RandomChoice } from './random-choice.ts';
@@ -26,6 +27,11 @@ const faults = {
   'kill while goroutines are held up': ['interleave', 'interleave'],
   'split reads': ['split-reads', 'splitReads'],
   'pause with small buffers': ['small-buffers', 'smallBuffers'],
+  'held partition': ['partition', 'partition', 'isolate'],
+  'held pause': ['pause', 'pause'],
+  'stalled disk': ['slow-disk', 'stalledDisk'],
+  'partition while clocks drift': ['clock', 'driftAndPartition'],
+  'empty disk': ['empty-disk', 'emptyDisk'],
   'flipped bit': ['bit-flip', 'flip'],
   'cut-off file': ['truncation', 'truncate'],
 } as const satisfies Record<string, readonly [SearchedFault, ...FaultName[]]>;
@@ -40,6 +46,9 @@ export interface Classic {
 
 const commonFaults = ['partition', 'pause', 'kill', 'power cut'] as const;
 
+/** These last until it shows whether the other members serve on their own. */
+const heldFaults: readonly Classic['fault'][] = ['held partition', 'held pause', 'stalled disk'];
+
 /** Those that lose the most come first. */
 const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
   ['power cut', 'all'],
@@ -52,9 +61,12 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
   ['reordered datagrams', 'one'],
   ['flipped bit', 'one'],
   ['cut-off file', 'one'],
+  ['empty disk', 'one'],
+  ['partition while clocks drift', 'one'],
   ...commonFaults.map((fault) => [fault, 'one'] as const),
   ['split reads', 'all'],
   ['pause with small buffers', 'one'],
+  ...heldFaults.map((fault) => [fault, 'one'] as const),
   ...commonFaults.map((fault) => [fault, 'a majority'] as const),
   ['restart while the majority changes', 'one'],
   ['full volume', 'all'],
@@ -64,7 +76,12 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
 ];
 
 /** Replicas that talk to each other have different roles, so these hit each in turn, beginning with the leader. */
-const faultsInTurn: readonly Classic['fault'][] = ['quick restart', ...commonFaults, 'pause with small buffers'];
+const faultsInTurn: readonly Classic['fault'][] = [
+  'quick restart',
+  ...commonFaults,
+  'pause with small buffers',
+  'partition while clocks drift',
+];
 const turnsMax = 5;
 /** The time between two turns, unless a replica has to restart. */
 const catchUpMs = 2000;
@@ -76,6 +93,7 @@ const lastingFaults: readonly Classic['fault'][] = [
   'reordered datagrams',
   'split reads',
   'pause with small buffers',
+  'partition while clocks drift',
 ];
 /** Such a fault outlasts the timers up to this length. */
 const usualTimerMs = 10_000;
@@ -87,6 +105,7 @@ export function classicsOf(
   processes: readonly UserProcess[],
   fits: (kind: SearchedFault, process: UserProcess) => boolean,
   formsMajority: (process: UserProcess) => boolean,
+  { heldMs, drift }: Partial<Pick<Aim, 'heldMs' | 'drift'>> = {},
 ): Classic[] {
   const workloads = [...new Set(processes.map(({ workload }) => workload))];
   return order.flatMap(([fault, of]) =>
@@ -95,6 +114,8 @@ export function classicsOf(
       const count = new Set(own.map(replicaOf)).size;
       const [kind, draw] = faults[fault];
       if (draw === 'changeMajority' && !own.some(formsMajority)) return [];
+      if (isHeld({ fault }) && (heldMs === undefined || !own.some(formsMajority))) return [];
+      if (draw === 'driftAndPartition' && (drift === undefined || count === 1)) return [];
       const isFirst = order.find(([other]) => other === fault)?.[1] === of;
       const isDistinct = isFirst || count >= (of === 'a majority' ? 3 : 2);
       return isDistinct && own.some((one) => fits(kind, one))
@@ -102,6 +123,10 @@ export function classicsOf(
         : [];
     }),
   );
+}
+
+export function isHeld({ fault }: Pick<Classic, 'fault'>): boolean {
+  return heldFaults.includes(fault);
 }
 
 function replicaOf({ target }: UserProcess): string {
@@ -133,12 +158,13 @@ export function drawClassic(
   first: UserProcess,
   atMs: number,
 ): ScheduledAction[] | undefined {
-  if (classic.of !== 'one' || !faultsInTurn.includes(classic.fault) || !targets.links.has(linkOf(first, first)))
-    return drawTogether(targets, classic, first, atMs);
   const others = targets.processes.filter(
     (one) => one !== first && one.workload === first.workload && one.target.container === first.target.container,
   );
   const turns = [first, ...others].sort((a, b) => Number(b.isLeader ?? false) - Number(a.isLeader ?? false));
+  if (isHeld(classic)) return drawHeld(targets, classic, turns, atMs);
+  if (classic.of !== 'one' || !faultsInTurn.includes(classic.fault) || !targets.links.has(linkOf(first, first)))
+    return drawTogether(targets, classic, first, atMs);
   const actions: ScheduledAction[] = [];
   for (const [i, one] of turns.slice(0, turnsMax).entries()) {
     const last = actions.at(-1);
@@ -146,6 +172,24 @@ export function drawClassic(
     // Only the first turn outlasts the long timers.
     actions.push(...(drawTogether(i === 0 ? targets : { ...targets, timersMs: [] }, classic, one, startMs) ?? []));
   }
+  return actions.length > 0 ? actions : undefined;
+}
+
+/** Hits a follower and then the leader, or each replica if none says that it leads. Each gets as long again to return. */
+function drawHeld(
+  targets: FaultTargets,
+  { fault }: Classic,
+  replicas: readonly UserProcess[],
+  atMs: number,
+): ScheduledAction[] | undefined {
+  const lengthMs = targets.aim.heldMs ?? 0;
+  const [, name, fallback = name] = faults[fault];
+  const held = { ...targets, lengthMs };
+  const turns = replicas[0]?.isLeader ? replicas.slice(0, 2).reverse() : replicas.slice(0, turnsMax);
+  const actions = turns.flatMap((one, i) => {
+    const acts = drawNamedFault(held, name, one) ?? drawNamedFault(held, fallback, one) ?? [];
+    return startAt(atMs + i * (2 * lengthMs + catchUpMs), acts);
+  });
   return actions.length > 0 ? actions : undefined;
 }
 

@@ -19,7 +19,22 @@ export type RaftBug =
   /** A follower answers before its entries are on its disk (figure 2). */
   | 'answers-before-sync'
   /** A vote is not stored (figure 2). */
-  | 'forgets-vote';
+  | 'forgets-vote'
+  /** One lock guards all calls of a leader, and they have no timeout. */
+  | 'one-lock'
+  /** A leader whose disk hangs still sends heartbeats. */
+  | 'leads-without-disk'
+  /** A leader takes no writes while its slowest follower is far behind. */
+  | 'waits-for-slowest'
+  /** The leader answers reads from a lease that makes no allowance for drifting clocks (§6.4.1 of the thesis). */
+  | 'lease-ignores-drift'
+  /** No mistake: its lease is short enough. */
+  | 'lease-twin';
+
+/** With leases, a member that has heard from a leader neither votes nor campaigns for this long. */
+export const leaseMs = 5000;
+/** The bound that the stories with leases state: 5 %. */
+export const driftPpm = 50_000;
 
 type Entry = readonly [term: number, value: string];
 
@@ -51,6 +66,8 @@ interface Progress {
   matched: number;
   /** The last read for which it has confirmed the leader. */
   read: number;
+  /** When the last request was sent that it has answered. */
+  confirmedMs: number;
   isAsked: boolean;
 }
 
@@ -61,11 +78,15 @@ export interface MemberState {
   committed: number;
   role: 'follower' | 'candidate' | 'leader';
   electionMs: number;
+  /** When it has started, or last heard from a leader. */
+  heardMs: number;
   followers: Record<string, Progress>;
   /** How many entries the leader has on its disk, and how many it must commit before it answers reads. */
   synced: number;
   inherited: number;
   reads: number;
+  /** When the syncs have begun that have not ended. */
+  syncsMs: number[];
   /** The calls that wait until so many entries are committed. A write has 0 as its `read`. */
   waiting: { request: HttpRequest; length: number; read: number }[];
 }
@@ -83,12 +104,17 @@ export interface AppendNote {
   readonly peer: string;
   readonly length: number;
   readonly read: number;
+  readonly sentMs: number;
 }
 
 export type RaftProcess = Process<MemberState, Note>;
 
 export function has({ env }: RaftProcess, bug: RaftBug): boolean {
   return env.BUG === bug;
+}
+
+export function hasLeases(member: RaftProcess): boolean {
+  return has(member, 'lease-ignores-drift') || has(member, 'lease-twin');
 }
 
 export function peersOf({ hostname }: RaftProcess): string[] {
@@ -102,7 +128,18 @@ export function termAt({ log }: MemberState, length: number): number {
 
 export function callPeer(member: RaftProcess, peer: string, request: VoteRequest | AppendRequest, note: Note): void {
   const url = `http://${peer}.db:8080/${note.is}`;
-  member.call({ url, method: 'POST', body: JSON.stringify(request), timeoutMs: 600 }, note);
+  const timeoutMs = note.is === 'append' && has(member, 'one-lock') ? 120_000 : 600;
+  member.call({ url, method: 'POST', body: JSON.stringify(request), timeoutMs }, note);
+}
+
+export function sync(member: RaftProcess, note: Note): void {
+  member.state.syncsMs.push(member.monotonic());
+  member.syncFiles(note);
+}
+
+export function isDiskStalled(member: RaftProcess): boolean {
+  const [sinceMs] = member.state.syncsMs;
+  return sinceMs !== undefined && member.monotonic() - sinceMs > 4000 && !has(member, 'leads-without-disk');
 }
 
 /** Writes what must survive a crash, without a sync. */

@@ -7,12 +7,16 @@ import {
   type AppendRequest,
   callPeer,
   has,
+  hasLeases,
+  isDiskStalled,
+  leaseMs,
   type MemberState,
   type Note,
   type PeerReply,
   peersOf,
   type RaftProcess,
   store,
+  sync,
   termAt,
   type VoteRequest,
 } from './member.ts';
@@ -28,20 +32,26 @@ export const db = defineProgram<MemberState, Note>({
     committed: 0,
     role: 'follower',
     electionMs: 0,
+    heardMs: 0,
     followers: {},
     synced: 0,
     inherited: 0,
     reads: 0,
+    syncsMs: [],
     waiting: [],
   }),
   onStart(member) {
     load(member);
+    member.state.heardMs = member.monotonic();
     postponeElection(member);
     member.setTimer(heartbeatMs, { is: 'tick' });
   },
   onTimer(member) {
     const { state } = member;
-    if (state.role === 'leader') replicate(member);
+    if (isDiskStalled(member)) {
+      follow(member, state.term);
+      postponeElection(member);
+    } else if (state.role === 'leader') replicate(member);
     else if (member.monotonic() >= state.electionMs) campaign(member);
     const leftMs = Math.ceil(state.electionMs - member.monotonic());
     member.setTimer(state.role === 'follower' ? leftMs : heartbeatMs, { is: 'tick' });
@@ -53,6 +63,7 @@ export const db = defineProgram<MemberState, Note>({
   onSynced(member, note) {
     const { state } = member;
     const { term, log } = state;
+    state.syncsMs.shift();
     if (note.is === 'reply') member.respond(note.request, { body: note.body });
     else if (note.is === 'vote' && note.term === term) {
       const request = { term, candidate: member.hostname, length: log.length, lastTerm: termAt(state, log.length) };
@@ -72,7 +83,8 @@ export const db = defineProgram<MemberState, Note>({
 });
 
 function postponeElection(member: RaftProcess): void {
-  member.state.electionMs = member.monotonic() + electionTimeoutMs * (1 + member.random());
+  const leastMs = hasLeases(member) ? leaseMs : electionTimeoutMs;
+  member.state.electionMs = member.monotonic() + leastMs + electionTimeoutMs * member.random();
 }
 
 function campaign(member: RaftProcess): void {
@@ -82,7 +94,7 @@ function campaign(member: RaftProcess): void {
   state.vote = member.hostname;
   postponeElection(member);
   store(member);
-  member.syncFiles({ is: 'vote', term: state.term });
+  sync(member, { is: 'vote', term: state.term });
 }
 
 function follow(member: RaftProcess, term: number): void {
@@ -99,12 +111,16 @@ function follow(member: RaftProcess, term: number): void {
 function handlePeer(member: RaftProcess, request: HttpRequest): void {
   const { state } = member;
   const asked = JSON.parse(request.body) as VoteRequest | AppendRequest;
-  if (asked.term > state.term) follow(member, asked.term);
   const isAppend = 'entries' in asked;
+  if (!isAppend && hasLeases(member) && member.monotonic() < state.heardMs + leaseMs) {
+    member.respond(request, { status: 503, body: 'a lease may last' });
+    return;
+  }
+  if (asked.term > state.term) follow(member, asked.term);
   const isAccepted = isAppend ? acceptEntries(member, asked) : grantVote(member, asked);
   const body = JSON.stringify({ term: state.term, isAccepted, committed: state.committed } satisfies PeerReply);
   if (isAppend && (asked.entries.length === 0 || has(member, 'answers-before-sync'))) member.respond(request, { body });
-  else member.syncFiles({ is: 'reply', request, body });
+  else sync(member, { is: 'reply', request, body });
 }
 
 function grantVote(member: RaftProcess, { term, candidate, length, lastTerm }: VoteRequest): boolean {
@@ -123,6 +139,7 @@ function acceptEntries(member: RaftProcess, { term, at, termBefore, entries, com
   if (term < state.term && !has(member, 'obeys-old-leader')) return false;
   follow(member, term);
   postponeElection(member);
+  state.heardMs = member.monotonic();
   if (at > state.log.length || (termAt(state, at) !== termBefore && !has(member, 'skips-log-check'))) return false;
   for (const [i, entry] of entries.entries())
     if (termAt(state, at + i + 1) !== entry[0]) state.log.splice(at + i, state.log.length, entry);

@@ -4,6 +4,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { runTrial } from '../lab/runs/trial/run-trial.ts';
+import { loadStory } from '../story/load-story.ts';
 import { workload } from '../story/testing/small-stories.ts';
 import { askForFacts } from './init/outage-questions.ts';
 import { triggerNames } from './init/outage-triggers.ts';
@@ -137,4 +139,22 @@ test('without a terminal, a missing answer names its option, and nothing is writ
   expect(await runTroupe(['init', 'outage', own, '--trigger', 'dns'])).toBe(2);
   expect(output.err).toMatch(/needs --began\n {4}fix: write a date and a time/);
   expect(existsSync(own)).toBe(false);
+});
+
+test('troupe init gives each replica of a server its number and its peers, and promises to tolerate a minority', async () => {
+  const raft = mkdtempSync(join(folder, 'raft-'));
+  const program = join(raft, 'server.ts');
+  const source = `import { defineProgram } from 'troupe/actors';
+    export default defineProgram({ initialState: () => ({}), onStart: (process) => process.log(['ID', 'ADDRESS', 'PEERS'].map((name) => process.env[name]).join(' ')) });`;
+  writeFileSync(program, source);
+  const options = ['--replicas', '3', '--first-id', '1', '--peer-port', '7000'];
+  expect(await runTroupe(['init', raft, '--adapter', program, '--server', program, ...options])).toBe(0);
+  const story = loadStory([join(raft, 'story.yaml')], { set: ['end=10s', 'expect=[]'] });
+  expect(story.story.cluster?.images?.[1]?.workload?.clients).toEqual({
+    servers: ['db-1.db:8080', 'db-2.db:8080', 'db-3.db:8080'],
+    tolerates: 'minority',
+  });
+  const { histories = [] } = runTrial(story, { isWatched: false, hasCrashLogs: true });
+  const lines = histories.find(({ pod }) => pod === 'db-3')?.lines.map(({ text }) => text);
+  expect(lines).toContain('3 db-3.db:7000 db-1.db:7000,db-2.db:7000,db-3.db:7000');
 });

@@ -3,28 +3,43 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
-import { loadBaseStory } from '../../lab/runs/explore/base-story.ts';
+import { loadBaseStory, scriptOf } from '../../lab/runs/explore/base-story.ts';
+import type { Classic } from '../../lab/runs/explore/classics.ts';
 import { type FindingReason, reasonOfFinding } from '../../lab/runs/explore/distinct-failures.ts';
 import { jobOf, replayOf } from '../../lab/runs/explore/explore.ts';
 import { Explorer } from '../../lab/runs/explore/explorer.ts';
 import { asPlayed, type ScheduleCandidate } from '../../lab/runs/explore/schedule.ts';
 import { shrinkSchedule } from '../../lab/runs/explore/shrink-schedule.ts';
 import type { Strike } from '../../lab/runs/trial/nemesis.ts';
+import { runOnce } from '../../lab/runs/trial/run-once.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';
 import type { StoryAction } from '../../story/format/step.ts';
 import { anomalies } from '../../story/invariants/clients/contradictions.ts';
+import { clientHistory, serviceKept } from '../../story/invariants/cluster/clients.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
 import { type LogBug, storyOfLog } from './log-bugs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-logs-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function load(name: string, program: LogBug['program'] = 'raft') {
+function load(name: string, program: LogBug['program'] = 'raft', fields = {}) {
   const file = join(folder, `${name}.yaml`);
-  writeFileSync(file, JSON.stringify(storyOfLog({ name, program })));
+  writeFileSync(file, JSON.stringify({ ...storyOfLog({ name, program }), ...fields }));
   const world = loadBaseStory([file]);
   const player = new TrialPlayer();
   return { world, player, replay: (candidate: ScheduleCandidate) => player.play(replayOf(world, candidate), 1) };
+}
+
+const playClassic = (fault: Classic['fault'], loaded: ReturnType<typeof load>) =>
+  loaded.replay(classicOf(fault, loaded));
+
+function classicOf(fault: Classic['fault'], { world, player }: ReturnType<typeof load>) {
+  const explorer = new Explorer(world.preparedStory, { seed: 1 });
+  const calm = { schedule: [], seed: 1 };
+  explorer.learn(calm, player.play(jobOf(world, calm), 1));
+  return explorer.workloads?.classics.find((one) => one.fault === fault)?.candidate as ScheduleCandidate;
 }
 
 const members = ['db-0', 'db-1', 'db-2'];
@@ -89,10 +104,46 @@ test.each([
   ['repeated-datagram', [anomalies.repeated]],
   ['twin', []],
 ])('the search repeats the datagrams of %s', (name, found) => {
-  const { world, player, replay } = load(name, 'repeated-datagram');
-  const explorer = new Explorer(world.preparedStory, { seed: 1 });
-  const calm = { schedule: [], seed: 1 };
-  explorer.learn(calm, player.play(jobOf(world, calm), 1));
-  const { candidate } = explorer.workloads?.classics.find(({ kind }) => kind === 'duplicate') ?? {};
-  expect(replay(candidate as ScheduleCandidate).violations.map(({ what }) => what)).toEqual(found);
+  const { violations } = playClassic('repeated datagrams', load(name, 'repeated-datagram'));
+  expect(violations.map(({ what }) => what)).toEqual(found);
+});
+
+test.each([
+  ['leads-without-disk', 'stalled disk', [serviceKept.name]],
+  ['twin', 'stalled disk', []],
+] as const)('%s meets a %s', (name, fault, found) => {
+  const { violations, warnings } = playClassic(fault, load(name));
+  expect([violations.map(({ invariant }) => invariant), warnings]).toEqual([found, undefined]);
+});
+
+test.each([
+  ['200000ppm', [clientHistory.name]],
+  ['50000ppm', []],
+])('a lease that allows for a drift of 5 percent meets one of %s', (drift, found) => {
+  const { violations } = playClassic(
+    'partition while clocks drift',
+    load('lease-twin', 'raft', { explore: { drift } }),
+  );
+  expect(violations.map(({ invariant }) => invariant)).toEqual(found);
+});
+
+test('a member that returns with an empty disk gets a new volume, and the run passes', () => {
+  const loaded = load('twin', 'raft', { explore: { faults: ['empty-disk'] } });
+  const lines: string[] = [];
+  const reporter = { ...silentReporter, line: ({ text }: { text: string }) => lines.push(text) };
+  const { outcome } = runOnce(scriptOf(loaded.world, classicOf('empty disk', loaded)), reporter);
+  expect([outcome?.passed, lines.filter((line) => line.startsWith('provisioned a volume')).length]).toEqual([true, 2]);
+});
+
+test('a nemesis restarts the voter right after its vote', () => {
+  const restarts = { acts: members.map((pod) => [{ crash: { pod } }]), skips: 0 };
+  const drawn = runWith(strikeOf(cutOff, { awaits: 'rare step', restarts, lingerMs: 2000 }));
+  const trial = load('twin').replay(drawn);
+  const [cut, kill] = asPlayed(drawn, trial).schedule;
+  const [elected] = (trial.histories ?? []).flatMap(({ pod, lines }) =>
+    lines.filter(({ text }) => text === 'leads in term 2').map(({ atMs }) => ({ pod, atMs })),
+  );
+  const voter = members.find((pod) => pod !== elected?.pod && !isDeepStrictEqual(cutOff(pod).cut, cut?.act.cut));
+  expect(kill?.act).toEqual({ crash: { pod: voter } });
+  expect(kill?.atMs).toBeCloseTo(elected?.atMs ?? 0, -1);
 });

@@ -70,8 +70,14 @@ export function printCallCounts(
   const calls = `${count(succeeded)} succeeded, ${count(failed)} failed, ${count(unknown)} unknown`;
   const reads = all.length === 1 && servers > 1 ? `; final reads at ${finalServers} of ${servers} servers` : '';
   print(`${title}: ${calls}; ${plural(excused, 'item', 'items')} excused${reads}`);
-  const gap = all.flatMap(({ longestGap }) => longestGap ?? []).reduce<WriteGap | undefined>(longer, undefined);
+  // Of many runs, some take the majority away on purpose.
+  const isTelling = ({ healthy, members }: WriteGap) => all.length === 1 || 2 * healthy.length > members;
+  const gaps = all.flatMap(({ longestGap }) => longestGap ?? []).filter(isTelling);
+  const gap = gaps.reduce<WriteGap | undefined>(longer, undefined);
   if (gap === undefined || isOutageShown) return;
-  const lines = wrap(`Longest time without a write: ${describeGap(gap)}`, width - 2);
+  const lines = wrap(
+    `Longest time without a write${all.length > 1 ? ', with a healthy majority' : ''}: ${describeGap(gap)}`,
+    width - 2,
+  );
   for (const [i, line] of lines.entries()) print(i === 0 ? line : `  ${line}`);
 }

@@ -6,6 +6,8 @@ import { servedCallsOf } from '../../lab/runs/report/served-calls.ts';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
 import type { ClientsProgram } from '../../protocol/client-history.ts';
 import { clientHistory, clientsServed, serviceKept } from '../../story/invariants/cluster/clients.ts';
+import { VirtualSite } from '../../story/live/testing/virtual-site.ts';
+import { clusterSpecOf } from '../../story/story-cluster.ts';
 import { smallStory, workload } from '../../story/testing/small-stories.ts';
 import type { Mistake } from './timed-server.ts';
 
@@ -15,7 +17,9 @@ const restart = [0, 1, 2].map((i) => ({ at: '56s', crash: { pod: `db-${i}` } }))
 const never: Mistake = { does: 'drop', until: 0 };
 const duringFault: Mistake = { does: 'refuse', from: 25, until: 55 };
 
-function play(mistake: Mistake, promise: ClientsProgram, story: readonly object[] = [partition], end = '60s') {
+const play = (...args: Parameters<typeof storyOf>) => runTrial(storyOf(...args));
+
+function storyOf(mistake: Mistake, promise: ClientsProgram, story: readonly object[] = [partition], end = '60s') {
   const servers = [0, 1, 2].map((i) => `db-${i}.db:8080`);
   const imageOf = (name: string, exported: string, fields: object) => ({
     image: `example.com/${name}`,
@@ -41,7 +45,7 @@ function play(mistake: Mistake, promise: ClientsProgram, story: readonly object[
     ...workload('store', { ...options, service: { ports: service.ports } }),
     workload('clients', { ...options, kind: 'Pod', pod: { ...options.pod, restartPolicy: 'Never' } })[0],
   ];
-  return runTrial(smallStory({ cluster: { nodes: 2, images }, manifests, story, end }));
+  return smallStory({ cluster: { nodes: 2, images }, manifests, story, end });
 }
 
 test.each<[string, Mistake, { name: string } | undefined]>([
@@ -77,6 +81,12 @@ test.each<[string, ClientsProgram, object[], string]>([
 ])('an outage %s', (_, promise, steps, verdict) => {
   const { passed, warnings = [] } = play(duringFault, promise, steps);
   expect(passed ? (warnings[0]?.text ?? 'passes') : 'fails').toContain(verdict);
+});
+
+test('an outage is judged on several hosts too', () => {
+  const story = storyOf(duringFault, { tolerates: 'minority' });
+  const { invariants } = new VirtualSite(clusterSpecOf(story.story)).play(story);
+  expect(invariants?.violations).toMatchObject([{ what: expect.stringContaining('db-0 and db-1 were healthy') }]);
 });
 
 test('members that exit because a peer is silent are to blame for the outage', () => {

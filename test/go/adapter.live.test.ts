@@ -44,7 +44,8 @@ describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, (
     const output = explore(init('none'), '--runs 16');
     expect(output).toMatch(/^PASSED {3}nothing failed, with \d assumptions?$/m);
     expect(output).toMatch(/a kill at \d+ of \d+ places between two file calls/);
-    expect(output).toContain('with nothing to hit: failed API calls; a flipped bit; a cut-off file');
+    expect(output).toContain('Never tried:');
+    expect(output).not.toMatch(/failed API calls|a flipped bit|inject/);
   });
 
   test('is killed between the two calls that leave its file empty, and the finding repeats', () => {

@@ -26,6 +26,18 @@ export function noteOutcome(process: ClientsProcess, { server, is, key }: OpenCa
   readers.isOutage = hasStopped;
   readers.wokenMs = process.monotonic();
   for (const number of readers.asleep.splice(0)) process.setTimer(1, number);
+  if (isWritten) endPauses(process);
+}
+
+/** A deposed leader may answer for only a moment after the first write at the new one, as when its lease lasts too long. */
+function endPauses(process: ClientsProcess): void {
+  const { pauses } = process.state.readers;
+  for (const [number, timer] of pauses) {
+    if (timer.at <= process.monotonic() + 1) continue;
+    process.clearTimer(timer);
+    process.setTimer(1, number);
+  }
+  pauses.clear();
 }
 
 /** Sets the time of a reader's next read, or lets it sleep. */
@@ -35,5 +47,5 @@ export function pauseReader(process: ClientsProcess, { number, server }: Client)
   const isServed = readers.served.has(`read ${settings.servers[server]}`);
   const pauseMs = isServed ? rereadMs + sinceMs / 2 : retryMs + sinceMs / 20;
   if (sinceMs > awakeMs) readers.asleep.push(number);
-  else process.setTimer(pauseMs * (0.5 + process.random()), number);
+  else readers.pauses.set(number, process.setTimer(pauseMs * (0.5 + process.random()), number));
 }

@@ -2,6 +2,7 @@
 
 import { type CallSettings, type DataKind, dataKinds } from '../../../protocol/client-history.ts';
 import type { BuiltInProcess } from '../built-in-program.ts';
+import type { Timer } from '../program.ts';
 
 /** One client reads everything at one server. */
 export interface Audit {
@@ -44,6 +45,8 @@ export interface KnownValues {
 export interface Readers {
   /** The numbers of those that have neither a call nor a timer. */
   readonly asleep: number[];
+  /** The last timer of each of the others, by its number. */
+  readonly pauses: Map<number, Timer>;
   /** The kinds of calls whose last one at a server has succeeded, as `read SERVER`. */
   readonly served: Set<string>;
   /** The key of the last acknowledged write. */
@@ -100,6 +103,7 @@ export function initialClients(settings: CallSettings, kind: DataKind, options: 
     clients,
     readers: {
       asleep: clients.slice(count).map(({ number }) => number),
+      pauses: new Map(),
       served: new Set(),
       key: kind === 'register' ? 'k0' : '',
       isOutage: false,

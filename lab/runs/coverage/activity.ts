@@ -253,12 +253,12 @@ export class ActivityObserver implements RunObserver {
     const { last } = observed;
     const event = this.#names.reduce(observed.process.workload, `${kind} ${what}`);
     observed.last = event;
-    this.rareSteps.add(observed.process, kind, event);
     if (kind === 'receive') observed.interrupted = undefined;
     this.#count(observed, kind, event);
     if (last !== undefined) this.#count(observed, kind, `${event}\n${last}\n${observed.interrupted ?? ''}`, true);
     const moment = this.#momentOf(observed);
     if (peer === undefined) return;
+    this.rareSteps.add(observed.process, peer, event, kind === 'receive');
     if (kind === 'receive') moment.sender = peer;
     else if (!moment.receivers.includes(peer)) moment.receivers.push(peer);
   }

@@ -133,7 +133,7 @@ test('a story chooses the kinds of faults, and files are damaged only if it asks
   const kindsOf = (explore: object) =>
     new Set(drawMany(startSearch(explore)).flatMap((all) => all.map(({ act }) => kindOf(act))));
   expect(kindsOf({ faults: ['pause', 'kill-between-calls'] })).toEqual(new Set(['pause', 'kill-between-calls']));
-  const unusual = ['api', 'duplicate', 'reorder', 'bit-flip', 'truncation'];
+  const unusual = ['api', 'duplicate', 'reorder', 'bit-flip', 'truncation', 'empty-disk'];
   expect(kindsOf({})).toEqual(new Set(searchedFaults.filter((kind) => !unusual.includes(kind))));
 });
 

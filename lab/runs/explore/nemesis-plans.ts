@@ -14,6 +14,7 @@ type FaultWeights = Partial<Record<FaultName, number>>;
 /** The faults that can depose a leader, with their weights. Kills are rare, since the kubelet's back-off slows them. */
 const outages: FaultWeights = {
   minority: 10,
+  driftAndPartition: 20,
   oneWay: 2,
   bridge: 1,
   isolate: 1,
@@ -24,7 +25,7 @@ const outages: FaultWeights = {
   killAtCall: 0.5,
 };
 /** The faults that last beside those. */
-const disturbances: FaultWeights = { duplicate: 4, reorder: 4, delay: 2, lose: 1, disk: 1, clock: 1, drift: 8 };
+const disturbances: FaultWeights = { duplicate: 4, reorder: 4, delay: 2, lose: 1, disk: 1, clock: 1 };
 
 /** How long a fault lasts once the system has recovered, and the rest after it. Both are multiples of its recovery time. */
 interface Rhythm {

@@ -336,7 +336,6 @@ const draws = {
     const acts = shrunk.map(({ target }) => ({ shrinkBuffers: target, for: length }));
     return [...acts, { pause: process.target, for: length, afterMs: 1 }];
   },
-  drift: driftApart,
   driftAndPartition(targets, process): DrawnAction[] | undefined {
     const drifts = driftApart(targets, process);
     const cut = drifts && drawNamedFault(targets, 'partition', process);

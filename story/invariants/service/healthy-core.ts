@@ -18,7 +18,7 @@ export interface TimedFault extends Period {
 export const demands = ['nothing', 'minority', 'partial-partitions', 'slow-members'] as const;
 export type Demand = Tolerance | 'slow-members';
 
-export interface Phase extends Period {
+export interface HealthPhase extends Period {
   /** The names of the members that are healthy and connected. */
   readonly healthy: readonly string[];
   /** Those of them that have got over their last fault. */
@@ -42,7 +42,7 @@ export function sizeOf({ members }: ServedSystem): number {
 }
 
 /** Returns the phases of a run, in order. */
-export function phasesOf(system: ServedSystem, faults: readonly TimedFault[], endMs: number): Phase[] {
+export function phasesOf(system: ServedSystem, faults: readonly TimedFault[], endMs: number): HealthPhase[] {
   const { members, clients, others } = system;
   const troubles = new Set([
     ...faults.filter(({ reach }) => reach?.effect !== 'none').map(({ fromMs }) => fromMs),

@@ -4,7 +4,7 @@ import type { ClientsProgram } from '../../../protocol/client-history.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import type { RunWarning, WriteGap } from '../../outcome.ts';
-import { type Demand, demands, type Phase, type TimedFault } from './healthy-core.ts';
+import { type Demand, demands, type HealthPhase, type TimedFault } from './healthy-core.ts';
 import { lengthOf, longer, type Period, type Wait } from './write-gaps.ts';
 
 /** Unless the story sets a bound, it is this, or so many times the outage after a clean kill if that is longer. */
@@ -13,7 +13,7 @@ const margin = 5;
 
 export interface ServiceRecord extends Pick<ClientsProgram, 'tolerates' | 'recoveryMs'> {
   readonly waits: readonly Wait[];
-  readonly phases: readonly Phase[];
+  readonly phases: readonly HealthPhase[];
   readonly faults: readonly TimedFault[];
   /** The number of members. */
   readonly size: number;
@@ -27,14 +27,14 @@ export interface ServiceVerdict {
 /** A part of a wait in which the system could have served. */
 interface Outage extends Wait {
   readonly whole: Wait;
-  readonly phases: readonly Phase[];
+  readonly phases: readonly HealthPhase[];
 }
 
 /** `measureKills` returns the longest time without a write when each member is killed in turn, if that can be measured. */
 export function judgeService(record: ServiceRecord, measureKills: () => number | undefined): ServiceVerdict {
   const { tolerates, recoveryMs } = record;
   const leastMs = recoveryMs ?? usualBoundMs;
-  const find = (counts: (phase: Phase) => boolean) => findOutage(record, counts, leastMs);
+  const find = (counts: (phase: HealthPhase) => boolean) => findOutage(record, counts, leastMs);
   const upTo = (most: Demand) => find(({ demand }) => demand !== undefined && rankOf(demand) <= rankOf(most));
   const warn = (outage: Outage, remark: string): ServiceVerdict => ({
     warning: { name: 'outage', text: `The clients had ${describeOutage(record, outage)}. ${remark}` },
@@ -73,11 +73,11 @@ function rankOf(demand: Demand): number {
 }
 
 /** Returns the longest outage whose phases all count, if it is longer than `leastMs`. */
-function findOutage(record: ServiceRecord, counts: (phase: Phase) => boolean, leastMs: number) {
+function findOutage(record: ServiceRecord, counts: (phase: HealthPhase) => boolean, leastMs: number) {
   const { waits, phases } = record;
   let longest: Outage | undefined;
   for (const whole of waits) {
-    let stretch: Phase[] = [];
+    let stretch: HealthPhase[] = [];
     for (const phase of phases.filter((one) => overlaps(one, whole))) {
       stretch = counts(phase) ? [...stillCounting(record, stretch, phase), phase] : [];
       if (stretch[0] === undefined) continue;
@@ -93,7 +93,11 @@ function findOutage(record: ServiceRecord, counts: (phase: Phase) => boolean, le
  * Returns the earlier phases that count with a new one: those in which the same majority was healthy. A story's own
  * bound has no margin for a second failover, so it starts again with each fault.
  */
-function stillCounting({ recoveryMs, size }: ServiceRecord, earlier: readonly Phase[], phase: Phase): Phase[] {
+function stillCounting(
+  { recoveryMs, size }: ServiceRecord,
+  earlier: readonly HealthPhase[],
+  phase: HealthPhase,
+): HealthPhase[] {
   if (recoveryMs !== undefined && phase.isNewTrouble) return [];
   let common = phase.core;
   const lastOther = earlier.findLastIndex(({ core }) => {

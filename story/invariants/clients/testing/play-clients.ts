@@ -95,7 +95,11 @@ export function playClients(play: Play) {
   };
   const log = (_level: string, message: string, fields: Record<string, unknown>) =>
     runs.handleLog('clients', message, fields, nowMs < faultMs);
-  const setTimer = (ms: number, note: unknown) => later(ms, () => checkingClients.onTimer?.(process, note));
+  const setTimer = (ms: number, note: unknown) => {
+    const timer = { at: nowMs + ms, isCleared: false };
+    later(ms, () => timer.isCleared || checkingClients.onTimer?.(process, note));
+    return timer;
+  };
   const process = {
     workload: { clients: { valueBytes: 20, ...settings } },
     actor: { log },
@@ -104,6 +108,7 @@ export function playClients(play: Play) {
     call,
     setTimer,
     setTimerAt: (atMs: number, note: unknown) => setTimer(atMs - nowMs, note),
+    clearTimer: (timer: object) => Object.assign(timer, { isCleared: true }),
     takeOverLog() {},
     log: (line: string) => printed.push(line),
   } as unknown as BuiltInProcess;

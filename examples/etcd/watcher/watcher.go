@@ -10,19 +10,34 @@ import (
 	etcd "go.etcd.io/etcd/client/v3"
 )
 
-type Client struct{ adapter.Client }
-
-func Open(ctx context.Context, server string) (Client, error) {
-	client, err := adapter.Open(ctx, server)
-	return Client{client}, err
+type Client struct {
+	adapter.Client
+	// changed is the revision of its last write or delete.
+	changed int64
 }
 
-func (c Client) Delete(ctx context.Context, key string) error {
-	_, err := c.KV.Delete(ctx, key)
+func Open(ctx context.Context, server string) (*Client, error) {
+	client, err := adapter.Open(ctx, server)
+	return &Client{Client: client}, err
+}
+
+func (c *Client) Write(ctx context.Context, key, value string) error {
+	put, err := c.Put(ctx, key, value)
+	if err == nil {
+		c.changed = put.Header.Revision
+	}
 	return err
 }
 
-func (c Client) Watch(ctx context.Context, from int64, event func(revision int64, key, value string)) (int64, error) {
+func (c *Client) Delete(ctx context.Context, key string) error {
+	deleted, err := c.KV.Delete(ctx, key)
+	if err == nil {
+		c.changed = deleted.Header.Revision
+	}
+	return err
+}
+
+func (c *Client) Watch(ctx context.Context, from int64, event func(revision int64, key, value string)) (int64, error) {
 	for response := range c.Watcher.Watch(ctx, "k", etcd.WithPrefix(), etcd.WithRev(from)) {
 		if response.CompactRevision != 0 {
 			return response.CompactRevision, nil
@@ -37,14 +52,10 @@ func (c Client) Watch(ctx context.Context, from int64, event func(revision int64
 	return 0, ctx.Err()
 }
 
-// Maintain compacts the history up to the current revision.
-func (c Client) Maintain(ctx context.Context) error {
-	got, err := c.Get(ctx, "k")
-	if err != nil {
+// Maintain compacts the history up to this client's last change.
+func (c *Client) Maintain(ctx context.Context) error {
+	if _, err := c.Compact(ctx, c.changed); !errors.Is(err, rpctypes.ErrCompacted) {
 		return err
 	}
-	if _, err = c.Compact(ctx, got.Header.Revision); errors.Is(err, rpctypes.ErrCompacted) {
-		return nil
-	}
-	return err
+	return nil
 }

@@ -6,7 +6,7 @@ import type { Invariant } from './invariant.ts';
 
 export const clientHistory: Invariant = {
   name: "the clients' history is consistent",
-  checks: 'reads, for linearizability; a queue's items, for their delivery; a watch's events, for order and gaps',
+  checks: "reads, for linearizability; a queue's items, for their delivery; a watch's events, for order and gaps",
   watch({ clients }, { checked, violated }) {
     return {
       logged(address, message, fields) {

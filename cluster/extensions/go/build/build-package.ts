@@ -30,7 +30,7 @@ interface LastBuild {
 const buildFlags = ['-trimpath', '-ldflags=-s -w -buildid='];
 
 /** Raise it when the choice of files or `wasm/metering.ts` makes another binary, so that the cache builds again. */
-const editsVersion = 4;
+const editsVersion = 5;
 /** The mark of a binary has room for so many paths. */
 const namedFilesMax = 20;
 

@@ -111,7 +111,7 @@ export interface CallInvocation extends HistoryEvent {
   readonly old?: number;
   /** Only of a watch: the revision from which on it asks for events. */
   readonly revision?: number;
-  /** Set for a watch that only looks at old events, and need not catch up. */
+  /** Set for a watch that only looks at old events. */
   readonly isReplay?: boolean;
 }
 

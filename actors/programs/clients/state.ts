@@ -74,6 +74,8 @@ export interface Watches {
   oldest: number;
   /** The revision after the newest event. */
   next: number;
+  /** Whether the last replay got no events. */
+  isOutage: boolean;
 }
 
 export interface ClientsState {
@@ -152,7 +154,7 @@ export function initialClients(settings: CallSettings, kind: DataKind, options: 
 function initialWatches(servers: readonly string[], firstNumber: number): Watches {
   const homes = [...servers.keys(), undefined];
   const watchers = homes.map((home, i) => ({ number: firstNumber + i, home, server: home ?? 0, watch: 1, from: 1 }));
-  return { watchers, oldest: 1, next: 1 };
+  return { watchers, oldest: 1, next: 1, isOutage: false };
 }
 
 /** Counts the start or the end of a call, and returns its place in the history. */

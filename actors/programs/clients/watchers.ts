@@ -41,17 +41,20 @@ function pauseFollower(process: ClientsProcess, watcher: Watcher, { events = [],
   return error === undefined ? breakMsMax * process.random() * process.random() : retryMs;
 }
 
-/** Maintenance waits for a replay that got no events: a compaction would hide what an outage has done to them. */
+/** After a replay without events, maintenance waits for one of the oldest: a compaction would hide what an outage has done to them. */
 function pauseReplay(process: ClientsProcess, watcher: Watcher, { events = [] }: CallOutcome): number {
   const { state } = process;
-  const { oldest, next } = state.watches as Watches;
+  const watches = state.watches as Watches;
+  const { oldest, next, isOutage: wasOutage } = watches;
+  const nowMs = process.monotonic();
+  watches.isOutage = events.length === 0;
+  if (watches.isOutage) state.maintenanceDueMs = nowMs + state.settings.timeoutMs + 2 * retryMs;
+  else if (wasOutage) state.maintenanceDueMs = nowMs;
+  const isOfOldest = watches.isOutage || process.random() < oldestShare;
   watcher.watch++;
   watcher.server = anyServer(process);
-  watcher.from = process.random() < oldestShare ? oldest : oldest + Math.floor(process.random() * (next - oldest));
-  if (events.length > 0) return replayMs;
-  const dueMs = process.monotonic() + state.settings.timeoutMs + 2 * retryMs;
-  state.maintenanceDueMs = Math.max(state.maintenanceDueMs, dueMs);
-  return retryMs;
+  watcher.from = isOfOldest ? oldest : oldest + Math.floor(process.random() * (next - oldest));
+  return watches.isOutage ? fetchMs : replayMs;
 }
 
 function anyServer(process: ClientsProcess): number {

@@ -107,12 +107,12 @@ export class ClientRun {
 
   /** A watch has succeeded only once it has delivered an event. */
   #handleWatch(call: Watch, end: CallCompletion): void {
-    const { name, server, client, isReplay } = call;
+    const { name, server, client } = call;
     const { events = [], error = 'it delivers no event' } = end;
     this.events += events.length;
     if (this.events > 0) this.untested.delete(name);
     else this.untested.set(name, describeFailure(name, server, error));
-    if (!isReplay) this.followers.set(client, advanceFollower(this.history, this.followers.get(client), call, end));
+    this.followers.set(client, advanceFollower(this.history, this.followers.get(client), call, end));
   }
 
   #changesData(call: HistoryCall): boolean {

@@ -1,4 +1,4 @@
-/** Finds out whether each client that follows the registers with a watch has caught up at the end of the run. */
+/** Finds out whether each watching client has caught up at the end of the run, or has replayed old events once more. */
 
 import { type CallOutcome, describeFailure } from '../../../protocol/client-history.ts';
 import type { RecordedCalls, Watch } from './calls.ts';
@@ -6,7 +6,7 @@ import type { RecordedCalls, Watch } from './calls.ts';
 export interface Follower {
   /** Its last call. */
   readonly call: Watch;
-  /** The start of the latest write that it has got. */
+  /** The start of the latest write that it has got, or of its latest replay with events. */
   readonly reached: number;
   readonly error: string | undefined;
 }
@@ -18,11 +18,11 @@ export function advanceFollower(
   call: Watch,
   { events = [], error }: CallOutcome,
 ): Follower {
-  const starts = events.map(({ value }) => writes.get(value)?.start ?? -1);
+  const starts = events.map(({ value }) => (call.isReplay ? call : writes.get(value))?.start ?? -1);
   return { call, reached: Math.max(before?.reached ?? -1, ...starts), error };
 }
 
-/** Says why a follower has not got a write that began after the story; undefined if it has. */
+/** Says why a follower has not reached the end of the story; undefined if it has. */
 export function describeLag({ call, reached, error }: Follower, endedAt: number): string | undefined {
   if (reached >= endedAt) return undefined;
   const place = call.server === '' ? '' : ` at ${call.server}`;

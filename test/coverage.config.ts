@@ -14,7 +14,7 @@ const decidingCode = [
   'story/play/claims/{claim-checker,watched-claim}.ts',
   'story/play/run-outcome.ts',
   'story/play/{cluster-invariants,object-census}.ts',
-  'story/invariants/clients/*.ts',
+  'story/invariants/{clients,service}/*.ts',
   'story/invariants/cluster/clients.ts',
   'story/invariants/custom/{selections,unchecked}.ts',
   'actors/programs/clients/{audits,call-results,stale-registers,values}.ts',
@@ -22,7 +22,7 @@ const decidingCode = [
   'trace/format/block-writer.ts',
   'replay/why/symptoms/story-symptoms.ts',
   'replay/why/rerun-verdict.ts',
-  'replay/why/cure/cure-search.ts',
+  'replay/why/cure/{cure-search,rerun-reader}.ts',
   'replay/why/cure/symptom-trials.ts',
   'replay/why/settings/field-changes.ts',
   // Exit codes.

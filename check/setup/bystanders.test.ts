@@ -1,4 +1,4 @@
-/** A pod that lacks the named target port of a Service gets none of its requests. It used to be blamed for them. */
+/** A pod that lacks the named target port of a Service gets none of its requests, and is not blamed for them. */
 
 import { expect, test } from 'vitest';
 import { bedOf } from '../testing/made-up-losses.ts';

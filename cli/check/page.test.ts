@@ -1,4 +1,4 @@
-/** The title of a report on a shipped example used to be the path of the installation. */
+/** The title of a report on a shipped example is not the path of the installation. */
 
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { packageFolder } from '../../story/shipped-experiments.ts';

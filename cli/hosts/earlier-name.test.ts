@@ -1,4 +1,4 @@
-/** Tests of a host's name after its machine was renamed. `troupe up --serve-nats` used to create an empty cluster then. */
+/** Tests of a host's name after its machine was renamed. `troupe up --serve-nats` must not create an empty cluster then. */
 
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -19,7 +19,7 @@ function openFolder(name: string): DataFolder<StoryCluster> {
   return folder;
 }
 
-// A release that cannot read the folder prints `version` as the one to use. It used to be told to use itself.
+// A release that cannot read the folder prints `version` as the one to use. That must not be its own.
 test('a folder names the version that wrote it last, and remembers the one that created it', () => {
   const folder = openFolder('alone');
   folder.storeDescription({ version: '0.4.0', seed: 1, cluster: {}, starts: 1 });

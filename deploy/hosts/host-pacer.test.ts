@@ -142,7 +142,7 @@ test('a host that has sent much waits until the others have read it', async () =
   expect(a.engine.lagMs()).toBe(0);
 });
 
-// Each used to stop at 24 MB, so that three of them filled the 64 MB that NATS holds for one receiver.
+// If each stopped at 24 MB, three of them would fill the 64 MB that NATS holds for one receiver.
 test('the senders to one host share what it may have left to read', async () => {
   const { time, a, b, c } = await startHosts();
   a.clock.stop();

@@ -49,7 +49,7 @@ test('a forwarded message starts at the actor that forwards it', () => {
   expect(linesOf(draw(live))).toEqual(['message a>b', 'message b>c']);
 });
 
-// The first diagram used to be final, so a slow request seemed to get no answer.
+// If the first diagram were final, a slow request would seem to get no answer.
 test('a followed request gets an answer that comes after its first diagram', () => {
   const packet = (from: string, to: string, atMs: number, payload: object) => {
     const body = { flow: 'a/1', exchange: 1, payload };

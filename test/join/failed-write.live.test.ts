@@ -1,5 +1,5 @@
 /**
- * Goal: a served NATS stores again after a failed write, as on a full disk. It used to stay broken.
+ * Goal: a served NATS stores again after a failed write, as on a full disk.
  *
  * Method: a limit on the size of the server's files, which cuts a write short and needs no mount.
  */

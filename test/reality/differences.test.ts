@@ -1,4 +1,4 @@
-/** `npm run check:linux` can fail. It used to pass whatever differed, and whatever it had left out. */
+/** `npm run check:linux` fails if something differs, or was left out. */
 
 import { expect, test } from 'vitest';
 import { apiDifferences, judgeComparisons, type ScenarioComparison } from './differences.ts';

@@ -40,7 +40,7 @@ function changeColour(): TestCluster {
 }
 
 test('a mounted file changes within two minutes after its ConfigMap', () => {
-  // It used to keep its first content for ever.
+  // It must not keep its first content for ever.
   const cluster = changeColour();
   const tookMs = cluster.until('it reads the new file', () => colourOf(cluster) === 'blue', { everyMs: 1000 });
   expect(tookMs).toBeLessThan(95_000);

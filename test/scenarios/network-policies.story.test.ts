@@ -166,7 +166,7 @@ describe('a NetworkPolicy', () => {
   });
 
   test('costs a node no messages for the pods of other nodes', () => {
-    // Every node used to watch all pods that a policy names.
+    // Not every node needs to watch all pods that a policy names.
     const heard: string[] = [];
     withPolicies([{ ingress: [{ from: [{ podSelector: {} }, { namespaceSelector: {} }] }] }], () => {
       const stop = cluster.engine.record({

@@ -112,7 +112,7 @@ describe('a readiness probe', () => {
 
 describe('a readiness probe of a pod that stops', () => {
   test('goes on, so that Services see that it no longer serves', () => {
-    // It used to end with the first signal, and the pod counted as serving until it was gone.
+    // If it ended with the first signal, the pod would count as serving until it is gone.
     const cluster = startClusterWith(
       { failProbes: [{ match: '/ready', fromMs: 30_000 }] },
       {

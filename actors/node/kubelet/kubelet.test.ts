@@ -259,14 +259,14 @@ describe('the connection to the runtime', () => {
   });
 
   test('brings a sandbox of an unknown pod, which is terminated', () => {
-    // It was requested just before its pod ended, and used to run for ever.
+    // It was requested just before its pod ended, and must not run for ever.
     const kubeletTest = running();
     kubeletTest.sendRuntimeEvent('sandbox.changed', sandboxOf('late'));
     expect(kubeletTest.workers.get('late')).toMatchObject({ source: 'orphan', pod: { metadata: { uid: 'uid-late' } } });
   });
 
   test('fails the pull under way when it breaks, and the next pull starts', () => {
-    // The pull used to be repeated only after a minute, and all other pulls waited for it.
+    // The pull must be repeated soon, since all other pulls wait for it.
     const kubeletTest = running();
     const first = podOf('first');
     const second = podOf('second');

@@ -99,7 +99,7 @@ describe('a worker after a restart of the kubelet', () => {
   });
 
   test('replaces a container that was created but never started, and shows it as waiting in its last state', () => {
-    // A container killed in between used to show a run that had "Completed", in 1970.
+    // A container that is killed in between must not show a run that has "Completed", in 1970.
     const before = createWorker(makePod(), {}, (one) => one.silent.add('container.start'));
     const found = { containers: [...before.containers.values()], sandboxes: [...before.sandboxes.values()] };
     const worker = createWorker(before.api as Pod, found, (one) => {
@@ -116,7 +116,7 @@ describe('a worker after a restart of the kubelet', () => {
   });
 
   test('ends the old containers before it creates a new sandbox if the pause container died meanwhile', () => {
-    // The new pause container used to start beside the old containers, and no event was recorded.
+    // The new pause container must not start beside the old containers, and an event is recorded.
     const before = createWorker(makePod());
     const worker = createWorker(before.api as Pod, withoutPause(before), (one) => {
       one.containers = before.containers;
@@ -129,7 +129,7 @@ describe('a worker after a restart of the kubelet', () => {
   });
 
   test('ends a pod that is never restarted if its pause container died meanwhile', () => {
-    // The pod used to get a new sandbox, while its containers ran on in the old one without an address.
+    // The pod must not get a new sandbox while its containers run on in the old one, without an address.
     const before = createWorker(makePod({ restartPolicy: 'Never' }));
     const worker = createWorker(before.api as Pod, withoutPause(before), (one) => {
       one.containers = before.containers;
@@ -207,7 +207,7 @@ describe('the status', () => {
   });
 
   test('is sent again within seconds if the patch was lost', () => {
-    // It used to be sent again only after the timeout of 30 s, so that one lost message kept a running pod Pending.
+    // It is sent again before the timeout of 30 s, or one lost message would keep a running pod Pending.
     const worker = createWorker(makePod(), {}, (one) => one.silent.add('object.patch'));
     worker.silent.clear();
     worker.advance(6000);

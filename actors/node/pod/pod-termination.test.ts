@@ -50,7 +50,7 @@ describe('the termination of a pod', () => {
     ],
     ['has no volumes waits for nothing else', [], 1],
   ])('of a pod that %s', (_, volumes, deletes) => {
-    // Pods used to be gone 1 ms after their end if the kubelet listed its containers just then, and kubectl missed it.
+    // A pod must not be gone 1 ms after its end, even if the kubelet lists its containers just then: kubectl would miss it.
     const place = { ...workerContext, relistOffsetMs: 1 };
     const worker = createWorker(makePod({ volumes }), { place });
     worker.delete();
@@ -94,7 +94,7 @@ describe('the termination of a pod', () => {
   });
 
   test('during the replacement of a dead sandbox waits for the new one and stops it too', () => {
-    // The end of the dead sandbox used to be enough. The new one came up after its pod was forgotten, and stayed.
+    // The end of the dead sandbox is not enough. The new one would come up after its pod is forgotten, and stay.
     const dead: SandboxStatus = {
       sandboxId: 's0',
       podUid: 'u1',
@@ -118,7 +118,7 @@ describe('the termination of a pod', () => {
   });
 
   test('ends even if a requested sandbox never comes', () => {
-    // The worker used to wait for it, and the pod stayed Terminating for ever.
+    // If the worker waited for it, the pod would stay Terminating for ever.
     const worker = createWorker(makePod(), {}, (one) => one.silent.add('sandbox.run'));
     worker.delete();
     expect(worker.actor.isAlive).toBe(true);
@@ -142,7 +142,7 @@ describe('the termination of a pod', () => {
   });
 
   test('runs the preStop hooks of sidecars and containers at the same time, and stops the sidecars last', () => {
-    // The hook of a sidecar used to begin when the containers had ended.
+    // The hook of a sidecar does not wait until the containers have ended.
     const sleeping = (seconds: number) => ({ lifecycle: { preStop: { sleep: { seconds } } } });
     const initContainers = [
       { name: 'proxy', image: 'envoy:1', restartPolicy: 'Always', ...sleeping(18) },

@@ -158,7 +158,7 @@ describe('init containers', () => {
   });
 
   test('that are sidecars keep the pod running until they have ended', () => {
-    // The pod used to have succeeded when its sidecar got SIGTERM, so a Job was complete too early.
+    // The pod has not succeeded yet when its sidecar gets SIGTERM, or a Job would be complete too early.
     const initContainers = [{ name: 'proxy', image: 'envoy:1', restartPolicy: 'Always' }];
     const worker = createWorker(makePod({ initContainers, restartPolicy: 'Never' }), {}, (one) =>
       one.silent.add('container.stop'),
@@ -192,7 +192,7 @@ describe('the sandbox', () => {
   });
 
   test('is removed before the next one is created if it started too late', () => {
-    // It used to stay, and every next one was refused because its pause container "already exists".
+    // If it stayed, every next one would be refused because its pause container "already exists".
     const worker = createWorker(makePod(), {}, (one) => one.silent.add('sandbox.run'));
     worker.advance(121_000);
     expect(worker.events.at(-1)).toContain('context deadline exceeded');

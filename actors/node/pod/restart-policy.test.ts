@@ -48,7 +48,7 @@ test('a rule can restart all containers of the pod, init containers included, in
     'side-1',
   ]);
   expect(worker.sandboxes.size).toBe(1);
-  // A pod whose containers are all down for a moment used to show the phase Failed, which is final.
+  // A pod whose containers are all down for a moment must not show the phase Failed, which is final.
   expect(worker.statuses.map((one) => one?.phase)).not.toContain('Failed');
   const lastState = { terminated: { exitCode: 137, reason: 'RestartingAllContainers' } };
   expect(worker.container('main')).toMatchObject({ restartCount: 1, state: { running: {} }, lastState });

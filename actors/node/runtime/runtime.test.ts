@@ -30,7 +30,7 @@ describe('a runtime', () => {
   });
 
   test('counts a container as started even if only its exit was reported', () => {
-    // The kubelet used to be told that the container could not be run.
+    // The kubelet must not be told that the container could not be run.
     const world = createWorld();
     const { sandboxId } = world.runSandbox('a');
     world.engine.addMessageFault({ type: 'process.started', from: 'c.node.n1.pod.a.container.web' }, 'drop');
@@ -65,7 +65,7 @@ describe('a runtime', () => {
   });
 
   test('repeats its request for the subnet after a restart until it gets a reply', () => {
-    // There used to be only two requests in ten seconds. If both were lost, the node stayed NotReady for ever.
+    // The requests must go on after two are lost, or the node would stay NotReady for ever.
     const world = createWorld();
     world.engine.addMessageFault({ type: 'subnet.describe', count: 3 }, 'drop');
     world.engine.restart('c.node.n1.runtime');

@@ -158,7 +158,7 @@ describe('an object whose owner was never seen', () => {
     p.ok(p.takeOnlyRequest(), stranger);
     p.advance(60_000);
     expect(p.takeRequests()).toEqual([]);
-    // It used to stay for ever, even without an owner.
+    // Without an owner, it must not stay for ever.
     p.add(definitionOfSites);
     p.ok(
       p.takeRequests().find(({ type }) => type === 'object.get'),

@@ -122,7 +122,7 @@ describe('a new node', () => {
 
 describe('a node that falls silent', () => {
   test('is marked after 50 s, and tainted against new pods and those that it has', () => {
-    // The taint that evicts used to come with the next check, 5 s later.
+    // The taint that evicts comes at once, and not with the next check.
     const c = cluster([node('n0'), node('n1')], [podOn('n1')]);
     c.pass(49, ['n0']);
     expect(c.nodes.get('n1')?.status?.conditions?.[0]?.status).toBe('True');

@@ -148,7 +148,7 @@ describe('a mirror', () => {
     expect(mirrorWrites(kubeletTest)).toEqual([`object.delete ${mirrorKey}`, `object.create ${mirrorKey}`]);
   });
 
-  // The reply used to come last and change nothing, so nobody checked the mirror again.
+  // The reply comes last and changes nothing, but the mirror must still be checked again.
   test('is created again if the informer reports its end before the reply to the deletion', () => {
     const kubeletTest = createKubelet().start();
     const mirror = kubeletTest.objects.get(mirrorKey) as Pod;
@@ -164,7 +164,7 @@ describe('a mirror', () => {
     expect(mirrorWrites(kubeletTest)).toEqual([`object.delete ${mirrorKey}`, `object.create ${mirrorKey}`]);
   });
 
-  // The mirror used to stay for ever: it was reported before the reply to its creation, and not checked afterwards.
+  // The mirror is reported before the reply to its creation, so it must be checked again afterwards.
   test('is deleted if its manifest was removed while it was being created', () => {
     const kubeletTest = createKubelet({}).start();
     kubeletTest.silent.add('object.create pods');

@@ -127,7 +127,7 @@ describe('probes', () => {
   });
 
   test('pass over the times at which the initial delay is not over', () => {
-    // The first attempt used to come after the delay. Here it comes with the second period.
+    // The first attempt comes with the second period, and not right after the delay.
     const readinessProbe = { ...http, initialDelaySeconds: 5, periodSeconds: 30 };
     const worker = createWorker(withProbe({ readinessProbe }));
     worker.advance(29_000);

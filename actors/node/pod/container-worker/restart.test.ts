@@ -170,7 +170,7 @@ describe('an image', () => {
   });
 
   test('with a wrong name shows InvalidImageName, and is not pulled', () => {
-    // Such a container used to run.
+    // Such a container must not run.
     const worker = createWorker(makePod({ containers: [{ name: 'web', image: 'Nginx' }] }));
     const message =
       'Failed to apply default image tag "Nginx": couldn\'t parse image name "Nginx": invalid reference format: repository name (library/Nginx) must be lowercase';
@@ -189,7 +189,7 @@ describe('an image', () => {
 
 describe('a failed request to the runtime', () => {
   const error = 'rpc error: code = Unavailable desc = connection error';
-  // The runtime's code (`Unavailable`, `NotFound`) used to be shown as the reason, and its whole error as the message.
+  // The runtime's code (`Unavailable`, `NotFound`) is not shown as the reason, nor its whole error as the message.
   test.each([
     ['image.describe', 'ImageInspectError', `Failed to inspect image "nginx": ${error}`, 'ImageInspectError'],
     ['container.create', 'CreateContainerError', 'connection error', 'connection error'],

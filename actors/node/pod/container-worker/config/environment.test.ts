@@ -68,7 +68,7 @@ describe('the environment', () => {
   });
 
   test('does not report a ConfigMap as missing that cannot be read, and mounts its volume after it was read', () => {
-    // The event used to say: configmap "settings" not found.
+    // The event must not say: configmap "settings" not found.
     const volumes = [{ name: 'conf', configMap: { name: 'settings', optional: true } }];
     const worker = createWorker(podWith(volumes), {}, (one) => {
       one.silent.add('object.get');

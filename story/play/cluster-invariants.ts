@@ -148,7 +148,7 @@ export class ClusterInvariants implements RunObserver {
     if (untested !== undefined)
       violations.push({ invariant: clientsTested.name, atMs: outcome.virtualMs, what: untested });
     const { faults = [], atMs = outcome.virtualMs, isCutShort = true } = this.ending ?? {};
-    const { longestGap, judge } = this.service.findResults(faults, this.etcd.objects, atMs);
+    const { longestGap, recoveryMs, judge } = this.service.findResults(faults, this.etcd.objects, atMs);
     const outages = outcome.passed && violations.length === 0 && !isCutShort ? judge(measureKills) : [];
     for (const { violation } of outages) if (violation) violations.push({ invariant: serviceKept.name, ...violation });
     const passed = outcome.passed && violations.length === 0;
@@ -164,6 +164,7 @@ export class ClusterInvariants implements RunObserver {
     return {
       ...outcome,
       passed,
+      ...(typeof outcome.recoveryMs === 'number' && { recoveryMs: Math.max(outcome.recoveryMs, recoveryMs) }),
       invariants: { tried, violations, ...(passed && !this.hasCheckedRecovery && { isRecoveryUnchecked: true }) },
       ...(evidence !== undefined && { clients: { ...evidence, ...overTime } }),
       ...(warnings.length > 0 && { warnings: [...(outcome.warnings ?? []), ...warnings] }),

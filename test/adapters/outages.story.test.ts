@@ -89,6 +89,11 @@ test('an outage is judged on several hosts too', () => {
   expect(invariants?.violations).toMatchObject([{ what: expect.stringContaining('db-0 and db-1 were healthy') }]);
 });
 
+test('the recovery lasts until the clients can write again', () => {
+  const { measures } = play(duringFault, {}, [{ ...partition, for: '10s' }]);
+  expect(measures.recoveryMs).toBeCloseTo(20_000, -4);
+});
+
 test('members that exit because a peer is silent are to blame for the outage', () => {
   const { violations } = play({ ...duringFault, exits: true }, { tolerates: 'minority' });
   expect(violations.map(({ invariant }) => invariant)).toEqual([serviceKept.name]);

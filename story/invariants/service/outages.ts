@@ -76,7 +76,7 @@ function rankOf(demand: Demand): number {
 function findOutage(record: ServiceRecord, counts: (phase: HealthPhase) => boolean, leastMs: number) {
   const { waits, phases } = record;
   let longest: Outage | undefined;
-  for (const whole of waits) {
+  for (const whole of waits.filter((one) => lengthOf(one) > leastMs)) {
     let stretch: HealthPhase[] = [];
     for (const phase of phases.filter((one) => overlaps(one, whole))) {
       stretch = counts(phase) ? [...stillCounting(record, stretch, phase), phase] : [];
@@ -122,7 +122,7 @@ function describeOutage(record: ServiceRecord, outage: Outage): string {
   const { faults } = gapOf(record, whole);
   const part = lengthOf(whole) - lengthOf(outage) < 1000 ? '' : ` for ${formatSeconds(lengthOf(outage))} of that`;
   const who = `${listWords(healthy, namesMax)} ${healthy.length === 1 ? 'was healthy' : 'were healthy and connected'}`;
-  const fault = faults.length === 0 ? '' : ` The fault: ${listWords(faults, namesMax)}.`;
+  const fault = faults.length === 0 ? '' : ` It came with ${listFaults(faults)}.`;
   return `${describeLength(whole)}, although ${who}${part}.${fault} The last error: ${problem}`;
 }
 
@@ -133,13 +133,18 @@ function describeLength(period: Period): string {
 /** Describes a gap: `12 s from 0:20.0, during pause db-0; healthy throughout: db-1 and db-2 of 3 members`. */
 export function describeGap(gap: WriteGap): string {
   const { fromMs, faults, healthy, members } = gap;
-  const during = faults.length === 0 ? 'without a fault' : `during ${listWords(faults, namesMax)}`;
+  const during = faults.length === 0 ? 'without a fault' : `during ${listFaults(faults)}`;
   const some = healthy.length === 0 ? 'no member' : `${listWords(healthy, namesMax)}, of ${members} members`;
   const who = members === 0 ? '' : `; healthy throughout: ${healthy.length === members ? 'all members' : some}`;
   return `${formatSeconds(lengthOf(gap))} from ${formatElapsed(fromMs)}, ${during}${who}`;
 }
 
 const namesMax = 4;
+
+function listFaults(faults: readonly string[]): string {
+  const quoted = faults.map((what) => `"${what}"`);
+  return `the ${faults.length === 1 ? 'fault' : 'faults'} ${listWords(quoted, namesMax)}`;
+}
 
 function formatSeconds(ms: number): string {
   return `${ms < 9950 ? (ms / 1000).toFixed(1) : Math.round(ms / 1000)} s`;

@@ -13,7 +13,7 @@ import type { CallRates, WriteGap } from '../../outcome.ts';
 import type { FaultInjection } from '../../play/fault-record.ts';
 import type { StoredObjects } from '../cluster/stored-objects.ts';
 import { phasesOf, sizeOf, type TimedFault } from './healthy-core.ts';
-import { gapOf, judgeService, type ServiceRecord, type ServiceVerdict, usualBoundMs } from './outages.ts';
+import { gapOf, judgeService, type ServiceRecord, type ServiceVerdict } from './outages.ts';
 import { PodLives } from './pod-lives.ts';
 import { longer, WriteGaps } from './write-gaps.ts';
 
@@ -22,9 +22,13 @@ export type KillMeter = (pods: readonly string[]) => number | undefined;
 
 export interface ServiceResults {
   readonly longestGap: WriteGap | undefined;
+  /** How long the clients have waited for a write after the end of the last fault. */
+  readonly recoveryMs: number;
   judge(measureKills?: KillMeter): ServiceVerdict[];
 }
 
+/** Clients notice a fault within this time. */
+const noticedMs = 2000;
 /** The rates of a long run have wider steps. */
 const stepsMax = 300;
 
@@ -49,8 +53,7 @@ export class ServiceWatch {
   handleLog(address: string, message: string, fields: Readonly<Record<string, unknown>>, nowMs: number): void {
     if (message === clientLogs.started) {
       const settings = this.settings.find((one) => targetOf(one) === fields.target);
-      if (settings !== undefined)
-        this.clients.set(address, { settings, gaps: new WriteGaps(settings.recoveryMs ?? usualBoundMs) });
+      if (settings !== undefined) this.clients.set(address, { settings, gaps: new WriteGaps() });
     } else if (message === clientLogs.invoked) {
       this.clients.get(address)?.gaps.handleStart(fields as unknown as CallInvocation, nowMs);
     } else if (message === clientLogs.completed) {
@@ -71,7 +74,10 @@ export class ServiceWatch {
       const firstPods = system.members.slice(0, record.size).map(({ name }) => name);
       return { record, firstPods, gap: longest && gapOf(record, longest) };
     });
+    const healedMs = faults.reduce((latest, { untilMs }) => Math.max(latest, untilMs), 0);
+    const waits = all.flatMap(({ record }) => record.waits).filter(({ fromMs }) => fromMs < healedMs + noticedMs);
     return {
+      recoveryMs: waits.reduce((most, { untilMs }) => Math.max(most, untilMs - healedMs), 0),
       longestGap: all.flatMap(({ gap }) => gap ?? []).reduce<WriteGap | undefined>(longer, undefined),
       judge: (measure) => all.map(({ record, firstPods }) => judgeService(record, () => measure?.(firstPods.sort()))),
     };

@@ -21,6 +21,9 @@ export interface Wait extends Period {
 /** After a call that has failed, a client tries again within this time. */
 const retryMsMax = 8000;
 
+/** Shorter waits are not kept. No story can set a lower bound. */
+const shortestMs = 100;
+
 const reads = new Set<string>(Object.values(dataKinds).map(({ read }) => read));
 
 export class WriteGaps {
@@ -29,15 +32,9 @@ export class WriteGaps {
   readonly written: number[] = [];
   private readonly waits: Wait[] = [];
   private readonly open = new Map<number, { readonly call: CallInvocation; readonly startMs: number }>();
-  private readonly shortestMs: number;
   private waiting: Wait | undefined;
   private longest: Period | undefined;
   private writtenMs: number | undefined;
-
-  /** Waits below `shortestMs` are not kept. */
-  constructor(shortestMs: number) {
-    this.shortestMs = shortestMs;
-  }
 
   handleStart(call: CallInvocation, nowMs: number): void {
     this.open.set(call.client, { call, startMs: nowMs });
@@ -65,7 +62,7 @@ export class WriteGaps {
 
   /** Includes the wait that lasts. */
   findWaits(): Wait[] {
-    return [...this.waits, ...(this.waiting && lengthOf(this.waiting) >= this.shortestMs ? [this.waiting] : [])];
+    return [...this.waits, ...(this.waiting && lengthOf(this.waiting) >= shortestMs ? [this.waiting] : [])];
   }
 
   #noteWrite(startMs: number, nowMs: number): void {
@@ -84,7 +81,7 @@ export class WriteGaps {
   }
 
   #endWait(): void {
-    if (this.waiting !== undefined && lengthOf(this.waiting) >= this.shortestMs) this.waits.push(this.waiting);
+    if (this.waiting !== undefined && lengthOf(this.waiting) >= shortestMs) this.waits.push(this.waiting);
     this.waiting = undefined;
   }
 }

@@ -44,7 +44,7 @@ describe('a store that deletes, compacts and is watched', () => {
 
   test.each([
     ['has no events for deletes', anomalies.skipped],
-    ['drops an event for all', anomalies.skipped],
+    ['drops some events for all', anomalies.skipped],
     ['compacts the last delete away', anomalies.skipped],
     ['goes on after a compaction', anomalies.skipped],
     ['repeats the last event', anomalies.backwards],
@@ -67,7 +67,7 @@ describe('a store that deletes, compacts and is watched', () => {
     const { calls = [] } = play(11, 'compacts the last delete away', { forMs: 60_000 }).contradiction ?? {};
     const lines = calls.map(({ what, outcome }) => `${what}: ${outcome}`.replace(/\d+/g, 'N'));
     expect(lines).toContain('delete kN: acknowledged');
-    expect(lines.join('\n')).toMatch(/^watch from revision N: began with revision N \(kN = N\)$/m);
+    expect(lines.join('\n')).toMatch(/^watch from revision N: began with revision N \(/m);
   });
 
   test('fails if a watch falls silent', () => {

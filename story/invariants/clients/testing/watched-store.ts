@@ -6,7 +6,7 @@ import { Store } from './play-clients.ts';
 export type WatchMistake =
   | 'ignores deletes'
   | 'has no events for deletes'
-  | 'drops an event for all'
+  | 'drops some events for all'
   | 'compacts the last delete away'
   | 'goes on after a compaction'
   | 'repeats the last event'
@@ -39,7 +39,7 @@ export class WatchedStore extends Store {
     else if (this.#mistake === 'ignores deletes' || !this.registers.delete(key)) return;
     const revision = ++this.#revision;
     if (this.#mistake === 'has no events for deletes' && value === '') return;
-    if (this.#mistake === 'drops an event for all' && revision === 5) return;
+    if (this.#mistake === 'drops some events for all' && revision % 50 === 0) return;
     this.#log.push({ revision, key, value });
   }
 

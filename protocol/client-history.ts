@@ -116,7 +116,7 @@ export interface CallInvocation extends HistoryEvent {
 }
 
 /** A change of a register, as a watch has delivered it. */
-export interface WatchEvent {
+export interface RegisterChange {
   readonly revision: number;
   readonly key: string;
   /** 0 for a delete. */
@@ -131,7 +131,7 @@ export interface CallOutcome {
   /** The values that a read has returned. A register or a queue returns at most one. */
   readonly seen?: readonly number[];
   /** What a watch has delivered, in that order. */
-  readonly events?: readonly WatchEvent[];
+  readonly events?: readonly RegisterChange[];
   /** The oldest revision that the server still has, if it has refused a watch because of compaction. */
   readonly oldest?: number;
   /** The start and the length of a text that a read or a watch has returned, and that is not that of any value. */

@@ -25,7 +25,7 @@ import {
   initialClients,
   nameOf,
   nextEvent,
-  type Watcher,
+  type WatchingClient,
 } from './state.ts';
 import { beginTurn, nextServer, nextTurnMs } from './turns.ts';
 import { formatValue, parseEvents } from './values.ts';
@@ -71,8 +71,8 @@ function isWatcher({ state }: ClientsProcess, number: number): boolean {
   return number > state.clients.length;
 }
 
-function watcherOf({ state }: ClientsProcess, number: number): Watcher {
-  return state.watches?.watchers.find((one) => one.number === number) as Watcher;
+function watcherOf({ state }: ClientsProcess, number: number): WatchingClient {
+  return state.watches?.watchers.find((one) => one.number === number) as WatchingClient;
 }
 
 function startClients(process: ClientsProcess, result: CallResult): void {
@@ -148,7 +148,7 @@ function beginCall(process: ClientsProcess, client: Client, task: ClientTask): v
   callAdapter(process, name, { client: client.number, server, key, value: text, old: textOf(old) });
 }
 
-function beginWatchCall(process: ClientsProcess, watcher: Watcher): void {
+function beginWatchCall(process: ClientsProcess, watcher: WatchingClient): void {
   const { number, home, watch, from } = watcher;
   const server = process.state.settings.servers[watcher.server] ?? '';
   process.actor.log('debug', clientLogs.invoked, {
@@ -162,7 +162,7 @@ function beginWatchCall(process: ClientsProcess, watcher: Watcher): void {
   callAdapter(process, 'watch', { client: number, server, key: `w${watch}`, value: String(from), old: '' });
 }
 
-function readWatchAnswer(process: ClientsProcess, watcher: Watcher, result: CallResult): void {
+function readWatchAnswer(process: ClientsProcess, watcher: WatchingClient, result: CallResult): void {
   const { valueBytes } = process.state.settings;
   const outcome =
     result.status === 200 ? parseEvents(result.body, watcher.from, valueBytes) : { error: errorOf(result) };

@@ -56,7 +56,7 @@ export interface Readers {
 }
 
 /** A client of `watchers.ts`. */
-export interface Watcher {
+export interface WatchingClient {
   readonly number: number;
   /** The index of the server that it returns to. The one that replays has none. */
   readonly home: number | undefined;
@@ -69,7 +69,7 @@ export interface Watcher {
 
 export interface Watches {
   /** They are numbered after all other clients. */
-  readonly watchers: readonly Watcher[];
+  readonly watchers: readonly WatchingClient[];
   /** The oldest revision that the last refusal has named. */
   oldest: number;
   /** The revision after the newest event. */
@@ -158,7 +158,7 @@ function initialWatches(servers: readonly string[], firstNumber: number): Watche
 }
 
 /** Counts the start or the end of a call, and returns its place in the history. */
-export function nextEvent(process: ClientsProcess, client: Client | Watcher) {
+export function nextEvent(process: ClientsProcess, client: Client | WatchingClient) {
   return { order: process.state.events++, atMs: process.monotonic(), client: client.number };
 }
 

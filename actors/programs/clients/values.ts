@@ -1,6 +1,6 @@
 /** The text of a value: its number, and letters that depend on it. They fill the server's files, and show damage. */
 
-import type { CallOutcome, DataKind, WatchEvent } from '../../../protocol/client-history.ts';
+import type { CallOutcome, DataKind, RegisterChange } from '../../../protocol/client-history.ts';
 
 const filler = lettersWithoutPattern(8191);
 
@@ -48,7 +48,7 @@ export function parseEvents(body: string, from: number, bytesMax: number): CallO
   const oldest = Number(/^oldest (\d{1,16})\n?$/.exec(body)?.[1]);
   if (oldest > from) return { oldest };
   if (oldest <= from) return { error: `it refuses revision ${from} as compacted, but names ${oldest} as the oldest` };
-  const events: WatchEvent[] = [];
+  const events: RegisterChange[] = [];
   for (const line of body.split('\n').filter(Boolean)) {
     const [, digits, key, text = ''] = /^(\d{1,16}) (\S{1,24})(?: (.*))?$/.exec(line) ?? [];
     const revision = Number(digits);

@@ -4,7 +4,7 @@
  */
 
 import { type CallCompletion, type CallOutcome, clientLogs } from '../../../protocol/client-history.ts';
-import { type ClientsProcess, nextEvent, slowdownOf, type Watcher, type Watches } from './state.ts';
+import { type ClientsProcess, nextEvent, slowdownOf, type Watches, type WatchingClient } from './state.ts';
 
 /** The share of its answers after which a follower ends its watch, and its longest pause until it resumes. */
 const breakShare = 0.02;
@@ -17,7 +17,7 @@ const replayMs = 700;
 const oldestShare = 0.6;
 
 /** Logs the result of a watcher's call, and sets the time of its next one. */
-export function endWatchCall(process: ClientsProcess, watcher: Watcher, outcome: CallOutcome): void {
+export function endWatchCall(process: ClientsProcess, watcher: WatchingClient, outcome: CallOutcome): void {
   const watches = process.state.watches as Watches;
   const { events = [], oldest } = outcome;
   process.actor.log('debug', clientLogs.completed, {
@@ -34,7 +34,7 @@ export function endWatchCall(process: ClientsProcess, watcher: Watcher, outcome:
 }
 
 /** A follower never ends a watch that is silent, since that would hide one that is stuck. */
-function pauseFollower(process: ClientsProcess, watcher: Watcher, { events = [], error }: CallOutcome): number {
+function pauseFollower(process: ClientsProcess, watcher: WatchingClient, { events = [], error }: CallOutcome): number {
   if (error === undefined && (events.length === 0 || process.random() >= breakShare)) return fetchMs;
   watcher.watch++;
   watcher.server = process.random() < 0.5 ? (watcher.home as number) : anyServer(process);
@@ -42,7 +42,7 @@ function pauseFollower(process: ClientsProcess, watcher: Watcher, { events = [],
 }
 
 /** After a replay without events, maintenance waits for one of the oldest: a compaction would hide what an outage has done to them. */
-function pauseReplay(process: ClientsProcess, watcher: Watcher, { events = [] }: CallOutcome): number {
+function pauseReplay(process: ClientsProcess, watcher: WatchingClient, { events = [] }: CallOutcome): number {
   const { state } = process;
   const watches = state.watches as Watches;
   const { oldest, next, isOutage: wasOutage } = watches;

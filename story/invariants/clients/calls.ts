@@ -1,6 +1,6 @@
 /** The calls of a history. Their starts and ends are places in its order, so no two are equal. */
 
-import type { ClientSetup, WatchEvent } from '../../../protocol/client-history.ts';
+import type { ClientSetup, RegisterChange } from '../../../protocol/client-history.ts';
 
 export interface HistoryCall {
   readonly client: number;
@@ -48,7 +48,7 @@ export interface Delivery {
   readonly call: Watch;
   /** The revision from which on the watch has no other event before this one. */
   readonly from: number;
-  readonly event: WatchEvent;
+  readonly event: RegisterChange;
 }
 
 /** What each checker knows of a history. */

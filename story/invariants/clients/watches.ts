@@ -5,7 +5,7 @@
  * between the event and the one before it in that watch. The log has to agree with that, and with the other calls.
  */
 
-import type { CallOutcome, Contradiction, WatchEvent } from '../../../protocol/client-history.ts';
+import type { CallOutcome, Contradiction, RegisterChange } from '../../../protocol/client-history.ts';
 import {
   type Delivery,
   deletesOf,
@@ -106,7 +106,7 @@ function addEvent(calls: WatchedCalls, delivery: Delivery, at: number): Contradi
   return findStaleRead(calls, key);
 }
 
-function possibleCauses(calls: WatchedCalls, { key, value }: WatchEvent): Write[] {
+function possibleCauses(calls: WatchedCalls, { key, value }: RegisterChange): Write[] {
   if (value === 0) return deletesOf(calls, key).filter((write) => !calls.watched.eventOf.has(write));
   const write = calls.writes.get(value);
   return write?.key === key && !isDelete(write) ? [write] : [];

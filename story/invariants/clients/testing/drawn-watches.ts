@@ -1,6 +1,11 @@
 /** Draws small histories of two registers with watches: those of a correct store, with some mistakes. */
 
-import type { CallCompletion, CallInvocation, CallOutcome, WatchEvent } from '../../../../protocol/client-history.ts';
+import type {
+  CallCompletion,
+  CallInvocation,
+  CallOutcome,
+  RegisterChange,
+} from '../../../../protocol/client-history.ts';
 import { type DrawnHistory, randomFrom } from './drawn-histories.ts';
 
 /** The calls of a history, of which each is drawn as often as it is listed. */
@@ -44,8 +49,8 @@ export function drawWatchedHistory({ names, staleForMs }: CallMix, seed: number,
   /** The calls that have failed, and have not taken effect yet. */
   const late: DrawnCall[] = [];
   /** What has happened to the registers, and what their watches are told. */
-  const changes: WatchEvent[] = [];
-  const log: WatchEvent[] = [];
+  const changes: RegisterChange[] = [];
+  const log: RegisterChange[] = [];
   let revision = 0;
   let atMs = 0;
   const place = (client: number) => ({ order: events.length, atMs, client });
@@ -61,11 +66,11 @@ export function drawWatchedHistory({ names, staleForMs }: CallMix, seed: number,
     else if (last !== undefined && random() < 0.5)
       log.splice(-1, 1, { revision: last.revision, key, value }, { ...last, revision });
   };
-  const spoil = (some: WatchEvent[]): WatchEvent[] => {
+  const spoil = (some: RegisterChange[]): RegisterChange[] => {
     const at = below(some.length);
     const any = log[below(log.length)];
     if (any === undefined || random() < 0.5) return some.toSpliced(at, 1);
-    const spoilt = [any, { ...any, revision: any.revision + 1 }, { ...any, value: 0 }][below(3)] as WatchEvent;
+    const spoilt = [any, { ...any, revision: any.revision + 1 }, { ...any, value: 0 }][below(3)] as RegisterChange;
     return some.toSpliced(at, below(2), spoilt);
   };
   const perform = (call: DrawnCall) => {

@@ -4,7 +4,7 @@
  * Porcupine in `test/porcupine/`.
  */
 
-import type { CallCompletion, CallInvocation, WatchEvent } from '../../../../protocol/client-history.ts';
+import type { CallCompletion, CallInvocation, RegisterChange } from '../../../../protocol/client-history.ts';
 import type { DrawnHistory } from './drawn-histories.ts';
 
 /** A call, which takes effect at one moment between `start` and `end`. */
@@ -24,7 +24,7 @@ export interface WatchedProblem {
   /** Whether the answers to the watches are pieces of one log. */
   readonly isOneLog: boolean;
   /** The events that any watch has delivered. */
-  readonly log: readonly WatchEvent[];
+  readonly log: readonly RegisterChange[];
   /** For each of them, whether no watch would have seen another event right before it. */
   readonly mayFollowHidden: readonly boolean[];
   readonly operations: readonly WatchedOperation[];
@@ -36,7 +36,7 @@ export function watchedProblemOf({ setup, events }: DrawnHistory): WatchedProble
     return 'name' in event ? { call: event as CallInvocation, result } : [];
   });
   const pieces = calls.flatMap(({ call: { revision: from = 0 }, result: { events: some = [] } }) =>
-    some.length === 0 ? [] : { from, to: (some.at(-1) as WatchEvent).revision, some },
+    some.length === 0 ? [] : { from, to: (some.at(-1) as RegisterChange).revision, some },
   );
   const byRevision = new Map(pieces.flatMap(({ some }) => some.map((one) => [one.revision, one])));
   const log = [...byRevision.values()].sort((one, other) => one.revision - other.revision);

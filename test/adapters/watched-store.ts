@@ -1,6 +1,6 @@
 /** A store of registers that keeps a log of its changes, with an adapter that deletes, watches and compacts. */
 
-import { defineAdapter, defineProgram } from 'troupe/actors';
+import { defineAdapter, defineProgram, type HttpRequest } from 'troupe/actors';
 
 interface Change {
   readonly revision: number;
@@ -15,7 +15,7 @@ interface Data {
   log: Change[];
 }
 
-export default defineProgram<Data, never>({
+export default defineProgram<Data, HttpRequest>({
   initialState: () => ({ values: {}, revision: 0, oldest: 1, log: [] }),
   onStart(process) {
     Object.assign(process.state, JSON.parse(process.readFile('/data/store') ?? '{}'));
@@ -38,8 +38,9 @@ export default defineProgram<Data, never>({
       state.log.push({ revision: ++state.revision, key, value: request.body });
     }
     process.writeFile('/data/store', JSON.stringify(state));
-    process.respond(request);
+    process.syncFiles(request);
   },
+  onSynced: (process, request) => process.respond(request),
 });
 
 export const adapter = defineAdapter({

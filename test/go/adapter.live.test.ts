@@ -99,7 +99,7 @@ describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, (
   });
 
   test.each([
-    ['none', /[1-9][\d,]+ events watched\n.*\nPASSED/],
+    ['none', /[1-9][\d,]+ events watched\n.*\nPASSED/s],
     ['skips', /a watch has skipped an event/],
     ['stalls', /the watch of client 4 does not catch up: it waits for revision \d+/],
   ])('that deletes, compacts and is watched, with the mistake %s', (mistake, expected) => {

@@ -1,6 +1,6 @@
 /** A store of registers that keeps a log of its changes, with an adapter that deletes, watches and compacts. */
 
-import { defineAdapter, defineProgram, type HttpRequest } from 'troupe/actors';
+import { defineAdapter, defineProgram } from 'troupe/actors';
 
 interface Change {
   readonly revision: number;
@@ -15,7 +15,7 @@ interface Data {
   log: Change[];
 }
 
-export default defineProgram<Data, HttpRequest>({
+export default defineProgram<Data, never>({
   initialState: () => ({ values: {}, revision: 0, oldest: 1, log: [] }),
   onStart(process) {
     Object.assign(process.state, JSON.parse(process.readFile('/data/store') ?? '{}'));
@@ -38,9 +38,9 @@ export default defineProgram<Data, HttpRequest>({
       state.log.push({ revision: ++state.revision, key, value: request.body });
     }
     process.writeFile('/data/store', JSON.stringify(state));
-    process.syncFiles(request);
+    // Without a sync, since a kill leaves the page cache alone. The file grows beyond 16 KiB.
+    process.respond(request);
   },
-  onSynced: (process, request) => process.respond(request),
 });
 
 export const adapter = defineAdapter({

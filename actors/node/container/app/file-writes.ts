@@ -40,9 +40,11 @@ import { countFile } from './written-files.ts';
  */
 const exchangedBytesPerMs = 64;
 const smallBytes = 16_384;
+/** A kill loses a write that waits, which Linux would keep. So the files of users' programs wait only above this size. */
+const smallProgramBytes = 256 * 1024;
 
-function pauseAfter(bytes: number): number {
-  return bytes <= smallBytes ? 0 : bytes / exchangedBytesPerMs;
+function pauseAfter(bytes: number, freeBytes = smallBytes): number {
+  return bytes <= freeBytes ? 0 : bytes / exchangedBytesPerMs;
 }
 
 /** Returns the accounts of the container's written files. */
@@ -104,11 +106,13 @@ export function saveFiles(self: AppContainerSelf, isFinal = false, isSynced = fa
   const { scriptFiles, written, input, plan } = self.state;
   if (scriptFiles === undefined || scriptFiles.changed.size === 0) return;
   const now = self.monotonic();
+  const isProgram = plan?.workload.program !== undefined;
   let nextMs = Number.POSITIVE_INFINITY;
   for (const path of scriptFiles.changed) {
     const { againAtMs = 0 } = scriptFiles.sent.get(path) ?? {};
     if (!isFinal && againAtMs > now + timerToleranceMs) {
       nextMs = Math.min(nextMs, againAtMs);
+      if (isProgram) reportLateWrites(self, path);
       continue;
     }
     scriptFiles.changed.delete(path);
@@ -120,7 +124,7 @@ export function saveFiles(self: AppContainerSelf, isFinal = false, isSynced = fa
     const body = { ...volumePath, ...(content !== undefined && { content }), ...(attributes && { attributes }) };
     const number = ++scriptFiles.sendCount;
     // Only a user's program can wait for its writes.
-    if (plan?.workload.program !== undefined) scriptFiles.unconfirmed ??= new Set();
+    if (isProgram) scriptFiles.unconfirmed ??= new Set();
     scriptFiles.unconfirmed?.add(number);
     if (scriptFiles.unconfirmed === undefined) self.request<VolumeWrite>(input.pause, 'volume.write', body, systemCall);
     else {
@@ -129,11 +133,17 @@ export function saveFiles(self: AppContainerSelf, isFinal = false, isSynced = fa
       const write: VolumeWrite['body'] = isCached ? { ...body, isCached } : { ...body, isSynced: true };
       self.request<VolumeWrite>(input.pause, 'volume.write', write, { ...systemCall, note: number });
     }
-    scriptFiles.sent.set(path, { number, againAtMs: now + pauseAfter(content?.length ?? 0) });
+    const pauseMs = pauseAfter(content?.length ?? 0, isProgram ? smallProgramBytes : smallBytes);
+    scriptFiles.sent.set(path, { number, againAtMs: now + pauseMs });
   }
   const waiting = self.state.due.find(({ kind }) => kind === 'save-files');
   if (waiting !== undefined) dropTask(self, waiting);
   if (Number.isFinite(nextMs)) addTask(self, { at: nextMs, kind: 'save-files' });
+}
+
+function reportLateWrites(self: AppContainerSelf, path: string): void {
+  const text = `writes to the large file ${path} reach its volume late, so a kill can lose those that were not synced`;
+  reportOmission(self, { name: 'programs', subject: path, text });
 }
 
 /** Returns up to which write the volumes have all of them, as far as the container knows. */

@@ -5,7 +5,7 @@ import type { EngineSettings, StoredDisk } from './core/engine-core.ts';
 import { defaultLatency, type LatencyModel } from './core/latency.ts';
 import type { Recorder } from './core/recorder.ts';
 import type { Transport } from './core/transport.ts';
-import type { WallClockOptions } from './event-loop/wall-clock.ts';
+import type { WallClockOptions } from './event-loop/pace.ts';
 import type { ExternalActorHandler } from './external-actor.ts';
 import type { ChartFactory } from './statechart/chart.ts';
 import { compiledChart } from './statechart/compiled-chart.ts';

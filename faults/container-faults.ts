@@ -1,14 +1,15 @@
 /** The faults that wait for a container which is down, or outlast its restarts. */
 
 import type { Engine } from '../engine/engine.ts';
-import { type ContainerInput, type KillArm, killedAfterCall } from '../protocol/messages/container.ts';
+import { type ContainerInput, type HollowKill, type KillArm, killedAfterCall } from '../protocol/messages/container.ts';
 import type { PodInput } from '../protocol/messages/pod-worker.ts';
-import { childAddress, podOf } from '../protocol/subjects.ts';
-import { type ActorFault, injectWhenAlive } from './actor-faults.ts';
+import type { Pod } from '../protocol/objects.ts';
+import { childAddress, nodeAddress, podAddress, podOf } from '../protocol/subjects.ts';
+import { type ActorFault, injectWhenAlive, messageContent } from './actor-faults.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext, type TargetScope } from './fault-context.ts';
 import { type FaultTarget, isPod, type PodTarget } from './fault-target.ts';
 import { countImpact, type ImpactCounter } from './impact-counter.ts';
-import { matchProcesses, podWorkersOf } from './match-targets.ts';
+import { hollowPodsOf, matchProcesses, podWorkersOf } from './match-targets.ts';
 
 /** The containers of one pod, whether they run or not. */
 export interface PodContainers {
@@ -85,4 +86,21 @@ export function countKills(context: FaultContext, target: PodTarget): ImpactCoun
     logged: (address, _, message) => message === killedAfterCall && containers.includes(address) && note(),
   }));
   return { count: () => Math.min(count(), containers.length) };
+}
+
+/** Kills the containers of a target's pods on hollow nodes. Returns the address that each of these pods would have. */
+export function killOnHollowNodes(context: FaultContext, target: PodTarget): string[] {
+  const { container } = target;
+  const { cluster } = context.inventory;
+  const isHit = ({ status: { containerStatuses = [], initContainerStatuses = [] } = {} }: Pod) =>
+    [...initContainerStatuses, ...containerStatuses].some(
+      ({ name, state }) => state?.running !== undefined && (container ?? name) === name,
+    );
+  return hollowPodsOf(context, target)
+    .filter(isHit)
+    .map(({ metadata: { uid = '' }, spec: { nodeName = '' } }) => {
+      const kill = messageContent<HollowKill>('containers.kill', { uid, ...(container && { container }) });
+      context.engine.inject(nodeAddress(cluster, nodeName, 'kubelet'), ...kill);
+      return podAddress(cluster, nodeName, uid);
+    });
 }

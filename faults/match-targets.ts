@@ -5,8 +5,9 @@ import { externalActorKind } from '../engine/external-actor.ts';
 import { matchesLabels } from '../protocol/kubernetes/selectors/label-selectors.ts';
 import type { ContainerInput } from '../protocol/messages/container.ts';
 import type { PodInput } from '../protocol/messages/pod-worker.ts';
+import type { Pod } from '../protocol/objects.ts';
 import { closestWord } from '../protocol/spelling.ts';
-import { matchesSubject } from '../protocol/subjects.ts';
+import { matchesSubject, nodeAddress } from '../protocol/subjects.ts';
 import type { ActorFault } from './actor-faults.ts';
 import { machinesOf, parseFaultTarget } from './cluster-inventory.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext, type TargetScope } from './fault-context.ts';
@@ -102,6 +103,16 @@ export function podWorkersOf(engine: Engine, { pod, namespace }: PodTarget): str
     const isMeant = typeof pod === 'string' ? metadata.name === pod : matchesLabels(pod.matching, metadata.labels);
     return isMeant && metadata.namespace === namespace;
   });
+}
+
+/** Returns the pods of a target on the hollow nodes of this host. */
+export function hollowPodsOf({ engine, inventory }: TargetScope, { pod, namespace }: PodTarget): Pod[] {
+  const isMeant = ({ metadata }: Pod) =>
+    metadata.namespace === namespace &&
+    (typeof pod === 'string' ? metadata.name === pod : matchesLabels(pod.matching, metadata.labels));
+  const podsOn = (node: string) =>
+    engine.read(nodeAddress(inventory.cluster, node, 'kubelet'), 'pods') as Pod[] | undefined;
+  return [...inventory.machines].flatMap(([name, { isHollow }]) => (isHollow && podsOn(name)?.filter(isMeant)) || []);
 }
 
 /** Checks that the machine of a process that was not found has power. @throws FaultError */

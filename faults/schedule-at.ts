@@ -1,7 +1,7 @@
 /** Calls a function at a time of a run that follows the wall clock. The run waits there until the call is done. */
 
 import type { Engine } from '../engine/engine.ts';
-import type { TimeSource } from '../engine/event-loop/wall-clock.ts';
+import type { TimeSource } from '../engine/event-loop/pace.ts';
 
 /** The real time that faults depend on; tests replace it. */
 export type RealTime = Pick<TimeSource, 'now' | 'wait'>;

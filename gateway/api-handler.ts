@@ -71,6 +71,8 @@ export interface ApiHandlerOptions {
   readonly auditor?: Auditor;
   /** Returns the client for a request about objects, with the faults of its sender; `client` by default. */
   readonly clientFor?: (requester: Requester, request: HttpRequest) => ObjectClient;
+  /** Returns by how many ms of real time the cluster is behind its clock. */
+  readonly lagMs?: () => number;
   readonly handleDocument: DocumentHandler;
   readonly handleConnect: ConnectHandler;
   /** Called after each response, with the seconds it took. */
@@ -101,7 +103,7 @@ export class ApiHandler {
     const began = performance.now();
     const response = await this.#handleRequest(info, request);
     this.#options.onResponse?.(info, request, response.status, (performance.now() - began) / 1000);
-    return response;
+    return withWarnings(response, lagWarnings(this.#options.lagMs?.() ?? 0));
   }
 
   async #handleRequest(info: RequestInfo, request: HttpRequest): Promise<HttpResponse> {
@@ -183,6 +185,13 @@ export class ApiHandler {
     const large = await encodeLargeList(code, object, form.representation, nowMs, form.format, form.isPretty);
     return large ? withWarnings(large, warningsOf(form, warnings)) : successResponse(result, form, nowMs, allFormats);
   }
+}
+
+/** Warns of a lag that shows in timestamps, which have whole seconds. */
+function lagWarnings(lagMs: number): string[] | undefined {
+  if (lagMs < 2000) return undefined;
+  const seconds = Math.round(lagMs / 1000);
+  return [`Troupe is ${seconds} s behind the clock: timestamps are that old, and durations between them are too short`];
 }
 
 /** An authenticated request, its user and its record in the audit log. */

@@ -153,6 +153,10 @@ export interface ContainerProgram {
    * are part of it. A restart does not wait.
    */
   launchMs?: number;
+  /** With this, each container draws that time between `launchMs` and this. */
+  launchMsMax?: number;
+  /** The share of starts that fail with `StartError`, from 0 to 1. The restart policy decides what follows. */
+  launchErrorRate?: number;
   /** The time from the start of the process until it listens. The default is 500 ms. */
   startupMs?: number;
   /**

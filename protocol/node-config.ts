@@ -37,6 +37,8 @@ export interface NodeConfig {
   kubeReserved?: Readonly<Partial<NodeCapacity>>;
   /** What pods can use of the capacity. By default it is computed from the reservations and eviction thresholds. */
   allocatable?: Readonly<Record<string, string>>;
+  /** The images that its status lists besides those that it has pulled. */
+  images?: readonly { names: string[]; sizeBytes: number }[];
   /** Its GPUs, which have a driver on the node. */
   gpus?: NodeGpus;
   /** The failure domain, for the label `topology.kubernetes.io/zone`. */

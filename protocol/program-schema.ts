@@ -209,6 +209,8 @@ const rawReply = object(
 /** The schema of a program. */
 export const programSchema = object('What the program in an image does; everything has a default.', {
   launchMs: amount('Least time from when a node takes a new pod until its process starts.'),
+  launchMsMax: amount('With this, each container draws that time between launchMs and this.'),
+  launchErrorRate: { ...amount('The share of starts that fail with StartError.'), maximum: 1 },
   startupMs: amount('Time from the start until it listens; 500 by default.'),
   startupCpuMs: amount('CPU time that it needs for that; by default a fifth of it.'),
   ports: list(whole('A port.', 1), 'The ports it listens on; by default the declared ones.'),

@@ -4,6 +4,7 @@ import type { Omission } from '../../protocol/assumptions.ts';
 import { programAnnotation } from '../../protocol/container-program.ts';
 import { istioRoleOf } from '../../protocol/istio.ts';
 import { isSidecar } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
+import { kwokAnnotations } from '../../protocol/kubernetes/kwok.ts';
 import { allOf, type DeclareScope, type InventoryContainer, only, wholeKinds } from '../../protocol/model-scope.ts';
 import { usesMusl } from '../network/resolver/resolv-conf.ts';
 import { shellImage } from '../programs/process-plan.ts';
@@ -60,7 +61,10 @@ const serviceSpec = {
 export const nodeScope: DeclareScope = ({ containers }) => ({
   kinds: {
     ...wholeKinds('networkpolicies.networking.k8s.io'),
-    pods: { fields: { spec: podSpec }, annotations: [programAnnotation, 'kubernetes.io/config.*'] },
+    pods: {
+      fields: { spec: podSpec },
+      annotations: [programAnnotation, 'kubernetes.io/config.*', ...Object.values(kwokAnnotations)],
+    },
     services: { fields: { spec: serviceSpec }, annotations: ['troupe/forwarded-selector'] },
   },
   omissions: containers.flatMap((one) =>

@@ -174,7 +174,16 @@ function declaredPorts(config: ContainerConfig, workload: ContainerProgram): rea
 }
 
 /** The fields that say nothing about how long a program runs. */
-const besides: ReadonlySet<string> = new Set(['applies', 'commands', 'files', 'says', 'user']);
+const besides: ReadonlySet<string> = new Set([
+  'applies',
+  'commands',
+  'files',
+  'launchErrorRate',
+  'launchMs',
+  'launchMsMax',
+  'says',
+  'user',
+]);
 
 /** Returns the ms after which a program ends that has no time of its own. A well-known server does not, even as a task. */
 function defaultEndMs(

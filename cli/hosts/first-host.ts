@@ -45,10 +45,19 @@ export async function runFirstHost(
     return served;
   };
   const describe = (cluster: ReadyCluster) => {
-    output.describe?.({ ...cluster, ...session.server?.tokens?.lines });
-    if (page === undefined || cluster.kubeconfig === undefined) return;
+    const ready = { ...cluster, ...session.server?.tokens?.lines };
+    if (page === undefined || cluster.kubeconfig === undefined) {
+      output.describe?.(ready);
+      return;
+    }
     const shown = show(page, cluster.kubeconfig);
-    shown.catch((error: Error) => output.warn(`the page cannot be served: ${error.message}`));
+    shown.then(
+      ({ url }) => output.describe?.({ ...ready, page: url }),
+      (error: Error) => {
+        output.warn(`the page cannot be served: ${error.message}`);
+        output.describe?.(ready);
+      },
+    );
     close = () =>
       shown.then(
         (served) => served.close(),

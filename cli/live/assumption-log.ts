@@ -1,6 +1,7 @@
 /** Logs what a live cluster does not simulate, while users put objects into it. */
 
 import type { LiveCluster } from '../../deploy/live/live-cluster.ts';
+import { kwokGroup } from '../../protocol/kubernetes/kwok.ts';
 import { LiveAssumptions } from '../../story/assumptions/live-assumptions.ts';
 import type { StartUpOutput } from './start-up.ts';
 
@@ -14,7 +15,11 @@ export function logAssumptions({ engine, cluster }: LiveCluster, { print, warn }
   const look = () => {
     const startMs = performance.now();
     try {
-      for (const { name, text } of assumptions.takeNew()) print(`not simulated: ${text} (${name})`);
+      for (const { name, text } of assumptions.takeNew()) {
+        // Scripts for KWOK start a cluster with --json or --quiet, which print only warnings.
+        const say = text.includes(kwokGroup) ? warn : print;
+        say(`not simulated: ${text} (${name})`);
+      }
     } catch (error) {
       warn(`Troupe can no longer report what it does not simulate: ${(error as Error).message}`);
       return;

@@ -66,6 +66,8 @@ export abstract class LiveSession<Options extends SessionOptions> {
   protected readonly signal: AbortSignal;
   /** Called in reverse order at the end. */
   readonly #cleanups: (() => void | Promise<void>)[] = [];
+  /** The address of the live page, once it is served. */
+  protected pageUrl: string | undefined;
   #status: (() => LiveStatus) | undefined;
   #readyNodes = 0;
   #isReady = false;
@@ -225,6 +227,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
     const access = api && { url: api.server, ...(servers.length > 0 && { servers }), kubeconfig: api.kubeconfig };
     const ready: ReadyCluster = {
       ...access,
+      ...(this.pageUrl !== undefined && { page: this.pageUrl }),
       ...(seed !== undefined && { seed }),
       ...(nodes !== undefined && { nodes }),
       ...(speed !== undefined && { speed }),

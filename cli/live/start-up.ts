@@ -26,6 +26,8 @@ export interface ReadyCluster {
   /** The addresses of single API servers, if they have ports of their own. */
   readonly servers?: readonly string[];
   readonly kubeconfig?: string;
+  /** The address of the live page, if one is served. */
+  readonly page?: string;
   readonly seed?: number | string;
   readonly nodes?: number;
   readonly speed?: number | 'max';

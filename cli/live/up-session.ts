@@ -73,6 +73,8 @@ export interface UpOptions extends ClusterOptions, ListenOptions {
   /** Whether ports of this machine lead to the load balancers. */
   readonly opensBalancers?: boolean;
   readonly manifests: readonly Manifest[];
+  /** Whether a cluster that has fallen behind the clock simulates all that time, instead of skipping it. */
+  readonly catchesUp?: boolean;
   /** Whether to wait until all nodes are Ready. */
   readonly waitsForNodes: boolean;
   /** Where the live page is served; absent for none. */
@@ -312,6 +314,8 @@ export class UpSession extends LiveSession<UpOptions> {
     const { drill } = this.options;
     const stories = new StoryService({ cluster, faults, print: drill ? () => {} : this.output.print });
     drill?.attach({ engine, stories });
+    // The course of a story must not depend on the speed of the machine.
+    engine.time.lagSkips.isWanted = () => !this.options.catchesUp && drill === undefined && !stories.isPlaying;
     this.atEnd(() => stories.stop());
     await this.serveControl(path, status, (request) => {
       if (isBackupRequest(request)) return backups.answer(request);
@@ -322,6 +326,7 @@ export class UpSession extends LiveSession<UpOptions> {
       isApplyRequest(request) ? answerApply(client, cluster.apiserver, request) : answer(request);
     const page = await servePage(cluster, this.options.page, answerPage);
     this.atEnd(() => page.close());
+    this.pageUrl = page.url;
     this.output.print(`page  ${page.url}`);
   }
 

@@ -7,7 +7,7 @@
 
 import type { NatsConnection } from 'nats';
 import { type Clock, sleep } from '../../engine/event-loop/clock.ts';
-import type { RunPace } from '../../engine/event-loop/wall-clock.ts';
+import type { RunPace } from '../../engine/event-loop/pace.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
 import { checkedSpeed, type StepGoal, stepLimitMs, type TimeAnswer, type TimeRequest } from '../live/time-control.ts';
 import type { BucketStore } from '../nats/bucket-store.ts';

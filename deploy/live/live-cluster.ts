@@ -14,8 +14,8 @@ import type { Transport } from '../../engine/core/transport.ts';
 import { isFullDiskError } from '../../engine/disk/file-operations.ts';
 import { DiskFolder } from '../../engine/disk/folder.ts';
 import { Engine } from '../../engine/engine.ts';
+import type { TimeSource } from '../../engine/event-loop/pace.ts';
 import { describeSkippedTime } from '../../engine/event-loop/skip-time.ts';
-import type { TimeSource } from '../../engine/event-loop/wall-clock.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import { type EarlierTrace, keepEarlierTrace } from '../../trace/earlier-trace.ts';
 import type { RunHeader } from '../../trace/format/header.ts';
@@ -127,7 +127,11 @@ export class LiveCluster {
       ...((disks ?? volumes) !== undefined && { disks: diskAt }),
       ...(hostPart !== undefined && { transport: hostPart.transport }),
     });
-    this.engine.time.afterSkip.add((ms) => warn(describeSkip(ms), { isLogged: false, isShared: true }));
+    const countSkippedLag = skippedLagCounter(this.engine, warn);
+    this.engine.time.afterSkip.add((ms, why) => {
+      if (why === 'lag') countSkippedLag(ms);
+      else warn(describeSkip(ms), { isLogged: false, isShared: true });
+    });
     this.#folders = [...(disks?.values() ?? [])].filter((disk) => disk instanceof DiskFolder);
     const describeHealth = hostPart === undefined ? describeSyncHealth : describeMemberHealth;
     for (const folder of this.#folders) folder.onSyncHealth = (error) => warn(describeHealth(folder.path, error));
@@ -285,7 +289,24 @@ function describeSkip(ms: number): string {
   return `this machine has slept, or Troupe was stopped: skipped ${describeSkippedTime(ms)} of the cluster's time without simulating it`;
 }
 
-function describeLag(behindMs: number, { isLimitedByDisk }: Engine, ofHosts: string | undefined): string {
-  const cause = isLimitedByDisk ? ', because it waits for the disk; put --data-dir on a faster one' : '';
+/** Returns a function that adds up the lag that was skipped, and warns after 2 s of it, and whenever that has doubled. */
+function skippedLagCounter(engine: Engine, warn: (message: string) => void): (ms: number) => void {
+  let allMs = 0;
+  let nextMs = 2000;
+  return (ms) => {
+    allMs += ms;
+    if (allMs < nextMs) return;
+    nextMs = 2 * allMs;
+    const lost = `it has skipped ${describeSkippedTime(allMs)} so far to stay on the clock${causeOfLag(engine)}`;
+    warn(`the run cannot keep up: ${lost}. Times that you measure include this`);
+  };
+}
+
+function causeOfLag({ isLimitedByDisk }: Engine): string {
+  return isLimitedByDisk ? ', because it waits for the disk; put --data-dir on a faster one' : '';
+}
+
+function describeLag(behindMs: number, engine: Engine, ofHosts: string | undefined): string {
+  const cause = causeOfLag(engine);
   return `the run cannot keep up: it is ${(behindMs / 1000).toFixed(1)} s behind the clock${cause}${ofHosts ? `; ${ofHosts}` : ''}`;
 }

@@ -2,7 +2,7 @@
 
 import type { Engine } from '../../engine/engine.ts';
 import { sleep, systemClock } from '../../engine/event-loop/clock.ts';
-import type { RunPace } from '../../engine/event-loop/wall-clock.ts';
+import type { RunPace } from '../../engine/event-loop/pace.ts';
 
 /** A request. `step` needs a paused cluster, and pauses it first. */
 export type TimeRequest =

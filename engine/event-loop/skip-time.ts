@@ -8,10 +8,13 @@ import type { ActorInstance, AddressLink } from '../core/actor-slot.ts';
 import type { EngineCore } from '../core/engine-core.ts';
 import type { Machine } from '../core/machines.ts';
 
+const reportedFromMs = 10_000;
+
 /** Skips a whole number of ms, between two events. This is a recorded input. */
 export function skipTime(core: EngineCore, ms: number): void {
   core.recordInput({ do: 'skip', args: [ms] });
-  core.reportFault(`${describeSkippedTime(ms)} were skipped, not simulated`);
+  // A run that cannot keep up skips a moment again and again, which is no event of its cluster.
+  if (ms >= reportedFromMs) core.reportFault(`${describeSkippedTime(ms)} were skipped, not simulated`);
   const us = ms * 1000;
   core.postponeAll(us);
   for (const machine of core.machines.values()) machine.sleep(ms);

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { Engine } from '../engine.ts';
 import { doer, pinger } from '../testing/actors.ts';
-import type { TimeSource } from './wall-clock.ts';
+import type { TimeSource } from './pace.ts';
 
 /** Real time under the control of the test: every call of `pass` advances it by a number of ms. */
 class TestTime implements TimeSource {

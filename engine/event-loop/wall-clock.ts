@@ -4,42 +4,15 @@
  */
 
 import type { EngineCore } from '../core/engine-core.ts';
-import { type Clock, systemClock } from './clock.ts';
+import { systemClock } from './clock.ts';
 import type { EventLoop } from './event-loop.ts';
 import { LagReports } from './lag-reports.ts';
+import { LagSkips } from './lag-skips.ts';
 import { callInNextTurn } from './next-turn.ts';
+import type { RunPace, StepLimits, TimeSource, WallClockOptions } from './pace.ts';
 import { skipTime } from './skip-time.ts';
 import { SleepWatch } from './sleep-watch.ts';
 import { type HostsLimit, type SharedClock, TimeLimit } from './time-limit.ts';
-
-/** The source of real time; tests use their own. */
-export interface TimeSource extends Pick<Clock, 'now' | 'wait'>, Partial<Pick<Clock, 'wall'>> {
-  /** Calls a function once after other pending work of the process. Returns a function that cancels it. */
-  yield(call: () => void): () => void;
-}
-
-/** The options of a run along the wall clock. */
-export interface WallClockOptions {
-  /** Virtual ms per real ms, or `max` for as fast as possible; 1 by default. */
-  speed?: number | 'max';
-  time?: TimeSource;
-  /** Called with the real ms that the run is behind the clock, from time to time while it cannot keep up. */
-  onLag?: (behindMs: number) => void;
-}
-
-/** The speed of a run, in virtual ms per real ms, and whether it is paused. */
-export interface RunPace {
-  readonly speed: number | 'max';
-  readonly isPaused: boolean;
-}
-
-/** How far a step may go. */
-export interface StepLimits {
-  /** Virtual ms. */
-  readonly forMs?: number;
-  /** Real ms. */
-  readonly limitMs: number;
-}
 
 /** ms of real time that the run may use before it yields to the rest of the process, such as sockets. */
 const sliceMs = 20;
@@ -71,7 +44,8 @@ export class WallClock {
   /** Called whenever the run yields to the rest of the process. */
   afterTurn: (() => void) | undefined;
   /** Called with the ms of each skip, before the run goes on. */
-  readonly afterSkip = new Set<(ms: number) => void>();
+  readonly afterSkip = new Set<(ms: number, why: 'sleep' | 'lag') => void>();
+  readonly lagSkips = new LagSkips();
   /** Whether the run rests between its inputs too. Those of thousands of nodes on other hosts never end. */
   alwaysRests = false;
   private readonly core: EngineCore;
@@ -322,23 +296,24 @@ export class WallClock {
     else if (!this.isHurried) this.#waitForNext();
   }
 
-  /** Follows the time of day after a sleep, and skips a long one. On a shared clock the hosts decide both together. */
+  /** Follows the time of day after a sleep, and skips a long one, or lag. On a shared clock the hosts decide together. */
   #countSleep(): void {
     const { jumpedMs, sleptMs } = this.sleepWatch.look();
     if (sleptMs > 0) this.lagReports?.expect(this.time.now(), sleptMs);
     if (this.isShared) return;
     this.startedAt -= jumpedMs;
     if (sleptMs > 0 && !this.#isMax) this.skip(sleptMs * this.speed);
+    if (this.speed === 1) this.lagSkips.check(this.behindMs(), this.time, () => this.skip(this.behindMs(), 'lag'));
   }
 
   /** Skips so many ms of the run's time without simulating them, but not beyond the clock. */
-  skip(mostMs: number): void {
+  skip(mostMs: number, why: 'sleep' | 'lag' = 'sleep'): void {
     const ms = Math.floor(Math.min(mostMs, (this.#clockUs(this.time.now()) - this.core.nowUs) / 1000));
     if (ms <= 0) return;
     // Otherwise the run would first catch up, as before any other input.
     this.isBehind = true;
     skipTime(this.core, ms);
-    for (const listener of this.afterSkip) listener(ms);
+    for (const listener of this.afterSkip) listener(ms, why);
     this.#takeTurnSoon();
   }
 

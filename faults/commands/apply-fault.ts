@@ -32,7 +32,7 @@ export function applyFault(
   { kind, aimedAt, parameters }: AimedFault,
   timing: FaultTiming,
 ): ActiveFault {
-  checkHollowTargets(context, kind, aimedAt);
+  checkHollowTargets(context, kind, aimedAt, parameters);
   return faultCatalog[kind].apply(context, aimedAt as never, parameters as never, timing);
 }
 

@@ -4,7 +4,7 @@ import type { Engine } from '../../engine/engine.ts';
 import type { PauseKill } from '../../protocol/messages/container.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { messageContent } from '../actor-faults.ts';
-import { armKill, countKills } from '../container-faults.ts';
+import { armKill, countKills, killOnHollowNodes } from '../container-faults.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
 import { addressesOf, isPlace, isPod, type PlaceTarget } from '../fault-target.ts';
@@ -53,7 +53,8 @@ export const crashFaults = {
         engine.inject(address, ...messageContent<PauseKill>('pause.kill', undefined));
         return true;
       });
-      return activeFaultOn(crashed, () => {
+      const hollow = isPod(target) ? killOnHollowNodes(context, target) : [];
+      return activeFaultOn([...crashed, ...hollow], () => {
         for (const address of crashed) if (canStart(engine, address)) engine.restart(address);
       });
     },
@@ -67,7 +68,7 @@ export const crashFaults = {
       if (afterFileCalls !== undefined && isPod(target)) return countKills(context, target);
       return countImpact(context.engine, (note) => ({
         ended: note,
-        delivered: ({ type }) => type === 'pause.kill' && note(),
+        delivered: ({ type }) => (type === 'pause.kill' || type === 'containers.kill') && note(),
       }));
     },
     missing: 'is not running',

@@ -1,6 +1,6 @@
 /** A clock for tests that stands in for real time and calls timers as it passes. */
 
-import type { TimeSource } from '../../engine/event-loop/wall-clock.ts';
+import type { TimeSource } from '../../engine/event-loop/pace.ts';
 
 /** A clock that only moves when a test moves it. */
 export class TestTime implements TimeSource {

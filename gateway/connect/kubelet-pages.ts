@@ -22,7 +22,7 @@ export async function kubeletResponse({ client }: RouteOptions, node: string, pa
   const kubelet = nodeAddress(clusterOf(client.address), node, 'kubelet');
   const reply = await client.request<NodePods | NodeStats>(kubelet, type, undefined, { deadlineMs: 10_000 });
   if (reply.type === 'node.pods-given') return podList((reply as NodePodsGiven).body.pods);
-  // A hollow node refuses all that needs containers.
+  // A hollow node of Troupe 0.7 refuses all that needs containers.
   if (reply.type === 'container.unfound')
     return page === '/healthz' ? text(200, 'ok') : text(501, (reply as ContainerUnfound).body.message);
   if (reply.type !== 'node.stats-given') {

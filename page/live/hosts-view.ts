@@ -7,7 +7,7 @@ import type { PlacedActor } from '../../deploy/hosts/query-hosts.ts';
 import type { Slowdown } from '../../deploy/hosts/speed-meter.ts';
 import type { ActivitySource, LoggedActivity } from '../../engine/activity-log.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
-import type { RunPace } from '../../engine/event-loop/wall-clock.ts';
+import type { RunPace } from '../../engine/event-loop/pace.ts';
 import { describeFault } from '../../faults/commands/describe-fault.ts';
 import type { FaultCommand } from '../../faults/commands/fault-command.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';

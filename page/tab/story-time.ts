@@ -1,6 +1,6 @@
 /** How the time of a played story follows real time: paused, at a speed, or as fast as it can up to a moment. */
 
-import type { RunPace } from '../../engine/event-loop/wall-clock.ts';
+import type { RunPace } from '../../engine/event-loop/pace.ts';
 
 /** ms of real time that a run makes up for at most, when the worker was busy with something else. */
 const lagMaxMs = 250;

@@ -15,14 +15,6 @@ const kwokCapacity = { cpu: '1k', memory: '1Ti', pods: '1M', 'ephemeral-storage'
 /** What a machine has besides what its Node declares. */
 const defaultCapacity: NodeCapacity = { cpu: '4', memory: '8Gi', pods: '110', 'ephemeral-storage': '100Gi' };
 
-/** Returns the warning for somebody who creates objects of a group, or its kinds, if that group is KWOK's own. */
-export function kwokWarnings(group: string | undefined): readonly string[] {
-  if (group !== 'kwok.x-k8s.io') return [];
-  return [
-    'Troupe ignores objects of kwok.x-k8s.io: its nodes have whole kubelets, which need no Stages (docs/guides/nodes-by-api.md)',
-  ];
-}
-
 /** Returns whether a Node asks for a machine. */
 export function declaresMachine({ metadata }: KubernetesObject): boolean {
   const { annotations } = metadata;
@@ -36,14 +28,14 @@ export type DeclaredMachine = Omit<NodeConfig, 'address'> & { address?: string }
 /** Returns the machine that a Node declares. */
 export function declaredMachine(node: Node): DeclaredMachine {
   const { name, labels = {}, annotations } = node.metadata;
-  const { capacity = {}, allocatable = {}, addresses } = node.status ?? {};
+  const { capacity = {}, allocatable = {}, addresses, images = [], nodeInfo } = node.status ?? {};
   const zone = labels['topology.kubernetes.io/zone'];
   const address = addresses?.find(({ type }) => type === 'InternalIP')?.address;
   const isEmpty = Object.keys(capacity).length + Object.keys(allocatable).length === 0;
   return {
     name,
     ...(address !== undefined && { address }),
-    labels,
+    labels: nodeInfo?.architecture ? { 'kubernetes.io/arch': nodeInfo.architecture, ...labels } : labels,
     taints: node.spec?.taints ?? [],
     capacity:
       isEmpty && annotations?.[kwokAnnotation] !== undefined
@@ -51,6 +43,7 @@ export function declaredMachine(node: Node): DeclaredMachine {
         : { ...defaultCapacity, ...largestOf(capacity, allocatable) },
     ...(Object.keys(allocatable).length > 0 && { allocatable: canonical(allocatable) }),
     ...(zone !== undefined && { zone }),
+    ...(images.length > 0 && { images: images.map(({ names = [], sizeBytes = 0 }) => ({ names, sizeBytes })) }),
   };
 }
 

@@ -138,6 +138,8 @@ export type ProcessExited = Message<'process.exited', ProcessStatus>;
 
 /** A fault kills the process of a pause container. The pod's network stays until its sandbox is stopped. */
 export type PauseKill = Message<'pause.kill', undefined>;
+/** A fault kills the containers of a pod on a hollow node, or one of them. */
+export type HollowKill = Message<'containers.kill', { uid: string; container?: string }>;
 
 /** Asks for the current resource usage of a container. Reply: `usage.described`. */
 export type UsageDescribe = Message<'usage.describe', undefined>;

@@ -51,7 +51,8 @@ export function encodeStatus(status: Status): HttpResponse {
 /** Adds a `Warning` header for each warning. */
 export function withWarnings(response: HttpResponse, warnings: readonly string[] | undefined): HttpResponse {
   if (warnings === undefined || warnings.length === 0) return response;
-  return { ...response, headers: { ...response.headers, warning: warnings.map((text) => `299 - ${quote(text)}`) } };
+  const warning = [response.headers.warning ?? [], warnings.map((text) => `299 - ${quote(text)}`)].flat();
+  return { ...response, headers: { ...response.headers, warning } };
 }
 
 /** Quotes a text as in RFC 7230, without characters that are not allowed in a header. */

@@ -39,6 +39,7 @@ const faults: MessagePhrases = {
   'cache.lag': 'delays the watch cache by {byMs} ms',
   'client-fault.begin': 'disturbs an API client',
   'cloud.fail': 'breaks a part of the cloud',
+  'containers.kill': 'kills containers',
   'pause.kill': 'kills the pause container',
   'disk.fill': 'fills the disk',
   'container.hang': 'makes the program hang',

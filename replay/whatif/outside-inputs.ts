@@ -33,7 +33,7 @@ export function nameOfInjection(deed: EngineInput): string | undefined {
   const [to, type, body] = deed.args;
   if (type === 'registry.fail') return `registry ${(body as { how: string }).how}`;
   if (type === 'node.shutdown') return `shut down ${nodeOf(to)}`;
-  return ['pause.kill', 'process.exit', 'pod.terminate'].includes(type) ? `kill ${to}` : undefined;
+  return ['containers.kill', 'pause.kill', 'process.exit', 'pod.terminate'].includes(type) ? `kill ${to}` : undefined;
 }
 
 /** Returns a function that tells the addresses of clients outside the cluster from those of its components. */

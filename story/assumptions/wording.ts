@@ -1,6 +1,7 @@
 /** The sentences of assumptions. Each names a few of its subjects and counts the rest, so that it stays short. */
 
 import type { AssumptionName, Omission } from '../../protocol/assumptions.ts';
+import { kwokEquivalentOf } from '../../protocol/kubernetes/kwok.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { listWords } from '../../protocol/text/lists.ts';
@@ -53,9 +54,9 @@ const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
   sidecars: ({ subjects, owners }) => `nothing is injected into pods for ${listKeys(subjects)} of ${list(owners)}`,
   classes: ({ subjects, owners }) => `nothing serves ${list(subjects)} of ${list(owners)}`,
   annotations: ({ subjects, owners, word }) =>
-    `the ${word('annotation', 'annotations')} ${listKeys(subjects)} of ${list(owners)} ${word('has', 'have')} no effect`,
+    `the ${word('annotation', 'annotations')} ${listKeys(subjects)} of ${list(owners)} ${word('has', 'have')} no effect${kwokAdvice(subjects)}`,
   labels: ({ subjects, owners, word }) =>
-    `the ${word('label', 'labels')} ${listKeys(subjects)} of ${list(owners)} ${word('has', 'have')} no effect`,
+    `the ${word('label', 'labels')} ${listKeys(subjects)} of ${list(owners)} ${word('has', 'have')} no effect${kwokAdvice(subjects)}`,
   fields: ({ subjects, owners, word }) =>
     `the ${word('field', 'fields')} ${list(subjects, 6)} of ${list(owners)} ${word('is', 'are')} not simulated`,
   'api-connections': () =>
@@ -149,6 +150,12 @@ export function briefOf(name: AssumptionName, omissions: readonly Omission[]): s
 /** Lists words: `a, b and c`, or `a, b and 5 more`. */
 export function list(words: readonly string[], most = 3): string {
   return listWords(words, most - 1);
+}
+
+/** Returns what to use instead of those keys that are KWOK's; nothing if none is. */
+function kwokAdvice(keys: readonly string[]): string {
+  const equivalents = new Set(keys.flatMap((key) => kwokEquivalentOf(key) ?? []));
+  return equivalents.size === 0 ? '' : `; instead of KWOK's, use ${[...equivalents].join(', and ')}`;
 }
 
 /** Lists the keys of annotations or labels. A domain is written only where it changes. */

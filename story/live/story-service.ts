@@ -48,6 +48,10 @@ export class StoryService {
     this.#host = host;
   }
 
+  get isPlaying(): boolean {
+    return this.#timer !== undefined;
+  }
+
   /** Answers the bytes of a request. */
   async request(bytes: Uint8Array): Promise<Uint8Array> {
     this.#agent ??= import('./host/story-agent.ts').then(({ StoryAgent }) => new StoryAgent(this.#host));

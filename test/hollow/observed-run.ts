@@ -24,6 +24,8 @@ export interface ObservedRun {
   readonly outcome: RunOutcome;
   /** The states of each node by its name, and of each pod by its label `app` and its node. */
   readonly courses: ReadonlyMap<string, readonly ObservedState[]>;
+  /** The last version of each pod, by its name. */
+  readonly pods: ReadonlyMap<string, Pod>;
   /** The renewals that were sent. */
   readonly renewals: readonly { readonly node: string; readonly at: number }[];
 }
@@ -32,6 +34,7 @@ export interface ObservedRun {
 export function observeRun(fields: object): ObservedRun {
   const courses = new Map<string, ObservedState[]>();
   const renewals: { node: string; at: number }[] = [];
+  const pods = new Map<string, Pod>();
   const versions = new Map<string, number>();
   const recorderOf = (engine: Engine): Recorder => ({
     sent({ type, body, from }) {
@@ -42,6 +45,9 @@ export function observeRun(fields: object): ObservedRun {
       const change = body as ObjectChanged['body'];
       const [key, state] = stateOf(change) ?? [];
       const version = Number(change.object.metadata?.resourceVersion);
+      const pod = change.object as Pod;
+      const isOfPod = pod.kind === 'Pod' && change.type === 'MODIFIED';
+      if (isOfPod && version > Number(pods.get(pod.metadata.name)?.metadata.resourceVersion ?? 0)) pods.set(pod.metadata.name, pod);
       if (key === undefined || state === undefined || version <= (versions.get(key) ?? 0)) return;
       versions.set(key, version);
       const course = courses.get(key) ?? [];
@@ -51,7 +57,7 @@ export function observeRun(fields: object): ObservedRun {
   const invariants = new ClusterInvariants();
   const observer = combineObservers([{ begin: recorderOf }, invariants]);
   const outcome = invariants.addResults(playStory(smallStory(fields), silentReporter, observer));
-  return { outcome, courses, renewals };
+  return { outcome, courses, pods, renewals };
 }
 
 function stateOf({ type, object }: ObjectChanged['body']): [key: string, state: string | undefined] | undefined {

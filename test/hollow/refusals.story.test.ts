@@ -33,7 +33,7 @@ test.each([
 });
 
 test.each([
-  { crash: back },
+  { crash: { ...back, container: 'pause' } },
   { hang: back },
   { failPod: back },
   { cut: { between: [back, { pod: { matching: 'app=front' } }] } },

@@ -8,7 +8,7 @@ import { externalMachine } from '../../cluster/cluster-part.ts';
 import { nodesOf, singleControlPlane } from '../../cluster/cluster-spec.ts';
 import { etcdAddresses, LiveCluster } from '../../deploy/live/live-cluster.ts';
 import { DiskFolder } from '../../engine/disk/folder.ts';
-import type { TimeSource } from '../../engine/event-loop/wall-clock.ts';
+import type { TimeSource } from '../../engine/event-loop/pace.ts';
 import { seedOf, splitRandom } from '../../engine/hash/random.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import type { Message } from '../../protocol/message.ts';

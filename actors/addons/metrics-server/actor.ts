@@ -2,7 +2,6 @@
 
 import { defineActor, type Self } from '../../../protocol/actor.ts';
 import { reportOmission } from '../../../protocol/assumptions.ts';
-import { isHollow } from '../../../protocol/hollow-nodes.ts';
 import { addedApiServices, isUnavailable } from '../../../protocol/kubernetes/kinds/apiregistration/availability.ts';
 import { FieldSelectorError, parseFieldSelector } from '../../../protocol/kubernetes/selectors/field-selectors.ts';
 import {
@@ -92,9 +91,11 @@ export const metricsServer = defineActor({
         state.synced.add(body.resource);
       },
       scrape,
-      handleStats: ({ state }, event) => {
+      handleStats: (self, event) => {
+        const { state } = self;
         const { node } = event.note;
-        state.readings.set(node, addUsageSample(state.readings.get(node), event.body));
+        const arrival = { nowMs: self.now(), monotonicMs: self.monotonic() };
+        state.readings.set(node, addUsageSample(state.readings.get(node), event.body, arrival));
       },
       review: (self, event: MetricsRequest) => continueReview(self, requiredReviews(event)),
       handleReview: (self, event) => {
@@ -135,8 +136,7 @@ function scrape(self: MetricsServerSelf): void {
   const { state } = self;
   const deadlineMs = state.input.config['kubelet-request-timeout'];
   for (const node of state.readings.keys()) if (!state.nodes.objects.has(node)) state.readings.delete(node);
-  for (const [node, { metadata }] of state.nodes.objects) {
-    if (isHollow(metadata)) continue;
+  for (const node of state.nodes.objects.keys()) {
     const kubelet = nodeAddress(clusterOf(self.address), node, 'kubelet');
     self.request<NodeStats>(kubelet, 'node.stats', undefined, { deadlineMs, note: { node } });
   }

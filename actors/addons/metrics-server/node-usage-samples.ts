@@ -9,6 +9,15 @@ export type NodeUsageSample = NodeStatsGiven['body'];
 export interface NodeUsageSamples {
   readonly last: NodeUsageSample;
   readonly previous: NodeUsageSample | undefined;
+  readonly arrival: Arrival;
+  /** The ms between the two samples in which the node ran. */
+  readonly windowMs: number;
+}
+
+/** When a sample arrived, by both clocks of the server. */
+export interface Arrival {
+  readonly nowMs: number;
+  readonly monotonicMs: number;
 }
 
 /** The resource usage of a container. */
@@ -30,16 +39,27 @@ export interface PodUsage {
 }
 
 /** Adds a sample. One that is not newer than the last is a delayed duplicate and is ignored. */
-export function addUsageSample(samples: NodeUsageSamples | undefined, reading: NodeUsageSample): NodeUsageSamples {
-  if (samples === undefined) return { last: reading, previous: undefined };
-  return reading.at > samples.last.at ? { last: reading, previous: samples.last } : samples;
+export function addUsageSample(
+  samples: NodeUsageSamples | undefined,
+  reading: NodeUsageSample,
+  arrival: Arrival,
+): NodeUsageSamples {
+  if (samples === undefined) return { last: reading, previous: undefined, arrival, windowMs: 0 };
+  const stampedMs = reading.at - samples.last.at;
+  if (stampedMs <= 0) return samples;
+  // If the wall clocks of both machines have jumped, a live cluster has skipped that time, and nothing has used any CPU.
+  const ranMs = arrival.monotonicMs - samples.arrival.monotonicMs;
+  const skippedMs = Math.min(stampedMs, arrival.nowMs - samples.arrival.nowMs) - ranMs;
+  const windowMs = skippedMs > skipMinMs && ranMs > 0 ? stampedMs - skippedMs : stampedMs;
+  return { last: reading, previous: samples.last, arrival, windowMs };
 }
 
+const skipMinMs = 250;
+
 /** Calculates the usage of a node's pods. A pod with a container that is not in the previous sample is left out. */
-export function podUsages({ last, previous }: NodeUsageSamples): PodUsage[] {
+export function podUsages({ last, previous, windowMs }: NodeUsageSamples): PodUsage[] {
   if (previous === undefined) return [];
   const before = new Map(previous.pods.map((pod) => [`${pod.namespace}/${pod.name}`, pod.containers]));
-  const windowMs = last.at - previous.at;
   return last.pods.flatMap(({ namespace, name, containers }) => {
     const earlier = before.get(`${namespace}/${name}`) ?? [];
     const usages = containers.flatMap((container) => usageOf(container, earlier, windowMs) ?? []);
@@ -65,14 +85,14 @@ function usageOf(
 export function nodeUsage(
   readings: NodeUsageSamples,
 ): (Omit<PodUsage, 'namespace' | 'name' | 'containers'> & Omit<ContainerUsageSample, 'name'>) | undefined {
-  const { last, previous } = readings;
+  const { last, previous, windowMs } = readings;
   if (previous === undefined) return undefined;
   let cpuNano = 0;
   let memoryBytes = 0;
   const isSameBoot = last.cpu !== undefined && previous.cpu !== undefined && last.cpu.usedMs >= previous.cpu.usedMs;
   if (isSameBoot) {
-    cpuNano = Math.round((((last.cpu?.usedMs ?? 0) - (previous.cpu?.usedMs ?? 0)) / (last.at - previous.at)) * 1e9);
+    cpuNano = Math.round((((last.cpu?.usedMs ?? 0) - (previous.cpu?.usedMs ?? 0)) / windowMs) * 1e9);
   } else for (const { containers } of podUsages(readings)) for (const one of containers) cpuNano += one.cpuNano;
   for (const { containers } of last.pods) for (const one of containers) memoryBytes += one.memoryBytes;
-  return { at: last.at, windowMs: last.at - previous.at, cpuNano, memoryBytes };
+  return { at: last.at, windowMs, cpuNano, memoryBytes };
 }

@@ -6,13 +6,7 @@ import { leaseKey } from '../../../protocol/fast-forward.ts';
 import { describeHollow, fullNodeFix, hollowNodeKind } from '../../../protocol/hollow-nodes.ts';
 import type { InformerChanged, InformerSynced } from '../../../protocol/messages/informer.ts';
 import type { ShutdownProgress } from '../../../protocol/messages/node-shutdown.ts';
-import type {
-  ContainerFind,
-  ContainerUnfound,
-  NodePods,
-  NodePodsGiven,
-  NodeStats,
-} from '../../../protocol/messages/streaming.ts';
+import type { ContainerFind, ContainerUnfound, NodePods, NodePodsGiven } from '../../../protocol/messages/streaming.ts';
 import type { RenewalsShared } from '../../../protocol/messages/system.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
 import { nodeOf } from '../../../protocol/subjects.ts';
@@ -24,9 +18,10 @@ import * as registration from '../kubelet/heartbeat/registration.ts';
 import { removeImages, restoreImages, storeImage } from './images.ts';
 import { machine } from './machine.ts';
 import * as status from './node-report.ts';
-import { handlePodChanges, handlePodWritten, syncDuePods, syncWaitingPods } from './pods.ts';
+import { handlePodChanges, handlePodWritten, killContainers, syncDuePods, syncWaitingPods } from './pods.ts';
 import { msUntilRenewal } from './renewal-times.ts';
 import { type HollowSelf, initialState, registrationEveryMs } from './state.ts';
+import { replyStats } from './usage.ts';
 
 /** A hollow node: one for each such machine, at the address of its kubelet. */
 export const hollowNode = defineActor({
@@ -90,12 +85,14 @@ export const hollowNode = defineActor({
         syncWaitingPods(self);
       },
       removeImages,
-      refuseContainer: (self, event: ContainerFind | NodeStats) => {
+      refuseContainer: (self, event: ContainerFind) => {
         const message = `${describeHollow(self.state.input.node.name)}: ${fullNodeFix}`;
         self.reply<ContainerUnfound>(event, 'container.unfound', { code: 400, message });
       },
       replyPods: (self, event: NodePods) =>
         self.reply<NodePodsGiven>(event, 'node.pods-given', { pods: listPods(self) }),
+      replyStats,
+      killContainers,
       shutDown,
     },
     guards: {

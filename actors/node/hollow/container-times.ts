@@ -1,77 +1,75 @@
 /** When a container on a hollow node is ready and when it ends, by the description of its program. Nothing is run. */
 
-import { type ContainerProgram, programAnnotation } from '../../../protocol/container-program.ts';
+import type { ContainerProgram } from '../../../protocol/container-program.ts';
+import { parseDuration } from '../../../protocol/flags.ts';
+import { kwokAnnotations } from '../../../protocol/kubernetes/kwok.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
 import type { Container, Pod, Probe } from '../../../protocol/objects.ts';
-import { parseProgram } from '../../../protocol/parse-program.ts';
 import { commandOf, planCommand, planProcess, shellImage } from '../../programs/process-plan.ts';
-import { isTask } from '../pod/container-worker/start.ts';
-import type { HollowContainer } from './state.ts';
+import { probeTimes } from '../pod/container-worker/probes.ts';
+import { relistPeriodMs } from '../pod/relist.ts';
+import { startupWorkMs } from '../container/app/cpu.ts';
 
 /** The times of a container, in ms. Infinity is never. */
 export interface ContainerTimes {
-  /** From the start of its pod to its own first start, at least. */
-  readonly launchMs: number;
-  /** From its start until it is ready, and until it exits with `exitCode`. */
+  /** From its start until its startup probe passes, until it is ready, and until it exits with `exitCode`. */
+  readonly startedMs: number;
   readonly readyMs: number;
   readonly exitMs: number;
   readonly exitCode: number;
-  /** From the order to stop until it exits with `stopCode`, if nobody kills it. */
-  readonly stopMs: number;
+  /** The time of its preStop hook, and from SIGTERM until it exits with `stopCode`. */
+  readonly preStopMs: number;
+  readonly termMs: number;
   readonly stopCode: number;
+  /** The CPU time that it needs from its start on, besides its idle load. */
+  readonly workMs: number;
+  /** The description that applies to it. */
+  readonly program: ContainerProgram;
   /** Set if only running its command or its program would tell when it exits. */
   readonly isGuessed: boolean;
 }
 
 const never = Number.POSITIVE_INFINITY;
+const noProgram: ContainerProgram = {};
 
-/** Returns the times of a container whose image has this program. */
-export function timesOf(pod: Pod, container: HollowContainer, image: ContainerProgram): ContainerTimes {
-  const config = configOf(pod, container);
+/** Returns the times of a container whose image has this program, and that starts `podAgeMs` after its pod. */
+export function timesOf(spec: Container, config: ContainerConfig, image: ContainerProgram, podAgeMs: number): ContainerTimes {
   const command = commandOf(config);
   const end = command && endOf(command);
   const sleepMs = end?.afterMs;
-  const { program, go, taskCpuMs } = { ...image, ...config.workload };
+  const { program, go } = { ...image, ...config.workload };
   const isUnread = command === undefined ? (program ?? go) !== undefined : sleepMs === undefined;
   // What is not run counts as an unknown program: a task ends soon, and anything else goes on.
   const isUnknown = isUnread && (command === undefined || shellImage.test(config.image));
-  const { workload, startupMs, endsAfterMs, exitCode } = planProcess(config, isUnknown ? {} : image);
-  const { launchMs = 0, onSigterm, shutdownMs = 10 } = workload;
-  const termMs = sleepMs !== undefined || onSigterm === 'ignore' ? never : onSigterm === 'exit' ? 0 : shutdownMs;
-  const exitMs = sleepMs ?? Math.min(endsAfterMs, startupMs + (taskCpuMs ?? never));
-  const { startupProbe, readinessProbe } = container.spec;
+  const plan = planProcess(config, isUnknown || end !== undefined ? noProgram : image);
+  const { onSigterm, shutdownMs = 10, taskCpuMs } = plan.workload;
+  // Below one core, a CPU limit stretches the work.
+  const stretch = Math.max(1, 1000 / (config.resources.cpuLimitMilli || 1000));
+  const startWorkMs = end === undefined ? startupWorkMs(plan.workload, plan.startupMs) : 0;
+  const startupMs = Math.max(0, plan.startupMs - startWorkMs) + startWorkMs * stretch;
+  const exitMs = sleepMs ?? Math.min(plan.endsAfterMs, startupMs + (taskCpuMs ?? never) * stretch);
+  const startedMs = firstSuccessMs(spec.startupProbe, startupMs, 0, -podAgeMs);
   return {
-    launchMs,
-    readyMs: firstSuccessMs(readinessProbe, startupMs, firstSuccessMs(startupProbe, startupMs, 0)),
+    startedMs,
+    readyMs: firstSuccessMs(spec.readinessProbe, startupMs, startedMs, startedMs + relistPeriodMs),
     exitMs,
-    exitCode: end?.exitCode ?? exitCode,
-    stopMs: preStopMs(container.spec) + termMs,
+    exitCode: end?.exitCode ?? plan.exitCode,
+    preStopMs: preStopMs(spec),
+    termMs: sleepMs !== undefined || onSigterm === 'ignore' ? never : onSigterm === 'exit' ? 0 : shutdownMs,
     stopCode: onSigterm === 'exit' || exitMs < never ? 143 : 0,
+    workMs: startWorkMs + (taskCpuMs ?? 0),
+    program: plan.workload,
     isGuessed: isUnread,
   };
 }
 
-/** Returns what decides which program a container runs. */
-function configOf(pod: Pod, { spec, role }: HollowContainer): ContainerConfig {
-  const { name, image = '', command, args, stdin = false, tty = false } = spec;
-  const text = pod.metadata.annotations?.[programAnnotation];
-  const described = text === undefined ? undefined : parseProgram(text);
-  const isMeant = typeof described === 'object' && role === 'main' && (described.container ?? name) === name;
-  return {
-    name,
-    attempt: 0,
-    image,
-    env: {},
-    ports: [],
-    resources: {} as ContainerConfig['resources'],
-    stdin,
-    tty,
-    isInit: role === 'init',
-    isTask: role === 'main' && isTask(pod, spec),
-    ...(command && { command }),
-    ...(args && { args }),
-    ...(described !== undefined && { workload: isMeant ? described : {} }),
-  };
+/** Lets the container of a Job succeed when KWOK's Stage `pod-complete` would, if the pod has its annotations. */
+export function withKwokEnd(times: ContainerTimes, { metadata }: Pod, random: () => number): ContainerTimes {
+  const givenMs = parseDuration(metadata.annotations?.[kwokAnnotations.leastRun] ?? '');
+  const mostMs = parseDuration(metadata.annotations?.[kwokAnnotations.mostRun] ?? '') ?? givenMs;
+  if (mostMs === undefined) return times;
+  const leastMs = Math.min(givenMs ?? 1000, mostMs);
+  return { ...times, exitMs: times.readyMs + leastMs + random() * (mostMs - leastMs), exitCode: 0, isGuessed: false };
 }
 
 /** Returns how a command ends that only sleeps, exits with a code, or does both; undefined for any other. */
@@ -91,9 +89,14 @@ function preStopMs({ lifecycle }: Container): number {
   return sleep === undefined ? (endOf(exec?.command ?? [])?.afterMs ?? 0) : (sleep.seconds ?? 0) * 1000;
 }
 
-/** Returns when a probe would first pass for a program that starts as described. */
-function firstSuccessMs(probe: Probe | undefined, startupMs: number, notBeforeMs: number): number {
-  if (probe === undefined) return notBeforeMs;
-  const { initialDelaySeconds = 0, periodSeconds = 10, successThreshold = 1 } = probe;
-  return Math.max(initialDelaySeconds * 1000, startupMs, notBeforeMs) + (successThreshold - 1) * periodSeconds * 1000;
+/**
+ * Returns when a probe would first pass for a program that starts as described. As on a full node, it is tried at
+ * `fromMs`, and then at the ticks of its period, which count from `tickMs`.
+ */
+function firstSuccessMs(probe: Probe | undefined, startupMs: number, fromMs: number, tickMs: number): number {
+  if (probe === undefined) return fromMs;
+  const { initialDelayMs, periodMs } = probeTimes(probe);
+  const leastMs = Math.max(initialDelayMs, startupMs);
+  const firstMs = leastMs <= fromMs ? fromMs : tickMs + Math.ceil(Math.max(0, leastMs - tickMs) / periodMs) * periodMs;
+  return firstMs + ((probe.successThreshold ?? 1) - 1) * periodMs;
 }

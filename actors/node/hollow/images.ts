@@ -8,24 +8,94 @@ import type { RequestExpired } from '../../../protocol/messages/system.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { largestImages } from '../kubelet/node-images.ts';
 import { nextBackOff } from '../pod/container-worker/backoff.ts';
+import { imageActionOf } from '../pod/container-worker/pull-policy.ts';
+import { findInvalidName, imageMessages, neverPulled } from '../pod/container-worker/start-messages.ts';
+import type { WaitingReason } from '../pod/status/container-status.ts';
+import { pullMessage } from '../runtime/error-messages.ts';
 import { type ImagesRemove, type NodeImage, nodeImageOf } from '../runtime/image-list.ts';
-import type { HollowImage, HollowNote, HollowSelf } from './state.ts';
+import { recordPodEvent } from './events.ts';
+import {
+  type HollowContainer,
+  type HollowImage,
+  type HollowNote,
+  type HollowSelf,
+  type PulledImage,
+  retryMs,
+} from './state.ts';
 
 const file = 'images';
 
 type PullResult = WithNote<ImageFetched | ImageUnavailable | RequestExpired, HollowNote | undefined>;
 
-/** Returns how far an image of a pod is, and pulls it if it is time for that. */
-export function obtainImage(self: HollowSelf, pod: Pod, image: string): HollowImage {
+/** How far the image of a container is: there, on its way until a time, or not to be had before a time. */
+export type ImageProgress = PulledImage | { readonly untilMs: number; readonly waiting?: WaitingReason };
+
+const never = Number.POSITIVE_INFINITY;
+
+/** Gets the image of a container by its pull policy. Containers that need the same image share a pull. */
+export function obtainImage(self: HollowSelf, pod: Pod, container: HollowContainer): ImageProgress {
+  if (container.pullMs !== undefined) return continuePull(self, pod, container);
+  const { image = '', imagePullPolicy } = container.spec;
+  const about = { pod, container };
+  const invalid = findInvalidName(image);
+  if (invalid !== undefined) {
+    recordPodEvent(self, about, 'Warning', 'InspectFailed', invalid.message);
+    return { untilMs: never, waiting: invalid };
+  }
+  const nowMs = self.monotonic();
+  const known = findImage(self, image);
+  const present = known !== undefined && known.atMs <= nowMs ? known.pulled : undefined;
+  const action = imageActionOf(image, imagePullPolicy, present !== undefined);
+  if (action === 'never') {
+    const waiting = neverPulled(image);
+    recordPodEvent(self, about, 'Warning', waiting.reason, waiting.message);
+    return { untilMs: nowMs + retryMs, waiting };
+  }
+  if (action === 'present' && present !== undefined) {
+    recordPodEvent(self, about, 'Normal', 'Pulled', imageMessages.present(image));
+    return present;
+  }
+  recordPodEvent(self, about, 'Normal', 'Pulling', imageMessages.pulling(image));
+  container.pullMs = nowMs;
+  return askRegistry(self, pod, image);
+}
+
+/** Returns what the node knows of an image. */
+export function findImage({ state }: HollowSelf, image: string): HollowImage | undefined {
+  return state.images?.get(canonicalReference(image));
+}
+
+function askRegistry(self: HollowSelf, pod: Pod, image: string): ImageProgress {
   const { state } = self;
+  const known = findImage(self, image);
+  if (known?.isAsked) return { untilMs: never };
   state.images ??= new Map();
-  const known = state.images.get(image);
-  if (known !== undefined && (known.pulled !== undefined || known.atMs > self.monotonic())) return known;
-  const asked = { ...known, atMs: Number.POSITIVE_INFINITY };
-  state.images.set(image, asked);
+  state.images.set(canonicalReference(image), { atMs: 0, ...known, isAsked: true });
   const note = { about: 'image', image, hasSecrets: pod.spec.imagePullSecrets !== undefined } as const;
   self.request<ImageFetch>(state.input.registry, 'image.fetch', { image }, { retries: 5, note });
-  return asked;
+  return { untilMs: never };
+}
+
+function continuePull(self: HollowSelf, pod: Pod, container: HollowContainer): ImageProgress {
+  const { image = '' } = container.spec;
+  const about = { pod, container };
+  const nowMs = self.monotonic();
+  const known = findImage(self, image);
+  if (known === undefined || known.isAsked) return askRegistry(self, pod, image);
+  const { atMs, transferMs = 0, pulled, error = '' } = known;
+  if (error === '' && atMs > nowMs) return { untilMs: atMs };
+  const waitedMs = nowMs - (container.pullMs ?? nowMs);
+  container.pullMs = undefined;
+  if (error === '' && pulled !== undefined) {
+    const message = imageMessages.pulled(image, Math.min(transferMs, waitedMs), waitedMs, pulled.sizeBytes);
+    recordPodEvent(self, about, 'Normal', 'Pulled', message);
+    return pulled;
+  }
+  recordPodEvent(self, about, 'Warning', 'Failed', imageMessages.failed(image, error));
+  recordPodEvent(self, about, 'Normal', 'BackOff', imageMessages.backOff(image));
+  container.pullBackOff = nextBackOff(container.pullBackOff, nowMs, nowMs);
+  const waiting = { reason: 'ImagePullBackOff', message: `${imageMessages.backOff(image)}: ErrImagePull: ${error}` };
+  return { untilMs: nowMs + container.pullBackOff.durationMs, waiting };
 }
 
 /** Stores the result of a pull. */
@@ -33,19 +103,32 @@ export function storeImage(self: HollowSelf, event: PullResult): void {
   const { images } = self.state;
   if (event.note?.about !== 'image' || images === undefined) return;
   const { image, hasSecrets } = event.note;
-  const nowMs = self.monotonic();
+  const reference = canonicalReference(image);
+  const { isAsked, error, ...known } = images.get(reference) ?? { atMs: 0 };
   if (event.type === 'image.fetched') {
     const { digest, sizeBytes, workload, transferMs } = event.body;
-    images.set(image, { atMs: nowMs + transferMs, pulled: { imageId: digest, sizeBytes, workload } });
+    if (known.pulled?.imageId === digest) {
+      images.set(reference, known);
+      return;
+    }
+    const atMs = nextDownloadMs(self) + transferMs;
+    images.set(reference, { atMs, transferMs, pulled: { imageId: digest, sizeBytes, workload } });
   } else if (event.type === 'image.unavailable' && event.body.code === 'unauthorized' && hasSecrets) {
     // It reads no Secrets, and the run says so. Nothing is known of such an image.
-    images.set(image, { atMs: nowMs, pulled: { imageId: digestOf(image), sizeBytes: 1, workload: {} } });
+    images.set(reference, { atMs: 0, pulled: { imageId: digestOf(image), sizeBytes: 1, workload: {} } });
   } else {
-    const backOff = nextBackOff(images.get(image)?.backOff, nowMs, nowMs);
-    images.set(image, { atMs: nowMs + backOff.durationMs, backOff });
+    const failure = event.type === 'image.unavailable' ? event.body.code : 'timeout';
+    images.set(reference, { ...known, error: pullMessage(image, failure) });
     return;
   }
   saveImages(self);
+}
+
+/** Returns when a download can begin. By default a kubelet pulls one image at a time. */
+function nextDownloadMs(self: HollowSelf): number {
+  const { input, images } = self.state;
+  const earlier = input.config['serialize-image-pulls'] ? [...(images?.values() ?? [])] : [];
+  return earlier.reduce((latestMs, { atMs }) => Math.max(latestMs, atMs), self.monotonic());
 }
 
 /** Removes images. A pod that still needs one pulls it again. */
@@ -68,10 +151,14 @@ function pulledImages({ state }: HollowSelf) {
 /** Reads the images that the node had before it started again. */
 export function restoreImages(self: HollowSelf): void {
   const saved = self.disk.read(file).filter((one) => !damageOf(one)) as ReturnType<typeof pulledImages>;
-  if (saved.length > 0) self.state.images = new Map(saved.map(({ image, pulled }) => [image, { atMs: 0, pulled }]));
+  if (saved.length > 0)
+    self.state.images = new Map(saved.map(({ image, pulled }) => [canonicalReference(image), { atMs: 0, pulled }]));
 }
 
 /** Returns the images for the node's status. */
 export function listImages(self: HollowSelf): NodeImage[] {
-  return largestImages(pulledImages(self).map(({ image, pulled }) => nodeImageOf(canonicalReference(image), pulled)));
+  return largestImages(
+    pulledImages(self).map(({ image, pulled }) => nodeImageOf(image, pulled)),
+    self.state.input.node.images,
+  );
 }

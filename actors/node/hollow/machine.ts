@@ -10,6 +10,7 @@
 import { actions, delays, guards, isAbout } from '../../../protocol/declare-names.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
+import type { HollowKill } from '../../../protocol/messages/container.ts';
 import type { InformerChanged, InformerSynced } from '../../../protocol/messages/informer.ts';
 import type { NodeShutdown } from '../../../protocol/messages/node-shutdown.ts';
 import type { ImageFetched, ImageUnavailable } from '../../../protocol/messages/registry.ts';
@@ -37,6 +38,7 @@ type Event =
   | ContainerFind
   | NodePods
   | NodeStats
+  | HollowKill
   | NodeShutdown
   | ImagesRemove
   | RenewalsShared
@@ -77,6 +79,8 @@ export const machine = setup({
     'removeImages',
     'refuseContainer',
     'replyPods',
+    'replyStats',
+    'killContainers',
     'shutDown',
   ),
   guards: guards('isAbout', 'isAdopted', 'isRegistering', 'isAnythingDue'),
@@ -91,7 +95,8 @@ export const machine = setup({
     'fast-forward.switched': {},
     'images.remove': { actions: 'removeImages' },
     'container.find': { actions: 'refuseContainer' },
-    'node.stats': { actions: 'refuseContainer' },
+    'node.stats': { actions: 'replyStats' },
+    'containers.kill': { actions: 'killContainers' },
     'node.shutdown': { actions: 'shutDown' },
     'node.pods': { actions: 'replyPods' },
   },

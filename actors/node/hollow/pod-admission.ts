@@ -5,13 +5,19 @@ import { amountsOf } from '../../../protocol/kubernetes/kinds/core/pod/pod-resou
 import type { Pod } from '../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../protocol/time.ts';
 import { makeDeadlineHeap } from '../../client-go/deadline-heap.ts';
-import { checkAdmission, isCritical } from '../kubelet/admission/admission.ts';
+import { type AdmissionFacts, checkAdmission, isCritical } from '../kubelet/admission/admission.ts';
 import { podResourceUseOf, releaseUse, reserveUse } from '../kubelet/admission/pod-resource-use.ts';
 import { allocatableOf } from '../kubelet/node-status.ts';
 import { addressText, parseSubnet } from '../network/ipv4.ts';
+import { withAllocatedResources } from '../pod/allocated-resources.ts';
+import { resizeConditionsOf } from '../pod/resize.ts';
 import { rejectedStatus } from '../pod/status/status.ts';
+import { isRunning } from './container-run.ts';
+import { adoptContainer, idPrefix } from './container-start.ts';
 import { containersOf, monotonicOf } from './containers.ts';
+import { recordPodEvent } from './events.ts';
 import { currentNode } from './node-report.ts';
+import { reportPodOmissions } from './omissions.ts';
 import type { HollowPod, HollowPods, HollowSelf } from './state.ts';
 
 /** Returns the pods of the node. */
@@ -24,6 +30,7 @@ export function podsOf(self: HollowSelf): HollowPods {
     podCount: 0,
     addresses: new Set(),
     lastAddress: -1,
+    hasNewRoom: false,
   };
   return self.state.pods;
 }
@@ -32,9 +39,16 @@ export function podsOf(self: HollowSelf): HollowPods {
 export function admitPod(self: HollowSelf, pod: Pod): HollowPod {
   const pods = podsOf(self);
   const { phase, startTime, podIP = '' } = pod.status ?? {};
+  // A resize may have been waiting when an earlier kubelet ended.
+  const allocated = withAllocatedResources(pod);
+  const containers = containersOf(self, allocated);
   const played: HollowPod = {
     pod,
-    containers: containersOf(self, pod),
+    containers,
+    spec: allocated.spec,
+    generation: allocated === pod ? pod.metadata.generation : undefined,
+    resize: allocated === pod ? undefined : resizeConditionsOf(pod),
+    isInitialized: containers.some((one) => one.role === 'main' && one.status.containerID?.startsWith(idPrefix(self))),
     startedMs: monotonicOf(self, startTime),
     startTime: startTime ?? toRfc3339(self.now()),
     holds: undefined,
@@ -45,23 +59,29 @@ export function admitPod(self: HollowSelf, pod: Pod): HollowPod {
     writeMs: 0,
   };
   if (phase === 'Succeeded' || phase === 'Failed') return played;
-  const rejection = pod.metadata.deletionTimestamp === undefined ? findRejection(self, pod) : undefined;
-  if (rejection !== undefined) return { ...played, status: rejectedStatus(pod, rejection, played.startTime) };
+  const rejection = pod.metadata.deletionTimestamp === undefined ? findRejection(self, allocated) : undefined;
+  if (rejection !== undefined) {
+    recordPodEvent(self, played, 'Warning', rejection.reason, rejection.message);
+    return { ...played, status: rejectedStatus(pod, rejection, played.startTime) };
+  }
   if (pods.podCount === 0) reportOmission(self, { name: 'hollow-nodes', subject: 'pods', text: statusesOnly });
-  played.holds = podResourceUseOf(pod);
+  reportPodOmissions(self, pod);
+  for (const container of containers) if (isRunning(container)) adoptContainer(self, played, container);
+  played.holds = podResourceUseOf(allocated);
   reserveUse(pods, played.holds);
   if (podIP !== '') pods.addresses.add(podIP);
   return played;
 }
 
 const statusesOnly =
-  'pods on hollow nodes are only statuses: they run no program, probe or hook, mount no volume, read no Secret or ConfigMap, and have no metrics and no Events of a kubelet';
+  'pods on hollow nodes are only statuses: they run no program, probe or hook, mount no volume, and read no Secret or ConfigMap';
 
-function findRejection(self: HollowSelf, pod: Pod) {
+/** Returns what the kubelet's admission needs to know of the node. */
+export function admissionFactsOf(self: HollowSelf): AdmissionFacts {
   const { used, podCount, ports } = podsOf(self);
   const { node: machine, config } = self.state.input;
   const node = currentNode(self);
-  const result = checkAdmission(pod, {
+  return {
     node,
     allocatable: amountsOf({ ...node.status?.allocatable, ...allocatableOf(machine, config) }),
     used,
@@ -69,7 +89,11 @@ function findRejection(self: HollowSelf, pod: Pod) {
     usedPorts: ports,
     pressures: [],
     allowedSysctls: config['allowed-unsafe-sysctls'],
-  });
+  };
+}
+
+function findRejection(self: HollowSelf, pod: Pod) {
+  const result = checkAdmission(pod, admissionFactsOf(self));
   if (result.admitted) return undefined;
   const text = 'a hollow node rejected a critical pod, for which a kubelet would preempt others';
   if (result.lacking && isCritical(pod)) reportOmission(self, { name: 'hollow-nodes', subject: 'preemption', text });
@@ -99,5 +123,6 @@ export function releasePod(self: HollowSelf, played: HollowPod): void {
   const pods = podsOf(self);
   releaseUse(pods, played.holds);
   pods.addresses.delete(played.podIP);
+  pods.hasNewRoom = true;
   played.holds = undefined;
 }

@@ -4,21 +4,26 @@ import { versionOf } from '../../../protocol/kubernetes/storage/resource-version
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
+import type { HollowKill } from '../../../protocol/messages/container.ts';
 import type { ObjectDelta } from '../../../protocol/messages/informer.ts';
 import type { RequestExpired } from '../../../protocol/messages/system.ts';
 import type { Pod, PodStatus } from '../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../protocol/time.ts';
 import { deleteObject, patchObject, targetOf } from '../../client-go/api-calls.ts';
 import { popExpired, removeDeadline, setDeadline } from '../../client-go/deadline-heap.ts';
+import { inRetryOrder } from '../kubelet/pod-resize.ts';
 import { deadlineExceeded } from '../pod/deadline.ts';
 import { composeStatus, statusPatch } from '../pod/status/status.ts';
-import { advanceContainers, isComplete, isRunning } from './containers.ts';
+import { exitContainer, isRunning } from './container-run.ts';
+import { advanceContainers, isStarting, stopPod } from './containers.ts';
+import { recordPodEvent } from './events.ts';
 import { admitPod, assignAddress, podsOf, releasePod } from './pod-admission.ts';
-import type { HollowNote, HollowPod, HollowSelf } from './state.ts';
+import { finishResize, followSpec } from './pod-changes.ts';
+import { type HollowNote, type HollowPod, type HollowSelf, retryMs } from './state.ts';
 
 const never = Number.POSITIVE_INFINITY;
-/** ms until a failed write is repeated, as by the kubelet's status manager, or a pod asks for an address again. */
-const retryMs = 10_000;
+/** The ms for which the status of a pod that only waits for its start is held back. That saves most pods a write. */
+const firstWriteMs = 2000;
 
 /** Handles changes of the pods that are bound to the node. */
 export function handlePodChanges(self: HollowSelf, changes: readonly ObjectDelta[]): void {
@@ -33,11 +38,47 @@ export function handlePodChanges(self: HollowSelf, changes: readonly ObjectDelta
       byUid.delete(uid);
       removeDeadline(due, uid);
     } else {
+      followClientEnd(self, played, object as Pod);
       storeVersion(played, object as Pod);
       syncPod(self, played);
     }
   }
+  finishSyncs(self);
+}
+
+/** Leaves a pod alone that a client has marked as ended, and frees its room. */
+function followClientEnd(self: HollowSelf, played: HollowPod, { status = {} }: Pod): void {
+  const { phase, reason, message } = status;
+  if (played.holds === undefined || (phase !== 'Succeeded' && phase !== 'Failed')) return;
+  releasePod(self, played);
+  // A write that is under way can still replace the phase.
+  played.status =
+    played.writeMs === never ? { phase, ...(reason && { reason }), ...(message && { message }) } : undefined;
+}
+
+/** Tries the deferred resizes if there may be room for them, and sets the timer. */
+function finishSyncs(self: HollowSelf): void {
+  const pods = podsOf(self);
+  while (pods.hasNewRoom) {
+    pods.hasNewRoom = false;
+    const deferred = [...pods.byUid.values()].filter(({ resize }) => resize?.pending?.reason === 'Deferred');
+    for (const played of inRetryOrder(deferred)) {
+      followSpec(self, played);
+      syncPod(self, played);
+    }
+  }
   self.raise({ type: 'timer.moved' });
+}
+
+/** Lets containers exit as by SIGKILL. This is the fault `crash`. */
+export function killContainers(self: HollowSelf, { body: { uid, container } }: HollowKill): void {
+  const played = podsOf(self).byUid.get(uid);
+  if (played?.holds === undefined) return;
+  for (const one of played.containers)
+    if (isRunning(one) && (container ?? one.spec.name) === one.spec.name)
+      exitContainer(self, played.pod, one, { exitCode: 137, reason: 'Error' }, played.stoppedMs !== undefined);
+  syncPod(self, played);
+  finishSyncs(self);
 }
 
 /** Keeps the newer version of a pod: the reply to a write and the informer can overtake each other. */
@@ -51,21 +92,23 @@ export function syncDuePods(self: HollowSelf): void {
   const nowMs = self.monotonic();
   for (let uid = popExpired(due, nowMs); uid !== undefined; uid = popExpired(due, nowMs))
     syncPod(self, byUid.get(uid) as HollowPod);
-  self.raise({ type: 'timer.moved' });
+  finishSyncs(self);
 }
 
 /** Syncs the pods that may wait for an image or for the node's subnet. */
 export function syncWaitingPods(self: HollowSelf): void {
   if (self.state.pods === undefined) return;
-  for (const played of self.state.pods.byUid.values()) if (played.holds !== undefined) syncPod(self, played);
-  self.raise({ type: 'timer.moved' });
+  for (const played of self.state.pods.byUid.values())
+    if (played.podIP === '' || played.containers.some(isStarting)) syncPod(self, played);
+  finishSyncs(self);
 }
 
 function syncPod(self: HollowSelf, played: HollowPod): void {
   const changeMs = played.holds === undefined ? never : advancePod(self, played);
   const nowMs = self.monotonic();
-  if (played.writeMs <= nowMs) writePod(self, played);
-  const nextMs = Math.min(changeMs, played.writeMs > nowMs ? played.writeMs : never);
+  const writeMs = Math.max(played.writeMs, hasNews(played) ? 0 : played.startedMs + firstWriteMs);
+  if (writeMs <= nowMs) writePod(self, played);
+  const nextMs = Math.min(changeMs, writeMs > nowMs ? writeMs : never);
   const { uid = '' } = played.pod.metadata;
   if (nextMs === never) removeDeadline(podsOf(self).due, uid);
   else setDeadline(podsOf(self).due, uid, nextMs);
@@ -76,30 +119,31 @@ function advancePod(self: HollowSelf, played: HollowPod): number {
   const { metadata, spec } = played.pod;
   const nowMs = self.monotonic();
   const deadlineMs = played.startedMs + (spec.activeDeadlineSeconds ?? never) * 1000;
-  if (deadlineMs <= nowMs) played.end = deadlineExceeded;
-  if (metadata.deletionTimestamp !== undefined || played.end !== undefined) played.stoppedMs ??= nowMs;
-  else if (played.podIP === '') assignAddress(self, played);
-  let nextMs = advanceContainers(self, played);
-  if (played.stoppedMs === undefined && isComplete(played)) {
-    played.stoppedMs = nowMs;
-    nextMs = advanceContainers(self, played);
+  if (deadlineMs <= nowMs && played.end === undefined) {
+    played.end = deadlineExceeded;
+    recordPodEvent(self, played, 'Normal', deadlineExceeded.reason, deadlineExceeded.message);
   }
+  if (metadata.deletionTimestamp !== undefined || played.end !== undefined) stopPod(self, played);
+  else if (played.podIP === '') assignAddress(self, played);
+  if (metadata.generation !== played.generation) followSpec(self, played);
+  const nextMs = advanceContainers(self, played);
+  finishResize(self, played);
   const isTerminal = played.stoppedMs !== undefined && !played.containers.some(isRunning);
   if (isTerminal) releasePod(self, played);
-  if (isTerminal || hasNews(played)) played.status = statusOf(self, played, isTerminal);
+  played.status = statusOf(self, played, isTerminal);
   if (played.stoppedMs !== undefined) return nextMs;
   return Math.min(nextMs, deadlineMs, played.podIP === '' ? nowMs + retryMs : never);
 }
 
-/** A pod that only waits for its first start is not reported, which saves one of its writes. */
-function hasNews({ podIP, containers }: HollowPod): boolean {
-  return podIP === '' || containers.some(({ status }) => status.containerID ?? status.state?.waiting?.message);
+/** Returns whether more is to be said of a pod than that it waits for its first start. */
+function hasNews({ holds, containers }: HollowPod): boolean {
+  return holds === undefined || containers.some(({ status }) => status.containerID ?? status.state?.waiting?.message);
 }
 
 function statusOf(self: HollowSelf, played: HollowPod, isTerminal: boolean): PodStatus {
   const { pod, containers, podIP, startTime, end } = played;
   return composeStatus({
-    pod,
+    pod: played.resize?.pending === undefined ? pod : { ...pod, spec: played.spec },
     before: played.status ?? pod.status,
     observed: new Map(containers.map(({ status }) => [status.name, status])),
     podIP,
@@ -109,7 +153,7 @@ function statusOf(self: HollowSelf, played: HollowPod, isTerminal: boolean): Pod
     isTerminal,
     end,
     qosClass: undefined,
-    resize: {},
+    resize: played.resize ?? {},
     isRestartingAll: false,
     now: toRfc3339(self.now()),
   });
@@ -145,5 +189,5 @@ export function handlePodWritten(
   const isChanged = written !== undefined && written.metadata.resourceVersion !== note.version;
   played.writeMs = isChanged ? 0 : self.monotonic() + retryMs;
   syncPod(self, played);
-  self.raise({ type: 'timer.moved' });
+  finishSyncs(self);
 }

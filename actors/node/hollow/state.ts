@@ -3,11 +3,14 @@
 import type { Self } from '../../../protocol/actor.ts';
 import type { ContainerProgram } from '../../../protocol/container-program.ts';
 import type { TerminationStatus } from '../../../protocol/messages/pod-worker.ts';
-import type { Container, ContainerStatus, Pod, PodStatus } from '../../../protocol/objects.ts';
+import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from '../../../protocol/objects.ts';
 import type { DeadlineHeap } from '../../client-go/deadline-heap.ts';
+import type { EventRecorder } from '../../client-go/event-recorder.ts';
 import type { PodResourceUse } from '../kubelet/admission/pod-resource-use.ts';
 import type { HeartbeatState, KubeletInput } from '../kubelet/state.ts';
 import type { BackOffEntry } from '../pod/container-worker/backoff.ts';
+import type { ResizeConditions } from '../pod/state.ts';
+import type { ContainerTimes } from './container-times.ts';
 
 /** The input with which a hollow node is spawned. */
 export interface HollowInput extends KubeletInput {
@@ -19,6 +22,9 @@ export interface HollowInput extends KubeletInput {
 /** The ms between the registrations of hollow nodes that start together. */
 export const registrationEveryMs = 2;
 
+/** The ms until a write or a start that has failed is tried again, as by a kubelet. */
+export const retryMs = 10_000;
+
 /** Everything that a hollow node knows. */
 export interface HollowState extends HeartbeatState {
   input: HollowInput;
@@ -27,7 +33,12 @@ export interface HollowState extends HeartbeatState {
   postedMs: number | undefined;
   /** Most nodes of a large cluster never have a pod, so these are made at their first use. */
   pods: HollowPods | undefined;
+  /** By their full references. */
   images: Map<string, HollowImage> | undefined;
+  /** The fields that it has named as not simulated. */
+  reported?: Set<string>;
+  /** Made at the first Event. */
+  events?: EventRecorder;
   isShutDown?: true;
 }
 
@@ -41,6 +52,8 @@ export interface HollowPods {
   readonly addresses: Set<string>;
   /** The place in the node's subnet of the address that was given last. */
   lastAddress: number;
+  /** Whether a pod has left or was resized since the deferred resizes were tried. */
+  hasNewRoom: boolean;
 }
 
 /** A pod that the node plays. */
@@ -49,6 +62,12 @@ export interface HollowPod {
   pod: Pod;
   /** The init containers come first. */
   readonly containers: readonly HollowContainer[];
+  /** The spec with the resources that the node has allocated, and the generation on which it has decided last. */
+  spec: PodSpec;
+  generation: number | undefined;
+  resize: ResizeConditions | undefined;
+  /** The main containers have had their turn. */
+  isInitialized: boolean;
   readonly startedMs: number;
   readonly startTime: string;
   /** What it occupies; undefined once it has ended. */
@@ -66,21 +85,45 @@ export interface HollowPod {
 
 /** A container, which is only a status and its times. */
 export interface HollowContainer {
-  readonly spec: Container;
+  spec: Container;
   readonly role: 'init' | 'sidecar' | 'main';
   status: ContainerStatus;
   /** When it has started, or while it waits, the earliest time at which it may. */
   startMs: number;
   backOff: BackOffEntry | undefined;
+  /** Whether it has had a turn since the node booted. */
+  isBegun: boolean;
+  /** How far its start is: since when it waits for a pull, and then the image that it has. */
+  pullMs: number | undefined;
+  pullBackOff: BackOffEntry | undefined;
+  image: PulledImage | undefined;
+  /** Those of the run that it is in, or about to begin. */
+  times: ContainerTimes | undefined;
+  /** When it was told to stop, to start again with a new spec. */
+  replacedMs: number | undefined;
+  /** For a sidecar of a pod that stops: when the containers that need it had ended. */
+  turnMs?: number;
+  /** The CPU time that it had used at the last reading. */
+  usage?: { readonly atMs: number; readonly usedMs: number } | undefined;
+}
+
+/** An image that the node has, or is downloading. */
+export interface PulledImage {
+  readonly imageId: string;
+  readonly sizeBytes: number;
+  readonly workload: ContainerProgram;
 }
 
 /** An image that was asked for. */
 export interface HollowImage {
-  /** When its download ends, or when a failed pull is tried again. Infinity while the registry is asked. */
+  /** When its download ends, and how long that takes. */
   readonly atMs: number;
-  readonly pulled?: { readonly imageId: string; readonly sizeBytes: number; readonly workload: ContainerProgram };
-  /** Set after a failed pull. */
-  readonly backOff?: BackOffEntry;
+  readonly transferMs?: number;
+  readonly pulled?: PulledImage | undefined;
+  /** Set while the registry is asked. */
+  readonly isAsked?: true;
+  /** Why the last pull has failed. */
+  readonly error?: string;
 }
 
 /** What a request is about. */

@@ -64,6 +64,7 @@ export const flags = defineFlags({
     false,
     'whether each hollow node sends all its heartbeats itself; not a flag of Kubernetes',
   ),
+  'hollow-events': bool(false, 'whether hollow nodes record Events about their pods; not a flag of Kubernetes'),
   'register-node': bool(true, 'whether the kubelet registers its node with the API server'),
   'serialize-image-pulls': bool(true, 'whether images are pulled one at a time'),
   'max-parallel-image-pulls': number(0, 'maximum parallel image pulls if pulls are not serialized; 0 for no limit'),

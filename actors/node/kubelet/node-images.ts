@@ -20,7 +20,7 @@ export function requestImages(self: KubeletSelf): void {
 
 /** Stores the images. If the API shows others, the next status update posts them. */
 export function handleImages({ state }: KubeletSelf, event: ImageListed): void {
-  state.images = largestImages(event.body.images);
+  state.images = largestImages(event.body.images, state.input.node.images);
   if (state.node !== undefined && !showsImages(state, state.node)) state.isPosted = false;
 }
 
@@ -34,9 +34,11 @@ export function showsImages({ images }: KubeletState, { status }: Node): boolean
   return images === undefined || deepEqual(status?.images ?? [], images);
 }
 
-/** Returns the images that a status lists: the largest ones, each with a few of its names. */
-export function largestImages(images: readonly NodeImage[]): NodeImage[] {
-  const sorted = [...images].sort((a, b) => b.sizeBytes - a.sizeBytes || (idOf(a) < idOf(b) ? 1 : -1));
+/** Returns the images that a status lists: the largest that were pulled or declared, each with a few of its names. */
+export function largestImages(pulled: readonly NodeImage[], declared: readonly NodeImage[] = []): NodeImage[] {
+  const isPulled = (name: string) => pulled.some(({ names }) => names.includes(name));
+  const images = [...pulled, ...declared.filter(({ names }) => !names.some(isPulled))];
+  const sorted = images.sort((a, b) => b.sizeBytes - a.sizeBytes || (idOf(a) < idOf(b) ? 1 : -1));
   return sorted.slice(0, maxImages).map(({ names, sizeBytes }) => ({ names: names.slice(0, maxNames), sizeBytes }));
 }
 

@@ -106,12 +106,16 @@ function evictionReserve({ capacity }: NodeConfig, config: KubeletConfig): Quant
   };
 }
 
+function architectureOf(labels: NodeConfig['labels']): string {
+  return labels['kubernetes.io/arch'] ?? 'amd64';
+}
+
 /** Returns the labels that a kubelet sets on its node. Configured labels take precedence. */
 export function nodeLabels({ name, labels, zone, gpus }: NodeConfig): Record<string, string> {
   return {
-    'beta.kubernetes.io/arch': 'amd64',
+    'beta.kubernetes.io/arch': architectureOf(labels),
     'beta.kubernetes.io/os': 'linux',
-    'kubernetes.io/arch': 'amd64',
+    'kubernetes.io/arch': architectureOf(labels),
     'kubernetes.io/hostname': name,
     'kubernetes.io/os': 'linux',
     ...(zone === undefined ? {} : { 'topology.kubernetes.io/zone': zone }),
@@ -175,7 +179,7 @@ export function makeNodeStatus(facts: NodeFacts): NonNullable<Node['status']> {
       // Kubelets do not know it. Until 1.32 they report their own.
       kubeProxyVersion: isBefore(version, '1.33') ? kubeletVersion : '',
       operatingSystem: 'linux',
-      architecture: 'amd64',
+      architecture: architectureOf(node.labels),
     },
     features: { supplementalGroupsPolicy: true },
     runtimeHandlers,

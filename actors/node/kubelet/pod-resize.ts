@@ -23,13 +23,17 @@ export function considerResize(self: KubeletSelf, entry: ManagedPod, factsOf: ()
     self.send<PodResize>(entry.worker, 'pod.resize', { generation: pod.metadata.generation ?? 0 });
     return;
   }
-  const refusal = findRefusal(entry, factsOf());
+  const refusal = findResizeRefusal(entry, factsOf());
   if (refusal === undefined) allocate(self, entry);
   else defer(self, entry, refusal);
 }
 
-function findRefusal(
-  { pod, holds }: ManagedPod,
+/** A pod as the API has it, and what it occupies so far. */
+type ResizedPod = Pick<ManagedPod, 'pod' | 'holds'>;
+
+/** Returns why a pod cannot have the resources of its spec now; undefined if it can. */
+export function findResizeRefusal(
+  { pod, holds }: ResizedPod,
   facts: AdmissionFacts,
 ): Pick<PendingResize, 'reason' | 'message'> | undefined {
   const needs = podResourceUseOf(pod);
@@ -74,21 +78,21 @@ function defer(self: KubeletSelf, entry: ManagedPod, { reason, message }: Pick<P
   self.send<PodResize>(entry.worker, 'pod.resize', { generation, pending: { reason, message } });
 }
 
-/**
- * Tries all deferred resizes again, since the node may have more room. The order is the kubelet's: those that need no
- * more than before, then by priority, then guaranteed pods.
- */
+/** Tries all deferred resizes again, since the node may have more room. */
 export function retryResizes(self: KubeletSelf, factsOf: () => AdmissionFacts): void {
   const deferred = [...self.state.pods.values()].filter(({ pending }) => pending?.reason === 'Deferred');
-  if (deferred.length === 0) return;
-  const rankOf = (entry: ManagedPod): readonly number[] => [
+  for (const entry of inRetryOrder(deferred)) considerResize(self, entry, factsOf);
+}
+
+/** Sorts deferred resizes as the kubelet does: those that need no more than before, then by priority, then guaranteed pods. */
+export function inRetryOrder<Entry extends ResizedPod>(deferred: readonly Entry[]): Entry[] {
+  const rankOf = (entry: Entry): readonly number[] => [
     isGrowing(podRequests(entry.pod), entry.holds?.requests ?? {}) ? 1 : 0,
     -(entry.pod.spec.priority ?? 0),
     qosClass(entry.pod) === 'Guaranteed' ? 0 : 1,
   ];
   const ranked = deferred.map((entry) => ({ entry, rank: rankOf(entry) }));
-  ranked.sort((a, b) => compareRanks(a.rank, b.rank));
-  for (const { entry } of ranked) considerResize(self, entry, factsOf);
+  return ranked.sort((a, b) => compareRanks(a.rank, b.rank)).map(({ entry }) => entry);
 }
 
 function isGrowing(now: ResourceAmounts, before: ResourceAmounts): boolean {

@@ -59,6 +59,9 @@ function updatePod(self: PodWorkerSelf, pod: Pod): void {
     !deepEqual(pod.metadata.labels, labels) ||
     !deepEqual(pod.metadata.annotations, annotations);
   if (isOther) {
+    // As the kubelet's `UpdatePod`. Without a sync it would not see the phase, and write its own back.
+    const phase = pod.status?.phase;
+    if (!state.isTerminal && (phase === 'Succeeded' || phase === 'Failed')) state.keptPhase = phase;
     state.isSyncDue = true;
     self.raise({ type: 'pod.changed' });
     for (const worker of state.workers.values()) self.send<PodSync>(worker, 'pod.sync', { pod: state.pod });

@@ -1,7 +1,9 @@
 /** The start of a pod: the first decision about it, its volumes and its sandbox. */
 
+import { reportOmission } from '../../../protocol/assumptions.ts';
 import { copyWith } from '../../../protocol/copy-object.ts';
 import { usedVolumesOf } from '../../../protocol/kubernetes/kinds/core/volume-binding.ts';
+import { kwokAnnotations } from '../../../protocol/kubernetes/kwok.ts';
 import { findResource } from '../../../protocol/kubernetes/resources.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
@@ -37,12 +39,20 @@ export function classifyPod(self: PodWorkerSelf): void {
   const { input, pod } = workerState;
   workerState.startedMs = self.monotonic();
   workerState.startTime = pod.status?.startTime ?? toRfc3339(self.now());
+  reportKwokAnnotations(self);
   const runs = input.containers.some(({ state }) => state !== 'exited') || workerState.sandbox?.state === 'ready';
   const isOver = pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
   const isLeaving = workerState.isVanished || pod.metadata.deletionTimestamp !== undefined;
   if (input.rejection !== undefined || isOver) self.raise({ type: runs ? 'verdict.end' : 'verdict.rest' });
   else if (isLeaving) self.raise({ type: 'verdict.end' });
   else self.raise({ type: 'verdict.run' });
+}
+
+/** Names the annotations that only hollow nodes apply. */
+function reportKwokAnnotations(self: PodWorkerSelf): void {
+  for (const subject of Object.values(kwokAnnotations))
+    if (self.state.pod.metadata.annotations?.[subject] !== undefined)
+      reportOmission(self, { name: 'annotations', subject, owner: 'pods on full nodes' });
 }
 
 /** Returns whether the volumes are still to be mounted. An ephemeral container can need one that no other has. */

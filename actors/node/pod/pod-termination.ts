@@ -27,9 +27,10 @@ export function handleTerminate({ state }: PodWorkerSelf, event: PodTerminate): 
   if (event.body.graceSeconds !== undefined) state.graceSeconds = event.body.graceSeconds;
 }
 
-/** Returns whether the pod was deleted or evicted. */
+/** Returns whether the pod was deleted, evicted, or marked as ended by a client. */
 export function isEndRequested({ state }: PodWorkerSelf): boolean {
-  return state.isVanished || state.eviction !== undefined || state.pod.metadata.deletionTimestamp !== undefined;
+  const { isVanished, eviction, keptPhase, pod } = state;
+  return isVanished || (eviction ?? keptPhase ?? pod.metadata.deletionTimestamp) !== undefined;
 }
 
 /** Handles the deletion of the pod from its source. */

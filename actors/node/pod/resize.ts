@@ -20,24 +20,30 @@ export function resizeConditionsOf({ status }: Pod): ResizeConditions {
   return found;
 }
 
+/** Returns the conditions of a pod after a decision about its resize. */
+export function decidedConditions(
+  before: ResizeConditions,
+  { spec, pending, generation }: PodResize['body'],
+  now: string,
+): ResizeConditions {
+  const base = { status: 'True', lastTransitionTime: now, observedGeneration: generation };
+  const conditions: ResizeConditions = before.inProgress === undefined ? {} : { inProgress: before.inProgress };
+  if (pending !== undefined) {
+    const lastTransitionTime = (before.pending?.reason === pending.reason && before.pending.lastTransitionTime) || now;
+    conditions.pending = { type: 'PodResizePending', ...base, ...pending, lastTransitionTime };
+  }
+  if (spec !== undefined) conditions.inProgress = { type: 'PodResizeInProgress', ...base };
+  return conditions;
+}
+
 /** Handles the kubelet's decision about a resize. Allocated resources are given to the containers. */
 export function handleResize(self: PodWorkerSelf, event: PodResize): void {
   const { state } = self;
-  const { spec, pending, generation } = event.body;
+  const { spec, generation } = event.body;
   state.decidedGeneration = generation;
   if (generation > (state.pod.metadata.generation ?? generation)) state.pod = withMeta(state.pod, { generation });
-  const since = toRfc3339(self.now());
-  const base = { status: 'True', lastTransitionTime: since, observedGeneration: generation };
-  const { inProgress } = state.resize;
-  const before = state.resize.pending;
-  state.resize = inProgress === undefined ? {} : { inProgress };
-  if (pending !== undefined) {
-    const isSame = before?.reason === pending.reason;
-    const lastTransitionTime = (isSame && before.lastTransitionTime) || since;
-    state.resize.pending = { type: 'PodResizePending', ...base, ...pending, lastTransitionTime };
-  }
+  state.resize = decidedConditions(state.resize, event.body, toRfc3339(self.now()));
   if (spec !== undefined) {
-    state.resize.inProgress = { type: 'PodResizeInProgress', ...base };
     state.actuated ??= state.pod.spec.resources;
     state.pod = withResourcesOf(state.pod, spec);
     for (const worker of state.workers.values()) self.send<PodSync>(worker, 'pod.sync', { pod: state.pod });

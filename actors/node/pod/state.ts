@@ -91,6 +91,8 @@ export interface PodWorkerState {
   eviction?: TerminationStatus;
   /** Why the pod fails, once its termination has begun. */
   end: PodFailure | undefined;
+  /** The final phase that a client had written when the pod was synced. */
+  keptPhase?: 'Succeeded' | 'Failed';
   /** The grace period set by the kubelet, if it differs from the pod's own. */
   graceSeconds: number | undefined;
   resize: ResizeConditions;

@@ -12,7 +12,7 @@ import type {
   RuntimeContainerStatus,
 } from '../../../protocol/messages/cri.ts';
 import { clusterOf, containerAddress } from '../../../protocol/subjects.ts';
-import { containerUser, findRootError } from '../../programs/files/users.ts';
+import { findRootError, reportedUserOf } from '../../programs/files/users.ts';
 import { findStartError } from '../../programs/start-errors.ts';
 import { processorGroupOf } from '../container/processor-group.ts';
 import { forgetContainer, recordContainerExit } from './container-end.ts';
@@ -21,6 +21,7 @@ import { execForkMessage, fullDiskMessage, notFoundMessage, startForkMessage } f
 import { isDiskFull } from './file-systems/file-systems.ts';
 import { recordFiles } from './file-systems/stored-files.ts';
 import { imageOf } from './images.ts';
+import { drawLaunchError, drawLaunchMs } from './launch.ts';
 import { recordMemoryGrowth } from './node-memory.ts';
 import { isOutOfProcesses, recordProcesses } from './processes.ts';
 import { isFirstRequest, makeId, type RuntimeContainer, type RuntimeSelf, type Sandbox } from './state.ts';
@@ -41,7 +42,7 @@ export function createContainer(self: RuntimeSelf, event: ContainerCreate): void
   const rootError = image && findRootError(config, image.workload);
   if (existing?.record.config.attempt === config.attempt) {
     if (existing.createAskers.length > 0) existing.createAskers.push(event);
-    else self.reply<ContainerCreated>(event, 'container.created', createdOf(existing));
+    else self.reply<ContainerCreated>(event, 'container.created', createdOf(self, existing));
   } else if (existing !== undefined && !isAbandoned(existing)) {
     refuseCall(self, event, 'CreateContainerError', reservedMessage(existing));
   } else if (image === undefined) {
@@ -55,10 +56,8 @@ export function createContainer(self: RuntimeSelf, event: ContainerCreate): void
     if (existing !== undefined) forgetContainer(self, existing);
     const { podUid } = sandbox.record.config;
     const status = newStatus(self, event.body, podUid, image.imageId);
-    if (config.security !== undefined || (config.workload?.user ?? image.workload.user ?? '0') !== '0') {
-      const { uid, gid, groups } = containerUser(config, image.workload);
-      status.user = { uid, gid, supplementalGroups: [...groups] };
-    }
+    const user = reportedUserOf(config, image.workload);
+    if (user !== undefined) status.user = user;
     const container: RuntimeContainer = {
       record: { config, workload: image.workload, status },
       address: containerAddress(clusterOf(self.address), self.state.input.node, podUid, config.name),
@@ -77,9 +76,9 @@ export function createContainer(self: RuntimeSelf, event: ContainerCreate): void
   }
 }
 
-function createdOf({ record: { status, config, workload } }: RuntimeContainer): ContainerCreated['body'] {
-  const { containerId, user } = status;
-  const launchMs = config.attempt === 0 ? (config.workload?.launchMs ?? workload.launchMs) : undefined;
+function createdOf(self: RuntimeSelf, { record }: RuntimeContainer): ContainerCreated['body'] {
+  const { containerId, user } = record.status;
+  const launchMs = record.config.attempt === 0 ? drawLaunchMs(record, () => self.random()) : undefined;
   return { containerId, ...(user !== undefined && { user }), ...(launchMs !== undefined && { launchMs }) };
 }
 
@@ -163,7 +162,7 @@ export function finishCreate(self: RuntimeSelf, id: string): void {
   self.processor.setGroup(id, { parent: sandbox.record.config.podUid, ...processorGroupOf(config.resources) });
   self.spawn(container.address, 'container', input, { detached: true });
   for (const requester of container.createAskers) {
-    self.reply<ContainerCreated>(requester, 'container.created', createdOf(container));
+    self.reply<ContainerCreated>(requester, 'container.created', createdOf(self, container));
   }
   container.createAskers = [];
   notifyContainer(self, container);
@@ -184,7 +183,7 @@ export function startContainer(self: RuntimeSelf, event: ContainerStart): void {
   else {
     container.startAskers.push(event);
     if (container.startAskers.length > 1) return;
-    const message = findStartError(container.record);
+    const message = findStartError(container.record) ?? drawLaunchError(container.record, () => self.random());
     if (message !== undefined) {
       recordContainerExit(self, container, { exitCode: 128, reason: 'StartError', message });
       return;

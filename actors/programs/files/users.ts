@@ -87,3 +87,10 @@ export function findRootError(config: ContainerConfig, image: ContainerProgram):
   const reason = name === '0' ? 'will run as root' : `has non-numeric user (${name}), cannot verify user is non-root`;
   return `container has runAsNonRoot and image ${reason}`;
 }
+
+/** Returns the user that a runtime reports for a container; undefined for plain root. */
+export function reportedUserOf(config: ContainerConfig, image: ContainerProgram) {
+  if (config.security === undefined && (config.workload?.user ?? image.user ?? '0') === '0') return undefined;
+  const { uid, gid, groups } = containerUser(config, image);
+  return { uid, gid, supplementalGroups: [...groups] };
+}

@@ -4,9 +4,9 @@ import { copyWith, withFields } from '../../copy-object.ts';
 import { deepEqual } from '../../deep-equal.ts';
 import { getOrCreate } from '../../memoize.ts';
 import type { KubernetesObject } from '../../objects.ts';
-import { kwokWarnings } from '../declared-machine.ts';
 import { type FieldError, invalid } from '../field-errors.ts';
 import type { Strategy } from '../kinds/strategy.ts';
+import { kwokWarnings } from '../kwok.ts';
 import { withMeta } from '../meta.ts';
 import { dns1123Subdomain, qualifiedName } from '../names.ts';
 import { apiVersionOf, type ResourceKind } from '../resources.ts';
@@ -73,7 +73,7 @@ function makeStrategy(custom: CustomKind, kind: ResourceKind): Strategy<WithStat
     warnings: (object, old) => [
       ...finalizerWarnings(object, old),
       ...(warningsByObject.get(object) ?? []),
-      ...(old === undefined ? kwokWarnings(object.apiVersion.split('/')[0]) : []),
+      ...(old === undefined ? kwokWarnings(object.apiVersion.split('/')[0], object.kind) : []),
     ],
   };
 }

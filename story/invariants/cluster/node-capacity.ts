@@ -4,6 +4,7 @@
  */
 
 import { isEnded } from '../../../actors/control-plane/controller-manager/pods/pod-state.ts';
+import { deepEqual } from '../../../protocol/deep-equal.ts';
 import {
   amountsOf,
   podRequests,
@@ -16,7 +17,9 @@ import { watchDelayMaxMs } from './recent-values.ts';
 
 /** A pod on a node. */
 interface PodOnNode {
-  readonly requests: ResourceAmounts;
+  requests: ResourceAmounts;
+  /** Those from before its resizes, with the time at which each was replaced. */
+  earlier?: { readonly requests: ResourceAmounts; readonly untilMs: number }[];
   /** The scheduler that bound the pod; empty for pods created with a node. */
   readonly boundBy: string;
   readonly atMs: number;
@@ -36,10 +39,13 @@ export const nodeCapacity: Invariant = {
     /** Returns the requests on a node that a scheduler knows of. */
     function requestedOn(node: string, scheduler: string): Record<string, number> {
       const sum: Record<string, number> = { pods: 0 };
-      for (const { requests, boundBy, atMs } of podsByNode.get(node)?.values() ?? []) {
+      for (const { requests, earlier = [], boundBy, atMs } of podsByNode.get(node)?.values() ?? []) {
         if (boundBy !== scheduler && now() - atMs < watchDelayMaxMs) continue;
         sum.pods = (sum.pods ?? 0) + 1;
-        for (const name in requests) sum[name] = (sum[name] ?? 0) + (requests[name] ?? 0);
+        // It may not have seen a resize yet, so the smallest recent value counts.
+        const recent = earlier.filter(({ untilMs }) => now() - untilMs < watchDelayMaxMs);
+        for (const name in requests)
+          sum[name] = (sum[name] ?? 0) + Math.min(requests[name] ?? 0, ...recent.map((one) => one.requests[name] ?? 0));
       }
       return sum;
     }
@@ -71,7 +77,11 @@ export const nodeCapacity: Invariant = {
         const podsOnNode = podsByNode.get(pod.spec.nodeName) ?? new Map<string, PodOnNode>();
         podsByNode.set(pod.spec.nodeName, podsOnNode);
         const uid = pod.metadata.uid ?? '';
-        if (podsOnNode.has(uid)) return;
+        const known = podsOnNode.get(uid);
+        if (known !== undefined) {
+          if (old?.spec !== pod.spec) followResize(known, podRequests(pod), now());
+          return;
+        }
         // A pod created with a node, such as the mirror pod of a static pod, was unknown to the scheduler until then.
         const isScheduled = old !== undefined && old.metadata.uid === uid;
         const boundBy = isScheduled ? `${pod.spec.schedulerName} ${leaderLeases.holderOf(schedulerLease)}` : '';
@@ -81,3 +91,9 @@ export const nodeCapacity: Invariant = {
     };
   },
 };
+
+function followResize(known: PodOnNode, requests: ResourceAmounts, nowMs: number): void {
+  if (deepEqual(known.requests, requests)) return;
+  known.earlier = [...(known.earlier ?? []), { requests: known.requests, untilMs: nowMs }];
+  known.requests = requests;
+}

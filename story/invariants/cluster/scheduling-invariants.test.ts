@@ -90,6 +90,7 @@ describe(nodeCapacity.name, () => {
   test.each<[string, (run: MadeUpRun) => void, number]>([
     ['runs', (run) => run.write('pods', pod('a', '1', 'n1', 'Running')), 1],
     ['has ended', (run) => run.write('pods', pod('a', '1', 'n1', 'Succeeded')), 0],
+    ['has shrunk', (run) => run.write('pods', pod('a', '0', 'n1', 'Running')), 0],
     ['is gone', (run) => run.delete('pods', pod('a', '1')), 0],
     ['was replaced', (run) => run.write('pods', podOf('a', { metadata: { uid: 'new' } })), 0],
   ])('the room of a pod that %s', (_, change, count) => {
@@ -103,6 +104,14 @@ describe(nodeCapacity.name, () => {
     [59_999, 0],
     [60_000, 1],
   ])('after %i ms, there are %i violations', (ms, count) => {
+    test('if the scheduler overlooks that a pod has grown', () => {
+      const run = halfFull();
+      run.write('pods', pod('a', '2', 'n1'));
+      run.pass(ms);
+      bind(run, 'b', '1');
+      expect(run.violations).toHaveLength(count);
+    });
+
     test("if a new leader overlooks its predecessor's binding", () => {
       const run = halfFull();
       run.renew(schedulerLease, 'second');

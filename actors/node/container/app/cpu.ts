@@ -1,5 +1,6 @@
 /** What the node's processor does for a container: requests, the start of the program, and commands. */
 
+import type { ContainerProgram } from '../../../../protocol/container-program.ts';
 import type { UsageDescribe } from '../../../../protocol/messages/container.ts';
 import type { ProcessorMeasured, WorkDone } from '../../../../protocol/messages/system.ts';
 import type { ServedRequest } from '../../../programs/built-in-program.ts';
@@ -18,10 +19,14 @@ export function beginWork(self: AppContainerSelf, ms: number, thenMs: number, pu
 /** Begins the start of the program, which takes longer than planned if it gets too little of the processor. */
 export function beginStartup(self: AppContainerSelf): void {
   const { plan, startedMs } = self.state;
-  const { startupMs = 500, startupCpuMs } = plan?.workload ?? {};
   const restMs = Math.max(0, startedMs + (plan?.startupMs ?? 0) - self.monotonic());
-  const workMs = startupCpuMs ?? Math.min(restMs, startupMs * startupPart);
+  const workMs = startupWorkMs(plan?.workload ?? {}, restMs);
   beginWork(self, workMs, Math.max(0, restMs - workMs), 'startup');
+}
+
+/** Returns the CPU time that a program needs to start, if so many ms of its start are left. */
+export function startupWorkMs({ startupMs = 500, startupCpuMs }: ContainerProgram, restMs: number): number {
+  return startupCpuMs ?? Math.min(restMs, startupMs * startupPart);
 }
 
 /** Returns whether the end of some work is that of the program's start. */

@@ -1,6 +1,5 @@
 /** The worker's steps to get its container's image: check, pull, and back-off after a failure. */
 
-import { formatDuration } from '../../../../protocol/flags.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type { CriRefused, ImageDescribe, ImageDescribed } from '../../../../protocol/messages/cri.ts';
@@ -10,9 +9,9 @@ import type { Secret } from '../../../../protocol/objects.ts';
 import { getObject, isNotFound } from '../../../client-go/api-calls.ts';
 import { referenceTo } from '../../../client-go/event-recorder.ts';
 import { backOffLeftMs, nextBackOff } from './backoff.ts';
-import { imageNameError } from './image-name.ts';
 import { imageActionOf, withDefaultTag } from './pull-policy.ts';
 import { credentialsFor, pullSecretsOf } from './pull-secrets.ts';
+import { findInvalidName, imageMessages, neverPulled } from './start-messages.ts';
 import {
   type ContainerWorkerNote,
   type ContainerWorkerSelf,
@@ -48,15 +47,14 @@ export function finishImage({ state }: ContainerWorkerSelf): void {
 export function requestImageStatus(self: ContainerWorkerSelf): void {
   const { state } = self;
   const { image } = currentImage(state);
-  const error = imageNameError(image);
-  if (error === undefined) {
+  const invalid = findInvalidName(image);
+  if (invalid === undefined) {
     const body = { image: withDefaultTag(image) };
     self.request<ImageDescribe>(state.input.place.runtime, 'image.describe', body, runtimeCall);
     return;
   }
-  const message = `Failed to apply default image tag "${image}": couldn't parse image name "${image}": ${error}`;
-  recordContainerEvent(self, 'Warning', 'InspectFailed', message);
-  state.waiting = { reason: 'InvalidImageName', message };
+  recordContainerEvent(self, 'Warning', 'InspectFailed', invalid.message);
+  state.waiting = invalid;
   self.raise({ type: 'start.failed' });
 }
 
@@ -110,21 +108,16 @@ export function decideImageAction(self: ContainerWorkerSelf, event: Pick<ImageDe
   const mayUse = credentials === undefined || credentialsOf(state)?.includes(credentials) === true;
   switch (imageActionOf(image, imagePullPolicy, imageId !== '' && mayUse)) {
     case 'present':
-      recordContainerEvent(
-        self,
-        'Normal',
-        'Pulled',
-        `Container image "${image}" already present on machine and can be accessed by the pod`,
-      );
+      recordContainerEvent(self, 'Normal', 'Pulled', imageMessages.present(image));
       self.raise({ type: 'image.ready' });
       return;
     case 'pull':
       self.raise({ type: 'image.missing' });
       return;
     case 'never': {
-      const message = `Container image "${image}" is not present with pull policy of Never`;
-      recordContainerEvent(self, 'Warning', 'ErrImageNeverPull', message);
-      state.waiting = { reason: 'ErrImageNeverPull', message };
+      const waiting = neverPulled(image);
+      recordContainerEvent(self, 'Warning', waiting.reason, waiting.message);
+      state.waiting = waiting;
       self.raise({ type: 'start.failed' });
     }
   }
@@ -134,7 +127,7 @@ export function decideImageAction(self: ContainerWorkerSelf, event: Pick<ImageDe
 export function pullImage(self: ContainerWorkerSelf): void {
   const { state } = self;
   const { image } = currentImage(state);
-  recordContainerEvent(self, 'Normal', 'Pulling', `Pulling image "${image}"`);
+  recordContainerEvent(self, 'Normal', 'Pulling', imageMessages.pulling(image));
   state.pullingSince = self.monotonic();
   // There is no real limit, since the kubelet is in the same process and always answers.
   const options = { deadlineMs: 86_400_000 };
@@ -149,14 +142,7 @@ export function handleImagePulled(self: ContainerWorkerSelf, event: ImageObtaine
   const waitedMs = self.monotonic() - self.state.pullingSince;
   const { image } = currentImage(self.state);
   if (image === specOf(self.state).image) self.state.imageId = imageId;
-  const pullDuration = formatDuration(Math.round(pullMs));
-  const totalDuration = formatDuration(Math.round(waitedMs));
-  recordContainerEvent(
-    self,
-    'Normal',
-    'Pulled',
-    `Successfully pulled image "${image}" in ${pullDuration} (${totalDuration} including waiting). Image size: ${sizeBytes} bytes.`,
-  );
+  recordContainerEvent(self, 'Normal', 'Pulled', imageMessages.pulled(image, pullMs, waitedMs, sizeBytes));
 }
 
 /** Handles a failed pull. */
@@ -165,7 +151,7 @@ export function handlePullFailure(self: ContainerWorkerSelf, event: CriRefused |
   const { image } = currentImage(state);
   const { code, message } =
     event.type === 'cri.refused' ? event.body : { code: 'ErrImagePull', message: 'context deadline exceeded' };
-  recordContainerEvent(self, 'Warning', 'Failed', `Failed to pull image "${image}": ${message}`);
+  recordContainerEvent(self, 'Warning', 'Failed', imageMessages.failed(image, message));
   recordContainerEvent(self, 'Warning', 'Failed', `Error: ${code}`);
   const previousEntry = state.pull?.image === image ? state.pull.entry : undefined;
   state.pull = {
@@ -178,7 +164,7 @@ export function handlePullFailure(self: ContainerWorkerSelf, event: CriRefused |
 
 /** Shows that the worker waits before the next pull. */
 export function showPullBackOff(self: ContainerWorkerSelf): void {
-  const message = `Back-off pulling image "${currentImage(self.state).image}"`;
+  const message = imageMessages.backOff(currentImage(self.state).image);
   recordContainerEvent(self, 'Normal', 'BackOff', message);
   recordContainerEvent(self, 'Warning', 'Failed', 'Error: ImagePullBackOff');
   const error = self.state.pull?.error;

@@ -1,12 +1,12 @@
 /** What the worker does with a container that does not run: start it, wait for its back-off, or leave it. */
 
-import { formatDuration } from '../../../../protocol/flags.ts';
 import { isRestartedAfter, restartsAllAfter } from '../../../../protocol/kubernetes/kinds/core/pod/restart-policy.ts';
 import { backOffLeftMs, nextBackOff } from './backoff.ts';
 import { imagesOf } from './image.ts';
 import { type ContainerAction, nextContainerAction } from './restart.ts';
 import { isReset, resetContainer, toMonotonic } from './runtime-status.ts';
-import { type ContainerWorkerSelf, podTitle, recordContainerEvent, specOf } from './state.ts';
+import { describeCrashLoop } from './start-messages.ts';
+import { type ContainerWorkerSelf, recordContainerEvent, specOf } from './state.ts';
 
 /** Records that the container has exited, by itself or because a sync has killed it. */
 export function recordExit(self: ContainerWorkerSelf): void {
@@ -64,12 +64,9 @@ function recordEnd(self: ContainerWorkerSelf): void {
 /** Shows that the container waits for its crash back-off. */
 export function showCrashLoop(self: ContainerWorkerSelf): void {
   const { state } = self;
-  const { name } = state.input;
-  const title = podTitle(state.pod);
-  const seconds = formatDuration(state.crash?.durationMs ?? 0);
-  recordContainerEvent(self, 'Warning', 'BackOff', `Back-off restarting failed container ${name} in pod ${title}`);
-  const message = `back-off ${seconds} restarting failed container=${name} pod=${title}`;
-  state.waiting = { reason: 'CrashLoopBackOff', message };
+  const { event, waiting } = describeCrashLoop(state.pod, state.input.name, state.crash?.durationMs ?? 0);
+  recordContainerEvent(self, 'Warning', 'BackOff', event);
+  state.waiting = waiting;
 }
 
 /** Returns the ms until a crashed container may start. */

@@ -12,7 +12,11 @@ import type {
   ContainerStarted,
   CriRefused,
 } from '../../../../protocol/messages/cri.ts';
-import type { ServiceVariables, ServiceVariablesGiven } from '../../../../protocol/messages/pod-worker.ts';
+import type {
+  ContainerWorkerInput,
+  ServiceVariables,
+  ServiceVariablesGiven,
+} from '../../../../protocol/messages/pod-worker.ts';
 import type { RequestExpired } from '../../../../protocol/messages/system.ts';
 import type { Container, Pod } from '../../../../protocol/objects.ts';
 import { parseProgram } from '../../../../protocol/parse-program.ts';
@@ -27,11 +31,11 @@ import { listeningPorts } from './config/listening-ports.ts';
 import { oomScoreAdjustment } from './config/oom-score.ts';
 import { withDefaultTag } from './pull-policy.ts';
 import { updateStatus } from './runtime-status.ts';
+import { misconfigured } from './start-messages.ts';
 import {
   type ContainerWorkerNote,
   type ContainerWorkerSelf,
   type ContainerWorkerState,
-  podTitle,
   recordContainerEvent,
   runtimeCall,
   specOf,
@@ -106,7 +110,7 @@ export function handleSourceMissing(
 function finishSource(self: ContainerWorkerSelf, key: string): void {
   const { state } = self;
   if (!state.open.delete(key) || state.open.size > 0) return;
-  const workload = readProgram(state);
+  const workload = readProgram(state.pod, specOf(state), state.input.role);
   const error = makeVariables(state) ?? (typeof workload === 'string' ? workload : undefined);
   if (error === undefined) {
     self.raise({ type: 'environment.ready' });
@@ -127,14 +131,17 @@ function makeVariables(state: ContainerWorkerState): string | undefined {
 }
 
 /** Returns the container's program from the pod's annotation, if there is one, or an error text if it is invalid. */
-function readProgram(state: ContainerWorkerState): ContainerProgram | string | undefined {
-  const { pod, input } = state;
+export function readProgram(
+  pod: Pod,
+  container: Container,
+  role: ContainerWorkerInput['role'],
+): ContainerProgram | string | undefined {
   const text = pod.metadata.annotations?.[programAnnotation];
   // It describes the application, and not the containers that Istio puts beside it.
-  if (text === undefined || (istioRoleOf(specOf(state)) ?? 'router') !== 'router') return undefined;
+  if (text === undefined || (istioRoleOf(container) ?? 'router') !== 'router') return undefined;
   const workload = parseProgram(text);
   if (typeof workload === 'string') return `annotation ${programAnnotation} ${workload}`;
-  const isMeant = workload.container === undefined ? input.role === 'main' : workload.container === input.name;
+  const isMeant = workload.container === undefined ? role === 'main' : workload.container === container.name;
   return isMeant ? workload : {};
 }
 
@@ -160,7 +167,7 @@ export function requestCreate(self: ContainerWorkerSelf): void {
   const { memoryCapacityBytes } = state.input.place;
   if (memoryCapacityBytes !== undefined)
     container.oomScoreAdj = oomScoreAdjustment(state.pod, spec, memoryCapacityBytes);
-  const workload = readProgram(state);
+  const workload = readProgram(state.pod, spec, state.input.role);
   if (typeof workload === 'object') container.workload = workload;
   if (state.input.role === 'init') container.isInit = true;
   else if (state.input.role === 'main' && isTask(state.pod, spec)) container.isTask = true;
@@ -241,10 +248,9 @@ export function handleStartFailure(
     message = `Failed to inspect image "${specOf(state).image ?? ''}": ${error}`;
     recordContainerEvent(self, 'Warning', 'InspectFailed', message);
   }
-  if (event.type === 'cri.refused' && event.body.code === 'CreateContainerConfigError') {
-    const place = `(pod: "${podTitle(state.pod)}", container: ${state.input.name})`;
-    state.waiting = { reason: event.body.code, message: `${message} ${place}` };
-  } else state.waiting = { reason, message };
+  if (event.type === 'cri.refused' && event.body.code === 'CreateContainerConfigError')
+    state.waiting = misconfigured(state.pod, state.input.name, message);
+  else state.waiting = { reason, message };
   self.raise({ type: 'start.failed' });
 }
 

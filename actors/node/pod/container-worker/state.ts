@@ -186,6 +186,18 @@ export function podTitle({ metadata }: Pod): string {
   return `${metadata.name}_${metadata.namespace ?? ''}(${metadata.uid ?? ''})`;
 }
 
+const listOfRole = {
+  main: 'containers',
+  ephemeral: 'ephemeralContainers',
+  init: 'initContainers',
+  sidecar: 'initContainers',
+};
+
+/** Returns how an event names a container of its pod. */
+export function fieldPathOf(role: ContainerWorkerInput['role'], name: string): string {
+  return `spec.${listOfRole[role]}{${name}}`;
+}
+
 /** Records an event about the container. */
 export function recordContainerEvent(
   self: ContainerWorkerSelf,
@@ -195,14 +207,7 @@ export function recordContainerEvent(
 ): void {
   const { state } = self;
   const { place, name, role } = state.input;
-  const list = {
-    main: 'containers',
-    ephemeral: 'ephemeralContainers',
-    init: 'initContainers',
-    sidecar: 'initContainers',
-  };
-  const path = `spec.${list[role]}{${name}}`;
-  const body = { regarding: referenceTo(state.pod, path), type, reason, message };
+  const body = { regarding: referenceTo(state.pod, fieldPathOf(role, name)), type, reason, message };
   self.send<EventOccurred>(place.kubelet, 'event.occurred', body);
 }
 

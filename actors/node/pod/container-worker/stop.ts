@@ -9,7 +9,7 @@ import { repeatReport } from './runtime-status.ts';
 import { type ContainerWorkerSelf, podGraceSeconds, recordContainerEvent, specOf } from './state.ts';
 
 /** kubelet's minimumGracePeriodInSeconds, which a container gets after its hook, however short its grace period is. */
-const minGraceSeconds = 2;
+export const minGraceSeconds = 2;
 
 /** Asks the pod's next sync to kill the container. Without `isRestart`, the policy decides about a restart. */
 export function requestKill(

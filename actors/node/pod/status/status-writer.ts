@@ -29,6 +29,7 @@ export function refreshStatus(self: PodWorkerSelf): void {
           startTime: state.startTime,
           isTerminal: state.isTerminal,
           end: state.end,
+          keptPhase: state.keptPhase,
           qosClass: input.source === 'static' ? qosClass(pod) : undefined,
           resize: state.resize,
           actuated: state.actuated,

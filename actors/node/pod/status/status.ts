@@ -27,6 +27,8 @@ export interface StatusFacts {
   isTerminal: boolean;
   /** The reason, if the kubelet ended or refused the pod. */
   end: PodFailure | undefined;
+  /** The final phase that a client has written. A pod never leaves it. */
+  keptPhase?: Phase | undefined;
   qosClass: string | undefined;
   resize: ResizeConditions;
   actuated?: Pod['spec']['resources'];
@@ -44,8 +46,8 @@ export function composeStatus(facts: StatusFacts): PodStatus {
   const byName = new Map<string, ContainerStatus>();
   for (const status of initStatuses) byName.set(status.name, status);
   for (const status of statuses) byName.set(status.name, status);
-  const reached = reachedPhase(facts, phaseOf(pod.spec, byName, isTerminal));
-  const phase = reportedPhase(facts, reached);
+  const reached = facts.keptPhase ?? reachedPhase(facts, phaseOf(pod.spec, byName, isTerminal));
+  const phase = facts.keptPhase ?? reportedPhase(facts, reached);
   const { hasSandbox } = facts;
   const wasInitialized = conditionOf(before?.conditions, 'Initialized')?.status === 'True';
   const undated = findConditions({ pod, phase: reached, statuses: byName, hasSandbox, wasInitialized });

@@ -2,7 +2,7 @@
 
 import { copyWith } from '../../../copy-object.ts';
 import { type CustomResourceDefinition, crdResource } from '../../custom-resources/definition.ts';
-import { kwokWarnings } from '../../declared-machine.ts';
+import { kwokWarnings } from '../../kwok.ts';
 import { dns1123Subdomain } from '../../names.ts';
 import { defaultTable } from '../../tables/column.ts';
 import { defaultWebhookClient } from '../../validation/webhook-client.ts';
@@ -23,7 +23,10 @@ export const customResourceDefinitionKind = defineKind<CustomResourceDefinition>
   validateUpdate: validateDefinitionUpdate,
   validateStatus,
   allowsUnconditionalUpdate: false,
-  warnings: (crd, old) => [...(old === undefined ? kwokWarnings(crd.spec.group) : []), ...formatWarnings(crd, old)],
+  warnings: (crd, old) => [
+    ...(old === undefined ? kwokWarnings(crd.spec.group, crd.spec.names.kind) : []),
+    ...formatWarnings(crd, old),
+  ],
   table: defaultTable,
   readiness: 'exists',
 });

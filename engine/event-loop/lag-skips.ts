@@ -1,0 +1,22 @@
+/** When a live run that has fallen behind skips ahead, so that its timestamps stay true. All times are in real ms. */
+
+/** Timestamps have whole seconds. */
+const lagMinMs = 500;
+/** A skip visits every actor. It waits for so many times as much lag as the last one took. */
+const lagPerCost = 25;
+
+/** Skips the lag of a run, but not so often that a large run gets nothing else done. */
+export class LagSkips {
+  /** Returns whether lag is skipped now. Otherwise the run catches up by itself, and stays the same run. */
+  isWanted: () => boolean = () => false;
+  #leastMs = lagMinMs;
+
+  /** Calls `skip` if the run is far enough behind. */
+  check(behindMs: number, clock: { now(): number }, skip: () => void): void {
+    if (behindMs < this.#leastMs || !this.isWanted()) return;
+    const startedAt = clock.now();
+    skip();
+    // A single slow skip, as during a garbage collection, must not put off the next for long.
+    this.#leastMs = Math.max(lagMinMs, Math.min(2 * this.#leastMs, (clock.now() - startedAt) * lagPerCost));
+  }
+}

@@ -6,6 +6,7 @@ import { heapOptions, tuneV8 } from '../engine/process/heap-limit.ts';
 import { benchmarks } from './benchmarks.ts';
 import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
 import { measureGoController } from './go-controller.ts';
+import { printFullSize } from './https/full-size.ts';
 import { printManyHosts } from './nats/many-hosts.ts';
 import { printManyNodes } from './nats/many-nodes.ts';
 import { printScaleOut } from './nats/scale-out.ts';
@@ -116,6 +117,8 @@ if (requestedRow === 'growth') {
   process.exitCode = await printManyHosts(Number(requestedSize) || undefined);
 } else if (requestedRow === 'many-nodes') {
   process.exitCode = await printManyNodes(Number(requestedSize) || undefined, Number(process.argv[4]) || undefined);
+} else if (requestedRow === 'full-size') {
+  process.exitCode = await printFullSize(Number(requestedSize) || undefined, process.argv[4]);
 } else if (requestedRow === 'flight') {
   const seconds = process.argv[4] === undefined ? undefined : Number(process.argv[4]);
   for (const name of requestedSize === '' ? Object.keys(flightCases) : [requestedSize])
@@ -144,7 +147,7 @@ if (requestedRow === 'growth') {
   process.stdout.write(JSON.stringify(await benchmarks[requestedRow as RowName]()));
 } else if (requestedRow !== undefined) {
   process.stderr.write(
-    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'many-nodes', 'flight', 'quiet-day', 'go-controller', 'against DIST', 'peer', 'pull-requests', 'search', 'replication', 'servers', 'soak'].join(', ')}\n`,
+    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'many-nodes', 'full-size', 'flight', 'quiet-day', 'go-controller', 'against DIST', 'peer', 'pull-requests', 'search', 'replication', 'servers', 'soak'].join(', ')}\n`,
   );
   process.exitCode = 2;
 } else {

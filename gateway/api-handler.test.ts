@@ -16,6 +16,14 @@ const configMap = (name: string, data: object = {}) => ({
 });
 const collection = '/api/v1/namespaces/default/configmaps';
 
+it.each([
+  [1999, undefined],
+  [7400, [expect.stringContaining('Troupe is 7 s behind the clock')]],
+])('a cluster that is %i ms behind its clock warns with %j', async (lagMs, warning) => {
+  const late = new VirtualGateway({ hasControllers: false, parts: () => ({ lagMs: () => lagMs }) });
+  expect((await late.request('GET', collection)).headers.warning).toEqual(warning);
+});
+
 describe('an object', () => {
   it('is created, read, replaced, patched and deleted', async () => {
     const created = await gateway.request('POST', collection, { body: configMap('a', { k: '1' }) });

@@ -71,6 +71,8 @@ export interface ApiHandlerOptions {
   readonly auditor?: Auditor;
   /** Returns the client for a request about objects, with the faults of its sender; `client` by default. */
   readonly clientFor?: (requester: Requester, request: HttpRequest) => ObjectClient;
+  /** Whether large lists have a streamed body. */
+  readonly streamsLists?: boolean;
   /** Returns by how many ms of real time the cluster is behind its clock. */
   readonly lagMs?: () => number;
   readonly handleDocument: DocumentHandler;
@@ -182,7 +184,7 @@ export class ApiHandler {
     const { code, object, warnings } = result;
     exchange?.recordResponseObject(object);
     const nowMs = link.now();
-    const large = await encodeLargeList(code, object, form.representation, nowMs, form.format, form.isPretty);
+    const large = await encodeLargeList(code, object, { ...form, nowMs, mayStream: this.#options.streamsLists });
     return large ? withWarnings(large, warningsOf(form, warnings)) : successResponse(result, form, nowMs, allFormats);
   }
 }

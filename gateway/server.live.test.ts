@@ -4,7 +4,10 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
 import { Agent, request as httpsRequest } from 'node:https';
 import { connect as connectTcp } from 'node:net';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import type { HttpRequest, HttpResponse } from '../protocol/rest/http.ts';
@@ -391,3 +394,16 @@ async function* largeBody(note: () => void): AsyncGenerator<Uint8Array> {
     yield Buffer.alloc(16 * 1024);
   }
 }
+
+it.each([
+  [{ isFinite: true } as const, 'gzip'],
+  [{}, undefined],
+])('a streamed body with %j has the encoding %s', async (kind, encoding) => {
+  const lines = Array.from({ length: 5000 }, (_, i) => `line ${i}\n`);
+  respond = () => ({ status: 200, headers: {}, body: Readable.from(lines), ...kind });
+  const stream = session.request({ ':path': '/', 'accept-encoding': 'gzip' });
+  const [headers] = await once(stream, 'response');
+  const bytes = await buffer(stream);
+  expect(headers['content-encoding']).toBe(encoding);
+  expect(String(encoding === undefined ? bytes : gunzipSync(bytes))).toBe(lines.join(''));
+});

@@ -9,10 +9,10 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import type { AddressInfo, Socket } from 'node:net';
-import type { Duplex, Writable } from 'node:stream';
+import { type Duplex, pipeline, type Writable } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { promisify } from 'node:util';
-import { gzip } from 'node:zlib';
+import { createGzip, gzip } from 'node:zlib';
 import { failure } from '../protocol/kubernetes/status.ts';
 import type { HttpRequest, HttpResponse } from '../protocol/rest/http.ts';
 import { maxBodyBytes } from '../protocol/rest/request-body.ts';
@@ -37,6 +37,7 @@ export interface GatewayServerOptions {
 /** Smallest body that is compressed if the client accepts it, in bytes (apiserver's `defaultGzipThresholdBytes`). */
 const gzipFromBytes = 128 * 1024;
 const compress = promisify(gzip);
+const gzipHeaders = { 'content-encoding': 'gzip', vary: 'Accept-Encoding' };
 /** The most bytes of a body that are written at once. */
 const bytesPerWrite = 1024 * 1024;
 /** Largest size of all headers in bytes, as in Go's server. */
@@ -130,7 +131,7 @@ export class GatewayServer {
         body === undefined
           ? encodeStatus(failure.requestEntityTooLarge(`limit is ${maxBodyBytes}`))
           : await this.#options.handle(request);
-      if (isStreamed(response.body)) this.#connections.release(exchange);
+      if (isStreamed(response.body) && !response.isFinite) this.#connections.release(exchange);
       await writeResponse(response, exchange);
     } catch (error) {
       // The connection broke while reading or writing, or what it forwards did. An HTTP/2 client sees `INTERNAL_ERROR`, as
@@ -196,22 +197,29 @@ function isStreamed(body: HttpResponse['body']): body is AsyncIterable<string | 
   return typeof body !== 'string' && !(body instanceof Uint8Array);
 }
 
-async function writeResponse({ status, headers, body }: HttpResponse, exchange: HttpExchange): Promise<void> {
-  if (isStreamed(body)) {
-    exchange.startResponse(status, headers);
-    await streamBody(body, exchange);
+async function writeResponse(response: HttpResponse, exchange: HttpExchange): Promise<void> {
+  const { status, headers, body } = response;
+  const { request } = exchange;
+  const acceptsGzip = /\bgzip\b/.test(request.headers['accept-encoding'] ?? '');
+  if (response.isFinite && request.method === 'HEAD') {
+    exchange.respond(status, headers, undefined);
     return;
   }
-  const { request } = exchange;
+  if (isStreamed(body)) {
+    const isZipped = response.isFinite && acceptsGzip;
+    exchange.startResponse(status, isZipped ? { ...headers, ...gzipHeaders } : headers);
+    // An error reaches the reader of the compressed stream.
+    await streamBody(
+      isZipped ? pipeline(body, createGzip({ level: 1, chunkSize: 64 * 1024 }), () => {}) : body,
+      exchange,
+    );
+    return;
+  }
   const length = typeof body === 'string' ? Buffer.byteLength(body) : body.length;
   const isLarge = length >= gzipFromBytes && headers['content-encoding'] === undefined;
-  const isZipped = isLarge && /\bgzip\b/.test(request.headers['accept-encoding'] ?? '');
+  const isZipped = isLarge && acceptsGzip;
   const sent = isZipped ? await compress(body, { level: 1 }) : body;
-  const head: Record<string, string | readonly string[]> = { ...headers };
-  if (isZipped) {
-    head['content-encoding'] = 'gzip';
-    head.vary = 'Accept-Encoding';
-  }
+  const head: Record<string, string | readonly string[]> = { ...headers, ...(isZipped && gzipHeaders) };
   head['content-length'] = String(isZipped ? sent.length : length);
   if (sent.length > bytesPerWrite && typeof sent !== 'string' && request.method !== 'HEAD') {
     exchange.startResponse(status, head);

@@ -20,6 +20,7 @@ export interface ServerAccess {
 /** A running server. */
 export interface LiveServer {
   readonly access: ServerAccess;
+  readonly kubeconfig: string;
   readonly pid: number;
   /** Aborted when the process ends. */
   readonly signal: AbortSignal;
@@ -53,6 +54,7 @@ export async function startServer(
   return {
     signal: exit.signal,
     access: readAccess(kubeconfig),
+    kubeconfig,
     pid: child.pid ?? 0,
     readySeconds: (performance.now() - startedAt) / 1000,
     async stop() {

@@ -44,8 +44,8 @@ function checkEtcd(path: string): void {
 /** For the scheduler and the controllers of both sides. With the defaults, most of a run would be spent waiting. */
 export const rateLimits = { 'kube-api-qps': 5000, 'kube-api-burst': 10_000 };
 
-/** Starts the programs, with Kubernetes's default leases. etcd syncs each write to a temporary folder. @throws Error */
-export async function startKwokCluster(programs: Programs): Promise<MeasuredCluster> {
+/** Starts the programs, with Kubernetes's default leases. etcd writes to a temporary folder. @throws Error */
+export async function startKwokCluster(programs: Programs, syncs: boolean): Promise<MeasuredCluster> {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-peer-'));
   const running: { pid: number; kill(): void; ended: Promise<unknown> }[] = [];
   const failure = new AbortController();
@@ -73,6 +73,7 @@ export async function startKwokCluster(programs: Programs): Promise<MeasuredClus
     const { access, files } = await writeCredentials(folder, await freePort());
     start('etcd', {
       'data-dir': join(folder, 'etcd'),
+      'unsafe-no-fsync': !syncs,
       'listen-client-urls': etcd,
       'advertise-client-urls': etcd,
       'listen-peer-urls': peer,

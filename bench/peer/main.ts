@@ -14,9 +14,12 @@ import { type MeasuredCluster, type PhaseCost, runWorkload } from './workload.ts
 export async function printPeer(folders: readonly string[]): Promise<number> {
   try {
     const programs = folders.length === 0 ? undefined : findPrograms(folders);
-    const theirs = programs && (await measureOn('KWOK', () => startKwokCluster(programs)));
+    const theirs = programs && (await measureOn('KWOK', () => startKwokCluster(programs, true)));
+    const unsynced = programs && (await measureOn('KWOK without syncs', () => startKwokCluster(programs, false)));
     printTable('full nodes', await measureLikeKwok(false), theirs);
-    printTable('hollow nodes', await measureLikeKwok(true), theirs);
+    const hollow = await measureLikeKwok(true);
+    printTable('hollow nodes', hollow, theirs);
+    if (unsynced !== undefined) printTable('hollow nodes, and an etcd that does not sync', hollow, unsynced);
     return 0;
   } catch (error) {
     process.stderr.write(`${error instanceof Error ? error.message : error}\n`);

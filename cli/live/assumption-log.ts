@@ -1,6 +1,7 @@
 /** Logs what a live cluster does not simulate, while users put objects into it. */
 
 import type { LiveCluster } from '../../deploy/live/live-cluster.ts';
+import { nextTurn } from '../../gateway/json/next-turn.ts';
 import { kwokGroup } from '../../protocol/kubernetes/kwok.ts';
 import { LiveAssumptions } from '../../story/assumptions/live-assumptions.ts';
 import type { StartUpOutput } from './start-up.ts';
@@ -12,10 +13,20 @@ const shareMax = 0.005;
 /** Prints and logs each new assumption. Returns a function that ends this. */
 export function logAssumptions({ engine, cluster }: LiveCluster, { print, warn }: StartUpOutput): () => void {
   const assumptions = new LiveAssumptions(engine, cluster.spec);
-  const look = () => {
-    const startMs = performance.now();
+  let isEnded = false;
+  const look = async () => {
+    let busyMs = 0;
+    let startMs = performance.now();
     try {
-      for (const { name, text } of assumptions.takeNew()) {
+      const parts = [];
+      for (const part of assumptions.readObjects()) {
+        parts.push(part);
+        busyMs += performance.now() - startMs;
+        await nextTurn();
+        if (isEnded) return;
+        startMs = performance.now();
+      }
+      for (const { name, text } of assumptions.takeNew(parts.flat())) {
         // Scripts for KWOK start a cluster with --json or --quiet, which print only warnings.
         const say = text.includes(kwokGroup) ? warn : print;
         say(`not simulated: ${text} (${name})`);
@@ -24,8 +35,11 @@ export function logAssumptions({ engine, cluster }: LiveCluster, { print, warn }
       warn(`Troupe can no longer report what it does not simulate: ${(error as Error).message}`);
       return;
     }
-    timer = setTimeout(look, Math.max(intervalMs, (performance.now() - startMs) / shareMax));
+    timer = setTimeout(look, Math.max(intervalMs, (busyMs + performance.now() - startMs) / shareMax));
   };
   let timer = setTimeout(look, intervalMs);
-  return () => clearTimeout(timer);
+  return () => {
+    isEnded = true;
+    clearTimeout(timer);
+  };
 }

@@ -163,6 +163,7 @@ export class LiveGateway {
       completeReply,
       ...(clientFaults && { clientFor: (...sent) => faultyClient(link, clientFaults, ...sent) }),
       ...(auditor && { auditor }),
+      streamsLists: true,
       lagMs: () => engine.lagMs(),
       handleDocument: (info, request) => this.#document(info, request),
       handleConnect: (...sent) => connections.handle(...sent),

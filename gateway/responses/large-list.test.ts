@@ -32,15 +32,21 @@ test.each([
   ['protobuf', '', false],
   ['protobuf', 'PartialObjectMetadataList', false],
 ] as const)('in %s as "%s", indented: %s', async (format, as, isPretty) => {
-  const pods = podsOf(301);
-  const parts = await encodeLargeList(200, pods, shown(as), 0, format, isPretty);
+  const pods = podsOf(601);
+  const encoding = { representation: shown(as), nowMs: 0, format, isPretty };
+  const parts = await encodeLargeList(200, pods, encoding);
   const whole = encodeResponse(200, toRepresentation(pods, shown(as), 0), { format, isPretty }, allFormats);
   expect(parts?.headers).toEqual(whole.headers);
   expect(Buffer.from(parts?.body as Uint8Array).equals(Buffer.from(whole.body as string))).toBe(true);
+  const streamed = await encodeLargeList(200, pods, { ...encoding, mayStream: true });
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of (streamed?.body ?? []) as AsyncIterable<Uint8Array>) chunks.push(chunk);
+  expect(Buffer.concat(chunks).equals(Buffer.from(whole.body as string))).toBe(true);
 });
 
 test('a short list, and any other object, are left to others', async () => {
-  expect(await encodeLargeList(200, podsOf(4), shown(''), 0, 'json')).toBeUndefined();
+  const encoding = { representation: shown(''), nowMs: 0, format: 'json' } as const;
+  expect(await encodeLargeList(200, podsOf(4), encoding)).toBeUndefined();
   const [pod] = podsOf(1).items;
-  expect(await encodeLargeList(200, pod as KubernetesObject, shown(''), 0, 'json')).toBeUndefined();
+  expect(await encodeLargeList(200, pod as KubernetesObject, encoding)).toBeUndefined();
 });

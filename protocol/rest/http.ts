@@ -30,4 +30,6 @@ export interface HttpResponse {
   /** Names are in lower case. */
   readonly headers: Readonly<Record<string, string | readonly string[]>>;
   readonly body: string | Uint8Array | AsyncIterable<string | Uint8Array>;
+  /** Set for a streamed body that is only large: it ends by itself, and nobody waits for a single chunk. */
+  readonly isFinite?: true;
 }

@@ -12,6 +12,8 @@ import { Inventory, isUserObject, type ResourceObject } from './inventory.ts';
 import { findOmissions } from './omissions.ts';
 import { ReportedOmissions } from './reported-omissions.ts';
 
+const keysPerPart = 5000;
+
 /** Follows a live cluster, or the part of it on one host. */
 export class LiveAssumptions {
   readonly #engine: Engine;
@@ -32,9 +34,9 @@ export class LiveAssumptions {
    * Returns the assumptions that are new. Each has to be found twice in a row, since a chart is installed object by
    * object, and a controller may start after its objects.
    */
-  takeNew(): Assumption[] {
+  takeNew(objects = [...this.readObjects()].flat()): Assumption[] {
     const { watched, all } = this.#reported;
-    const omissions = [...findOmissions(new Inventory(this.#readObjects(), this.#spec), { watched }), ...all];
+    const omissions = [...findOmissions(new Inventory(objects, this.#spec), { watched }), ...all];
     const before = this.#found;
     const keyOf = ({ name, subject }: (typeof omissions)[number]) => `${name}:${subject}`;
     const fresh = omissions.filter((one) => before.has(keyOf(one)) && !this.#returned.has(keyOf(one)));
@@ -43,16 +45,20 @@ export class LiveAssumptions {
     return assumptionsOf(fresh);
   }
 
-  /** Returns the objects of users; none on a host without a member of etcd. */
-  #readObjects(): ResourceObject[] {
+  /** Reads the objects of users in parts, between which the cluster may run. A host without a member of etcd has none. */
+  *readObjects(): Generator<ResourceObject[]> {
     const [member] = this.#engine.actors(`${controlPlaneGroup(this.#spec.name, 'etcd')}.*`);
-    if (member === undefined) return [];
+    if (member === undefined) return;
     const { histories } = (this.#engine.selfOf(member).state as EtcdMemberState).store.mvcc;
-    const objects: ResourceObject[] = [];
+    let objects: ResourceObject[] = [];
+    let count = 0;
     for (const { key, head } of histories.values()) {
       const stored = { resource: resourceOfKey(key) ?? '', object: head.value as KubernetesObject };
       if (isAlive(head) && stored.resource !== '' && isUserObject(stored)) objects.push(stored);
+      if (++count % keysPerPart > 0) continue;
+      yield objects;
+      objects = [];
     }
-    return objects;
+    yield objects;
   }
 }

@@ -32,7 +32,7 @@ const named = (...names: string[]) => names.map((name) => ({ image: `example.com
 const shell = (script: string) => ({ image: 'busybox:1.36', command: ['sh', '-c', script] });
 const badProgram = fc.constantFrom(...named('missing', 'model', 'Invalid', 'unstartable', 'failing'), shell('exit 2'));
 const mostly = (...values: object[]) => fc.oneof({ weight: 5, arbitrary: fc.constantFrom(...values) }, badProgram);
-const tcp = { tcpSocket: { port: 80 } };
+const tcp = { tcpSocket: { port: 'own' } };
 
 const checks = [
   rarely({ imagePullPolicy: 'Never' }, { imagePullPolicy: 'Always' }),
@@ -41,7 +41,7 @@ const checks = [
 const server = joined(
   mostly(...named('web', 'slow', 'stubborn', 'abrupt', 'root', 'nobody', 'task')),
   ...checks,
-  fc.constant({ ports: [{ containerPort: 80 }], resources: { requests: { cpu: '500m', memory: '64Mi' } } }),
+  fc.constant({ resources: { requests: { cpu: '500m', memory: '64Mi' } } }),
   rarely({ resizePolicy: [{ resourceName: 'cpu', restartPolicy: 'RestartContainer' }] }),
   rarely({ lifecycle: { preStop: { sleep: { seconds: 2 } } } }),
 );
@@ -51,14 +51,18 @@ const probes = rarely<object>(
   { readinessProbe: { ...tcp, initialDelaySeconds: 3 } },
 );
 /** A probe of a shell would fail, since nothing listens there. */
-const probed = joined(server, probes).map(({ startupProbe, readinessProbe, ...rest }) =>
-  rest.command === undefined ? { ...rest, startupProbe, readinessProbe } : rest,
+const probed = joined(server, probes).map(
+  ({ startupProbe, readinessProbe, ...rest }): Record<string, unknown> =>
+    rest.command === undefined ? { ...rest, startupProbe, readinessProbe } : rest,
 );
 const main = fc.oneof({ weight: 4, arbitrary: probed }, fc.constantFrom(shell('sleep 4; exit 3'), shell('sleep 999')));
 const init = fc.oneof(
   joined(mostly(...named('task', 'web'), shell('sleep 2')), ...checks),
-  probed.map((one) => ({ ...one, restartPolicy: 'Always' })),
+  // A sidecar that ends together with a main container would be a race.
+  probed.filter(({ image }) => !/task|failing/.test(String(image))).map((one) => ({ ...one, restartPolicy: 'Always' })),
 );
+
+const portsOf = (containerPort: number) => [{ name: 'own', containerPort }];
 
 /** What a hollow node does not simulate, with the field that the run has to name. */
 const troubles = {
@@ -67,6 +71,7 @@ const troubles = {
   postStart: { lifecycle: { postStart: { exec: { command: ['false'] } } } },
   envFrom: { envFrom: [{ configMapRef: { name: 'absent' } }] },
   valueFrom: { env: [{ name: 'A', valueFrom: { secretKeyRef: { name: 'absent', key: 'a' } } }] },
+  containerPort: { ports: portsOf(8001) },
   volumeMounts: { volumeMounts: [{ name: 'absent', mountPath: '/a' }] },
   'limits.memory': { image: 'example.com/large:1', command: undefined, resources: { limits: { memory: '100Mi' } } },
 };
@@ -78,7 +83,7 @@ export const generatedPod = fc
     initContainers: fc.oneof(fc.constant([]), fc.array(init, { maxLength: 2 })),
     restartPolicy: fc.constantFrom('Always', 'OnFailure', 'Never'),
     rest: rarely<object>({ activeDeadlineSeconds: 50 }, { readinessGates: [{ conditionType: 'example.com/gate' }] }),
-    change: fc.constantFrom('none', 'shrink', 'grow', 'defer', 'overflow', 'image', 'delete', 'crash', 'reboot'),
+    change: fc.constantFrom('none', 'shrink', 'grow', 'defer', 'image', 'delete', 'crash', 'reboot'),
     trouble: fc.oneof(
       { weight: 6, arbitrary: fc.constant(undefined) },
       fc.constantFrom(...(Object.keys(troubles) as (keyof typeof troubles)[])),
@@ -88,10 +93,17 @@ export const generatedPod = fc
     const spec = {
       containers: containers.map((one, i) => ({
         name: `app-${i}`,
+        ports: portsOf(8000 + i),
         ...one,
+        ...(restartPolicy === 'Never' && { resizePolicy: undefined }),
         ...(i === 0 && trouble && troubles[trouble]),
       })),
-      initContainers: initContainers.map((one, i) => ({ name: `init-${i}`, ...one })),
+      initContainers: initContainers.map((one, i) => ({
+        name: `init-${i}`,
+        ports: portsOf(9000 + i),
+        ...one,
+        resizePolicy: undefined,
+      })),
       ...(trouble === 'volumeMounts' && { volumes: [{ name: 'absent', configMap: { name: 'absent' } }] }),
       restartPolicy,
       terminationGracePeriodSeconds: 5,

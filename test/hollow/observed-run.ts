@@ -3,8 +3,8 @@
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { conditionStatus } from '../../protocol/kubernetes/conditions.ts';
-import type { ObjectChanged, RequestTarget } from '../../protocol/messages/api.ts';
-import type { Node, Pod } from '../../protocol/objects.ts';
+import type { ObjectChanged, ObjectCreate, RequestTarget } from '../../protocol/messages/api.ts';
+import type { KubernetesEvent, Node, Pod } from '../../protocol/objects.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
 import type { RunOutcome } from '../../story/outcome.ts';
 import { ClusterInvariants } from '../../story/play/cluster-invariants.ts';
@@ -26,6 +26,8 @@ export interface ObservedRun {
   readonly courses: ReadonlyMap<string, readonly ObservedState[]>;
   /** The last version of each pod, by its name. */
   readonly pods: ReadonlyMap<string, Pod>;
+  /** The reasons of the Events about pods, in their order. */
+  readonly podEvents: readonly string[];
   /** The renewals that were sent. */
   readonly renewals: readonly { readonly node: string; readonly at: number }[];
 }
@@ -35,19 +37,23 @@ export function observeRun(fields: object): ObservedRun {
   const courses = new Map<string, ObservedState[]>();
   const renewals: { node: string; at: number }[] = [];
   const pods = new Map<string, Pod>();
+  const podEvents: string[] = [];
   const versions = new Map<string, number>();
   const recorderOf = (engine: Engine): Recorder => ({
     sent({ type, body, from }) {
       const at = (engine.now() - engine.epochMs) / 1000;
       if (type === 'object.replace' && (body as RequestTarget).namespace === 'kube-node-lease')
         renewals.push({ node: nodeOf(from) ?? '', at });
+      const created = type === 'object.create' ? ((body as ObjectCreate['body']).object as KubernetesEvent) : undefined;
+      if (created?.involvedObject?.kind === 'Pod') podEvents.push(created.reason ?? '');
       if (type !== 'object.changed') return;
       const change = body as ObjectChanged['body'];
       const [key, state] = stateOf(change) ?? [];
       const version = Number(change.object.metadata?.resourceVersion);
       const pod = change.object as Pod;
       const isOfPod = pod.kind === 'Pod' && change.type === 'MODIFIED';
-      if (isOfPod && version > Number(pods.get(pod.metadata.name)?.metadata.resourceVersion ?? 0)) pods.set(pod.metadata.name, pod);
+      if (isOfPod && version > Number(pods.get(pod.metadata.name)?.metadata.resourceVersion ?? 0))
+        pods.set(pod.metadata.name, pod);
       if (key === undefined || state === undefined || version <= (versions.get(key) ?? 0)) return;
       versions.set(key, version);
       const course = courses.get(key) ?? [];
@@ -57,7 +63,7 @@ export function observeRun(fields: object): ObservedRun {
   const invariants = new ClusterInvariants();
   const observer = combineObservers([{ begin: recorderOf }, invariants]);
   const outcome = invariants.addResults(playStory(smallStory(fields), silentReporter, observer));
-  return { outcome, courses, pods, renewals };
+  return { outcome, courses, pods, podEvents, renewals };
 }
 
 function stateOf({ type, object }: ObjectChanged['body']): [key: string, state: string | undefined] | undefined {

@@ -2,6 +2,7 @@
 
 import { defineActor, type Self } from '../../../protocol/actor.ts';
 import { reportOmission } from '../../../protocol/assumptions.ts';
+import { isHollow } from '../../../protocol/hollow-nodes.ts';
 import { addedApiServices, isUnavailable } from '../../../protocol/kubernetes/kinds/apiregistration/availability.ts';
 import { FieldSelectorError, parseFieldSelector } from '../../../protocol/kubernetes/selectors/field-selectors.ts';
 import {
@@ -33,7 +34,7 @@ import {
 } from './access.ts';
 import type { MetricsServerConfig } from './flags.ts';
 import { machine } from './machine.ts';
-import { addUsageSample, type NodeUsageSamples, nodeUsage, podUsages } from './node-usage-samples.ts';
+import { addUsageSample, type NodeUsageSamples, nodeUsage, podUsage } from './node-usage-samples.ts';
 import { nodeMetrics, podMetrics } from './objects.ts';
 
 /** The input of metrics-server. */
@@ -55,11 +56,19 @@ export interface MetricsServerState {
   readings: Map<string, NodeUsageSamples>;
   /** Whether the cluster has an APIService for metrics that is unavailable. */
   isUnavailable?: boolean;
+  /** Whether anybody has asked for metrics, and the hollow nodes that are left of this scrape. */
+  isAsked?: boolean;
+  unscraped?: string[];
 }
 
 type MetricsServerSelf = Self<MetricsServerState, ReviewNote | StatsNote>;
 
 const watched = [{ resource: 'nodes' }, { resource: 'pods' }, addedApiServices];
+/** The most hollow nodes that are scraped before anybody asks. */
+const unaskedHollowMax = 500;
+/** The real metrics-server also spreads a scrape over at most 4 s. */
+const scrapeSpreadMs = 4000;
+const batchPauseMs = 20;
 const apiServiceName = 'v1beta1.metrics.k8s.io';
 
 /** The server of metrics.k8s.io: it handles requests for `nodes.metrics.k8s.io` and `pods.metrics.k8s.io`. */
@@ -91,13 +100,17 @@ export const metricsServer = defineActor({
         state.synced.add(body.resource);
       },
       scrape,
+      scrapeHollow,
       handleStats: (self, event) => {
         const { state } = self;
         const { node } = event.note;
         const arrival = { nowMs: self.now(), monotonicMs: self.monotonic() };
         state.readings.set(node, addUsageSample(state.readings.get(node), event.body, arrival));
       },
-      review: (self, event: MetricsRequest) => continueReview(self, requiredReviews(event)),
+      review: (self, event: MetricsRequest) => {
+        self.state.isAsked = true;
+        continueReview(self, requiredReviews(event));
+      },
       handleReview: (self, event) => {
         const review = handleAccessReview(self, event);
         if (review !== undefined) continueReview(self, review);
@@ -106,11 +119,12 @@ export const metricsServer = defineActor({
         refuse(self, event, failure.serviceUnavailable('the server is currently unable to handle the request')),
     },
     guards: {
+      hasUnscraped: ({ state }) => (state.unscraped?.length ?? 0) > 0,
       isAwake: ({ state }) => state.input.isAwake,
       isUnavailable: ({ state }) => state.isUnavailable === true,
       isSynced: ({ state }) => watched.every(({ resource }) => state.synced.has(resource)),
     },
-    delays: { resolution: ({ state }) => state.input.config['metric-resolution'] },
+    delays: { resolution: ({ state }) => state.input.config['metric-resolution'], batchPause: () => batchPauseMs },
   },
 });
 
@@ -131,37 +145,57 @@ function continueReview(self: MetricsServerSelf, review: PendingReviews): void {
   else sendMetricsList(self, question);
 }
 
-/** Requests the stats of all kubelets, and removes the samples of deleted nodes. */
+/** Requests the stats of all full nodes, lines up the hollow ones, and removes the samples of deleted nodes. */
 function scrape(self: MetricsServerSelf): void {
   const { state } = self;
-  const deadlineMs = state.input.config['kubelet-request-timeout'];
   for (const node of state.readings.keys()) if (!state.nodes.objects.has(node)) state.readings.delete(node);
-  for (const node of state.nodes.objects.keys()) {
-    const kubelet = nodeAddress(clusterOf(self.address), node, 'kubelet');
-    self.request<NodeStats>(kubelet, 'node.stats', undefined, { deadlineMs, note: { node } });
+  const hollow: string[] = [];
+  for (const [node, { metadata }] of state.nodes.objects) {
+    if (isHollow(metadata)) hollow.push(node);
+    else requestStats(self, node);
   }
+  if (state.isAsked || !state.input.isAwake || hollow.length <= unaskedHollowMax) state.unscraped = hollow;
+}
+
+/** Scrapes some hollow nodes. All at once would hold up everything else in a live cluster. */
+function scrapeHollow(self: MetricsServerSelf): void {
+  const { unscraped = [], nodes } = self.state;
+  const size = Math.max(20, Math.ceil(nodes.objects.size / (scrapeSpreadMs / batchPauseMs)));
+  for (const node of unscraped.splice(-size)) requestStats(self, node);
+}
+
+function requestStats(self: MetricsServerSelf, node: string): void {
+  const deadlineMs = self.state.input.config['kubelet-request-timeout'];
+  const kubelet = nodeAddress(clusterOf(self.address), node, 'kubelet');
+  self.request<NodeStats>(kubelet, 'node.stats', undefined, { deadlineMs, note: { node } });
 }
 
 function isOfNodes({ body }: MetricsRequest): boolean {
   return body.resource.startsWith('nodes');
 }
 
-/** Returns the metrics of all nodes, or of the pods in one or all namespaces, sorted by name. */
-function metricsOf(self: MetricsServerSelf, event: MetricsRequest): KubernetesObject[] {
-  const { state } = self;
+/** Returns the metrics of the nodes, or of the pods in one or all namespaces, that are wanted, sorted by name. */
+function metricsOf(
+  self: MetricsServerSelf,
+  event: MetricsRequest,
+  isWanted: (object: KubernetesObject) => boolean,
+): KubernetesObject[] {
+  const { nodes, pods, readings } = self.state;
+  const { namespace } = event.body;
   const now = self.now();
   const found: KubernetesObject[] = [];
-  for (const [name, readings] of state.readings) {
-    const node = state.nodes.objects.get(name);
-    const usage = node === undefined ? undefined : nodeUsage(readings);
-    if (isOfNodes(event)) {
-      if (node !== undefined && usage !== undefined) found.push(nodeMetrics(node, usage, now));
-      continue;
+  if (isOfNodes(event)) {
+    for (const node of nodes.objects.values()) {
+      const samples = isWanted(node) ? readings.get(node.metadata.name) : undefined;
+      const usage = samples && nodeUsage(samples);
+      if (usage !== undefined) found.push(nodeMetrics(node, usage, now));
     }
-    for (const podUsage of podUsages(readings)) {
-      const pod = state.pods.objects.get(`${podUsage.namespace}/${podUsage.name}`);
-      const isMeant = event.body.namespace === undefined || event.body.namespace === podUsage.namespace;
-      if (pod !== undefined && isMeant) found.push(podMetrics(pod, podUsage, now));
+  } else {
+    for (const pod of pods.objects.values()) {
+      if ((namespace !== undefined && namespace !== pod.metadata.namespace) || !isWanted(pod)) continue;
+      const samples = readings.get(pod.spec.nodeName ?? '');
+      const usage = samples && podUsage(samples, pod.metadata);
+      if (usage !== undefined) found.push(podMetrics(pod, usage, now));
     }
   }
   return found.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
@@ -173,7 +207,7 @@ function keyOf({ metadata }: KubernetesObject): string {
 
 function sendMetrics(self: MetricsServerSelf, event: ObjectGet): void {
   const { name, namespace } = event.body;
-  const found = metricsOf(self, event).find(({ metadata }) => metadata.name === name);
+  const [found] = metricsOf(self, event, ({ metadata }) => metadata.name === name);
   if (found !== undefined) succeed(self, event, found);
   else if (isOfNodes(event)) refuse(self, event, failure.notFound('nodemetrics.metrics.k8s.io', name));
   else refuse(self, event, failure.notFound('podmetrics.metrics.k8s.io', `${namespace ?? ''}/${name}`));
@@ -184,7 +218,9 @@ function sendMetricsList(self: MetricsServerSelf, event: ObjectList): void {
   try {
     const selector = labelSelector === undefined ? matchEverything : parseSelector(labelSelector);
     const terms = fieldSelector === undefined ? [] : parseFieldSelector(fieldSelector);
-    const items = metricsOf(self, event).filter(
+    const items = metricsOf(
+      self,
+      event,
       (object) =>
         matchesLabels(selector, object.metadata.labels) &&
         terms.every(({ field, value, op }) => (fieldOf(object, field) === value) === (op === '=')),

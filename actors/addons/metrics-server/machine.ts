@@ -4,7 +4,8 @@
  *   ──► asleep ── first request ──► syncing ── nodes and pods are known ──► serving
  *       (503)                       (503)                                   (scrapes every metric-resolution)
  *
- * Scraping all kubelets all the time is expensive, so by default it starts with the first request.
+ * Scraping all kubelets all the time is expensive, so by default it starts with the first request. Many hollow nodes
+ * always wait for that, and are scraped in batches.
  *
  * It also answers 503 while an APIService for metrics.k8s.io is unavailable.
  *
@@ -36,13 +37,14 @@ export const machine = setup({
     'handleChanges',
     'recordSynced',
     'scrape',
+    'scrapeHollow',
     'handleStats',
     'review',
     'handleReview',
     'refuse',
   ),
-  guards: guards('isAwake', 'isSynced', 'isUnavailable'),
-  delays: delays('resolution'),
+  guards: guards('isAwake', 'isSynced', 'isUnavailable', 'hasUnscraped'),
+  delays: delays('resolution', 'batchPause'),
 }).createMachine({
   id: 'metrics-server',
   initial: 'asleep',
@@ -66,6 +68,11 @@ export const machine = setup({
     },
     serving: {
       entry: 'scrape',
+      initial: 'resting',
+      states: {
+        resting: { always: { guard: 'hasUnscraped', target: 'scrapingHollow' } },
+        scrapingHollow: { entry: 'scrapeHollow', after: { batchPause: 'resting' } },
+      },
       on: {
         // A kubelet that does not answer is asked again at the next scrape. Until then its last samples stay.
         'node.stats-given': { actions: 'handleStats' },

@@ -19,7 +19,7 @@ const pod = {
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: { name: 'web', namespace: 'default', labels: { app: 'web' }, resourceVersion: '5' },
-  spec: { containers: [{ name: 'main' }] },
+  spec: { nodeName: 'n1', containers: [{ name: 'main' }] },
 };
 
 beforeEach(() => {

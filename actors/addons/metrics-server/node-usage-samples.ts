@@ -56,15 +56,17 @@ export function addUsageSample(
 
 const skipMinMs = 250;
 
-/** Calculates the usage of a node's pods. A pod with a container that is not in the previous sample is left out. */
-export function podUsages({ last, previous, windowMs }: NodeUsageSamples): PodUsage[] {
-  if (previous === undefined) return [];
-  const before = new Map(previous.pods.map((pod) => [`${pod.namespace}/${pod.name}`, pod.containers]));
-  return last.pods.flatMap(({ namespace, name, containers }) => {
-    const earlier = before.get(`${namespace}/${name}`) ?? [];
-    const usages = containers.flatMap((container) => usageOf(container, earlier, windowMs) ?? []);
-    return usages.length < containers.length ? [] : [{ namespace, name, at: last.at, windowMs, containers: usages }];
-  });
+/** Calculates the usage of a pod; undefined if one of its containers is not in both samples. */
+export function podUsage(
+  { last, previous, windowMs }: NodeUsageSamples,
+  { namespace = '', name }: { readonly namespace?: string; readonly name: string },
+): PodUsage | undefined {
+  const [containers, earlier = []] = [last, previous].map(
+    (sample) => sample?.pods.find((one) => one.name === name && one.namespace === namespace)?.containers,
+  );
+  if (containers === undefined || previous === undefined) return undefined;
+  const usages = containers.flatMap((container) => usageOf(container, earlier, windowMs) ?? []);
+  return usages.length < containers.length ? undefined : { namespace, name, at: last.at, windowMs, containers: usages };
 }
 
 function usageOf(
@@ -92,7 +94,8 @@ export function nodeUsage(
   const isSameBoot = last.cpu !== undefined && previous.cpu !== undefined && last.cpu.usedMs >= previous.cpu.usedMs;
   if (isSameBoot) {
     cpuNano = Math.round((((last.cpu?.usedMs ?? 0) - (previous.cpu?.usedMs ?? 0)) / windowMs) * 1e9);
-  } else for (const { containers } of podUsages(readings)) for (const one of containers) cpuNano += one.cpuNano;
+  } else
+    for (const pod of last.pods) for (const one of podUsage(readings, pod)?.containers ?? []) cpuNano += one.cpuNano;
   for (const { containers } of last.pods) for (const one of containers) memoryBytes += one.memoryBytes;
   return { at: last.at, windowMs, cpuNano, memoryBytes };
 }

@@ -7,6 +7,7 @@ import { toRfc3339 } from '../../../protocol/time.ts';
 import { findRootError, reportedUserOf } from '../../programs/files/users.ts';
 import { findStartError } from '../../programs/start-errors.ts';
 import { containerConfig } from '../pod/container-worker/config/container-config.ts';
+import { listeningPorts } from '../pod/container-worker/config/listening-ports.ts';
 import { isTask, readProgram } from '../pod/container-worker/start.ts';
 import { misconfigured } from '../pod/container-worker/start-messages.ts';
 import { userOf, type WaitingReason } from '../pod/status/container-status.ts';
@@ -72,7 +73,7 @@ function block(
 function configOf(played: HollowPod, { spec, role }: HollowContainer): ContainerConfig | string {
   const workload = readProgram(played.pod, spec, role);
   if (typeof workload === 'string') return workload;
-  const config = containerConfig(played.spec, spec, [], 0, {}, noMounts);
+  const config = containerConfig(played.spec, spec, listeningPorts(played.pod, spec), 0, {}, noMounts);
   if (workload !== undefined) config.workload = workload;
   if (role === 'init') config.isInit = true;
   else if (role === 'main' && isTask(played.pod, spec)) config.isTask = true;
@@ -116,14 +117,14 @@ function launch(
 
 function planRun(
   self: HollowSelf,
-  { pod, startedMs }: HollowPod,
+  { pod, startedMs, containers }: HollowPod,
   container: HollowContainer,
   config: ContainerConfig,
   image: ContainerProgram,
 ): void {
   const times = timesOf(container.spec, config, image, container.startMs - startedMs);
   container.times = config.isTask ? withKwokEnd(times, pod, () => self.random()) : times;
-  reportProgramOmissions(self, container);
+  reportProgramOmissions(self, container, containers);
 }
 
 /** Finds the times of a container that an earlier kubelet has started. */

@@ -6,9 +6,9 @@ import { kwokAnnotations } from '../../../protocol/kubernetes/kwok.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
 import type { Container, Pod, Probe } from '../../../protocol/objects.ts';
 import { commandOf, planCommand, planProcess, shellImage } from '../../programs/process-plan.ts';
+import { startupWorkMs } from '../container/app/cpu.ts';
 import { probeTimes } from '../pod/container-worker/probes.ts';
 import { relistPeriodMs } from '../pod/relist.ts';
-import { startupWorkMs } from '../container/app/cpu.ts';
 
 /** The times of a container, in ms. Infinity is never. */
 export interface ContainerTimes {
@@ -23,6 +23,7 @@ export interface ContainerTimes {
   readonly stopCode: number;
   /** The CPU time that it needs from its start on, besides its idle load. */
   readonly workMs: number;
+  readonly ports: readonly number[];
   /** The description that applies to it. */
   readonly program: ContainerProgram;
   /** Set if only running its command or its program would tell when it exits. */
@@ -33,7 +34,12 @@ const never = Number.POSITIVE_INFINITY;
 const noProgram: ContainerProgram = {};
 
 /** Returns the times of a container whose image has this program, and that starts `podAgeMs` after its pod. */
-export function timesOf(spec: Container, config: ContainerConfig, image: ContainerProgram, podAgeMs: number): ContainerTimes {
+export function timesOf(
+  spec: Container,
+  config: ContainerConfig,
+  image: ContainerProgram,
+  podAgeMs: number,
+): ContainerTimes {
   const command = commandOf(config);
   const end = command && endOf(command);
   const sleepMs = end?.afterMs;
@@ -58,6 +64,7 @@ export function timesOf(spec: Container, config: ContainerConfig, image: Contain
     termMs: sleepMs !== undefined || onSigterm === 'ignore' ? never : onSigterm === 'exit' ? 0 : shutdownMs,
     stopCode: onSigterm === 'exit' || exitMs < never ? 143 : 0,
     workMs: startWorkMs + (taskCpuMs ?? 0),
+    ports: end === undefined ? plan.ports : [],
     program: plan.workload,
     isGuessed: isUnread,
   };

@@ -43,7 +43,8 @@ export function containersOf(self: HollowSelf, pod: Pod): HollowContainer[] {
 
 /** What ran before a reboot has ended. A container that stays down needs no turn, but init containers run again. */
 function handleReboot(self: HollowSelf, pod: Pod, container: HollowContainer): void {
-  if (isRunning(container)) exitContainer(self, pod, container, { exitCode: 255, reason: 'Unknown' }, false);
+  if (isRunning(container))
+    exitContainer(self, pod, container, { exitCode: 255, reason: 'Unknown' }, pod.spec.restartPolicy === 'Never');
   const terminated = container.status.state?.terminated;
   if (terminated === undefined) return;
   if (container.role === 'main' || terminated.exitCode !== 0 || pod.spec.restartPolicy === 'Never')
@@ -61,10 +62,12 @@ export function monotonicOf(self: HollowSelf, time: string | undefined): number 
   return self.monotonic() - (time === undefined ? 0 : self.now() - fromRfc3339(time));
 }
 
-/** Brings the containers of a pod to the present, and stops the pod once it is complete. Returns when the next changes. */
-export function advanceContainers(self: HollowSelf, played: HollowPod): number {
-  if (played.stoppedMs !== undefined) return stopContainers(self, played);
+/** Brings the containers of a pod to the present, and stops the pod if it is ending or complete. Returns when the next changes. */
+export function advanceContainers(self: HollowSelf, played: HollowPod, isEnding: boolean): number {
   const { containers } = played;
+  // As on a full node, the end of a pod waits for a pull that is under way.
+  if (isEnding && !containers.some(isPulling)) stopPod(self, played);
+  if (played.stoppedMs !== undefined) return stopContainers(self, played);
   let nextMs = never;
   for (const container of containers) nextMs = Math.min(nextMs, runContainer(self, played, container));
   if (played.podIP === '' || containers.every(isRunning)) return nextMs;
@@ -80,7 +83,7 @@ export function advanceContainers(self: HollowSelf, played: HollowPod): number {
   if (next === undefined) return containers.reduce((ms, one) => Math.min(ms, retryTimeOf(self, one)), nextMs);
   next.isBegun = true;
   const untilMs = startContainer(self, played, next);
-  return untilMs === undefined ? advanceContainers(self, played) : Math.min(nextMs, untilMs);
+  return untilMs === undefined ? advanceContainers(self, played, isEnding) : Math.min(nextMs, untilMs);
 }
 
 function planSync(self: HollowSelf, { spec, containers, isInitialized }: HollowPod): SyncPlan {
@@ -97,6 +100,10 @@ function stageOf(self: HollowSelf, container: HollowContainer): ContainerStage {
   return container.startMs > self.monotonic() ? 'blocked' : 'due';
 }
 
+export function isPulling({ pullMs }: HollowContainer): boolean {
+  return pullMs !== undefined;
+}
+
 /** Returns whether a container waits for its pull or for its launch time. */
 export function isStarting({ pullMs, image }: HollowContainer): boolean {
   return (pullMs ?? image) !== undefined;
@@ -107,17 +114,17 @@ function retryTimeOf(self: HollowSelf, container: HollowContainer): number {
 }
 
 /** Tells all containers of a pod to stop for good. */
-export function stopPod(self: HollowSelf, played: HollowPod): void {
+function stopPod(self: HollowSelf, played: HollowPod): void {
   if (played.stoppedMs !== undefined) return;
   played.stoppedMs = self.monotonic();
-  for (const container of played.containers.filter(isRunning))
-    recordPodEvent(
-      self,
-      { pod: played.pod, container },
-      'Normal',
-      'Killing',
-      `Stopping container ${container.spec.name}`,
-    );
+  for (const container of played.containers) {
+    const { name, state, lastState } = container.status;
+    if (isRunning(container))
+      recordPodEvent(self, { pod: played.pod, container }, 'Normal', 'Killing', `Stopping container ${name}`);
+    // One that was about to restart keeps its end.
+    else if (state?.waiting?.reason === 'ContainerCreating' && lastState?.terminated !== undefined)
+      changeStatus(container, { state: lastState, lastState: {} });
+  }
 }
 
 /** Lets the main containers end, and then the sidecars in reverse order. */

@@ -41,10 +41,17 @@ export function reportPodOmissions(self: HollowSelf, { spec }: Pod): void {
 const endingFields = ['applies', 'writes', 'memoryGrowthBytesPerSecond', 'processGrowthPerSecond'] as const;
 
 /** Names what could end a running container earlier than its times say. */
-export function reportProgramOmissions(self: HollowSelf, { spec, times }: HollowContainer): void {
+export function reportProgramOmissions(
+  self: HollowSelf,
+  { spec, times }: HollowContainer,
+  all: readonly HollowContainer[],
+): void {
   if (times === undefined) return;
-  const { program, isGuessed } = times;
+  const { program, ports, isGuessed } = times;
   for (const field of endingFields) if (program[field]) reportField(self, field);
+  // The second server on a port would exit.
+  if (all.some((one) => one.spec !== spec && one.times?.ports.some((port) => ports.includes(port))))
+    reportField(self, 'containerPort');
   if (program.memoryBytes !== undefined) {
     const { memoryLimitBytes = Number.POSITIVE_INFINITY } = containerResources(spec, {});
     if (program.memoryBytes > memoryLimitBytes) reportField(self, 'limits.memory');

@@ -18,7 +18,7 @@ import { containersOf, monotonicOf } from './containers.ts';
 import { recordPodEvent } from './events.ts';
 import { currentNode } from './node-report.ts';
 import { reportPodOmissions } from './omissions.ts';
-import type { HollowPod, HollowPods, HollowSelf } from './state.ts';
+import type { HollowContainer, HollowPod, HollowPods, HollowSelf } from './state.ts';
 
 /** Returns the pods of the node. */
 export function podsOf(self: HollowSelf): HollowPods {
@@ -66,6 +66,9 @@ export function admitPod(self: HollowSelf, pod: Pod): HollowPod {
   }
   if (pods.podCount === 0) reportOmission(self, { name: 'hollow-nodes', subject: 'pods', text: statusesOnly });
   reportPodOmissions(self, pod);
+  // As on a full node, such a pod gets no second sandbox after a reboot.
+  const isOfEarlierBoot = ({ status }: HollowContainer) => status.containerID?.startsWith(idPrefix(self)) === false;
+  if (pod.spec.restartPolicy === 'Never' && containers.some(isOfEarlierBoot)) played.stoppedMs = self.monotonic();
   for (const container of containers) if (isRunning(container)) adoptContainer(self, played, container);
   played.holds = podResourceUseOf(allocated);
   reserveUse(pods, played.holds);

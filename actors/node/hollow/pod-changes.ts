@@ -67,9 +67,9 @@ function changeContainer(self: HollowSelf, played: HollowPod, container: HollowC
       const why = isReplaced ? 'definition changed, will be restarted' : 'resize requires restart';
       recordPodEvent(self, { pod: played.pod, container }, 'Normal', 'Killing', `Container ${spec.name} ${why}`);
     }
-    reportProgramOmissions(self, container);
+    reportProgramOmissions(self, container, played.containers);
   }
-  if (container.status.containerID !== undefined) showResources(container);
+  if (isRunning(container)) showResources(container);
 }
 
 /** Ends a resize once no container has to stop for it any more. */

@@ -15,7 +15,7 @@ import { inRetryOrder } from '../kubelet/pod-resize.ts';
 import { deadlineExceeded } from '../pod/deadline.ts';
 import { composeStatus, statusPatch } from '../pod/status/status.ts';
 import { exitContainer, isRunning } from './container-run.ts';
-import { advanceContainers, isStarting, stopPod } from './containers.ts';
+import { advanceContainers, isPulling, isStarting } from './containers.ts';
 import { recordPodEvent } from './events.ts';
 import { admitPod, assignAddress, podsOf, releasePod } from './pod-admission.ts';
 import { finishResize, followSpec } from './pod-changes.ts';
@@ -123,15 +123,20 @@ function advancePod(self: HollowSelf, played: HollowPod): number {
     played.end = deadlineExceeded;
     recordPodEvent(self, played, 'Normal', deadlineExceeded.reason, deadlineExceeded.message);
   }
-  if (metadata.deletionTimestamp !== undefined || played.end !== undefined) stopPod(self, played);
-  else if (played.podIP === '') assignAddress(self, played);
-  if (metadata.generation !== played.generation) followSpec(self, played);
-  const nextMs = advanceContainers(self, played);
+  played.status ??= statusOf(self, played, false);
+  const isEnding = metadata.deletionTimestamp !== undefined || played.end !== undefined;
+  if (!isEnding && played.podIP === '') assignAddress(self, played);
+  const isChanged = metadata.generation !== played.generation;
+  if (isChanged) followSpec(self, played);
+  const nextMs = advanceContainers(self, played, isEnding);
   finishResize(self, played);
   const isTerminal = played.stoppedMs !== undefined && !played.containers.some(isRunning);
   if (isTerminal) releasePod(self, played);
-  played.status = statusOf(self, played, isTerminal);
-  if (played.stoppedMs !== undefined) return nextMs;
+  // As in a kubelet, a pull holds up the pod's sync, and with it the status. Each init container has a sync of its own.
+  const hasInitialized = played.containers.some(({ role, status }) => role !== 'main' && status.containerID);
+  if (isChanged || hasInitialized || !played.containers.some(isPulling))
+    played.status = statusOf(self, played, isTerminal);
+  if (isEnding || played.stoppedMs !== undefined) return nextMs;
   return Math.min(nextMs, deadlineMs, played.podIP === '' ? nowMs + retryMs : never);
 }
 
@@ -141,11 +146,13 @@ function hasNews({ holds, containers }: HollowPod): boolean {
 }
 
 function statusOf(self: HollowSelf, played: HollowPod, isTerminal: boolean): PodStatus {
-  const { pod, containers, podIP, startTime, end } = played;
+  const { pod, containers, podIP, startTime, end, status } = played;
+  const observed = new Map(containers.map((one) => [one.spec.name, one.status]));
+  if (containers.some(isPulling)) for (const one of status?.containerStatuses ?? []) observed.set(one.name, one);
   return composeStatus({
     pod: played.resize?.pending === undefined ? pod : { ...pod, spec: played.spec },
-    before: played.status ?? pod.status,
-    observed: new Map(containers.map(({ status }) => [status.name, status])),
+    before: status ?? pod.status,
+    observed,
     podIP,
     nodeIP: self.state.input.node.address,
     hasSandbox: podIP !== '' && !isTerminal,

@@ -47,12 +47,17 @@ export function handleResize(self: PodWorkerSelf, event: PodResize): void {
     state.actuated ??= state.pod.spec.resources;
     state.pod = withResourcesOf(state.pod, spec);
     for (const worker of state.workers.values()) self.send<PodSync>(worker, 'pod.sync', { pod: state.pod });
+    // A container that does not run sends no report about it.
+    if (deepEqual(state.actuated, spec.resources)) continueResize(self, {});
   }
   refreshStatus(self);
 }
 
 /** Handles a container's report while the pod is resized. Some containers get their resources only by a restart. */
-export function continueResize(self: PodWorkerSelf, { resizeError }: ContainerReported['body']): void {
+export function continueResize(
+  self: PodWorkerSelf,
+  { resizeError }: Pick<ContainerReported['body'], 'resizeError'>,
+): void {
   const { state } = self;
   const { inProgress } = state.resize;
   if (inProgress === undefined) return;

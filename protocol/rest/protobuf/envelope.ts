@@ -7,7 +7,7 @@ import protobuf from 'protobufjs';
 import type { DecodeError, TypeMeta } from '../request-body.ts';
 import { layoutOf, layoutOfKind, layoutOfList, type MessageLayout } from './layout.ts';
 import { readMessage } from './message-reader.ts';
-import { writeMessage } from './message-writer.ts';
+import { viewMessage } from './message-writer.ts';
 import { readPlain, WireFormatError, wireType } from './wire-reader.ts';
 import { lengthDelimited } from './wire-tags.ts';
 
@@ -64,27 +64,33 @@ function layoutOfWhole({ apiVersion, kind }: TypeMeta): MessageLayout | undefine
 export function writeEnvelope(object: object): Uint8Array | undefined {
   const { apiVersion = '', kind = '' } = object as Partial<TypeMeta>;
   const layout = layoutOfWhole({ apiVersion, kind });
-  return layout && wrapMessage({ apiVersion, kind }, writeMessage(object, layout));
+  if (layout === undefined) return undefined;
+  const message = viewMessage(object, layout);
+  const [before, after] = envelopeAround({ apiVersion, kind }, message.length);
+  return Buffer.concat([before, message, after]);
 }
 
 /**
  * Encodes a part of a list's message: some of its items, and in the first part the metadata, too. The parts follow each
- * other in the message. Returns undefined if the kind has no message.
+ * other in the message. Returns undefined if the kind has no message. The result is valid until anything else is encoded.
  */
-export function writeListPart(list: TypeMeta & { readonly items: readonly object[] }, isFirst: boolean) {
+export function viewListPart(list: TypeMeta & { readonly items: readonly object[] }, isFirst: boolean) {
   const layout = layoutOfList(list.apiVersion, list.kind);
-  if (layout === undefined || isFirst) return layout && writeMessage(list, layout);
-  const noMetadata = writeMessage({}, layout);
-  return writeMessage({ items: list.items }, layout).subarray(noMetadata.length);
+  if (layout === undefined || isFirst) return layout && viewMessage(list, layout);
+  const noMetadata = viewMessage({}, layout).length;
+  return viewMessage({ items: list.items }, layout).subarray(noMetadata);
 }
 
-/** Puts a message into its envelope, with its kind. */
-export function wrapMessage({ apiVersion, kind }: TypeMeta, message: Uint8Array): Uint8Array {
+/** Returns the bytes before and after a message of this kind and length. */
+export function envelopeAround(
+  { apiVersion, kind }: TypeMeta,
+  length: number,
+): [before: Uint8Array, after: Uint8Array] {
   const writer = protobuf.Writer.create();
   writer.uint32(lengthDelimited(1)).fork();
   writer.uint32(lengthDelimited(1)).string(apiVersion).uint32(lengthDelimited(2)).string(kind).ldelim();
-  writer.uint32(lengthDelimited(2)).bytes(message);
+  writer.uint32(lengthDelimited(2)).uint32(length);
   // Content encoding and content type are always empty: the message is not compressed, and protobuf.
-  writer.uint32(lengthDelimited(3)).string('').uint32(lengthDelimited(4)).string('');
-  return Buffer.concat([Uint8Array.from(prefix), writer.finish()]);
+  const after = Uint8Array.of(lengthDelimited(3), 0, lengthDelimited(4), 0);
+  return [Buffer.concat([Uint8Array.from(prefix), writer.finish()]), after];
 }

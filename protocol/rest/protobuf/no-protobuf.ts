@@ -14,11 +14,11 @@ export const readEnvelope = (() => ({ problem })) satisfies typeof Envelope.read
 // No kind has a message, so no client is offered one.
 export const layoutOfKind = (() => undefined) satisfies typeof Layout.layoutOfKind;
 export const writeEnvelope = (() => undefined) satisfies typeof Envelope.writeEnvelope;
-export const writeListPart = (() => undefined) satisfies typeof Envelope.writeListPart;
+export const viewListPart = (() => undefined) satisfies typeof Envelope.viewListPart;
 
 function refuse(): never {
   throw new Error(problem);
 }
 
-export const wrapMessage = refuse satisfies typeof Envelope.wrapMessage;
+export const envelopeAround = refuse satisfies typeof Envelope.envelopeAround;
 export const writeFrame = refuse satisfies typeof Frame.writeFrame;

@@ -2,12 +2,12 @@
  * Types that are messages in protobuf, but single values in JSON: quantities, times, ports by number or name, any JSON.
  */
 
-import type { Writer } from 'protobufjs';
 import { parseQuantity, QuantityError } from '../../kubernetes/quantity.ts';
 import { fromRfc3339, toRfc3339 } from '../../time.ts';
 import { parseJson } from '../json/parse-json.ts';
 import { readPlain, WireFormatError, wireType } from './wire-reader.ts';
 import { lengthDelimited, varint } from './wire-tags.ts';
+import type { WireWriter } from './wire-writer.ts';
 
 /** The types of such values. */
 export type SpecialType = 'any' | 'quantity' | 'intOrString' | 'time' | 'microTime';
@@ -87,7 +87,7 @@ function readTime(bytes: Uint8Array, isMicro: boolean): string | null {
 }
 
 /** Encodes the message of such a type. For undefined it writes what Go has for a field that was never set. */
-export function writeSpecial(writer: Writer, type: SpecialType, value: unknown): void {
+export function writeSpecial(writer: WireWriter, type: SpecialType, value: unknown): void {
   switch (type) {
     case 'any':
       if (value !== undefined) writer.uint32(lengthDelimited(1)).string(JSON.stringify(value));
@@ -103,16 +103,22 @@ export function writeSpecial(writer: Writer, type: SpecialType, value: unknown):
   }
 }
 
-function writeIntOrString(writer: Writer, value: unknown): void {
+function writeIntOrString(writer: WireWriter, value: unknown): void {
   const isText = typeof value === 'string';
-  writer.uint32(varint(1)).int32(isText ? 1 : 0);
-  writer.uint32(varint(2)).int32(isText ? 0 : Number(value));
+  writer.uint32(varint(1)).integer(isText ? 1 : 0);
+  writer.uint32(varint(2)).integer(isText ? 0 : Number(value));
   writer.uint32(lengthDelimited(3)).string(isText ? value : '');
 }
 
-function writeTime(writer: Writer, text: string, isMicro: boolean): void {
-  const [fraction = ''] = /\.\d+/.exec(text) ?? [];
-  const micros = isMicro ? Number(fraction.slice(1, 7).padEnd(6, '0')) : 0;
-  writer.uint32(varint(1)).int64(fromRfc3339(text.replace(fraction, '')) / 1e3);
-  writer.uint32(varint(2)).int32(micros * 1e3);
+function writeTime(writer: WireWriter, text: string, isMicro: boolean): void {
+  // The items of a list have the same few times.
+  if (text !== lastTime.text) {
+    const [fraction = ''] = /\.\d+/.exec(text) ?? [];
+    const seconds = fromRfc3339(text.replace(fraction, '')) / 1e3;
+    lastTime = { text, seconds, micros: Number(fraction.slice(1, 7).padEnd(6, '0')) };
+  }
+  writer.uint32(varint(1)).integer(lastTime.seconds);
+  writer.uint32(varint(2)).integer(isMicro ? lastTime.micros * 1e3 : 0);
 }
+
+let lastTime = { text: '1970-01-01T00:00:00Z', seconds: 0, micros: 0 };

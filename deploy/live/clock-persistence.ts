@@ -24,6 +24,7 @@ export class ClockPersistence {
   readonly #warn: (message: string) => void;
   #isFailing = false;
   #hold: { release(): void } | undefined;
+  #storedMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
   /** `warn` is called, in words for people, when the clock cannot be stored any more. */
@@ -39,7 +40,7 @@ export class ClockPersistence {
 
   start(): void {
     this.#writeAhead();
-    this.#engine.time.afterSkip.add(() => this.#writeAhead());
+    this.#engine.time.afterSkip.add(() => this.#handleSkip());
     this.#timer = setInterval(() => this.#writeAhead(), writeEveryMs);
   }
 
@@ -49,15 +50,25 @@ export class ClockPersistence {
     this.#store(this.#engine.now() + 1);
   }
 
+  /** A skip has moved the hold too. After a short one, the stored time still lies ahead. */
+  #handleSkip(): void {
+    if (this.#engine.now() + writeEveryMs < this.#storedMs) this.#holdAt(this.#storedMs);
+    else this.#writeAhead();
+  }
+
   #writeAhead(): void {
     const { speed } = this.#engine.time.pace;
     const aheadMs = speed === 'max' ? aheadAtFullSpeedMs : storedAheadMs * speed;
     // A run that is behind the wall clock must be free to catch up with it.
     const beforeMs = Math.max(this.#engine.now(), Date.now()) + aheadMs;
-    const isStored = this.#store(beforeMs);
-    const previousHold = this.#hold;
     // A run whose clock cannot be stored goes on: to live matters more than a clock that never goes back.
-    this.#hold = isStored ? this.#engine.blockAt(beforeMs) : undefined;
+    this.#holdAt(this.#store(beforeMs) ? beforeMs : undefined);
+  }
+
+  #holdAt(storedMs: number | undefined): void {
+    const previousHold = this.#hold;
+    this.#storedMs = storedMs ?? 0;
+    this.#hold = storedMs === undefined ? undefined : this.#engine.blockAt(storedMs);
     previousHold?.release();
   }
 

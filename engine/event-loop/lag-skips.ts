@@ -3,7 +3,7 @@
 /** Timestamps have whole seconds. */
 const lagMinMs = 500;
 /** A skip visits every actor. It waits for so many times as much lag as the last one took. */
-const lagPerCost = 25;
+const lagPerCost = 15;
 
 /** Skips the lag of a run, but not so often that a large run gets nothing else done. */
 export class LagSkips {

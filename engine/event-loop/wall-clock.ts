@@ -290,7 +290,7 @@ export class WallClock {
     }
     this.afterTurn?.();
     if (this.ended === undefined || this.isPaused) return;
-    if (!this.#isMax)
+    if (!this.#isMax && !(this.speed === 1 && this.lagSkips.isWanted()))
       this.lagReports?.check(startedAt, (this.#clockUs(startedAt) - this.core.nowUs) / 1000 / this.speed);
     if (this.isBehind) this.#takeTurnSoon();
     else if (!this.isHurried) this.#waitForNext();

@@ -100,8 +100,8 @@ test.each([true, false])(
         oldestMs = Math.max(oldestMs, clock.wall() - engine.now());
       },
     });
-    // Together far longer than any lease.
-    for (let i = 0; i < 20; i++) {
+    // Together far longer than any lease, and shorter than a watch.
+    for (let i = 0; i < 12; i++) {
       clock.stop();
       await time.pass(15_000);
       clock.resume();

@@ -2,7 +2,8 @@
 
 import { reportOmission } from '../../../protocol/assumptions.ts';
 import { amountsOf } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
-import type { Pod } from '../../../protocol/objects.ts';
+import { memoizeByPair } from '../../../protocol/memoize.ts';
+import type { Node, Pod } from '../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../protocol/time.ts';
 import { makeDeadlineHeap } from '../../client-go/deadline-heap.ts';
 import { type AdmissionFacts, checkAdmission, isCritical } from '../kubelet/admission/admission.ts';
@@ -79,6 +80,10 @@ export function admitPod(self: HollowSelf, pod: Pod): HollowPod {
 const statusesOnly =
   'pods on hollow nodes are only statuses: they run no program, probe or hook, mount no volume, and read no Secret or ConfigMap';
 
+const allocatableAmountsOf = memoizeByPair((node: Node, own: Readonly<Record<string, string>>) =>
+  amountsOf({ ...node.status?.allocatable, ...own }),
+);
+
 /** Returns what the kubelet's admission needs to know of the node. */
 export function admissionFactsOf(self: HollowSelf): AdmissionFacts {
   const { used, podCount, ports } = podsOf(self);
@@ -86,7 +91,7 @@ export function admissionFactsOf(self: HollowSelf): AdmissionFacts {
   const node = currentNode(self);
   return {
     node,
-    allocatable: amountsOf({ ...node.status?.allocatable, ...allocatableOf(machine, config) }),
+    allocatable: allocatableAmountsOf(node, allocatableOf(machine, config)),
     used,
     podCount,
     usedPorts: ports,

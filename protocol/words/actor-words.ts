@@ -270,7 +270,10 @@ export const actorWords: Readonly<Record<string, ActorWords & { readonly at: Reg
   },
   'metrics-server': {
     at: /\.master\.metrics-server\.\d+$/,
-    waits: { resolution: 'waits for its next scrape (metric-resolution)' },
+    waits: {
+      resolution: 'waits for its next scrape (metric-resolution)',
+      batchPause: 'waits to scrape the next hollow nodes',
+    },
   },
   cloud: {
     at: /\.cloud(\.\d+)?$/,

@@ -156,7 +156,7 @@ test('absurd capacities do no harm', () => {
   expect(cluster.readyPods('app=web').map(({ spec }) => spec.nodeName)).not.toContain('n0');
 });
 
-test('the objects of KWOK return a warning, which says that nobody reads them', () => {
+test('the objects of KWOK return a warning, which says what to use instead', () => {
   const cluster = startTestCluster({ nodes: 1 });
   const names = { plural: 'stages', singular: 'stage', kind: 'Stage', listKind: 'StageList' };
   const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
@@ -171,7 +171,9 @@ test('the objects of KWOK return a warning, which says that nobody reads them', 
     resource: 'customresourcedefinitions.apiextensions.k8s.io',
     object,
   });
-  expect(body).toMatchObject({ warnings: [expect.stringContaining('need no Stages')] });
+  expect(body).toMatchObject({
+    warnings: [expect.stringContaining('Troupe ignores Stage objects of kwok.x-k8s.io: set launchMs')],
+  });
 });
 
 describe('a node group', () => {

@@ -9,9 +9,9 @@ export type NodeUsageSample = NodeStatsGiven['body'];
 export interface NodeUsageSamples {
   readonly last: NodeUsageSample;
   readonly previous: NodeUsageSample | undefined;
-  readonly arrival: Arrival;
-  /** The ms between the two samples in which the node ran. */
-  readonly windowMs: number;
+  /** When the last one arrived, and the ms that the cluster has skipped before it. Saved states may have neither. */
+  readonly arrival?: Arrival;
+  readonly skippedMs?: number;
 }
 
 /** When a sample arrived, by both clocks of the server. */
@@ -44,27 +44,29 @@ export function addUsageSample(
   reading: NodeUsageSample,
   arrival: Arrival,
 ): NodeUsageSamples {
-  if (samples === undefined) return { last: reading, previous: undefined, arrival, windowMs: 0 };
+  if (samples === undefined) return { last: reading, previous: undefined, arrival };
   const stampedMs = reading.at - samples.last.at;
   if (stampedMs <= 0) return samples;
   // If the wall clocks of both machines have jumped, a live cluster has skipped that time, and nothing has used any CPU.
-  const ranMs = arrival.monotonicMs - samples.arrival.monotonicMs;
-  const skippedMs = Math.min(stampedMs, arrival.nowMs - samples.arrival.nowMs) - ranMs;
-  const windowMs = skippedMs > skipMinMs && ranMs > 0 ? stampedMs - skippedMs : stampedMs;
-  return { last: reading, previous: samples.last, arrival, windowMs };
+  const before = samples.arrival ?? arrival;
+  const ranMs = arrival.monotonicMs - before.monotonicMs;
+  const jumpedMs = Math.min(stampedMs, arrival.nowMs - before.nowMs) - ranMs;
+  const skippedMs = jumpedMs > skipMinMs && ranMs > 0 ? jumpedMs : 0;
+  return { last: reading, previous: samples.last, arrival, skippedMs };
 }
 
 const skipMinMs = 250;
 
 /** Calculates the usage of a pod; undefined if one of its containers is not in both samples. */
 export function podUsage(
-  { last, previous, windowMs }: NodeUsageSamples,
+  { last, previous, skippedMs = 0 }: NodeUsageSamples,
   { namespace = '', name }: { readonly namespace?: string; readonly name: string },
 ): PodUsage | undefined {
   const [containers, earlier = []] = [last, previous].map(
     (sample) => sample?.pods.find((one) => one.name === name && one.namespace === namespace)?.containers,
   );
   if (containers === undefined || previous === undefined) return undefined;
+  const windowMs = last.at - previous.at - skippedMs;
   const usages = containers.flatMap((container) => usageOf(container, earlier, windowMs) ?? []);
   return usages.length < containers.length ? undefined : { namespace, name, at: last.at, windowMs, containers: usages };
 }
@@ -87,8 +89,9 @@ function usageOf(
 export function nodeUsage(
   readings: NodeUsageSamples,
 ): (Omit<PodUsage, 'namespace' | 'name' | 'containers'> & Omit<ContainerUsageSample, 'name'>) | undefined {
-  const { last, previous, windowMs } = readings;
+  const { last, previous, skippedMs = 0 } = readings;
   if (previous === undefined) return undefined;
+  const windowMs = last.at - previous.at - skippedMs;
   let cpuNano = 0;
   let memoryBytes = 0;
   const isSameBoot = last.cpu !== undefined && previous.cpu !== undefined && last.cpu.usedMs >= previous.cpu.usedMs;

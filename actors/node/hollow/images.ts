@@ -127,7 +127,9 @@ export function storeImage(self: HollowSelf, event: PullResult): void {
 /** Returns when a download can begin. By default a kubelet pulls one image at a time. */
 function nextDownloadMs(self: HollowSelf): number {
   const { input, images } = self.state;
-  const earlier = input.config['serialize-image-pulls'] ? [...(images?.values() ?? [])] : [];
+  const earlier = input.config['serialize-image-pulls']
+    ? [...(images?.values() ?? [])].filter(({ pulled }) => pulled)
+    : [];
   return earlier.reduce((latestMs, { atMs }) => Math.max(latestMs, atMs), self.monotonic());
 }
 

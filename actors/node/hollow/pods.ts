@@ -98,7 +98,7 @@ export function syncDuePods(self: HollowSelf): void {
 /** Syncs the pods that may wait for an image or for the node's subnet. */
 export function syncWaitingPods(self: HollowSelf): void {
   if (self.state.pods === undefined) return;
-  for (const played of self.state.pods.byUid.values())
+  for (const played of podsOf(self).byUid.values())
     if (played.podIP === '' || played.containers.some(isStarting)) syncPod(self, played);
   finishSyncs(self);
 }

@@ -80,7 +80,7 @@ const troubles = {
 export const generatedPod = fc
   .record({
     containers: fc.array(main, { minLength: 1, maxLength: 2 }),
-    initContainers: fc.oneof(fc.constant([]), fc.array(init, { maxLength: 2 })),
+    initContainers: fc.array(init, { maxLength: 2 }),
     restartPolicy: fc.constantFrom('Always', 'OnFailure', 'Never'),
     rest: rarely<object>({ activeDeadlineSeconds: 50 }, { readinessGates: [{ conditionType: 'example.com/gate' }] }),
     change: fc.constantFrom('none', 'shrink', 'grow', 'defer', 'image', 'delete', 'crash', 'reboot'),

@@ -48,6 +48,14 @@ test('prints one line when the cluster is ready, and ends on SIGINT', async () =
   expect(lines).toHaveLength(1);
 });
 
+test('has the address of the page, if one is served', async () => {
+  const { child, ready } = await start('--nodes', '0', '--page', '--end-with-stdin');
+  const { status } = await fetch(ready.page);
+  child.stdin.end();
+  await once(child, 'exit');
+  expect(status).toBe(200);
+});
+
 test('applies manifests also if it waits for no node', async () => {
   const file = join(folder, 'map.yaml');
   writeFileSync(file, 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: first }\n');

@@ -99,6 +99,17 @@ describe.each([false, true])('with hollow: %s', (hollow) => {
     });
   });
 
+  test('a resize of a container that does not run is over at once', () => {
+    const { pods } = observeRun({
+      cluster: { nodes: nodesOf(hollow) },
+      manifests: [podOf('app', { ...cpu('1'), imagePullPolicy: 'Never' })],
+      story: [{ at: '20s', resize: { pod: 'app', containers: { app: cpu('2').resources } } }],
+      end: '1m',
+    });
+    expect(pods.get('app')?.status).toMatchObject({ observedGeneration: 2 });
+    expect(pods.get('app')?.status?.conditions?.map(({ type }) => type)).not.toContain('PodResizeInProgress');
+  });
+
   test('a Node keeps the architecture and the images that it declares', () => {
     const status = {
       nodeInfo: { architecture: 'arm64' },

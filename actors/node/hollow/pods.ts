@@ -158,7 +158,7 @@ function statusOf(self: HollowSelf, played: HollowPod, isTerminal: boolean): Pod
     hasSandbox: podIP !== '' && !isTerminal,
     startTime,
     isTerminal,
-    end,
+    end: played.stoppedMs === undefined ? undefined : end,
     qosClass: undefined,
     resize: played.resize ?? {},
     isRestartingAll: false,

@@ -70,7 +70,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
   protected pageUrl: string | undefined;
   #status: (() => LiveStatus) | undefined;
   #readyNodes = 0;
-  #isReady = false;
+  protected isReady = false;
   #isEnding = false;
 
   /** `signal` ends the session at any point. */
@@ -113,7 +113,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
       try {
         return await rest();
       } catch (error) {
-        if (this.#isReady || !mayPass(error)) throw error;
+        if (this.isReady || !mayPass(error)) throw error;
         if (error.message !== reported) this.output.warn(`${error.message}; retrying`);
         reported = error.message;
       }
@@ -128,7 +128,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
     this.atEnd(() => monitor.close());
     monitor.setCheck('start', () => {
       if (this.#isEnding || this.signal.aborted) return 'this process is stopping';
-      return this.#isReady ? undefined : `not complete, with ${this.#readyNodes} nodes Ready`;
+      return this.isReady ? undefined : `not complete, with ${this.#readyNodes} nodes Ready`;
     });
     return monitor;
   }
@@ -170,7 +170,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
     status: () => Omit<LiveStatus, 'readyNodes' | 'isReady'>,
     answer: ControlHandler['answer'],
   ): Promise<void> {
-    const wholeStatus = () => ({ ...status(), readyNodes: this.#readyNodes, isReady: this.#isReady });
+    const wholeStatus = () => ({ ...status(), readyNodes: this.#readyNodes, isReady: this.isReady });
     this.#status = wholeStatus;
     const server = await serveControl(path, { status: wholeStatus, ...(answer !== undefined && { answer }) });
     this.atEnd(() => {
@@ -219,7 +219,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
     else if (manifests.length > 0) await serversReady(cluster.link, cluster.apiserver, this.signal);
     if (this.signal.aborted) return;
     await applyAll(cluster, [...(cluster.firstManifests ?? []), ...manifests], this.output);
-    this.#isReady = true;
+    this.isReady = true;
     if (api === undefined) this.output.advise(ending);
     else printUsageHint(api.server, api.kubeconfig, ending, this.output);
     const { seed, nodes, speed, version } = this.#status?.() ?? {};

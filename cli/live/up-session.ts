@@ -314,8 +314,9 @@ export class UpSession extends LiveSession<UpOptions> {
     const { drill } = this.options;
     const stories = new StoryService({ cluster, faults, print: drill ? () => {} : this.output.print });
     drill?.attach({ engine, stories });
-    // The course of a story must not depend on the speed of the machine.
-    engine.time.lagSkips.isWanted = () => !this.options.catchesUp && drill === undefined && !stories.isPlaying;
+    // A start makes up the time of its set-up. The course of a story must not depend on the speed of the machine.
+    engine.time.lagSkips.isWanted = () =>
+      this.isReady && !this.options.catchesUp && drill === undefined && !stories.isPlaying;
     this.atEnd(() => stories.stop());
     await this.serveControl(path, status, (request) => {
       if (isBackupRequest(request)) return backups.answer(request);

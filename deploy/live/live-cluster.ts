@@ -130,7 +130,7 @@ export class LiveCluster {
     const countSkippedLag = skippedLagCounter(this.engine, warn);
     this.engine.time.afterSkip.add((ms, why) => {
       if (why === 'lag') countSkippedLag(ms);
-      else warn(describeSkip(ms), { isLogged: false, isShared: true });
+      else if (why === 'sleep') warn(describeSkip(ms), { isLogged: false, isShared: true });
     });
     this.#folders = [...(disks?.values() ?? [])].filter((disk) => disk instanceof DiskFolder);
     const describeHealth = hostPart === undefined ? describeSyncHealth : describeMemberHealth;

@@ -7,7 +7,7 @@ import type { EngineCore } from '../core/engine-core.ts';
 import { systemClock } from './clock.ts';
 import type { EventLoop } from './event-loop.ts';
 import { LagReports } from './lag-reports.ts';
-import { LagSkips } from './lag-skips.ts';
+import { LagSkips, type SkipReason } from './lag-skips.ts';
 import { callInNextTurn } from './next-turn.ts';
 import type { RunPace, StepLimits, TimeSource, WallClockOptions } from './pace.ts';
 import { skipTime } from './skip-time.ts';
@@ -44,7 +44,7 @@ export class WallClock {
   /** Called whenever the run yields to the rest of the process. */
   afterTurn: (() => void) | undefined;
   /** Called with the ms of each skip, before the run goes on. */
-  readonly afterSkip = new Set<(ms: number, why: 'sleep' | 'lag') => void>();
+  readonly afterSkip = new Set<(ms: number, why: SkipReason) => void>();
   readonly lagSkips = new LagSkips();
   /** Whether the run rests between its inputs too. Those of thousands of nodes on other hosts never end. */
   alwaysRests = false;
@@ -303,11 +303,11 @@ export class WallClock {
     if (this.isShared) return;
     this.startedAt -= jumpedMs;
     if (sleptMs > 0 && !this.#isMax) this.skip(sleptMs * this.speed);
-    if (this.speed === 1) this.lagSkips.check(this.behindMs(), this.time, () => this.skip(this.behindMs(), 'lag'));
+    if (this.speed === 1) this.lagSkips.check(this.behindMs(), this.time, (why) => this.skip(this.behindMs(), why));
   }
 
   /** Skips so many ms of the run's time without simulating them, but not beyond the clock. */
-  skip(mostMs: number, why: 'sleep' | 'lag' = 'sleep'): void {
+  skip(mostMs: number, why: SkipReason = 'sleep'): void {
     const ms = Math.floor(Math.min(mostMs, (this.#clockUs(this.time.now()) - this.core.nowUs) / 1000));
     if (ms <= 0) return;
     // Otherwise the run would first catch up, as before any other input.

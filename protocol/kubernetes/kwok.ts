@@ -31,6 +31,15 @@ export function kwokEquivalentOf(key: string): string | undefined {
   return key.includes(kwokGroup) ? keyEquivalents.find(([start]) => key.startsWith(start))?.[1] : undefined;
 }
 
+/** Returns the warnings about those of these annotations or labels that are KWOK's, and that no node applies. */
+export function kwokKeyWarnings(keys: Readonly<Record<string, string>> | undefined, path: string): string[] {
+  return Object.keys(keys ?? {}).flatMap((key) => {
+    const equivalent = kwokEquivalentOf(key);
+    const isIgnored = equivalent !== undefined && !Object.values<string>(kwokAnnotations).includes(key);
+    return isIgnored ? `${path}[${key}]: Troupe ignores this; use ${equivalent}` : [];
+  });
+}
+
 const usage = `set idleCpuMilli and memoryBytes ${ofImage}, or the annotations ${kwokAnnotations.cpu} and usage-memory of pods on hollow nodes`;
 const kindEquivalents = new Map([
   ['Stage', `set launchMs, launchMsMax, launchErrorRate and taskMs ${ofImage}, and use faults`],

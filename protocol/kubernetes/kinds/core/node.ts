@@ -4,6 +4,7 @@ import type { JsonObject } from '../../../json-object.ts';
 import type { Node } from '../../../objects.ts';
 import { conditionOf, isReady } from '../../conditions.ts';
 import { duplicate, type FieldError, forbidden, invalid, quoted } from '../../field-errors.ts';
+import { kwokKeyWarnings } from '../../kwok.ts';
 import { dns1123Subdomain } from '../../names.ts';
 import {
   ageColumn,
@@ -116,8 +117,9 @@ function defaultStatus(status: NonNullable<Node['status']>): NonNullable<Node['s
   return status.capacity === undefined ? status : fillMissing(status, { allocatable: status.capacity });
 }
 
-function nodeWarnings({ spec = {} }: Node): string[] {
+function nodeWarnings({ metadata, spec = {} }: Node): string[] {
   return [
+    ...kwokKeyWarnings(metadata.labels, 'metadata.labels'),
     ...(spec.configSource === undefined ? [] : ['spec.configSource: the feature is removed']),
     ...(spec.externalID ? ['spec.externalID: this field is deprecated, and is unused by Kubernetes'] : []),
     ...(spec.podCIDRs ?? []).flatMap((subnet, i) => subnetWarnings(subnet, `spec.podCIDRs[${i}]`)),

@@ -2,6 +2,7 @@
 
 import type * as core from 'kubernetes-types/core/v1.js';
 import type { KubernetesObject, Pod, PodSpec, PodTemplateSpec } from '../../../../objects.ts';
+import { kwokKeyWarnings } from '../../../kwok.ts';
 import { dns1123Label } from '../../../names.ts';
 import { deprecatedNodeLabels, fractionWarnings, labelWarning, termWarnings } from '../../../validation/warnings.ts';
 import { containerWarnings, portWarnings } from './container-warnings.ts';
@@ -53,6 +54,7 @@ function podWarnings(spec: PodSpec, annotations: Annotations, prefix: string): s
     ...nodeLabelWarnings(spec, path),
     ...spreadWarnings(spec.topologySpreadConstraints ?? [], `${path}.topologySpreadConstraints`),
     ...annotationWarnings(spec, annotations, `${prefix}metadata.annotations`),
+    ...kwokKeyWarnings(annotations, `${prefix}metadata.annotations`),
     ...volumeWarnings(spec.volumes ?? [], `${path}.volumes`),
     ...duplicateWarnings(spec.hostAliases ?? [], 'ip', `${path}.hostAliases`),
     ...duplicateWarnings(spec.imagePullSecrets ?? [], 'name', `${path}.imagePullSecrets`),

@@ -54,7 +54,7 @@ describe.skipIf(!hasNatsServer || !hasKubectl)('hollow nodes on two hosts', () =
     const reason = 'hollow-1 is a hollow node, which has no containers';
     expect(await kubectl('logs web')).toContain(reason);
     expect(await kubectl('exec web -- true')).toContain(reason);
-    expect(await start('a', 'fault crash pod/web').ended).toEqual({ code: 1, text: expect.stringContaining(reason) });
+    expect(await start('a', 'fault hang pod/web').ended).toEqual({ code: 1, text: expect.stringContaining(reason) });
     expect(await start('a', 'cluster traffic http://web/').ended).toEqual({
       code: 1,
       text: expect.stringContaining('a request was sent to the hollow node hollow-1'),

@@ -16,7 +16,7 @@ import { storyForManifests } from './init/story-for-manifests.ts';
 import { storyForOutage } from './init/story-for-outage.ts';
 import { visitedServices } from './init/visited-services.ts';
 import { conflictOf, refuseExtra, UsageError } from './shared/arguments.ts';
-import { defineCommand, input, option } from './shared/cli-command.ts';
+import { defineCommand, input, option, under } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
 
 /** The answers to the questions about an outage. */
@@ -56,9 +56,11 @@ export const command = defineCommand({
     manifests: input(
       option('PATH', 'Writes a story for these manifests: a file, a folder, a chart or a kustomization'),
     ),
-    adapter: input(option('PATH', 'Writes a story in which clients call a server through this adapter')),
-    ...serverArgs,
-    ...outageArgs,
+    ...under('server', {
+      adapter: input(option('PATH', 'Writes a story in which clients call a server through this adapter')),
+      ...serverArgs,
+    }),
+    ...under('outage', outageArgs),
   },
   async run({ args }) {
     const answered = Object.keys(outageArgs).find((name) => args[name] !== undefined);

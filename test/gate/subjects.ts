@@ -13,6 +13,7 @@ export const subjects: Readonly<Record<string, readonly string[]>> = {
   'cli/trace/replay-faults.story.test.ts': ['faults', 'replay/actor', 'replay/rerun', 'replay/whatif'],
   'gateway/any-object.story.test.ts': ['protocol/kubernetes', 'actors/control-plane/apiserver'],
   'lab/controller/virtual/virtual.story.test.ts': ['lab/controller', 'experiments/controller', 'actors/client-go'],
+  'test/adapters/outages.story.test.ts': ['story/invariants/service'],
   'test/addon-page.live.test.ts': ['page/browser', 'page/statecharts'],
   'test/addons-on-hosts.live.test.ts': ['cluster/extensions/typescript', 'deploy/hosts'],
   'test/build.live.test.ts': ['build.mjs', 'cli/build'],

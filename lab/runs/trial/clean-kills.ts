@@ -9,14 +9,20 @@ import { playStory } from '../../../story/play/play-story.ts';
 import { silentReporter } from '../../../story/play/run-reporter.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 
-/** By the objects of a story, and then by its seed and the pods. The runs of a search share their objects. */
+/** By the objects of a story, and then by all else that the measurement depends on. The runs of a search share their objects. */
 const measured = new WeakMap<object, Map<string, number | undefined>>();
 
 /** Returns a function that plays the story with a kill of each member in place of its steps. One of them hits the leader. */
 export function killMeterOf(script: PreparedStory): KillMeter {
   return (pods) => {
     const known = getOrCreate(measured, script.manifests.first, () => new Map());
-    const key = JSON.stringify([script.seed, pods, script.story.cluster?.images]);
+    const { date, cluster } = script.story;
+    const key = JSON.stringify([
+      script.seed,
+      pods,
+      date,
+      { ...cluster, addons: cluster?.addons?.map(({ hash }) => hash) },
+    ]);
     if (!known.has(key)) known.set(key, measure(script, pods));
     return known.get(key);
   };

@@ -87,3 +87,10 @@ test('a member that was cut off joins the core only after as long again, since i
     [70, 'minority', false],
   ]);
 });
+
+test('nobody is blamed while a pod that the servers may need is cut off from the clients', () => {
+  const system = { ...systemOf(['a', 'b', 'c']), others: [partyOf('store')] };
+  const { demand, doubt } =
+    phasesOf(system, [faultOf({ effect: 'cuts', at: ['store'], to: ['clients'] })], 2000)[1] ?? {};
+  expect([demand, doubt]).toEqual([undefined, expect.stringMatching(/^store was not healthy or not reachable/)]);
+});

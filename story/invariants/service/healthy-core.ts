@@ -130,7 +130,10 @@ class Moment {
     const felt = this.#felt;
     const unknown = felt.find(({ reach }) => reach === undefined);
     if (unknown !== undefined) return `"${unknown.what}" is not a fault of certain members`;
-    const broken = this.#outside.find((one) => !this.#isHealthy(one, felt) || !isLinked(one, this.#outside, felt));
+    // A faulty link names at least one of its ends, so a large cluster needs no look at all its pairs.
+    const ends = felt.flatMap(({ reach }) => (reach?.to === undefined ? [] : [...reach.at, ...reach.to]));
+    const isCutOff = (one: Party) => isNamed(one, ends) && !isLinked(one, this.#outside, felt);
+    const broken = this.#outside.find((one) => !this.#isHealthy(one, felt) || isCutOff(one));
     return broken && `${broken.name} was not healthy or not reachable, and the servers may need it`;
   }
 

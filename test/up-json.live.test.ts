@@ -68,6 +68,16 @@ test('applies manifests also if it waits for no node', async () => {
   expect(stored).toMatchObject({ metadata: { name: 'first' } });
 });
 
+test('takes a write at once, also if it waits for no node', async () => {
+  const { child, ready } = await start('--nodes', '0', '--data-dir', join(folder, 'data'), '--end-with-stdin');
+  const client = clientOf(ready.url);
+  const stored = await client.create('/api/v1/namespaces', { metadata: { name: 'first' } }).catch(String);
+  client.close();
+  child.stdin.end();
+  await once(child, 'exit');
+  expect(stored).toMatchObject({ metadata: { name: 'first' } });
+});
+
 test('ends when the program that started it is killed', async () => {
   const { child } = await start('--nodes', '0', '--end-with-stdin');
   child.stdin.end();

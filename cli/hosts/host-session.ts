@@ -149,9 +149,11 @@ export class HostSession extends LiveSession<HostOptions> {
       if (wantsServer && this.#takesServers) await server?.joinServers(link.nats);
       return names;
     };
+    const { etcd = [], apiserver = [] } = membership.entry.roles;
+    const needsOtherHosts = apiserver.length === 0 || 2 * etcd.length <= membership.document.frame.controlPlane.etcd;
     await this.serve(
       running,
-      { ...access, startRest, dataVersion: disks.size > 0 ? folder?.version : undefined },
+      { ...access, startRest, needsOtherHosts, dataVersion: disks.size > 0 ? folder?.version : undefined },
       gateway,
       this.#ending(),
     );

@@ -45,6 +45,8 @@ interface ClusterAccess {
   readonly names: readonly string[];
   /** Starts what else belongs to this session, and returns the names of further nodes to wait for. */
   readonly startRest?: () => Promise<readonly string[]>;
+  /** Whether its API servers can answer only with hosts that may start later. */
+  readonly needsOtherHosts?: boolean;
   /** The objects that a new cluster begins with. */
   readonly firstManifests?: readonly Manifest[];
   /** The version of Troupe that created the data folder with its objects, if it has one. */
@@ -213,10 +215,10 @@ export abstract class LiveSession<Options extends SessionOptions> {
     const names = [...cluster.names, ...(more ?? [])];
     const waits = waitsForNodes && names.length > 0;
     if (waits) await waitForNodes({ ...cluster, names }, this.output, this.signal, onReady);
+    else if (manifests.length > 0 || (waitsForNodes && !cluster.needsOtherHosts))
+      await serversReady(cluster.link, cluster.apiserver, this.signal);
     const checked = this.#checkStoredObjects(cluster);
-    // Otherwise the API servers may not answer yet: they may need hosts that start later.
     if (waits) await Promise.race([checked, whenAborted(this.signal)]);
-    else if (manifests.length > 0) await serversReady(cluster.link, cluster.apiserver, this.signal);
     if (this.signal.aborted) return;
     await applyAll(cluster, [...(cluster.firstManifests ?? []), ...manifests], this.output);
     this.isReady = true;

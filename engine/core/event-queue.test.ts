@@ -41,9 +41,10 @@ const operation = fc.oneof(
   },
   { weight: 3, arbitrary: fc.record({ do: fc.constant('pop' as const) }) },
   { weight: 1, arbitrary: fc.record({ do: fc.constant('cancel' as const), at: fc.nat(1000) }) },
+  { weight: 1, arbitrary: fc.record({ do: fc.constant('postpone' as const), delay }) },
 );
 
-test('events come in order of time, sender and count, whatever is pushed, taken and cancelled in between', () => {
+test('events come in order of time, sender and count, whatever is pushed, taken, cancelled and postponed', () => {
   fc.assert(
     fc.property(fc.array(operation, { maxLength: 300, size: 'max' }), (operations) => {
       const queue = new EventQueue<Entry, string>();
@@ -57,6 +58,7 @@ test('events come in order of time, sender and count, whatever is pushed, taken 
         if (expected === undefined) return;
         expect(queue.event).toBe(expected);
         expect(queue.receiver).toBe(`for ${expected.count}`);
+        expect(queue.time).toBe(expected.time);
         now = expected.time;
       };
       for (const one of operations) {
@@ -70,6 +72,13 @@ test('events come in order of time, sender and count, whatever is pushed, taken 
           };
           entry.handle = queue.push(entry.time, entry.sender, entry.count, entry, `for ${entry.count}`);
           model.push(entry);
+        } else if (one.do === 'postpone') {
+          queue.postpone(one.delay);
+          now += one.delay;
+          for (const entry of model) entry.time += one.delay;
+          const visited: number[] = [];
+          queue.visit((time, entry) => visited.push(time - entry.time, queue.timeOf(entry.handle) - entry.time));
+          expect(visited).toEqual(model.flatMap(() => [0, 0]));
         } else if (model.length > 0) {
           const [cancelled] = model.splice(one.at % model.length, 1);
           queue.cancel((cancelled as Entry).handle);

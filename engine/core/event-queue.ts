@@ -35,6 +35,8 @@ export class EventQueue<Event extends object, Receiver> {
   event: Event | undefined;
   receiver: Receiver | undefined;
 
+  /** All times below are earlier by this, so that postponing costs nothing. */
+  private postponedUs = 0;
   private numbers = new Float64Array(1024 * slotLength);
   private readonly objects: (Event | Receiver | EventOrigin | undefined)[] = [];
   private free: number[] = [];
@@ -59,14 +61,15 @@ export class EventQueue<Event extends object, Receiver> {
   /** Adds an event and returns its handle. `count` must differ between two events of one sender at one time. */
   push(timeUs: number, sender: EventOrigin, count: number, event: Event, receiver: Receiver): number {
     const slot = this.#takeSlot();
-    this.numbers[slot + timeAt] = timeUs;
+    const time = timeUs - this.postponedUs;
+    this.numbers[slot + timeAt] = time;
     this.numbers[slot + countAt] = count;
     this.objects[slot + senderAt] = sender;
     this.objects[slot + eventAt] = event;
     this.objects[slot + receiverAt] = receiver;
     this.waitingCount++;
-    if (timeUs < this.nearEnd) this.#pushHeap(timeUs, slot);
-    else this.#pushBucket(timeUs, slot);
+    if (time < this.nearEnd) this.#pushHeap(time, slot);
+    else this.#pushBucket(time, slot);
     return slot;
   }
 
@@ -87,7 +90,7 @@ export class EventQueue<Event extends object, Receiver> {
 
   /** Returns the time of a waiting event, by its handle. */
   timeOf(slot: number): number {
-    return this.numbers[slot + timeAt] as number;
+    return (this.numbers[slot + timeAt] as number) + this.postponedUs;
   }
 
   /** Returns the time of the next event; Infinity when there is none. */
@@ -95,7 +98,8 @@ export class EventQueue<Event extends object, Receiver> {
     for (;;) {
       if (this.heapSize === 0 && !this.#fillHeap()) return Number.POSITIVE_INFINITY;
       if (this.heapSize === 0) continue;
-      if (this.objects[(this.heapSlot[0] as number) + eventAt] !== undefined) return this.heapTime[0] as number;
+      if (this.objects[(this.heapSlot[0] as number) + eventAt] !== undefined)
+        return (this.heapTime[0] as number) + this.postponedUs;
       this.#freeSlot(this.#popHeap());
     }
   }
@@ -111,7 +115,7 @@ export class EventQueue<Event extends object, Receiver> {
   pop(): boolean {
     if (this.nextTime() === Number.POSITIVE_INFINITY) return false;
     const slot = this.#popHeap();
-    this.time = this.numbers[slot + timeAt] as number;
+    this.time = this.timeOf(slot);
     this.event = this.objects[slot + eventAt] as Event;
     this.receiver = this.objects[slot + receiverAt] as Receiver;
     this.waitingCount--;
@@ -123,24 +127,13 @@ export class EventQueue<Event extends object, Receiver> {
   visit(visitor: (timeUs: number, event: Event, receiver: Receiver) => void): void {
     for (let slot = 0; slot < this.objects.length; slot += slotLength) {
       const event = this.objects[slot + eventAt] as Event | undefined;
-      if (event !== undefined)
-        visitor(this.numbers[slot + timeAt] as number, event, this.objects[slot + receiverAt] as Receiver);
+      if (event !== undefined) visitor(this.timeOf(slot), event, this.objects[slot + receiverAt] as Receiver);
     }
   }
 
   /** Moves all events to a later time. Their order and their handles stay. */
   postpone(us: number): void {
-    for (let slot = 0; slot < this.objects.length; slot += slotLength) (this.numbers[slot + timeAt] as number) += us;
-    const waiting = [...this.heapSlot.subarray(0, this.heapSize), ...[...this.buckets.values()].flat()];
-    this.heapSize = 0;
-    this.buckets = new Map();
-    this.order = [];
-    for (const slot of waiting) {
-      if (this.objects[slot + eventAt] === undefined) this.#freeSlot(slot);
-      else this.#pushBucket(this.timeOf(slot), slot);
-    }
-    // The heap is empty, and is filled from the earliest bucket.
-    this.nearEnd = 0;
+    this.postponedUs += us;
   }
 
   #takeSlot(): number {

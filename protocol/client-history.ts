@@ -45,7 +45,10 @@ export interface AdapterCall {
   /** The number of the client. Each has a connection of its own. */
   readonly client: number;
   readonly server: string;
-  /** Only a register has keys. For `watch` it is the name of the watch, which calls with the same name continue. */
+  /**
+   * Only a register has keys. For `watch` it is the name of the watch, which calls with the same name continue.
+   * For `replaceMember` it is one of the servers.
+   */
   readonly key: string;
   /** For `watch`, the revision from which on it asks for events. */
   readonly value: string;
@@ -84,10 +87,15 @@ export function targetOf(settings: ClientsProgram): string {
   return `${adapter} ${servers}`;
 }
 
+/** Returns the first label of a server's address: `db-0` of `nats://db-0.db:4222`. */
+export function hostOf(server: string): string {
+  return server.replace(/^\w+:\/\//, '').split(/[.:/]/, 1)[0] ?? '';
+}
+
 /** What a history is about, and what it may show. */
 export interface ClientSetup extends Required<Pick<ClientsProgram, 'servers' | 'dirtyReads' | 'staleForMs'>> {
   readonly kind: DataKind;
-  /** The names of the calls that the clients make. */
+  /** The names of the calls that the clients make in every run. */
   readonly calls: readonly string[];
 }
 

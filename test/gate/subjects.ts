@@ -14,6 +14,7 @@ export const subjects: Readonly<Record<string, readonly string[]>> = {
   'gateway/any-object.story.test.ts': ['protocol/kubernetes', 'actors/control-plane/apiserver'],
   'lab/controller/virtual/virtual.story.test.ts': ['lab/controller', 'experiments/controller', 'actors/client-go'],
   'test/adapters/outages.story.test.ts': ['story/invariants/service'],
+  'test/adapters/replacements.story.test.ts': ['actors/programs/clients', 'story/invariants/service'],
   'test/addon-page.live.test.ts': ['page/browser', 'page/statecharts'],
   'test/addons-on-hosts.live.test.ts': ['cluster/extensions/typescript', 'deploy/hosts'],
   'test/build.live.test.ts': ['build.mjs', 'cli/build'],

@@ -39,13 +39,19 @@ interface RegisterCalls {
   readonly watch?: Steps<WatchAnswer, Pick<AdapterCall, 'client' | 'server'> & { readonly from: number }>;
 }
 
+interface UpkeepCalls {
+  readonly maintain?: Steps<void>;
+  readonly replaceMember?: Steps<void, Pick<AdapterCall, 'client' | 'server'> & { readonly member: string }>;
+}
+
 /** How to call a server: one of the four pairs, and what else it offers. */
-export type Adapter = { readonly maintain?: Steps<void> } & (
-  | RegisterCalls
-  | { readonly add: Steps<void>; readonly members: Steps<readonly string[]> }
-  | { readonly append: Steps<void>; readonly entries: Steps<readonly string[]> }
-  | { readonly enqueue: Steps<void>; readonly dequeue: Steps<string | undefined> }
-);
+export type Adapter = UpkeepCalls &
+  (
+    | RegisterCalls
+    | { readonly add: Steps<void>; readonly members: Steps<readonly string[]> }
+    | { readonly append: Steps<void>; readonly entries: Steps<readonly string[]> }
+    | { readonly enqueue: Steps<void>; readonly dequeue: Steps<string | undefined> }
+  );
 
 /** A generator cannot be saved, so it runs again from its start after each result. */
 interface Progress {
@@ -101,9 +107,11 @@ function advance(process: AdapterProcess, calls: StepsByName, progress: Progress
   const results = latest === undefined ? progress.results : [...progress.results, latest];
   const { timeoutMs, ...call } = JSON.parse(request.body) as AdapterCall;
   const name = request.path.slice(1);
-  const steps = (calls[name] as Steps<unknown, object>)(
-    name === 'watch' ? { ...call, from: Number(call.value) } : call,
-  );
+  const steps = (calls[name] as Steps<unknown, object>)({
+    ...call,
+    ...(name === 'watch' && { from: Number(call.value) }),
+    ...(name === 'replaceMember' && { member: call.key }),
+  });
   let next: IteratorResult<HttpCall | TcpCall, unknown>;
   try {
     next = steps.next();

@@ -9,6 +9,7 @@ import {
 import type { CallResult } from '../program.ts';
 import { continueAudit } from './audits.ts';
 import { isReader, noteOutcome } from './readers.ts';
+import { endReplacement } from './replacements.ts';
 import { noteAcknowledged, noteRead } from './stale-registers.ts';
 import {
   type Client,
@@ -40,6 +41,7 @@ export function endCall(process: ClientsProcess, client: Client, result: CallRes
   noteOutcome(process, call, error !== undefined);
   if (isReader(state, client)) return undefined;
   printProblem(process, call, error);
+  if (call.is === 'replaceMember') endReplacement(state, call.key, error !== undefined, nowMs);
   const isAcknowledged = call.is === 'write' && error === undefined && !isRefused;
   if (isAcknowledged) {
     state.acknowledged++;

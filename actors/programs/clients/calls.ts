@@ -2,8 +2,14 @@
 
 import { type DataKind, dataKinds } from '../../../protocol/client-history.ts';
 
-/** The calls that an adapter may have besides its pair. All but `maintain` are only for a register. */
-export const optionalCalls = ['compareAndSwap', 'maintain', 'delete', 'watch'] as const;
+/** The calls that an adapter may have besides its pair. */
+export const optionalCalls = ['compareAndSwap', 'maintain', 'delete', 'watch', 'replaceMember'] as const;
+
+/** Returns the optional calls among these that the clients make. Most are only for a register. */
+export function findOptions(names: readonly string[], kind: DataKind): string[] {
+  const fits = (call: string) => kind === 'register' || call === 'maintain' || call === 'replaceMember';
+  return optionalCalls.filter((call) => names.includes(call) && fits(call));
+}
 
 /** Returns the kind of data of an adapter with these calls, or else what is wrong with them. */
 export function findDataKind(names: readonly string[]): { kind: DataKind } | { problem: string } {

@@ -14,8 +14,9 @@ import { listWords } from '../../../protocol/text/lists.ts';
 import { defineBuiltIn } from '../built-in-program.ts';
 import type { CallResult } from '../program.ts';
 import { endCall, errorOf, giveUp } from './call-results.ts';
-import { findDataKind, optionalCalls } from './calls.ts';
+import { findDataKind, findOptions } from './calls.ts';
 import { isReader, pauseReader } from './readers.ts';
+import { beginReplacement, noteClaims } from './replacements.ts';
 import { valuesReplacedBy } from './stale-registers.ts';
 import {
   type Client,
@@ -53,6 +54,7 @@ export const checkingClients = defineBuiltIn<ClientsState, number>({
     else if (isWatcher(process, number)) readWatchAnswer(process, watcherOf(process, number), result);
     else continueTurn(process, clientOf(process, number), endCall(process, clientOf(process, number), result));
   },
+  onObjects: (process, { changes }) => noteClaims(process, changes),
 });
 
 function settingsOf({ workload }: ClientsProcess) {
@@ -89,10 +91,10 @@ function startClients(process: ClientsProcess, result: CallResult): void {
     return;
   }
   const { kind } = found;
-  const options = optionalCalls.filter((one) => names.includes(one) && (one === 'maintain' || kind === 'register'));
+  const options = findOptions(names, kind);
   process.state = initialClients(settingsOf(process), kind, options);
   const { servers, dirtyReads, staleForMs, count } = process.state.settings;
-  const calls = [...Object.values(dataKinds[kind]), ...options];
+  const calls = [...Object.values(dataKinds[kind]), ...options.filter((one) => one !== 'replaceMember')];
   process.actor.log('debug', clientLogs.prepared, {
     kind,
     calls,
@@ -101,6 +103,7 @@ function startClients(process: ClientsProcess, result: CallResult): void {
     staleForMs,
   } satisfies ClientSetup);
   process.log(`${count} clients call a ${kind} with ${listWords(calls)} (a story judges the answers)`);
+  if (process.state.replacements) process.watch({ resource: 'persistentvolumeclaims' });
   for (const client of process.state.clients.slice(0, count)) continueTurn(process, client, undefined);
   for (const watcher of process.state.watches?.watchers ?? []) beginWatchCall(process, watcher);
 }
@@ -108,8 +111,9 @@ function startClients(process: ClientsProcess, result: CallResult): void {
 function takeTurn(process: ClientsProcess, client: Client): void {
   const { state } = process;
   const random = () => process.random();
+  const nowMs = process.monotonic();
   if (isReader(state, client)) beginCall(process, client, { is: 'read', key: state.readers.key });
-  else continueTurn(process, client, beginTurn(state, process.monotonic(), random));
+  else continueTurn(process, client, beginReplacement(state, client, nowMs) ?? beginTurn(state, nowMs, random));
 }
 
 /** Makes the next call of a turn, or without one waits for the next turn. */

@@ -14,7 +14,7 @@ export interface Audit {
 /** What a client does next. A write with `old` is a compare-and-swap. */
 export type ClientTask = { readonly key: string; readonly audit?: Audit } & (
   | { readonly is: 'write'; readonly old?: number | undefined; readonly isDelete?: true }
-  | { readonly is: 'read' | 'maintain' }
+  | { readonly is: 'read' | 'maintain' | 'replaceMember' }
 );
 
 /** A call that waits for its answer. */
@@ -78,6 +78,14 @@ export interface Watches {
   isOutage: boolean;
 }
 
+/** What `replacements.ts` knows. */
+export interface Replacements {
+  /** The last UID of each claim, by its namespace and name. */
+  readonly claims: Map<string, string>;
+  /** By server: when it is to be replaced; never while that call is open. */
+  readonly dueMs: Map<string, number>;
+}
+
 export interface ClientsState {
   readonly settings: CallSettings;
   readonly kind: DataKind;
@@ -90,6 +98,8 @@ export interface ClientsState {
   readonly watches?: Watches;
   /** Only if it can delete: the keys with a delete that is not acknowledged. They get no other, so that it stays clear which one a read has seen. */
   readonly deleting?: Set<string>;
+  /** Only if it can replace a member. */
+  readonly replacements?: Replacements;
   /** The keys that were written. All but registers have only the empty one. */
   readonly keys: Set<string>;
   /** By key; only where reads may be stale. */
@@ -138,6 +148,7 @@ export function initialClients(settings: CallSettings, kind: DataKind, options: 
     },
     ...(options.includes('watch') && { watches: initialWatches(servers, clients.length + 1) }),
     ...(options.includes('delete') && { deleting: new Set<string>() }),
+    ...(options.includes('replaceMember') && { replacements: { claims: new Map(), dueMs: new Map() } }),
     keys: new Set(),
     registers: new Map(),
     events: 0,
@@ -169,7 +180,7 @@ export function slowdownOf({ acknowledged }: ClientsState): number {
 
 /** Returns the name that a call has in the adapter. */
 export function nameOf({ kind }: ClientsState, task: ClientTask): string {
-  if (task.is === 'maintain') return task.is;
+  if (task.is === 'maintain' || task.is === 'replaceMember') return task.is;
   if (task.is === 'write' && task.isDelete) return 'delete';
   return task.is === 'write' && task.old !== undefined ? 'compareAndSwap' : dataKinds[kind][task.is];
 }

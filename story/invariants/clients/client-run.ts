@@ -35,7 +35,10 @@ export class ClientRun {
   }
 
   handleStart(start: CallInvocation): void {
-    if (this.#isNext(start)) invoke(this.history, start);
+    if (!this.#isNext(start)) return;
+    invoke(this.history, start);
+    // Only some runs replace a member, but then each replacement must succeed.
+    if (start.name === 'replaceMember') this.untested.set(start.name, this.untested.get(start.name));
   }
 
   handleEnd(end: CallCompletion, isFaultFree: boolean): void {
@@ -70,7 +73,10 @@ export class ClientRun {
     if (this.history.contradiction !== undefined) return undefined;
     const followers = [...this.followers.values()].filter(({ call }) => !isGone(call.server));
     const lags = followers.flatMap((one) => describeLag(one, this.members.endedAt) ?? []);
-    return findUnserved(this.members, this.history, isGone) ?? lags[0];
+    const unserved = findUnserved(this.members, this.history, isGone) ?? lags[0];
+    // A replacement that fails is the likely reason.
+    const unreplaced = this.untested.get('replaceMember');
+    return unserved && unreplaced ? `${unserved}; ${unreplaced}` : unserved;
   }
 
   /** Returns the kinds of calls that have never succeeded, in words. */

@@ -5,12 +5,12 @@ import {
   type CallInvocation,
   type ClientSetup,
   clientLogs,
+  hostOf,
   targetOf,
 } from '../../../protocol/client-history.ts';
 import type { Story } from '../../format/story.ts';
 import type { ClientEvidence, RunWarning } from '../../outcome.ts';
 import type { StoredObjects } from '../cluster/stored-objects.ts';
-import { hostOf } from '../service/pod-lives.ts';
 import { ClientRun } from './client-run.ts';
 
 /** Follows the logs of all containers with clients. */

@@ -1,6 +1,7 @@
 /** Keeps when the containers of each pod have run, and finds the members of the system that clients call. */
 
 import type { EndedActor, SpawnedActor } from '../../../engine/core/recorder.ts';
+import { hostOf } from '../../../protocol/client-history.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import { matchesLabels, selectorFromLabels } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
@@ -20,7 +21,7 @@ export interface Party {
   deletedMs: number;
   /** When all its containers have run. */
   readonly runs: { readonly fromMs: number; untilMs: number; hasExited: boolean }[];
-  /** When it had a new address, and its name may still have led to the old one, or to none. */
+  /** When the others may not have known it: it had a new address, or a new volume and was not replaced yet. */
   readonly unknownAt: { readonly fromMs: number; untilMs: number }[];
 }
 
@@ -44,6 +45,8 @@ export class PodLives {
   private readonly byUid = new Map<string, PodLife>();
   /** The latest pod of each name. */
   private readonly byName = new Map<string, PodLife>();
+  /** By server. */
+  private readonly replacingSinceMs = new Map<string, number>();
   private readonly controlMachines = new Set<string>();
 
   handlePod(pod: Pod, isGone: boolean, nowMs: number): void {
@@ -86,6 +89,17 @@ export class PodLives {
     if (last !== undefined && last.untilMs > nowMs) last.untilMs = nowMs;
   }
 
+  /** A member with a new volume takes part only once the adapter has replaced it. */
+  handleReplacing(server: string, nowMs: number): void {
+    getOrCreate(this.replacingSinceMs, server, () => nowMs);
+  }
+
+  handleReplaced(server: string, untilMs: number): void {
+    const fromMs = this.replacingSinceMs.get(server) ?? untilMs;
+    this.replacingSinceMs.delete(server);
+    this.byName.get(hostOf(server))?.party.unknownAt.unshift({ fromMs, untilMs });
+  }
+
   /** The members are the pods that the servers name, or that their Services select, and the other replicas of those. */
   findSystem(servers: readonly string[], clientsAddress: string, objects: StoredObjects): ServedSystem {
     const hosts = new Set(servers.map(hostOf));
@@ -119,11 +133,6 @@ export class PodLives {
 
 function newParty(name: string, podUid: string, machine: string, createdMs: number): Party {
   return { name, podUid, machine, createdMs, deletedMs: never, runs: [], unknownAt: [] };
-}
-
-/** Returns the first label of a server's address: `db-0` of `nats://db-0.db:4222`. */
-export function hostOf(server: string): string {
-  return server.replace(/^\w+:\/\//, '').split(/[.:/]/, 1)[0] ?? '';
 }
 
 function containerAt(address: string): string {

@@ -55,10 +55,15 @@ export class ServiceWatch {
       const settings = this.settings.find((one) => targetOf(one) === fields.target);
       if (settings !== undefined) this.clients.set(address, { settings, gaps: new WriteGaps() });
     } else if (message === clientLogs.invoked) {
-      this.clients.get(address)?.gaps.handleStart(fields as unknown as CallInvocation, nowMs);
+      const call = fields as unknown as CallInvocation;
+      if (call.name === 'replaceMember') this.pods.handleReplacing(call.key, nowMs);
+      this.clients.get(address)?.gaps.handleStart(call, nowMs);
     } else if (message === clientLogs.completed) {
       const { settings, gaps } = this.clients.get(address) ?? {};
-      const server = gaps?.handleEnd(fields as unknown as CallCompletion, nowMs);
+      const end = fields as unknown as CallCompletion;
+      const call = gaps?.callOf(end.client);
+      if (call?.name === 'replaceMember' && end.error === undefined) this.pods.handleReplaced(call.key, nowMs);
+      const server = gaps?.handleEnd(end, nowMs);
       if (server !== undefined) this.pods.handleServed(settings?.adapter ?? server, nowMs);
     }
   }

@@ -36,6 +36,11 @@ export class WriteGaps {
   private longest: Period | undefined;
   private writtenMs: number | undefined;
 
+  /** Returns the call of a client that has not ended. */
+  callOf(client: number): CallInvocation | undefined {
+    return this.open.get(client)?.call;
+  }
+
   handleStart(call: CallInvocation, nowMs: number): void {
     this.open.set(call.client, { call, startMs: nowMs });
   }

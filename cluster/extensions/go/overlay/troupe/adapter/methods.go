@@ -28,7 +28,6 @@ type (
 	producer   interface{ Enqueue(ctx, string) error }
 	consumer   interface{ Dequeue(ctx) (string, error) }
 	maintainer interface{ Maintain(ctx) error }
-	replacer   interface{ ReplaceMember(ctx, string) error }
 )
 
 func findMethods(t reflect.Type) {
@@ -41,7 +40,6 @@ func findMethods(t reflect.Type) {
 	add(t, func(x ctx, to producer, c call) ([]string, error) { return nil, to.Enqueue(x, c.Value) })
 	add(t, func(x ctx, to consumer, _ call) ([]string, error) { return one(to.Dequeue(x)) })
 	add(t, func(x ctx, to maintainer, _ call) ([]string, error) { return nil, to.Maintain(x) })
-	add(t, func(x ctx, to replacer, c call) ([]string, error) { return nil, to.ReplaceMember(x, c.Key) })
 	add(t, func(x ctx, to swapper, c call) ([]string, error) {
 		isSwapped, err := to.CompareAndSwap(x, c.Key, c.Old, c.Value)
 		return []string{fmt.Sprint(isSwapped)}, err
@@ -49,9 +47,6 @@ func findMethods(t reflect.Type) {
 	// Nothing else would tell that these are never called. With constant names, the linker still drops unused methods.
 	if _, exists := t.MethodByName("Maintain"); exists && methods["maintain"] == nil {
 		log.Fatal("the adapter needs the signature Maintain(ctx context.Context) error")
-	}
-	if _, exists := t.MethodByName("ReplaceMember"); exists && methods["replaceMember"] == nil {
-		log.Fatal("the adapter needs the signature ReplaceMember(ctx context.Context, member string) error")
 	}
 	if _, exists := t.MethodByName("CompareAndSwap"); exists && methods["compareAndSwap"] == nil {
 		log.Fatal("the adapter needs the signature CompareAndSwap(ctx context.Context, key, old, value string) (bool, error)")

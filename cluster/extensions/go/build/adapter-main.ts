@@ -21,16 +21,27 @@ function declares(one: GoPackage, pattern: RegExp): boolean {
   return filesOf(one).some((file) => pattern.test(readFileSync(join(one.Dir ?? '', file), 'utf8')));
 }
 
-/** Returns which of the calls in `overlay/troupe/adapter/changes.go` an adapter declares. */
-export function changeCallsOf(one: GoPackage): string[] {
+/** The calls that count only if an adapter's own package declares them, by their files in `overlay/troupe/adapter/`. */
+const declaredCalls = { 'changes.go': ['Delete', 'Watch'], 'members.go': ['ReplaceMember'] };
+
+/** Returns those of these files that an adapter does not need. */
+export function unneededFilesOf(one: GoPackage): string[] {
+  const calls = declaredCallsOf(one);
+  const isNeeded = (names: readonly string[]) => names.some((name) => calls.includes(name));
+  return Object.entries(declaredCalls).flatMap(([file, names]) => (isNeeded(names) ? [] : file));
+}
+
+function declaredCallsOf(one: GoPackage): string[] {
   const declarationOf = (name: string) => new RegExp(`^func \\([^)]*\\) ${name}\\([^)]*\\bContext\\b`, 'm');
-  return ['Delete', 'Watch'].filter((name) => declares(one, declarationOf(name)));
+  return Object.values(declaredCalls)
+    .flat()
+    .filter((name) => declares(one, declarationOf(name)));
 }
 
 /** Returns the source of the main package. `overlay/troupe/adapter/` has what it calls. */
 export function adapterMainOf(one: GoPackage): string {
   const imports = `import (\n\t"troupe/adapter"\n\n\tuser ${JSON.stringify(one.ImportPath)}\n)`;
-  const offers = changeCallsOf(one).map((name) => `adapter.Offer${name}(user.Open); `);
+  const offers = declaredCallsOf(one).map((name) => `adapter.Offer${name}(user.Open); `);
   // The constraint allows generics in a module for an older Go.
   return `//go:build go1.21\n\npackage main\n\n${imports}\n\nfunc main() { ${offers.join('')}adapter.Main(user.Open) }\n`;
 }

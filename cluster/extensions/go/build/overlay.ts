@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { isInside } from '../../../files/repository-disk.ts';
-import { adapterMainOf, changeCallsOf, mainFolderOf } from './adapter-main.ts';
+import { adapterMainOf, mainFolderOf, unneededFilesOf } from './adapter-main.ts';
 import { assertionListOf } from './assertions.ts';
 import { libraryEdits, librarySwaps, type SourceEdit } from './library-edits.ts';
 import { type ModuleEdit, moduleEdits } from './module-edits.ts';
@@ -48,7 +48,7 @@ export function writeOverlay(go: Toolchain, packages: readonly GoPackage[], scra
   overlay.write(join(mainFolder, addedFile), lastFile);
   if (last.Name !== 'main') overlay.write(join(mainFolder, 'main.go'), adapterMainOf(last));
   // Even code that is never called changes the binary, and with it the runs that a seed gives.
-  if (changeCallsOf(last).length === 0) overlay.files.delete(join(library, 'troupe', 'adapter', 'changes.go'));
+  for (const file of unneededFilesOf(last)) overlay.files.delete(join(library, 'troupe', 'adapter', file));
   const assertions = assertionListOf(packages);
   if (assertions !== undefined) overlay.write(join(mainFolder, assertionsFile), assertions);
 

@@ -10,8 +10,9 @@ import { wellKnownImages } from './catalogue.ts';
 const page = readFileSync(new URL('../../docs/reference/images.md', import.meta.url), 'utf8');
 
 test('docs/reference/images.md has each image of the catalogue with its ports', () => {
-  const rows = [...page.matchAll(/^\| `([^`]+)` +\| (.*?) +\|.*?\| *([\d, ]*?) *\|/gm)].map(
-    ([, image, about, ports]) => [image, about, ports],
+  // Images that behave alike share a row.
+  const rows = [...page.matchAll(/^\| `([^|]+)` +\| (.*?) +\|.*?\| *([\d, ]*?) *\|/gm)].flatMap(
+    ([, images = '', about, ports]) => images.split('`, `').map((image) => [image, about, ports]),
   );
   const expected = wellKnownImages.map(({ image, about, workload }) => [
     image,

@@ -81,7 +81,6 @@ test('the docs show the current charts of the pod and its containers', async () 
       return diagramOf(name);
     },
   );
-  const regions = Object.keys(actorDefinitions.find(({ kind }) => kind === 'pod')!.machine.states);
-  expect(shown).toEqual(['pause', 'container', ...regions.map((region) => `pod.${region}`)]);
+  expect(shown).toEqual(['pause', 'container', 'pod.life']);
   await expect(page).toMatchFileSnapshot(path);
 });

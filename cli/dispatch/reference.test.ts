@@ -39,7 +39,7 @@ const sharedOptions = (
 const groupRows = new Map(
   Object.entries({
     trace: /^(TRACE|--addon)$/,
-    fault: /^(A|B|WHOM|CLIENT|--one-way|--container|--for|--forever)$/,
+    fault: /^(A|B|WHOM|CLIENT|ZONE|--one-way|--container|--for|--forever)$/,
     'generate systemd': /^--(root|overwrite)$/,
   }).map(([path, names]) => {
     const rows = commandsIn(path)
@@ -54,6 +54,30 @@ const wrappedCommands: Record<string, string> = {
   'generate systemd up': 'up',
   'generate systemd host': 'cluster join',
 };
+
+/** The commands that have options of an earlier one. Those with the same meaning are explained only there. */
+const similarCommands: Record<string, string> = {
+  'cluster join': 'up',
+  'cluster actors': 'cluster hosts',
+  'trace record': 'cluster hosts',
+  'lab explore': 'lab run',
+  'lab worker': 'cluster join',
+};
+
+const usualFaultOptions =
+  'Unless noted, each fault takes `--for` and `--forever`. Those with `A` and `B` also take `--one-way`, and those with `WHOM` or `CLIENT` take `--container`.';
+
+/** Returns the options that `usualFaultOptions` promises for a command, whose section names only the exceptions. */
+function usualOptionsOf(found: FoundCommand): string[] {
+  if (!/^fault (?!list$|heal$)/.test(found.path)) return [];
+  const names = rowsOf(found).map(nameOf);
+  return [
+    ...(names.includes('A') ? ['--one-way'] : []),
+    ...(names.includes('WHOM') || names.includes('CLIENT') ? ['--container'] : []),
+    '--for',
+    '--forever',
+  ];
+}
 
 function groupOf({ path }: FoundCommand): string {
   return path.replace(/ ?\S+$/, '');
@@ -76,6 +100,7 @@ function table(heading: string, rows: readonly HelpRow[], second = 'meaning'): s
   return [`| ${heading} | ${second} |`, '| --- | --- |', ...lines].join('\n');
 }
 
+const code = (text: string) => `\`${text}\``;
 const textBlock = (text: string) => `\`\`\`text\n${text}\n\`\`\``;
 
 const linkTo = (text: string, heading = text) => `[${text}](#${heading.toLowerCase().replaceAll(' ', '-')})`;
@@ -113,38 +138,44 @@ function describeOptions(found: FoundCommand): string[] {
     ...inherited,
     ...(wrapped === undefined ? sets.flatMap(([, rows]) => rows) : rowsOf(commandAt(wrapped))),
   ];
+  const similar = similarCommands[found.path];
+  const borrowed = rowsOf(found).filter(
+    (row) => similar !== undefined && !hasRow(elsewhere, row) && hasRow(rowsOf(commandAt(similar)), row),
+  );
   const tables = sectionsOf(found).flatMap(([heading, rows]) => {
-    const own = rows.filter((row) => !hasRow(elsewhere, row));
+    const own = rows.filter((row) => !hasRow([...elsewhere, ...borrowed], row));
     return own.length > 0 ? [table(heading, own)] : [];
   });
   const groupSets = sharedByAllIn(group);
   const ownSets = sets.filter((set) => !groupSets.includes(set));
+  const usual = usualOptionsOf(found);
+  const lacking = usual.filter((name) => !rowsOf(found).map(nameOf).includes(name));
   const links = [
     ...inherited
       .map(nameOf)
-      .filter((name) => name.startsWith('--'))
+      .filter((name) => name.startsWith('--') && !usual.includes(name))
       .map((name) => linkTo(`\`${name}\``, `troupe ${group}`)),
     ...(ownSets.length > 0 ? [linkToSets(ownSets)] : []),
   ];
-  return links.length > 0
-    ? [...tables, `It ${tables.length > 0 || wrapped !== undefined ? 'also ' : ''}takes ${listOf(links)}.`]
-    : tables;
+  const also = tables.length > 0 || wrapped !== undefined || usual.length > 0 ? 'also ' : '';
+  const sentences = [
+    borrowed.length > 0 && `It shares ${listOf(borrowed.map(nameOf).map(code))} with ${linkTo(`troupe ${similar}`)}.`,
+    links.length > 0 && `It ${also}takes ${listOf(links)}.`,
+    lacking.length > 0 && `It has no ${lacking.map(code).join(' or ')}.`,
+  ].filter(Boolean);
+  return sentences.length > 0 ? [...tables, sentences.join(' ')] : tables;
 }
 
-/** Returns the commands of a group, and what they share. Summaries that only repeat the descriptions are left out. */
+/** Returns the commands of a group, and what they share. Their summaries would repeat the descriptions below. */
 function describeGroup(found: FoundCommand): string[] {
   const { path } = found;
   const commands = rowsOf(found);
-  const isRepeated = commands.every(([name, summary]) =>
-    commandAt(`${path} ${name}`).command.description.startsWith(summary),
-  );
   const sets = sharedByAllIn(path);
   const rows = groupRows.get(path);
   return [
-    isRepeated
-      ? `Its commands are ${listOf(commands.map(([name]) => linkTo(`\`${name}\``, `troupe ${path} ${name}`)))}.`
-      : table('commands', commands),
+    `Its commands are ${listOf(commands.map(([name]) => linkTo(code(name), `troupe ${path} ${name}`)))}.`,
     ...(sets.length > 0 ? [`All of them take ${linkToSets(sets)}.`] : []),
+    ...(path === 'fault' ? [usualFaultOptions] : []),
     ...(rows === undefined ? [] : [table('shared by its commands', rows)]),
   ];
 }

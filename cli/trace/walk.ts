@@ -27,7 +27,7 @@ export const command = defineCommand({
 COMMANDS
 
   until GOAL, next, back, list, step   move through the run
-  actor NAME, actors, get pods         inspect actors, and the objects in etcd
+  actor NAME, actors, get pods, logs   inspect actors, the objects in etcd, and logs
   why, effects                         follow causes
 `,
   args: {

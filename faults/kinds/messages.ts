@@ -111,7 +111,7 @@ export const messageFaults = {
     says: 'Delivers messages twice.',
     aim: 'messages',
     parameters: { after: { format: 'span', says: 'How long after the first one; at once by default.' } },
-    examples: ['duplicate --message pod.start --after 50ms --for 1m'],
+    examples: ['duplicate --message container.start --after 50ms --for 1m'],
     apply: (context, messages, { after = '0' }) => affectMessages(context, messages, { duplicateAfterMs: msOf(after) }),
     describe: ({ after }, messages) => `duplicate ${messages}${after === undefined ? '' : ` after ${after}`}`,
     heading: () => 'duplicate',

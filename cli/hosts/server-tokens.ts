@@ -46,7 +46,8 @@ export class ServerTokens {
     const { command, warnings = [] } = await this.#makeToken('nodes', dayMs);
     const members = document.frame.controlPlane.etcd;
     const missing = freeOf(document, 'etcd', members).length;
-    const paragraphs = ['To add a machine, run this on it within 24 hours:', `  ${command}`];
+    const machine = missing > 0 ? 'a machine that only runs nodes' : 'a machine';
+    const paragraphs = [`To add ${machine}, run this on it within 24 hours:`, `  ${command}`];
     this.lines.join = command;
     if (missing > 0) {
       this.lines.joinControl = (await this.#makeToken('control', dayMs)).command;

@@ -27,6 +27,11 @@ import { SystemdNotifier } from './systemd-notifier.ts';
 /** The pause before a start is tried again, in ms. */
 const retryMs = 1_000;
 
+/** After so many ms, a host says why its nodes have not started. */
+const noticeMs = 15_000;
+const noApiServer =
+  'still waiting for an API server; on a control machine, troupe cluster hosts says what the cluster lacks';
+
 /** The options that both sessions have. */
 interface SessionOptions {
   readonly manifests: readonly Manifest[];
@@ -208,7 +213,9 @@ export abstract class LiveSession<Options extends SessionOptions> {
   /** Waits for the nodes, applies the manifests, and prints how to use the cluster. */
   async #bringUp(cluster: ClusterAccess, api: ApiAccess | undefined, ending: string): Promise<void> {
     const { waitsForNodes, manifests } = this.options;
+    const waitNotice = cluster.needsOtherHosts ? setTimeout(() => this.output.warn(noApiServer), noticeMs) : undefined;
     const onReady = (ready: number) => {
+      clearTimeout(waitNotice);
       this.#readyNodes = ready;
     };
     const more = cluster.startRest && (await Promise.race([whenAborted(this.signal), cluster.startRest()]));
@@ -217,6 +224,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
     if (waits) await waitForNodes({ ...cluster, names }, this.output, this.signal, onReady);
     else if (manifests.length > 0 || (waitsForNodes && !cluster.needsOtherHosts))
       await serversReady(cluster.link, cluster.apiserver, this.signal);
+    clearTimeout(waitNotice);
     const checked = this.#checkStoredObjects(cluster);
     if (waits) await Promise.race([checked, whenAborted(this.signal)]);
     if (this.signal.aborted) return;

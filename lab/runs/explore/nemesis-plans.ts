@@ -36,6 +36,8 @@ interface Rhythm {
   readonly leaderShare: number;
   /** How many kinds of outages a run may have. */
   readonly kinds: readonly number[];
+  /** Whether the old leader restarts too after a rare step, and every second fault waits for a write instead. */
+  readonly changesMajority?: true;
 }
 
 /** The runs use these in turn. */
@@ -53,6 +55,8 @@ const rhythms: readonly Rhythm[] = [
   },
   // A member restarts right after a rare step, such as a vote, and the one that was cut off returns soon after it.
   { awaits: ['rare step'], linger: [0.2, 0.4, 0.7], rest: [0.5, 1], leaderShare: 0.8, kinds: [1, 1, 2] },
+  // The old leader restarts with that member. The two then go on without the new leader, from what is on their disks.
+  { awaits: ['rare step'], linger: [0], rest: [0], leaderShare: 1, kinds: [1], changesMajority: true },
 ];
 
 /** The recovery time until one has been measured, and the limits of what counts. */
@@ -107,15 +111,16 @@ export class NemesisPlans {
     let restarts = 0;
     const restartOf = (one: UserProcess) =>
       drawNamedFault(targets, 'reboot', one) ?? drawNamedFault(targets, 'crash', one) ?? [];
-    const drawWait = (): Pick<Strike, 'awaits' | 'restarts'> => {
+    const drawWait = (number: number): Pick<Strike, 'awaits' | 'restarts'> => {
       if (!rhythm.awaits.includes('rare step'))
         return { awaits: (hasAdapter && random.oneOf(rhythm.awaits)) || 'leader' };
-      return {
-        awaits: 'rare step',
-        restarts: { acts: members.map(restartOf), skips: random.oneOf([0, 0, 1, 2]) ?? 0 },
-      };
+      const acts = members.map(restartOf);
+      if (!rhythm.changesMajority)
+        return { awaits: 'rare step', restarts: { acts, skips: random.oneOf([0, 0, 1, 2]) ?? 0 } };
+      if (number % 2 === 1) return { awaits: hasAdapter ? 'write' : 'leader' };
+      return { awaits: 'rare step', restarts: { acts, skips: 0, hitsLeader: true } };
     };
-    const drawStrike = (): Strike => {
+    const drawStrike = (number: number): Strike => {
       const isBeside = beside.length > 0 && (chosen.length === 0 || random.chance(0.3));
       const name = random.oneOf(isBeside ? beside : chosen) as FaultName;
       const timeoutMs = isBeside ? 0 : scaled([patience]);
@@ -127,7 +132,7 @@ export class NemesisPlans {
         const drawn = drawNamedFault({ ...targets, lengthMs }, name, hit) ?? [];
         return withinLimit(startAt(0, drawn), processes, aim.atOnce).map(({ act }) => act);
       });
-      const strike = { acts, ...drawWait(), timeoutMs, lingerMs };
+      const strike = { acts, ...drawWait(number), timeoutMs, lingerMs };
       if (!Number.isFinite(aim.atOnce)) return isBeside ? strike : { ...strike, restMs: scaled(rhythm.rest) };
       // Within a limit no faults overlap, and each pod gets its time to restart.
       const isRestart = acts.flat().some(({ crash }) => crash !== undefined);
@@ -135,7 +140,7 @@ export class NemesisPlans {
     };
     return {
       members: members.map(({ target }) => String(target.pod)),
-      strikes: Array.from({ length: strikesMax }, drawStrike),
+      strikes: Array.from({ length: strikesMax }, (_, i) => drawStrike(i)),
       fromMs,
       untilMs: fromMs + Math.round(Math.min(runLength * recoveryMs, runMsMax)),
     };

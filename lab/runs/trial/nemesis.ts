@@ -25,13 +25,22 @@ export interface Strike {
    * write ends each of these waits. Or it waits for a member's rare step, such as a vote.
    */
   readonly awaits: 'leader' | 'call' | 'write' | 'rare step';
-  /** The actions that follow a rare step at once, for each member that may take it, and how many such steps pass first. */
-  readonly restarts?: { readonly acts: readonly (readonly StoryAction[])[]; readonly skips: number };
+  readonly restarts?: Restarts;
   readonly timeoutMs: number;
   /** How long it lasts after that. */
   readonly lingerMs: number;
   /** The time from its end to the next strike. Without it, its actions last as long as they say, beside the next ones. */
   readonly restMs?: number;
+}
+
+/** What follows a rare step at once. */
+export interface Restarts {
+  /** The actions for each member that may take it. */
+  readonly acts: readonly (readonly StoryAction[])[];
+  /** How many such steps pass first. */
+  readonly skips: number;
+  /** Whether the old leader restarts too. */
+  readonly hitsLeader?: boolean;
 }
 
 export interface NemesisPlan {
@@ -147,15 +156,17 @@ export class Nemesis implements RunObserver {
     return act.for === undefined ? [] : faults.slice(before);
   }
 
-  #restartAfterRareStep(steered: SteeredRun, timeoutMs: number, { acts, skips }: NonNullable<Strike['restarts']>) {
+  #restartAfterRareStep(steered: SteeredRun, timeoutMs: number, { acts, skips, hitsLeader }: Restarts) {
     const { members, untilMs } = this.#plan;
     const findPod = () => this.#rareSteps.pods.filter((pod) => members.includes(pod))[skips];
     this.#wait(steered, timeoutMs, () => findPod() !== undefined);
     // What it has sent must leave its node first.
     this.#wait(steered, 2);
     const atMs = Math.round(elapsed(steered.run.context));
-    if (steered.hasFailed() || atMs + 1 > untilMs) return;
-    for (const act of acts[members.indexOf(findPod() ?? '')] ?? []) this.#inject(steered, atMs, act);
+    const pod = findPod();
+    if (pod === undefined || steered.hasFailed() || atMs + 1 > untilMs) return;
+    for (const one of new Set([pod, ...(hitsLeader ? [this.#leader] : [])]))
+      for (const act of acts[members.indexOf(one)] ?? []) this.#inject(steered, atMs, act);
   }
 
   #awaitRecovery(steered: SteeredRun, { awaits, timeoutMs }: Strike): void {

@@ -97,12 +97,14 @@ export async function waitForNodes(
   const began = performance.now();
   const seconds = () => `${((performance.now() - began) / 1000).toFixed(1)} s`;
   let reportedAt = Number.NEGATIVE_INFINITY;
+  let reported = -1;
   const onProgress = (ready: number) => {
     onReady(ready);
     const isLast = ready === names.length;
     // A start of ten minutes should not print 600 lines.
     const intervalMs = Math.max(progressIntervalMs, (reportedAt - began) / 5);
-    if (!isLast && performance.now() - reportedAt < intervalMs) return;
+    if (!isLast && (ready === reported || performance.now() - reportedAt < intervalMs)) return;
+    reported = ready;
     reportedAt = performance.now();
     print(`nodes ready ${ready}/${names.length}${isLast ? `  after ${seconds()}` : ''}`);
   };

@@ -69,6 +69,8 @@ function findOperator(args: RunArgs): JoinedMachine | undefined {
   const joined = servers.length === 1 ? machines.filter((one) => knowsServer(one, servers[0])) : [];
   const operator = joined.find(({ role }) => role === 'operator');
   if (operator !== undefined && running.length > 0) return operator;
+  if (operator === undefined && running.length === 0 && joined.some(({ role }) => role === 'control'))
+    throw new UsageError('the host of this control machine is not running', 'start it, or run this on another one');
   if (operator === undefined && joined.length > 0)
     throw new UsageError(`this machine has joined ${servers[0]}, but not as an operator`, operatorFix);
   const options = servers.map((server) => `--nats ${shellQuote(server)}`).join(' or ');

@@ -29,6 +29,15 @@ test('a trigger that a rerun has refuted is not given as the cause', () => {
   expect(answerLines({ ...answer, reruns })[0]).toBe('9 requests failed, because the routes of node-1 were stale.');
 });
 
+test('that an object was created is not given as the cause of its own trouble', () => {
+  const trigger: Cause[] = [{ code: 'change', text: 'deployment/web was created at 0:25.0.' }];
+  const about = (headline: string) => answerLines({ ...answer, headline, trigger })[0];
+  expect([about('deployment/web is not ready.'), about('deployment/db is not ready.')]).toEqual([
+    'deployment/web is not ready, because the routes of node-1 were stale.',
+    'deployment/db is not ready, because deployment/web was created at 0:25.0.',
+  ]);
+});
+
 test('without a trigger, the cause is the end of the mechanism, but not its back-off', () => {
   const mechanism: Cause[] = [
     { code: 'oom', text: 'The container app was OOMKilled.' },

@@ -9,7 +9,9 @@ export function shortAnswerOf(answer: CauseChain): CauseChain {
   const { trigger, enabledBy = [], mechanism, lasted, reruns = [] } = answer;
   const isRefuted = reruns.some(({ topic }) => topic === refutedTopic);
   // Without a trigger, the end of the mechanism is nearest to the cause. A quotation is no cause.
-  const cause = (isRefuted ? undefined : trigger[0]) ?? mechanism.findLast(isReason);
+  const reason = mechanism.findLast(isReason);
+  const isUntelling = isRefuted || (reason !== undefined && isOwnCreation(trigger[0], answer));
+  const cause = (isUntelling ? undefined : trigger[0]) ?? reason;
   const [earlier] = cause?.event ? enabledBy : [];
   const clauses = [cause && `because ${partOf(cause, 'of ')}`, earlier && `after ${partOf(earlier, '')}`];
   const headline = cause
@@ -28,6 +30,12 @@ export function shortAnswerOf(answer: CauseChain): CauseChain {
     lasted: lasted.filter(isNew),
   };
   return { ...answer, headline, ...parts, reruns: reruns.map((link) => withShortNames(link, told)) };
+}
+
+/** That an object was created does not say why it has never worked. */
+function isOwnCreation(trigger: Cause | undefined, { headline }: CauseChain): boolean {
+  const [, title] = /^(\S+) was created /.exec(trigger?.text ?? '') ?? [];
+  return title !== undefined && headline.startsWith(`${title} `);
 }
 
 /** A back-off follows from the cause. The calls of clients, and what a dump shows, are only evidence. */

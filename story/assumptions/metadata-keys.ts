@@ -22,8 +22,8 @@ const switchValue = /^(true|false|enabled?|disabled?|on|off|yes|no)$/i;
 export function canChangeBehaviour(key: string, value: string): boolean {
   const slash = key.indexOf('/');
   const domain = key.slice(0, Math.max(0, slash));
-  // Troupe itself puts it on the objects that a known image creates.
-  if (key === 'troupe/command') return false;
+  // Troupe itself puts these on the objects that a known image creates, and on imported pods.
+  if (key === 'troupe/command' || key === 'troupe/dumped') return false;
   if (key.includes('checksum') || descriptiveName.test(key.slice(slash + 1))) return false;
   if (!domain.includes('.') && domain !== 'troupe') return switchValue.test(value);
   return !descriptiveDomains.some((known) => domain === known || domain.endsWith(`.${known}`));

@@ -173,8 +173,13 @@ export function checkReplicas({ spec, status, metadata }: Workload): Readiness {
   const wanted = spec.replicas ?? 1;
   const ready = status?.readyReplicas ?? 0;
   const isSeen = (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
-  const holds = isSeen && ready === wanted && (status?.replicas ?? 0) === wanted;
-  return { holds, seen: `has ${ready} of ${wanted} replicas ready` };
+  const extra = (status?.replicas ?? 0) - wanted;
+  // As during a rollout whose new pod does not start.
+  const others = ready === wanted && extra > 0 ? `, and ${extra} more that ${extra === 1 ? 'is' : 'are'} not` : '';
+  return {
+    holds: isSeen && ready === wanted && extra === 0,
+    seen: `has ${ready} of ${wanted} replicas ready${others}`,
+  };
 }
 
 /** A rollout is complete when `updated` pods have the newest template, and all are available and ready. */

@@ -97,8 +97,7 @@ export class NemesisPlans {
     const { random, aim, processes } = all;
     const { recoveryMs } = this;
     const targets = { ...all, members };
-    const hitsTwo = members.length > 1 && !Number.isFinite(aim.atOnce);
-    const fitting = rhythms.filter(({ awaits }) => hitsTwo || !awaits.includes('rare step'));
+    const fitting = rhythmsFor(aim, members);
     const rhythm = fitting[this.#drawn++ % fitting.length] as Rhythm;
     const main = members.length > 1 ? outages : { killAtCall: 3, reboot: 1, pause: 0.2 };
     const chosen = chooseFaults(targets, main, members.length > 1 ? (random.oneOf(rhythm.kinds) ?? 1) : 2);
@@ -145,6 +144,13 @@ export class NemesisPlans {
       untilMs: fromMs + Math.round(Math.min(runLength * recoveryMs, runMsMax)),
     };
   }
+}
+
+function rhythmsFor({ atOnce, drift }: FaultTargets['aim'], members: readonly UserProcess[]): readonly Rhythm[] {
+  const hitsTwo = members.length > 1 && !Number.isFinite(atOnce);
+  const fitting = rhythms.filter(({ awaits }) => hitsTwo || !awaits.includes('rare step'));
+  // A lease that lasts too long shows only if a new leader writes while the old one is still cut off.
+  return drift === undefined ? fitting : fitting.slice(1).flatMap((other) => [rhythms[0] as Rhythm, other]);
 }
 
 /** Chooses some of the faults that are possible and allowed. */

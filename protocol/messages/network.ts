@@ -185,6 +185,8 @@ export type PacketAck = Message<
     windowEnd?: number;
     /** Asks for a reset if the receiver no longer has this connection. Without `number`, it asks for an acknowledgement too. */
     probe?: TcpConnection;
+    /** Set while the sender has a linger of 0. */
+    resetsAtEnd?: true;
     /** The answer to a probe of a connection that is gone. */
     isReset?: true;
   }

@@ -91,6 +91,8 @@ func (e *end) call(name string) string {
 		}
 	case "closeWrite":
 		e.conn.CloseWrite()
+	case "noLinger":
+		return describe(e.conn.SetLinger(0))
 	case "abort":
 		e.conn.SetLinger(0)
 		return describe(e.conn.Close())

@@ -202,7 +202,8 @@ export function releaseSocket(self: AppContainerSelf, flow: string): void {
 /** Handles a peer that is gone. Data that it has not taken would meet a reset. */
 function endPeer(self: AppContainerSelf, socket: OpenSocket): void {
   const { stream } = socket;
-  if (isAcknowledged(stream) && stream.ackedBytes < stream.writtenBytes) failSocket(self, socket, 'reset');
+  if (isAcknowledged(stream) && (stream.isResetAtEnd || stream.ackedBytes < stream.writtenBytes))
+    failSocket(self, socket, 'reset');
   else losePeer(self, socket);
 }
 

@@ -5,7 +5,7 @@ import type { Socket } from '../../../../programs/program.ts';
 import type { AppContainerSelf } from '../state.ts';
 import { send } from './socket-calls.ts';
 import { leaveBacklog } from './socket-packets.ts';
-import { noteRead, reopenWindow, wakeWriter } from './stream-flow.ts';
+import { acknowledge, noteRead, reopenWindow, wakeWriter } from './stream-flow.ts';
 import { isAcknowledged, type StreamOptions, segmentBytesMax, sendBufferOf } from './stream-state.ts';
 import { setStreamTimer } from './stream-timer.ts';
 
@@ -56,6 +56,8 @@ export class ContainerStreams implements StreamCalls {
     if (socket?.stream === undefined || (value < 1 && positiveOptions.includes(name))) return;
     socket.stream.options[name as keyof StreamOptions] = value;
     setStreamTimer(this.#self, socket, socket.stream);
+    // A killed process tells nobody, so the peer has to know in advance.
+    if (name === 'linger' && socket.stream.peer === 'stream') acknowledge(this.#self, socket, 'window');
     if (name === 'sendBuffer') wakeWriter(this.#self, socket, socket.stream);
     if (name === 'receiveBuffer') reopenWindow(this.#self, socket, socket.stream);
   }

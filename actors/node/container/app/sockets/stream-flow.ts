@@ -85,6 +85,7 @@ export function acknowledge(self: AppContainerSelf, socket: OpenSocket, of: 'dat
   if (stream !== undefined) {
     stream.windowEnd = stream.readBytes + receiveBufferOf(self.state, stream);
     ack.windowEnd = stream.windowEnd;
+    if (stream.options.linger === 0) ack.resetsAtEnd = true;
   }
   if (of === 'window') ack.probe = connectionOf(socket);
   sendAck(self, socket, ack, of !== 'probe');
@@ -123,6 +124,7 @@ export function takeAck(self: AppContainerSelf, socket: OpenSocket, stream: TcpS
     const grownBytes = Math.min(sendBufferGrowth * (stream.sentBytes - stream.ackedBytes), sendBufferBytesMax);
     stream.sendBufferBytes = Math.max(stream.sendBufferBytes, grownBytes);
     stream.lastAck = number;
+    stream.isResetAtEnd = ack.resetsAtEnd === true;
     stream.ackedBytes = receivedBytes;
     stream.peerWindowEnd = windowEnd;
   }

@@ -53,6 +53,8 @@ export interface TcpStream {
   receiveBufferBytes: number;
   /** Whether the window has held the peer up since the buffer last grew. */
   hasLimitedPeer: boolean;
+  /** Whether the peer has set a linger of 0, so that its kernel resets the connection if it is killed. */
+  isResetAtEnd?: boolean;
   /** What has arrived since the program last ran. */
   arrived: string;
 

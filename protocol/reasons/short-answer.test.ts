@@ -24,6 +24,12 @@ test('a fault is named once', () => {
   ]);
 });
 
+test('the failure of a host is called a fault', () => {
+  const trigger = [{ ...crash, event: { kind: 'host', what: 'host b died', atMs: 25_000 } }];
+  const reruns: Cause[] = [{ code: 'rerun', text: 'Proven: without "host b died" at 0:25.0, none fail.' }];
+  expect(answerLines({ ...answer, trigger, reruns }).at(-1)).toContain('without the fault at 0:25.0');
+});
+
 test('a trigger that a rerun has refuted is not given as the cause', () => {
   const reruns: Cause[] = [{ code: 'rerun', topic: refutedTopic, text: 'So the trigger is not the only cause.' }];
   expect(answerLines({ ...answer, reruns })[0]).toBe('9 requests failed, because the routes of node-1 were stale.');

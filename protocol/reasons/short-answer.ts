@@ -66,7 +66,9 @@ function withShortNames(link: Cause, told: readonly Cause[]): Cause {
   const text = events.reduce((known, { kind, what, atMs }) => {
     const time = formatElapsed(atMs);
     const isAlone = events.every((one) => one.what === what || formatElapsed(one.atMs) !== time);
-    return isAlone ? known.replaceAll(`"${what}" at ${time}`, `the ${kind} at ${time}`) : known;
+    // The failure of a real host is called a fault too.
+    const noun = kind === 'host' ? 'fault' : kind;
+    return isAlone ? known.replaceAll(`"${what}" at ${time}`, `the ${noun} at ${time}`) : known;
   }, link.text);
   return { ...link, text };
 }

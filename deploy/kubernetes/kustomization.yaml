@@ -13,7 +13,7 @@ resources:
   - troupe.yaml
 images:
   # Change newName to where your cluster pulls the image from:
-  # troupe generate image --tag NAME:0.7.0 && docker push NAME:0.7.0
+  # troupe generate image --tag NAME:0.8.0 && docker push NAME:0.8.0
   - name: troupe
     newName: troupe
-    newTag: 0.7.0
+    newTag: 0.8.0

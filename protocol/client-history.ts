@@ -75,6 +75,8 @@ export const clientLogs = {
   unserved: 'clients are not served',
   /** With the fields of a `ClientSetup`, before the first call. */
   prepared: 'clients know their adapter',
+  /** With the fields of a `NewClaim`, if the adapter can replace members. */
+  newClaim: 'clients see a new claim',
   /** With the fields of a `CallInvocation`. */
   invoked: 'a client begins a call',
   /** With the fields of a `CallCompletion`. */
@@ -97,6 +99,13 @@ export interface ClientSetup extends Required<Pick<ClientsProgram, 'servers' | '
   readonly kind: DataKind;
   /** The names of the calls that the clients make in every run. */
   readonly calls: readonly string[];
+}
+
+/** A claim that was deleted and made anew. */
+export interface NewClaim {
+  readonly claim: string;
+  /** The server that is named after its pod, if there is one. */
+  readonly member?: string;
 }
 
 /** The start or the end of a call. A client has one call at a time. */

@@ -157,6 +157,7 @@ export class ClusterInvariants implements RunObserver {
     const warnings: RunWarning[] = [
       ...(outcome.passed && stopped.length > 0 ? [{ name: 'component-down', text } as const] : []),
       ...(passed ? this.clients.findWarnings() : []),
+      ...this.clients.findUncalledReplacements(),
       ...outages.flatMap(({ warning }) => warning ?? []),
     ];
     const { evidence } = this.clients;

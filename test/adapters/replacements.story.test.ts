@@ -1,17 +1,25 @@
 /** A member that loses its volume is replaced through the adapter. */
 
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
+import { rerunAndCompare } from '../../replay/rerun/compared-rerun.ts';
+import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { VirtualSite } from '../../story/live/testing/virtual-site.ts';
+import { playStory } from '../../story/play/play-story.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
+import { StoryRecorder } from '../../story/record.ts';
 import { clusterSpecOf } from '../../story/story-cluster.ts';
 import { smallStory, workload } from '../../story/testing/small-stories.ts';
 
 const lostPod = [{ at: '21s', delete: 'pod/db-1' }];
 const lostVolume = [{ at: '20s', delete: 'pvc/data-db-1' }, ...lostPod];
 
-function storyOf(adapter: string, story: readonly object[], replacesFrom = 0) {
-  const servers = [0, 1, 2].map((i) => `db-${i}.db:8080`);
+const members = [0, 1, 2].map((i) => `db-${i}.db:8080`);
+
+function storyOf(adapter: string, story: readonly object[], replacesFrom = 0, servers = members) {
   const imageOf = (name: string, program: string, fields: object) => ({
     image: `example.com/${name}`,
     workload: { program: join(import.meta.dirname, program), ...fields },
@@ -48,7 +56,8 @@ function storyOf(adapter: string, story: readonly object[], replacesFrom = 0) {
 const reasonsOf = (...args: Parameters<typeof storyOf>) => runTrial(storyOf(...args)).reasons.map(({ what }) => what);
 
 test('a member with a new volume serves again only if the adapter replaces it', () => {
-  expect(reasonsOf('replacing', lostVolume)).toEqual([]);
+  const { reasons, warnings } = runTrial(storyOf('replacing', lostVolume));
+  expect([reasons, warnings]).toEqual([[], undefined]);
   expect(reasonsOf('plain', lostVolume)).toEqual([expect.stringMatching(/db-1.* not at the end: .* not a member$/)]);
 });
 
@@ -61,6 +70,17 @@ test('a replacement that never succeeds fails the run', () => {
   expect(reasonsOf('misdirected', lostVolume)).toEqual([expect.stringMatching(/replaceMember at db-[02].* fails/)]);
 });
 
+test.each([
+  ['db:8080', 'no entry of servers begins with the name of its pod'],
+  ['db-1.db:8080', 'no client at another server than db-1.db:8080 has had a turn since'],
+])('with only the server %s, the run says why the member was not replaced', (server, reason) => {
+  const { warnings } = runTrial(storyOf('replacing', lostVolume, 0, [server]));
+  expect(warnings).toContainEqual({
+    name: 'clients-unchecked',
+    text: `The claim data-db-1 is new, but replaceMember was not called: ${reason}.`,
+  });
+});
+
 test('a member does not count towards the majority until it is replaced', () => {
   const pause = { at: '21s', pause: { pod: 'db-0' }, for: '90s' };
   expect(reasonsOf('replacing', [{ ...pause, at: '20s' }, ...lostVolume], 105)).toEqual([]);
@@ -69,4 +89,14 @@ test('a member does not count towards the majority until it is replaced', () => 
 test('a member is replaced on several hosts too', () => {
   const story = storyOf('replacing', lostVolume);
   expect(new VirtualSite(clusterSpecOf(story.story)).play(story).passed).toBe(true);
+});
+
+test('the rerun of a trace replaces the member in the same way', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'troupe-replacements-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const story = storyOf('replacing', lostVolume);
+  const path = join(folder, 'run.troupe');
+  const recorder = new StoryRecorder(story, { path, level: 'inputs' }, 'test');
+  const { passed, fingerprint } = playStory(story, silentReporter, recorder);
+  expect([passed, rerunAndCompare(readRecordedRun(path)).rerun.fingerprint]).toEqual([true, fingerprint]);
 });

@@ -11,7 +11,8 @@ function clientsWithClaim() {
   const state = initialClients(settings, 'register', ['replaceMember']);
   const see = (uid: string) => {
     const object = { metadata: { name: 'data-db-11', uid } } as KubernetesObject;
-    noteClaims({ state, monotonic: () => 0 } as ClientsProcess, [{ type: 'ADDED', object }]);
+    const process = { state, monotonic: () => 0, actor: { log: () => {} } };
+    noteClaims(process as unknown as ClientsProcess, [{ type: 'ADDED', object }]);
   };
   const begin = (client: number, nowMs: number) => beginReplacement(state, state.clients[client] as Client, nowMs)?.key;
   see('first');

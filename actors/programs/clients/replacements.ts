@@ -1,6 +1,6 @@
 /** Has a member replaced that returns with a new volume. The clients see that in its claim, as an operator would. */
 
-import { hostOf } from '../../../protocol/client-history.ts';
+import { clientLogs, hostOf, type NewClaim } from '../../../protocol/client-history.ts';
 import type { ObjectDelta } from '../../../protocol/messages/informer.ts';
 import type { Client, ClientsProcess, ClientsState, ClientTask, Replacements } from './state.ts';
 
@@ -15,8 +15,8 @@ export function noteClaims(process: ClientsProcess, changes: readonly ObjectDelt
     claims.set(`${namespace}/${name}`, uid);
     if (knownUid === uid) continue;
     const member = process.state.settings.servers.find((server) => name.endsWith(`-${hostOf(server)}`));
-    if (member === undefined) process.log(`the claim ${name} is new, but no server is named after its pod`);
-    else dueMs.set(member, process.monotonic());
+    process.actor.log('debug', clientLogs.newClaim, { claim: name, ...(member && { member }) } satisfies NewClaim);
+    if (member !== undefined) dueMs.set(member, process.monotonic());
   }
 }
 

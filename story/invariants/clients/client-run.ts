@@ -12,11 +12,13 @@ import type { ClientEvidence, RunWarning } from '../../outcome.ts';
 import { type HistoryCall, isRead, isWatch, isWrite, type Watch } from './calls.ts';
 import { advanceFollower, describeLag, type Follower } from './followers.ts';
 import { type ClientHistory, complete, emptyHistory, invoke } from './history.ts';
+import { MemberReplacements } from './member-replacements.ts';
 import { beginFinalCalls, findSilent, findUnserved, initialMembers, type Members, noteCall } from './members.ts';
 import { countExcused } from './queue-account.ts';
 
 export class ClientRun {
   readonly history: ClientHistory;
+  readonly replacements = new MemberReplacements();
   private readonly members: Members;
   private readonly counts = { succeeded: 0, failed: 0, unknown: 0 };
   /** By client. */
@@ -37,8 +39,7 @@ export class ClientRun {
   handleStart(start: CallInvocation): void {
     if (!this.#isNext(start)) return;
     invoke(this.history, start);
-    // Only some runs replace a member, but then each replacement must succeed.
-    if (start.name === 'replaceMember') this.untested.set(start.name, this.untested.get(start.name));
+    if (start.name === 'replaceMember') this.replacements.handleStart(start);
   }
 
   handleEnd(end: CallCompletion, isFaultFree: boolean): void {
@@ -49,6 +50,7 @@ export class ClientRun {
       this.#handleWatch(call, end);
       return;
     }
+    if (call.name === 'replaceMember') this.replacements.handleEnd(call, error);
     if (error === undefined && !isRefused) {
       this.counts.succeeded++;
       this.untested.delete(call.name);
@@ -75,15 +77,21 @@ export class ClientRun {
     const lags = followers.flatMap((one) => describeLag(one, this.members.endedAt) ?? []);
     const unserved = findUnserved(this.members, this.history, isGone) ?? lags[0];
     // A replacement that fails is the likely reason.
-    const unreplaced = this.untested.get('replaceMember');
+    const unreplaced = this.#findUnreplaced();
     return unserved && unreplaced ? `${unserved}; ${unreplaced}` : unserved;
   }
 
-  /** Returns the kinds of calls that have never succeeded, in words. */
+  /** Returns the kinds of calls that have never succeeded, or else such a replacement, in words. */
   findUntested(): string | undefined {
-    if (this.untested.size === 0 || this.history.contradiction !== undefined) return undefined;
+    if (this.history.contradiction !== undefined) return undefined;
+    if (this.untested.size === 0) return this.#findUnreplaced();
     const problem = [...this.untested.values()].find((one) => one !== undefined) ?? 'no such call has ended';
     return `${listWords([...this.untested.keys()])} never succeeded: ${problem}`;
+  }
+
+  /** Returns the losses of volumes for which the adapter was not called. They may also explain a failure. */
+  findUncalledReplacements(): RunWarning[] {
+    return this.hasGap ? [] : this.replacements.findWarnings();
   }
 
   /** Returns what a pass does not show. */
@@ -119,6 +127,11 @@ export class ClientRun {
     if (this.events > 0) this.untested.delete(name);
     else this.untested.set(name, describeFailure(name, server, error));
     this.followers.set(client, advanceFollower(this.history, this.followers.get(client), call, end));
+  }
+
+  /** The success of a replacement may have been lost in a gap. */
+  #findUnreplaced(): string | undefined {
+    return this.hasGap ? undefined : this.replacements.findFailed();
   }
 
   #changesData(call: HistoryCall): boolean {

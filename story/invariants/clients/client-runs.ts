@@ -6,6 +6,7 @@ import {
   type ClientSetup,
   clientLogs,
   hostOf,
+  type NewClaim,
   targetOf,
 } from '../../../protocol/client-history.ts';
 import type { Story } from '../../format/story.ts';
@@ -59,6 +60,9 @@ export class ClientRuns {
         this.runs.set(address, run);
         break;
       }
+      case clientLogs.newClaim:
+        this.runs.get(address)?.replacements.handleNewClaim(fields as unknown as NewClaim);
+        break;
       case clientLogs.invoked:
         this.runs.get(address)?.handleStart(fields as unknown as CallInvocation);
         break;
@@ -93,6 +97,10 @@ export class ClientRuns {
     if (image !== undefined) return `no call was made, since no container of ${image} has started`;
     const [problem] = this.unprepared.values();
     return problem === undefined ? this.#first((run) => run.findUntested()) : `no call was made: ${problem}`;
+  }
+
+  findUncalledReplacements(): RunWarning[] {
+    return [...this.runs.values()].flatMap((run) => run.findUncalledReplacements());
   }
 
   findWarnings(): RunWarning[] {

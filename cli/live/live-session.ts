@@ -214,6 +214,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
   async #bringUp(cluster: ClusterAccess, api: ApiAccess | undefined, ending: string): Promise<void> {
     const { waitsForNodes, manifests } = this.options;
     const waitNotice = cluster.needsOtherHosts ? setTimeout(() => this.output.warn(noApiServer), noticeMs) : undefined;
+    this.atEnd(() => clearTimeout(waitNotice));
     const onReady = (ready: number) => {
       clearTimeout(waitNotice);
       this.#readyNodes = ready;

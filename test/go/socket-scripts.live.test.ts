@@ -14,10 +14,19 @@ import type { BuiltInProgram } from '../../actors/programs/built-in-program.ts';
 import { buildGoPackage } from '../../cluster/extensions/go/build/build-package.ts';
 import { goProgram } from '../../cluster/extensions/go/program.ts';
 import { hasGo } from './has-go.ts';
-import { folder, formatStep, inOrder, playInTroupe, type ScriptStep, scriptOf } from './socket-scripts.ts';
+import {
+  folder,
+  formatStep,
+  inOrder,
+  playInTroupe,
+  type ScriptStep,
+  scriptOf,
+  writtenScripts,
+} from './socket-scripts.ts';
 
 const [first = 1, last = 30] = process.env.SOCKET_SCRIPTS?.split('..').map(Number) ?? [];
 const seeds = Array.from({ length: last - first + 1 }, (_, i) => first + i);
+const scripts = [...seeds.map((seed) => [`seed ${seed}`, scriptOf(seed)] as const), ...Object.entries(writtenScripts)];
 const canCut = spawnSync('unshare', ['-rn', 'iptables', '-A', 'INPUT', '-j', 'DROP']).status === 0;
 /** The time that the two ends get to start and connect, and that between the starts of two scripts on Linux. */
 const leadMs = 3000;
@@ -30,7 +39,7 @@ async function playOnLinux(binary: string, script: readonly ScriptStep[]): Promi
 }
 
 describe.skipIf(!hasGo || !canCut)('a script of socket calls', () => {
-  const onLinux = new Map<number, string[]>();
+  const onLinux = new Map<string, string[]>();
   let scratch: string;
   let programs: BuiltInProgram[];
 
@@ -40,16 +49,15 @@ describe.skipIf(!hasGo || !canCut)('a script of socket calls', () => {
     scratch = mkdtempSync(join(tmpdir(), 'troupe-sockets-'));
     const binary = join(scratch, 'socket-script');
     execFileSync('go', ['build', '-o', binary, '.'], { cwd: folder });
-    const play = async (seed: number, i: number) => {
+    const plays = scripts.map(async ([name, script], i) => {
       await sleep(i * staggerMs);
-      onLinux.set(seed, await playOnLinux(binary, scriptOf(seed)));
-    };
-    await Promise.all(seeds.map(play));
+      onLinux.set(name, await playOnLinux(binary, script));
+    });
+    await Promise.all(plays);
   }, 600_000);
   afterAll(() => rmSync(scratch, { recursive: true }));
 
-  test.each(seeds)('gives the results of Linux: seed %d', (seed) => {
-    const script = scriptOf(seed);
-    expect(playInTroupe(programs, script), script.map(formatStep).join(' ')).toEqual(onLinux.get(seed));
+  test.each(scripts)('gives the results of Linux: %s', (name, script) => {
+    expect(playInTroupe(programs, script), script.map(formatStep).join(' ')).toEqual(onLinux.get(name));
   });
 });

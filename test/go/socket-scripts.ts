@@ -79,6 +79,23 @@ export function scriptOf(seed: number): ScriptStep[] {
   return steps;
 }
 
+/** Returns a script in which the client reads after the server has made these calls and was killed. */
+function killAfter(...calls: string[]): ScriptStep[] {
+  const steps: Omit<ScriptStep, 'atMs'>[] = [
+    ...calls.map((what) => ({ who: 'server', what }) as const),
+    { who: 'kill', what: 'server' },
+    { who: 'client', what: 'read' },
+    { who: 'end', what: 'both' },
+  ];
+  return steps.map((step, i) => ({ ...step, atMs: i * gapMs }));
+}
+
+/** Scripts for what no seed draws. */
+export const writtenScripts = {
+  'a kill': killAfter(),
+  'a kill after SetLinger(0)': killAfter('noLinger'),
+};
+
 export function formatStep({ atMs, who, what }: ScriptStep): string {
   return `${Math.round(atMs)}:${who}:${what}`;
 }

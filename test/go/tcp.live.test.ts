@@ -49,14 +49,6 @@ describe.skipIf(!hasGo)('a TCP connection between Go programs', () => {
     expect(results).toEqual(['blocks']);
   });
 
-  test('is reset by a kill after SetLinger(0), and ends in order without that', () => {
-    const killed: Step[] = [[1, 'kill', 'server'], ...readsAt(2)];
-    const results = [[[0, 'server', 'noLinger'] as const, ...killed], killed].flatMap((steps) =>
-      resultsOf('read', steps),
-    );
-    expect(results).toEqual(['connection reset by peer', 'EOF']);
-  });
-
   test('takes 8 KiB for a peer that does not read, with small buffers at both ends', () => {
     const writes = Array.from({ length: 90 }, (_, i): Step => [i, 'client', 'write']);
     const faults = ['shrink-buffers pod/client', 'shrink-buffers pod/server'];

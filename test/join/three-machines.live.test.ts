@@ -5,7 +5,7 @@
  * it leaves the sockets open and silent.
  */
 
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { describeOnEachServer } from '../../engine/nats/testing/each-server.ts';
 import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
 import { loopbackCluster } from './loopback-cluster.ts';
@@ -90,10 +90,25 @@ describeOnEachServer('three control machines', () => {
   test('end together, and any two start again with all acknowledged writes', async () => {
     for (const name of ['c', 'd']) host(name).child.kill('SIGTERM');
     for (const name of ['c', 'd']) expect(await host(name).ended).toMatchObject({ code: 0 });
+    expect((await start('c', 'cluster hosts').ended).text).toContain('the host of this control machine is not running');
     await startHost('c', host('c').line).until(/waiting for b or d/);
     await startHost('d', host('d').line).until(/Ctrl-C/);
     await host('c').until(/Ctrl-C/);
     await write('c');
     expect(await names('c')).toEqual(expect.arrayContaining(acknowledged));
+  });
+});
+
+describe('the first of three control machines', () => {
+  const { run, startHost } = loopbackCluster();
+
+  test('says why its node does not start, and starts it once a second one has joined', async () => {
+    const address = `127.0.0.1:${await reservePort()}`;
+    const first = startHost('a', `up --serve-nats ${address} --control-plane 3 --nodes 1 --port 0`);
+    const printed = await first.until(/still waiting for an API server/);
+    expect(await run('a', 'cluster hosts')).toContain('The cluster lacks a majority of etcd.');
+    const [line = ''] = /troupe cluster join .*control-plane/.exec(printed) ?? [];
+    startHost('b', line);
+    await first.until(/nodes ready 1\/1/);
   });
 });

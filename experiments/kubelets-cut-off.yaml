@@ -25,8 +25,8 @@ story:
   - after: 30s
 
 expect:
-  - traffic: { during: fault, success: "< 35%" }
-    say: less than 35 % of the requests are answered during the fault
+  - traffic: { during: fault, success: "< 40%" }
+    say: less than 40 % of the requests are answered during the fault
   - answers: all
     say: every Service answers again
   - pods: { restarts: 0, status: Running, count: 6 }

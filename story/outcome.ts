@@ -232,7 +232,7 @@ export interface ClientEvidence {
 export interface WriteGap {
   readonly fromMs: number;
   readonly untilMs: number;
-  /** The faults in it, as in the timeline. */
+  /** The faults in it or just before it, as in the timeline. */
   readonly faults: readonly string[];
   /** The pods that were healthy and connected throughout, and how many members the system has. */
   readonly healthy: readonly string[];

@@ -106,6 +106,23 @@ test('a system that is slow after a clean kill gets a wider bound, and a warning
   expect([passed, warnings?.[0]?.text]).toEqual([true, expect.stringContaining('where a clean kill costs')]);
 });
 
+const killAt = (at: string, pod: string) => ({ at, crash: { pod } });
+
+test.each<[string, object[], string[]]>([
+  ['comes just before the last write', [killAt('25s', 'db-0'), killAt('40s', 'db-1')], ['db-0', 'db-1']],
+  ['is long over', [killAt('15s', 'db-1'), killAt('25s', 'db-0')], ['db-0']],
+  [
+    'keeps its pod down for a back-off',
+    [killAt('15s', 'db-1'), killAt('20s', 'db-1'), killAt('25s', 'db-0')],
+    ['db-1', 'db-0'],
+  ],
+])('an outage after a restart names the right kills if one %s', (_, steps, pods) => {
+  const slow: Mistake = { does: 'refuse', afterRestart: 25, isShared: true, at: 'db-0' };
+  const { warnings } = play(slow, {}, steps, '100s');
+  const named = [...(warnings?.[0]?.text ?? '').matchAll(/"crash container app of (db-\d)"/g)];
+  expect(named.map(([, pod]) => pod)).toEqual(pods);
+});
+
 test('a finding has the longest gap with its fault and the healthy members, and the calls over time', () => {
   const {
     longestGap,

@@ -28,9 +28,10 @@ export const server = defineProgram<{ restartedMs: number }, HttpRequest | null>
     process.writeFile('/data/started', '');
     if (!isRestarted) return;
     process.state.restartedMs = process.now();
-    const { isShared, afterRestart = 0 } = mistakeOf(process);
+    const { isShared, afterRestart = 0, at = process.hostname } = mistakeOf(process);
     const body = String(process.now() + 1000 * afterRestart);
-    if (isShared) process.call({ url: 'http://store:8080/closed', method: 'PUT', body }, null);
+    if (isShared && at === process.hostname)
+      process.call({ url: 'http://store:8080/closed', method: 'PUT', body }, null);
   },
   onRequest(process, request) {
     const { does, from = 0, until = 1e9, at, afterRestart, exits } = mistakeOf(process);

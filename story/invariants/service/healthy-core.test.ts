@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { FaultReach } from '../../play/fault-record.ts';
-import { phasesOf, type TimedFault } from './healthy-core.ts';
+import { phasesOf, type TimedFault, withDowntime } from './healthy-core.ts';
 import type { Party, ServedSystem } from './pod-lives.ts';
 
 const forever = Number.POSITIVE_INFINITY;
@@ -93,4 +93,18 @@ test('nobody is blamed while a pod that the servers may need is cut off from the
   const { demand, doubt } =
     phasesOf(system, [faultOf({ effect: 'cuts', at: ['store'], to: ['clients'] })], 2000)[1] ?? {};
   expect([demand, doubt]).toEqual([undefined, expect.stringMatching(/^store was not healthy or not reachable/)]);
+});
+
+const ran = (fromMs: number, untilMs = forever) => ({ fromMs, untilMs, hasExited: false });
+
+test.each<[string, Party['runs'], number[]]>([
+  ['is restarted after a back-off', [ran(0, 1000), ran(11_000)], [1000, 11_000]],
+  ['makes the fatal call later', [ran(0, 9000), ran(9500)], [9000, 9500]],
+  ['is never restarted', [ran(0, 1000)], [1000, forever]],
+  ['never makes that call', [ran(0)], [1000, 1000]],
+  ['exits before that call', [{ ...ran(0, 9000), hasExited: true }], [1000, 1000]],
+])('a kill lasts while its pod is down, if that %s', (_, runs, period) => {
+  const system = { ...systemOf([]), members: [{ ...partyOf('a'), runs }, partyOf('b')] };
+  const { fromMs, untilMs } = withDowntime(faultOf({ effect: 'kills', at: ['a'] }, 1000, 1000), system);
+  expect([fromMs, untilMs]).toEqual(period);
 });

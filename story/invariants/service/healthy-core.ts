@@ -82,6 +82,25 @@ function withAftermath(fault: TimedFault): TimedFault {
   return { ...fault, untilMs: untilMs + (reach === undefined ? settleMs : (reach.lingersMs ?? retryMs)) };
 }
 
+/**
+ * Returns a kill with the time in which its pods were down, and any other fault as it is. A kill can wait for a file
+ * call, and the restart for its back-off.
+ */
+export function withDowntime(fault: TimedFault, { members, others }: ServedSystem): TimedFault {
+  const { reach } = fault;
+  if (reach?.effect !== 'kills') return fault;
+  const killed = [...members, ...others].filter((party) => isNamed(party, reach.at));
+  const downtimes = killed.flatMap(({ runs, deletedMs }) => {
+    const i = runs.findLastIndex(({ fromMs }) => fromMs < fault.fromMs);
+    const run = runs[i];
+    if (run === undefined || run.hasExited || !Number.isFinite(run.untilMs) || deletedMs < fault.fromMs) return [];
+    return { fromMs: run.untilMs, untilMs: runs[i + 1]?.fromMs ?? deletedMs };
+  });
+  if (downtimes.length === 0) return fault;
+  const fromMs = Math.max(fault.fromMs, Math.min(...downtimes.map((one) => one.fromMs)));
+  return { ...fault, fromMs, untilMs: Math.max(fromMs, fault.untilMs, ...downtimes.map((one) => one.untilMs)) };
+}
+
 /** A system and its faults at one moment. */
 class Moment {
   /** It leaves out the members that may still feel a fault which has ended. */

@@ -11,6 +11,9 @@ import { lengthOf, longer, type Period, type Wait } from './write-gaps.ts';
 export const usualBoundMs = 20_000;
 const margin = 5;
 
+/** Clients notice a fault within this time. */
+export const noticedMs = 2000;
+
 export interface ServiceRecord extends Pick<ClientsProgram, 'tolerates' | 'recoveryMs'> {
   readonly waits: readonly Wait[];
   readonly phases: readonly HealthPhase[];
@@ -107,13 +110,16 @@ function stillCounting(
   return earlier.slice(lastOther + 1);
 }
 
-/** Returns a period with its faults, and the members that were healthy throughout. */
+/**
+ * Returns a period with its faults, and the members that were healthy throughout. Its faults include those that have
+ * ended just before, since a write can still succeed after the fault that stops the next ones.
+ */
 export function gapOf({ phases, faults, size }: ServiceRecord, period: Period): WriteGap {
   const [first, ...later] = phases.filter((phase) => overlaps(phase, period));
   const healthy = first?.healthy.filter((name) => later.every((phase) => phase.healthy.includes(name))) ?? [];
-  const during = faults.filter(({ fromMs, untilMs }) => fromMs < period.untilMs && untilMs >= period.fromMs);
   const { fromMs, untilMs } = period;
-  return { fromMs, untilMs, faults: [...new Set(during.map(({ what }) => what))], healthy, members: size };
+  const near = faults.filter((fault) => overlaps(fault, { fromMs: fromMs - noticedMs, untilMs }));
+  return { fromMs, untilMs, faults: [...new Set(near.map(({ what }) => what))], healthy, members: size };
 }
 
 function describeOutage(record: ServiceRecord, outage: Outage): string {
@@ -130,13 +136,13 @@ function describeLength(period: Period): string {
   return `no write for ${formatSeconds(lengthOf(period))} from ${formatElapsed(period.fromMs)}`;
 }
 
-/** Describes a gap: `12 s from 0:20.0, during pause db-0; healthy throughout: db-1 and db-2 of 3 members`. */
+/** Describes a gap: `12 s from 0:20.0, with the fault "pause db-0"; healthy throughout: db-1 and db-2, of 3 members`. */
 export function describeGap(gap: WriteGap): string {
   const { fromMs, faults, healthy, members } = gap;
-  const during = faults.length === 0 ? 'without a fault' : `during ${listFaults(faults)}`;
+  const cause = faults.length === 0 ? 'without a fault' : `with ${listFaults(faults)}`;
   const some = healthy.length === 0 ? 'no member' : `${listWords(healthy, namesMax)}, of ${members} members`;
   const who = members === 0 ? '' : `; healthy throughout: ${healthy.length === members ? 'all members' : some}`;
-  return `${formatSeconds(lengthOf(gap))} from ${formatElapsed(fromMs)}, ${during}${who}`;
+  return `${formatSeconds(lengthOf(gap))} from ${formatElapsed(fromMs)}, ${cause}${who}`;
 }
 
 const namesMax = 4;

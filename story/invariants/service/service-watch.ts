@@ -12,8 +12,8 @@ import type { Story } from '../../format/story.ts';
 import type { CallRates, WriteGap } from '../../outcome.ts';
 import type { FaultInjection } from '../../play/fault-record.ts';
 import type { StoredObjects } from '../cluster/stored-objects.ts';
-import { phasesOf, sizeOf, type TimedFault } from './healthy-core.ts';
-import { gapOf, judgeService, type ServiceRecord, type ServiceVerdict } from './outages.ts';
+import { phasesOf, sizeOf, type TimedFault, withDowntime } from './healthy-core.ts';
+import { gapOf, judgeService, noticedMs, type ServiceRecord, type ServiceVerdict } from './outages.ts';
 import { PodLives } from './pod-lives.ts';
 import { longer, WriteGaps } from './write-gaps.ts';
 
@@ -27,8 +27,6 @@ export interface ServiceResults {
   judge(measureKills?: KillMeter): ServiceVerdict[];
 }
 
-/** Clients notice a fault within this time. */
-const noticedMs = 2000;
 /** The rates of a long run have wider steps. */
 const stepsMax = 300;
 
@@ -74,7 +72,13 @@ export class ServiceWatch {
       const { servers, adapter } = withDefaults(settings);
       const system = this.pods.findSystem([...servers, adapter], address, objects);
       const phases = phasesOf(system, faults, endMs);
-      const record: ServiceRecord = { ...settings, waits: gaps.findWaits(), phases, faults, size: sizeOf(system) };
+      const record: ServiceRecord = {
+        ...settings,
+        waits: gaps.findWaits(),
+        phases,
+        faults: faults.map((fault) => withDowntime(fault, system)),
+        size: sizeOf(system),
+      };
       const longest = gaps.findLongest(endMs);
       const firstPods = system.members.slice(0, record.size).map(({ name }) => name);
       return { record, firstPods, gap: longest && gapOf(record, longest) };

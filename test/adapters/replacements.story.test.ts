@@ -91,6 +91,12 @@ test('a member is replaced on several hosts too', () => {
   expect(new VirtualSite(clusterSpecOf(story.story)).play(story).passed).toBe(true);
 });
 
+test('a run on several hosts also says that a member was not replaced', () => {
+  const story = storyOf('replacing', lostVolume, 0, ['db:8080']);
+  const { warnings } = new VirtualSite(clusterSpecOf(story.story)).play(story);
+  expect(warnings?.map(({ text }) => text)).toContainEqual(expect.stringContaining('replaceMember was not called'));
+});
+
 test('the rerun of a trace replaces the member in the same way', () => {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-replacements-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -17,6 +17,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { rootCommand } from '../cli/commands.ts';
 import { allCommands } from '../cli/dispatch/command-tree.ts';
 import { currentContextOf } from '../cli/live/kubeconfig-contexts.ts';
+import { readBackup } from '../deploy/backup/backup-file.ts';
 import { parseUsers, writeUsers } from '../deploy/nats/users.ts';
 import { hasNatsServer, NatsServer } from '../engine/nats/testing/server.ts';
 import { optionName } from '../faults/fault-definition.ts';
@@ -123,6 +124,14 @@ const trials: Readonly<Record<string, () => Promise<void>>> = {
   },
   async 'cluster hosts'() {
     expect(await run('cluster hosts')).toMatch(/^a +joined.*\nb +joined.*\nw +joined/m);
+  },
+  async 'cluster backup'() {
+    const [, throughB] = clients as [RestClient, RestClient];
+    const { metadata } = await throughB.create(`${base}/configmaps`, { metadata: { name: 'saved' } });
+    const { revision } = JSON.parse(await runAs(undefined, 'cluster backup a.backup --kubeconfig a.yaml --json'));
+    expect(revision).toBeGreaterThanOrEqual(Number(metadata.resourceVersion));
+    expect(readBackup(join(folder, 'a.backup')).members).toHaveLength(1);
+    expect(await runAs(undefined, 'cluster backup b.backup --kubeconfig b.yaml', 1)).toContain('has no member of etcd');
   },
   async 'cluster actors'() {
     expect(await run('cluster actors node.*.kubelet')).toMatch(/node-1.kubelet +w.*pool-1.kubelet +a/s);

@@ -12,8 +12,10 @@ import { parse, parseAllDocuments } from 'yaml';
 import { rootCommand } from '../cli/commands.ts';
 import { parseCommandLine } from '../cli/dispatch/command-line.ts';
 import { findCommand } from '../cli/dispatch/command-tree.ts';
+import { findServerProgram } from '../deploy/join/server-process.ts';
 import { parseUsers, writeUsers } from '../deploy/nats/users.ts';
-import { NatsServer } from '../engine/nats/testing/server.ts';
+import { describeOnEachServer } from '../engine/nats/testing/each-server.ts';
+import { NatsServer, startServerCluster, waitUntilHealthy } from '../engine/nats/testing/server.ts';
 import { version } from '../engine/process/version.ts';
 import { runOnce } from '../lab/runs/trial/run-once.ts';
 import { parseStory } from '../story/parse-story.ts';
@@ -97,6 +99,20 @@ test.skipIf(!isInstalled('nats-server'))(
     run('nats-server', '-t', ...filledIn.map((arg) => arg.replace('/etc/nats/nats-server.conf', file)));
   },
 );
+
+// `nats-server -t` leaves out the checks that a server makes only when it starts in a cluster.
+describeOnEachServer('the settings for JetStream', () => {
+  const files = ['compose/nats.conf', 'kubernetes/nats.yaml', 'nats/nats-server.conf', 'nats/single-server.conf'];
+
+  test.each(files)('in %s start three servers, which sync each write if their version can', async (file) => {
+    const [, settings = ''] = /^ *jetstream: \{([^}]*)\}/m.exec(readFileSync(join(deploy, file), 'utf8')) ?? [];
+    const config = `jetstream: {${settings}\nstore_dir: "$FOLDER"\nmax_file_store: 1GB\n}`;
+    const servers = await startServerCluster(3, { config });
+    onTestFinished(async () => void (await Promise.all(servers.map((server) => server.dispose()))));
+    await waitUntilHealthy(servers);
+    for (const server of servers) expect(await server.syncsWrites()).toBe(findServerProgram().syncsWrites);
+  });
+});
 
 /** Each drain ends only after the disruption budgets have allowed it. */
 const maintenance = `

@@ -17,8 +17,9 @@ data:
       max_file_store: 8GB
       # Without this, a power cut can leave replicas among which no leader is ever elected.
       sync_interval: always
-      # NATS 2.9 cannot do that, and refuses the line above unless it is used as a variable. This one has no other effect.
-      extension_hint: $sync_interval
+      # NATS 2.9 cannot do that, and refuses the line above unless it is used as a variable. So it is used, and overridden.
+      enabled: $sync_interval
+      enabled: true
     }
     cluster: {
       name: "troupe"

@@ -131,6 +131,12 @@ export class NatsServer {
     return ((await response.json()) as { meta_cluster?: { leader?: string } }).meta_cluster?.leader;
   }
 
+  /** Returns whether JetStream syncs each write. */
+  async syncsWrites(): Promise<boolean> {
+    const response = await fetch(`http://127.0.0.1:${this.#monitorPort}/jsz`);
+    return ((await response.json()) as { config: { sync_always?: boolean } }).config.sync_always === true;
+  }
+
   /** Stops it in the regular way, and waits until it has ended. */
   stop(): Promise<void> {
     return this.#end('SIGTERM');

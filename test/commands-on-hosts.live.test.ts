@@ -24,7 +24,7 @@ import { optionName } from '../faults/fault-definition.ts';
 import { faultKinds } from '../faults/kinds/fault-catalog.ts';
 import { RestClient, type RestError } from '../lab/controller/harness/cluster/rest-client.ts';
 import { isReady } from '../protocol/kubernetes/conditions.ts';
-import type { Node, Pod } from '../protocol/objects.ts';
+import type { KubernetesObject, Node, Pod } from '../protocol/objects.ts';
 import { builtProgram } from './built.ts';
 import { eventually } from './hosts/eventually.ts';
 
@@ -127,7 +127,7 @@ const trials: Readonly<Record<string, () => Promise<void>>> = {
   },
   async 'cluster backup'() {
     const [, throughB] = clients as [RestClient, RestClient];
-    const { metadata } = await throughB.create(`${base}/configmaps`, { metadata: { name: 'saved' } });
+    const { metadata } = await throughB.create<KubernetesObject>(`${base}/configmaps`, { metadata: { name: 'saved' } });
     const { revision } = JSON.parse(await runAs(undefined, 'cluster backup a.backup --kubeconfig a.yaml --json'));
     expect(revision).toBeGreaterThanOrEqual(Number(metadata.resourceVersion));
     expect(readBackup(join(folder, 'a.backup')).members).toHaveLength(1);

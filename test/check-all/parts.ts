@@ -3,7 +3,7 @@
 import { tableLines } from '../../bench/table.ts';
 
 /** The commit of the last release. Each release changes it. */
-export const lastRelease = 'a6ec7fa754835dbc7547f24917ee7a85ac390bf1';
+export const lastRelease = 'b91d5ab448fe19a4407ae1f7309f150935e0b49e';
 
 /** The steps of a release, in their order. */
 export const releaseSteps = ['comparison', 'final'] as const;

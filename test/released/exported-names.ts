@@ -1,4 +1,4 @@
-/** Every name that 0.7.0 exports. The check of types fails if one of them is gone. */
+/** Every name that 0.8.0 exports. The check of types fails if one of them is gone. */
 
 export type {
   ActorDefinition,

@@ -41,9 +41,12 @@ const filesIn = (folder: string, ending: string) =>
 test.skipIf(!isInstalled('docker-compose', 'version')).each([
   ['compose.yaml', ['control-1', 'control-2', 'control-3', 'nats-1', 'nats-2', 'nats-3', 'nodes']],
   ['lab.yaml', ['nats', 'worker']],
-])('docker-compose accepts %s', (file, names) => {
-  const { services } = parse(run('docker-compose', '-f', join(deploy, 'compose', file), 'config'));
+])('docker-compose accepts %s, but not without a password', (file, names) => {
+  const config = ['docker-compose', '-f', join(deploy, 'compose', file), 'config'];
+  const { services } = parse(run('env', 'NATS_PASSWORD=a', 'NATS_ROUTE_PASSWORD=b', ...config));
   expect(Object.keys(services).sort()).toEqual(names);
+  const without = spawnSync('env', ['NATS_PASSWORD=', 'NATS_ROUTE_PASSWORD=b', ...config], { encoding: 'utf8' });
+  expect([without.status === 0, without.stderr]).toEqual([false, expect.stringContaining('write it to .env')]);
 });
 
 test.skipIf(!isInstalled('systemd-analyze')).each(filesIn('systemd', '.service'))('systemd accepts %s', (file) => {
@@ -86,20 +89,6 @@ test.skipIf(!isInstalled('nats-server') || !isInstalled('openssl', 'version'))(
   },
 );
 
-test.skipIf(!isInstalled('nats-server'))(
-  'a NATS server accepts the manifests, whatever its password looks like',
-  () => {
-    const [configMap, , server] = parseAllDocuments(readFileSync(join(deploy, 'kubernetes', 'nats.yaml'), 'utf8'));
-    const file = join(scratch, 'manifest.conf');
-    writeFileSync(file, configMap?.toJS().data['nats-server.conf']);
-    const args: string[] = server?.toJS().spec.template.spec.containers[0].args;
-    // A server reads a value from its environment as if it were in the file: this one would be a number with an end.
-    const variables: Record<string, string> = { POD_NAME: 'nats-0', NATS_USER: 'troupe', NATS_PASSWORD: '12e4567' };
-    const filledIn = args.map((arg) => arg.replace(/\$\((\w+)\)/, (_, name) => variables[name] ?? ''));
-    run('nats-server', '-t', ...filledIn.map((arg) => arg.replace('/etc/nats/nats-server.conf', file)));
-  },
-);
-
 // `nats-server -t` leaves out the checks that a server makes only when it starts in a cluster.
 describeOnEachServer('the settings for JetStream', () => {
   const files = ['compose/nats.conf', 'kubernetes/nats.yaml', 'nats/nats-server.conf', 'nats/single-server.conf'];
@@ -124,6 +113,10 @@ manifests:
     kind: Secret
     metadata: { name: troupe-nats, namespace: troupe }
     stringData: { NATS_USER: troupe, NATS_PASSWORD: secret }
+  - apiVersion: v1
+    kind: Secret
+    metadata: { name: troupe-nats-routes, namespace: troupe }
+    stringData: { password: another }
 story:
   - when: { ready: all }
   - drain: node-1

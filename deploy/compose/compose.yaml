@@ -1,14 +1,16 @@
 # Three NATS servers, three control-plane hosts, and two hosts with nodes.
 #
 #   troupe generate image                                         builds the image
+#   (umask 077; for name in NATS_PASSWORD NATS_ROUTE_PASSWORD; do echo $name=$(openssl rand -hex 16); done >> .env)
 #   docker compose up --detach --wait
 #   docker compose exec -T control-1 cat /data/kubeconfig > kubeconfig
 #   kubectl --kubeconfig kubeconfig get nodes
 #   docker compose up --detach --scale nodes=4                    more nodes
+#   export $(grep ^NATS_PASSWORD= .env) NATS_USER=troupe
 #   troupe trace record -o t.troupe --last 5m --nats nats://127.0.0.1:4222
 #   docker compose down                                           with --volumes to delete the data too
 #
-# The environment, or a .env file next to this one, can set:
+# The environment, or the .env file next to this one, can also set:
 #
 #   TROUPE_IMAGE     by default troupe:latest
 #   NATS_IMAGE       by default nats:2.15; troupe-nats, from troupe generate image, needs no registry
@@ -20,14 +22,15 @@
 x-nats: &nats
   image: ${NATS_IMAGE:-nats:2.15}
   restart: unless-stopped
-  entrypoint:
-    - nats-server
-    - --config=/nats.conf
-    - --jetstream
-    - --store_dir=/data
-    - --cluster_name=troupe
-    - --cluster=nats://0.0.0.0:6222
-    - --routes=nats://nats-1:6222,nats://nats-2:6222,nats://nats-3:6222
+  entrypoint: [nats-server, --config=/nats-cluster.conf]
+  environment:
+    # NATS reads a variable as a part of its file, where 12e4567 would be a number.
+    QUOTED_PASSWORD: "'${NATS_PASSWORD:?write it to .env, as the first lines of this file show}'"
+    QUOTED_ROUTE_PASSWORD: "'${NATS_ROUTE_PASSWORD:?write it to .env, as the first lines of this file show}'"
+    ROUTES: >-
+      ['nats://route:${NATS_ROUTE_PASSWORD}@nats-1:6222',
+      'nats://route:${NATS_ROUTE_PASSWORD}@nats-2:6222',
+      'nats://route:${NATS_ROUTE_PASSWORD}@nats-3:6222']
 
 x-host: &host
   image: ${TROUPE_IMAGE:-troupe:latest}
@@ -35,6 +38,8 @@ x-host: &host
   stop_grace_period: 30s
   environment:
     NATS_URL: nats://nats-1:4222,nats://nats-2:4222,nats://nats-3:4222
+    NATS_USER: troupe
+    NATS_PASSWORD: ${NATS_PASSWORD}
   healthcheck:
     test:
       - CMD
@@ -65,16 +70,16 @@ services:
   nats-1:
     <<: *nats
     command: [--server_name=nats-1]
-    volumes: ["nats-1:/data", "./nats.conf:/nats.conf:ro"]
+    volumes: ["nats-1:/data", "./nats.conf:/nats.conf:ro", "./nats-cluster.conf:/nats-cluster.conf:ro"]
     ports: ["127.0.0.1:${NATS_PORT:-4222}:4222"]
   nats-2:
     <<: *nats
     command: [--server_name=nats-2]
-    volumes: ["nats-2:/data", "./nats.conf:/nats.conf:ro"]
+    volumes: ["nats-2:/data", "./nats.conf:/nats.conf:ro", "./nats-cluster.conf:/nats-cluster.conf:ro"]
   nats-3:
     <<: *nats
     command: [--server_name=nats-3]
-    volumes: ["nats-3:/data", "./nats.conf:/nats.conf:ro"]
+    volumes: ["nats-3:/data", "./nats.conf:/nats.conf:ro", "./nats-cluster.conf:/nats-cluster.conf:ro"]
 
   control-1:
     <<: *control
@@ -97,9 +102,10 @@ services:
     scale: 2
     depends_on: [control-1, control-2, control-3]
     command:
-      - host
+      - cluster
+      - join
       - --nodes=${NODES_PER_HOST:-50}
-      - --release
+      - --release-on-exit
       - --flight-recorder=10m
       - --metrics=0.0.0.0:9464
       - --log=-

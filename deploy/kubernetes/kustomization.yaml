@@ -1,6 +1,7 @@
 # kubectl apply -k deploy/kubernetes
 # kubectl -n troupe create secret generic troupe-nats \
 #   --from-literal=NATS_USER=troupe --from-literal=NATS_PASSWORD="$(openssl rand -hex 16)"
+# kubectl -n troupe create secret generic troupe-nats-routes --from-literal=password="$(openssl rand -hex 16)"
 # kubectl -n troupe rollout status statefulset troupe-control
 #
 # To use your own NATS servers, remove nats.yaml, and set their URLs and user in troupe.yaml and the secret.

@@ -11,6 +11,8 @@ data:
     pid_file: "/data/nats.pid"
     lame_duck_grace_period: "5s"
     lame_duck_duration: "30s"
+    # docs/reference/nats.md shows how to set up restricted users and TLS.
+    authorization: { user: $QUOTED_USER, password: $QUOTED_PASSWORD }
     jetstream: {
       store_dir: "/data"
       # Less than the size of the volumes below.
@@ -24,7 +26,9 @@ data:
     cluster: {
       name: "troupe"
       port: 6222
-      routes: [ "nats://nats-0.nats:6222", "nats://nats-1.nats:6222", "nats://nats-2.nats:6222" ]
+      # A peer gets all messages, and the password of clients does not apply to it.
+      authorization: { user: route, password: $QUOTED_ROUTE_PASSWORD }
+      routes: $ROUTES
     }
 ---
 apiVersion: v1
@@ -74,14 +78,25 @@ spec:
           args:
             - --config=/etc/nats/nats-server.conf
             - --server_name=$(POD_NAME)
-            # docs/reference/nats.md shows how to set up restricted users and TLS.
-            - --user=$(NATS_USER)
-            - --pass=$(NATS_PASSWORD)
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-          envFrom:
-            - secretRef: { name: troupe-nats }
+            - name: NATS_USER
+              valueFrom: { secretKeyRef: { name: troupe-nats, key: NATS_USER } }
+            - name: NATS_PASSWORD
+              valueFrom: { secretKeyRef: { name: troupe-nats, key: NATS_PASSWORD } }
+            # A secret of its own, since lab workers get all of the other one.
+            - name: ROUTE_PASSWORD
+              valueFrom: { secretKeyRef: { name: troupe-nats-routes, key: password } }
+            # NATS reads a variable as a part of its file, where 12e4567 would be a number.
+            - { name: QUOTED_USER, value: "'$(NATS_USER)'" }
+            - { name: QUOTED_PASSWORD, value: "'$(NATS_PASSWORD)'" }
+            - { name: QUOTED_ROUTE_PASSWORD, value: "'$(ROUTE_PASSWORD)'" }
+            - name: ROUTES
+              value: >-
+                ['nats://route:$(ROUTE_PASSWORD)@nats-0.nats:6222',
+                'nats://route:$(ROUTE_PASSWORD)@nats-1.nats:6222',
+                'nats://route:$(ROUTE_PASSWORD)@nats-2.nats:6222']
           ports:
             - { name: client, containerPort: 4222 }
             - { name: cluster, containerPort: 6222 }

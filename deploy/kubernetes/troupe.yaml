@@ -165,7 +165,8 @@ spec:
         - name: troupe
           image: troupe
           args:
-            - host
+            - cluster
+            - join
             - --name=$(POD_NAME)
             - --prefix=$(POD_NAME)-
             - --nodes=$(NODES_PER_HOST)

@@ -30,6 +30,8 @@ const environment: NodeJS.ProcessEnv = {
   TROUPE_IMAGE: image,
   NATS_IMAGE: 'troupe-nats:latest',
   NODES_PER_HOST: '3',
+  NATS_PASSWORD: '12e4567',
+  NATS_ROUTE_PASSWORD: '76e5432',
   KUBECONFIG: join(folder, 'control-1'),
 };
 

@@ -6,7 +6,7 @@
 #   kubectl -n troupe port-forward service/nats 4222 &
 #   troupe lab run guestbook --nats nats://127.0.0.1:4222 --nats-user troupe --nats-password PASSWORD
 #
-# The NATS servers and their secret come from ../kustomization.yaml. To run workers without hosts, apply only these:
+# The NATS servers and their secrets come from ../kustomization.yaml. To run workers without hosts, apply only these:
 #
 #   kubectl apply -f deploy/kubernetes/namespace.yaml
 #   kubectl -n troupe apply -f deploy/kubernetes/nats.yaml

@@ -36,6 +36,8 @@ export interface ServerOptions {
   files?: Record<string, string>;
   /** Whether JetStream is enabled, with its data in the server's folder. */
   jetstream?: boolean;
+  /** Variables that the configuration refers to. */
+  env?: Readonly<Record<string, string>>;
   /** By default a reserved port. */
   port?: number;
 }
@@ -47,6 +49,7 @@ export class NatsServer {
   readonly port: number;
   readonly #monitorPort: number;
   readonly #arguments: readonly string[];
+  readonly #env: NodeJS.ProcessEnv;
   #process: ChildProcess | undefined;
   #said = '';
 
@@ -63,12 +66,13 @@ export class NatsServer {
   }
 
   private constructor(
-    { config = '', files = {}, jetstream = false }: ServerOptions,
+    { config = '', files = {}, jetstream = false, env = {} }: ServerOptions,
     port: number,
     monitorPort: number,
   ) {
     this.folder = mkdtempSync(join(tmpdir(), 'troupe-nats-'));
     this.port = port;
+    this.#env = { ...process.env, ...env };
     this.#monitorPort = monitorPort;
     for (const [name, text] of Object.entries(files)) writeFileSync(join(this.folder, name), text);
     const file = join(this.folder, 'server.conf');
@@ -101,7 +105,7 @@ export class NatsServer {
   /** Starts it, also after `stop` or `kill`, and waits until it listens. */
   async start(): Promise<void> {
     if (this.#process !== undefined) throw new Error('this nats-server runs already');
-    const started = spawn(program, this.#arguments, { stdio: ['ignore', 'ignore', 'pipe'] });
+    const started = spawn(program, this.#arguments, { env: this.#env, stdio: ['ignore', 'ignore', 'pipe'] });
     this.#process = started;
     started.stderr?.setEncoding('utf8').on('data', (text: string) => {
       this.#said += text;
@@ -129,6 +133,13 @@ export class NatsServer {
   async metaLeader(): Promise<string | undefined> {
     const response = await fetch(`http://127.0.0.1:${this.#monitorPort}/jsz`);
     return ((await response.json()) as { meta_cluster?: { leader?: string } }).meta_cluster?.leader;
+  }
+
+  /** Returns the number of servers that it has routes to. */
+  async peerCount(): Promise<number> {
+    const response = await fetch(`http://127.0.0.1:${this.#monitorPort}/routez`);
+    const { routes } = (await response.json()) as { routes: { remote_id: string }[] };
+    return new Set(routes.map((route) => route.remote_id).filter((id) => id !== '')).size;
   }
 
   /** Returns whether JetStream syncs each write. */

@@ -26,6 +26,19 @@ describe('a simulated command', () => {
     expect(simulateCommand(argv, surroundings)).toMatchObject({ end: 'exits', atMs: 0, exitCode });
   });
 
+  // As BusyBox 1.35 prints them.
+  test.each([
+    ['wc -c a b', '        3 a\n        9 b\n       12 total\n'],
+    ['wc -lc a - < b', '        1         3 a\n        1         9 -\n        2        12 total\n'],
+    ['wc -c a', '3 a\n'],
+    ['wc -m < b', '6\n'],
+    ['wc --bytes < b', '9\n'],
+    ['wc -l a missing b 2> /dev/null', '        1 a\n        1 b\n        2 total\n'],
+    ['yes 😀 | head -n 50000 | wc -c', '250000\n'],
+  ])('%s counts each file, and bytes as bytes', (command, output) => {
+    expect(sh(`cd /tmp; echo é > a; echo 😀 abc > b; ${command}`).output).toBe(output);
+  });
+
   test('sleeps, then exits', () => {
     expect(simulateCommand(['sleep', '3600'], surroundings)).toMatchObject({
       end: 'exits',

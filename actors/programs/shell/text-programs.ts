@@ -2,7 +2,6 @@
 
 import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
 import { decodeBase64, decodeBase64Text, encodeBase64Bytes } from '../../../protocol/kubernetes/base64.ts';
-import { countLines } from '../../../protocol/texts.ts';
 import { awk } from './awk.ts';
 import { type CommandRun, memoOf, noteNotRun, operands, type ShellProgram, sleepFor, spend } from './command-run.ts';
 import { appendFile, isSizeOnly, pieceBytes, readFile, sizeOfContent, writeFile } from './file-access.ts';
@@ -20,6 +19,7 @@ import {
   writeLines,
   writeOutput,
 } from './standard-streams.ts';
+import { wc } from './word-count.ts';
 
 const cat: ShellProgram = (run, args) => {
   const paths = operands(args);
@@ -136,27 +136,6 @@ const grep = (run: CommandRun, args: readonly string[]): void => {
   if (flags.includes('q')) run.isUnfinished &&= memo.count === 0;
   else if (!flags.includes('c')) writeLines(run, found);
   else if (!run.isUnfinished) writeOutput(run, `${memo.count}\n`);
-};
-
-const wc: ShellProgram = (run, args) => {
-  const paths = operands(args);
-  const flags = args.filter((arg) => arg.startsWith('-')).join('');
-  const columns = (['l', 'w', 'c'] as const).filter((one) => flags === '' || flags.includes(one));
-  const counts = memoOf(run, () => ({ l: 0, w: 0, c: 0, isInWord: false }));
-  const file = flags === '-c' && paths.length === 1 ? readFile(run, paths[0] ?? '') : undefined;
-  const piece = file === undefined ? readPiece(run, paths) : '';
-  const lines = columns.includes('l') ? countLines(piece) : 0;
-  spend(run, lines / 50);
-  counts.l += lines;
-  counts.c += file === undefined ? piece.length : sizeOfContent(file);
-  if (columns.includes('w') && piece !== '') {
-    spend(run, piece.length / 50);
-    counts.w += (piece.match(/\S+/g)?.length ?? 0) - Number(counts.isInWord && /^\S/.test(piece));
-    counts.isInWord = /\S/.test(piece.slice(-1));
-  }
-  if (run.isUnfinished) return;
-  const numbers = columns.map((one) => (columns.length === 1 ? `${counts[one]}` : `${counts[one]}`.padStart(9)));
-  writeOutput(run, `${[numbers.join(' '), ...paths.slice(0, 1)].join(' ')}\n`);
 };
 
 const sort: ShellProgram = (run, args) => {

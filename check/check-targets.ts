@@ -184,6 +184,7 @@ export class TargetsCheck {
       orderedPartsOf(input.release),
       input.deployer,
       input.release?.charts.length,
+      input.release?.helmVersion,
       shown,
     ];
     return this.#input.cached?.(inputs, () => checkApplication(input)) ?? checkApplication(input);

@@ -13,7 +13,10 @@ export interface Deployer {
   /** Whether it deletes what the files no longer have, and whether it first waits until the rest is healthy. */
   readonly prunes: boolean;
   readonly prunesLast?: boolean;
+  /** For Helm, it is absent where the version decides. */
   readonly isServerSide?: boolean;
+  /** Whether it fails at a field that another manager has changed, instead of taking it over. */
+  readonly stopsAtConflicts?: boolean;
   /** Whether it overwrites objects instead of patching them. */
   readonly replaces?: boolean;
   /** Whether it deletes and creates an object whose update is refused. */
@@ -38,7 +41,8 @@ export function deployerOf(kind: string, spec: unknown): Deployer {
       replaces: isOn('upgrade.force'),
       adopts: !isOn('upgrade.disableTakeOwnership'),
       waits: !isOn('upgrade.disableWait'),
-      isServerSide: valueAt(spec, 'upgrade.serverSideApply') === 'enabled',
+      ...serverSideOf(spec),
+      stopsAtConflicts: false,
     };
   if (kind === 'Kustomization') {
     const ignoredReplicas = forReplicas('ignore').map(({ target }) => fieldsOf(target));
@@ -54,6 +58,21 @@ export function deployerOf(kind: string, spec: unknown): Deployer {
     // Without this option, the rules only hide the difference.
     ignoredReplicas: has('RespectIgnoreDifferences') ? forReplicas('ignoreDifferences') : [],
   };
+}
+
+/** Returns what a HelmRelease says about server-side apply. With `auto`, an upgrade does what the installation did. */
+function serverSideOf(spec: unknown): Pick<Deployer, 'isServerSide'> {
+  const upgrade = valueAt(spec, 'upgrade.serverSideApply');
+  if (upgrade === 'enabled' || upgrade === 'disabled') return { isServerSide: upgrade === 'enabled' };
+  const install = valueAt(spec, 'install.serverSideApply');
+  return typeof install === 'boolean' ? { isServerSide: install } : {};
+}
+
+/** Returns a deployer with the defaults of the user's Helm. Helm 4 applies the releases that it installs on the server. */
+export function withHelmDefaults(deployer: Deployer, helmVersion = 3): Deployer {
+  if (deployer.tool !== 'Helm' || helmVersion < 4) return deployer;
+  const { isServerSide = !deployer.replaces, stopsAtConflicts = isServerSide } = deployer;
+  return { ...deployer, isServerSide, stopsAtConflicts };
 }
 
 /** Returns whether a rule of Flux's `ignore`, or of Argo CD's `ignoreDifferences`, covers the replicas of a workload. */

@@ -5,6 +5,7 @@ import { disk } from '../../cluster/files/disk.ts';
 import type { Files } from '../../cluster/files/files.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { templateOf } from '../../cluster/manifests/pod-templates.ts';
+import { helmVersion } from '../../cluster/manifests/render/tools.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
@@ -48,6 +49,8 @@ export interface ReleaseParts {
   readonly overwritten: readonly OverwrittenObject[];
   /** The files, as positions name them, that Helm has rendered. */
   readonly charts: readonly string[];
+  /** The major version of that Helm. */
+  readonly helmVersion?: number;
   /** All objects as the files have them, of every kind. Of two with one name, the later counts. Secrets have checksums. */
   readonly rendered: readonly ReadObject[];
   /** By `identityOf`, the Jobs that may get another name each time they are deployed. */
@@ -109,7 +112,17 @@ export function readApplication(paths: readonly string[], options: ApplicationOp
   const { hooks, rendered } = playable;
   const { charts } = read;
   const varyingNames = findVaryingNames(manifests, charts, gaps, files);
-  const release = { hooks, unplayed, overwritten, charts, rendered, varyingNames };
+  // Only files on the disk are rendered by a tool.
+  const usesHelm = charts.length > 0 && files.realPath !== undefined;
+  const release = {
+    hooks,
+    unplayed,
+    overwritten,
+    charts,
+    rendered,
+    varyingNames,
+    ...(usesHelm && { helmVersion: helmVersion() }),
+  };
   if (mistakes.length > 0) return { ...nothing, release, notes, mistakes, gaps };
 
   const learnt = learnApplication({ manifests, unplayed, compose, telemetry, entry, known });

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { nodeOf } from '../dump/testing/made-up-cluster.ts';
 import { BrokenRun, ScenarioPlayer } from '../scenarios/scenario-player.ts';
-import type { Deployer } from '../setup/deployer.ts';
+import { type Deployer, withHelmDefaults } from '../setup/deployer.ts';
 import { TestBed } from '../setup/test-bed.ts';
 import { AutoscalerCheck } from './autoscalers.ts';
 import { breaksOff, type Ending, hangs, playerOf, timeoutAt } from './testing/made-up-trials.ts';
@@ -175,4 +175,13 @@ test.each<[string, Ending]>([
 
 test('a run that breaks off is no pass', async () => {
   await expect(checkOf(scaled(2), helm, breaksOff).findMistakes()).rejects.toThrow(BrokenRun);
+});
+
+test('Helm 4 fails at replicas that an autoscaler has changed, in either direction', async () => {
+  const mistakesOf = (edits: Edits) => checkOf(edits, withHelmDefaults(helm, 4)).findMistakes();
+  for (const edits of [scaled(2), scaled(3, 3)])
+    expect(await mistakesOf(edits)).toMatchObject([
+      { headline: 'Each deployment fails once the autoscaler has scaled web.' },
+    ]);
+  expect(await mistakesOf(scaled(null))).toEqual([]);
 });

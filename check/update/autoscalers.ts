@@ -96,6 +96,7 @@ export class AutoscalerCheck {
     const most =
       (autoscaler && autoscalerSpecOf(autoscaler).maxReplicas) ?? workload.scaledObject?.maxReplicaCount ?? 100;
     const busy = Math.min(most, Math.max(left, workload.replicas ?? 1) + 3);
+    if (replicas !== undefined && this.#deployer.stopsAtConflicts) return this.#conflict(workload, most, what);
     if (busy <= left) return undefined;
     const bed = this.#bedOf([workload]);
     const { object } = bed.objects.find((one) => idOf(one) === id) ?? manifest;
@@ -116,6 +117,18 @@ export class AutoscalerCheck {
       story,
       explanation: `${tool} ${cause}. That stopped ${busy - left} of ${busy} pods, which are missing until the autoscaler reacts.`,
       advice: this.#adviceOnReset(workload, replicas),
+    };
+  }
+
+  /** Server-side apply refuses a field that the autoscaler has changed, and so has come to own. */
+  #conflict(workload: DeployedWorkload, most: number, what: string) {
+    const { name, autoscaler, manifest } = workload;
+    const least = autoscaler && (autoscalerSpecOf(autoscaler).minReplicas ?? 1);
+    if (least === most && valueAt(manifest.object, 'spec.replicas') === most) return undefined;
+    return {
+      headline: `${what} fails once the autoscaler has scaled ${name}.`,
+      explanation: `Helm 4 applies replicas on the server, which refuses that as a conflict with the autoscaler. With --force-conflicts, Helm overwrites what the autoscaler has set.`,
+      advice: 'Leave replicas to the autoscaler, and remove the field.',
     };
   }
 

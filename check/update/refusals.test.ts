@@ -1,7 +1,7 @@
 /** Which changes the API server or Helm refuses. */
 
 import { describe, expect, test } from 'vitest';
-import type { Deployer } from '../setup/deployer.ts';
+import { type Deployer, deployerOf, withHelmDefaults } from '../setup/deployer.ts';
 import type { VaryingName } from '../sources/varying-names.ts';
 import { findRefusals } from './refusals.ts';
 import {
@@ -146,6 +146,27 @@ test.each<[string, Edits, Edits, Deployer?]>([
   ['a new SecretProviderClass', {}, withProvider('a')],
 ])('%s is not refused', (_, base, change, deployer = helm) => {
   expect(refusalsOf(base, change, deployer)).toEqual(noRefusals);
+});
+
+describe('a variable that is named twice', () => {
+  const env = [{ name: 'LEVEL', value: 'info' }];
+  const once = { 'web.spec.template.spec.containers.0.env': env };
+  const twice = { 'web.spec.template.spec.containers.0.env': [...env, { name: 'LEVEL', value: 'debug' }] };
+  const release = (spec: object) => deployerOf('HelmRelease', spec);
+
+  test.each<[string, Deployer, number, number]>([
+    ['Helm 3', helm, 3, 0],
+    ['Helm 4', helm, 4, 1],
+    ['a HelmRelease', release({}), 4, 1],
+    ['one that was installed by the client', release({ install: { serverSideApply: false } }), 4, 0],
+    ['one that asks for the server', release({ upgrade: { serverSideApply: 'enabled' } }), 3, 1],
+  ])('with %s', (_, deployer, version, refused) => {
+    expect(refusalsOf(once, twice, withHelmDefaults(deployer, version)).harms).toHaveLength(refused);
+  });
+
+  test('shows that Helm 3 has installed the base, which Helm 4 then upgrades as before', () => {
+    expect(refusalsOf(twice, { ...twice, ...newImage }, withHelmDefaults(helm, 4)).harms).toEqual([]);
+  });
 });
 
 test('with force, Flux recreates what is refused', () => {

@@ -1,6 +1,6 @@
 /** Asks an API server that has the objects of one commit what it refuses of those of another. */
 
-import { dryRunEach } from '../../cluster/manifests/dry-run.ts';
+import { dryRunEach, dryRunManifests } from '../../cluster/manifests/dry-run.ts';
 import { restAfterKey, stepsOf, valueAt } from '../../cluster/manifests/field-path.ts';
 import { type FieldPath, fieldAt, withField } from '../../cluster/manifests/field-values.ts';
 import { hookEventsOf, ownerAnnotation } from '../../cluster/manifests/helm-release.ts';
@@ -32,7 +32,7 @@ const shortTtlSeconds = 3600;
 
 /** Returns the refusals of an update. The Namespaces and classes among `all` exist beforehand. */
 export function findRefusals(from: Release, to: Release, all: readonly Manifest[]): Refusals {
-  const { deployer } = to;
+  const deployer = wasAppliedByClient(from) ? { ...to.deployer, isServerSide: false } : to.deployer;
   const changed = [...to.objects.values()].filter(
     (one) =>
       !deepEqual(one.object, from.objects.get(idOf(one))?.object) &&
@@ -60,6 +60,14 @@ export function findRefusals(from: Release, to: Release, all: readonly Manifest[
     }
   }
   return { harms, questions, recreated };
+}
+
+/** Helm upgrades a release in the way that it installed it. One that the server would refuse was installed by Helm 3. */
+function wasAppliedByClient({ deployer, objects }: Release): boolean {
+  if (deployer.tool !== 'Helm' || !deployer.isServerSide) return false;
+  return dryRunManifests([...objects.values()], deployer).some(({ what }) =>
+    what.includes('duplicate entries for key'),
+  );
 }
 
 /** Returns the user's changes that a problem is about. The API server may name no more than `spec`. */

@@ -8,7 +8,7 @@ import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { SourceManifest } from '../../story/application/learn/sources.ts';
 import { podDependenciesOf } from '../../story/import/placeholder-objects.ts';
 import { hasRightTypes } from '../../story/import/recording.ts';
-import { type Deployer, helmDeployer, kubectlDeployer } from '../setup/deployer.ts';
+import { type Deployer, helmDeployer, kubectlDeployer, withHelmDefaults } from '../setup/deployer.ts';
 import { withoutSecretValues } from '../sources/blank-secrets.ts';
 import { isHook } from '../sources/deployed-objects.ts';
 import type { ReleaseParts } from '../sources/read-application.ts';
@@ -68,7 +68,8 @@ export function orderedPartsOf(release: ReleaseParts | undefined): unknown[] {
 /** Returns the release of a commit. */
 export function readRelease({ manifests, release, ...input }: ReleaseInput): Release {
   const { hooks = [], unplayed = [], charts = [], rendered = [], varyingNames = new Map() } = release ?? {};
-  const deployer = input.deployer ?? (charts.length > 0 ? helmDeployer : kubectlDeployer);
+  const tool = input.deployer ?? (charts.length > 0 ? helmDeployer : kubectlDeployer);
+  const deployer = withHelmDefaults(tool, release?.helmVersion);
   const hasHooks = deployer.tool === 'Helm' || deployer.tool === 'Argo CD';
   const objects = [...manifests, ...manifestsOf(unplayed.filter(isProvider))].filter(
     ({ object, isStandIn }: SourceManifest) => !isStandIn && !(hasHooks && isHook(object)),

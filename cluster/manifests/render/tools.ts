@@ -139,6 +139,17 @@ export function runHelm(folder: string, files: Files, options: RenderOptions): T
   return (options.postRenderers ?? []).reduce(postRender, result);
 }
 
+let helmRelease: number | undefined;
+
+/** Returns the major version of the Helm that renders charts; 0 without one. */
+export function helmVersion(): number {
+  if (helmRelease === undefined) {
+    const result = run('helm', ['version', '--template={{.Version}}'], {});
+    helmRelease = result !== undefined && 'text' in result ? Number(/\d+/.exec(result.text)?.[0] ?? 0) : 0;
+  }
+  return helmRelease;
+}
+
 /** Runs Go templates with Sprig's functions, each for each set of parameters. Returns YAML with the results as `rows`. */
 export function runTemplates(templates: readonly string[], parameters: readonly object[]): ToolResult {
   const calls = templates.map((_, i) => `(include "a/templates/_${i}" .)`).join(' ');

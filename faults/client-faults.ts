@@ -15,7 +15,7 @@ import type { Message } from '../protocol/message.ts';
 import type { ObjectGet } from '../protocol/messages/api.ts';
 import type { ContainerInput } from '../protocol/messages/container.ts';
 import { accountFolder } from '../protocol/messages/tokens.ts';
-import { wildcardTest } from '../protocol/wildcards.ts';
+import { StarPattern } from '../protocol/star-pattern.ts';
 import type { ApiError } from './api-errors.ts';
 import { FaultError } from './fault-error.ts';
 
@@ -87,7 +87,7 @@ interface ClientKind {
 
 /** Returns whether a name means this client: its user, or the program in its user agent; `*` stands for any text. */
 export function isClient(name: string, { user, userAgent }: OutsideClient): boolean {
-  const names = wildcardTest(name);
+  const names = new StarPattern(name);
   return names.test(user) || names.test(userAgent.split('/')[0] ?? '');
 }
 

@@ -14,7 +14,7 @@ import {
   podVolumesFile,
 } from '../protocol/messages/volume-files.ts';
 import { storedVolumes } from '../protocol/messages/volume-log.ts';
-import { wildcardTest } from '../protocol/wildcards.ts';
+import { StarPattern } from '../protocol/star-pattern.ts';
 import { injectWhenAlive, messageContent } from './actor-faults.ts';
 import { affectContainers, containerInputOf, matchPods, type PodContainers } from './container-faults.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext } from './fault-context.ts';
@@ -53,7 +53,7 @@ export function damageFiles(
 ): ActiveFault {
   const { engine, random } = context;
   const pods = matchPods(context, target);
-  const isMeant = wildcardTest(pattern?.replace(/^(?![*/])/, '*/') ?? '*');
+  const isMeant = new StarPattern(pattern?.replace(/^(?![*/])/, '*/') ?? '*');
   const candidates = pods.map((pod) => filesOf(engine, pod).filter(({ shownPath }) => isMeant.test(shownPath)));
   const details = candidates.flatMap((files) => {
     const file = files[Math.floor(random() * files.length)];

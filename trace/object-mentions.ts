@@ -5,7 +5,7 @@
 import { findByAnyName, groupResource, type ResourceKind } from '../protocol/kubernetes/resources.ts';
 import { collectionPrefix } from '../protocol/kubernetes/storage/storage-keys.ts';
 import { getOrCreate } from '../protocol/memoize.ts';
-import { wildcardTest } from '../protocol/wildcards.ts';
+import { StarPattern } from '../protocol/star-pattern.ts';
 
 /** The searched API object; several where the name has a `*` or is missing. */
 export interface ObjectQuery {
@@ -37,7 +37,7 @@ interface ObjectName {
 export class ObjectMentions {
   readonly #kind: ObjectQuery['kind'];
   readonly #namespace: string | undefined;
-  readonly #name: RegExp | undefined;
+  readonly #name: StarPattern | undefined;
   /** The resource as it is written in requests: `pods`, `leases.coordination.k8s.io`. */
   readonly #resource: string;
   /** The prefix of its keys in etcd. */
@@ -48,7 +48,7 @@ export class ObjectMentions {
   constructor({ kind, namespace, name }: ObjectQuery) {
     this.#kind = kind;
     this.#namespace = namespace;
-    this.#name = name === undefined ? undefined : wildcardTest(name);
+    this.#name = name === undefined ? undefined : new StarPattern(name);
     this.#resource = groupResource(kind);
     this.#prefix = collectionPrefix(this.#resource, '');
   }

@@ -1,9 +1,9 @@
 /** Selects records of a trace by time, by actor, by the type of the message and by the API object that it concerns. */
 
 import { getOrCreate } from '../protocol/memoize.ts';
+import { StarPattern } from '../protocol/star-pattern.ts';
 import { matchesSubject } from '../protocol/subjects.ts';
 import type { RecordedMessage, TraceRecord } from '../protocol/trace/records.ts';
-import { wildcardTest } from '../protocol/wildcards.ts';
 import { ObjectMentions, type ObjectQuery } from './object-mentions.ts';
 import type { TraceRange } from './trace-range.ts';
 
@@ -32,7 +32,7 @@ export class RecordFilter {
     const from = fromMs ?? Number.NEGATIVE_INFINITY;
     const to = toMs ?? Number.POSITIVE_INFINITY;
     this.#isTime = (ms) => ms >= from && ms <= to;
-    const patterns = types.map((type) => wildcardTest(type));
+    const patterns = types.map((type) => new StarPattern(type));
     if (types.length > 0) this.#isType = memoize((type) => patterns.some((pattern) => pattern.test(type)));
     const isActor = memoize((address) => subjects.some((subject) => matchesSubject(subject, address)));
     if (subjects.length > 0) this.#isActor = isActor;

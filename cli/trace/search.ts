@@ -1,6 +1,6 @@
 /** The search of `troupe trace grep`, in the lines of a listing and in the complete messages. */
 
-import { escapeRegExp } from '../../protocol/wildcards.ts';
+import { escapeRegExp } from '../../protocol/text/escape-regexp.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
 import { flag, option, under } from '../shared/cli-command.ts';
 import type { ListingEntry } from './entries.ts';

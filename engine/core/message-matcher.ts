@@ -9,8 +9,8 @@ import type {
   PacketDirection,
   PacketForward,
 } from '../../protocol/messages/network.ts';
+import { StarPattern } from '../../protocol/star-pattern.ts';
 import { podOf } from '../../protocol/subjects.ts';
-import { wildcardTest } from '../../protocol/wildcards.ts';
 import { finalizeHash, mixHash } from '../hash/hash.ts';
 import type { Seed } from '../hash/random.ts';
 import {
@@ -81,7 +81,7 @@ export class MessageMatcher {
   private readonly match: MessageMatch;
   /** Makes its random choices independent of those of other faults. */
   private readonly salt: number;
-  private readonly types: RegExp | undefined;
+  private readonly types: StarPattern | undefined;
   private readonly direction: DirectionMatcher;
   private seen = 0;
   private touched = 0;
@@ -90,7 +90,7 @@ export class MessageMatcher {
     this.run = run;
     this.match = match;
     this.salt = salt;
-    this.types = match.type?.includes('*') ? wildcardTest(match.type) : undefined;
+    this.types = match.type?.includes('*') ? new StarPattern(match.type) : undefined;
     this.direction = match.between === undefined ? () => 'there' : directionMatcher(run, match.between);
   }
 

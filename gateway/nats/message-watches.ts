@@ -4,7 +4,7 @@ import type { Engine } from '../../engine/engine.ts';
 import type { Clock } from '../../engine/event-loop/clock.ts';
 import type { Message, WireMessage } from '../../protocol/message.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
-import { escapeRegExp } from '../../protocol/wildcards.ts';
+import { escapeRegExp } from '../../protocol/text/escape-regexp.ts';
 import type { BridgeConnection } from './connection.ts';
 import { Outbox, type QueuedMessage } from './outbox.ts';
 import { checkFields, decodePayload, encode, encodePayload, type FieldRule, RefusalError } from './payloads.ts';

@@ -5,8 +5,8 @@
 
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { messageId } from '../../protocol/message.ts';
+import { StarPattern } from '../../protocol/star-pattern.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import { wildcardTest } from '../../protocol/wildcards.ts';
 import { topicOf } from '../../replay/export/topics.ts';
 import type { RequestMessages } from '../../replay/why/request-way.ts';
 import { CausedEvents, type CauseId, causeChainIn, eventIdOf } from '../../trace/causality.ts';
@@ -61,7 +61,7 @@ export function parseSubject(
 function objectSubject(query: ObjectQuery & { readonly name: string }, objects: RunObjects): DiagramSubject {
   const { kind, namespace } = query;
   const mentions = new ObjectMentions(query);
-  const name = wildcardTest(query.name);
+  const name = new StarPattern(query.name);
   const isItself = (topic: string) => {
     const [resource, path = ''] = topic.split(' ');
     const [ownName = '', ownNamespace] = path.split('/').reverse();

@@ -2,7 +2,7 @@
 
 import type { ObjectList } from '../messages/api.ts';
 import type { KubernetesObject } from '../objects.ts';
-import { wildcardTest } from '../wildcards.ts';
+import { StarPattern } from '../star-pattern.ts';
 import { findByAnyName, groupResource } from './resources.ts';
 
 /** Returns whether a list may come from a cache that is behind. Without a version it asks for the newest objects. */
@@ -80,7 +80,7 @@ export function parseWriteSelector(text: string): WriteSelector | undefined {
   if (parts === undefined) return undefined;
   const { verb = '*', namespace, resource = '', name = '', subresource = '', nth = '1' } = parts;
   if (verb !== '*' && !writeVerbs.some((one) => one === verb)) return undefined;
-  const names = wildcardTest(name);
+  const names = new StarPattern(name);
   return {
     nth: Number(nth),
     matches: (write) =>

@@ -5,6 +5,7 @@ import { isIn, statesIn } from '../../engine/statechart/state-name.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import { messageId } from '../../protocol/message.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import { StarPattern } from '../../protocol/star-pattern.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { bitsOf } from '../../trace/format/trace-index.ts';
 import { outlineOf } from '../../trace/outline/trace-outline.ts';
@@ -113,7 +114,7 @@ function allIn(solo: IsolatedActor, state: string): ReadonlySet<unknown> {
 }
 
 function walkToDelivery(cursor: TraceCursor, address: string, type: string): boolean {
-  const pattern = new RegExp(`^${type.replace(/[.+?^$()[\]{}|\\]/g, '\\$&').replaceAll('*', '.*')}$`);
+  const pattern = new StarPattern(type);
   const isWanted = (record: TraceRecord) =>
     receiverOf(record) === address && record.what === 'message.delivered' && pattern.test(record.message.type);
   return cursor.next(isWanted, cursor.records.blocksOf(address));

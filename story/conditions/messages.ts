@@ -1,8 +1,8 @@
 /** The condition `messages`: how many messages were delivered since the beginning of the run. */
 
 import { groupResource } from '../../protocol/kubernetes/resources.ts';
+import { StarPattern } from '../../protocol/star-pattern.ts';
 import { plural } from '../../protocol/text/counts.ts';
-import { wildcardTest } from '../../protocol/wildcards.ts';
 import type { MessagesCondition } from '../format/condition-fields.ts';
 import { describeTarget } from '../play/triggers/describe-trigger.ts';
 import { messageTest } from '../play/triggers/message.ts';
@@ -70,7 +70,7 @@ export const messages: ConditionDefinition<MessagesCondition> = {
   whyUnchecked({ messageCounter, kinds, census }, condition) {
     const named = condition.about === undefined ? undefined : findObjectName(kinds, condition.about);
     if (named === undefined || messageCounter.countOf(condition) > 0) return undefined;
-    const names = wildcardTest(named.name);
+    const names = new StarPattern(named.name);
     const hasExisted = census
       .of(groupResource(named.kind))
       .some(({ metadata }) => names.test(metadata.name) && (metadata.namespace ?? '') === named.namespace);

@@ -4,7 +4,7 @@ import { createdEvent, isEventResource } from '../../protocol/kubernetes/kinds/e
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectCreate, ObjectPatch } from '../../protocol/messages/api.ts';
 import type { KubernetesEvent } from '../../protocol/objects.ts';
-import { wildcardTest } from '../../protocol/wildcards.ts';
+import { StarPattern } from '../../protocol/star-pattern.ts';
 import type { EventCondition } from '../format/condition-fields.ts';
 
 /** An Event and its number of occurrences. */
@@ -80,7 +80,7 @@ function occurrencesOf({ count, series }: Partial<KubernetesEvent>): number {
 
 /** Makes the test whether the object of an Event is `kind/name` (or `name`), where `*` stands for any text. */
 export function objectTest(about: string): (object: KubernetesEvent['involvedObject']) => boolean {
-  const pattern = wildcardTest(about, 'i');
+  const pattern = new StarPattern(about, { ignoresCase: true });
   const hasKind = about.includes('/');
   return ({ kind, name }) => pattern.test(hasKind ? `${kind ?? ''}/${name ?? ''}` : (name ?? ''));
 }

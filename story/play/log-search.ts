@@ -7,7 +7,7 @@ import { addonAt } from '../../cluster/extensions/typescript/addon-at.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { ContainerInput } from '../../protocol/messages/container.ts';
 import type { LogLine } from '../../protocol/messages/streaming.ts';
-import { wildcardTest } from '../../protocol/wildcards.ts';
+import { StarPattern } from '../../protocol/star-pattern.ts';
 import type { LogCondition } from '../format/condition-fields.ts';
 import type { RunState } from './run-state.ts';
 import { StoryError } from './story-error.ts';
@@ -47,7 +47,7 @@ export class LogSearches {
       });
       return;
     }
-    const pods = wildcardTest(pod);
+    const pods = new StarPattern(pod);
     engine.record({
       spawned({ address, kind, input }) {
         if (kind !== 'container') return;

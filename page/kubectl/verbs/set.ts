@@ -17,6 +17,7 @@ import {
 import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { splitPairs } from '../../../protocol/kubernetes/kubectl/resource-arguments.ts';
 import { canonicalQuantity } from '../../../protocol/kubernetes/quantity.ts';
+import { StarPattern } from '../../../protocol/star-pattern.ts';
 import type { Invocation } from '../invocation.ts';
 import { patchBetween, withContainers, withPodSpec } from '../resources/pod-specs.ts';
 import { fileFlags, selectorFlag } from '../resources/resource-flags.ts';
@@ -135,7 +136,7 @@ const env = settingVerb({
     const added = [...all.filter((one) => one.includes('=')).map(readVariable), ...(await variablesFrom(call, from))];
     const named = added.map((one) => ({ ...one, name: `${prefix}${one.name}` }));
     const removed = all.filter((one) => !one.includes('=')).map((one) => one.slice(0, -1));
-    const pattern = new RegExp(`^${containers.replaceAll(/[.+?^${}()|[\]\\]/g, '\\$&').replaceAll('*', '.*')}$`);
+    const pattern = new StarPattern(containers);
     const change = ({ object, name }: SelectedObject) => {
       const after = withPodSpec(object, (spec) =>
         withContainers(spec, (container) => {

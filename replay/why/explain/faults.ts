@@ -7,8 +7,8 @@ import { formatDuration } from '../../../protocol/flags.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import { pastCauses } from '../../../protocol/reasons/cause-words.ts';
 import type { AwaitedComponent } from '../../../protocol/reasons/reason.ts';
+import { matchesPattern } from '../../../protocol/star-pattern.ts';
 import { nodeAddress, nodeOf } from '../../../protocol/subjects.ts';
-import { wildcardTest } from '../../../protocol/wildcards.ts';
 import { entryAt } from '../facts/object-versions.ts';
 import type { OutsideEvent } from '../facts/outside-events.ts';
 import { type ContainerRun, uidOf } from '../facts/process-courses.ts';
@@ -71,7 +71,7 @@ function isOnWay(facts: RunFacts, { command }: OutsideEvent, { way, isControl }:
       ? command.args[0]
       : ({ between: { a: [command.args[0]], b: [command.args[1]] } } as MessageMatch);
   const isOfPackets =
-    between?.isOfPackets || (type !== undefined && packetTypes.some((one) => wildcardTest(type).test(one)));
+    between?.isOfPackets || (type !== undefined && packetTypes.some((one) => matchesPattern(type, one)));
   if (isControl ? isOfPackets : type !== undefined && !isOfPackets) return false;
   // Nothing waits for an Event.
   if (body !== undefined && (!isControl || String(body.resource).startsWith('events'))) return false;

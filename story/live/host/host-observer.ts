@@ -9,8 +9,8 @@ import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { isEventResource } from '../../../protocol/kubernetes/kinds/events/event-v1.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ProcessExited } from '../../../protocol/messages/container.ts';
+import { StarPattern } from '../../../protocol/star-pattern.ts';
 import { isRequestNote } from '../../../protocol/trace/request-notes.ts';
-import { wildcardTest } from '../../../protocol/wildcards.ts';
 import { FailureCauses } from '../../play/causes/failure-causes.ts';
 import { lastLinesOf } from '../../play/warnings/crash-logs.ts';
 import { type HostEvent, plainMessage, realNow, type StoryPlan, type TimedEvent } from '../story-protocol.ts';
@@ -57,7 +57,7 @@ export class HostObserver {
   constructor(engine: Engine, plan: StoryPlan) {
     this.#engine = engine;
     this.#plan = plan;
-    this.#countedTypes = plan.countedTypes.map((pattern) => wildcardTest(pattern));
+    this.#countedTypes = plan.countedTypes.map((pattern) => new StarPattern(pattern));
     this.#causes = plan.isOnlyHost ? new FailureCauses(engine) : undefined;
     for (const address of engine.actors()) {
       const { kind = '', machine = '', incarnation = 0 } = engine.summarizeActor(address) ?? {};

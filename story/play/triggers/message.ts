@@ -7,8 +7,8 @@ import { addressesOf, isMachine } from '../../../faults/fault-target.ts';
 import { isOnMachine } from '../../../faults/impact-counter.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ObjectChanged } from '../../../protocol/messages/api.ts';
+import { StarPattern } from '../../../protocol/star-pattern.ts';
 import { clusterOf, nodeAddress, nodeOf, podOf } from '../../../protocol/subjects.ts';
-import { wildcardTest } from '../../../protocol/wildcards.ts';
 import { ObjectMentions } from '../../../trace/object-mentions.ts';
 import type { TriggerPoint } from '../../format/step.ts';
 import type { Target } from '../../format/target.ts';
@@ -21,7 +21,7 @@ import { textAt, textOf } from './field.ts';
 /** Returns a test for the messages of a trigger point. */
 export function messageTest(context: ActionContext, point: TriggerPoint): MessageTest {
   const { from, to, about, field, value } = point;
-  const types = wildcardTest(point.message ?? '*');
+  const types = new StarPattern(point.message ?? '*');
   const isSender = makeTargetTest(context, from);
   const isReceiver = makeTargetTest(context, to);
   let mentions: ObjectMentions | undefined;

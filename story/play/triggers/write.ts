@@ -6,7 +6,7 @@ import { findResource, groupResource } from '../../../protocol/kubernetes/resour
 import { resourceOfKey, storageKey } from '../../../protocol/kubernetes/storage/storage-keys.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { KeyChanged, KeyValue, KvCommitted, KvTxn } from '../../../protocol/messages/etcd.ts';
-import { wildcardTest } from '../../../protocol/wildcards.ts';
+import { StarPattern } from '../../../protocol/star-pattern.ts';
 import type { TriggerPoint } from '../../format/step.ts';
 import { findObjectName, type ObjectName } from '../../value-formats.ts';
 import type { MessageTest } from '../message-counter.ts';
@@ -52,7 +52,7 @@ function objectWriteTest(
 ): MessageTest {
   const { kind, namespace, name } = objectName;
   const resource = groupResource(kind);
-  const keys = wildcardTest(storageKey(resource, namespace, name));
+  const keys = new StarPattern(storageKey(resource, namespace, name));
   const knownValues = new Map<string, KnownValue>();
   const lastOf = (key: string): KnownValue => {
     const object = view.find(resource, namespace, key.slice(key.lastIndexOf('/') + 1));

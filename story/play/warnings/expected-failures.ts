@@ -1,7 +1,7 @@
 /** Decides whether a story is about a workload that does not come up, so that a warning would tell it nothing. */
 
 import type { Pod } from '../../../protocol/objects.ts';
-import { wildcardTest } from '../../../protocol/wildcards.ts';
+import { StarPattern } from '../../../protocol/star-pattern.ts';
 import { matchesSelector } from '../../conditions/counts.ts';
 import type { CountComparison } from '../../format/basic-values.ts';
 import type { Condition } from '../../format/condition.ts';
@@ -62,7 +62,7 @@ function asksForFailureEvent(
   // The second name stands for its ReplicaSets.
   const candidates = [nameOf(workload), `${nameOf(workload)}-x`, ...pods.map(({ metadata }) => metadata.name)];
   const isAboutClaim = /^(pvc|persistentvolumeclaim)\//i.test(about) && pods.some(({ spec }) => !spec.nodeName);
-  return isAboutClaim || candidates.some((one) => wildcardTest(name, 'i').test(one));
+  return isAboutClaim || candidates.some((one) => new StarPattern(name, { ignoresCase: true }).test(one));
 }
 
 /** An Event that names no object stands only for the workloads that can have had it. */

@@ -4,7 +4,7 @@ import type { Omission } from '../../../../protocol/assumptions.ts';
 import { balancerAnnotations, balancerClasses, readBalancerSettings } from '../../../../protocol/load-balancing.ts';
 import { type ClusterInventory, classes, type DeclareScope, titleOf } from '../../../../protocol/model-scope.ts';
 import type { Service } from '../../../../protocol/objects.ts';
-import { wildcardTest } from '../../../../protocol/wildcards.ts';
+import { matchesPattern } from '../../../../protocol/star-pattern.ts';
 import { awsCheckAnnotations } from './aws-checks.ts';
 import { azureCheckAnnotations } from './azure-checks.ts';
 import { kindOf } from './behaviour.ts';
@@ -38,6 +38,6 @@ function unreadChecks(service: Service, { settings }: ClusterInventory): Omissio
   if (kind === 'azure') read.push(...azureCheckAnnotations(checkedPortOf(service)?.port ?? 0));
   if (kind === 'aws-nlb' || kind === 'aws-alb') read.push(...Object.values(awsCheckAnnotations[kind]));
   return Object.keys(service.metadata.annotations ?? {})
-    .filter((key) => !read.includes(key) && checkAnnotations.some((pattern) => wildcardTest(pattern).test(key)))
+    .filter((key) => !read.includes(key) && checkAnnotations.some((pattern) => matchesPattern(pattern, key)))
     .map((subject) => ({ name: 'annotations', subject, owner: titleOf(service) }));
 }

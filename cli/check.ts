@@ -4,7 +4,7 @@ import { TrialPool } from '../lab/runs/trial/pool.ts';
 import { notJudgedExitCode } from './check/exit-code.ts';
 import { checkArgs, parseCheckOptions } from './check/options.ts';
 import { ServedReport } from './check/page.ts';
-import { runCheck } from './check/session.ts';
+import { refuseInput, runCheck } from './check/session.ts';
 import { interruptedExitCode, untilSignal } from './live/until-signal.ts';
 import { defineCommand } from './shared/cli-command.ts';
 import { describeError } from './shared/describe-error.ts';
@@ -27,6 +27,9 @@ export const command = defineCommand({
 `,
   commonOptions: ['base', 'fix', 'target', 'context', 'all', 'json'],
   args: checkArgs,
+  // No file is written then, since the others may not have been checked yet.
+  refuseOutput: (error, line) =>
+    refuseInput(error, { ...parseCheckOptions(line), report: undefined, junit: undefined, sarif: undefined }),
   run(line) {
     const options = parseCheckOptions(line);
     return untilSignal(async (signal) => {

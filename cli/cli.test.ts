@@ -160,7 +160,7 @@ test.each([
   const file = join(folder, 'none', 'results');
   expect(await runTroupe([...args, file])).toBe(1);
   expect(output.err).toBe(
-    `${file}: there is not a folder ${join(folder, 'none')}\n    fix: create it, or name another\n`,
+    `${file}: cannot be written: its folder ${join(folder, 'none')} does not exist\n    fix: create it, or name another file\n`,
   );
 });
 

@@ -1,13 +1,14 @@
 /** `troupe test envtest`: makes the folder from which the tests of Go operators start their API server. */
 
-import { existsSync, renameSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { checkOutput, writeOutput } from '../cluster/files/output-file.ts';
+import { outputKinds } from '../cluster/files/output-kinds.ts';
 import { standIns } from './envtest/stand-ins.ts';
 import { refuseExtra, UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { defineCommand, outputFolder } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
-import { writeFiles } from './shared/write-files.ts';
 
 /** The command. */
 export const command = defineCommand({
@@ -21,18 +22,20 @@ export const command = defineCommand({
   TROUPE_ENVTEST=nodes=3 go test ./...               with three nodes, too: pods run
 `,
   args: {
-    folder: { type: 'positional', description: 'The folder; by default one of your cache', required: false },
+    folder: outputFolder({
+      type: 'positional',
+      description: 'The folder; by default one of your cache',
+      required: false,
+    }),
   },
   run({ args }) {
     const { folder = defaultFolder(process.env) } = args;
     refuseExtra(args._, 1);
     const target = resolve(folder);
-    for (const { path, ...file } of standIns(builtScripts(), target)) {
-      // Other tests may start this program right now: they get the old file or the new one.
-      const unfinished = join(target, `.${path}-${process.pid}`);
-      writeFiles([{ ...file, path: unfinished }], { overwrites: true });
-      renameSync(unfinished, join(target, path));
-    }
+    const files = standIns(builtScripts(), target).map(({ path, content }) => ({ path: join(target, path), content }));
+    for (const { path } of files) checkOutput(path, outputKinds.envtestProgram);
+    // Other tests may start these programs right now: they get the old file or the new one.
+    for (const { path, content } of files) writeOutput(path, outputKinds.envtestProgram, content);
     printLine(target);
     return 0;
   },

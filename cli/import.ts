@@ -6,6 +6,7 @@ import { ClusterDump } from '../check/dump/cluster-dump.ts';
 import { importDump } from '../check/dump/import-dump.ts';
 import { readContext } from '../check/dump/read-context.ts';
 import { isBundle, readDumpFiles } from '../check/dump/read-files.ts';
+import { checkOutput } from '../cluster/files/output-file.ts';
 import { hasExperiments } from '../story/import/chaos/read-experiments.ts';
 import { experimentsFormat, formatNames, isTrace, readRecording } from '../story/import/formats/formats.ts';
 import { importRecording } from '../story/import/import.ts';
@@ -14,10 +15,11 @@ import { parseNodeGroup } from './hosts/node-group.ts';
 import { comparePods } from './import/compare-pods.ts';
 import { importExperiments } from './import/experiments.ts';
 import { importReport } from './import/report.ts';
-import { writeImport } from './import/write-import.ts';
+import { filesOfImport, writeImport } from './import/write-import.ts';
 import { badValue, UsageError } from './shared/arguments.ts';
-import { defineCommand, input, option, positional } from './shared/cli-command.ts';
+import { defineCommand, input, option, outputFile, positional } from './shared/cli-command.ts';
 import { contextArg, parseContext } from './shared/context-option.ts';
+import { checkIsNotRead } from './shared/output-files.ts';
 import { repeatedValues } from './shared/repeated-options.ts';
 import { printLine } from './shared/terminal.ts';
 import { addonArgs } from './trace/addons.ts';
@@ -52,10 +54,11 @@ FORMATS
       required: false,
     }),
     context: contextArg,
-    output: option(
-      'PATH',
-      'The folder to write to, or the story file if it ends in .yaml (default: the current folder)',
-      { alias: 'o' },
+    output: outputFile(
+      option('PATH', 'The folder to write to, or the story file if it ends in .yaml (default: the current folder)', {
+        alias: 'o',
+      }),
+      (output, args) => filesOfImport(storyPath(args.context === undefined ? args._ : ['-'], output)),
     ),
     format: option('FORMAT', `The format, if it is not detected: ${[...formatNames, experimentsFormat].join(', ')}`, {
       formerly: 'from',
@@ -75,7 +78,7 @@ FORMATS
     const speed = parseSpeed(args.speed);
     const { count, capacity } = parseNodeGroup({ ...args, nodes: args.nodes ?? '1' });
     const story = storyPath(context === undefined ? args._ : ['-'], args.output);
-    const { dir, name } = parse(story);
+    const { name } = parse(story);
     const dump =
       context !== undefined
         ? await readContext(context)
@@ -83,11 +86,15 @@ FORMATS
           ? await readDumpFiles(args._)
           : undefined;
     const { files, unread } = filesAt(dump ? [] : args._);
+    for (const { path: written, kind } of filesOfImport(story)) {
+      checkIsNotRead(written, files);
+      checkOutput(written, kind);
+    }
     const [first = path, ...more] = files;
     const source = dump ? sourceOf(path, Buffer.alloc(0)) : await openSource(first);
     if (isTrace(source)) {
       checkTraceOptions(args, source, more);
-      for (const line of writeTraceStory(first, story, rawArgs)) printLine(line);
+      for (const line of await writeTraceStory(first, story, rawArgs)) printLine(line);
       return 0;
     }
     if (args.addon !== undefined) throw new UsageError('--addon is only for traces', 'omit it');
@@ -115,7 +122,7 @@ FORMATS
       const leftOut = recording.skipped.lines.map((text) => `\n    left out: ${text}`);
       throw importError(path, `has nothing to import${leftOut.join('')}`, 'record again, including what is missing');
     }
-    const written = writeImport(imported, { story, changes: join(dir, changes) });
+    const written = await writeImport(imported, story);
     const comparison = isTwin ? comparePods(story, Number(imported.peakPods)) : [];
     for (const line of importReport(recording, imported, written, { path, speed, comparison })) printLine(line);
     return 0;
@@ -149,8 +156,6 @@ function storyPath(paths: readonly string[], output = '.'): string {
   const isNamed = /\.ya?ml$/.test(output);
   const { name, ext } = parse(path === '-' ? 'cluster' : basename(resolve(path)).replace(/\.gz$/, ''));
   const story = isNamed ? output : join(output, `${name}${/^\.ya?ml$/.test(ext) ? '.story' : ''}.yaml`);
-  if (paths.some((one) => resolve(story) === resolve(one)))
-    throw new UsageError(`${story} is also the input`, 'name another with -o');
   if (isNamed || !existsSync(story)) return story;
   throw new UsageError(`${story} already exists`, `to overwrite it, name the file: -o ${story}`);
 }

@@ -1,9 +1,11 @@
 /** `troupe init`: writes a first story and its manifests, or the story of an outage. */
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { filesInMemory } from '../cluster/files/files.ts';
+import { writeOutput } from '../cluster/files/output-file.ts';
+import { outputKinds } from '../cluster/files/output-kinds.ts';
 import { loadManifests } from '../cluster/manifests/manifests.ts';
 import { InputError } from '../protocol/text/input-error.ts';
 import { shellQuote } from '../protocol/text/shell-quote.ts';
@@ -16,7 +18,7 @@ import { storyForManifests } from './init/story-for-manifests.ts';
 import { storyForOutage } from './init/story-for-outage.ts';
 import { visitedServices } from './init/visited-services.ts';
 import { conflictOf, refuseExtra, UsageError } from './shared/arguments.ts';
-import { defineCommand, input, option, under } from './shared/cli-command.ts';
+import { defineCommand, input, option, outputFolder, under } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
 
 /** The answers to the questions about an outage. */
@@ -52,7 +54,11 @@ export const command = defineCommand({
                                               without a terminal, options answer the questions
 `,
   args: {
-    folder: { type: 'positional', description: 'The folder to write to (default: the current one)', required: false },
+    folder: outputFolder({
+      type: 'positional',
+      description: 'The folder to write to (default: the current one)',
+      required: false,
+    }),
     manifests: input(
       option('PATH', 'Writes a story for these manifests: a file, a folder, a chart or a kustomization'),
     ),
@@ -83,7 +89,7 @@ export const command = defineCommand({
       text: name === storyFile ? schemaLine(folder) + text : text,
     }));
     for (const { path } of files) checkIsNew(path);
-    for (const { path, text } of files) writeNewFile(path, text);
+    for (const { path, text } of files) writeOutput(path, outputKinds.newFile, text);
     printLine(`wrote ${files.map(({ path }) => path).join(' and ')}`);
     printLine(`run it: troupe run ${shellQuote(join(folder, storyFile))}`);
     if (adapter !== undefined) printLine(`search it: troupe lab explore ${shellQuote(join(folder, storyFile))}`);
@@ -139,15 +145,4 @@ function noServiceIn(manifests: string): InputError {
 /** @throws UsageError for a file that exists */
 function checkIsNew(path: string): void {
   if (existsSync(path)) throw new UsageError(`${path} already exists`, 'name an empty folder: troupe init my-story');
-}
-
-/** Writes a file that does not exist yet, and its folders. @throws InputError */
-function writeNewFile(path: string, text: string): void {
-  try {
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text, { flag: 'wx' });
-  } catch (error) {
-    const what = `cannot be written: ${(error as Error).message}`;
-    throw new InputError([{ file: path, what, fix: 'name a writable folder: troupe init FOLDER' }]);
-  }
 }

@@ -1,11 +1,12 @@
 /** `troupe test controller`: looks for the bugs of a controller that a crash or a stale cache brings out. */
 
+import { writeBelow } from '../deploy/live/data-error.ts';
+import { makeFolder } from '../engine/disk/durable-files.ts';
 import { RunPool } from '../lab/controller/processes/run-pool.ts';
 import { buildController } from '../lab/controller/virtual/go-controller.ts';
 import { loadWorkload } from '../lab/controller/workload.ts';
 import { interruptedExitCode, untilSignal } from './live/until-signal.ts';
 import { defineCommand } from './shared/cli-command.ts';
-import { checkOutputFile, makeOutputFolder } from './shared/output-files.ts';
 import { checkProgram } from './test-controller/check-program.ts';
 import { parseTestOptions, testControllerArgs } from './test-controller/options.ts';
 import { ControllerTestSession } from './test-controller/session.ts';
@@ -33,9 +34,9 @@ For a tutorial, see docs/guides/controllers.md.
     const { isVirtual, speed, settleMs, ignored } = options;
     let { command } = options;
     if ('program' in command && !isVirtual) checkProgram(command);
-    checkOutputFile(options.junit);
     let workload = loadWorkload(options.workload, options.crds, options.expected, options.manifests);
-    makeOutputFolder(options.record);
+    const { record } = options;
+    if (record !== undefined) writeBelow(record, () => makeFolder(record, 0o777));
     if ('program' in command && isVirtual) ({ controller: command, workload } = buildController(command, workload));
     const test = { workload, command, speed, settleMs, patienceMs: settleMs * patienceFactor, ignored };
     const pool = new RunPool(options.isolation);

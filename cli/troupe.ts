@@ -15,6 +15,7 @@ import { findCommand } from './dispatch/command-tree.ts';
 import { helpOf } from './dispatch/help.ts';
 import { unknownCommand } from './dispatch/suggestions.ts';
 import { UsageError } from './shared/arguments.ts';
+import type { CliCommand, CommandLine } from './shared/cli-command.ts';
 import { describeError, exitCodeOf } from './shared/describe-error.ts';
 import { LargerHeapNeeded, startAgain } from './shared/larger-heap.ts';
 import { printNote, terminalOutput } from './shared/terminal.ts';
@@ -44,8 +45,22 @@ async function dispatch(words: readonly string[]): Promise<number> {
     const [word = '--help', ...below] = rest;
     if (word === 'help') return dispatch([...(path === '' ? [] : path.split(' ')), ...below, '--help']);
     if (!isHelp(word)) throw await unknownCommand(rootCommand, path, word);
-  } else if (!rest.some(isHelp)) return command.run(await parseCommandLine(rootCommand, path, command, rest));
+  } else if (!rest.some(isHelp)) return runCommand(command, await parseCommandLine(rootCommand, path, command, rest));
   return printHelp(helpOf({ path, command }));
+}
+
+async function runCommand(command: CliCommand, line: CommandLine): Promise<number> {
+  if (Object.values(command.args).some(({ writes }) => writes !== undefined)) {
+    // Imported only here, so that commands which write nothing start without it.
+    const { checkOutputs } = await import('./shared/output-files.ts');
+    try {
+      checkOutputs(command.args, line);
+    } catch (error) {
+      if (!(error instanceof FileError) || command.refuseOutput === undefined) throw error;
+      return command.refuseOutput(error, line);
+    }
+  }
+  return command.run(line);
 }
 
 /** Prints a text of our own, with its headings in bold. */

@@ -1,6 +1,7 @@
 /** `troupe up`: starts a live cluster with an API server for kubectl, and runs it until the process is asked to end. */
 
 import { hostname } from 'node:os';
+import { outputKinds } from '../cluster/files/output-kinds.ts';
 import { loadManifests, ManifestError } from '../cluster/manifests/manifests.ts';
 import { defaultHostFolder } from '../deploy/hosts/host-folder.ts';
 import { checkDrillOptions, defaultTraceOf, drillArgs } from './drill/drill-options.ts';
@@ -30,7 +31,7 @@ import { untilSignal } from './live/until-signal.ts';
 import { type UpOptions, UpSession } from './live/up-session.ts';
 import { isOnNats, natsArgs, secretsOf } from './nats/options.ts';
 import { badValue, isTurnedOff } from './shared/arguments.ts';
-import { defineCommand, flag, input, option, under } from './shared/cli-command.ts';
+import { defineCommand, flag, input, option, outputFile, under } from './shared/cli-command.ts';
 import { logArgs, runWithLog } from './shared/command-log.ts';
 import { parsePort } from './shared/ports.ts';
 import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
@@ -132,7 +133,7 @@ export const command = defineCommand({
       ...flightArgs,
       ...inspectArgs,
       ...logArgs,
-      'audit-log': option('FILE', 'Writes an audit log, one JSON line per event'),
+      'audit-log': outputFile(option('FILE', 'Writes an audit log, one JSON line per event'), outputKinds.auditLog),
       'audit-policy': option('FILE', 'An audit.k8s.io/v1 Policy that selects what is logged'),
       ...metricsArgs,
     }),

@@ -1,7 +1,9 @@
 /** Keeps the trace of a command's previous run. After a crash and a restart, that trace is the one that matters. */
 
-import { existsSync, lstatSync, realpathSync, renameSync } from 'node:fs';
+import { existsSync, lstatSync, renameSync } from 'node:fs';
 import { extname } from 'node:path';
+import { checkOutput } from '../cluster/files/output-file.ts';
+import { outputKinds } from '../cluster/files/output-kinds.ts';
 
 /** A trace that has made room for a new one. */
 export interface EarlierTrace {
@@ -15,11 +17,12 @@ export interface EarlierTrace {
  * Renames the file at a path, with the time of its last write before the extension: `b.2026-03-01T12-00-00Z.troupe`.
  * A link stays, and the file behind it is renamed. Returns undefined where there is nothing to keep.
  *
- * @throws Error of the system
+ * @throws FileError for a file that is no trace, Error of the system
  */
 export function keepEarlierTrace(path: string): EarlierTrace | undefined {
-  if (!existsSync(path)) return undefined;
-  const file = lstatSync(path).isSymbolicLink() ? realpathSync(path) : path;
+  const { real, isStream } = checkOutput(path, outputKinds.trace);
+  if (isStream || !existsSync(path)) return undefined;
+  const file = lstatSync(path).isSymbolicLink() ? real : path;
   const stats = lstatSync(file, { throwIfNoEntry: false });
   if (stats?.isFile() !== true || stats.size === 0) return undefined;
   const extension = extname(file);

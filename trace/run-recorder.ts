@@ -37,7 +37,7 @@ export class RunRecorder implements RunRecording {
   #hasFailed = false;
 
   /**
-   * Creates the file, and overwrites an existing one. With `onFailure`, the run goes on when the file cannot be written any
+   * Creates the file, and overwrites an earlier trace. With `onFailure`, the run goes on when the file cannot be written any
    * more, and the file has its beginning.
    *
    * @throws Error of the system

@@ -1,7 +1,9 @@
 /** Writes a trace file: the header, the blocks as they come, and the index at the end. */
 
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { closeSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { openOutput } from '../cluster/files/output-file.ts';
+import { outputKinds } from '../cluster/files/output-kinds.ts';
 import { syncInBackground } from '../engine/disk/durable-files.ts';
 import type { BlockContent } from './format/block-writer.ts';
 import { type BlockHead, encodeBlock } from './format/frame.ts';
@@ -27,15 +29,15 @@ export class TraceFile {
   #isSyncing = false;
 
   /**
-   * Creates the file, and overwrites an existing one. `reserve` is called with the size of each write before it is made,
+   * Creates the file, and overwrites an earlier trace. `reserve` is called with the size of each write before it is made,
    * and may throw to prevent it.
    *
-   * @throws Error of the system
+   * @throws FileError, Error of the system
    */
   constructor(path: string, header: TraceHeader, reserve?: (bytes: number) => void) {
     this.path = path;
     this.#reserve = reserve;
-    this.#file = openSync(path, 'w', 0o600);
+    this.#file = openOutput(path, outputKinds.trace, 'anew');
     try {
       this.#write(encodePreamble(header.cluster?.addons?.length ? addonsVersion : formatVersion));
       const { epochMs } = header;

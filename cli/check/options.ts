@@ -3,12 +3,13 @@
 import { fstatSync, readFileSync } from 'node:fs';
 import type { UpgradeChoices } from '../../check/cluster/pools.ts';
 import type { CheckCluster } from '../../check/report/check-report.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { type RepositoryFiles, repositoryDisk } from '../../cluster/files/repository-disk.ts';
 import { applicationFileName } from '../../story/application/file/file-format.ts';
 import { jobsArg, parseJobs } from '../lab/seeds.ts';
 import { pageArgs, parsePageAccess } from '../live/page-access.ts';
 import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';
-import { type CommandLine, flag, input, option, positional, under } from '../shared/cli-command.ts';
+import { type CommandLine, flag, input, option, outputFile, positional, under } from '../shared/cli-command.ts';
 import { contextArg, parseContext } from '../shared/context-option.ts';
 import { refuseToChangeExamples } from '../shared/examples.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
@@ -53,11 +54,11 @@ export const checkArgs = {
   ...under('output', {
     all: flag('Prints every finding, assumption and target in full'),
     json: flag('Prints the report as one JSON object'),
-    report: option('FILE', 'Writes the report as one HTML file'),
+    report: outputFile(option('FILE', 'Writes the report as one HTML file'), outputKinds.page),
     page: flag('Serves the report as a web page, which runs the story of each finding'),
     'page-port': pageArgs['page-port'],
-    junit: option('FILE', 'Writes a JUnit report with a test case for each scenario'),
-    sarif: option('FILE', 'Writes a SARIF report for code scanning'),
+    junit: outputFile(option('FILE', 'Writes a JUnit report with a test case for each scenario'), outputKinds.junit),
+    sarif: outputFile(option('FILE', 'Writes a SARIF report for code scanning'), outputKinds.sarif),
     github: flag('Also prints annotations for GitHub Actions, and writes the summary of the job'),
   }),
 };
@@ -99,10 +100,7 @@ export function parseCheckOptions({ args, rawArgs }: CommandLine<typeof checkArg
     throw badValue('base', 'a git branch, tag or commit', base, 'write, for example, --base origin/main');
   if (base !== undefined && args._.includes(standardInput))
     throw new UsageError('--base cannot find standard input in an earlier commit', 'pass files, or omit --base');
-  for (const name of ['app', 'junit', 'sarif'] as const) {
-    if (args[name] === '' || args[name]?.startsWith('--'))
-      throw badValue(name, 'a file', args[name], `write --${name} FILE`);
-  }
+  if (args.app === '' || args.app?.startsWith('--')) throw badValue('app', 'a file', args.app, 'write --app FILE');
   if (args.fix) refuseToChangeExamples(args._);
   const context = parseContext(args);
   const drained = repeatedValues(rawArgs, 'drain');

@@ -1,6 +1,5 @@
 /** One check, from the files to the exit code. */
 
-import { writeFileSync } from 'node:fs';
 import { TargetsCheck, type TargetsInput } from '../../check/check-targets.ts';
 import type { FixPlan } from '../../check/edit/fix-plan.ts';
 import { type ComparedReport, failingFindings } from '../../check/report/base.ts';
@@ -9,12 +8,13 @@ import { planAllFixes } from '../../check/target-fixes.ts';
 import { renderedFolderOf } from '../../check/targets/target.ts';
 import { TargetChoice } from '../../check/targets/target-choice.ts';
 import { isSpecialFile } from '../../cluster/files/disk.ts';
+import { writeOutput } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { explainStoryFile } from '../../replay/why/explain-run.ts';
 import { stderrStatus } from '../lab/status-line.ts';
 import { explainError } from '../live/expected-errors.ts';
-import { checkOutputFile } from '../shared/output-files.ts';
 import { printNote, printWarning } from '../shared/terminal.ts';
 import { checkDump, readCluster } from './cluster-session.ts';
 import { exitCodeOfCheck, notJudgedExitCode } from './exit-code.ts';
@@ -35,7 +35,6 @@ type Runner = Pick<TargetsInput, 'play' | 'signal'>;
 export async function runCheck(options: CheckCommandOptions, runner: Runner, page?: ServedReport): Promise<number> {
   const progress = new CheckProgressBar(stderrStatus);
   try {
-    for (const file of [options.junit, options.sarif, options.report]) checkOutputFile(file);
     // The GitHub Action has the same arguments for a push, which has no base.
     if (options.isStrict && options.base === undefined) printWarning('--strict has no effect without --base');
     progress.begin(options.context === undefined ? 'files' : 'cluster');
@@ -46,13 +45,18 @@ export async function runCheck(options: CheckCommandOptions, runner: Runner, pag
     return exitCodeOfCheck(report, { isInterrupted: runner.signal?.aborted === true, isWritten });
   } catch (thrown) {
     progress.end();
-    const error = explainError(thrown);
-    if (!(error instanceof InputError)) throw error;
-    printNote(error.message);
-    if (error.code === 'bad-usage') return 2;
-    reportBadInput(error, options);
-    return notJudgedExitCode;
+    return refuseInput(thrown, options);
   }
+}
+
+/** Reports an error of the input, and throws any other. Returns the exit code. */
+export function refuseInput(thrown: unknown, options: CheckCommandOptions): number {
+  const error = explainError(thrown);
+  if (!(error instanceof InputError)) throw error;
+  printNote(error.message);
+  if (error.code === 'bad-usage') return 2;
+  reportBadInput(error, options);
+  return notJudgedExitCode;
 }
 
 /** Renders and reads all that a check is about. With large charts that takes minutes. */
@@ -97,7 +101,7 @@ async function checkAndReport(
   const wroteApplication =
     head?.isFileChanged === true &&
     base === undefined &&
-    tryToWrite(applicationFile, () => writeFileSync(applicationFile, head.fileText));
+    tryToWrite(applicationFile, () => writeOutput(applicationFile, outputKinds.edited, head.fileText));
   const failing = checked.flatMap(({ found }) => failingFindings(found));
   let fixes: FixPlan | FileError | undefined;
   try {
@@ -164,7 +168,7 @@ function tryToWrite(path: string, write: () => void): boolean {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === undefined && !(error instanceof FileError)) throw error;
-    printWarning(`${path} was not written: ${message}`);
+    printWarning(`${path} was not written: ${error instanceof FileError ? `it ${error.what}` : message}`);
     return false;
   }
 }

@@ -1,7 +1,9 @@
 /** The folder `.troupe`: the stories that show the findings. Git ignores it. */
 
-import { lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeOutput } from '../../cluster/files/output-file.ts';
+import { outputKinds, privateMode } from '../../cluster/files/output-kinds.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 
 export const workFolder = '.troupe';
@@ -24,8 +26,8 @@ export function writeStories(stories: ReadonlyMap<string, string>, folder = work
   }
   const files = new Map<string, string>();
   if (stories.size === 0) return files;
-  mkdirSync(folder, { recursive: true });
-  if (entryAt(join(folder, '.gitignore')) === undefined) writeFileSync(join(folder, '.gitignore'), '*\n');
+  if (entryAt(join(folder, '.gitignore')) === undefined)
+    writeOutput(join(folder, '.gitignore'), outputKinds.newFile, '*\n');
   // The findings of one run share its story.
   const written = new Map<string, string>();
   for (const [key, text] of stories) {
@@ -37,7 +39,7 @@ export function writeStories(stories: ReadonlyMap<string, string>, folder = work
     const stem = join(folder, key.replace(/[^\w.-]/g, '-').slice(0, 200));
     let file = `${stem}.yaml`;
     for (let n = 2; entryAt(file) !== undefined; n++) file = `${stem}-${n}.yaml`;
-    writeFileSync(file, storyMark + text);
+    writeOutput(file, { ...outputKinds.newFile, mode: privateMode }, storyMark + text);
     files.set(key, file);
     written.set(text, file);
   }

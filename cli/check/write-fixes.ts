@@ -1,42 +1,25 @@
 /** Writes the edits of `--fix`: all files or none. */
 
-import { accessSync, constants, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import type { FileEdit } from '../../check/edit/fix-plan.ts';
+import { checkOutput, writeOutput } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 
-/** Writes the files in place, so that their modes, owners and links stay. @throws FileError, after which none has changed */
+/** Writes the files, whose modes, owners and links stay. @throws FileError, after which none has changed */
 export function writeEdits(edits: readonly FileEdit[]): void {
-  for (const { path } of edits) {
-    if (!isWritable(path))
-      throw new FileError(
-        path,
-        'is read-only, so no file was changed',
-        'make it writable, or make the changes by hand',
-      );
-  }
-  const originals: [path: string, content: Uint8Array][] = [];
-  for (const { path, content } of edits) {
-    try {
-      originals.push([path, readFileSync(path)]);
-      writeFileSync(path, content);
-    } catch (error) {
-      for (const [written, original] of originals)
-        if (!readFileSync(written).equals(original)) writeFileSync(written, original);
-      throw new FileError(
-        path,
-        `cannot be written, so no file was changed: ${(error as Error).message}`,
-        'check its disk and its permissions',
-      );
-    }
-  }
-}
-
-function isWritable(path: string): boolean {
+  const written: [path: string, original: Uint8Array][] = [];
   try {
-    accessSync(path, constants.W_OK);
-    // The system lets root write to any file.
-    return (statSync(path).mode & 0o222) !== 0;
-  } catch {
-    return false;
+    for (const { path } of edits) checkOutput(path, outputKinds.edited);
+    for (const { path, content } of edits) {
+      const original = readFileSync(path);
+      writeOutput(path, outputKinds.edited, content);
+      written.push([path, original]);
+    }
+  } catch (error) {
+    for (const [path, original] of written) writeOutput(path, outputKinds.edited, original);
+    if (!(error instanceof FileError)) throw error;
+    const fix = 'make it writable, or make the changes by hand';
+    throw new FileError(error.path, `${error.what}, so no file was changed`, fix);
   }
 }

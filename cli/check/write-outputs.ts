@@ -1,6 +1,5 @@
 /** Prints the result of a check, and writes the reports that were asked for. */
 
-import { writeFileSync } from 'node:fs';
 import type { FixPlan } from '../../check/edit/fix-plan.ts';
 import { listChanges } from '../../check/edit/fix-text.ts';
 import { annotationsOf, summaryOf } from '../../check/output/github.ts';
@@ -12,6 +11,8 @@ import { printCheckReport } from '../../check/output/terminal.ts';
 import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../../check/report/base.ts';
 import { leadingFindings } from '../../check/report/certainty.ts';
 import { emptyReport } from '../../check/report/joined-reports.ts';
+import { appendOutput, writeOutput } from '../../cluster/files/output-file.ts';
+import { type OutputKind, outputKinds } from '../../cluster/files/output-kinds.ts';
 import { version } from '../../engine/process/version.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
@@ -157,26 +158,31 @@ export function writeReports(
   const { paths, junit, sarif, isOnGithub, asJson } = options;
   const [path = '.'] = paths;
   const problems: FileError[] = [];
-  const write = (file: string, text: string, flag = 'w') => {
-    const refusal = flag === 'w' ? filesOfCheck(options).refusalOf(file) : undefined;
-    if (refusal !== undefined) return void problems.push(refusal);
+  const attempt = (task: () => void) => {
     try {
-      writeFileSync(file, text, { flag });
+      task();
     } catch (error) {
-      problems.push(new FileError(file, `cannot be written: ${(error as Error).message}`, 'name another file'));
+      if (!(error instanceof FileError)) throw error;
+      problems.push(error);
     }
   };
-  if (options.report !== undefined) write(options.report, reportPageOf(report, paths, stories));
-  if (junit !== undefined) write(junit, checkJunitOf(report, path));
+  const write = (file: string, kind: OutputKind, text: string) => {
+    const refusal = filesOfCheck(options).refusalOf(file);
+    if (refusal === undefined) attempt(() => writeOutput(file, kind, text));
+    else problems.push(refusal);
+  };
+  if (options.report !== undefined) write(options.report, outputKinds.page, reportPageOf(report, paths, stories));
+  if (junit !== undefined) write(junit, outputKinds.junit, checkJunitOf(report, path));
   if (sarif !== undefined) {
     const log = sarifOf(report, { version: version(), pathInRepository: repositoryPaths(path), path });
-    write(sarif, `${JSON.stringify(log, null, 2)}\n`);
+    write(sarif, outputKinds.sarif, `${JSON.stringify(log, null, 2)}\n`);
   }
   if (isOnGithub) {
     // All other output is printed so that it cannot be a workflow command.
     for (const line of annotationsOf(report, repositoryPaths(path)))
       (asJson ? process.stderr : process.stdout).write(`${line}\n`);
-    if (process.env.GITHUB_STEP_SUMMARY) write(process.env.GITHUB_STEP_SUMMARY, summaryOf(report), 'a');
+    const summary = process.env.GITHUB_STEP_SUMMARY;
+    if (summary) attempt(() => appendOutput(summary, outputKinds.jobSummary, summaryOf(report)));
   }
   return problems;
 }

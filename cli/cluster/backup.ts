@@ -1,17 +1,18 @@
 /** `troupe cluster backup`: saves a running cluster into one file, from which `troupe up --restore` goes on. */
 
-import { closeSync, fsyncSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { checkOutput, streamOutput } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import type { BackupPiece, BackupRequest, BegunBackup } from '../../deploy/backup/backup-service.ts';
-import { DataError, writeBelow } from '../../deploy/live/data-error.ts';
-import { renameDurably, unfinishedEnding } from '../../engine/disk/durable-files.ts';
 import { plural } from '../../protocol/text/counts.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { explainError } from '../live/expected-errors.ts';
 import { findRun, noRunMessage, runArgs } from '../live/find-runs.ts';
 import { askRun } from '../nats/reach-cluster.ts';
 import { refuseExtra } from '../shared/arguments.ts';
-import { defineCommand, flag, positional, under } from '../shared/cli-command.ts';
+import { defineCommand, flag, outputFile, positional, under } from '../shared/cli-command.ts';
 import { printJson, printLine, printNote } from '../shared/terminal.ts';
 
 const name = 'troupe cluster backup';
@@ -28,12 +29,17 @@ export const command = defineCommand({
   troupe up --restore monday.backup --serve-nats 10.0.0.9  goes on from it, on any machine
 `,
   args: {
-    file: positional('The file to write; an earlier one is replaced once the new one is complete'),
+    file: outputFile(
+      positional('The file to write; an earlier one is replaced once the new one is complete'),
+      outputKinds.backup,
+    ),
     ...runArgs,
     ...under('output', { json: flag('Prints one line of JSON: file, bytes, objects and revision') }),
   },
   async run({ args }) {
     refuseExtra(args._, 1);
+    if (checkOutput(args.file, outputKinds.backup).isStream)
+      throw new FileError(args.file, 'is not a regular file', 'name a file, such as cluster.backup');
     const run = findRun(args, name);
     if (run === undefined) {
       const fix = 'run it on a control machine; for a systemd service, add --data-dir /var/lib/troupe/NAME/host';
@@ -42,9 +48,14 @@ export const command = defineCommand({
     const ask = <Answer>(request: BackupRequest) => askRun<Answer>(run, name, request, timeoutMs);
     const { id, objects, revision } = await ask<BegunBackup>({ do: 'backup.begin' });
     const file = resolve(args.file);
-    const bytes = await writePieces(file, () => ask({ do: 'backup.read', id })).catch((error) => {
+    await streamOutput(
+      file,
+      outputKinds.backup,
+      piecesOf(() => ask({ do: 'backup.read', id })),
+    ).catch((error) => {
       throw explainError(error);
     });
+    const bytes = statSync(file).size;
     if (args.json === true) printJson(JSON.stringify({ file, bytes, objects, revision }));
     else {
       printLine(`saved ${plural(objects, 'object', 'objects')} at revision ${revision} in ${args.file}`);
@@ -54,25 +65,7 @@ export const command = defineCommand({
   },
 });
 
-/** Writes a file that only its owner can read, durably. Returns its size. @throws DataError, InputError */
-async function writePieces(path: string, next: () => Promise<BackupPiece>): Promise<number> {
-  // A rename would replace a device, such as /dev/stdout.
-  if (writeBelow(path, () => statSync(path, { throwIfNoEntry: false }))?.isFile() === false)
-    throw new DataError(path, 'is not a regular file', 'name a file, such as cluster.backup');
-  const unfinished = `${path}.${process.pid}${unfinishedEnding}`;
-  const file = writeBelow(path, () => openSync(unfinished, 'wx', 0o600));
-  try {
-    for (let piece = await next(); piece.base64 !== undefined; piece = await next()) {
-      const bytes = Buffer.from(piece.base64, 'base64');
-      writeBelow(path, () => writeFileSync(file, bytes));
-    }
-    return writeBelow(path, () => {
-      fsyncSync(file);
-      renameDurably(unfinished, path);
-      return statSync(path).size;
-    });
-  } finally {
-    closeSync(file);
-    rmSync(unfinished, { force: true });
-  }
+async function* piecesOf(next: () => Promise<BackupPiece>): AsyncIterable<Uint8Array> {
+  for (let piece = await next(); piece.base64 !== undefined; piece = await next())
+    yield Buffer.from(piece.base64, 'base64');
 }

@@ -5,11 +5,11 @@ import { RestClient } from '../../lab/controller/harness/cluster/rest-client.ts'
 import { untilSignal } from '../live/until-signal.ts';
 import { clusterArgs } from '../nats/reach-cluster.ts';
 import { badValue, UsageError } from '../shared/arguments.ts';
-import { defineCommand, flag, option, positional } from '../shared/cli-command.ts';
+import { defineCommand, flag, option, outputFolder, positional } from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';
 import { endForward, keepForward, startForward } from './forward/forward-service.ts';
 import { findForwardedCluster, nodesFor } from './forward/forwarded-cluster.ts';
-import { provideCertificate } from './forward/serving-certificate.ts';
+import { missingCertificateFiles, provideCertificate } from './forward/serving-certificate.ts';
 
 /** The command. */
 export const command = defineCommand({
@@ -25,7 +25,10 @@ export const command = defineCommand({
     service: positional('The Service, with the port if it has several: web:80'),
     to: option('ADDRESS', 'The address of the process: 127.0.0.1:9443, or just its port'),
     namespace: option('NAME', 'The namespace of the Service (default: default)', { alias: 'n' }),
-    certs: option('DIR', 'Writes a serving certificate to this folder, and makes the webhooks of the Service trust it'),
+    certs: outputFolder(
+      option('DIR', 'Writes a serving certificate to this folder, and makes the webhooks of the Service trust it'),
+      missingCertificateFiles,
+    ),
     end: flag('Routes the Service back to its pods'),
     ...clusterArgs,
   },

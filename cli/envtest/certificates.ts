@@ -1,7 +1,9 @@
 /** The certificates of the API server of a test. envtest writes them before it starts the server. */
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeOutput } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { type KeyedCertificate, makeAuthority } from '../../gateway/certificates/authority.ts';
 import { makeCredentials, type ServerCredentials } from '../../gateway/live/credentials.ts';
 import type { ServerFlags } from './server-flags.ts';
@@ -48,9 +50,8 @@ function readServerCertificate(own: ServerFlags['own']): KeyedCertificate | unde
 
 function writeServerCertificate(folder: string | undefined, { certificate, key }: KeyedCertificate): void {
   if (folder === undefined) return;
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'apiserver.crt'), certificate);
-  writeFileSync(join(folder, 'apiserver.key'), key, { mode: 0o600 });
+  writeOutput(join(folder, 'apiserver.crt'), outputKinds.certificate, certificate);
+  writeOutput(join(folder, 'apiserver.key'), outputKinds.key, key);
 }
 
 function readText(path: string | undefined): string | undefined {

@@ -1,9 +1,11 @@
 /** Runs the cluster of one test: an API server alone, or with controllers and nodes, until the test ends it. */
 
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
+import { writeOutput } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { EphemeralCluster } from '../../lab/controller/harness/cluster/ephemeral-cluster.ts';
 import { clusterSpecOf } from '../../story/story-cluster.ts';
 import { readGatewayOptions } from '../live/gateway-options.ts';
@@ -38,8 +40,7 @@ export async function serveTest(flags: ServerFlags, env: NodeJS.ProcessEnv): Pro
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
   const record = { path: keptTrace(env) ?? join(folder, 'run.troupe'), level: 'inputs' } as const;
   const control = new TestControl((path) => {
-    mkdirSync(dirname(path), { recursive: true });
-    copyFileSync(record.path, path);
+    writeOutput(path, { ...outputKinds.trace, makesFolders: true }, readFileSync(record.path));
   });
   let cluster: EphemeralCluster | undefined;
   endWithParent(async () => {

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageFolder } from '../../story/shipped-experiments.ts';
 import { refuseExtra } from '../shared/arguments.ts';
-import { defineCommand } from '../shared/cli-command.ts';
+import { defineCommand, outputFolder } from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';
 import { type PreparedFile, writeFiles } from '../shared/write-files.ts';
 
@@ -27,7 +27,11 @@ export const command = defineCommand({
   troupe generate files new  after an upgrade, to compare: diff -r deploy new
 `,
   args: {
-    folder: { type: 'positional', description: 'The folder to write to (default: deploy)', required: false },
+    folder: outputFolder({
+      type: 'positional',
+      description: 'The folder to write to (default: deploy)',
+      required: false,
+    }),
   },
   run({ args }) {
     const { folder = 'deploy' } = args;

@@ -11,7 +11,7 @@ import { plural } from '../../protocol/text/counts.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { refuseExtra } from '../shared/arguments.ts';
-import { defineCommand, flag, positional } from '../shared/cli-command.ts';
+import { defineCommand, flag, outputFolder, positional } from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';
 import { writeFiles } from '../shared/write-files.ts';
 
@@ -27,7 +27,7 @@ export const command = defineCommand({
 `,
   args: {
     file: positional('The file that lists the users'),
-    folder: positional('The folder to write to'),
+    folder: outputFolder(positional('The folder to write to')),
     overwrite: flag('Replaces an existing users.conf and lab-users.conf; keys are never replaced'),
   },
   run({ args }) {

@@ -7,7 +7,7 @@ import { hashOf, type SiteFile, siteFiles } from '../../page/site/site-files.ts'
 import { parseRelease, releaseFile } from '../../page/site/site-release.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { refuseExtra } from '../shared/arguments.ts';
-import { defineCommand, option, positional } from '../shared/cli-command.ts';
+import { defineCommand, option, outputFolder, positional } from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';
 import { writeFiles } from '../shared/write-files.ts';
 
@@ -21,7 +21,7 @@ export const command = defineCommand({
   python3 -m http.server --directory site  then open http://localhost:8000/
 `,
   args: {
-    folder: positional('The folder to write to'),
+    folder: outputFolder(positional('The folder to write to')),
     docs: option('URL', 'Links the start page to the manual at this address'),
   },
   run({ args }) {

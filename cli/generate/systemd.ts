@@ -22,7 +22,15 @@ import {
 } from '../nats/join-line.ts';
 import { isOnNats, type NatsArgs, natsArgs, parseNatsOptions } from '../nats/options.ts';
 import { UsageError } from '../shared/arguments.ts';
-import { type CliCommand, type CommandGroup, flag, option, under } from '../shared/cli-command.ts';
+import {
+  type Arguments,
+  type CliCommand,
+  type CommandGroup,
+  flag,
+  option,
+  outputFolder,
+  under,
+} from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';
 import { writeFiles } from '../shared/write-files.ts';
 import { checkValues } from './systemd/check-values.ts';
@@ -43,7 +51,7 @@ and a token is kept where only root can read it.
 
 /** The options besides those of the command that becomes a service. */
 const ownArgs = under('service', {
-  root: option('DIR', 'Writes under this folder instead of /, for an image or another machine'),
+  root: outputFolder(option('DIR', 'Writes under this folder instead of /, for an image or another machine')),
   overwrite: flag('Replaces existing files that differ'),
 });
 
@@ -58,7 +66,9 @@ export function servicesOf(up: CliCommand): CommandGroup {
 
 /** Returns the command that makes a service of another command. */
 function serviceCommand(name: 'up' | 'host', command: CliCommand): CliCommand {
-  const definitions = { ...ownArgs, ...command.args };
+  // The service writes its files later, and perhaps on another machine.
+  const ofService = Object.entries(command.args).map(([option, { writes, ...argument }]) => [option, argument]);
+  const definitions: Arguments = { ...ownArgs, ...Object.fromEntries(ofService) };
   return {
     description: `Writes a systemd service that runs troupe ${name === 'up' ? name : 'cluster join'}, with the same options. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.`,
     examples,

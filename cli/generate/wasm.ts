@@ -2,10 +2,11 @@
 
 import { readFileSync } from 'node:fs';
 import { binaryOf, readGoModule } from '../../cluster/extensions/typescript/go-modules.ts';
+import { writeOutput } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { refuseExtra, UsageError } from '../shared/arguments.ts';
-import { defineCommand, positional } from '../shared/cli-command.ts';
+import { defineCommand, outputFile, positional } from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';
-import { writeFiles } from '../shared/write-files.ts';
 
 /** The command. */
 export const command = defineCommand({
@@ -17,7 +18,7 @@ export const command = defineCommand({
 `,
   args: {
     package: positional('The folder of the main package'),
-    file: positional('The file to write'),
+    file: outputFile(positional('The file to write'), outputKinds.wasm),
   },
   run({ args }) {
     const { file } = args;
@@ -25,7 +26,7 @@ export const command = defineCommand({
     if (!file.endsWith('.wasm')) throw new UsageError(`${file} must end with .wasm`, `write ${file}.wasm`);
     const module = readGoModule(args.package);
     const content = readFileSync(binaryOf(module));
-    writeFiles([{ path: file, content, mode: 0o644 }], { overwrites: true });
+    writeOutput(file, outputKinds.wasm, content);
     printLine(`${file}  ${module.hash}, ${(content.length / 1e6).toFixed(0)} MB`);
     return 0;
   },

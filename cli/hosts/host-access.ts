@@ -1,14 +1,13 @@
 /** The ways into and out of the cluster on a host: its API gateway, if it has one, and its egress. */
 
-import { join, resolve } from 'node:path';
 import type { HostFolder } from '../../deploy/hosts/host-folder.ts';
 import type { LiveHost } from '../../deploy/hosts/live-host.ts';
-import { runFolder } from '../../deploy/live/run-file.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { openEgress } from '../../gateway/egress/egress.ts';
 import type { LiveGatewayOptions } from '../../gateway/live/live-gateway.ts';
 import type { RequestTracer } from '../../replay/export/otlp/request-tracer.ts';
 import { readGatewayOptions } from '../live/gateway-options.ts';
+import { kubeconfigPath } from '../live/kubeconfig-path.ts';
 import { describeApiReach } from '../live/listen-address.ts';
 import type { HostOptions } from './host-settings.ts';
 
@@ -44,7 +43,7 @@ export async function openAccess(options: HostOptions, { link, host, folder, tra
   if (close !== undefined) atEnd(close);
   const traceRequest: LiveGatewayOptions['traceRequest'] =
     tracer && ((request, handle) => tracer.traceRequest(request, handle));
-  const kubeconfig = resolve(options.kubeconfig ?? join(folder?.path ?? runFolder(), 'kubeconfig'));
+  const kubeconfig = kubeconfigPath(options.kubeconfig, folder?.path);
   const gateway = await openHostGateway(link, liveCluster.cluster, {
     port,
     ...address,

@@ -1,7 +1,8 @@
 /** The options that `troupe up` and `troupe cluster join` share. */
 
+import { kubeconfigKind } from '../../gateway/live/kubeconfig.ts';
 import { badValue, parseWholeNumber } from '../shared/arguments.ts';
-import { flag, input, option } from '../shared/cli-command.ts';
+import { flag, input, option, outputFile } from '../shared/cli-command.ts';
 
 /** The kind and size of the nodes. */
 export const nodeArgs = {
@@ -22,7 +23,7 @@ export const storageArgs = {
 export const accessArgs = {
   listen: option('ADDRESS', 'The address that the API server listens on (default: loopback)'),
   advertise: option('HOST', 'The host in the kubeconfig and in join lines (default: the listen address)'),
-  kubeconfig: option('FILE', 'The kubeconfig to write (default: a separate file)'),
+  kubeconfig: outputFile(option('FILE', 'The kubeconfig to write (default: a separate file)'), kubeconfigKind),
 };
 
 /** The option `--hosts`. */

@@ -1,10 +1,10 @@
 /** Imports the experiments of Chaos Mesh and Litmus, and reports what they became. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
+import { writeOutput } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { plural } from '../../protocol/text/counts.ts';
-import { InputError } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatExperimentStory } from '../../story/import/chaos/chaos-story.ts';
 import { readExperiments } from '../../story/import/chaos/read-experiments.ts';
@@ -36,7 +36,7 @@ export async function importExperiments(
     nodes: capacity === undefined ? count : { count, capacity },
     manifests: manifests.map((path) => relative(dirname(story), path) || '.'),
   });
-  writeStory(story, text);
+  writeOutput(story, outputKinds.importedStory, text);
   const { actions, differences, leftOut } = file.plan;
   const experiments = new Set(actions.map(({ experiment }) => experiment));
   const rows = [
@@ -53,14 +53,4 @@ export async function importExperiments(
     `wrote ${story}`,
     `run it: troupe run ${shellQuote(story)}`,
   ];
-}
-
-function writeStory(path: string, text: string): void {
-  try {
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text);
-  } catch (error) {
-    const what = `cannot be written: ${(error as Error).message}`;
-    throw new InputError([{ file: path, what, fix: 'name another place with -o' }]);
-  }
 }

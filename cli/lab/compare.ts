@@ -21,7 +21,7 @@ import { defineCommand, flag, positional } from '../shared/cli-command.ts';
 import { printJson, terminalOutput } from '../shared/terminal.ts';
 import { printComparison } from './comparison-report.ts';
 import { describePrecision } from './run-combinations.ts';
-import { checkStudyFiles, commandOf, writeStudyFiles } from './study-files.ts';
+import { commandOf, writeStudyFiles } from './study-files.ts';
 import { parseStudyOptions, type StudyOptions, studyArgs } from './study-options.ts';
 
 /** The command. */
@@ -44,7 +44,6 @@ export const command = defineCommand({
   },
   async run({ args, rawArgs }) {
     const options = parseStudyOptions(args, rawArgs);
-    checkStudyFiles(options);
     return compareFiles(args._.map(readLab), {
       ...options,
       failsIfWorse: args['fail-if-worse'] === true,

@@ -17,7 +17,7 @@ import { searchedFaults } from '../../story/format/story.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { secretsOf } from '../nats/options.ts';
 import { conflictOf, isTurnedOff, parseWholeNumber, UsageError } from '../shared/arguments.ts';
-import { defineCommand, flag, input, option, under } from '../shared/cli-command.ts';
+import { defineCommand, flag, input, option, outputFolder, under } from '../shared/cli-command.ts';
 import { logArgs, runWithLog } from '../shared/command-log.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
 import { storyArgs } from '../shared/story-changes.ts';
@@ -75,10 +75,12 @@ export const command = defineCommand({
       'no-guidance': flag('Draws each run independently, for comparison'),
     }),
     ...under('output', {
-      output: option('DIR', 'The folder for the stories; the search resumes from those it has (default: explored)', {
-        alias: 'o',
-        formerly: 'out',
-      }),
+      output: outputFolder(
+        option('DIR', 'The folder for the stories; the search resumes from those it has (default: explored)', {
+          alias: 'o',
+          formerly: 'out',
+        }),
+      ),
       'no-shrink': flag('Does not shrink failing stories'),
     }),
     ...coverageArgs,

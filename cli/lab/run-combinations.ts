@@ -26,7 +26,7 @@ import { SeedProgress } from './progress.ts';
 import { printTitle } from './report.ts';
 import { formatSeedRange, type SeedRange, seedsOf } from './seeds.ts';
 import { stderrStatus } from './status-line.ts';
-import { checkStudyFiles, commandOf, ownSource, writeStudyFiles } from './study-files.ts';
+import { commandOf, ownSource, writeStudyFiles } from './study-files.ts';
 import type { StudyOptions } from './study-options.ts';
 
 /** Options for playing combinations. */
@@ -58,7 +58,6 @@ export async function runCombinations(
   options: CombinationOptions,
 ): Promise<number> {
   const fields = parseVariedFields(vary.map((one) => (one === 'variants' ? variedVariants(files) : one)));
-  checkStudyFiles(options);
   const combinations = loadCombinations(files, fields, options.set);
   const [first] = combinations;
   if (first === undefined) return 0;

@@ -1,9 +1,10 @@
 /** `troupe lab run`: plays a story with many seeds on all cores, and prints the combined results. */
 
-import { writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { componentsOf } from '../../cluster/components.ts';
+import { writeOutput } from '../../cluster/files/output-file.ts';
+import { type OutputKind, outputKinds } from '../../cluster/files/output-kinds.ts';
 import type { Log } from '../../deploy/log/log.ts';
 import { componentCoverage } from '../../lab/runs/coverage/component-coverage.ts';
 import { addCoverage } from '../../lab/runs/coverage/coverage.ts';
@@ -29,9 +30,8 @@ import { printCallCounts, printWarnings } from '../../story/report/warning-lines
 import { untilSignal } from '../live/until-signal.ts';
 import { secretsOf } from '../nats/options.ts';
 import { badValue, conflictOf, isTurnedOff, parseWholeNumber } from '../shared/arguments.ts';
-import { defineCommand, flag, input, option, positional, under } from '../shared/cli-command.ts';
+import { defineCommand, flag, input, option, outputFile, positional, under } from '../shared/cli-command.ts';
 import { logArgs, runWithLog } from '../shared/command-log.ts';
-import { checkOutputFile } from '../shared/output-files.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
 import { changesOf, storyArgs } from '../shared/story-changes.ts';
 import { printStoryWarnings } from '../shared/story-warnings.ts';
@@ -97,12 +97,18 @@ export const command = defineCommand({
       ...studyArgs,
     }),
     ...under('output', {
-      output: option('FILE', 'Appends each result to this JSONL file, and skips the seeds it already has', {
-        alias: 'o',
-        formerly: 'out',
-      }),
-      junit: option('FILE', 'Writes a JUnit report'),
-      report: option('FILE', 'Writes a report as .html or .json; may be repeated (docs/reference/report.md)'),
+      output: outputFile(
+        option('FILE', 'Appends each result to this JSONL file, and skips the seeds it already has', {
+          alias: 'o',
+          formerly: 'out',
+        }),
+        (path, args) => (args.vary === undefined ? [{ path, kind: outputKinds.labResults }] : []),
+      ),
+      junit: outputFile(option('FILE', 'Writes a JUnit report'), outputKinds.junit),
+      report: outputFile(
+        option('FILE', 'Writes a report as .html or .json; may be repeated (docs/reference/report.md)'),
+        (path) => [{ path, kind: reportFormatOf(path).kind }],
+      ),
       'no-shrink': flag('Does not shrink failing stories for the report, which saves up to 300 runs', {
         formerly: 'no-shrinking',
       }),
@@ -125,8 +131,6 @@ export const command = defineCommand({
       gaps: repeatedValues(rawArgs, 'never-seen'),
       workers: parseWorkers(args, repeatedValues(rawArgs, 'include'), 'troupe lab run'),
     };
-    checkOutputFile(options.out);
-    checkOutputFile(options.junit);
     const vary = repeatedValues(rawArgs, 'vary');
     const study = parseStudyOptions(args, rawArgs);
     const set = changesOf(args, rawArgs);
@@ -137,7 +141,6 @@ export const command = defineCommand({
         runCombinations(args._, vary, { ...options, ...study, set, log }),
       );
     }
-    checkReportFiles(options.reports);
     checkSingleStudy(study);
     const script = loadStory(args._, { set });
     const gaps = parseGapComponents(options.gaps, script.story);
@@ -177,7 +180,9 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   } finally {
     results?.close();
   }
-  if (junit !== undefined) writeFileSync(junit, junitOf(story, trials));
+  const finished = new Set(trials.map(({ seed }) => seed));
+  const notRun = seedsOf(range, (seed) => finished.has(seed));
+  if (junit !== undefined) writeOutput(junit, outputKinds.junit, junitOf(story, trials, notRun));
   const summary = summarize(trials);
   const { definitions } = componentsOf(story.story.cluster?.addons);
   const exercises = componentCoverage(addCoverage(trials.map(({ coverage = {} }) => coverage)), definitions);
@@ -251,19 +256,17 @@ async function playRemaining(
   progress.end();
 }
 
-const writers: Readonly<Record<string, (report: Report, runs: readonly WatchedRun[]) => string>> = {
-  '.html': renderReport,
-  '.json': (report, runs) => `${JSON.stringify(withoutSecrets(report, runs))}\n`,
-};
+/** A form in which a report is written. */
+interface ReportFormat {
+  readonly kind: OutputKind;
+  readonly format: (report: Report, runs: readonly WatchedRun[]) => string;
+}
 
-/** Checks, before anything is played, that a report can be written to these files. @throws UsageError, FileError */
-function checkReportFiles(files: readonly string[]): void {
-  for (const file of files) {
-    checkOutputFile(file);
-    if (writers[extname(file)] === undefined) {
-      throw badValue('report', 'an .html or .json file', file, 'change the extension');
-    }
-  }
+/** Returns the format that a file's extension asks for. @throws UsageError */
+function reportFormatOf(file: string): ReportFormat {
+  if (extname(file) === '.html') return { kind: outputKinds.page, format: renderReport };
+  if (extname(file) !== '.json') throw badValue('report', 'an .html or .json file', file, 'change the extension');
+  return { kind: outputKinds.labReport, format: (report, runs) => `${JSON.stringify(withoutSecrets(report, runs))}\n` };
 }
 
 /**
@@ -296,7 +299,10 @@ async function writeReport(
     };
     let isFirst = true;
     for await (const report of buildReport(played, options)) {
-      for (const file of files) writeFileSync(file, writers[extname(file)]?.(report, runs) ?? '');
+      for (const file of files) {
+        const { kind, format } = reportFormatOf(file);
+        writeOutput(file, kind, format(report, runs));
+      }
       if (isFirst) {
         line.end();
         onWritten();

@@ -1,7 +1,8 @@
 /** `troupe lab shrink`: finds the smallest story that fails in the same way as a given one. */
 
-import { writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { writeOutput } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { type ShrinkResult, shrink as shrinkStory } from '../../lab/runs/shrink/shrink.ts';
 import { describeSize, sizeOf } from '../../lab/runs/shrink/size.ts';
 import { plural } from '../../protocol/text/counts.ts';
@@ -11,8 +12,7 @@ import { loadStory } from '../../story/load-story.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
 import { isTurnedOff, parseWholeNumber } from '../shared/arguments.ts';
-import { defineCommand, input, option, positional } from '../shared/cli-command.ts';
-import { checkOutputFile } from '../shared/output-files.ts';
+import { defineCommand, input, option, outputFile, positional } from '../shared/cli-command.ts';
 import { changesOf, storyArgs } from '../shared/story-changes.ts';
 import { printFileText, terminalOutput } from '../shared/terminal.ts';
 import { jobsArg, parseJobs } from './seeds.ts';
@@ -34,7 +34,10 @@ export const command = defineCommand({
     set: storyArgs.set,
     variant: storyArgs.variant,
     'no-invariants': storyArgs['no-invariants'],
-    output: option('FILE', 'The file to write (default, or with -: standard output)', { alias: 'o' }),
+    output: outputFile(
+      option('FILE', 'The file to write (default, or with -: standard output)', { alias: 'o' }),
+      outputKinds.shrunkStory,
+    ),
     budget: option('N', 'The maximum number of runs (default: 500)'),
     jobs: jobsArg,
   },
@@ -42,7 +45,6 @@ export const command = defineCommand({
     const budget = parseWholeNumber('budget', args.budget, 1) ?? 500;
     const jobs = parseJobs(args.jobs);
     const output = args.output === '-' ? undefined : args.output;
-    checkOutputFile(output);
     const set = changesOf(args, rawArgs);
     const script = loadStory(args._, { set, ...(args.seed !== undefined && { seed: args.seed }) });
     const isWatched = !isTurnedOff(args, 'invariants');
@@ -78,7 +80,7 @@ function reportResult(
   output: string | undefined,
 ): number {
   if (output === undefined) printFileText(text);
-  else writeStory(output, text);
+  else writeOutput(output, outputKinds.shrunkStory, text);
   const { print, colours } = terminalOutput(output === undefined ? process.stderr : process.stdout);
   const [reason] = trial.reasons;
   for (const [i, part] of wrap(reason?.what ?? '', 100).entries()) print(colours.red(`${i === 0 ? '✗' : ' '} ${part}`));
@@ -88,14 +90,6 @@ function reportResult(
   );
   if (output !== undefined) print(`repeat:     ${script.command}`);
   return 0;
-}
-
-function writeStory(path: string, text: string): void {
-  try {
-    writeFileSync(path, text);
-  } catch (error) {
-    throw new InputError([{ file: path, what: `cannot be written: ${(error as Error).message}` }]);
-  }
 }
 
 function nothingToShrink({ file, seed, command }: PreparedStory): InputError {

@@ -1,29 +1,22 @@
 /** Writes the files of a study: the table of all seeds, and the plots with their source. */
 
-import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeOutput } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { currentFingerprint } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
 import { compareLabs } from '../../lab/runs/compare/comparison.ts';
 import { chooseMeasure } from '../../lab/runs/compare/winner.ts';
 import { describeSource, formatBibtex, type StudySource } from '../../lab/runs/figures/citation.ts';
+import { citationFile } from '../../lab/runs/figures/plot-files.ts';
 import { type Study, seedTable } from '../../lab/runs/figures/study.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import { formatCsv } from '../../protocol/text/csv.ts';
-import { InputError } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { UsageError } from '../shared/arguments.ts';
-import { checkOutputFile } from '../shared/output-files.ts';
 import type { StudyOptions } from './study-options.ts';
-
-/** Checks, before anything is played, that the files can be written. @throws InputError, FileError */
-export function checkStudyFiles({ csv, plots }: Pick<StudyOptions, 'csv' | 'plots'>): void {
-  checkOutputFile(csv);
-  if (plots !== undefined && existsSync(plots) && !statSync(plots).isDirectory())
-    throw new InputError([{ file: plots, what: 'is not a folder', fix: 'name a folder for the plots' }]);
-}
 
 /** Returns the source of numbers that this process has played. */
 export function ownSource(title: string, command: string): StudySource {
@@ -50,22 +43,21 @@ export async function writeStudyFiles(
   source: StudySource,
 ): Promise<void> {
   if (csv !== undefined) {
-    writeFileSync(csv, formatCsv(seedTable(study)));
+    writeOutput(csv, outputKinds.seedTable, formatCsv(seedTable(study)));
     print(colours.dim(`data: ${csv}`));
   }
   if (plots === undefined) return;
   // The plotting library is large, and only plots need it.
   const { writeFigures } = await import('../../lab/runs/figures/figures.ts');
   const names = await writeFigures(plots, study, describeSource(study, source));
-  writeFileSync(join(plots, 'study.bib'), formatBibtex(study, source));
+  writeOutput(join(plots, citationFile), outputKinds.citation, formatBibtex(study, source));
   print(colours.dim(`plots: ${names.join(', ')} in ${plots}; cite them with study.bib`));
 }
 
-/** Checks the options of a lab that compares nothing. @throws UsageError, InputError */
+/** Checks the options of a lab that compares nothing. @throws UsageError */
 export function checkSingleStudy(options: StudyOptions): void {
   if (options.until !== undefined)
     throw new UsageError('--precision needs a comparison', 'add what to compare, such as --vary cluster.nodes=5,50');
-  checkStudyFiles(options);
 }
 
 /** Writes the files of a lab that compares nothing. */

@@ -1,8 +1,10 @@
 /** The options of studies: what is varied and compared, how precisely, and the files with data and plots. */
 
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { type Precision, parsePrecision } from '../../lab/runs/compare/precision.ts';
+import { plotFiles } from '../../lab/runs/figures/plot-files.ts';
 import { badValue } from '../shared/arguments.ts';
-import { option, under } from '../shared/cli-command.ts';
+import { option, outputFile, outputFolder, under } from '../shared/cli-command.ts';
 
 /** Options that `troupe lab run` and `troupe lab compare` share. */
 export const studyArgs = under('comparison', {
@@ -12,8 +14,11 @@ export const studyArgs = under('comparison', {
     'Stops when the 95% confidence intervals of that measure are narrower than this: 1%, 5s or 20',
     { formerly: 'until' },
   ),
-  csv: option('FILE', 'Writes a CSV table with a row for each seed'),
-  plots: option('DIR', 'Writes SVG and PNG plots to this folder, with their data and a citation'),
+  csv: outputFile(option('FILE', 'Writes a CSV table with a row for each seed'), outputKinds.seedTable),
+  plots: outputFolder(
+    option('DIR', 'Writes SVG and PNG plots to this folder, with their data and a citation'),
+    plotFiles,
+  ),
 });
 
 /** The parsed options. */

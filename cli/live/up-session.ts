@@ -1,7 +1,7 @@
 /** The run of `troupe up`: starts a cluster, waits for the signal to end, and stops everything. */
 
 import { hostname } from 'node:os';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { type BackupService, isBackupRequest } from '../../deploy/backup/backup-service.ts';
@@ -10,7 +10,7 @@ import { DataFolder } from '../../deploy/live/data-folder.ts';
 import { etcdAddresses, LiveCluster, numbersPerIncarnation } from '../../deploy/live/live-cluster.ts';
 import { isTrafficCommand, LiveTraffic } from '../../deploy/live/live-traffic.ts';
 import { newestRevision } from '../../deploy/live/newest-revision.ts';
-import { type RunFile, runFolder } from '../../deploy/live/run-file.ts';
+import type { RunFile } from '../../deploy/live/run-file.ts';
 import { controlTime, isTimeRequest } from '../../deploy/live/time-control.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { systemClock } from '../../engine/event-loop/clock.ts';
@@ -23,7 +23,7 @@ import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import { BalancerPorts } from '../../gateway/connect/balancer-ports.ts';
 import { answerApply, isApplyRequest } from '../../gateway/live/answer-apply.ts';
 import { makeCredentials } from '../../gateway/live/credentials.ts';
-import { writeKubeconfig } from '../../gateway/live/kubeconfig.ts';
+import { ownName, writeKubeconfig } from '../../gateway/live/kubeconfig.ts';
 import { LiveGateway } from '../../gateway/live/live-gateway.ts';
 import { apiFailureOf } from '../../gateway/live/readiness.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
@@ -41,6 +41,7 @@ import type { FlightLimits } from './flight-folders.ts';
 import { readGatewayOptions } from './gateway-options.ts';
 import type { InspectOptions } from './inspect-options.ts';
 import { Inspector } from './inspector.ts';
+import { kubeconfigPath } from './kubeconfig-path.ts';
 import { describeApiReach, type ListenOptions, listenAddressOf } from './listen-address.ts';
 import { LiveSession } from './live-session.ts';
 import type { MetricsAddress } from './metrics-address.ts';
@@ -92,9 +93,6 @@ export interface DrillSite {
   readonly engine: Engine;
   readonly stories: StoryService;
 }
-
-/** The name of the cluster in the kubeconfig. */
-const contextName = 'troupe';
 
 /** Runs one cluster. */
 export class UpSession extends LiveSession<UpOptions> {
@@ -162,9 +160,10 @@ export class UpSession extends LiveSession<UpOptions> {
     this.atEnd(() => front.close());
     const servers = await this.#openServerPorts(front, cluster);
     if (this.options.opensBalancers === true) this.#openBalancers(front);
-    const kubeconfig = this.#kubeconfigPath();
+    const kubeconfig = kubeconfigPath(this.options.kubeconfig, folder?.path);
     const { authority, admin } = credentials;
-    writeKubeconfig(kubeconfig, { name: contextName, server, authority: authority.certificate, user: admin });
+    const origin = { cluster: cluster.spec.name, dataDir: folder?.path };
+    writeKubeconfig(kubeconfig, { name: ownName, origin, server, authority: authority.certificate, user: admin });
     const access = { server, kubeconfig, cluster: cluster.spec.name };
     for (const file of [state, folder?.lock]) file?.update(access);
     keeper?.start();
@@ -250,12 +249,6 @@ export class UpSession extends LiveSession<UpOptions> {
    */
   #clockStart({ spec }: ClusterToStart, folder: DataFolder<StoryCluster> | undefined): number {
     return Math.max(Date.now() - startTimeMs(spec), folder?.readClock() ?? 0);
-  }
-
-  #kubeconfigPath(): string {
-    const { kubeconfig, dataDir } = this.options;
-    if (kubeconfig !== undefined) return resolve(kubeconfig);
-    return join(dataDir === undefined ? runFolder() : resolve(dataDir), 'kubeconfig');
   }
 
   /** Opens a port for each API server, so that a client can use one that a fault makes stale. Returns their URLs. */

@@ -43,24 +43,43 @@ export function checkArguments(command: string, definitions: Arguments, words: r
   return present;
 }
 
+/** A value on a command line, and the argument that it is for. */
+export interface GivenValue {
+  readonly name: string;
+  readonly argument: Argument;
+  readonly value: string;
+  /** The index of the word that ends with it. */
+  readonly at: number;
+}
+
+/** Returns all values among the words, also those of repeated options. */
+export function givenValues(definitions: Arguments, words: readonly string[]): GivenValue[] {
+  const all = Object.entries(definitions);
+  const positionals = all.filter(([, { type }]) => type === 'positional');
+  const values: GivenValue[] = [];
+  for (let at = 0; at < words.length; at++) {
+    const word = words[at] as string;
+    const isOption = word.startsWith('-') && word !== '-';
+    const [typed = '', joined] = word.split(/=(.*)/s);
+    const nextPositional = () => (positionals[0]?.[1].isList ? positionals[0] : positionals.shift());
+    const named = () => all.find((one) => one[1].type === 'string' && spellingsOf(...one).includes(typed));
+    const [name, argument] = (isOption ? named() : nextPositional()) ?? [];
+    if (name === undefined || argument === undefined) continue;
+    if (isOption && joined === undefined) at += 1;
+    const value = isOption ? (joined ?? words[at]) : word;
+    if (value !== undefined) values.push({ name, argument, value, at });
+  }
+  return values;
+}
+
 /** Returns the words with each path that the command reads replaced by what `find` returns for it. */
 export function mapInputs(definitions: Arguments, words: readonly string[], find: (path: string) => string): string[] {
-  const positionals = Object.values(definitions).filter(({ type }) => type === 'positional');
-  const found = (argument: Argument | undefined, value: string) => (argument?.isInput ? find(value) : value);
-  let awaitingValue: Argument | undefined;
-  return words.map((word) => {
-    const option = awaitingValue;
-    awaitingValue = undefined;
-    if (option !== undefined) return found(option, word);
-    if (!word.startsWith('-') || word === '-')
-      return found(positionals[0]?.isList ? positionals[0] : positionals.shift(), word);
-    const [typed = '', value] = word.split(/=(.*)/s);
-    const [, named] =
-      Object.entries(definitions).find((one) => one[1].type === 'string' && spellingsOf(...one).includes(typed)) ?? [];
-    if (value !== undefined) return `${typed}=${found(named, value)}`;
-    awaitingValue = named;
-    return word;
-  });
+  const mapped = [...words];
+  for (const { argument, value, at } of givenValues(definitions, words)) {
+    const word = words[at] as string;
+    if (argument.isInput) mapped[at] = word.slice(0, word.length - value.length) + find(value);
+  }
+  return mapped;
 }
 
 function spellingsOf(name: string, option: Argument): string[] {

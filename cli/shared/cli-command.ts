@@ -1,6 +1,9 @@
 /** What a command of `troupe` consists of. The compiler asks for every part; the help and the completion are made of them. */
 
 import type { ArgDef, CommandContext } from 'citty';
+import type { OutputFile } from '../../cluster/files/output-file.ts';
+import type { OutputKind } from '../../cluster/files/output-kinds.ts';
+import type { FileError } from '../../protocol/text/file-error.ts';
 
 /** An option, or a positional argument. */
 export type Argument = ArgDef & {
@@ -12,7 +15,13 @@ export type Argument = ArgDef & {
   readonly isList?: boolean;
   /** Whether it is a path that is only read. `examples/…` then means the package's, unless the current folder has it. */
   readonly isInput?: boolean;
+  /** Set if it names what the command writes. Returns the files that can be checked before the command begins. */
+  readonly writes?: FilesOfOutput;
+  /** Whether what it writes is a folder. */
+  readonly isFolder?: boolean;
 };
+
+type FilesOfOutput = (value: string, args: CommandLine['args']) => readonly OutputFile[];
 
 /** The options and positional arguments of a command, by name. */
 export type Arguments = Readonly<Record<string, Argument>>;
@@ -26,6 +35,8 @@ export interface CliCommand {
   readonly args: Arguments;
   /** The options that most people need, if it has many. Its help begins with them, in this order. */
   readonly commonOptions?: readonly string[];
+  /** Reports an output that cannot be written, if the command has its own way. Returns the exit code. */
+  readonly refuseOutput?: (error: FileError, line: CommandLine) => number;
   /** Runs it. Returns the exit code. */
   readonly run: (line: CommandLine) => number | Promise<number>;
 }
@@ -40,9 +51,10 @@ export type CommandLine<Args extends Arguments = Arguments> = Pick<CommandContex
 
 /** Defines a command. */
 export function defineCommand<const Args extends Arguments>(
-  command: Omit<CliCommand, 'args' | 'commonOptions' | 'run'> & {
+  command: Omit<CliCommand, 'args' | 'commonOptions' | 'refuseOutput' | 'run'> & {
     readonly args: Args;
     readonly commonOptions?: readonly (keyof NoInfer<Args>)[];
+    readonly refuseOutput?: (error: FileError, line: CommandLine<Args>) => number;
     readonly run: (line: CommandLine<Args>) => number | Promise<number>;
   },
 ): CliCommand {
@@ -60,6 +72,22 @@ export function option(valueHint: string, description: string, names: OtherNames
 /** Returns an argument as a path that the command only reads. */
 export function input<const Defined extends Argument>(argument: Defined): Defined {
   return { ...argument, isInput: true };
+}
+
+/** Returns an argument as a file that the command writes. A function gives the files where other options have a say. */
+export function outputFile<const Defined extends Argument>(
+  argument: Defined,
+  kind: OutputKind | FilesOfOutput,
+): Defined {
+  return { ...argument, writes: typeof kind === 'function' ? kind : (path: string) => [{ path, kind }] };
+}
+
+/** Returns an argument as a folder that the command writes to, with the files whose names are known beforehand. */
+export function outputFolder<const Defined extends Argument>(
+  argument: Defined,
+  files: FilesOfOutput = () => [],
+): Defined {
+  return { ...argument, writes: files, isFolder: true };
 }
 
 /** Defines an option without a value. */

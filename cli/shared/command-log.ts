@@ -3,20 +3,24 @@
  * only.
  */
 
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { LimitedLog } from '../../deploy/log/limited-log.ts';
 import { type Log, type LogFields, logLevels, silentLog } from '../../deploy/log/log.ts';
 import type { LogLevel } from '../../protocol/actor.ts';
 import { badValue } from './arguments.ts';
-import { option, under } from './cli-command.ts';
+import { option, outputFile, under } from './cli-command.ts';
 import { exitCodeOf } from './describe-error.ts';
 import { LargerHeapNeeded } from './larger-heap.ts';
 import { printLine, printWarning, terminalOutput } from './terminal.ts';
 
 /** The options. */
 export const logArgs = under('output', {
-  log: option(
-    'FILE',
-    'Appends a JSON log to this file; with -, it goes to standard error and replaces the usual output (docs/reference/logs.md)',
+  log: outputFile(
+    option(
+      'FILE',
+      'Appends a JSON log to this file; with -, it goes to standard error and replaces the usual output (docs/reference/logs.md)',
+    ),
+    outputKinds.log,
   ),
   'log-level': option('LEVEL', 'debug, info (default), warn or error; without --log, logs to standard error'),
 });

@@ -1,10 +1,8 @@
 /** Writes the files that a command prepares for its user. What the user has changed is not lost. */
 
-import { chmodSync, chownSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { writeBelow } from '../../deploy/live/data-error.ts';
-import { makeFolder, syncFile } from '../../engine/disk/durable-files.ts';
-import { syncFolder } from '../../engine/disk/file-operations.ts';
+import { existsSync, readFileSync } from 'node:fs';
+import { checkOutput, writeOutput } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 
 /** A file to write. */
@@ -26,16 +24,7 @@ export function writeFiles(files: readonly PreparedFile[], { overwrites = false,
   const changed = files.find(({ path, content }) => existsSync(path) && !readFileSync(path).equals(content));
   if (changed !== undefined && !overwrites)
     throw new FileError(changed.path, 'already exists with different content', fix);
-  for (const { path, content, mode, owner } of files) {
-    writeBelow(path, () => {
-      makeFolder(dirname(path), 0o777);
-      // Nobody else can read it before it has its content and its owner.
-      writeFileSync(path, '', { mode });
-      chmodSync(path, mode);
-      if (owner !== undefined) chownSync(path, owner.uid, owner.gid);
-      writeFileSync(path, content);
-      syncFile(path);
-      syncFolder(dirname(path));
-    });
-  }
+  const kindOf = (mode: number) => ({ ...outputKinds.edited, mode, makesFolders: true as const });
+  for (const { path, mode } of files) checkOutput(path, kindOf(mode));
+  for (const { path, content, mode, owner } of files) writeOutput(path, kindOf(mode), content, owner);
 }

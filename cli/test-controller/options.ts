@@ -1,6 +1,8 @@
 /** The options of `troupe test controller`. */
 
 import { resolve } from 'node:path';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { kubeconfigKind } from '../../gateway/live/kubeconfig.ts';
 import type { ControllerCommand } from '../../lab/controller/controller-command.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
 import { bugPatterns } from '../../lab/controller/patterns.ts';
@@ -9,7 +11,7 @@ import type { Isolation } from '../../lab/controller/processes/isolated-process.
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { limitJobs } from '../lab/seeds.ts';
 import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';
-import { flag, option, under } from '../shared/cli-command.ts';
+import { flag, option, outputFile, outputFolder, under } from '../shared/cli-command.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
 import { parsePositiveDuration } from '../trace/units.ts';
 
@@ -32,7 +34,10 @@ export const testControllerArgs = {
       'An environment variable; may be repeated. KUBECONFIG is set, and $KUBECONFIG expands to its value',
     ),
     attach: option('COMMAND', 'For a controller that runs elsewhere: the command that kills and restarts it'),
-    kubeconfig: option('FILE', 'With --attach: the kubeconfig to write for each run (default: controller.kubeconfig)'),
+    kubeconfig: outputFile(
+      option('FILE', 'With --attach: the kubeconfig to write for each run (default: controller.kubeconfig)'),
+      kubeconfigKind,
+    ),
     'host-network': flag('Lets the controller reach other machines; its copies then share their ports'),
   }),
   ...under('test', {
@@ -54,8 +59,8 @@ export const testControllerArgs = {
   }),
   ...under('output', {
     json: flag('Prints JSON, one object per line; the last one is the outcome'),
-    junit: option('FILE', 'Writes a JUnit report'),
-    record: option('DIR', 'Writes a page and a trace of each failing plan to this folder'),
+    junit: outputFile(option('FILE', 'Writes a JUnit report'), outputKinds.junit),
+    record: outputFolder(option('DIR', 'Writes a page and a trace of each failing plan to this folder')),
   }),
 } as const;
 

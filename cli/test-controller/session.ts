@@ -1,7 +1,8 @@
 /** The run of `troupe test controller`: learns, plans, plays and tells. */
 
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeOutput } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { maskOf } from '../../lab/controller/differences.ts';
 import { findingPage } from '../../lab/controller/finding-page.ts';
 import { learnReference, type Reference, unfinishedFields } from '../../lab/controller/learn.ts';
@@ -82,7 +83,8 @@ export class ControllerTestSession {
       return 0;
     }
     const results = await this.#play(chosen, saved, plan === undefined ? progress : undefined);
-    if (junit !== undefined) writeFileSync(junit, controllerJunit(workload, reference, results, again));
+    if (junit !== undefined)
+      writeOutput(junit, outputKinds.junit, controllerJunit(workload, reference, results, again, plans));
     const coverage = await this.#coverage?.read();
     if (results.length === plans.length) {
       if (plan === undefined) progress.remove();
@@ -276,7 +278,8 @@ export class ControllerTestSession {
     const reference = this.#test.reference as Reference;
     const hasPage = record !== undefined && sameAs === undefined && (verdict === 'failed' || verdict === 'unsure');
     const page = hasPage ? join(record, `${fileNameOf(plan)}.html`) : undefined;
-    if (page !== undefined) writeFileSync(page, findingPage(reference, result, again, `${fileNameOf(plan)}.troupe`));
+    if (page !== undefined)
+      writeOutput(page, outputKinds.page, findingPage(reference, result, again, `${fileNameOf(plan)}.troupe`));
     this.#reporter.result(reference, result, page);
   }
 }

@@ -1,6 +1,7 @@
 /** `troupe trace export`: writes a trace in a format that other tools can read. */
 
-import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { chunksOf, streamOutput } from '../../cluster/files/output-file.ts';
+import { exportKinds, type OutputKind, privateMode } from '../../cluster/files/output-kinds.ts';
 import { exportPage } from '../../page/exported/trace-export.ts';
 import { showAddons } from '../../page/statecharts/shown-addons.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
@@ -11,7 +12,7 @@ import { ExportError, type ExportFormat } from '../../replay/export/format.ts';
 import { notesOnAddons } from '../../replay/rerun/recorded-addons.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { badValue, UsageError } from '../shared/arguments.ts';
-import { defineCommand, flag, option } from '../shared/cli-command.ts';
+import { defineCommand, flag, option, outputFile } from '../shared/cli-command.ts';
 import { traceArg } from '../shared/recording.ts';
 import { printFileText, printNote } from '../shared/terminal.ts';
 import { addonArgs, supplyAddons } from './addons.ts';
@@ -31,9 +32,6 @@ type FormatName = 'html' | keyof typeof dataFormats;
 const names = Object.keys(formats) as FormatName[];
 const widest = Math.max(...names.map((name) => name.length));
 
-/** Characters that are collected before they are written. */
-const chunkLength = 1 << 20;
-
 /** The command. */
 export const command = defineCommand({
   description:
@@ -51,7 +49,12 @@ ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('
   args: {
     trace: traceArg,
     format: option('FORMAT', `One of ${names.join(', ')} (default: by the file extension)`, { formerly: 'as' }),
-    output: option('FILE', 'The file to write (default, or with -: standard output)', { alias: 'o' }),
+    output: outputFile(
+      option('FILE', 'The file to write (default, or with -: standard output)', { alias: 'o' }),
+      (path, args) => [
+        { path, kind: kindOf(resolveFormat(args.format as string | undefined, path), args['show-secrets'] === true) },
+      ],
+    ),
     'show-secrets': flag('Keeps the values of Secrets, which are masked by default'),
     ...addonArgs,
     ...selectionArgs,
@@ -60,8 +63,6 @@ ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('
     const path = args.trace;
     const output = args.output === '-' ? undefined : args.output;
     const format = resolveFormat(args.format, output);
-    if (output === path)
-      throw new UsageError(`${path} cannot be read and written at once`, 'name another file with -o');
     const reader = new TraceReader(path);
     let played: PlayedTrace | undefined;
     try {
@@ -81,8 +82,8 @@ ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('
               addons: await showAddons(reader.header?.cluster),
             })
           : exportTrace(reader, { ...request, format });
-      if (output === undefined) writeInChunks(text, printFileText);
-      else writeFile(output, text);
+      if (output === undefined) for (const chunk of chunksOf(text)) printFileText(chunk);
+      else await streamOutput(output, kindOf(format, args['show-secrets'] === true), chunksOf(text));
       const missing = missingLines(path, reader);
       for (const line of missing) printNote(line);
       return missing.length > 0 ? 1 : 0;
@@ -120,34 +121,6 @@ function resolveFormat(name: string | undefined, output: string | undefined): Fo
   throw new UsageError(problem, `add --format with one of ${names.join(', ')}`);
 }
 
-/** Writes a file. It is created only when there is something to write. */
-function writeFile(path: string, text: Iterable<string>): void {
-  let file: number | undefined;
-  try {
-    writeInChunks(text, (piece) => {
-      file ??= openFile(path);
-      writeFileSync(file, piece);
-    });
-  } finally {
-    if (file !== undefined) closeSync(file);
-  }
-}
-
-function openFile(path: string): number {
-  try {
-    return openSync(path, 'w');
-  } catch (error) {
-    throw new InputError([{ file: path, what: `cannot be written: ${(error as Error).message}` }]);
-  }
-}
-
-function writeInChunks(text: Iterable<string>, write: (piece: string) => void): void {
-  let gathered = '';
-  for (const piece of text) {
-    gathered += piece;
-    if (gathered.length < chunkLength) continue;
-    write(gathered);
-    gathered = '';
-  }
-  write(gathered);
+function kindOf(format: FormatName, showsSecrets: boolean): OutputKind {
+  return showsSecrets ? { ...exportKinds[format], mode: privateMode } : exportKinds[format];
 }

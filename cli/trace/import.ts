@@ -1,7 +1,7 @@
 /** Imports a trace: writes its story, plays it, and reports where it agrees with the recording. */
 
 import { rmSync } from 'node:fs';
-import { join, parse } from 'node:path';
+import { parse } from 'node:path';
 import { plural } from '../../protocol/text/counts.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
@@ -65,12 +65,10 @@ export function describeCaveats({ missing, story }: ImportedFile): string[] {
 }
 
 /** Writes the story of a trace and plays it. Returns the lines of the report. @throws TraceError, InputError */
-export function writeTraceStory(trace: string, file: string, rawArgs: readonly string[]): string[] {
+export async function writeTraceStory(trace: string, file: string, rawArgs: readonly string[]): Promise<string[]> {
   const imported = importTraceFile(trace, file, rawArgs);
   const { script, lines, faults } = imported.story;
-  const { dir, name } = parse(file);
-  const changes = join(dir, `${name}.changes.jsonl`);
-  writeImport({ story: script.text, ...(lines && { lines }) }, { story: file, changes });
+  const { changes } = await writeImport({ story: script.text, ...(lines && { lines }) }, file);
   const path = temporaryTracePath();
   try {
     const played = playImported(script, { path, level: 'messages' });

@@ -1,5 +1,6 @@
 /** `troupe trace record`: records a running cluster of several hosts in one trace, or fetches what was recorded. */
 
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { liveHosts, readCluster } from '../../deploy/hosts/cluster-admin.ts';
 import { specOf } from '../../deploy/hosts/cluster-document.ts';
 import { readReachedTime } from '../../deploy/hosts/nats-pacing.ts';
@@ -18,7 +19,7 @@ import { chooseCluster } from '../nats/find-cluster.ts';
 import { operatorNatsOptions } from '../nats/operator-options.ts';
 import { natsClusterArgs, secretsOf } from '../nats/options.ts';
 import { UsageError } from '../shared/arguments.ts';
-import { defineCommand, option, under } from '../shared/cli-command.ts';
+import { defineCommand, option, outputFile, under } from '../shared/cli-command.ts';
 import { type CommandOutput, logArgs, runWithLog } from '../shared/command-log.ts';
 import { parseTraceLevel } from '../shared/recording.ts';
 import { parseDurationOption, parseSizeOption, parseTimestamp } from './units.ts';
@@ -39,7 +40,7 @@ export const command = defineCommand({
 `,
   args: {
     ...under('recording', {
-      output: option('FILE', 'The file to write', { alias: 'o' }),
+      output: outputFile(option('FILE', 'The file to write', { alias: 'o' }), outputKinds.trace),
       level: option('LEVEL', 'What to record: messages (default), or full (states and disk writes too)'),
       for: option('TIME', 'How long to record, such as 60s or 1h (default: until Ctrl-C)'),
       since: option(

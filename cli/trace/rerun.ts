@@ -18,7 +18,7 @@ import { type CauseId, causeChainOf } from '../../trace/causality.ts';
 import { messageOf } from '../../trace/record-filter.ts';
 import { type RecordingOptions, RunRecorder } from '../../trace/run-recorder.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
-import { conflictOf, UsageError } from '../shared/arguments.ts';
+import { conflictOf } from '../shared/arguments.ts';
 import { defineCommand, flag } from '../shared/cli-command.ts';
 import { parseRecordingOptions, recordingArgs, traceArg } from '../shared/recording.ts';
 import { printLine } from '../shared/terminal.ts';
@@ -47,9 +47,6 @@ export const command = defineCommand({
     const path = args.trace;
     const recording = parseRecordingOptions(args);
     if (recording !== undefined && args.twice === true) throw conflictOf('twice', 'record');
-    if (recording?.path === path) {
-      throw new UsageError(`${path} cannot be read and written at once`, 'record to another file');
-    }
     const recorded = readRecordedRun(path);
     const run = { ...recorded, header: supplyAddons(recorded.header, rawArgs, () => true) };
     componentsOf(run.header.cluster.addons);

@@ -64,7 +64,7 @@ export const command = defineCommand({
   run({ args, rawArgs }) {
     const path = args.trace;
     refuseExtra(args._, 1);
-    const recording = recordingFor(args, path);
+    const recording = recordingFor(args);
     const changedRun = recording ?? { path: temporaryTracePath(), level: 'messages' };
     let played: PlayedTrace | undefined;
     let run: RecordedRun | undefined;
@@ -134,11 +134,8 @@ function isMerged(path: string): boolean {
 }
 
 /** Returns where to keep the changed run; undefined without `--record`. @throws UsageError */
-function recordingFor(args: Parameters<typeof parseRecordingOptions>[0], path: string): RecordingOptions | undefined {
+function recordingFor(args: Parameters<typeof parseRecordingOptions>[0]): RecordingOptions | undefined {
   const recording = parseRecordingOptions(args);
-  if (recording?.path === path) {
-    throw new UsageError(`${path} cannot be read and written at once`, 'record to another file');
-  }
   if (recording?.level === 'inputs') {
     const fix = `omit it; then: troupe trace rerun ${shellQuote(recording.path)} --record smaller.troupe --level inputs`;
     throw new UsageError('--level inputs records no messages, which the comparison needs', fix);

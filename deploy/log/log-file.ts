@@ -3,8 +3,10 @@
  * ends nothing: the log goes on when there is room again.
  */
 
-import { closeSync, fstatSync, openSync, statSync } from 'node:fs';
+import { fstatSync, statSync } from 'node:fs';
 import { destination } from 'pino';
+import { prepareLog } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 
 /** How much waits while a disk is full, in bytes. What comes after that is lost. */
@@ -24,6 +26,7 @@ export class LogFile {
   constructor(path: string, report: (problem: string) => void) {
     this.#path = path;
     this.#report = report;
+    prepareLog(path, outputKinds.log, fileMode);
     try {
       this.#file = destination({ dest: path, append: true, sync: true, mode: fileMode, maxLength: waitingMax });
     } catch (error) {
@@ -51,7 +54,7 @@ export class LogFile {
   reopen(): void {
     try {
       // A failed attempt of the library would later close the old file twice.
-      closeSync(openSync(this.#path, 'a', fileMode));
+      prepareLog(this.#path, outputKinds.log, fileMode);
       this.#file.reopen();
     } catch (error) {
       this.#report(`the log ${this.#path} cannot be reopened: ${(error as Error).message}`);

@@ -278,6 +278,6 @@ describe('an audit log file', () => {
   it('reports at close that it could not be written', async () => {
     const file = new AuditLogFile('/nowhere/at/all/audit.log');
     file.write(Buffer.from('one'));
-    await expect(file.close()).rejects.toThrow('ENOENT');
+    await expect(file.close()).rejects.toThrow('/nowhere/at/all does not exist');
   });
 });

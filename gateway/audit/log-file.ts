@@ -1,6 +1,8 @@
 /** An audit log in a file, with one line for each event. */
 
 import { type FileHandle, open } from 'node:fs/promises';
+import { prepareLog } from '../../cluster/files/output-file.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import type { AuditSink } from './auditor.ts';
 
 /** How many bytes may wait for a slow disk. Beyond that, requests wait until their events are written. */
@@ -12,6 +14,11 @@ type LogHandle = Pick<FileHandle, 'close'> & {
   write(bytes: Uint8Array, offset?: number): Promise<{ readonly bytesWritten: number }>;
 };
 type OpenLog = (path: string) => Promise<LogHandle>;
+
+async function openLog(path: string): Promise<LogHandle> {
+  prepareLog(path, outputKinds.auditLog);
+  return open(path, 'a');
+}
 
 /** Appends lines to a file. A line that cannot be written is lost, and the next one is tried again. */
 export class AuditLogFile {
@@ -27,7 +34,7 @@ export class AuditLogFile {
   #isTorn = false;
 
   /** Opens the file and creates it if needed. Only its owner may read it. Tests open another file. */
-  constructor(path: string, openFile: OpenLog = (name) => open(name, 'a', 0o600)) {
+  constructor(path: string, openFile: OpenLog = openLog) {
     this.#path = path;
     this.#file = openFile(path);
     this.#file.catch((error) => {

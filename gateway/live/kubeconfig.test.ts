@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { makeCredentials } from './credentials.ts';
 import { KubeconfigError, mergeKubeconfig, writeKubeconfig } from './kubeconfig.ts';
@@ -79,6 +79,60 @@ test('a lock that a host has left behind is taken over, unless that host still r
   symlinkSync(`troupe-${2 ** 30}-`, `${path}.lock`);
   writeKubeconfig(path, access);
   expect(readFileSync(path, 'utf8')).toContain(access.server);
+});
+
+test.each([
+  ['a manifest', 'apiVersion: v1\nkind: Pod\n', 'its kind is Pod'],
+  ['a story', 'name: short\nend: 10s\n', 'it has the field name'],
+])('%s is not merged with', (_, text, what) => {
+  expect(() => mergeKubeconfig(text, access)).toThrow(`is not a kubeconfig: ${what}`);
+});
+
+test('a file with only a comment keeps it', () => {
+  expect(mergeKubeconfig('# mine\n', access)).toMatch(/^# mine\n.*name: troupe/s);
+});
+
+test('it is written through a link, and a draft beside it stays', () => {
+  const at = (name: string) => join(folder, `linked-${name}`);
+  writeFileSync(at('real'), existing, { mode: 0o644 });
+  writeFileSync(at('config.new'), 'a draft');
+  symlinkSync(at('real'), at('config'));
+  writeKubeconfig(at('config'), access);
+  expect(readFileSync(at('real'), 'utf8')).toContain(btoa('KEY'));
+  expect([statSync(at('real')).mode & 0o777, readFileSync(at('config.new'), 'utf8')]).toEqual([0o600, 'a draft']);
+});
+
+describe('two clusters in one file', () => {
+  const first = { ...access, origin: { cluster: 'c' } };
+  const second = { ...first, authority: 'another CA', server: 'https://127.0.0.1:7443' };
+  /** Returns the file of the first cluster, as a process with that number has written it. */
+  const writtenBy = (pid: number) => mergeKubeconfig('', first).replace(/pid: \d+\n.*startedTicks: .*/, `pid: ${pid}`);
+  const ended = 2 ** 30;
+
+  test.each([
+    ['another name', writtenBy(ended), { ...second, origin: { cluster: 'b' } }, ['troupe', 'troupe-b']],
+    [
+      'another folder',
+      writtenBy(ended),
+      { ...second, origin: { cluster: 'c', dataDir: '/b' } },
+      ['troupe', 'troupe-c'],
+    ],
+    ['the same name, while the first runs', writtenBy(process.ppid), second, ['troupe', 'troupe-c']],
+    ['the same name, after the first has ended', writtenBy(ended), second, ['troupe']],
+    ['the same authority', writtenBy(process.ppid), { ...second, authority: first.authority }, ['troupe']],
+  ])('with %s', (_, text, next, names) => {
+    const merged = mergeKubeconfig(text, next);
+    const config = new KubeConfig();
+    config.loadFromString(merged);
+    expect(config.contexts.map(({ name }) => name)).toEqual(names);
+    expect(config.getCurrentCluster()?.server).toBe(second.server);
+    expect(mergeKubeconfig(merged, next)).toBe(merged);
+  });
+
+  test('a real cluster of the same name keeps its entry', () => {
+    const { clusters } = parse(mergeKubeconfig(existing, { ...access, name: 'work' }));
+    expect(clusters).toMatchObject([{ cluster: { server: 'https://work' } }, { name: 'troupe' }, { name: 'work-2' }]);
+  });
 });
 
 test('stored keys are used again, and the authority issues new certificates', async () => {

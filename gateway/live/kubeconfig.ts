@@ -6,22 +6,49 @@
 import { readFileSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Document, isMap, isSeq, stringify, type YAMLMap, type YAMLSeq } from 'yaml';
+import { writeOutput } from '../../cluster/files/output-file.ts';
+import { type OutputKind, privateMode } from '../../cluster/files/output-kinds.ts';
+import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { parseSmallDocument } from '../../cluster/manifests/yaml-parser.ts';
-import { makeFolder, writeAtomically } from '../../engine/disk/durable-files.ts';
-import { isRunning, ticksOf } from '../../engine/process/running.ts';
+import { makeFolder } from '../../engine/disk/durable-files.ts';
+import { isRunning, type StartedProcess, ticksOf } from '../../engine/process/running.ts';
+import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
+import { objectsOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { KeyedCertificate } from '../certificates/authority.ts';
 
 /** A cluster and the credentials of its user. */
 export interface KubeconfigEntry {
-  /** The name of cluster, user and context. */
+  /** The name of cluster, user and context, unless another cluster has it. */
   readonly name: string;
+  /** Tells it from other clusters, also after a start with new keys. */
+  readonly origin?: ClusterOrigin;
   /** `https://127.0.0.1:6443`. */
   readonly server: string;
   /** The authority's certificate in PEM. */
   readonly authority: string;
   readonly user: KeyedCertificate;
 }
+
+/** The name that a cluster was started with, and its data folder. */
+interface ClusterOrigin {
+  readonly cluster: string;
+  readonly dataDir?: string | undefined;
+}
+
+/** What an entry says about its writer, in an extension that kubectl keeps. */
+type EntryWriter = Partial<ClusterOrigin> & StartedProcess;
+
+/** The name of the extension, and of the entries of a cluster in one process. */
+export const ownName = 'troupe';
+
+/** A kubeconfig as an output. It is merged with, so any one will do. */
+export const kubeconfigKind: OutputKind = {
+  name: 'a kubeconfig',
+  recognizes: (_, path) => isMap(parseConfig(readIfExists(path), path).contents),
+  mode: privateMode,
+  makesFolders: true,
+};
 
 /** Thrown if a kubeconfig cannot be written. */
 export class KubeconfigError extends FileError {
@@ -33,9 +60,12 @@ export class KubeconfigError extends FileError {
  * @throws KubeconfigError
  */
 export function mergeKubeconfig(text: string, access: KubeconfigEntry, path = 'the kubeconfig'): string {
-  const document = parseConfig(text.trim() === '' ? stringify(emptyConfig) : text, path);
-  const { name, server, authority, user } = access;
-  const cluster = { 'certificate-authority-data': base64(authority), server };
+  const document = parseConfig(text, path);
+  const { server, authority, user, origin } = access;
+  const name = chooseName(document, access);
+  const writer: EntryWriter = { ...origin, pid: process.pid, startedTicks: ticksOf(process.pid) };
+  const extensions = [{ name: ownName, extension: writer }];
+  const cluster = { 'certificate-authority-data': base64(authority), server, extensions };
   setEntry(document, 'clusters', { name, cluster });
   setEntry(document, 'users', {
     name,
@@ -46,15 +76,45 @@ export function mergeKubeconfig(text: string, access: KubeconfigEntry, path = 't
   return document.toString();
 }
 
+/** Returns the name that this cluster has in a file, or else the first that no entry of another cluster has. */
+function chooseName(document: Document, access: KubeconfigEntry): string {
+  const config: unknown = document.toJS();
+  const entriesOf = (list: string) => objectsOf(valueAt(config, list));
+  const taken = new Set(['clusters', 'users', 'contexts'].flatMap(entriesOf).map(({ name }) => name));
+  const cluster = access.origin?.cluster ?? access.name;
+  const longer = cluster === access.name ? cluster : `${access.name}-${cluster}`;
+  const names = [access.name, longer, ...Array.from({ length: taken.size }, (_, i) => `${longer}-${i + 2}`)];
+  const isOwn = (name: string) => entriesOf('clusters').some((one) => one.name === name && isEntryOf(one, access));
+  return names.find(isOwn) ?? (names.find((name) => !taken.has(name)) as string);
+}
+
+/** Returns whether an entry of `clusters` is for this cluster, or for an earlier start of it that has ended. */
+function isEntryOf(entry: JsonObject, { authority, origin }: KubeconfigEntry): boolean {
+  if (valueAt(entry, 'cluster.certificate-authority-data') === base64(authority)) return true;
+  const extension = objectsOf(valueAt(entry, 'cluster.extensions')).find(({ name }) => name === ownName)?.extension;
+  if (!isJsonObject(extension)) return entry.name === ownName;
+  const writer = extension as unknown as EntryWriter;
+  if (writer.cluster !== origin?.cluster || writer.dataDir !== origin?.dataDir) return false;
+  return writer.pid === process.pid || !isRunning(writer);
+}
+
 function parseConfig(text: string, path: string): Document {
-  let what = 'it is not a map';
+  const refuse = (what: string) =>
+    new KubeconfigError(path, `is not a kubeconfig: ${what}`, 'fix it, or choose another file with --kubeconfig');
+  let document: Document;
   try {
-    const document = parseSmallDocument(text);
-    if (isMap(document.contents)) return document;
+    document = parseSmallDocument(text);
   } catch (error) {
-    what = (error as Error).message;
+    throw refuse((error as Error).message);
   }
-  throw new KubeconfigError(path, `is not a kubeconfig: ${what}`, 'fix it, or choose another file with --kubeconfig');
+  if (document.contents === null) return parseSmallDocument(`${text.trim()}\n${stringify(emptyConfig)}`.trimStart());
+  if (!isMap(document.contents)) throw refuse('it is not a map');
+  const kind = document.get('kind') ?? 'Config';
+  if (kind !== 'Config') throw refuse(`its kind is ${kind}`);
+  const fields = document.has('kind') ? [] : document.contents.items.map(({ key }) => String(key));
+  const foreign = fields.find((field) => !(field in emptyConfig) && field !== 'extensions');
+  if (foreign !== undefined) throw refuse(`it has the field ${foreign}`);
+  return document;
 }
 
 const emptyConfig = {
@@ -84,9 +144,9 @@ function setEntry(document: Document, list: string, entry: { name: string; [fiel
 }
 
 /**
- * Merges an entry into a file, which only its owner may then read. Holds client-go's lock meanwhile.
+ * Merges an entry into a file, which only its owner may then read. A link stays, as with kubectl. Holds client-go's lock meanwhile.
  *
- * @throws KubeconfigError
+ * @throws FileError
  */
 export function writeKubeconfig(path: string, access: KubeconfigEntry): void {
   try {
@@ -94,7 +154,7 @@ export function writeKubeconfig(path: string, access: KubeconfigEntry): void {
     const lock = `${path}.lock`;
     takeLock(lock);
     try {
-      writeAtomically(path, mergeKubeconfig(readIfExists(path), access, path));
+      writeOutput(path, kubeconfigKind, mergeKubeconfig(readIfExists(path), access, path));
     } finally {
       rmSync(lock, { force: true });
     }

@@ -160,6 +160,7 @@ export function controllerJunit(
   reference: Reference,
   results: readonly PlanResult[],
   again: CommandForPlan,
+  planned: readonly TestPlan[] = [],
 ): string {
   const cases = results.map((result): JunitCase => {
     const { plan, verdict, reason, errors } = result;
@@ -173,6 +174,10 @@ export function controllerJunit(
     const text = describeResult(reference, result, again).join('\n');
     return { ...passed, problem: { type: 'failure', message: errors[0]?.key ?? '', text } };
   });
+  const played = new Set(results.map(({ plan }) => planName(plan)));
+  const problem = { type: 'skipped', message: 'not run, since the test was stopped' } as const;
+  for (const plan of planned)
+    if (!played.has(planName(plan))) cases.push({ classname: name, name: describePlan(plan), problem });
   return formatJunit(name, cases, [], { hasTimes: false });
 }
 

@@ -32,6 +32,7 @@ export const subjects: Readonly<Record<string, readonly string[]>> = {
   'test/commands-on-hosts.live.test.ts': ['cli/cluster', 'cli/fault'],
   'test/conformance.story.test.ts': ['engine/statechart', 'actors'],
   'test/cost': ['actors', 'protocol/kubernetes'],
+  'test/deploy-credentials.live.test.ts': ['deploy/compose', 'deploy/kubernetes', 'deploy/nats'],
   'test/deploy-files.live.test.ts': [
     'deploy/compose',
     'deploy/kubernetes',
@@ -111,6 +112,7 @@ export const subjects: Readonly<Record<string, readonly string[]>> = {
   'test/reality/drawn-pods.story.test.ts': ['actors/node'],
   'test/released': ['trace', 'engine/disk', 'cli'],
   'test/released/check.story.test.ts': ['check', 'story/application'],
+  'test/outputs.live.test.ts': ['cli', 'cluster/files'],
   'test/released/data-folders.live.test.ts': ['deploy/live', 'deploy/hosts'],
   'test/released/saved-states.story.test.ts': ['actors/control-plane'],
   'test/released/served-cluster.live.test.ts': ['deploy/join'],

@@ -1,6 +1,7 @@
 /** Style and architecture as a test: the sources keep to the layers, the pure layers stay pure, files stay small and named. */
 
 import { describe, expect, test } from 'vitest';
+import { strayWrites } from './file-writes.ts';
 import { folderCircles } from './folders.ts';
 import { importCircles } from './import-circles.ts';
 import { missingPaths, readTexts } from './paths.ts';
@@ -31,6 +32,10 @@ describe('the sources', () => {
       .filter(({ isTest }) => !isTest)
       .flatMap((source) => slowPatterns(source).map(({ pattern, line }) => `${source.path}:${line} ${pattern}`));
     expect(found).toEqual([]);
+  });
+
+  test("write a user's files in one way", () => {
+    expect(strayWrites(sources)).toEqual([]);
   });
 
   test('export types whose names have one meaning', () => {
@@ -96,6 +101,16 @@ describe('the rules refuse', () => {
     expect(
       messages('actors/a.ts', "/** Never calls Date.now(). */\nconst s = 'Date'; // Date\nconst r = /Date/;\n"),
     ).toEqual([]);
+  });
+
+  test.each([
+    ["writeFileSync(path, 'text');", 1],
+    ["openSync(path, 'w');", 1],
+    ["import { readFile, writeFile } from 'node:fs/promises';", 1],
+    ["import fs from 'node:fs';", 1],
+    ["openSync(path, 'r');", 0],
+  ])('another way to write a file: %s', (text, count) => {
+    expect(strayWrites([readSource('cli/a.ts', text)])).toHaveLength(count);
   });
 
   test('the third type with one name', () => {

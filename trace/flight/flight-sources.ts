@@ -24,6 +24,8 @@ export interface FilePosition {
 export interface FlightSource {
   /** For people: the host, or the folder. */
   readonly name: string;
+  /** Set if its files are read on this machine. */
+  readonly folder?: string;
   readonly segments: readonly ListedSegment[];
   /** Whether the last segment is still being written. */
   readonly isRunning: boolean;
@@ -53,7 +55,7 @@ const attempts = 3;
 /** Returns the segments in a folder. @throws Error of the system */
 export function folderSource(folder: string, isRunning: boolean): FlightSource {
   const read = (position: FilePosition) => readChunk(folder, position, 16 * chunkBytesMax);
-  return { name: folder, segments: listSegments(folder), isRunning, read };
+  return { name: folder, folder, segments: listSegments(folder), isRunning, read };
 }
 
 async function readChunk(folder: string, { number, part, at }: FilePosition, bytesMax: number): Promise<Uint8Array> {

@@ -4,8 +4,10 @@
  */
 
 import { X509Certificate } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type OutputFile, writeOutput } from '../../../cluster/files/output-file.ts';
+import { outputKinds } from '../../../cluster/files/output-kinds.ts';
 import { issueServerCertificate, makeAuthority } from '../../../gateway/certificates/authority.ts';
 import type { RestClient } from '../../../lab/controller/harness/cluster/rest-client.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
@@ -43,12 +45,18 @@ export async function provideCertificate(
   if (trusting.length > 0) print(`now trusted by ${trusting.join(', ')}`);
 }
 
+/** Returns the files that would be written. A key or an authority without its certificate belongs to somebody else. */
+export function missingCertificateFiles(folder: string): OutputFile[] {
+  if (existsSync(join(folder, 'tls.crt'))) return [];
+  return ['ca.crt', 'tls.key', 'tls.crt'].map((name) => ({ path: join(folder, name), kind: outputKinds.newFile }));
+}
+
 /** Returns whether a folder has a certificate for the host. @throws InputError if it has another one */
 function hasCertificate(folder: string, host: string): boolean {
   const file = join(folder, 'tls.crt');
   if (!existsSync(file)) return false;
   const certificate = new X509Certificate(readFileSync(file));
-  const fix = 'name another folder with --certs, or delete the certificate';
+  const fix = 'name another folder with --certs, or delete tls.crt, tls.key and ca.crt';
   if (certificate.checkHost(host) === undefined)
     throw new InputError([{ file, what: `this certificate is not for ${host}`, fix }]);
   if (Date.parse(certificate.validTo) < Date.now() + dayMs)
@@ -65,8 +73,7 @@ async function writeCertificate(folder: string, host: string): Promise<void> {
   const authority = await makeAuthority('troupe-forward', lifetime);
   const names = [host, host.slice(0, -'.svc'.length), `${host}.cluster.local`, 'localhost'];
   const { certificate, key } = await issueServerCertificate(authority, names, ['127.0.0.1', '::1'], lifetime);
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'ca.crt'), authority.certificate);
-  writeFileSync(join(folder, 'tls.crt'), certificate);
-  writeFileSync(join(folder, 'tls.key'), key, { mode: 0o600 });
+  writeOutput(join(folder, 'ca.crt'), outputKinds.certificate, authority.certificate);
+  writeOutput(join(folder, 'tls.key'), outputKinds.key, key);
+  writeOutput(join(folder, 'tls.crt'), outputKinds.certificate, certificate);
 }

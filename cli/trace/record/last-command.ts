@@ -11,7 +11,6 @@ import { isOnNats, type NatsArgs, secretsOf } from '../../nats/options.ts';
 import { isOverNats } from '../../nats/reach-cluster.ts';
 import { badValue, UsageError } from '../../shared/arguments.ts';
 import { type CommandOutput, runWithLog } from '../../shared/command-log.ts';
-import { checkOutputFile } from '../../shared/output-files.ts';
 import { repeatedValues } from '../../shared/repeated-options.ts';
 import { parsePositiveDuration, parseTimestamp } from '../units.ts';
 import { findClusterOfHosts, findInFolders, findLocalFolders, findOnHosts, takeLastMinutes } from './last-minutes.ts';
@@ -33,7 +32,6 @@ export async function runLastMinutes(args: LastArgs, rawArgs: readonly string[])
   if ((args.level ?? 'messages') !== 'messages')
     throw new UsageError('a flight recorder keeps only the level messages', 'omit --level');
   const path = args.output;
-  checkOutputFile(path);
   const lastMs = parsePositiveDuration('last', args.last) as number;
   const untilMs = args.until === undefined ? undefined : parseTimestamp(args.until);
   if (args.until !== undefined && untilMs === undefined)

@@ -1,24 +1,28 @@
 /** Finds the flight recorders of a cluster's hosts, and writes a trace of their last minutes. */
 
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { createReadStream, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
+import { checkOutput, streamOutput } from '../../../cluster/files/output-file.ts';
+import { outputKinds } from '../../../cluster/files/output-kinds.ts';
 import { readCluster } from '../../../deploy/hosts/cluster-admin.ts';
 import { hasCommonTime } from '../../../deploy/hosts/cluster-clock.ts';
 import { childrenFolderName } from '../../../deploy/live/data-folder.ts';
-import { renameDurably, syncFile } from '../../../engine/disk/durable-files.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { trimTrace } from '../../../replay/actor/trim-trace.ts';
 import { keepEarlierTrace } from '../../../trace/earlier-trace.ts';
 import { flushAfterMs } from '../../../trace/flight/flight-recorder.ts';
 import { askHosts, type FlightSource, folderSource, type HostAbsence } from '../../../trace/flight/flight-sources.ts';
+import { segmentParts, segmentPath } from '../../../trace/flight/segment-files.ts';
 import { type TakeOptions, takeTrace } from '../../../trace/flight/take-trace.ts';
 import type { TraceHeader } from '../../../trace/format/header.ts';
 import { TraceReader } from '../../../trace/trace-reader.ts';
 import { findRun, noRunMessage, type RunArgs } from '../../live/find-runs.ts';
 import { defaultFlightFolder, flightFolderName, isRecordingTo } from '../../live/flight-folders.ts';
 import type { CommandOutput } from '../../shared/command-log.ts';
+import { checkIsNotRead } from '../../shared/output-files.ts';
 import { missingLines } from '../damage.ts';
 
 /** What the user asks for. */
@@ -130,17 +134,19 @@ export async function takeLastMinutes(
   signal: AbortSignal,
   { print, warn }: CommandOutput,
 ): Promise<boolean> {
-  const folder = mkdtempSync(join(dirname(path), '.troupe-'));
+  // The segments of a flight recorder are traces too.
+  checkIsNotRead(path, found.sources.flatMap(filesOf));
+  const { real, isStream } = checkOutput(path, outputKinds.trace);
+  const folder = mkdtempSync(join(isStream ? tmpdir() : dirname(real), '.troupe-'));
   try {
     for (const { name } of found.sources) print(`reading ${name}`);
     const taken = await takeTrace({ ...found, lastMs, untilMs, folder, warn }, signal);
     const result = trim(taken.path, taken.fromMs, join(folder, 'trimmed.troupe'), warn);
     const earlier = keepEarlierTrace(path);
     if (earlier !== undefined) warn(earlier.notice);
-    syncFile(result);
-    renameDurably(result, path);
-    const reader = new TraceReader(path);
-    const lines = [describeTrace(reader, taken.untilMs), ...missingLines(path, reader)];
+    await streamOutput(path, outputKinds.trace, createReadStream(result));
+    const reader = new TraceReader(result);
+    const lines = [describeTrace(path, reader, taken.untilMs), ...missingLines(path, reader)];
     reader.close();
     for (const line of lines) print(line);
     const unread = taken.missing.filter((host) => (found.absent.get(host)?.why ?? absences.silent) === absences.silent);
@@ -153,6 +159,11 @@ export async function takeLastMinutes(
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+function filesOf({ folder, segments }: FlightSource): string[] {
+  if (folder === undefined) return [];
+  return segments.flatMap(({ number }) => segmentParts.map((part) => segmentPath(folder, number, part)));
 }
 
 /** Returns the path of a trace that begins at `fromMs` if that is possible, and otherwise of the one that begins earlier. */
@@ -170,8 +181,8 @@ function trim(merged: string, fromMs: number, trimmed: string, warn: (line: stri
   }
 }
 
-function describeTrace(reader: TraceReader, untilMs: number): string {
-  const { path, index, beginMs } = reader;
+function describeTrace(path: string, reader: TraceReader, untilMs: number): string {
+  const { index, beginMs } = reader;
   const hosts = new Set(
     [...reader.records({ kinds: ['host.begun'] })].flatMap((one) => (one.what === 'host.begun' ? one.host : [])),
   );

@@ -1,9 +1,11 @@
 /** Plays a trial with a real process on a fresh live cluster, and records it. */
 
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { openOutput } from '../../../cluster/files/output-file.ts';
+import { outputKinds } from '../../../cluster/files/output-kinds.ts';
 import { expandVariables } from '../controller-command.ts';
 import { endsMax } from '../controller-output.ts';
 import { failureCauses } from '../failure-causes.ts';
@@ -44,7 +46,7 @@ export async function playRun(
     tokens: [{ token: accountToken, user: { name: controllerUser, groups: ['system:masters'] } }],
     ...(record !== undefined && { record: { path: record, level: 'messages' } }),
   });
-  if (log !== undefined) writeFileSync(log, '');
+  if (log !== undefined) closeSync(openOutput(log, outputKinds.programLog, 'anew'));
   const folder = mkdtempSync(join(tmpdir(), 'troupe-controller-'));
   const removeFolder = () => rmSync(folder, { recursive: true, force: true });
   // Ctrl-C ends the process in the middle of a run.

@@ -1,6 +1,7 @@
 /** Plays a run of `troupe test controller --virtual`. */
 
-import { writeFileSync } from 'node:fs';
+import { writeOutput } from '../../../cluster/files/output-file.ts';
+import { outputKinds } from '../../../cluster/files/output-kinds.ts';
 import { version } from '../../../engine/process/version.ts';
 import { RunRecorder } from '../../../trace/run-recorder.ts';
 import { judgeRun } from '../judge.ts';
@@ -23,7 +24,7 @@ export function playVirtualRun(
   trials ??= new SeededTrials({ controller: command, workload, ignored, settleMs });
   const trial = trials.of(seed);
   const { output, ...run } = plan && reference ? trial.play(plan, reference) : trial.undisturbed;
-  if (log !== undefined) writeFileSync(log, output.map((line) => `${line}\n`).join(''));
+  if (log !== undefined) writeOutput(log, outputKinds.programLog, output.map((line) => `${line}\n`).join(''));
   if (record !== undefined && plan && reference && run.isPlayed && judgeRun(reference, run).length > 0)
     writeTrace(trial, plan, reference, record);
   return run;

@@ -8,8 +8,10 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { writeOutput } from '../../../cluster/files/output-file.ts';
+import { outputKinds, privateMode } from '../../../cluster/files/output-kinds.ts';
 import { parseSmallYaml } from '../../../cluster/manifests/yaml-parser.ts';
-import { makeFolder, writeAtomically } from '../../../engine/disk/durable-files.ts';
+import { makeFolder } from '../../../engine/disk/durable-files.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
@@ -82,13 +84,13 @@ export class ExplorationFolder {
       const fix = 'choose another folder with --output, or remove this one to start over';
       throw new InputError([{ file, what: 'belongs to a story with different manifests', fix }]);
     }
-    storeStory(file, text);
+    writeOutput(file, { ...outputKinds.edited, mode: privateMode }, text);
   }
 }
 
 /** Writes a file of an exploration. The next search reads it, so a power cut must not leave a part of it. */
 export function storeStory(file: string, text: string): void {
-  writeAtomically(file, text, { mode: 0o666 });
+  writeOutput(file, outputKinds.foundStory, text);
 }
 
 /** Earlier releases quoted fewer texts. */

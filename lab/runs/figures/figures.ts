@@ -1,11 +1,13 @@
 /** Writes the figures of a study into a folder: each as SVG, PNG and CSV. */
 
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { plot } from '@observablehq/plot';
 import { initWasm, Resvg } from '@resvg/resvg-wasm';
 import { createDocument } from 'domino';
+import { writeOutput } from '../../../cluster/files/output-file.ts';
+import { outputKinds } from '../../../cluster/files/output-kinds.ts';
 import { showControls } from '../../../protocol/text/control-characters.ts';
 import { formatCsv } from '../../../protocol/text/csv.ts';
 import { escapeXml } from '../../../story/report/junit-xml.ts';
@@ -16,14 +18,13 @@ import type { Study } from './study.ts';
 
 /** Writes all figures. `source` says where the numbers are from. Returns the names of the figures. */
 export async function writeFigures(folder: string, study: Study, source: string): Promise<string[]> {
-  mkdirSync(folder, { recursive: true });
   const figures = figuresOf(study);
   for (const figure of figures) {
     const file = join(folder, figure.name);
     const svg = drawSvg(figure, source);
-    writeFileSync(`${file}.svg`, svg);
-    writeFileSync(`${file}.png`, await drawPng(svg));
-    writeFileSync(`${file}.csv`, formatCsv(figure.data));
+    writeOutput(`${file}.svg`, outputKinds.plot, svg);
+    writeOutput(`${file}.png`, outputKinds.besidePlot, await drawPng(svg));
+    writeOutput(`${file}.csv`, outputKinds.besidePlot, formatCsv(figure.data));
   }
   return figures.map(({ name }) => name);
 }

@@ -14,12 +14,13 @@ import {
   letterWidth,
   lineHeight,
 } from './figure.ts';
+import type { FigureName } from './plot-files.ts';
 import { cellsOfLab, columnOf, type Study } from './study.ts';
 
 const rowHeight = 20;
 
 /** Shows the value of each seed as a line, half of them under a bar, and their median as a point. */
-export function distributionFigure(study: Study, measure: ComparedMeasure, name: string): Figure {
+export function distributionFigure(study: Study, measure: ComparedMeasure, name: FigureName): Figure {
   const { seeds } = study.comparison;
   const finite = measure.results.map(({ values }) => values.filter((value) => Number.isFinite(value)) as number[]);
   const { title, unit } = axisOf(measure, Math.max(0, ...finite.flat()));
@@ -49,7 +50,7 @@ export function distributionFigure(study: Study, measure: ComparedMeasure, name:
 }
 
 /** Shows the mean difference of each lab to the baseline, with its 95 % interval. */
-export function differenceFigure(study: Study, measure: ComparedMeasure, name: string): Figure {
+export function differenceFigure(study: Study, measure: ComparedMeasure, name: FigureName): Figure {
   const { results, worst } = measure;
   const differences = results.flatMap((result, lab) => {
     const { difference } = result;

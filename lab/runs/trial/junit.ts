@@ -6,12 +6,17 @@ import { formatJunit, type JunitCase } from '../../../story/report/junit-xml.ts'
 import type { Trial } from './run-trial.ts';
 import { type SometimesCount, summarize } from './summary.ts';
 
-/** Returns the report. Times are virtual. */
-export function junitOf(story: PreparedStory, trials: readonly Trial[]): string {
+/** A range can have billions of seeds. Beyond this number, one test case stands for all that were not run. */
+const skippedMax = 10_000;
+
+/** Returns the report. Times are virtual. The seeds that are `missing` count as skipped. */
+export function junitOf(story: PreparedStory, trials: readonly Trial[], missing: Iterable<number> = []): string {
+  const skipped = skippedCases(story, missing);
   const { sometimes, assumptions, warnings = [] } = summarize(trials);
   const cases = [
     ...trials.toSorted((a, b) => Number(a.seed) - Number(b.seed)).map((trial) => caseOf(story, trial)),
-    ...sometimes.map((one) => sometimesCase(story, one, trials.length)),
+    ...skipped,
+    ...sometimes.map((one) => sometimesCase(story, one, trials.length, skipped.length > 0)),
   ];
   const assumed = assumptions.map(({ name, text }) => `${name}: ${text}`);
   const notes = [
@@ -33,10 +38,26 @@ function caseOf(script: PreparedStory, { seed, reasons, virtualMs, fingerprint }
   return { ...passed, problem: { type: 'failure', message: first.what, text: lines.join('\n') } };
 }
 
-/** A `sometimes` claim is one test case for all seeds together. */
-function sometimesCase({ story, file }: PreparedStory, { what, trials }: SometimesCount, played: number): JunitCase {
+function skippedCases({ story, file }: PreparedStory, seeds: Iterable<number>): JunitCase[] {
+  const problem = { type: 'skipped', message: 'not run, since the lab was stopped' } as const;
+  const cases: JunitCase[] = [];
+  for (const seed of seeds) {
+    const isLast = cases.length === skippedMax;
+    cases.push({ classname: story.name, name: isLast ? `seeds from ${seed} on` : `seed ${seed}`, file, problem });
+    if (isLast) break;
+  }
+  return cases;
+}
+
+/** A `sometimes` claim is one test case for all seeds together. A seed that was not run might have shown it. */
+function sometimesCase(
+  { story, file }: PreparedStory,
+  { what, trials }: SometimesCount,
+  played: number,
+  isPartial: boolean,
+): JunitCase {
   const passed = { classname: story.name, name: `sometimes: ${what}`, file };
   return trials > 0
     ? passed
-    : { ...passed, problem: { type: 'failure', message: `true with none of ${played} seeds` } };
+    : { ...passed, problem: { type: isPartial ? 'skipped' : 'failure', message: `true with none of ${played} seeds` } };
 }

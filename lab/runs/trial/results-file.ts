@@ -1,8 +1,10 @@
 /** The results file of a lab: JSON with one trial a line, after a header. A lab that was stopped continues with it. */
 
 import { createHash } from 'node:crypto';
-import { appendFileSync, closeSync, existsSync, openSync, readFileSync, truncateSync } from 'node:fs';
+import { appendFileSync, closeSync, existsSync, readFileSync, truncateSync } from 'node:fs';
 import { describeModule } from '../../../cluster/extensions/typescript/addon-module.ts';
+import { openOutput } from '../../../cluster/files/output-file.ts';
+import { outputKinds } from '../../../cluster/files/output-kinds.ts';
 import { completeLinesOf } from '../../../engine/disk/durable-files.ts';
 import { currentFingerprint } from '../../../engine/process/code-version.ts';
 import { version } from '../../../engine/process/version.ts';
@@ -36,7 +38,7 @@ export class ResultsFile {
 
   private constructor(path: string, trials: readonly Trial[]) {
     this.known = trials;
-    this.#file = openSync(path, 'a');
+    this.#file = openOutput(path, outputKinds.labResults, 'at its end');
   }
 
   /** Opens a file or creates it. @throws InputError where it has other results */

@@ -8,7 +8,7 @@ import { ClientFaults } from '../../../../faults/client-faults.ts';
 import type { StaticToken } from '../../../../gateway/authentication/static-tokens.ts';
 import { issueClientCertificate, type KeyedCertificate } from '../../../../gateway/certificates/authority.ts';
 import { makeCredentials, type ServerCredentials } from '../../../../gateway/live/credentials.ts';
-import { writeKubeconfig } from '../../../../gateway/live/kubeconfig.ts';
+import { ownName, writeKubeconfig } from '../../../../gateway/live/kubeconfig.ts';
 import { LiveGateway, type LiveGatewayOptions } from '../../../../gateway/live/live-gateway.ts';
 import { nodesReady } from '../../../../gateway/live/readiness.ts';
 import { EtcdView } from '../../../../story/invariants/cluster/etcd-view.ts';
@@ -129,7 +129,7 @@ export class EphemeralCluster {
   async writeKubeconfig(path: string, user?: string): Promise<void> {
     const { authority, admin } = this.#credentials;
     const certificate = user === undefined ? admin : await certificateOf(user, authority);
-    writeKubeconfig(path, { name: 'troupe', server: this.server, authority: authority.certificate, user: certificate });
+    writeKubeconfig(path, { name: ownName, server: this.server, authority: authority.certificate, user: certificate });
   }
 
   async stop(): Promise<void> {

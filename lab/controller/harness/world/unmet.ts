@@ -1,10 +1,11 @@
 /** The error for an unmet expectation of a test, with the latest events and the command that repeats the run. */
 
 import { createHash } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pc from 'picocolors';
+import { writeOutput } from '../../../../cluster/files/output-file.ts';
+import { outputKinds, privateMode } from '../../../../cluster/files/output-kinds.ts';
 import { shellQuote } from '../../../../protocol/text/shell-quote.ts';
 import { formatElapsed } from '../../../../protocol/text/text-output.ts';
 import { formatLine } from '../../../../story/timeline/print.ts';
@@ -58,7 +59,7 @@ const format = { width: 120, colours: pc.createColors(false) };
 function replayHint(story: string): string[] {
   const file = join(tmpdir(), `troupe-${createHash('sha256').update(story).digest('hex').slice(0, 8)}.yaml`);
   try {
-    writeFileSync(file, story);
+    writeOutput(file, { ...outputKinds.edited, mode: privateMode }, story);
     return [`  repeat: npx troupe run ${shellQuote(file)}`];
   } catch {
     return [];

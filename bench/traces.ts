@@ -41,8 +41,8 @@ export function measureTraces(): Figures {
       inputs: record('inputs'),
       messages: record('messages'),
       full: record('full'),
-      rerun: ['rerun', trace],
-      replay: ['replay', trace],
+      rerun: ['trace', 'rerun', trace],
+      replay: ['trace', 'replay', trace],
       read: ['trace', 'cat', trace],
       why: ['trace', 'why', trace, '--request', '1'],
     };

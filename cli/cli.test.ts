@@ -134,7 +134,7 @@ test.each([
   ],
   [['up', '--nodes', '-1'], 2, '--nodes must be a whole number, not "-1"'],
   [['up', '--apply', 'nowhere.yaml'], 1, 'nowhere.yaml'],
-  [['rerun', story], 1, `${story}: is not a trace, or its first bytes are damaged\n    fix: `],
+  [['trace', 'rerun', story], 1, `${story}: is not a trace, or its first bytes are damaged\n    fix: `],
 ])('troupe %j is refused with a clear message', async (args, code, message) => {
   expect(await runTroupe(args)).toBe(code);
   expect(output.err).toContain(message);
@@ -150,9 +150,9 @@ test('troupe prints its version and its help', async () => {
 });
 
 test.each([
-  [['test-controller', 'node', '--workload', 'nowhere.yaml', '--junit']],
+  [['test', 'controller', 'node', '--workload', 'nowhere.yaml', '--junit']],
   [['lab', 'run', 'nowhere.yaml', '--junit']],
-  [['lab', 'run', 'nowhere.yaml', '--out']],
+  [['lab', 'run', 'nowhere.yaml', '--output']],
   [['lab', 'run', 'nowhere.yaml', '--csv']],
   [['lab', 'shrink', 'nowhere.yaml', '--output']],
   [['run', story, '--record']],
@@ -164,10 +164,10 @@ test.each([
   );
 });
 
-test('troupe test-controller refuses a folder for traces that is a file', async () => {
+test('troupe test controller refuses a folder for traces that is a file', async () => {
   const workload = join(import.meta.dirname, '..', 'experiments', 'controller', 'resize.yaml');
   const crds = join(dirname(workload), 'boxes.yaml');
-  const args = ['test-controller', 'node', '--workload', workload, '--crds', crds, '--record', story];
+  const args = ['test', 'controller', 'node', '--workload', workload, '--crds', crds, '--record', story];
   expect(await runTroupe(args)).toBe(1);
   expect(output.err).toBe(`${story}: is not a folder\n    fix: name another\n`);
 });
@@ -180,7 +180,7 @@ test.each([
 ])('troupe test-controller refuses the program %s before it runs anything', async (name, what, fix) => {
   writeFileSync(join(folder, 'manager'), '', { mode: 0o755 });
   const program = `${folder}/${name}`;
-  expect(await runTroupe(['test-controller', program, '--workload', 'nowhere.yaml'])).toBe(1);
+  expect(await runTroupe(['test', 'controller', program, '--workload', 'nowhere.yaml'])).toBe(1);
   expect(output.err).toBe(`${program}: ${what}\n    fix: ${fix.replace('FOLDER', folder)}\n`);
 });
 

@@ -3,48 +3,32 @@
 import { type CommandTable, type FoundCommand, rootOf } from './dispatch/command-tree.ts';
 
 const cluster: CommandTable = {
-  join: {
-    summary: 'Adds this machine to a cluster on NATS',
-    formerly: 'host',
-    load: () => import('./cluster/join.ts'),
-  },
+  join: { summary: 'Adds this machine to a cluster on NATS', load: () => import('./cluster/join.ts') },
   token: { summary: 'Makes join tokens and revokes machines', load: () => import('./cluster/token.ts') },
-  hosts: { summary: 'Lists the hosts and their health', formerly: 'hosts', load: () => import('./cluster/hosts.ts') },
+  hosts: { summary: 'Lists the hosts and their health', load: () => import('./cluster/hosts.ts') },
   backup: { summary: 'Saves a running cluster into a file', load: () => import('./cluster/backup.ts') },
-  actors: {
-    summary: 'Lists the actors and their states',
-    formerly: 'actors',
-    load: () => import('./cluster/actors.ts'),
-  },
-  pause: { summary: "Stops the cluster's clock", formerly: 'pause', load: () => import('./cluster/pause.ts') },
-  resume: { summary: 'Resumes a paused cluster', formerly: 'resume', load: () => import('./cluster/resume.ts') },
-  step: { summary: 'Advances by one message or a duration', formerly: 'step', load: () => import('./cluster/step.ts') },
-  speed: { summary: 'Changes how fast the clock runs', formerly: 'speed', load: () => import('./cluster/speed.ts') },
-  traffic: { summary: 'Sends requests to a Service', formerly: 'traffic', load: () => import('./cluster/traffic.ts') },
-  forward: {
-    summary: 'Routes a Service to a local process',
-    formerly: 'forward',
-    load: () => import('./cluster/forward.ts'),
-  },
+  actors: { summary: 'Lists the actors and their states', load: () => import('./cluster/actors.ts') },
+  pause: { summary: "Stops the cluster's clock", load: () => import('./cluster/pause.ts') },
+  resume: { summary: 'Resumes a paused cluster', load: () => import('./cluster/resume.ts') },
+  step: { summary: 'Advances by one message or a duration', load: () => import('./cluster/step.ts') },
+  speed: { summary: 'Changes how fast the clock runs', load: () => import('./cluster/speed.ts') },
+  traffic: { summary: 'Sends requests to a Service', load: () => import('./cluster/traffic.ts') },
+  forward: { summary: 'Routes a Service to a local process', load: () => import('./cluster/forward.ts') },
 };
 
 const trace: CommandTable = {
-  record: { summary: 'Records a running cluster on NATS', formerly: 'record', load: () => import('./trace/record.ts') },
+  record: { summary: 'Records a running cluster on NATS', load: () => import('./trace/record.ts') },
   info: { summary: 'Summarizes a trace', load: () => import('./trace/summary.ts') },
   why: { summary: 'Explains what went wrong in it', load: () => import('./trace/why.ts') },
   view: { summary: 'Draws its messages in the browser', load: () => import('./trace/view.ts') },
   cat: { summary: 'Lists its messages', load: () => import('./trace/cat.ts') },
   grep: { summary: 'Searches its messages', load: () => import('./trace/grep.ts') },
-  walk: { summary: 'Steps through it, forward and back', formerly: 'walk', load: () => import('./trace/walk.ts') },
-  diff: { summary: 'Shows where two traces diverge', formerly: 'diff', load: () => import('./trace/diff.ts') },
-  rerun: {
-    summary: 'Repeats the whole run and compares it',
-    formerly: 'rerun',
-    load: () => import('./trace/rerun.ts'),
-  },
-  replay: { summary: 'Replays actors one by one', formerly: 'replay', load: () => import('./trace/replay.ts') },
-  whatif: { summary: 'Repeats the run with one change', formerly: 'whatif', load: () => import('./trace/whatif.ts') },
-  export: { summary: 'Converts a trace for other tools', formerly: 'export', load: () => import('./trace/export.ts') },
+  walk: { summary: 'Steps through it, forward and back', load: () => import('./trace/walk.ts') },
+  diff: { summary: 'Shows where two traces diverge', load: () => import('./trace/diff.ts') },
+  rerun: { summary: 'Repeats the whole run and compares it', load: () => import('./trace/rerun.ts') },
+  replay: { summary: 'Replays actors one by one', load: () => import('./trace/replay.ts') },
+  whatif: { summary: 'Repeats the run with one change', load: () => import('./trace/whatif.ts') },
+  export: { summary: 'Converts a trace for other tools', load: () => import('./trace/export.ts') },
 };
 
 const lab: CommandTable = {
@@ -53,39 +37,32 @@ const lab: CommandTable = {
   shrink: { summary: 'Finds the smallest story that fails the same way', load: () => import('./lab/shrink.ts') },
   explore: { summary: 'Searches for failures with random faults', load: () => import('./lab/explore.ts') },
   worker: { summary: 'Runs seeds for labs on other machines', load: () => import('./lab/worker.ts') },
-  outages: { summary: 'Lists and runs published outages', formerly: 'outages', load: () => import('./lab/outages.ts') },
+  outages: { summary: 'Lists and runs published outages', load: () => import('./lab/outages.ts') },
 };
 
 const test: CommandTable = {
   controller: {
     summary: 'Tests a controller against crashes and stale caches',
-    formerly: 'test-controller',
     load: () => import('./test-controller.ts'),
   },
-  envtest: { summary: 'Sets up KUBEBUILDER_ASSETS', formerly: 'envtest', load: () => import('./envtest.ts') },
+  envtest: { summary: 'Sets up KUBEBUILDER_ASSETS', load: () => import('./envtest.ts') },
 };
 
 const generate: CommandTable = {
   chart: { summary: 'A statechart for XState or Mermaid', load: () => import('./generate/chart.ts') },
   systemd: {
     summary: 'A systemd service for a host',
-    formerly: 'systemd',
     load: async () => ({
       command: (await import('./generate/systemd.ts')).servicesOf((await import('./up.ts')).command),
     }),
   },
-  image: { summary: 'A container image of this Troupe', formerly: 'image', load: () => import('./generate/image.ts') },
-  files: { summary: 'Example deployment files', formerly: 'files', load: () => import('./generate/files.ts') },
-  'nats-users': {
-    summary: 'NATS users and keys',
-    formerly: 'nats-users',
-    load: () => import('./generate/nats-users.ts'),
-  },
-  site: { summary: 'A static site that runs a cluster', formerly: 'site', load: () => import('./generate/site.ts') },
+  image: { summary: 'A container image of this Troupe', load: () => import('./generate/image.ts') },
+  files: { summary: 'Example deployment files', load: () => import('./generate/files.ts') },
+  'nats-users': { summary: 'NATS users and keys', load: () => import('./generate/nats-users.ts') },
+  site: { summary: 'A static site that runs a cluster', load: () => import('./generate/site.ts') },
   wasm: { summary: 'A Go program, built for the simulation', load: () => import('./generate/wasm.ts') },
   completion: {
     summary: 'Shell completion',
-    formerly: 'completion',
     load: async () => ({ command: (await import('./generate/completion.ts')).completionOf(rootCommand) }),
   },
 };

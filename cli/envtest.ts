@@ -49,5 +49,5 @@ function defaultFolder({ XDG_CACHE_HOME, HOME = '/tmp' }: NodeJS.ProcessEnv): st
 function builtScripts(): string {
   const folder = join(dirname(fileURLToPath(import.meta.url)), 'envtest');
   if (existsSync(join(folder, 'etcd.cjs'))) return folder;
-  throw new UsageError('these are the sources of Troupe', 'run npm run build, and then dist/cli/main.js envtest');
+  throw new UsageError('these are the sources of Troupe', 'run npm run build, and then dist/cli/main.js test envtest');
 }

@@ -60,9 +60,7 @@ FORMATS
       }),
       (output, args) => filesOfImport(storyPath(args.context === undefined ? args._ : ['-'], output)),
     ),
-    format: option('FORMAT', `The format, if it is not detected: ${[...formatNames, experimentsFormat].join(', ')}`, {
-      formerly: 'from',
-    }),
+    format: option('FORMAT', `The format, if it is not detected: ${[...formatNames, experimentsFormat].join(', ')}`),
     speed: option('N', 'How much faster than recorded the story runs (default: 1)'),
     nodes: option('N', 'The number of nodes (default: as many as the pods need)'),
     cpu: option('QUANTITY', 'CPUs per node'),

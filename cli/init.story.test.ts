@@ -96,7 +96,7 @@ test('troupe init names a mistake in the manifests, without a stack', async () =
   expect(output.err).toMatch(/fix: write "apiVersion: policy\/v1"\n$/);
 });
 
-const times = ['--began', '2026-03-14 23:58', '--mended', '0:01'];
+const times = ['--began', '2026-03-14 23:58', '--resolved', '0:01'];
 
 test('troupe init outage writes a story that fails at the times of the outage', async () => {
   const manifests = join(folder, 'before.yaml');

@@ -27,7 +27,7 @@ const outageArgs = {
   change: input(option('PATH', 'With --trigger change: the manifest that was applied')),
   nodes: option('N', 'The number of nodes during the outage (default: 3)'),
   began: option('TIME', 'When the outage began, such as "2026-03-14 14:05"'),
-  resolved: option('TIME', 'When its cause was resolved, such as 14:40', { formerly: 'mended' }),
+  resolved: option('TIME', 'When its cause was resolved, such as 14:40'),
 };
 
 /** What is tested through an adapter. */

@@ -57,13 +57,13 @@ async function until(isSo: () => boolean): Promise<void> {
 
 /** Returns what `troupe walk` prints at the end of a trace. */
 function walk(trace: string, command: string): string {
-  const words = [join(builtProgram(), 'cli/main.js'), 'walk', trace, 'until 1h', command];
+  const words = [join(builtProgram(), 'cli/main.js'), 'trace', 'walk', trace, 'until 1h', command];
   const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
   return stdout + stderr;
 }
 
 beforeAll(async () => {
-  const made = spawnSync(process.execPath, [join(builtProgram(), 'cli/main.js'), 'envtest', assets], {
+  const made = spawnSync(process.execPath, [join(builtProgram(), 'cli/main.js'), 'test', 'envtest', assets], {
     encoding: 'utf8',
   });
   expect(made.stdout, made.stderr).toBe(`${assets}\n`);

@@ -114,7 +114,7 @@ describe('the shipped story', () => {
     const trace = join(traces, file);
     const { fingerprint } = playShipped(file).outcome;
     expect(fingerprintOf(process.execPath, 'run', join(folder, file), '--record', trace, '--quiet')).toBe(fingerprint);
-    expect(fingerprintOf(OTHER_NODE, 'rerun', trace)).toBe(fingerprint);
+    expect(fingerprintOf(OTHER_NODE, 'trace', 'rerun', trace)).toBe(fingerprint);
   });
 
   test('guestbook.yaml shows the death of a node, the eviction and the recovery', () => {

@@ -137,18 +137,7 @@ describe.skipIf(!hasChromium)('in a browser', () => {
   test('the report of a lab has its verdict, its reasons, and the page of a seed that failed', async () => {
     const folder = trace.folder;
     writeFileSync(join(folder, 'cut.yaml'), story);
-    const words = [
-      'lab',
-      'run',
-      'cut.yaml',
-      '--seeds',
-      '1..2',
-      '--jobs',
-      '1',
-      '--no-shrinking',
-      '--report',
-      'lab.html',
-    ];
+    const words = ['lab', 'run', 'cut.yaml', '--seeds', '1..2', '--jobs', '1', '--no-shrink', '--report', 'lab.html'];
     const { status, stderr } = spawnSync(process.execPath, [join(builtProgram(), 'cli', 'main.js'), ...words], {
       cwd: folder,
       encoding: 'utf8',

@@ -112,14 +112,23 @@ describe.concurrent('a fault that a command holds', () => {
       const { start, run } = commandsOfUser('several');
       const to = ['--nats', server.url];
       const a = await start(/kubectl get nodes/, 'up', ...to, '--name', 'a', '--port', '0', '--nodes', '1');
-      const b = await start(/nodes ready 1\/1/, 'host', ...to, '--name', 'b', '--nodes', '1');
+      const b = await start(/nodes ready 1\/1/, 'cluster', 'join', ...to, '--name', 'b', '--nodes', '1');
       const crashed = await run('fault', 'crash', 'node.node-2.kube-proxy', ...to);
       expect(crashed.said).toBe(
         'crash node.node-2.kube-proxy: c.node.node-2.kube-proxy\n  a: no target here\n  b: done: c.node.node-2.kube-proxy\n',
       );
       const held = await start(heldMessage, 'fault', 'crash', 'node-2', ...to);
       expect(held.said).toContain('  a: no target here\n  b: in force: node-2\n');
-      const lateHost = await start(/fault begins: crash node-2/, 'host', ...to, '--name', 'late', '--nodes', '1');
+      const lateHost = await start(
+        /fault begins: crash node-2/,
+        'cluster',
+        'join',
+        ...to,
+        '--name',
+        'late',
+        '--nodes',
+        '1',
+      );
       await held.end('SIGKILL');
       const frozen = await run('fault', 'pause', 'host/b', '--for', '2s', ...to);
       expect(frozen.said).toMatch(/a: no target here\n {2}b: in force: .*\n {2}late: no target here\n$/);

@@ -80,7 +80,7 @@ test.skipIf(!hasNatsServer)(
   async () => {
     writeStory();
     const lab = ['lab', 'run', join('study', 'story.ts'), '--seeds', '1..12'];
-    const alone = spawnSync(process.execPath, [main, ...lab, '--jobs', '1', '--out', 'alone.jsonl'], {
+    const alone = spawnSync(process.execPath, [main, ...lab, '--jobs', '1', '--output', 'alone.jsonl'], {
       cwd: folder,
       encoding: 'utf8',
     });
@@ -91,7 +91,7 @@ test.skipIf(!hasNatsServer)(
     const startWorker = (name: string) =>
       start(name, ['lab', 'worker', '--nats', server.url, '--name', name, '--jobs', '1']);
     const included = ['--include', join('study', 'limit.txt')];
-    const far = start('lab', [...lab, ...included, '--nats', server.url, '--out', 'far.jsonl']);
+    const far = start('lab', [...lab, ...included, '--nats', server.url, '--output', 'far.jsonl']);
     const ended = once(far.process, 'exit');
     const first = startWorker('first');
     const second = startWorker('second');

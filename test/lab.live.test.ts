@@ -44,7 +44,7 @@ test('troupe lab run prints the warnings of the story before it plays', async ()
   const story = join(folder, 'a.yaml');
   writeFileSync(story, 'name: a\ncluster: { nodes: 1, images: [{ image: unused }] }\n');
   // The results cannot be written over a story, so that no seed is played.
-  expect(await runTroupe(['lab', 'run', story, '--out', story])).toBe(1);
+  expect(await runTroupe(['lab', 'run', story, '--output', story])).toBe(1);
   rmSync(folder, { recursive: true });
   expect(output.err).toMatch(/^warning: .*a\.yaml:2:\d+: cluster\.images\[0\]\.image: no container uses "unused"\n/);
 });

@@ -58,7 +58,7 @@ describe('troupe lab run', () => {
       '1..8',
       '--jobs',
       '2',
-      '--out',
+      '--output',
       'all.jsonl',
     );
     const trials = trialsIn('all.jsonl');
@@ -90,7 +90,7 @@ describe('troupe lab run', () => {
       'either.yaml',
       '--seeds',
       '1..8',
-      '--out',
+      '--output',
       'some.jsonl',
       '--jobs',
       '1',
@@ -105,7 +105,7 @@ describe('troupe lab run', () => {
     expect(report.match(/<testcase /g)).toHaveLength(8);
     expect(report.match(/<failure message="it was not me: /g)).toHaveLength(failed.length);
 
-    const otherStory = troupe('lab', 'run', 'either.yaml', '--set', 'cluster.nodes=3', '--out', 'some.jsonl');
+    const otherStory = troupe('lab', 'run', 'either.yaml', '--set', 'cluster.nodes=3', '--output', 'some.jsonl');
     expect(otherStory.status).toBe(1);
     expect(otherStory.stderr).toMatch(/^some.jsonl: has results of another story, .*\n {4}fix: choose another file/);
   });
@@ -117,7 +117,7 @@ describe('troupe lab run', () => {
   });
 
   test('continues when a worker process ends, and prints the results so far at Ctrl-C', async () => {
-    const lab = spawn(process.execPath, [main, ...endless, '--out', 'cut.jsonl'], { cwd: folder });
+    const lab = spawn(process.execPath, [main, ...endless, '--output', 'cut.jsonl'], { cwd: folder });
     const output = { stdout: '', stderr: '' };
     lab.stdout.on('data', (text) => {
       output.stdout += text;

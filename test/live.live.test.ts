@@ -177,16 +177,16 @@ test('a recording can be run again in another process, even after its writer was
   process.kill('SIGTERM');
   await Promise.all([once(process, 'exit'), ...work]);
   expect(process.exitCode).toBe(0);
-  const { status, stdout } = troupe('rerun', record);
+  const { status, stdout } = troupe('trace', 'rerun', record);
   expect(stdout).toMatch(
     /\d+ inputs in [\d.]+ s of virtual time, compared at \d+ checkpoints\n[\d,]+ records match the file\nSAME {3}fingerprint [0-9a-f]{16}\n$/,
   );
   expect(status).toBe(0);
   // Each actor also repeats its behaviour when it is replayed alone.
-  const replayed = troupe('replay', record);
+  const replayed = troupe('trace', 'replay', record);
   expect(replayed.stdout).toMatch(/^kube-apiserver +1 .*\n(.*\n)*SAME\n$/m);
   writeFileSync(record, readFileSync(record).subarray(0, -200));
-  const cut = troupe('rerun', record);
+  const cut = troupe('trace', 'rerun', record);
   expect(cut.stdout).toMatch(/has no end: it was cut off.*\nINCOMPLETE {3}no difference up to /s);
   expect(cut.status).toBe(1);
 });
@@ -253,9 +253,9 @@ test.skipIf(!hasChromium)('a fault of the page, its command and time itself work
     expect(await browser.evaluate(`${button('Play')} !== undefined`)).toBe(true);
     await browser.press('ArrowRight');
     await browser.waitFor(`${button('Back to now')} === undefined`);
-    expect(troupe('step', '--for', '1s').stdout).toContain('paused');
-    expect(troupe('speed', '10').status).toBe(0);
-    expect(troupe('resume').stdout).toContain('speed 10');
+    expect(troupe('cluster', 'step', '--for', '1s').stdout).toContain('paused');
+    expect(troupe('cluster', 'speed', '10').status).toBe(0);
+    expect(troupe('cluster', 'resume').stdout).toContain('speed 10');
     await browser.waitFor(`${button('Pause')} !== undefined`);
   } finally {
     await browser.close();

@@ -89,7 +89,7 @@ test.skipIf(!hasNatsServer)('each host logs once that NATS is lost, and once tha
   const server = await NatsServer.start({ jetstream: true, config });
   const url = server.url.replace('//', `//troupe:${password}@`);
   const first = await start('a.log', 'up', '--nats', url, '--name', 'a', '--nodes', '0', '--port', '0');
-  const second = await start('b.log', 'host', '--nats', url, '--name', 'b', '--nodes', '1');
+  const second = await start('b.log', 'cluster', 'join', '--nats', url, '--name', 'b', '--nodes', '1');
   await expect.poll(() => matchesIn('a.log', /^host b has joined with node-/)).toHaveLength(1);
   await server.kill();
   await expect.poll(() => matchesIn('a.log', /lost the connection to NATS/).length).toBe(1);

@@ -33,7 +33,7 @@ afterAll(async () => {
 /** Starts a host with a data folder. Returns its process and what it prints until it is ready. */
 async function startHost(command: string, name: string, ...more: string[]) {
   const options = ['--nats', server.url, '--name', name, '--data-dir', join(folder, name), '--nodes', '1', ...more];
-  const child = spawn(process.execPath, [main, command, ...options], {
+  const child = spawn(process.execPath, [main, ...command.split(' '), ...options], {
     env: { ...process.env, XDG_STATE_HOME: folder },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -90,11 +90,11 @@ test.skipIf(!hasNatsServer)(
     // The certificates of before are still good.
     await createConfigMap({ ...access, url }, 'after');
 
-    const second = await startHost('host', 'b');
+    const second = await startHost('cluster join', 'b');
     await loseStore();
     await expect.poll(() => [lossesOf(again), lossesOf(second)]).toEqual([2, 1]);
     await createConfigMap({ ...access, url }, 'later');
-    const third = await startHost('host', 'd');
+    const third = await startHost('cluster join', 'd');
     expect(third.lines.join('\n')).toMatch(/with 2 other hosts: a, b/);
     for (const { child } of [third, second, again]) await end(child);
   },

@@ -117,12 +117,14 @@ test('the package has the files to deploy with, one build, and the licences of w
   expect(licences).toContain('SIL OPEN FONT LICENSE');
 });
 
-test('troupe files writes them where they can be changed, and replaces none that was', () => {
-  expect(run(process.execPath, troupe, 'files').printed).toMatch(/^deploy\/compose +a cluster/);
+test('troupe generate files writes them where they can be changed, and replaces none that was', () => {
+  expect(run(process.execPath, troupe, 'generate', 'files').printed).toMatch(/^deploy\/compose +a cluster/);
   const users = join(folder, 'deploy', 'nats', 'users.yaml');
-  expect(run(process.execPath, troupe, 'nats-users', users, 'users').printed).toContain('for the NATS servers');
+  expect(run(process.execPath, troupe, 'generate', 'nats-users', users, 'users').printed).toContain(
+    'for the NATS servers',
+  );
   writeFileSync(users, 'hosts: { mine: {} }');
-  const { status, printed } = run(process.execPath, troupe, 'files');
+  const { status, printed } = run(process.execPath, troupe, 'generate', 'files');
   expect([status, printed]).toEqual([
     1,
     expect.stringMatching(/users\.yaml: already exists with different content\n {4}fix: /),
@@ -130,8 +132,9 @@ test('troupe files writes them where they can be changed, and replaces none that
   expect(readFileSync(users, 'utf8')).toContain('mine');
 });
 
-test('troupe systemd writes a unit that runs the installed program, and its options', () => {
-  const write = (...words: string[]) => run(process.execPath, troupe, 'systemd', ...words, '--root', 'machine');
+test('troupe generate systemd writes a unit that runs the installed program, and its options', () => {
+  const write = (...words: string[]) =>
+    run(process.execPath, troupe, 'generate', 'systemd', ...words, '--root', 'machine');
   const mistaken = write('host', '--nats', 'nats://10.0.0.1', '--nodes', 'ten');
   expect(mistaken).toEqual({ status: 2, printed: expect.stringContaining('--nodes must be a whole number') });
   const host = ['host', '--nats=nats://10.0.0.1', '--nats-user', 'a', '--nats-password', '$1 "2"', '--name', 'b'];
@@ -152,7 +155,7 @@ test('troupe systemd writes a unit that runs the installed program, and its opti
     'NATS_URL=nats://10.0.0.1',
     'NATS_USER=a',
     'NATS_PASSWORD="\\$1 \\"2\\""',
-    'TROUPE=host --labels a=b --nodes=5',
+    'TROUPE=cluster join --labels a=b --nodes=5',
     '',
   ]);
   expect(write(...host, '--nodes=6').printed).toMatch(

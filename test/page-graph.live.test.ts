@@ -21,7 +21,10 @@ describe.skipIf(!hasChromium)('the page of a shop whose Redis is gone', () => {
 
   beforeAll(async () => {
     writeFileSync(join(folder, 'shop.yaml'), JSON.stringify(callingStory('shop', shopCalls, 'redis')));
-    for (const words of ['run shop.yaml --seed 1 --quiet --record shop.troupe', 'export shop.troupe -o shop.html'])
+    for (const words of [
+      'run shop.yaml --seed 1 --quiet --record shop.troupe',
+      'trace export shop.troupe -o shop.html',
+    ])
       expect(spawnSync(process.execPath, [main, ...words.split(' ')], { cwd: folder })).toMatchObject({ status: 0 });
     troupe = spawn(process.execPath, [main, 'run', 'shop.yaml', '--seed', '1', '--page'], { cwd: folder });
     let printed = '';

@@ -287,7 +287,7 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
   test('what if: the page and its command play the same run, and there is a way back', async () => {
     const trace = join(folder, 'web.troupe');
     recordShortStory(trace, { level: 'inputs', steps: '  - at: 20s\n    crash: { node: node-1 }\n' });
-    const url = await start(/http:\S+(?=\s)/, 'walk', trace, '--page');
+    const url = await start(/http:\S+(?=\s)/, 'trace', 'walk', trace, '--page');
     await browser.goTo(`${url}&at=3000&node=node-2`, `${button('What if…')} !== undefined`);
 
     await browser.evaluate(`dispatchEvent(new KeyboardEvent('keydown', { key: 'n', bubbles: true }))`);
@@ -303,7 +303,7 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
     const other = join(folder, 'other.troupe');
     const typed = `${command.replace('troupe', `'${process.execPath}' '${main}'`)} --record '${other}'`;
     expect(spawnSync('sh', ['-c', typed], { encoding: 'utf8' })).toMatchObject({ status: 0 });
-    const { stdout } = spawnSync(process.execPath, [main, 'rerun', other], { encoding: 'utf8' });
+    const { stdout } = spawnSync(process.execPath, [main, 'trace', 'rerun', other], { encoding: 'utf8' });
     expect(stdout).toContain(`SAME   fingerprint ${fingerprint}`);
 
     await browser.clickOn(button('Back to the original run'));
@@ -349,7 +349,7 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
   test('a sync is a chart of its stages, and each stage is a moment to go to', async () => {
     const trace = join(folder, 'syncs.troupe');
     recordShortStory(trace, { level: 'inputs', steps: deployment });
-    const url = await start(/http:\S+(?=\s)/, 'walk', trace, '--page');
+    const url = await start(/http:\S+(?=\s)/, 'trace', 'walk', trace, '--page');
     const controller = 'replica=c.master.controller-manager.0&part=deployment-controller';
     await browser.goTo(`${url}&at=39000&${controller}`, 'document.querySelector(".activities .stages") !== null');
     expect(await text('.activities')).toContain('none in progress');
@@ -392,7 +392,7 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
     const first = ['up', ...link, '--name', 'a', '--nodes', '2', '--port', '0', '--page'];
     const url = await start(/http:\/\/127\S+#\S+(?=\s)/, ...first);
     await browser.goTo(url, 'document.querySelectorAll(".node").length === 2');
-    await start(/nodes ready 2\/2/, 'host', ...link, '--name', 'b', '--nodes', '2', '--prefix', 'far-');
+    await start(/nodes ready 2\/2/, 'cluster', 'join', ...link, '--name', 'b', '--nodes', '2', '--prefix', 'far-');
     await browser.waitFor('document.querySelectorAll(".node").length === 4');
     await browser.waitFor('document.querySelector(".sums").textContent.includes("nodes ready4/4")');
     await browser.waitFor('document.querySelector(".replica.leads") !== null');

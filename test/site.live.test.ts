@@ -53,9 +53,13 @@ afterAll(async () => {
 });
 
 function writeSite(): { status: number | null; printed: string } {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [main, 'site', folder, '--docs', '../manual/'], {
-    encoding: 'utf8',
-  });
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [main, 'generate', 'site', folder, '--docs', '../manual/'],
+    {
+      encoding: 'utf8',
+    },
+  );
   return { status, printed: stdout + stderr };
 }
 

@@ -30,7 +30,7 @@ function troupe(...args: string[]) {
 
 test('combinations are played with the same seeds, compared, continued and drawn', () => {
   const vary = ['--vary', 'cluster.nodes=1,2', '--vary', 'end=20s,30s'];
-  const args = ['lab', 'run', 'restart.yaml', ...vary, '--jobs', '1', '--out', 'all.jsonl', '--seeds'];
+  const args = ['lab', 'run', 'restart.yaml', ...vary, '--jobs', '1', '--output', 'all.jsonl', '--seeds'];
   const short = troupe(...args, '1..2');
   expect(short.status).toBe(0);
   expect(short.stdout).toMatch(/^4 +2 +30s$/m);

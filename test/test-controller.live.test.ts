@@ -237,7 +237,7 @@ async function runCommand(args: readonly string[], interruptAt: () => boolean = 
   const main = join(builtProgram(), 'cli', 'main.js');
   // Its progress is saved there.
   const env = { ...process.env, XDG_STATE_HOME: scratch };
-  const child = spawn(process.execPath, [main, 'test-controller', ...args], { env });
+  const child = spawn(process.execPath, [main, 'test', 'controller', ...args], { env });
   let stdout = '';
   child.stdout.on('data', (text) => {
     stdout += text;

@@ -8,14 +8,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Recorder } from '../engine/core/recorder.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import { decodeHead, encodeBlock } from './format/frame.ts';
 import type { TraceHeader } from './format/header.ts';
 import { encodePreamble } from './format/preamble.ts';
 import { TraceError } from './format/trace-error.ts';
-import { WrittenObjects } from './format/written-objects.ts';
 import { baseMs, history, withoutOrigin } from './testing/random-records.ts';
 import { TraceFile } from './trace-file.ts';
 import { TraceReader } from './trace-reader.ts';
@@ -199,24 +198,6 @@ describe('a trace of format 3', () => {
     const expected = read(record(messages, 99)).records;
     expect(expected).toHaveLength(40);
     expect(read(asFormat3(record(messages, 99))).records).toEqual(expected);
-  });
-
-  test('is refused by name when its references count from the beginning of the block', () => {
-    const places = new Map<object, number>();
-    const find = vi.spyOn(WrittenObjects.prototype, 'find').mockImplementation((value) => places.get(value) ?? 0);
-    const add = WrittenObjects.prototype.add;
-    const adding = vi.spyOn(WrittenObjects.prototype, 'add').mockImplementation(function (this: WrittenObjects, value) {
-      const place = add.call(this, value);
-      places.set(value, place);
-      return place;
-    });
-    try {
-      const bytes = asFormat3(record(messages, 99));
-      expect(() => read(bytes)).toThrow(/an early layout of format 3/);
-    } finally {
-      find.mockRestore();
-      adding.mockRestore();
-    }
   });
 });
 

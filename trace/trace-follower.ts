@@ -3,11 +3,11 @@
 import { setTimeout as rest } from 'node:timers/promises';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import { type BlockDamage, BlockScan, type ScanResult } from './block-scan.ts';
-import { openTrace } from './early-layouts.ts';
 import { readRecords } from './format/block-reader.ts';
 import type { TraceHeader } from './format/header.ts';
 import { decodeHeader } from './format/header-block.ts';
 import { TraceError } from './format/trace-error.ts';
+import { openTrace } from './open-trace.ts';
 import type { RandomAccessFile } from './random-access-file.ts';
 import { lostRecordsOf } from './trace-range.ts';
 

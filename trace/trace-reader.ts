@@ -2,7 +2,6 @@
 
 import type { RecordsLost, TraceRecord } from '../protocol/trace/records.ts';
 import { type BlockDamage, BlockScan, damageOf } from './block-scan.ts';
-import { openTrace } from './early-layouts.ts';
 import { readRecords, readTables } from './format/block-reader.ts';
 import { decodeContent, decodeHead, headBytes, isSound } from './format/frame.ts';
 import type { TraceHeader } from './format/header.ts';
@@ -10,6 +9,7 @@ import { decodeHeader } from './format/header-block.ts';
 import { decodeIndex } from './format/index-block.ts';
 import { decodeTrailer, preambleBytes, trailerBytes } from './format/preamble.ts';
 import { type BlockPlace, bitsOf, IndexBuilder, type TraceIndex } from './format/trace-index.ts';
+import { openTrace } from './open-trace.ts';
 import type { RandomAccessFile } from './random-access-file.ts';
 import { lostRecordsOf, matcherOf, type TraceRange, type TraceRecords } from './trace-range.ts';
 

@@ -40,7 +40,7 @@ async function onTwoHosts(nodesEach: number, inspect: (pids: number[]) => Promis
   ]);
   const first = start('up', '--name', 'a', '--port', '0', ...limits);
   await first.says('joined');
-  const second = start('host', '--name', 'b');
+  const second = start('cluster', 'join', '--name', 'b');
   await Promise.all([first.says('Ctrl-C ends it'), second.says('Ctrl-C ends it')]);
   const readySeconds = (performance.now() - startedAt) / 1000;
   const figures = await inspect([first.pid, second.pid, nats.pid]);

@@ -51,7 +51,7 @@ export async function createHosts(
     setClock(0);
     const role = isControl
       ? ['up', '--control-plane', '3', '--nodes', '0', '--listen', '0.0.0.0', '--kubeconfig', kubeconfig]
-      : ['host', '--nodes', String(nodes)];
+      : ['cluster', 'join', '--nodes', String(nodes)];
     const host: Program = machine.program({
       name: 'host',
       command: process.execPath,

@@ -18,7 +18,7 @@ export class SoakRecorder {
 
   constructor(folder: string, servers: readonly string[]) {
     this.#folder = folder;
-    this.#command = [troupeProgram, 'record', '--nats', servers.join(','), '--cluster', 'c'];
+    this.#command = [troupeProgram, 'trace', 'record', '--nats', servers.join(','), '--cluster', 'c'];
     this.#program = new Program(`/proc/${process.pid}/ns/net`, folder, {
       name: 'record',
       command: process.execPath,

@@ -1,4 +1,4 @@
-/** Tests `troupe hosts` and `troupe actors` with real hosts on a real nats-server. */
+/** Tests `troupe cluster hosts` and `troupe cluster actors` with real hosts on a real nats-server. */
 
 import { connect, type NatsConnection } from 'nats';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -58,8 +58,8 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
     await server?.dispose();
   });
 
-  test('troupe hosts prints a table', async () => {
-    expect(await runTroupe(['hosts', ...nats])).toBe(0);
+  test('troupe cluster hosts prints a table', async () => {
+    expect(await runTroupe(['cluster', 'hosts', ...nats])).toBe(0);
     const [head, first, second] = output.out.trimEnd().split('\n');
     expect(head?.split(/ {2,}/)).toEqual('NAME STATUS ROLES NODES ACTORS VERSION CPU MEM CLOCK RTT SINCE'.split(' '));
     expect(first).toMatch(
@@ -69,9 +69,9 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
     expect(output.err).toMatch(/^The cluster lacks a majority of etcd, [^\n]*\n$/);
   });
 
-  test('troupe hosts prints JSON, and reads the NATS server from the environment', async () => {
+  test('troupe cluster hosts prints JSON, and reads the NATS server from the environment', async () => {
     vi.stubEnv('NATS_URL', server.url);
-    expect(await runTroupe(['hosts', '--cluster', 'c', '--json'])).toBe(0);
+    expect(await runTroupe(['cluster', 'hosts', '--cluster', 'c', '--json'])).toBe(0);
     vi.unstubAllEnvs();
     const hosts = output.out
       .trimEnd()
@@ -90,8 +90,8 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
     ]);
   });
 
-  test('troupe actors lists their actors', async () => {
-    expect(await runTroupe(['actors', 'node.node-1', ...nats])).toBe(0);
+  test('troupe cluster actors lists their actors', async () => {
+    expect(await runTroupe(['cluster', 'actors', 'node.node-1', ...nats])).toBe(0);
     expect(
       output.out
         .trimEnd()
@@ -103,36 +103,36 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
       ['c.node.node-1.pod.x', 'a', 'puppet', '1', expect.any(String)],
     ]);
     output.out = '';
-    expect(await runTroupe(['actors', '--json', ...nats])).toBe(0);
+    expect(await runTroupe(['cluster', 'actors', '--json', ...nats])).toBe(0);
     expect(output.out.trimEnd().split('\n')).toHaveLength(3);
     output.out = '';
-    expect(await runTroupe(['actors', 'node.nobody', ...nats])).toBe(1);
+    expect(await runTroupe(['cluster', 'actors', 'node.nobody', ...nats])).toBe(1);
     expect(output.out).toBe('there are no actors under node.nobody\n');
   });
 
-  test('troupe hosts --release refuses a running host, and releases one that has left', async () => {
-    expect(await runTroupe(['hosts', '--release', 'a', ...nats])).toBe(1);
+  test('troupe cluster hosts --release refuses a running host, and releases one that has left', async () => {
+    expect(await runTroupe(['cluster', 'hosts', '--release', 'a', ...nats])).toBe(1);
     expect(output.err).toMatch(
       /^host a: is running as process \d+ on machine .*, and has etcd 0, apiserver 0, node-1\.\.node-3 \(3\)\n {4}fix: /,
     );
-    expect(await runTroupe(['hosts', '--release', 'b', ...nats])).toBe(0);
+    expect(await runTroupe(['cluster', 'hosts', '--release', 'b', ...nats])).toBe(0);
     expect(output.out).toBe('host b is released: other hosts can claim etcd 1, node-4..node-503 (500)\n');
-    expect(await runTroupe(['hosts', '--cluster', 'c', '--remove', ...nats])).toBe(1);
+    expect(await runTroupe(['cluster', 'hosts', '--cluster', 'c', '--remove', ...nats])).toBe(1);
     expect(output.err).toContain('cluster c: still has a running host: a');
   });
 
-  test('troupe hosts exits with 1 when the cluster does not exist', async () => {
-    expect(await runTroupe(['hosts', '--cluster', 'x', ...nats])).toBe(1);
+  test('troupe cluster hosts exits with 1 when the cluster does not exist', async () => {
+    expect(await runTroupe(['cluster', 'hosts', '--cluster', 'x', ...nats])).toBe(1);
     expect(output.err).toMatch(/has no cluster x\n {4}fix: start it first: troupe up --nats URL/);
   });
 
   test('both commands refuse bad usage and print their help', async () => {
-    expect(await runTroupe(['hosts', '--remove', ...nats])).toBe(2);
+    expect(await runTroupe(['cluster', 'hosts', '--remove', ...nats])).toBe(2);
     expect(output.err).toBe('--remove needs --cluster\n    fix: add --cluster NAME\n');
     output.err = '';
     // A host that runs on this machine would be named in the error.
     vi.stubEnv('XDG_STATE_HOME', '/nonexistent');
-    expect(await runTroupe(['hosts'])).toBe(2);
+    expect(await runTroupe(['cluster', 'hosts'])).toBe(2);
     vi.unstubAllEnvs();
     expect(output.err).toMatch(/^no NATS server is given/);
     for (const command of ['hosts', 'actors']) expect(await runTroupe([command, '--help'])).toBe(0);

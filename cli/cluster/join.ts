@@ -72,7 +72,7 @@ export const command = defineCommand({
       ),
       addon: addonArg,
       'take-over': option('HOST', 'Takes over the nodes and roles of a host that is gone for good; may be repeated'),
-      'release-on-exit': flag('Releases the nodes and roles of this host when it stops', { formerly: 'release' }),
+      'release-on-exit': flag('Releases the nodes and roles of this host when it stops'),
     }),
     ...under('node', {
       config: input(option('FILE', 'Takes the nodes from the "cluster:" section of a story, in place of --nodes')),

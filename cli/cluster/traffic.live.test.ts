@@ -1,4 +1,4 @@
-/** Tests that `troupe traffic` goes on when a busy cluster answers late. */
+/** Tests that `troupe cluster traffic` goes on when a busy cluster answers late. */
 
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
@@ -40,8 +40,8 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('troupe traffic waits for late results', async () => {
-  expect(await runTroupe(['traffic', 'http://shop/', '--for', '3s'])).toBe(0);
+test('troupe cluster traffic waits for late results', async () => {
+  expect(await runTroupe(['cluster', 'traffic', 'http://shop/', '--for', '3s'])).toBe(0);
   expect(output.out).toBe('90.0% of 10 answered  p50 1.0 ms  p99 2.0 ms  failed: 1 timeout\n');
   expect(asked).toEqual(['traffic', 'traffic-results', 'traffic-stop']);
 });

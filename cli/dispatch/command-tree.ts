@@ -1,13 +1,12 @@
 /** Finds commands in the table by their words, and loads them. */
 
 import type { CliCommand, CommandGroup } from '../shared/cli-command.ts';
+import { migrateServiceWords } from './service-words.ts';
 
 /** A command in the table. Its file is loaded only when it is needed. */
 interface ListedCommand {
   /** Its line in the help of its group. */
   readonly summary: string;
-  /** The word after `troupe` that ran it in earlier releases. It still works, and the help does not show it. */
-  readonly formerly?: string;
   readonly load: () => Promise<{ readonly command: CliCommand | CommandGroup }>;
 }
 
@@ -42,22 +41,12 @@ export function rootOf(byJob: Readonly<Record<string, CommandTable>>): FoundComm
   };
 }
 
-/** Returns the present words of the commands that have moved into a group, by their former word. */
-export function movedCommands({ command }: FoundCommand): Map<string, string> {
-  const moved = new Map<string, string>();
-  for (const [group, listed] of Object.entries('table' in command ? command.table : {}))
-    for (const [name, part] of Object.entries('parts' in listed ? listed.parts : {}))
-      if ('formerly' in part && part.formerly !== undefined) moved.set(part.formerly, `${group} ${name}`);
-  return moved;
-}
-
 /** Follows the words as far as they name commands. Returns where they lead, and the other words. */
 export async function findCommand(
   root: FoundCommand,
   words: readonly string[],
 ): Promise<FoundCommand & { readonly rest: string[] }> {
-  const moved = movedCommands(root).get(words[0] ?? '');
-  const rest = moved === undefined ? [...words] : [...moved.split(' '), ...words.slice(1)];
+  const rest = migrateServiceWords(words);
   let found = root;
   while ('table' in found.command && Object.hasOwn(found.command.table, rest[0] ?? ''))
     found = await openPart(found.path, found.command, rest.shift() as string);

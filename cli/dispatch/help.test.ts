@@ -36,8 +36,8 @@ describe('the help', () => {
   test.each([
     ['--help', ['', 'help', '-h']],
     ['trace --help', ['trace', 'help trace', 'trace help']],
-    ['trace walk --help', ['help trace walk', 'trace help walk', 'help walk', 'walk run.troupe -h']],
-    ['generate systemd up --help', ['help generate systemd up', 'systemd up -h']],
+    ['trace walk --help', ['help trace walk', 'trace help walk', 'trace walk run.troupe -h']],
+    ['generate systemd up --help', ['help generate systemd up', 'generate systemd up -h']],
   ])('of troupe %s is also printed for %j', async (line, others) => {
     const help = await printed(line);
     for (const other of others) expect(await printed(other), other).toBe(help);
@@ -63,7 +63,7 @@ describe('the help', () => {
     expect(typed).toEqual([...new Set(typed)]);
   });
 
-  test('has only examples that parse, in the present spelling', async () => {
+  test('has only examples that parse', async () => {
     const examples = all.flatMap((found) => [...helpOf(found).matchAll(/^ {2}troupe (\S+(?: \S+)*)/gm)]);
     expect(examples.length).toBeGreaterThan(200);
     for (const [, line = ''] of examples.filter(([line]) => !/ (\[|COMMAND)/.test(line))) {
@@ -72,7 +72,6 @@ describe('the help', () => {
       if ('table' in command) throw new Error(`troupe ${line} is not a command`);
       expect(`${line} `.startsWith(`${path} `), line).toBe(true);
       await parseCommandLine(rootCommand, path, command, rest);
-      for (const { formerly } of Object.values(command.args)) expect(rest, line).not.toContain(`--${formerly}`);
     }
   });
 });
@@ -112,11 +111,6 @@ describe('over all commands', () => {
   test('a letter stands for one option', () => {
     expect(clashes(letterOf, ({ name }) => name)).toEqual({});
   });
-
-  test('no command has a former name as a present one, too', () => {
-    const isTaken = (path: string, name?: string) => options.some((one) => one.path === path && one.name === name);
-    expect(options.filter(({ path, option }) => isTaken(path, option.formerly))).toEqual([]);
-  });
 });
 
 test.each([
@@ -136,16 +130,19 @@ test.each([
     '--seeds is an option of troupe lab run; did you mean "--seed"?',
   ],
   [
-    'rerun x --at 5s',
+    'trace rerun x --at 5s',
     'troupe trace rerun has no option "--at"',
     '--at is an option of troupe trace why, troupe trace whatif; see troupe trace rerun --help',
   ],
-  ['export x --form 1s', 'troupe trace export has no option "--form"', 'did you mean "--start"?'],
+  ['lab run x --out a', 'troupe lab run has no option "--out"', 'did you mean "--output"?'],
+  ['export x', 'there is no command "export"', 'did you mean "troupe trace export"?'],
+  ['pause', 'there is no command "pause"', 'did you mean "troupe cluster pause"?'],
+  ['up --cluster a.yaml', '--cluster must be a name, not "a.yaml"', 'name a file with --config'],
   ['up --nonsense', 'troupe up has no option "--nonsense"', 'see troupe up --help'],
   ['up --nodes five', '--nodes must be a whole number, not "five"', 'write, for example, --nodes 3'],
   ['run x --seed', '--seed needs a value', 'write --seed N'],
   ['run', 'troupe run needs STORY', 'write troupe run STORY... [options]'],
-  ['speed', 'troupe cluster speed needs SPEED', 'write troupe cluster speed SPEED [options]'],
+  ['cluster speed', 'troupe cluster speed needs SPEED', 'write troupe cluster speed SPEED [options]'],
   ['generate site a b', 'unexpected argument "b"', 'omit it'],
 ])('troupe %s is bad usage: %s', async (line, problem, fix) => {
   expect(await runTroupe(line.split(' '))).toBe(2);

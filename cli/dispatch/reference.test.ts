@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { rootCommand } from '../commands.ts';
-import { allCommands, type FoundCommand, movedCommands } from './command-tree.ts';
+import { allCommands, type FoundCommand } from './command-tree.ts';
 import { type HelpRow, type HelpSection, helpOf, sectionsOf, usageOf } from './help.ts';
 
 const [root, ...all] = (await allCommands(rootCommand)) as [FoundCommand, ...FoundCommand[]];
@@ -195,19 +195,6 @@ function describeCommand(found: FoundCommand): string[] {
   ];
 }
 
-function formerNames(): HelpRow[] {
-  const options = all.flatMap(({ path, command }) =>
-    Object.entries('args' in command ? command.args : {}).flatMap(([name, { formerly }]): HelpRow[] =>
-      formerly === undefined ? [] : [[`troupe ${path} --${formerly}`, `--${name}`]],
-    ),
-  );
-  return [
-    ...[...movedCommands(rootCommand)].map(([former, path]): HelpRow => [`troupe ${former}`, `\`troupe ${path}\``]),
-    ['troupe up --cluster FILE', '--config'],
-    ...options,
-  ];
-}
-
 test('the reference of commands is up to date', async () => {
   const page = [
     '# Commands',
@@ -219,9 +206,6 @@ test('the reference of commands is up to date', async () => {
       `### ${heading[0]!.toUpperCase()}${heading.slice(1)}`,
       table('options', rows),
     ]),
-    '## Former names',
-    'These spellings of earlier releases still work, with the same output and exit code.',
-    table('former', formerNames(), 'now'),
   ];
   await expect(`${page.join('\n\n')}\n`).toMatchFileSnapshot(
     join(import.meta.dirname, '../../docs/reference/commands.md'),

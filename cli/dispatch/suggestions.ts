@@ -4,7 +4,7 @@ import { closestFault } from '../../faults/commands/suggest-fault.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { type UnknownOptionError, UsageError } from '../shared/arguments.ts';
 import type { Arguments } from '../shared/cli-command.ts';
-import { allCommands, type FoundCommand, movedCommands } from './command-tree.ts';
+import { allCommands, type FoundCommand } from './command-tree.ts';
 
 /** The most commands that a fix names. */
 const namedMax = 3;
@@ -15,7 +15,7 @@ export async function unknownCommand(root: FoundCommand, group: string, word: st
   // Of commands with the same name, the one in this group comes first, and then the one with the fewest words.
   const rank = (path: string) => (groupOf(path) === group ? 0 : path.split(' ').length);
   const named = paths.sort((a, b) => rank(a) - rank(b)).map((path) => [nameOf(path), path] as const);
-  const known = [...named.filter(([, path]) => rank(path) < 2), ...movedCommands(root), ...named];
+  const known = [...named, ...paths.map((path) => [path.replaceAll(' ', '-'), path] as const)];
   const close = (group === 'fault' ? closestFault : closestWord)(
     word,
     known.map(([name]) => name),
@@ -36,8 +36,8 @@ export async function explainOption(
 ): Promise<UsageError> {
   const name = error.typed.replace(/^-+/, '').replace(/=.*/s, '');
   const names = optionNames(args);
-  const close = names.get(closestWord(name, names.keys()) ?? '');
-  const owners = names.has(name) ? [] : await ownersOf(root, name, path);
+  const close = closestWord(name, names) ?? names.find((one) => name.length > 2 && one.startsWith(name));
+  const owners = names.includes(name) ? [] : await ownersOf(root, name, path);
   const fixes = [
     ...(owners.length === 0 ? [] : [`--${name} is an option of ${owners.join(', ')}`]),
     close === undefined ? error.fix : `did you mean "--${close}"?`,
@@ -48,17 +48,15 @@ export async function explainOption(
 /** Returns the relatives of a command that have an option: those of the same name, or else those of its group. */
 async function ownersOf(root: FoundCommand, option: string, path: string): Promise<string[]> {
   const owners = (await allCommands(root)).flatMap((one) =>
-    'args' in one.command && optionNames(one.command.args).get(option) === option ? [one.path] : [],
+    'args' in one.command && optionNames(one.command.args).includes(option) ? [one.path] : [],
   );
   const relatives = [nameOf, groupOf].map((partOf) => owners.filter((owner) => partOf(owner) === partOf(path)));
   const named = [...relatives, owners].find(({ length }) => length > 0) ?? [];
   return [...named.slice(0, namedMax).map((owner) => `troupe ${owner}`), ...(named.length > namedMax ? ['…'] : [])];
 }
 
-/** Returns the present name for each name that an option has or had. */
-function optionNames(args: Arguments): Map<string, string> {
-  const options = Object.entries(args).filter(([, { type }]) => type !== 'positional');
-  return new Map(options.flatMap(([name, { formerly = name }]) => [name, formerly].map((one) => [one, name] as const)));
+function optionNames(args: Arguments): string[] {
+  return Object.keys(args).filter((name) => args[name]?.type !== 'positional');
 }
 
 function nameOf(path: string): string {

@@ -97,9 +97,9 @@ function serviceCommand(name: 'up' | 'host', command: CliCommand): CliCommand {
         option in natsArgs || option in ownArgs || option === 'name' || (name === 'host' && option in joinArgs);
       const address = line === undefined ? [] : [line.addresses.map(formatServerAddress).join(',')];
       const words = [...address, ...options.filter((one) => !isOwn(one.name)).flatMap((one) => one.words)];
-      // `host`, and the options as they were typed: the service must still start after a rollback to an earlier release.
+      const commandWords = name === 'up' ? [name] : ['cluster', 'join'];
       const files = serviceFiles(
-        { name: service, words: [name, ...words, ...missingPaths(name, given, options)], ...access },
+        { name: service, words: [...commandWords, ...words, ...missingPaths(name, given, options)], ...access },
         given.root,
       );
       writeFiles(files, { overwrites: given.overwrite === true, fix: 'replace it with --overwrite' });

@@ -78,7 +78,6 @@ export const command = defineCommand({
       output: outputFolder(
         option('DIR', 'The folder for the stories; the search resumes from those it has (default: explored)', {
           alias: 'o',
-          formerly: 'out',
         }),
       ),
       'no-shrink': flag('Does not shrink failing stories'),

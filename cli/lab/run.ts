@@ -100,7 +100,6 @@ export const command = defineCommand({
       output: outputFile(
         option('FILE', 'Appends each result to this JSONL file, and skips the seeds it already has', {
           alias: 'o',
-          formerly: 'out',
         }),
         (path, args) => (args.vary === undefined ? [{ path, kind: outputKinds.labResults }] : []),
       ),
@@ -109,9 +108,7 @@ export const command = defineCommand({
         option('FILE', 'Writes a report as .html or .json; may be repeated (docs/reference/report.md)'),
         (path) => [{ path, kind: reportFormatOf(path).kind }],
       ),
-      'no-shrink': flag('Does not shrink failing stories for the report, which saves up to 300 runs', {
-        formerly: 'no-shrinking',
-      }),
+      'no-shrink': flag('Does not shrink failing stories for the report, which saves up to 300 runs'),
     }),
     ...coverageArgs,
     ...logArgs,

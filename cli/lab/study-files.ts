@@ -24,7 +24,7 @@ export function ownSource(title: string, command: string): StudySource {
 }
 
 /** Options that say where results go and how fast they come. They do not change the numbers. */
-const outputOptions = ['--output', '-o', '--out', '--jobs', '--csv', '--plots'];
+const outputOptions = ['--output', '-o', '--jobs', '--csv', '--plots'];
 
 /** Returns a command that gives the same numbers. `words` are those after the subcommand. */
 export function commandOf(subcommand: string, words: readonly string[]): string {

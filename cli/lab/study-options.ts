@@ -12,7 +12,6 @@ export const studyArgs = under('comparison', {
   precision: option(
     'WIDTH',
     'Stops when the 95% confidence intervals of that measure are narrower than this: 1%, 5s or 20',
-    { formerly: 'until' },
   ),
   csv: outputFile(option('FILE', 'Writes a CSV table with a row for each seed'), outputKinds.seedTable),
   plots: outputFolder(

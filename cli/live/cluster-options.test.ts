@@ -64,20 +64,11 @@ test('--cpu keeps the number of nodes in a file', ({ onTestFinished }) => {
   expect(nodes.map(({ capacity }) => capacity.cpu)).toEqual(Array(10).fill('2'));
 });
 
-test('--cluster is the name of the cluster, unless it is a file or looks like one', () => {
+test('--cluster is the name of the cluster, and no file', () => {
   const nameOf = (cluster: string) =>
     parseClusterOptions({ set: [], ...parseConfigAndName({ cluster }) }, undefined).spec.name;
-  expect(nameOf('prod')).toBe('prod');
-  expect(nameOf('123')).toBe('123');
-  // A folder of that name may hold the cluster's data.
-  expect(nameOf('docs')).toBe('docs');
-  expect(parseConfigAndName({ cluster: 'LICENSE' })).toEqual({ config: 'LICENSE' });
-  expect(() => nameOf('mistyped.yaml')).toThrow(/^mistyped.yaml: .*no such file/);
-  expect(() => nameOf('clusters/prod')).toThrow(/^clusters.prod: .*no such file/);
-  expect(parseConfigAndName({ config: 'a.yaml', cluster: 'LICENSE' })).toEqual({
-    config: 'a.yaml',
-    clusterName: 'LICENSE',
-  });
+  expect(['prod', '123'].map(nameOf)).toEqual(['prod', '123']);
+  for (const path of ['cluster.yaml', 'clusters/prod']) expect(() => nameOf(path)).toThrow('name a file with --config');
 });
 
 test.each([

@@ -1,6 +1,5 @@
 /** The cluster that `troupe up` starts: made from a file or from its saved data, and then from the other options. */
 
-import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { isMap, isNode, isSeq, stringify } from 'yaml';
 import { type ClusterSpec, type NodeGroup, nodesMax } from '../../cluster/cluster-spec.ts';
@@ -57,18 +56,15 @@ export interface RequestedCluster {
   readonly spec: ClusterSpec;
 }
 
-/**
- * Reads `--config` and `--cluster`. Earlier releases took the file with `--cluster`, so a file still works there. So does
- * what looks like a path: a mistyped one must be refused, and not start a default cluster of that name.
- */
+/** Reads `--config` and `--cluster`. @throws UsageError */
 export function parseConfigAndName(args: {
   readonly config?: string | undefined;
   readonly cluster?: string | undefined;
 }): Pick<ClusterOptions, 'config' | 'clusterName'> {
   const { config, cluster } = args;
-  if (config !== undefined || cluster === undefined) return { config, clusterName: cluster };
-  const isFile = /\/|\.(ya?ml|json)$/i.test(cluster) || (existsSync(cluster) && !statSync(cluster).isDirectory());
-  return isFile ? { config: cluster } : { clusterName: cluster };
+  if (cluster !== undefined && /[./]/.test(cluster))
+    throw badValue('cluster', 'a name', cluster, 'name a file with --config');
+  return { config, clusterName: cluster };
 }
 
 const settingOption = '--set cluster.settings.';

@@ -24,7 +24,7 @@ export class UnknownOptionError extends UsageError {
   }
 }
 
-/** Checks the options among the words, and returns the words with each option under its present name. @throws UsageError */
+/** Checks the options among the words, and returns the words with each option under its long name. @throws UsageError */
 export function checkArguments(command: string, definitions: Arguments, words: readonly string[]): string[] {
   const options = Object.entries(definitions).filter(([, { type }]) => type !== 'positional');
   const present = [...words];
@@ -83,7 +83,7 @@ export function mapInputs(definitions: Arguments, words: readonly string[], find
 }
 
 function spellingsOf(name: string, option: Argument): string[] {
-  return [`--${name}`, `--${option.formerly ?? name}`, ...('alias' in option ? [`-${option.alias}`] : [])];
+  return [`--${name}`, ...('alias' in option ? [`-${option.alias}`] : [])];
 }
 
 /** Returns the error for a value of the wrong form: `--nodes must be a whole number, not "five"`. */

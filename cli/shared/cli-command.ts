@@ -9,8 +9,6 @@ import type { FileError } from '../../protocol/text/file-error.ts';
 export type Argument = ArgDef & {
   /** The section of the help that lists it. */
   readonly heading?: string;
-  /** The name that an option had in a release. It still works, and the help does not show it. */
-  readonly formerly?: string;
   /** Whether a positional argument can be given several times. */
   readonly isList?: boolean;
   /** Whether it is a path that is only read. `examples/…` then means the package's, unless the current folder has it. */
@@ -61,8 +59,8 @@ export function defineCommand<const Args extends Arguments>(
   return command as unknown as CliCommand;
 }
 
-/** The other names of an option: its letter, and its name in earlier releases. */
-type OtherNames = { readonly alias?: string; readonly formerly?: string };
+/** The letter that stands for an option. */
+type OtherNames = { readonly alias?: string };
 
 /** Defines an option with a value. */
 export function option(valueHint: string, description: string, names: OtherNames = {}) {

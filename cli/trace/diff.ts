@@ -22,7 +22,7 @@ export const command = defineCommand({
   args: {
     a: positional('A trace of level messages or full'),
     b: positional('The other trace'),
-    until: option('TIME', 'Only up to this time into the trace, such as 90s or 2m', { formerly: 'to' }),
+    until: option('TIME', 'Only up to this time into the trace, such as 90s or 2m'),
     json: flag('Prints the whole comparison as one JSON object'),
   },
   run({ args }) {

@@ -1,4 +1,4 @@
-/** Tests the output, files and exit codes of `troupe export`. */
+/** Tests the output, files and exit codes of `troupe trace export`. */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,12 +22,12 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const output = captureOutput();
 
-describe('troupe export', () => {
-  test('chooses the format by the file extension or --as, and writes to a file or standard output', async () => {
-    expect(await runTroupe(['export', path, '-o', pathOf('run.csv'), '--type', 'object.*'])).toBe(0);
+describe('troupe trace export', () => {
+  test('chooses the format by the file extension or --format, and writes to a file or standard output', async () => {
+    expect(await runTroupe(['trace', 'export', path, '-o', pathOf('run.csv'), '--type', 'object.*'])).toBe(0);
     expect(readFileSync(pathOf('run.csv'), 'utf8')).toMatch(/^seconds,time,/);
     expect(output.out).toBe('');
-    expect(await runTroupe(['export', path, '--as', 'csv', '-o', '-', '--type', 'object.*'])).toBe(0);
+    expect(await runTroupe(['trace', 'export', path, '--format', 'csv', '-o', '-', '--type', 'object.*'])).toBe(0);
     expect(output.out).toBe(readFileSync(pathOf('run.csv'), 'utf8'));
   });
 
@@ -41,18 +41,30 @@ describe('troupe export', () => {
     writeFileSync(pathOf('broken.troupe'), bytes);
     for (const format of ['jsonl', 'perfetto', 'otlp']) {
       output.err = '';
-      expect(await runTroupe(['export', pathOf('broken.troupe'), '--as', format, '-o', pathOf('broken')])).toBe(1);
+      expect(
+        await runTroupe(['trace', 'export', pathOf('broken.troupe'), '--format', format, '-o', pathOf('broken')]),
+      ).toBe(1);
       expect(output.err).toMatch(/damaged: block 2: .*; 1000 records are lost/);
       expect(readFileSync(pathOf('broken'), 'utf8').length).toBeGreaterThan(10_000);
     }
   });
 
   test('exports only the causes or the consequences of a message', async () => {
-    await runTroupe(['export', path, '--as', 'csv', '--type', 'object.create', '--subject', 'client.user']);
+    await runTroupe([
+      'trace',
+      'export',
+      path,
+      '--format',
+      'csv',
+      '--type',
+      'object.create',
+      '--subject',
+      'client.user',
+    ]);
     const id = /c\.client\.user#\d+/.exec(output.out)?.[0] ?? '';
     const idsOf = async (...selection: string[]) => {
       output.out = '';
-      expect(await runTroupe(['export', path, '--as', 'csv', ...selection])).toBe(0);
+      expect(await runTroupe(['trace', 'export', path, '--format', 'csv', ...selection])).toBe(0);
       return output.out
         .split('\r\n')
         .slice(1, -1)
@@ -65,19 +77,19 @@ describe('troupe export', () => {
     const steps = [...new Set(await idsOf('--why', last))];
     expect([steps[0], steps.at(-1)]).toEqual([id, last]);
     expect(steps.every((step) => came.includes(step))).toBe(true);
-    expect(await runTroupe(['export', path, '--as', 'csv', '--cause', 'client.user#999'])).toBe(1);
+    expect(await runTroupe(['trace', 'export', path, '--format', 'csv', '--cause', 'client.user#999'])).toBe(1);
     expect(output.err).toContain('has no message or timer c.client.user#999');
   });
 
   test('refuses bad input with a fix, and then writes no file', async () => {
-    expect(await runTroupe(['export'])).toBe(2);
-    expect(await runTroupe(['export', path])).toBe(2);
-    expect(await runTroupe(['export', path, '--as', 'pdf'])).toBe(2);
-    expect(await runTroupe(['export', path, '-o', pathOf('run.json')])).toBe(2);
-    expect(await runTroupe(['export', path, '--as', 'csv', '-o', path])).toBe(2);
-    expect(await runTroupe(['export', path, '-o', pathOf('run.mmd')])).toBe(1);
-    expect(await runTroupe(['export', path, '-o', pathOf('none/run.csv')])).toBe(1);
-    expect(await runTroupe(['export', pathOf('none.troupe'), '--as', 'csv'])).toBe(1);
+    expect(await runTroupe(['trace', 'export'])).toBe(2);
+    expect(await runTroupe(['trace', 'export', path])).toBe(2);
+    expect(await runTroupe(['trace', 'export', path, '--format', 'pdf'])).toBe(2);
+    expect(await runTroupe(['trace', 'export', path, '-o', pathOf('run.json')])).toBe(2);
+    expect(await runTroupe(['trace', 'export', path, '--format', 'csv', '-o', path])).toBe(2);
+    expect(await runTroupe(['trace', 'export', path, '-o', pathOf('run.mmd')])).toBe(1);
+    expect(await runTroupe(['trace', 'export', path, '-o', pathOf('none/run.csv')])).toBe(1);
+    expect(await runTroupe(['trace', 'export', pathOf('none.troupe'), '--format', 'csv'])).toBe(1);
     expect(output.err).toContain(
       '--format must be an export format, not "pdf"\n    fix: the formats are html, perfetto, otlp, mermaid, csv, jsonl',
     );

@@ -48,7 +48,7 @@ ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('
 `,
   args: {
     trace: traceArg,
-    format: option('FORMAT', `One of ${names.join(', ')} (default: by the file extension)`, { formerly: 'as' }),
+    format: option('FORMAT', `One of ${names.join(', ')} (default: by the file extension)`),
     output: outputFile(
       option('FILE', 'The file to write (default, or with -: standard output)', { alias: 'o' }),
       (path, args) => [

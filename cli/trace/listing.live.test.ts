@@ -57,7 +57,7 @@ describe('troupe trace cat', () => {
   });
 
   test('--from, --to, --subject and --type narrow the listing together', async () => {
-    const some = await cat('--subject', 'node.*.kubelet', '--type', 'object.*', '--from', '8s', '--to', '10s');
+    const some = await cat('--subject', 'node.*.kubelet', '--type', 'object.*', '--start', '8s', '--until', '10s');
     expect(some.length).toBeGreaterThan(0);
     for (const line of some) expect(line).toMatch(/^ +(8|9)\.\d+s .* object\.\S+ .*c\.node\.node-1\.kubelet/);
   });

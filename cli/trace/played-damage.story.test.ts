@@ -56,7 +56,7 @@ function flipBit(bytes: Buffer, at: number): Buffer {
 async function play(command: string, bytes: Uint8Array, ...words: string[]): Promise<number> {
   writeFileSync(broken, bytes);
   Object.assign(output, { out: '', err: '' });
-  return runTroupe([...command.split(' '), broken, ...words]);
+  return runTroupe(['trace', command, broken, ...words]);
 }
 
 describe('a recorded run', () => {
@@ -95,7 +95,7 @@ describe('a recorded run', () => {
   });
 });
 
-test('troupe replay skips a damaged block, and continues after it with the saved states of actors', async () => {
+test('troupe trace replay skips a damaged block, and continues after it with the saved states of actors', async () => {
   const { bytes, blocks } = messages;
   for (const block of [blocks[0], blocks[Math.floor(blocks.length / 2)], blocks.at(-1)] as BlockPlace[]) {
     for (const at of [block.at + 20, block.at + headBytes + 20]) {
@@ -129,9 +129,9 @@ function withLosses(): Record<string, Buffer> {
 
 describe('whatever is missing', () => {
   test.each([
-    ['trace info', [], 1, /^messages +\d+/m],
-    ['trace cat', [], 1, /object\.create/],
-    ['export', ['--as', 'csv'], 1, /object\.create/],
+    ['info', [], 1, /^messages +\d+/m],
+    ['cat', [], 1, /object\.create/],
+    ['export', ['--format', 'csv'], 1, /object\.create/],
     ['replay', [], 1, /^INCOMPLETE /m],
     ['diff', [whole], 2, /^INCOMPLETE {3}no difference up to 0:\d\d\.\d; the rest is unknown/m],
     ['walk', ['until 9s', 'get pods'], 1, /^web /m],
@@ -148,13 +148,13 @@ describe('whatever is missing', () => {
     recordShortRun(other, 'messages', { seed: 6 });
     for (const [name, bytes] of Object.entries(withLosses())) {
       expect(await play('replay', bytes, '--until', '9s'), name).toBe(0);
-      expect(await play('diff', bytes, whole, '--to', '9s'), name).toBe(0);
+      expect(await play('diff', bytes, whole, '--until', '9s'), name).toBe(0);
       expect(await play('diff', bytes, other), name).toBe(1);
       expect(output.out).toContain(name);
     }
   });
 
-  test('troupe whatif answers only up to there', async () => {
+  test('troupe trace whatif answers only up to there', async () => {
     // This fault changes nothing.
     const change = ['--at', '8.5s', '--fault', 'hold: { node: node-1, message: nothing }', '--json'];
     for (const [name, bytes] of Object.entries(withLosses()).slice(1)) {
@@ -168,7 +168,7 @@ describe('whatever is missing', () => {
     }
   });
 
-  test('troupe walk does not make up the state of an actor after it', async () => {
+  test('troupe trace walk does not make up the state of an actor after it', async () => {
     for (const [name, bytes] of Object.entries(withLosses())) {
       if (name === 'has no end') continue;
       for (const command of ['actor etcd.0', 'get pods']) {
@@ -179,7 +179,7 @@ describe('whatever is missing', () => {
   });
 });
 
-test('troupe replay finds no difference in a step that is cut off', async () => {
+test('troupe trace replay finds no difference in a step that is cut off', async () => {
   for (const { end } of messages.blocks.slice(0, 6)) {
     expect(await play('replay', messages.bytes.subarray(0, end))).toBe(1);
     expect(output.out).toMatch(/^INCOMPLETE /m);

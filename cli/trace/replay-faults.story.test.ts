@@ -1,5 +1,5 @@
 /**
- * Goal: whatever fault a run had, `troupe replay` says SAME for the code that recorded it, and `troupe whatif
+ * Goal: whatever fault a run had, `troupe trace replay` says SAME for the code that recorded it, and `troupe whatif
  * --without-fault` leaves nothing of it.
  */
 
@@ -50,7 +50,7 @@ test.each(faultKinds.flatMap((kind) => faultVariants[kind].map((value) => [kind,
     await runTroupe(['run', story, '--quiet', '--record', trace, '--level', 'full']);
     expect(output.out + output.err).toMatch(/^(PASSED|FAILED)/m);
     output.out = '';
-    await runTroupe(['replay', trace]);
+    await runTroupe(['trace', 'replay', trace]);
     expect(output.out).toMatch(/^SAME$/m);
     if (value === faultVariants[kind][0] && kind !== 'renew') expect(harmWithoutFault(trace)).toEqual([]);
   },

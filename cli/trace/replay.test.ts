@@ -1,4 +1,4 @@
-/** Tests the output and exit codes of `troupe replay`. */
+/** Tests the output and exit codes of `troupe trace replay`. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -26,38 +26,38 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const output = captureOutput();
 
-describe('troupe replay', () => {
+describe('troupe trace replay', () => {
   test('prints SAME when all actors do what was recorded', async () => {
-    expect(await runTroupe(['replay', path])).toBe(0);
+    expect(await runTroupe(['trace', 'replay', path])).toBe(0);
     expect(output.out).toMatch(/^kubelet +1 +\d+ +\d+$/m);
     expect(output.out).toMatch(/^SAME$/m);
   });
 
   test('replays only the actors of --actor', async () => {
-    expect(await runTroupe(['replay', path, '--actor', 'master.etcd.0'])).toBe(0);
+    expect(await runTroupe(['trace', 'replay', path, '--actor', 'master.etcd.0'])).toBe(0);
     expect(output.out).toMatch(/^etcd +1 /m);
     expect(output.out).not.toMatch(/^kubelet/m);
   });
 
   test('stops at the first difference, and prints the recorded output', async () => {
-    expect(await runTroupe(['replay', otherwise, '--actor', 'node.*.kubelet'])).toBe(1);
+    expect(await runTroupe(['trace', 'replay', otherwise, '--actor', 'node.*.kubelet'])).toBe(1);
     expect(output.out).toContain('c.node.node-1.kubelet behaves differently:');
     expect(output.out).toMatch(/recorded .*lease\.renewed/);
     expect(output.out).toMatch(/^DIFFERENT {3}--continue lists all differences$/m);
   });
 
   test('counts all differences with --continue', async () => {
-    expect(await runTroupe(['replay', otherwise, '--continue'])).toBe(1);
+    expect(await runTroupe(['trace', 'replay', otherwise, '--continue'])).toBe(1);
     const many = Number(/^DIFFERENT in (\d+) places$/m.exec(output.out)?.[1]);
     expect(many).toBeGreaterThan(1);
     expect(output.out.match(/behaves differently:/g)).toHaveLength(many);
   });
 
   test('suggests a fix when no actor matches, or when the trace has no messages', async () => {
-    expect(await runTroupe(['replay', path, '--actor', 'master.ectd.0'])).toBe(1);
+    expect(await runTroupe(['trace', 'replay', path, '--actor', 'master.ectd.0'])).toBe(1);
     expect(output.err).toContain('fix: did you mean "master.etcd.0"?');
-    expect(await runTroupe(['replay', inputs])).toBe(1);
+    expect(await runTroupe(['trace', 'replay', inputs])).toBe(1);
     expect(output.err).toContain(`troupe trace rerun ${inputs} --record more.troupe --level messages`);
-    expect(await runTroupe(['replay'])).toBe(2);
+    expect(await runTroupe(['trace', 'replay'])).toBe(2);
   });
 });

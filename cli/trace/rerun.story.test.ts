@@ -1,4 +1,4 @@
-/** Tests the output and exit codes of `troupe rerun`. */
+/** Tests the output and exit codes of `troupe trace rerun`. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,16 +14,16 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const output = captureOutput();
 
-test('troupe rerun prints SAME for a run of the same code', async () => {
+test('troupe trace rerun prints SAME for a run of the same code', async () => {
   const fingerprint = recordShortRun(path, 'messages');
-  expect(await runTroupe(['rerun', path])).toBe(0);
+  expect(await runTroupe(['trace', 'rerun', path])).toBe(0);
   expect(output.out).toMatch(new RegExp(`^SAME {3}fingerprint ${fingerprint}$`, 'm'));
 });
 
-test('troupe rerun prints the first message that differs after a change of code, and its causes', async () => {
+test('troupe trace rerun prints the first message that differs after a change of code, and its causes', async () => {
   const talkative = castWith('kubelet', 'handleChanges', (self) => self.send('c.client.nobody', 'changes.taken', 1));
   recordShortRun(path, 'messages', { cast: talkative });
-  expect(await runTroupe(['rerun', path])).toBe(1);
+  expect(await runTroupe(['trace', 'rerun', path])).toBe(1);
   expect(output.out).toMatch(/recorded .*sent +changes\.taken/);
   expect(output.out).toMatch(/what led to it:\n( .*\n)* .*object\.list.*\n( .*\n)* .*informer\.changed/);
   expect(output.out).toMatch(/^ANOTHER RUN$/m);

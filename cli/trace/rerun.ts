@@ -39,7 +39,7 @@ export const command = defineCommand({
 `,
   args: {
     trace: traceArg,
-    twice: flag('Runs it twice, and compares every random number, message and timer', { formerly: 'check' }),
+    twice: flag('Runs it twice, and compares every random number, message and timer'),
     ...recordingArgs,
     ...addonArgs,
   },

@@ -20,8 +20,8 @@ export const selectionArgs = under('filter', {
   type: option('TYPE', "Only messages of this type, such as 'pod.*'; may be repeated"),
   object: option('KIND/NAME', 'Only messages about an API object: pod/web, pods/default/web, deploy/x, node'),
   namespace: option('NAME', 'The namespace of --object (default: any)', { alias: 'n' }),
-  start: option('TIME', 'Only from this time on: 90s into the trace, or 2026-01-01T00:01:30Z', { formerly: 'from' }),
-  until: option('TIME', 'Only up to this time', { formerly: 'to' }),
+  start: option('TIME', 'Only from this time on: 90s into the trace, or 2026-01-01T00:01:30Z'),
+  until: option('TIME', 'Only up to this time'),
   cause: option('ID', 'Only the effects of this message or timer'),
   why: option('ID', 'Only this message and its causes'),
 });

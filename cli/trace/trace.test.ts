@@ -1,4 +1,4 @@
-/** Tests the output and exit codes of `troupe trace` and `troupe record`. */
+/** Tests the output and exit codes of `troupe trace` and `troupe trace record`. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -75,7 +75,7 @@ describe('troupe trace', () => {
     };
     expect(await count('--type', 'sum.*')).toBe(10);
     expect(await count('--type', 'sum.given')).toBe(5);
-    expect(await count('--type', 'sum.given', '--from', '1.5s', '--to', '3500ms')).toBe(2);
+    expect(await count('--type', 'sum.given', '--start', '1.5s', '--until', '3500ms')).toBe(2);
     expect(await count('--subject', 'c.node.n2', '--type', '*.ask')).toBe(5);
     expect(output.out.split('\n')[0]).toMatch(
       /^ +0\.\d{6}s {2}\+\S+ +sum\.ask {2}c\.node\.n1\.a#\d+ -> c\.node\.n2\.b {2}\{n: 0\}$/,
@@ -108,20 +108,20 @@ describe('troupe trace', () => {
     expect(output.err).toMatch(/pod\.yaml: is not a trace.*\n {4}fix: /);
     expect(await runTroupe(['trace', 'look', path])).toBe(2);
     expect(await runTroupe(['trace', 'cat'])).toBe(2);
-    expect(await runTroupe(['trace', 'cat', path, '--from', 'soon'])).toBe(2);
+    expect(await runTroupe(['trace', 'cat', path, '--start', 'soon'])).toBe(2);
     expect(output.err).toContain('--start must be a duration, not "soon"');
   });
 });
 
-describe('troupe record', () => {
+describe('troupe trace record', () => {
   test('requires a file, a valid level and a NATS server', async () => {
     vi.stubEnv('NATS_URL', '');
-    expect(await runTroupe(['record', '--nats', 'nats://127.0.0.1:1'])).toBe(2);
-    expect(await runTroupe(['record', '-o', path, '--level', 'some', '--nats', 'nats://127.0.0.1:1'])).toBe(2);
+    expect(await runTroupe(['trace', 'record', '--nats', 'nats://127.0.0.1:1'])).toBe(2);
+    expect(await runTroupe(['trace', 'record', '-o', path, '--level', 'some', '--nats', 'nats://127.0.0.1:1'])).toBe(2);
     // A host that runs on this machine would be named in the error.
     vi.stubEnv('XDG_STATE_HOME', '/nonexistent');
-    expect(await runTroupe(['record', '-o', path])).toBe(2);
-    expect(await runTroupe(['record', '-x', path])).toBe(2);
+    expect(await runTroupe(['trace', 'record', '-o', path])).toBe(2);
+    expect(await runTroupe(['trace', 'record', '-x', path])).toBe(2);
     expect(output.err).toContain('troupe trace record needs a file');
     expect(output.err).toContain('the levels are messages, full');
     expect(output.err).toContain('no NATS server is given');

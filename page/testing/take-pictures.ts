@@ -53,7 +53,7 @@ async function takePodLife(): Promise<Buffer> {
     .replace('end: 35s', 'end: 45s');
   writeFileSync(join(folder, 'life.yaml'), story);
   troupe('run', 'life.yaml', '--seed', '1', '--quiet', '--record', 'run.troupe');
-  troupe('export', 'run.troupe', '-o', 'run.html');
+  troupe('trace', 'export', 'run.troupe', '-o', 'run.html');
   const steps = `document.querySelector('.episode[aria-label*="kubectl delete"]')`;
   // In a narrower window, the lanes of the two containers are out of sight.
   return takePicture('run.html#at=30000', 1760, 1490, steps, async (page) => {
@@ -67,7 +67,7 @@ async function takeReport(): Promise<Buffer> {
   const [, story = ''] =
     /```yaml\n(.*?)```/s.exec(readFileSync(join(root, 'docs', 'reference', 'report.md'), 'utf8')) ?? [];
   writeFileSync(join(folder, 'visitors.yaml'), story.replace('experiments/manifests', `${root}/experiments/manifests`));
-  troupe('lab', 'run', 'visitors.yaml', '--seeds', '1..30', '--no-shrinking', '--report', 'visitors.html');
+  troupe('lab', 'run', 'visitors.yaml', '--seeds', '1..30', '--no-shrink', '--report', 'visitors.html');
   return takePicture('visitors.html', 1440, 1300, 'document.querySelector(".node") !== null', async () => {});
 }
 
@@ -75,7 +75,7 @@ async function takeReport(): Promise<Buffer> {
 async function takeGraph(): Promise<Buffer> {
   writeFileSync(join(folder, 'shop.yaml'), JSON.stringify(callingStory('a shop loses its Redis', shopCalls, 'redis')));
   troupe('run', 'shop.yaml', '--seed', '1', '--quiet', '--record', 'shop.troupe');
-  troupe('export', 'shop.troupe', '-o', 'shop.html');
+  troupe('trace', 'export', 'shop.troupe', '-o', 'shop.html');
   return takePicture(
     'shop.html#&at=35000&service=default/cart',
     1440,

@@ -51,7 +51,17 @@ installing('a real controller with webhooks takes the place of a simulated one',
   const webhooks = await serveWebhooks(certificates);
   onTestFinished(webhooks.stop);
   const address = `127.0.0.1:${webhooks.port}`;
-  const forward = cluster.run('forward', 'teams', '--namespace', 'teams', '--to', address, '--certs', certificates);
+  const forward = cluster.run(
+    'cluster',
+    'forward',
+    'teams',
+    '--namespace',
+    'teams',
+    '--to',
+    address,
+    '--certs',
+    certificates,
+  );
   onTestFinished(() => void forward.kill('SIGINT'));
   await untilLine(forward, /requests to teams:443/);
   onTestFinished(await reconcileTeams(cluster.kubeconfig));

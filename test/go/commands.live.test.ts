@@ -152,9 +152,9 @@ describe.skipIf(!hasGo)('a Go controller', { timeout: 300_000 }, () => {
     for (const { child } of [first, second]) child.kill('SIGKILL');
 
     const lab = 'lab run story.yaml --seeds 1..2';
-    await run('a', `${lab} --jobs 1 --out alone.jsonl`);
+    await run('a', `${lab} --jobs 1 --output alone.jsonl`);
     start('worker', `lab worker ${nats} --jobs 1`);
-    expect(await run('a', `${lab} ${nats} --out far.jsonl`)).toContain('PASSED');
+    expect(await run('a', `${lab} ${nats} --output far.jsonl`)).toContain('PASSED');
     const [alone, far] = ['alone.jsonl', 'far.jsonl'].map((name) => readFileSync(`${folder}/${name}`, 'utf8'));
     expect(far).toBe(alone);
   });

@@ -54,7 +54,7 @@ beforeAll(async () => {
   removeAtEnd(projectLabel);
   const [nats, ...api] = await unusedPorts(4);
   Object.assign(environment, { NATS_PORT: nats, API_PORT_1: api[0], API_PORT_2: api[1], API_PORT_3: api[2] });
-  run(process.execPath, join(builtProgram(), 'cli', 'main.js'), 'image', '--tag', image);
+  run(process.execPath, join(builtProgram(), 'cli', 'main.js'), 'generate', 'image', '--tag', image);
   run('docker-compose', 'up', '--detach');
 });
 

@@ -42,7 +42,9 @@ async function startControl(n: number): Promise<void> {
   const name = `control-${n}`;
   const all = ['--nats', urls(), '--name', name, '--listen', '0.0.0.0', '--port', '6443'];
   const args =
-    n === 1 ? ['up', ...all, '--control-plane', '3', '--nodes', '0'] : ['host', ...all, '--role', 'control-plane'];
+    n === 1
+      ? ['up', ...all, '--control-plane', '3', '--nodes', '0']
+      : ['cluster', 'join', ...all, '--role', 'control-plane'];
   // The first host waits for a majority of the etcd members, while the others join.
   const home = { '/home/troupe/.local/state': containers.volume(`${name}-state`) };
   control[n - 1] = await containers.troupe(name, args, n === 1 ? /joined/ : started, { volumes: home });
@@ -108,10 +110,10 @@ beforeAll(async () => {
   await Promise.all([startControl(2), startControl(3)]);
   await control[0]?.until(started);
   for (const box of control) apiClients.set(box, await KubeClient.forHost(box));
-  const args = (name: string) => ['host', '--nats', urls(), '--name', name, '--nodes', String(nodesPerHost)];
+  const args = (name: string) => ['cluster', 'join', '--nats', urls(), '--name', name, '--nodes', String(nodesPerHost)];
   const both = ['workers-1', 'workers-2'].map((name) => containers.troupe(name, args(name), started));
   workers.push(...(await Promise.all(both)));
-  recorder = await containers.troupe('recorder', ['record', '--nats', urls(), '-o', file], /host \S+ records/);
+  recorder = await containers.troupe('recorder', ['trace', 'record', '--nats', urls(), '-o', file], /host \S+ records/);
   // The hosts begin in any order, with a warning between them when one is slow to answer.
   for (const { name } of [...control, ...workers]) await recorder.until(new RegExp(`host ${name} records`));
   await applyGuestbook();

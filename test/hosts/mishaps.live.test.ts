@@ -85,7 +85,7 @@ const trafficCommand = () => `cluster traffic http://web/ --rate 20/s --timeout 
 beforeAll(async () => {
   natsUrl = (await containers.nats('nats')).url;
   await startHost('alpha', ['up', '--nodes', '0', '--listen', '0.0.0.0', '--port', '6443']);
-  await Promise.all(['bravo', 'charlie'].map((name) => startHost(name, ['host', '--nodes', '2'])));
+  await Promise.all(['bravo', 'charlie'].map((name) => startHost(name, ['cluster', 'join', '--nodes', '2'])));
   api = await KubeClient.forHost(hosts.get('alpha') as TestContainer);
   await eventually('the nodes are there', async () => (await api.get('/api/v1/nodes')).items.length === 4 || undefined);
   await deployWeb();

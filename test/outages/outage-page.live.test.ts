@@ -14,7 +14,7 @@ describe.skipIf(!hasChromium)('troupe outages priorities', () => {
   let printed = '';
   let browser: Browser;
   beforeAll(async () => {
-    troupe = spawn(process.execPath, [join(builtProgram(), 'cli', 'main.js'), 'outages', 'priorities']);
+    troupe = spawn(process.execPath, [join(builtProgram(), 'cli', 'main.js'), 'lab', 'outages', 'priorities']);
     for (const stream of [troupe.stdout, troupe.stderr]) {
       stream?.setEncoding('utf8').on('data', (text) => {
         printed += text;

@@ -1,4 +1,4 @@
-/** `troupe outages`, and the verdict of `troupe run` about an outage, as users type them. */
+/** `troupe lab outages`, and the verdict of `troupe run` about an outage, as users type them. */
 
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -30,24 +30,24 @@ async function troupeHere(...args: string[]): Promise<{ status: number; printed:
 const impact = /(all|\d+% of the) writes failed for \d+ seconds; with the fix none did/;
 
 test('the list has a line for each outage, below its theme', async () => {
-  const { status, printed } = await troupeHere('outages');
+  const { status, printed } = await troupeHere('lab', 'outages');
   expect(status).toBe(0);
   expect([...printed.matchAll(/^ {2}(\S+)/gm)].map(([, name]) => name).sort()).toEqual(outageNames());
   expect(printed).toMatch(/^Capacity and scheduling\n(?: {2}.*\n)* {2}priorities .*\? Grafana Labs, 2019$/m);
-  expect(JSON.parse((await troupeHere('outages', '--json')).printed)).toContainEqual(
+  expect(JSON.parse((await troupeHere('lab', 'outages', '--json')).printed)).toContainEqual(
     expect.objectContaining({ name: 'priorities', date: '2019-07-19', variants: expect.arrayContaining(['fixed']) }),
   );
 });
 
 test('a misspelt outage gets the nearest name', async () => {
-  expect(await troupeHere('outages', 'priorites')).toEqual({
+  expect(await troupeHere('lab', 'outages', 'priorites')).toEqual({
     status: 1,
     printed: expect.stringContaining('mean "priorities"?'),
   });
 });
 
 test('an outage says where it is from and what it cost', () => {
-  const { status, printed } = troupe('outages', 'priorities', '--no-page', '--jobs', '1');
+  const { status, printed } = troupe('lab', 'outages', 'priorities', '--no-page', '--jobs', '1');
   expect(status, printed).toBe(0);
   expect(printed).toContain('https://grafana.com/');
   expect(printed).toMatch(impact);
@@ -65,7 +65,7 @@ test('the verdict of a run compares it with the fix', async () => {
 });
 
 test('outages are checked with several seeds', () => {
-  const { status, printed } = troupe('outages', 'priorities', '--seeds', '2..3', '--jobs', '1');
+  const { status, printed } = troupe('lab', 'outages', 'priorities', '--seeds', '2..3', '--jobs', '1');
   expect(status, printed).toBe(0);
   expect(printed).toMatch(/^✓ priorities .*\n\nseeds 2\.\.3: 1 outage fails only without the fix$/m);
 });
@@ -77,9 +77,9 @@ test('with --json, standard output has only the totals of the seeds', () => {
 });
 
 test('a story of your own is played like a published one, also before it has a fix', () => {
-  const times = ['--began', '2026-03-14 14:05', '--mended', '14:06'];
+  const times = ['--began', '2026-03-14 14:05', '--resolved', '14:06'];
   expect(troupe('init', 'outage', '--trigger', 'deletion', ...times).status).toBe(0);
-  expect(troupe('outages', 'outage/story.yaml', '--no-page')).toEqual({
+  expect(troupe('lab', 'outages', 'outage/story.yaml', '--no-page')).toEqual({
     status: 0,
     printed: expect.stringMatching(/requests failed for [67]\d seconds\.\n\ntroupe run outage\/story\.yaml /),
   });
@@ -88,7 +88,7 @@ test('a story of your own is played like a published one, also before it has a f
 test('without a terminal and without answers, init takes "outage" for a folder, as it always has', () => {
   rmSync(join(folder, 'outage'), { recursive: true, force: true });
   expect(troupe('init', 'outage').status).toBe(0);
-  expect(troupe('outages', 'outage/story.yaml')).toEqual({
+  expect(troupe('lab', 'outages', 'outage/story.yaml')).toEqual({
     status: 1,
     printed: expect.stringContaining('is not an outage story'),
   });

@@ -40,7 +40,8 @@ export async function recordRelease(version: string, folder: string): Promise<nu
     await recordClusters(work, version);
     const taken = work.run('trace record --last 5m --folder single -o taken.troupe');
     recordRuns(work, version);
-    work.write(`kept/spellings/${version}.txt`, await listSpellings());
+    recordServices(work, version);
+    work.write('kept/spellings.txt', await listSpellings());
     work.write('kept/exported-names.ts', listExports(version));
     cpSync(work.path('kept'), folder, { recursive: true });
     return Number(/: (\d+) messages/.exec(taken)?.[1]);
@@ -108,6 +109,14 @@ function recordRuns(work: Workshop, version: string): void {
     work.run('check shop --target shop/production --json --jobs 1', 1, 'checked'),
   );
   work.pack(`written/${version}`, '--exclude *.html init imported explored shrunk.yaml checked');
+}
+
+/** Keeps the command lines of services, with which a machine starts whichever release is installed later. */
+function recordServices(work: Workshop, version: string): void {
+  const nats = '--nats nats://10.0.0.1:4222 --root machine';
+  work.run(`generate systemd up ${nats} --name control --config /etc/troupe/cluster.yaml --control-plane 3`);
+  work.run(`generate systemd host ${nats} --name workers --nodes 5 --release-on-exit`);
+  cpSync(work.path('machine/etc/troupe'), work.path(`kept/services/${version}`), { recursive: true });
 }
 
 async function listSpellings(): Promise<string> {

@@ -84,7 +84,7 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
   ],
   'trace export': ['html', ...Object.keys(formats)].map((format) => ({
     reads: 'trace',
-    args: (file) => [file, '--as', format, ...(format === 'mermaid' ? ['--type', 'sandbox.run'] : [])],
+    args: (file) => [file, '--format', format, ...(format === 'mermaid' ? ['--type', 'sandbox.run'] : [])],
     // Inputs without faults make no span, and no inspection event.
     prints: { otlp: /^(\{"resourceSpans"|$)/, xstate: /^(\{"type":"@xstate\.actor"|$)/ }[format] ?? /\S/,
     needsBuild: format === 'html',
@@ -100,7 +100,7 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
     },
     {
       reads: 'lab results',
-      args: (file) => [smallStory, '--out', file],
+      args: (file) => [smallStory, '--output', file],
       refuses: /has results (of another story|from another version)/,
     },
   ],
@@ -119,7 +119,7 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
     {
       reads: 'exploration',
       needsBuild: true,
-      args: (file) => [smallStory, '--out', file, '--runs', '1', '--jobs', '1', '--no-shrink'],
+      args: (file) => [smallStory, '--output', file, '--runs', '1', '--jobs', '1', '--no-shrink'],
       prints: /^(PASSED|FAILED)/m,
     },
   ],

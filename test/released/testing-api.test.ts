@@ -1,31 +1,31 @@
-/** Goal: a test suite that was written against the `troupe/testing` of release 0.1.0 still compiles and passes. */
+/** Goal: a test suite that follows the manual of the last release still compiles and passes. */
 
 import { expect, test } from 'vitest';
 import {
-  type Awaited,
-  type Check,
+  type Action,
+  type CheckFunction,
   type Claim,
+  type ClusterState,
   type Condition,
   cluster,
-  type Deeds,
-  type Doing,
   type Experiment,
-  type Figure,
-  type Flow,
-  type Given,
   InputError,
-  type Line,
-  type Patience,
-  type Seen,
+  type Manifests,
+  type MeasureFunction,
+  type ObjectSelector,
+  type StoryActions,
   type StoryCluster,
+  type TimelineLine,
   type TrafficPlan,
+  type TrafficStats,
   Unmet,
-  type Wanted,
+  type WaitCondition,
+  type WaitOptions,
   type World,
   type WorldOptions,
 } from '../../lab/controller/harness/world/cluster.ts';
 
-const web: Given = [
+const web: Manifests = [
   {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
@@ -62,15 +62,16 @@ test('a world is changed, broken and inspected step by step', () => {
   const world: World = cluster(options);
   world.apply(web);
   const ready: Condition = { ready: 'all', answers: 'http://web' };
-  const patience: Patience = { within: '1m', say: 'it answers' };
+  const patience: WaitOptions = { within: '1m', say: 'it answers' };
   world.until(ready, patience);
 
-  const scale: Doing = { scale: { 'deploy/web': 3 } };
+  const scale: Action = { scale: { 'deploy/web': 3 } };
   world.do(scale);
-  const all: Awaited = () => world.get('pods', wanted).filter(({ status }) => status?.phase === 'Running').length === 3;
-  const wanted: Wanted = { matching: 'app=web', namespace: 'default' };
+  const all: WaitCondition = () =>
+    world.get('pods', wanted).filter(({ status }) => status?.phase === 'Running').length === 3;
+  const wanted: ObjectSelector = { matching: 'app=web', namespace: 'default' };
   world.until(all);
-  const crash: Deeds = { crash: { pod: { matching: 'app=web', pick: 'first' } } };
+  const crash: StoryActions = { crash: { pod: { matching: 'app=web', pick: 'first' } } };
   world.do(crash);
   world.runFor('5s');
   world.expect({ ready: 'all' }, { within: '1m' });
@@ -78,7 +79,7 @@ test('a world is changed, broken and inspected step by step', () => {
   expect(world.find('deploy/web')?.metadata.name).toBe('web');
   expect(world.find('deploy/other')).toBeUndefined();
   expect(world.show('pods', 'nodes')).toContain('Running');
-  const lines: readonly Line[] = world.timeline;
+  const lines: readonly TimelineLine[] = world.timeline;
   expect(lines.some(({ who, text }) => who === 'story' && text.includes('scale'))).toBe(true);
   expect([world.seed, world.atMs > 5_000, world.fingerprint.length]).toEqual([3, true, 16]);
   expect(world.story).toContain('scale');
@@ -87,21 +88,21 @@ test('a world is changed, broken and inspected step by step', () => {
 
 test('mistakes and unmet expectations are errors of their own classes', () => {
   const world = cluster({ nodes: 1 });
-  expect(() => world.do({ crash: { nod: 'node-1' } } as unknown as Doing)).toThrow(InputError);
+  expect(() => world.do({ crash: { nod: 'node-1' } } as unknown as Action)).toThrow(InputError);
   expect(() => world.expect({ pods: { count: 5 } })).toThrow(Unmet);
 });
 
 test('an experiment in TypeScript has its types', () => {
-  const check: Check = ({ pods }: Seen) => pods.length > 0 || 'there is none';
-  const figure: Figure = ({ pods }: Seen) => pods.length;
-  const success = (flow: Flow) => flow.success;
+  const check: CheckFunction = ({ pods }: ClusterState) => pods.length > 0 || 'there is none';
+  const figure: MeasureFunction = ({ pods }: ClusterState) => pods.length;
+  const success = (flow: TrafficStats) => flow.success;
   const experiment = {
     name: 'typed',
     story: [{ when: { ready: 'all' } }],
     sometimes: [{ say: 'a pod runs', is: check }],
     measure: [
       { say: 'pods', most: figure },
-      { say: 'success', least: ({ traffic }: Seen) => success(traffic.visitors as Flow) },
+      { say: 'success', least: ({ traffic }: ClusterState) => success(traffic.visitors as TrafficStats) },
     ],
   } satisfies Experiment;
   expect(experiment.measure).toHaveLength(2);

@@ -43,7 +43,13 @@ function lastActors(path: string): string[] {
 describe('the actors of another version', () => {
   test.each(['messages', '0.1.0-hosts', '0.2.0-full', '0.2.0-hosts'])('all have a state in %s', async (name) => {
     const actors = lastActors(trace(name));
-    const { code, out, err } = await troupe('walk', trace(name), 'until 1h', ...actors.map((one) => `actor ${one}`));
+    const { code, out, err } = await troupe(
+      'trace',
+      'walk',
+      trace(name),
+      'until 1h',
+      ...actors.map((one) => `actor ${one}`),
+    );
     expect(err).toMatch(/^\S+ was recorded by Troupe 0\.\d\.0\+\w+; this is .* reconstructed by this version\.\n$/);
     expect(out.match(/^state +\S/gm)).toHaveLength(actors.length);
     expect(out).toMatch(/kubelet on [\w-]+\nstate +runtime\.connected registration\.registered /);
@@ -51,7 +57,7 @@ describe('the actors of another version', () => {
   });
 
   test('etcd has the objects that release 0.1.0 shows', async () => {
-    const { out } = await troupe('walk', trace('messages'), 'until 20s', 'get pods');
+    const { out } = await troupe('trace', 'walk', trace('messages'), 'until 20s', 'get pods');
     expect(out).toMatch(/^web +1\/1 +Running +1 \(15s ago\) +17s$/m);
   });
 
@@ -61,13 +67,13 @@ describe('the actors of another version', () => {
       if (record.kind === 'kubelet') return [{ ...record, input: undefined }];
       return [record.kind === 'kube-proxy' ? { ...record, kind: 'kube-router' } : record];
     });
-    const { code, out } = await troupe('replay', copy, '--continue');
+    const { code, out } = await troupe('trace', 'replay', copy, '--continue');
     expect(out).toMatch(/kubelet behaves differently:\n.*\n +but +this version cannot start it from the record: /);
     expect(out).toContain('it has no actors of the kind "kube-router"');
     expect(out).toMatch(/^etcd +1 +[1-9]\d+ +[1-9]\d+$/m);
     expect(out).toMatch(/^DIFFERENT in \d+ places$/m);
     expect(code).toBe(1);
-    const { err } = await troupe('walk', copy, 'until 9s', 'actor node-1.kubelet');
+    const { err } = await troupe('trace', 'walk', copy, 'until 9s', 'actor node-1.kubelet');
     expect(err).toContain('the state of c.node.node-1.kubelet is unknown here: this version cannot start it');
   });
 
@@ -84,10 +90,10 @@ describe('the actors of another version', () => {
     ],
   ])('crash no command, however their data has changed since %s', async (name, garble) => {
     copyInSmallBlocks(trace(name), copy, 1_000, (record) => [garble(record)]);
-    const { out, err } = await troupe('replay', copy, '--continue');
+    const { out, err } = await troupe('trace', 'replay', copy, '--continue');
     expect(out, err).toMatch(/^DIFFERENT in \d+ places$/m);
     for (const command of ['get pods', ...lastActors(copy).map((address) => `actor ${address}`)])
-      expect((await troupe('walk', copy, 'until 1h', command)).err, command).not.toMatch(/^ +at /m);
+      expect((await troupe('trace', 'walk', copy, 'until 1h', command)).err, command).not.toMatch(/^ +at /m);
   });
 });
 
@@ -95,14 +101,14 @@ describe('the inputs of a run that this version does not repeat', () => {
   const note = /was recorded by Troupe 0\.1\.0\+\w+; this is .* so the run may differ\./;
 
   test('are played for a walk', async () => {
-    const { code, out, err } = await troupe('walk', trace('live'), 'until 1h', 'get deployments');
+    const { code, out, err } = await troupe('trace', 'walk', trace('live'), 'until 1h', 'get deployments');
     expect(err).toMatch(note);
     expect(out).toMatch(/^web +3\/3 /m);
     expect(code).toBe(0);
   });
 
   test('are played for a page, which says so', async () => {
-    await runBuiltTroupe(['export', trace('inputs'), '--as', 'html']);
+    await runBuiltTroupe(['trace', 'export', trace('inputs'), '--format', 'html']);
     const { out, err } = output;
     expect(err).toMatch(note);
     expect(out).toMatch(/<title>inputs\.troupe \(may be a different run\)/);
@@ -111,7 +117,13 @@ describe('the inputs of a run that this version does not repeat', () => {
   });
 
   test('are played for troupe walk --page, which ends cleanly', async () => {
-    const child = spawn(process.execPath, [join(builtProgram(), 'cli', 'main.js'), 'walk', trace('inputs'), '--page']);
+    const child = spawn(process.execPath, [
+      join(builtProgram(), 'cli', 'main.js'),
+      'trace',
+      'walk',
+      trace('inputs'),
+      '--page',
+    ]);
     let printed = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (printed += text));
     const closed = once(child, 'close');
@@ -126,19 +138,19 @@ describe('the inputs of a run that this version does not repeat', () => {
   });
 
   test('are played to their end by a rerun that records, into a trace that names them', async () => {
-    const { code, out } = await troupe('rerun', trace('inputs'), '--record', more);
+    const { code, out } = await troupe('trace', 'rerun', trace('inputs'), '--record', more);
     expect(out).toMatch(note);
     expect(out).toMatch(/\nTroupe 0\.1\.0\+aafc4a0eb5f0 runs it as recorded\nwrote .*\nANOTHER RUN\n$/);
     expect(code).toBe(1);
     expect((await troupe('trace', 'info', more)).out).toMatch(
       /the inputs of a run of Troupe 0\.1\.0.*lasts +20\.000 s/s,
     );
-    expect((await troupe('rerun', more)).code).toBe(0);
+    expect((await troupe('trace', 'rerun', more)).code).toBe(0);
   });
 
   test('are run by this version on both sides of troupe whatif, so only the change differs', async () => {
     const change = ['--at', '9s', '--fault', 'crash: { node: node-1 }'];
-    const { code, out, err } = await troupe('whatif', trace('full'), ...change);
+    const { code, out, err } = await troupe('trace', 'whatif', trace('full'), ...change);
     expect(err).toContain('Both sides of the comparison are runs of this version.');
     expect(out).toMatch(/^DIFFERENT {3}from 0:09\.0 on$/m);
     expect(code).toBe(0);
@@ -151,8 +163,9 @@ describe('the inputs of a run that this version does not repeat', () => {
   });
 });
 
-test('troupe whatif changes the story of the trace of one host', async () => {
+test('troupe trace whatif changes the story of the trace of one host', async () => {
   const { code, out, err } = await troupe(
+    'trace',
     'whatif',
     trace('0.2.0-host-a'),
     '--at',
@@ -166,18 +179,18 @@ test('troupe whatif changes the story of the trace of one host', async () => {
   expect(code).toBe(0);
 });
 
-test('troupe whatif leaves out the fault of a live cluster at the time that troupe trace info prints', async () => {
-  await troupe('rerun', trace('0.2.0-live'), '--record', more);
+test('troupe trace whatif leaves out the fault of a live cluster at the time that troupe trace info prints', async () => {
+  await troupe('trace', 'rerun', trace('0.2.0-live'), '--record', more);
   // The engine cut the link at 15.285872 s, and the fault got its name at 15.286982 s.
   expect((await troupe('trace', 'info', more)).out).toMatch(/^15\.287s +17\.287s +cut node-1/m);
-  expect((await troupe('whatif', more, '--at', '15.287s', '--without-fault', '--record', copy)).code).toBe(0);
+  expect((await troupe('trace', 'whatif', more, '--at', '15.287s', '--without-fault', '--record', copy)).code).toBe(0);
   expect((await troupe('trace', 'grep', '--all', 'a fault drops it|tellFault', copy)).out).toBe('');
 });
 
 describe('a trace of several hosts', () => {
   test('has one line for the beginning of a fault in troupe diff, and one for its end', async () => {
     copyInSmallBlocks(trace('0.2.0-hosts'), copy, 1_000, (record) => (record.what === 'input.entered' ? [] : [record]));
-    const { happened } = JSON.parse((await troupe('diff', trace('0.2.0-hosts'), copy, '--json')).out);
+    const { happened } = JSON.parse((await troupe('trace', 'diff', trace('0.2.0-hosts'), copy, '--json')).out);
     expect(happened.map(({ told }: { told: [{ text: string }] }) => told[0].text)).toEqual([
       'cut b-1 and everything',
       'cut b-1 and everything: healed',
@@ -190,7 +203,7 @@ describe('a trace of several hosts', () => {
     ]);
     expect((await troupe('trace', 'cat', copy)).out).not.toMatch(/^ *\S+ +[ab] +-\d/m);
     type Span = Record<'spanId' | 'parentSpanId' | 'startTimeUnixNano' | 'endTimeUnixNano', string>;
-    const spans: Span[] = (await troupe('export', copy, '--as', 'otlp')).out
+    const spans: Span[] = (await troupe('trace', 'export', copy, '--format', 'otlp')).out
       .trim()
       .split('\n')
       .flatMap((line) => JSON.parse(line).resourceSpans)
@@ -202,7 +215,7 @@ describe('a trace of several hosts', () => {
   });
 
   test('is a table with the columns of release 0.1.0 in their places, and with cells that spreadsheets can hold', async () => {
-    const { out, err } = await troupe('export', trace('0.2.0-hosts'), '--as', 'csv');
+    const { out, err } = await troupe('trace', 'export', trace('0.2.0-hosts'), '--format', 'csv');
     const [head, ...rows] = out.split('\r\n');
     expect(head).toBe('seconds,time,host,record,address,type,from,to,id,cause,role,request,stream,place,detail,via');
     expect(rows.find((row) => /actor\.saved,c\.master\.etcd/.test(row))).toMatch(
@@ -212,7 +225,7 @@ describe('a trace of several hosts', () => {
     copyInSmallBlocks(trace('0.2.0-hosts'), copy, 1_000, (record) => [
       record.what === 'fault.told' ? { ...record, fault: 'x'.repeat(40_000) } : record,
     ]);
-    const long = await troupe('export', copy, '--as', 'csv');
+    const long = await troupe('trace', 'export', copy, '--format', 'csv');
     expect(long.out).toContain(',"{""omittedCharacters"":40000}",');
     expect(long.err).toMatch(
       /the content of \d+ records is too long for a spreadsheet and was omitted; --format jsonl/,

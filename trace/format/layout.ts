@@ -4,10 +4,7 @@
 export const formatVersion = 5;
 /** That of traces with add-ons. Its layout is the same, but earlier releases would play such a run without them. */
 export const addonsVersion = 6;
-/**
- * The oldest version that this Troupe reads. Since then messages have got options, and nothing else has changed. Traces
- * of an earlier layout have the same number (early-layouts.ts).
- */
+/** The oldest version that this Troupe reads. Since then messages have got options, and nothing else has changed. */
 export const oldestVersion = 3;
 
 /** The first byte of each value. From `smallInt` on, the byte itself is an integer from 0. */

@@ -1,7 +1,7 @@
 /** Reads from the definitions of all commands what can be typed after each. */
 
 import { experimentNames, outageNames } from '../../../story/shipped-experiments.ts';
-import { allCommands, type FoundCommand, firstSentence, movedCommands } from '../../dispatch/command-tree.ts';
+import { allCommands, type FoundCommand, firstSentence } from '../../dispatch/command-tree.ts';
 import type { Argument } from '../../shared/cli-command.ts';
 
 /** An option as a shell completes it. */
@@ -21,8 +21,6 @@ export interface CompletedOption {
 export interface CompletedCommand {
   /** The words after `troupe`: `lab run`; empty for `troupe` itself. */
   readonly path: string;
-  /** The one word that ran it in earlier releases. It is not offered, but what follows it is completed. */
-  readonly formerly: string | undefined;
   readonly description: string;
   readonly options: readonly CompletedOption[];
   /** Whether these words go on with the name of a subcommand. */
@@ -34,8 +32,7 @@ export interface CompletedCommand {
 
 /** Returns all commands and their parts, each after the one that it belongs to. */
 export async function completedCommands(root: FoundCommand): Promise<CompletedCommand[]> {
-  const formerWords = new Map([...movedCommands(root)].map(([former, path]) => [path, former]));
-  return (await allCommands(root)).map((found) => completedCommand(found, formerWords.get(found.path)));
+  return (await allCommands(root)).map(completedCommand);
 }
 
 /** Returns the commands that come directly after a path, with their last words. */
@@ -50,14 +47,10 @@ export function nextCommands(commands: readonly CompletedCommand[], path: string
 /** Returns lines for bash and zsh that set `command` to the words typed so far, and `depth` to the index after them. */
 export function findCommandLines(commands: readonly CompletedCommand[], word: string, cursor: string): string {
   const groups = commands.filter(({ hasParts }) => hasParts).map(({ path }) => `'${path}'`);
-  const moved = commands.flatMap(({ formerly, path }) => (formerly ? `      ${formerly}) command='${path}' ;;` : []));
   return `  while ((depth < ${cursor})); do
     case $command in
       ${groups.join(' | ')}) command=\${command:+$command }${word} depth=$((depth + 1)) ;;
       *) break ;;
-    esac
-    case $command in
-${moved.join('\n')}
     esac
   done`;
 }
@@ -65,7 +58,7 @@ ${moved.join('\n')}
 /** The names that an argument can have, by what it is called. */
 const shippedNames: Readonly<Record<string, () => string[]>> = { story: experimentNames, outage: outageNames };
 
-function completedCommand({ path, command }: FoundCommand, formerly: string | undefined): CompletedCommand {
+function completedCommand({ path, command }: FoundCommand): CompletedCommand {
   const hasParts = 'table' in command;
   const args = Object.entries(hasParts ? {} : command.args);
   const positionals = args.filter(([, { type }]) => type === 'positional');
@@ -74,7 +67,6 @@ function completedCommand({ path, command }: FoundCommand, formerly: string | un
   );
   return {
     path,
-    formerly,
     description: firstSentence(command.description),
     options: [
       ...args.filter((arg) => !positionals.includes(arg)).map(completedOption),

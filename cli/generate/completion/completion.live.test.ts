@@ -22,8 +22,8 @@ test('bash completes commands, their parts, options, experiments and files', asy
     'run guestb',
     'generate completion ',
     'generate systemd ',
-    'systemd up --overw',
-    'walk --unt',
+    'generate systemd up --overw',
+    'trace walk --unt',
     'run --seed ',
     'import -o READ',
   ];
@@ -62,6 +62,6 @@ test.each(['zsh', 'fish'])(
 );
 
 test('an unknown shell is refused, with the nearest one', async () => {
-  expect(await runTroupe(['completion', 'bsh'])).toBe(2);
+  expect(await runTroupe(['generate', 'completion', 'bsh'])).toBe(2);
   expect(output.err).toBe('there is no completion for "bsh"\n    fix: did you mean "bash"?\n');
 });

@@ -6,12 +6,9 @@ import { type CompletedCommand, type CompletedOption, nextCommands } from './com
 /** Returns the script. */
 export function fishCompletion(commands: readonly CompletedCommand[]): string {
   return `# Completion of troupe for fish.
-function __troupe_words --description 'The words after troupe, with the present name of a command'
+function __troupe_words --description 'The words after troupe'
     set -l words (commandline -opc)
     set -e words[1]
-    switch "$words[1]"
-${commands.flatMap(({ formerly, path }) => (formerly ? `        case ${formerly}; set words[1] '${path}'` : [])).join('\n')}
-    end
     echo "$words"
 end
 function __troupe_at --description 'Whether these are all words after troupe'

@@ -1,4 +1,4 @@
-/** Tests the output and exit codes of `troupe diff`. */
+/** Tests the output and exit codes of `troupe trace diff`. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,14 +20,14 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-describe('troupe diff', () => {
+describe('troupe trace diff', () => {
   test('exits with 0 and prints SAME when two runs are the same', async () => {
-    expect(await runTroupe(['diff', a, again])).toBe(0);
+    expect(await runTroupe(['trace', 'diff', a, again])).toBe(0);
     expect(output.out).toMatch(/^SAME {3}[\d,]+ messages, each at the same time\n/);
   });
 
   test('exits with 1 and prints the first difference, its causes and its consequences', async () => {
-    expect(await runTroupe(['diff', a, b])).toBe(1);
+    expect(await runTroupe(['trace', 'diff', a, b])).toBe(1);
     expect(output.out).toMatch(/\nseed +1 +2\n/);
     const first = output.out
       .slice(output.out.indexOf('FIRST DIFFERENCE'), output.out.indexOf('WHAT HAPPENED'))
@@ -41,7 +41,7 @@ describe('troupe diff', () => {
   });
 
   test('prints the differences as one JSON object', async () => {
-    expect(await runTroupe(['diff', a, b, '--json'])).toBe(1);
+    expect(await runTroupe(['trace', 'diff', a, b, '--json'])).toBe(1);
     const difference = JSON.parse(output.out) as Record<string, unknown>;
     expect(difference).toMatchObject({ isSame: false, setUp: [{ what: 'seed', values: [1, 2] }] });
     expect(difference).toHaveProperty('first.causes.1.1.message.type', 'object.create');
@@ -52,10 +52,10 @@ describe('troupe diff', () => {
     const text = join(folder, 'text');
     recordShortStory(inputs, { level: 'inputs' });
     writeFileSync(text, 'not a trace');
-    expect(await runTroupe(['diff', a])).toBe(2);
-    expect(await runTroupe(['diff', a, join(folder, 'nowhere')])).toBe(2);
-    expect(await runTroupe(['diff', a, text])).toBe(2);
-    expect(await runTroupe(['diff', inputs, a])).toBe(2);
+    expect(await runTroupe(['trace', 'diff', a])).toBe(2);
+    expect(await runTroupe(['trace', 'diff', a, join(folder, 'nowhere')])).toBe(2);
+    expect(await runTroupe(['trace', 'diff', a, text])).toBe(2);
+    expect(await runTroupe(['trace', 'diff', inputs, a])).toBe(2);
     expect(output.out).toBe('');
     expect(output.err).toContain('nowhere: does not exist\n    fix: ');
     expect(output.err).toContain(`fix: troupe trace rerun ${inputs} --record more.troupe`);

@@ -1,4 +1,4 @@
-/** Tests the output and exit codes of `troupe walk`. */
+/** Tests the output and exit codes of `troupe trace walk`. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,7 +19,7 @@ const output = captureOutput();
 /** Runs commands of a walk, and returns the output. */
 async function walk(...commands: string[]): Promise<string> {
   output.out = '';
-  expect(await runTroupe(['walk', path, ...commands]), output.err).toBe(0);
+  expect(await runTroupe(['trace', 'walk', path, ...commands]), output.err).toBe(0);
   return output.out;
 }
 
@@ -28,7 +28,7 @@ function lastTime(out: string): string {
   return [...out.matchAll(/^ +(\d+\.\d+s) /gm)].at(-1)?.[1] ?? '';
 }
 
-describe('troupe walk until', () => {
+describe('troupe trace walk until', () => {
   test('stops where an actor enters a state, and why prints the causes', async () => {
     const out = await walk('--until', 'scheduler enters leading', 'actor scheduler', 'why scheduler');
     expect(out).toMatch(/received +leadership\.acquired .* -> c\.master\.scheduler\.0/);
@@ -60,7 +60,7 @@ describe('troupe walk until', () => {
   test('refuses a goal or command that does not exist, and suggests a fix', async () => {
     const refused = async (command: string) => {
       output.err = '';
-      expect(await runTroupe(['walk', path, command])).toBe(1);
+      expect(await runTroupe(['trace', 'walk', path, command])).toBe(1);
       return output.err;
     };
     expect(await refused('until schedler enters leading')).toContain('did you mean "scheduler"?');
@@ -107,16 +107,16 @@ describe('at any position, troupe walk', () => {
   });
 });
 
-test('troupe walk first plays the run again if the trace has only inputs', async () => {
+test('troupe trace walk first plays the run again if the trace has only inputs', async () => {
   const inputs = join(folder, 'inputs');
   recordShortRun(inputs, 'inputs');
-  expect(await runTroupe(['walk', inputs, 'until scheduler enters leading'])).toBe(0);
+  expect(await runTroupe(['trace', 'walk', inputs, 'until scheduler enters leading'])).toBe(0);
   expect(output.err).toContain('rerunning it');
   expect(output.out).toContain('leadership.acquired');
 });
 
-test('troupe walk --page names a file that is no trace, without a stack', async () => {
-  expect(await runTroupe(['walk', import.meta.filename, '--page'])).toBe(1);
+test('troupe trace walk --page names a file that is no trace, without a stack', async () => {
+  expect(await runTroupe(['trace', 'walk', import.meta.filename, '--page'])).toBe(1);
   expect(output.err).toContain('is not a trace');
   expect(output.err).not.toContain('    at ');
 });

@@ -1,4 +1,4 @@
-/** Tests the output of `troupe whatif`, and that the changed run can be played again. */
+/** Tests the output of `troupe trace whatif`, and that the changed run can be played again. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,21 +32,23 @@ function crashSchedulerTwice(engine: Engine): void {
   }
 }
 
-describe('troupe whatif', () => {
+describe('troupe trace whatif', () => {
   test('injects a fault at a given time, and records a run that can be played again', async () => {
     const fault = 'crash: { node: { most: app=web } }';
-    expect(await runTroupe(['whatif', story, '--at', '20s', '--fault', fault, '--record', other])).toBe(0);
+    expect(await runTroupe(['trace', 'whatif', story, '--at', '20s', '--fault', fault, '--record', other])).toBe(0);
     expect(output.out).toMatch(/^at 0:20\.0 {2}crash node node-\d\nDIFFERENT {3}from 0:20\.0 on\n/);
     expect(rows('what if').join('\n')).toContain(`--fault ${fault} at 0:20.0\n`);
     expect(rows('outside').join()).toMatch(/power off node-\d +- +0:20\.0$/);
     output.out = '';
-    expect(await runTroupe(['rerun', other])).toBe(0);
+    expect(await runTroupe(['trace', 'rerun', other])).toBe(0);
     expect(output.out).toMatch(/\nSAME /);
   });
 
   test('ends after the time of --for', async () => {
     const fault = 'cut: { node: node-1 }';
-    expect(await runTroupe(['whatif', story, '--at', '20s', '--for', '5s', '--fault', fault, '--json'])).toBe(0);
+    expect(await runTroupe(['trace', 'whatif', story, '--at', '20s', '--for', '5s', '--fault', fault, '--json'])).toBe(
+      0,
+    );
     const { first, lastedMs } = JSON.parse(output.out) as { first: { atMs: number }; lastedMs: number[] };
     expect(first.atMs).toBe(20_000);
     expect(lastedMs.every((ms) => ms > 24_000 && ms <= 25_000)).toBe(true);
@@ -55,15 +57,15 @@ describe('troupe whatif', () => {
   // Earlier versions recorded the loss of messages as a function, which cannot be written to a trace.
   test('loses messages at random, and the same ones in a rerun', async () => {
     const fault = 'lose: { component: kube-scheduler, share: 50% }';
-    expect(await runTroupe(['whatif', story, '--at', '3s', '--fault', fault, '--record', other])).toBe(0);
-    expect(await runTroupe(['rerun', other])).toBe(0);
+    expect(await runTroupe(['trace', 'whatif', story, '--at', '3s', '--fault', fault, '--record', other])).toBe(0);
+    expect(await runTroupe(['trace', 'rerun', other])).toBe(0);
     expect(output.out).toMatch(/\nkube-scheduler +placed web-\w{5} on node-\d +0:03\.8 +-\n/);
     expect(output.out).toMatch(/\nSAME {3}fingerprint/);
   });
 
   test('sets a flag of a component, and restarts it', async () => {
     const flag = 'kubelet.node-lease-duration-seconds=8';
-    expect(await runTroupe(['whatif', story, '--at', '20s', '--set', flag])).toBe(0);
+    expect(await runTroupe(['trace', 'whatif', story, '--at', '20s', '--set', flag])).toBe(0);
     expect(output.out).toMatch(/\nkube-node-lease\/lease\/node-1 +spec\.leaseDurationSeconds +40 +8\n/);
   });
 
@@ -74,7 +76,7 @@ describe('troupe whatif', () => {
     );
     reader.close();
     const id = binding?.what === 'message.sent' ? messageId(binding.message) : '';
-    expect(await runTroupe(['whatif', story, '--drop-message', id])).toBe(0);
+    expect(await runTroupe(['trace', 'whatif', story, '--drop-message', id])).toBe(0);
     expect(output.out).toMatch(
       new RegExp(`\\nwhat if .* dropped .* ${id} -> c.master.apiserver\\S* +a fault drops it\\n`),
     );
@@ -84,7 +86,7 @@ describe('troupe whatif', () => {
   test('repeats outside inputs at their time, even if the trace has only inputs', async () => {
     recordShortRun(join(folder, 'session'), 'inputs');
     const fault = 'registry: unavailable';
-    const args = ['whatif', join(folder, 'session'), '--at', '7s', '--fault', fault, '--record', other];
+    const args = ['trace', 'whatif', join(folder, 'session'), '--at', '7s', '--fault', fault, '--record', other];
     expect(await runTroupe(args)).toBe(0);
     // In the recorded run, a user creates a pod one second later, and then crashes the kubelet.
     expect(rows('kubelet').join('\n')).toMatch(/started web on node-1 +\d:\d\d\.\d +-/);
@@ -102,7 +104,7 @@ describe('troupe whatif', () => {
         const path = join(folder, `supervised-${level}`);
         recordShortRun(path, level, { isSupervised: true, play: crashSchedulerTwice });
         const starts = vi.spyOn(Cluster.prototype, 'start');
-        expect(await runTroupe(['whatif', path, '--at', '14s', ...change, '--record', other])).toBe(0);
+        expect(await runTroupe(['trace', 'whatif', path, '--at', '14s', ...change, '--record', other])).toBe(0);
         expect(starts).toHaveBeenCalledTimes(1);
         starts.mockRestore();
         const reader = new TraceReader(other);
@@ -123,14 +125,14 @@ describe('troupe whatif', () => {
       self.send('c.client.user', 'lease.told', undefined),
     );
     recordShortRun(path, 'messages', { cast });
-    expect(await runTroupe(['whatif', path, '--at', '10s', '--fault', 'registry: silent'])).toBe(1);
+    expect(await runTroupe(['trace', 'whatif', path, '--at', '10s', '--fault', 'registry: silent'])).toBe(1);
     expect(output.err).toContain('cannot be reproduced\n    fix: see where: troupe trace rerun');
   });
 
   test('checks all options before it plays anything', async () => {
     const refused = async (...words: string[]) => {
       output.err = '';
-      const code = await runTroupe(['whatif', story, ...words]);
+      const code = await runTroupe(['trace', 'whatif', story, ...words]);
       return [code, output.err.trimEnd().split('\n').at(-1)?.trim()];
     };
     const at = ['--at', '20s'];

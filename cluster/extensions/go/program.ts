@@ -5,7 +5,7 @@ import type { WithNote } from '../../../protocol/message.ts';
 import type { LocksChecked } from '../../../protocol/messages/container.ts';
 import { apiHandlers, isApiNote } from './api/api-client.ts';
 import { handleLockReply } from './kernel/file-locks.ts';
-import { datagramFrame, isOfUdpPort, refusalFrames } from './process/datagrams.ts';
+import { datagramFrame, refusalFrames } from './process/datagrams.ts';
 import { apiClientOf, connectionFrame, lookupFrame, requestFrame, streamOf } from './process/network.ts';
 import { type GoNote, type GoProcess, type GoState, wake } from './process/state.ts';
 import { GoSteps } from './process/steps.ts';
@@ -58,17 +58,17 @@ export function goProgram(name: string, read: () => Uint8Array, options: GoProgr
     onResponse: (process, result, note) => steps.step(process, lookupFrame(note?.stream ?? 0, result)),
     onConnection(process, socket, note) {
       if (isApiNote(note)) api.onConnection?.(process, socket, note);
-      else if (!isOfUdpPort(socket, note)) steps.step(process, connectionFrame(process, socket, note));
+      else if (socket.protocol !== 'udp') steps.step(process, connectionFrame(process, socket, note));
     },
     onData(process, socket, body, note) {
-      if (isOfUdpPort(socket, note)) steps.step(process, datagramFrame(process, socket, body));
+      if (socket.protocol === 'udp') steps.step(process, datagramFrame(process, socket, body));
       else steps.step(process, { kind: 'data', id: streamOf(process.state, socket, note), body });
     },
     onWritable: (process, socket, note) =>
       steps.step(process, { kind: 'writable', id: streamOf(process.state, socket, note) }),
     onClose(process, socket, error, note) {
       if (isApiNote(note)) api.onClose?.(process, socket, error, note);
-      else if (isOfUdpPort(socket, note)) steps.step(process, ...refusalFrames(process, socket, error));
+      else if (socket.protocol === 'udp') steps.step(process, ...refusalFrames(process, socket, error));
       else steps.step(process, { kind: 'end', id: streamOf(process.state, socket, note), head: error });
     },
     // Other volumes are fetched without a note.

@@ -69,7 +69,7 @@ function checkMark(file: string, shown: string): BinaryMark {
   const mark = readMark(file);
   if (mark !== undefined && isRunnable(mark)) return mark;
   const what = mark === undefined ? 'was not built by Troupe' : 'was built by another version of Troupe';
-  throw new InputError([{ file: shown, what, fix: 'build it with this one: troupe generate wasm PACKAGE FILE' }]);
+  throw new InputError([{ file: shown, what, fix: 'build it again with this one: troupe generate wasm PACKAGE FILE' }]);
 }
 
 /** What the images of a story have loaded so far, and may load. */

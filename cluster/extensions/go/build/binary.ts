@@ -16,15 +16,8 @@ export interface BinaryMark {
 
 /** Raise this when `meterLoops` writes other code. Changes of the overlay are noticed without it. */
 const meteringVersion = 2;
-/** Those of earlier releases, whose frames and calls the host still answers as it did. `npm run release` adds to them. */
-const releasedInterfaces = [
-  'c8724b0039fd.2',
-  '5937b9811f65.2',
-  '3769214bd8ad.2',
-  '55abb3d192c5.2',
-  'f256ae872d49.2',
-  '1ab99cc004a5.2',
-];
+/** That of the last release, whose binaries still run. `npm run release` sets it. */
+const releasedInterface = 'c8724b0039fd.2';
 /** The section's name, after its length. */
 const sectionName = '\x06troupe';
 const maxMarkBytes = 4096;
@@ -38,7 +31,7 @@ export function currentInterface(): string {
 
 /** Returns whether this Troupe can run a binary. */
 export function isRunnable({ hostInterface }: BinaryMark): boolean {
-  return hostInterface === currentInterface() || releasedInterfaces.includes(hostInterface);
+  return hostInterface === currentInterface() || hostInterface === releasedInterface;
 }
 
 /** Returns a binary with a mark. */

@@ -2,35 +2,35 @@
 
 import type { FileError } from '../../../../actors/programs/program.ts';
 
-/** The number of each error in Linux, and in WASI. */
+/** The number of each error in Linux. */
 const numbers = {
-  'Operation not permitted': [1, 63],
-  'No such file or directory': [2, 44],
-  'No such process': [3, 71],
-  'Input/output error': [5, 29],
-  'Bad file descriptor': [9, 8],
-  'Resource temporarily unavailable': [11, 6],
-  'Cannot allocate memory': [12, 48],
-  'Permission denied': [13, 2],
-  'Bad address': [14, 21],
-  'Device or resource busy': [16, 10],
-  'File exists': [17, 20],
-  'Invalid cross-device link': [18, 75],
-  'No such device': [19, 43],
-  'Not a directory': [20, 54],
-  'Is a directory': [21, 31],
-  'Invalid argument': [22, 28],
-  'Too many open files': [24, 33],
-  'Inappropriate ioctl for device': [25, 59],
-  'File too large': [27, 22],
-  'No space left on device': [28, 51],
-  'Read-only file system': [30, 69],
-  'Function not implemented': [38, 52],
-  'Directory not empty': [39, 55],
-  'Too many levels of symbolic links': [40, 32],
-  'Socket operation on non-socket': [88, 57],
-  'Operation not supported': [95, 58],
-} as const satisfies Record<FileError | (string & {}), readonly [number, number]>;
+  'Operation not permitted': 1,
+  'No such file or directory': 2,
+  'No such process': 3,
+  'Input/output error': 5,
+  'Bad file descriptor': 9,
+  'Resource temporarily unavailable': 11,
+  'Cannot allocate memory': 12,
+  'Permission denied': 13,
+  'Bad address': 14,
+  'Device or resource busy': 16,
+  'File exists': 17,
+  'Invalid cross-device link': 18,
+  'No such device': 19,
+  'Not a directory': 20,
+  'Is a directory': 21,
+  'Invalid argument': 22,
+  'Too many open files': 24,
+  'Inappropriate ioctl for device': 25,
+  'File too large': 27,
+  'No space left on device': 28,
+  'Read-only file system': 30,
+  'Function not implemented': 38,
+  'Directory not empty': 39,
+  'Too many levels of symbolic links': 40,
+  'Socket operation on non-socket': 88,
+  'Operation not supported': 95,
+} as const satisfies Record<FileError | (string & {}), number>;
 
 export type CallError = keyof typeof numbers;
 
@@ -39,11 +39,10 @@ export const waits = -512;
 
 /** Thrown by a call that fails. That is common, so it has no stack. */
 export class CallFailure {
-  readonly linux: number;
-  readonly wasi: number;
+  readonly errno: number;
 
   constructor(error: CallError) {
-    [this.linux, this.wasi] = numbers[error];
+    this.errno = numbers[error];
   }
 }
 
@@ -57,5 +56,5 @@ export function check(error: CallError | undefined): void {
 
 /** Returns the result of a call of Linux that has failed. */
 export function resultOf(error: CallError): number {
-  return -numbers[error][0];
+  return -numbers[error];
 }

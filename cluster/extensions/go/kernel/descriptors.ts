@@ -15,8 +15,8 @@ export const descriptorsMax = 65_536;
 export const socketDescriptor = 2 ** 30;
 /** `AT_FDCWD`. */
 export const workingDirectory = -100;
-/** WASI has `/` after the three standard streams. */
-export const rootDescriptor = 3;
+/** The descriptors below it are the three standard streams, and the one that WASI keeps for `/`. */
+const firstDescriptor = 4;
 
 type Print = (stream: 'stdout' | 'stderr', bytes: Uint8Array) => void;
 
@@ -74,7 +74,7 @@ export class Descriptors {
   /** Gives an open file the lowest free descriptor from `least` on. */
   add(file: OpenFile, least = 0): number {
     const { descriptors } = this.#tree.state;
-    let fd = Math.max(least, rootDescriptor + 1);
+    let fd = Math.max(least, firstDescriptor);
     while (descriptors.has(fd)) fd++;
     if (fd >= descriptorsMax) fail('Too many open files');
     descriptors.set(fd, file);

@@ -207,7 +207,7 @@ export function callLinux(kernel: StepKernel, at: number, goroutine: number): nu
   const [number = 0, ...args] = kernel.numbers(at, 7);
   const name = nameOfCall(number);
   const result = kernel.call(goroutine, calls[name] ?? (({ tree }) => tree.refuse(`the system call ${name}`)), args);
-  if (typeof result !== 'number') return -result.linux;
+  if (typeof result !== 'number') return -result.errno;
   if (!kernel.files.isSyncing) return result;
   results.set(goroutine, result);
   return waits;

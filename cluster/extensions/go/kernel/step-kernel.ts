@@ -21,7 +21,7 @@ export class StepKernel {
   readonly tree: FileTree;
   readonly files: Descriptors;
   readonly mappings: Mappings;
-  /** The goroutine that makes the present call. In a binary of 0.4.0 or earlier it is 0, which stands for all. */
+  /** The goroutine that makes the present call. It is 0 for the runtime itself. */
   goroutine = 0;
   /** The goroutines that have begun a sync. */
   readonly syncing: number[] = [];

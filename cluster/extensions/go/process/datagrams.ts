@@ -2,18 +2,13 @@
 
 import type { Socket, SocketError } from '../../../../actors/programs/program.ts';
 import type { Frame } from './frames.ts';
-import type { GoNote, GoProcess, UdpPeer } from './state.ts';
+import type { GoProcess, UdpPeer } from './state.ts';
 
 /** Where Linux begins to pick the ports of clients (net.ipv4.ip_local_port_range). */
 const firstClientPort = 32_768;
 /** For this long, a datagram to a fixed port counts as a reply. Later its process may be another, with other sockets. */
 const replyMs = 2000;
 const peersMax = 1000;
-
-/** Returns whether a socket is one of these. In the binaries of 0.3.0, a UDP socket is a stream, and so has a note. */
-export function isOfUdpPort(socket: Socket, note: GoNote): boolean {
-  return socket.protocol === 'udp' && note === undefined;
-}
 
 /** Sends a datagram. A reply takes the way back, on which a Service's address is restored and policies let it pass. */
 export function sendDatagram(process: GoProcess, localPort: number, address: string, text: string): void {

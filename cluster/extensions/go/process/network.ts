@@ -39,17 +39,11 @@ export function carryOut(process: GoProcess, { kind, id, head = '', body, bytes:
   }
   const bytes = typeof body === 'string' ? encodeBytes(body) : (body as Uint8Array);
   const { first, headers } = parseHead(head);
-  if (kind === 'listen' || (kind === 'dial' && first[0] === 'tcp'))
-    process.notSimulated('the buffers and keep-alives of TCP for a binary that Troupe 0.7.0 or earlier has built');
   if (kind === 'request') {
     const [method = '', url = '', host = '', port] = first;
     apiClientOf(process).request(id, host, Number(port), { method, url, headers, body: bytes });
   } else if (kind === 'response') respond(process, id, Number(first[0]), headers, decodeBytes(bytes));
-  else if (kind === 'dial') {
-    const [protocol, host, port, from] = first as ['tcp' | 'udp', string, string, string?];
-    const call = { protocol, host, port: Number(port), ...(from && { localPort: Number(from) }) };
-    sockets.set(id, process.connect(call, { stream: id }));
-  } else if (kind === 'connect') {
+  else if (kind === 'connect') {
     const [host = '', port, from] = first;
     const call = { host, port: Number(port), isStream: true, ...(from && { localPort: Number(from) }) };
     sockets.set(id, process.connect(call, { stream: id }));
@@ -60,8 +54,7 @@ export function carryOut(process: GoProcess, { kind, id, head = '', body, bytes:
     const target = { host: head, port: 0, method: 'HOST', path: '', timeoutMs: Number.POSITIVE_INFINITY } as const;
     const result = process.startCall(target, { stream: id });
     if (result !== undefined) process.state.inbox.push(lookupFrame(id, result));
-  } else if (kind === 'listen') process.listen(id, 'both', head);
-  else if (kind === 'unlisten') process.stopListening(id);
+  } else if (kind === 'unlisten') process.stopListening(id);
   else if (kind === 'bind') process.listen(id, 'udp', head);
   else if (kind === 'unbind') closeUdpPort(process, id);
   else if (kind === 'datagram') sendDatagram(process, id, head, decodeBytes(bytes));

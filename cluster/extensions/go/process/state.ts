@@ -41,8 +41,6 @@ export interface GoState {
   /** By the port and the peer's address. */
   udpPeers?: Map<string, UdpPeer>;
   readonly api: ApiClientState;
-  /** What a binary of 0.4.0 or earlier has sent in a step with an `fsync`. All of it waits for the disk. */
-  unsent?: readonly Frame[] | undefined;
   isHung: boolean;
   hasSignal: boolean;
   hasEnded: boolean;

@@ -49,7 +49,7 @@ export class GoSteps {
   step(process: GoProcess, ...frames: readonly Frame[]): void {
     const { state } = process;
     state.inbox.push(...frames);
-    if (state.hasEnded || state.isHung || state.unsent !== undefined) return;
+    if (state.hasEnded || state.isHung) return;
     this.#run(process, stepInputOf(process), state.inbox.splice(0));
     if (state.hasEnded) return;
     process.updateMemory();
@@ -59,12 +59,8 @@ export class GoSteps {
 
   /** Continues the goroutines whose sync has ended. */
   endSync(process: GoProcess, goroutines: readonly number[], hasFailed = false): void {
-    const { unsent = [], hasEnded } = process.state;
     const result = hasFailed ? resultOf('Input/output error') : undefined;
-    for (const goroutine of goroutines) if (goroutine !== 0) wake(process.state, goroutine, result);
-    process.state.unsent = undefined;
-    if (hasEnded) return;
-    for (const frame of unsent) carryOut(process, frame);
+    for (const goroutine of goroutines) wake(process.state, goroutine, result);
     this.step(process);
   }
 
@@ -79,8 +75,6 @@ export class GoSteps {
   #run(process: GoProcess, stepInput: StepInput, inbox?: readonly Frame[]): void {
     const system = new GoSystem(process, process.state.memory.use(), stepInput, inbox);
     const ending = execute(process, system);
-    if (ending === undefined && system.kernel.syncing.includes(0))
-      process.state.unsent = system.effects.frames.splice(0);
     this.#finish(process, system.effects, ending);
   }
 
@@ -126,8 +120,6 @@ export class GoSteps {
 function execute(process: GoProcess, system: GoSystem): ProgramEnd | undefined {
   const { state } = process;
   const instance = state.memory.use();
-  if (process.interleaveMs !== undefined && !instance.canSwitch)
-    process.notSimulated('the fault interleave for a binary that Troupe 0.5.0 or earlier has built');
   const ending = instance.run(system);
   state.heapBytes = instance.heapBytes;
   system.kernel.finish();

@@ -3,8 +3,7 @@
 import { usualMachine } from '../../../../actors/node/container/app/proc-files.ts';
 import { decodeBytes } from '../../../../protocol/byte-text.ts';
 import { callLinux } from '../kernel/linux-calls.ts';
-import { StepKernel } from '../kernel/step-kernel.ts';
-import { callWasi } from '../kernel/wasi-calls.ts';
+import { StepKernel, type SystemCall } from '../kernel/step-kernel.ts';
 import { Exit, type GoInstance, type StepCalls, type System } from '../wasm/instance.ts';
 import type { StackTop } from '../wasm/runaway.ts';
 import type { AssertionReport } from './assertions.ts';
@@ -43,6 +42,9 @@ export interface Effects {
   readonly assertions: AssertionReport[];
 }
 
+/** ENOSYS, as WASI numbers it. */
+const wasiNotImplemented = 52;
+
 type Call = (...args: readonly (number | bigint)[]) => number | bigint | undefined;
 
 export class GoSystem implements System {
@@ -66,7 +68,19 @@ export class GoSystem implements System {
     if (name === 'syscall') return BigInt(callLinux(this.kernel, Number(args[0]), Number(args[1])));
     if (name === 'random_get') this.kernel.mappings.expose(Number(args[0]) >>> 0, Number(args[1]));
     const call = (this.stepCalls(memory) as unknown as Record<string, Call | undefined>)[name];
-    return call === undefined ? callWasi(this.kernel, name, args) : call.apply(this.#calls, args as never);
+    return call === undefined ? this.#callWasi(name, args) : call.apply(this.#calls, args as never);
+  }
+
+  /** Only the runtime's panics are written through WASI, a buffer at a time. All else on files is a call of Linux. */
+  #callWasi(name: string, args: readonly (number | bigint)[]): number {
+    const write: SystemCall = (kernel, fd, vectorAt, _, countAt) => {
+      const vector = kernel.bytes(vectorAt, 8);
+      const count = kernel.files.write(fd, kernel.bytes(vector.readUInt32LE(), vector.readUInt32LE(4)));
+      kernel.bytes(countAt, 4).writeUInt32LE(count);
+    };
+    const refuse: SystemCall = ({ tree }) => tree.refuse(`the system call ${name}`);
+    const result = this.kernel.call(0, name === 'fd_write' ? write : refuse, args.map(Number));
+    return typeof result === 'number' ? 0 : wasiNotImplemented;
   }
 
   access(pointer: number, size: number, isWrite: boolean): void {

@@ -78,8 +78,6 @@ const roundsPerTick = 1_000_000;
 const roundsPerSample = 10_007;
 
 export class GoInstance {
-  /** Whether its goroutines switch after unlocks and system calls. Those of 0.5.0 and earlier do not. */
-  readonly canSwitch: boolean;
   readonly #exports: Exports;
   readonly #memory: WasmMemory;
   /** The size of the memory before the first run. The heap begins near its end. */
@@ -103,7 +101,6 @@ export class GoInstance {
         return this.#system.call(name, this.bytes, args);
       };
     }
-    this.canSwitch = imports.troupe?.hold !== undefined;
     Object.assign(imports.wasi_snapshot_preview1 ?? {}, {
       clock_time_get: (clock: number, precision: bigint, at: number) =>
         this.#stepCalls().clock_time_get(clock, precision, at),

@@ -56,8 +56,6 @@ export type {
   MeasureFunction,
   ObjectSelector,
   StoryActions,
-  /** @deprecated Use `StoryActions`. */
-  StoryActions as Deeds,
   TimelineLine,
   TrafficStats,
   WaitCondition,
@@ -65,26 +63,6 @@ export type {
   World,
 };
 export { InputError, Unmet };
-/** @deprecated Use `Action`. */
-export type Doing = Action;
-/** @deprecated Use `Manifests`. */
-export type Given = Manifests;
-/** @deprecated Use `ObjectSelector`. */
-export type Wanted = ObjectSelector;
-/** @deprecated Use `WaitOptions`. */
-export type Patience = WaitOptions;
-/** @deprecated Use `WaitCondition`. */
-export type Awaited = WaitCondition;
-/** @deprecated Use `TimelineLine`. */
-export type Line = TimelineLine;
-/** @deprecated Use `ClusterState`. */
-export type Seen = ClusterState;
-/** @deprecated Use `TrafficStats`. */
-export type Flow = TrafficStats;
-/** @deprecated Use `CheckFunction`. */
-export type Check = CheckFunction;
-/** @deprecated Use `MeasureFunction`. */
-export type Figure = MeasureFunction;
 
 /** A cluster as in a story, with options for its run. */
 export interface WorldOptions extends Omit<WrittenCluster, 'servers' | 'addons'> {

@@ -112,8 +112,7 @@ export class IsolatedActor implements ChartInstance, Self<unknown, unknown> {
       this.#machine = new Machine(machine, nowMs);
       this.#machine.clocks = clocks;
     }
-    // A state that an earlier version saved lacks newer fields: they have their first values.
-    this.state = { ...chart.definition.initialState(input), ...(state?.memory as object | undefined) };
+    this.state = state === undefined ? chart.definition.initialState(input) : (state.memory as object);
     if (state === undefined) disk.setSyncs({ asked: 0, notes: [] });
     else this.#restore(state);
   }

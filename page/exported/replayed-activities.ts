@@ -6,7 +6,7 @@
 import { ActivityLog, type LoggedActivity } from '../../engine/activity-log.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import { activitiesOf } from '../../replay/actor/older-actors.ts';
+import { activitiesOf } from '../../replay/actor/activities.ts';
 import { TraceReplay } from '../../replay/actor/replay.ts';
 import { availableComponents } from '../../replay/rerun/recorded-addons.ts';
 import { receiverOf } from '../../replay/walk/record-index.ts';

@@ -22,8 +22,7 @@ import type {
   TimerFired,
 } from '../../protocol/trace/records.ts';
 import { isRequestNote } from '../../protocol/trace/request-notes.ts';
-import { withoutRemovedStates } from './older-actors.ts';
-import { withPrograms } from './older-container.ts';
+import { restoreActor } from './migrations/saved-actor.ts';
 import { alignOutputs, isSame, type OutputPair, type OutputRecord } from './outputs.ts';
 import type { PauseEnds } from './pause-ends.ts';
 
@@ -144,16 +143,15 @@ export class ActorReplayer {
   resume(record: ActorSaved, { chartOf, withFlags }: ActorCode): void {
     const saved = structuredClone(record.state as SavedActor);
     const { address, disk } = this;
-    const { kind, parent, incarnation, numbers, machine, clocks } = saved;
-    const [input, memory] = [saved.input, saved.memory].map((holder) => withFlags(kind, holder));
+    const { kind, numbers } = saved;
     this.kind = kind;
     const { seed, epochMs } = this.run;
-    const options = { address, parent, incarnation, input, numbers, seed, epochMs, machine, clocks, disk };
-    const removed: string[] = [];
+    const place = { address, seed, epochMs, disk, atMs: record.atMs, withFlags };
+    let removed: readonly string[] = [];
     this.#create(record, () => {
-      const chart = chartOf(kind);
-      const state = withoutRemovedStates(saved.state, chart.definition.machine, removed);
-      return new IsolatedActor(chart, options, record.atMs, withPrograms({ ...saved, memory, state }));
+      const restored = restoreActor(chartOf(kind), saved, place);
+      removed = restored.removed;
+      return restored.actor;
     });
     this.#isDiskKnown = true;
     this.#renumbered.clear();

@@ -25,7 +25,7 @@ import {
   type OutputDifference,
   type ReplayContext,
 } from './actor-replayer.ts';
-import { withNewerFlags } from './older-actors.ts';
+import { withNewerFlags } from './migrations/saved-actor.ts';
 import type { OutputRecord } from './outputs.ts';
 import { PauseEnds } from './pause-ends.ts';
 

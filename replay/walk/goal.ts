@@ -10,7 +10,7 @@ import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { bitsOf } from '../../trace/format/trace-index.ts';
 import { outlineOf } from '../../trace/outline/trace-outline.ts';
 import type { FaultMoment } from '../../trace/recorded-fault.ts';
-import { activitiesOf } from '../actor/older-actors.ts';
+import { activitiesOf } from '../actor/activities.ts';
 import { findActorIn } from './addresses.ts';
 import { receiverOf } from './record-index.ts';
 import type { TraceCursor } from './trace-cursor.ts';

@@ -6,8 +6,8 @@ import { describeState } from '../../engine/statechart/state-name.ts';
 import type { ActorSaved, TraceRecord } from '../../protocol/trace/records.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import { bitsOf } from '../../trace/format/trace-index.ts';
+import { activitiesOf } from '../actor/activities.ts';
 import { isResumable, type OutputDifference } from '../actor/actor-replayer.ts';
-import { activitiesOf } from '../actor/older-actors.ts';
 import { TraceReplay } from '../actor/replay.ts';
 import { type BlockChoice, type IndexedRecord, type RecordIndex, receiverOf } from './record-index.ts';
 

@@ -2,7 +2,7 @@
 
 import { version } from '../../engine/process/version.ts';
 import { type RecordingOptions, RunRecorder } from '../../trace/run-recorder.ts';
-import { withNewerFlags } from '../actor/older-actors.ts';
+import { withNewerFlags } from '../actor/migrations/saved-actor.ts';
 import { describeVersions, isOneOfHosts, recorderOf } from '../rerun/other-troupe.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';
 import type { RunChange } from './change.ts';

@@ -9,9 +9,9 @@ export type NodeUsageSample = NodeStatsGiven['body'];
 export interface NodeUsageSamples {
   readonly last: NodeUsageSample;
   readonly previous: NodeUsageSample | undefined;
-  /** When the last one arrived, and the ms that the cluster has skipped before it. Saved states may have neither. */
-  readonly arrival?: Arrival;
-  readonly skippedMs?: number;
+  /** When the last one arrived, and the ms that the cluster has skipped before it. */
+  readonly arrival: Arrival;
+  readonly skippedMs: number;
 }
 
 /** When a sample arrived, by both clocks of the server. */
@@ -44,11 +44,11 @@ export function addUsageSample(
   reading: NodeUsageSample,
   arrival: Arrival,
 ): NodeUsageSamples {
-  if (samples === undefined) return { last: reading, previous: undefined, arrival };
+  if (samples === undefined) return { last: reading, previous: undefined, arrival, skippedMs: 0 };
   const stampedMs = reading.at - samples.last.at;
   if (stampedMs <= 0) return samples;
   // If the wall clocks of both machines have jumped, a live cluster has skipped that time, and nothing has used any CPU.
-  const before = samples.arrival ?? arrival;
+  const before = samples.arrival;
   const ranMs = arrival.monotonicMs - before.monotonicMs;
   const jumpedMs = Math.min(stampedMs, arrival.nowMs - before.nowMs) - ranMs;
   const skippedMs = jumpedMs > skipMinMs && ranMs > 0 ? jumpedMs : 0;
@@ -59,7 +59,7 @@ const skipMinMs = 250;
 
 /** Calculates the usage of a pod; undefined if one of its containers is not in both samples. */
 export function podUsage(
-  { last, previous, skippedMs = 0 }: NodeUsageSamples,
+  { last, previous, skippedMs }: NodeUsageSamples,
   { namespace = '', name }: { readonly namespace?: string; readonly name: string },
 ): PodUsage | undefined {
   const [containers, earlier = []] = [last, previous].map(
@@ -89,7 +89,7 @@ function usageOf(
 export function nodeUsage(
   readings: NodeUsageSamples,
 ): (Omit<PodUsage, 'namespace' | 'name' | 'containers'> & Omit<ContainerUsageSample, 'name'>) | undefined {
-  const { last, previous, skippedMs = 0 } = readings;
+  const { last, previous, skippedMs } = readings;
   if (previous === undefined) return undefined;
   const windowMs = last.at - previous.at - skippedMs;
   let cpuNano = 0;

@@ -111,8 +111,8 @@ export interface ApiServerState {
   /** The numbers of the bootstrap writes without a reply. */
   readonly bootstrapping: Set<number>;
 
-  /** The number of the last transaction that was sent to etcd; undefined in the saved states of older releases. */
-  lastMark?: number;
+  /** The number of the last transaction that was sent to etcd. */
+  lastMark: number;
 
   readonly pending: Map<number, InFlightRequest>;
   lastPending: number;
@@ -124,7 +124,7 @@ export interface ApiServerState {
   load?: ServerLoad;
   readonly recent: RecentWrites;
   readonly watchers: Map<string, Watcher>;
-  /** Undefined before the first bookmark. The saved states of older releases have all bookmarks in `due`. */
+  /** Undefined before the first bookmark. */
   bookmarks: BookmarkQueue | undefined;
   /** The times when watches end or get their last bookmark, and when waiting requests time out. */
   readonly due: DeadlineHeap;

@@ -9,7 +9,7 @@ import { nodeOf } from '../../../protocol/subjects.ts';
 import type { Store } from '../../client-go/store.ts';
 import { type DnsReply, prepareReply } from '../../network/dns-server/answers.ts';
 import type { LookalikeNames } from '../../network/dns-server/lookalike-names.ts';
-import { makeOutsideCache, type OutsideCache } from '../../network/dns-server/outside-answers.ts';
+import type { OutsideCache } from '../../network/dns-server/outside-answers.ts';
 import type { DnsConfig } from './flags.ts';
 
 /** What comes back when the work for a look-up is done. */
@@ -51,8 +51,6 @@ export function answerQueries(self: DnsSelf, event: NameResolve): void {
     if (isFromOutside) refuse(self, event, { code: 'REFUSED', isInPods: true });
     if (isFromOutside || config['in-pods']) return;
   }
-  // Saved states of earlier releases have no cache.
-  state.outside ??= makeOutsideCache();
   const rules = {
     domain: config['cluster-domain'],
     ttl: config.ttl,

@@ -5,7 +5,7 @@ import { lastIndex, lastTerm, termAt } from './raft/raft-log.ts';
 import type { EtcdMemberState } from './state.ts';
 import { compact } from './store/compaction.ts';
 import { snapshotOf } from './store/snapshot.ts';
-import { applyCommand, isNewProposal, type StoreCommand } from './store/store.ts';
+import { applyCommand, isNewProposal, noMarkedWrites, type StoreCommand } from './store/store.ts';
 import { type RecoveredLog, recoverLog, snapshotFile } from './wal.ts';
 
 /** The files of a member's disk. */
@@ -50,7 +50,6 @@ export function resetGroup({ store, log, state }: RecoveredLog, voters: readonly
       applyCommand(store, command as StoreCommand);
   store.mvcc.revision += revisionBump;
   compact(store.mvcc, store.mvcc.revision);
-  const { marks, ...kept } = store;
-  const reset = { ...kept, members: { voters, learners: [] }, proposals: new Map() };
+  const reset = { ...store, marks: noMarkedWrites(), members: { voters, learners: [] }, proposals: new Map() };
   return new Map([[snapshotFile, snapshotOf(reset, lastIndex(log) + 1, state.term + 1)]]);
 }

@@ -1,7 +1,6 @@
 /** What a pod gets of a hollow node: its resources, by the kubelet's admission, and an address. */
 
 import { reportOmission } from '../../../protocol/assumptions.ts';
-import { canonicalReference } from '../../../protocol/image-reference.ts';
 import { amountsOf } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { memoizeByPair } from '../../../protocol/memoize.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
@@ -24,8 +23,6 @@ import type { HollowContainer, HollowPod, HollowPods, HollowSelf } from './state
 
 /** Returns the pods of the node. */
 export function podsOf(self: HollowSelf): HollowPods {
-  if (self.state.pods !== undefined && self.state.pods.hasNewRoom === undefined)
-    takeOverSavedPods(self, self.state.pods);
   self.state.pods ??= {
     byUid: new Map(),
     due: makeDeadlineHeap(),
@@ -37,21 +34,6 @@ export function podsOf(self: HollowSelf): HollowPods {
     hasNewRoom: false,
   };
   return self.state.pods;
-}
-
-/** Release 0.7.0 saved less about each pod, so the node takes them again from their statuses, as after a crash. */
-function takeOverSavedPods(self: HollowSelf, { byUid, due }: HollowPods): void {
-  const { state } = self;
-  state.images &&= new Map(
-    [...state.images].flatMap(([name, one]) => (one.pulled ? [[canonicalReference(name), one]] : [])),
-  );
-  state.pods = undefined;
-  const pods = podsOf(self);
-  for (const [uid, { pod, status, writeMs }] of byUid) {
-    const played = admitPod(self, { ...pod, status: { ...pod.status, ...status } });
-    pods.byUid.set(uid, { ...played, pod, status, writeMs });
-  }
-  state.pods = { ...pods, due };
 }
 
 /** Takes a pod that is new to the node. One that has ended or does not fit occupies nothing. */

@@ -45,14 +45,14 @@ export const shutdownRegion = {
 /** The ms that systemd needs to stop the kubelet, which reports the last pods meanwhile. An estimate. */
 export const systemStopMs = 2000;
 
-/** Returns the ms for regular pods. Traces of earlier releases have no such settings. */
+/** Returns the ms for regular pods. */
 export function regularGraceMs(self: KubeletSelf): number {
-  return wholeSeconds((self.state.input.config['shutdown-grace-period'] ?? 0) - criticalGraceMs(self));
+  return wholeSeconds(self.state.input.config['shutdown-grace-period'] - criticalGraceMs(self));
 }
 
 /** Returns the ms for critical pods. */
 export function criticalGraceMs({ state }: KubeletSelf): number {
-  return wholeSeconds(state.input.config['shutdown-grace-period-critical-pods'] ?? 0);
+  return wholeSeconds(state.input.config['shutdown-grace-period-critical-pods']);
 }
 
 function wholeSeconds(ms: number): number {

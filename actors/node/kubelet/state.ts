@@ -262,8 +262,7 @@ function makeWorkerContext(self: KubeletSelf): WorkerContext {
     maxRestartMs: input.config['max-container-restart-period'],
     dns: {
       clusterDomain: input.config['cluster-domain'] || defaultClusterDomain,
-      // Traces of earlier releases have no such setting.
-      host: parseResolvConf(input.config['resolv-conf'] ?? ''),
+      host: parseResolvConf(input.config['resolv-conf']),
     },
     relistOffsetMs: Math.floor(1000 * self.random()),
     ...(input.version !== undefined && { version: input.version }),

@@ -30,11 +30,6 @@ export interface IngressState {
   index?: RouteIndex | undefined;
   /** Counts the tries for each backend, for the round robin. */
   readonly turns: Map<string, number>;
-  /**
-   * Only in states that 0.2.0 or earlier has saved, which replay as they were recorded: one turn for all backends, pods
-   * in the order of their slices, and at most one try for each.
-   */
-  count?: number;
   /** The pods of each backend in the order of their turns, until a Service or an EndpointSlice changes. */
   readonly rings: Map<string, readonly SocketAddress[]>;
   /** The buckets of its rate limits. */

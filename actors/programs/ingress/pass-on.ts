@@ -81,14 +81,11 @@ function pickEndpoint(
   const ingress = process.state;
   if (ingress.known.istio !== undefined) return backend.address ?? pickHost(process, backend, avoided && tried);
   const key = `${backend.namespace}/${backend.service}:${backend.port}`;
-  const endpoints = getOrCreate(ingress.rings, key, () => {
-    const listed = endpointsOf(ingress, backend);
-    return ingress.count === undefined ? shuffled(listed) : listed;
-  });
+  const endpoints = getOrCreate(ingress.rings, key, () => shuffled(endpointsOf(ingress, backend)));
   if (endpoints.length === 0) return undefined;
   const failed = avoided === undefined ? -1 : endpoints.findIndex(({ ip }) => ip === avoided.ip);
   if (failed >= 0) return endpoints[(failed + 1) % endpoints.length];
-  const turn = ingress.count === undefined ? (ingress.turns.get(key) ?? 0) : ingress.count++;
+  const turn = ingress.turns.get(key) ?? 0;
   ingress.turns.set(key, turn + 1);
   return endpoints[turn % endpoints.length];
 }
@@ -147,7 +144,6 @@ function statusAfter(known: ControllerRules, outcome: TryFailure | number): numb
 function retry(process: ProxyProcess, passed: PassedRequest, outcome: TryFailure | number): boolean {
   const { asked, backend, policy, sinceMs, tries } = passed;
   if (tries > policy.retries || !isRetried(policy, outcome, asked.method)) return false;
-  if (process.state.count !== undefined && tries >= endpointsOf(process.state, backend).length) return false;
   if (process.monotonic() - sinceMs >= policy.retryWithinMs) return false;
   const tried = [...(passed.tried ?? []), passed.endpoint.ip];
   const endpoint = pickEndpoint(process, backend, policy.avoidsFailedPod ? passed.endpoint : undefined, tried);

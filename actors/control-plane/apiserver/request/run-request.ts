@@ -31,7 +31,6 @@ import { nextConversion, sendConverted } from '../watch/convert-events.ts';
 import { type CallsEnd, handleWebhookEvent, runWithWebhooks, timeOutWebhook } from '../webhooks/run-with-webhooks.ts';
 import { answerRequest, refusalReply, replyTo } from './answer.ts';
 import { exceptionStatus } from './caught-exception.ts';
-import { upgradeRequest } from './earlier-request.ts';
 import {
   type DeletionTarget,
   type InFlightRequest,
@@ -88,7 +87,6 @@ function continueRequest(self: ApiServerSelf, request: InFlightRequest, result: 
 
 /** Does a task of a request and enters its next stage, unless webhooks must be called first. */
 function runTask(self: ApiServerSelf, request: InFlightRequest, task: RequestTask): void {
-  upgradeRequest(request);
   const result = decideTask(self, request, task);
   if (result === undefined) return;
   if ('stage' in result) enterStage(self, request, result);

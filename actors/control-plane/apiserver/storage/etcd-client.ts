@@ -65,7 +65,7 @@ export function sendCall(self: ApiServerSelf, request: InFlightRequest, call: Et
 function withMark(self: ApiServerSelf, call: EtcdCall): EtcdCall {
   if (call.type !== 'kv.txn' || call.body.mark !== undefined) return call;
   const { address, boot, incarnation, state } = self;
-  state.lastMark = (state.lastMark ?? 0) + 1;
+  state.lastMark += 1;
   const { compare, success, failure } = call.body;
   const mark = `${address}#${boot}.${incarnation}/${state.lastMark}`;
   return { type: 'kv.txn', body: { compare, success, failure, mark } };

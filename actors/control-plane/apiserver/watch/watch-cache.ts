@@ -29,8 +29,8 @@ export interface WatchCache {
   readonly entries: Entries;
   /** For pods: the entries by node. */
   readonly byNode: Map<string, Entries>;
-  /** For pods: the last revision that concerned each node. Undefined in the saved states of older releases. */
-  readonly nodeRevisions?: Map<string, number>;
+  /** For pods: the last revision that concerned each node. */
+  readonly nodeRevisions: Map<string, number>;
   /** For RBAC's bindings: the entries by subject (`subjectKeys`). */
   readonly bySubject: Map<string, Entries>;
   /** For nodes: the entries by `podCIDR`. Undefined until somebody asks for one. */
@@ -68,7 +68,7 @@ export function makeWatchCache(kind: ResourceKind, resource: string, ringCapacit
 export function fillCache(cache: WatchCache, objects: Iterable<CachedObject>, revision: number): void {
   cache.entries.clear();
   cache.byNode.clear();
-  cache.nodeRevisions?.clear();
+  cache.nodeRevisions.clear();
   cache.bySubject.clear();
   cache.bySubnet?.clear();
   cache.sorted.clear();
@@ -116,7 +116,7 @@ function recordEvent({ kind, ring, nodeRevisions }: WatchCache, event: CacheEven
   if (kind.resource !== 'pods') return event;
   // A pod never leaves its node.
   const node = nodeNameOf(event.object);
-  if (node !== '') nodeRevisions?.set(node, event.revision);
+  if (node !== '') nodeRevisions.set(node, event.revision);
   return event;
 }
 
@@ -200,8 +200,7 @@ export function isUnchangedSince(
   revision: number,
 ): boolean {
   const { kind, nodeRevisions } = cache;
-  if (node !== '' && kind.resource === 'pods' && nodeRevisions !== undefined)
-    return (nodeRevisions.get(node) ?? 0) <= revision;
+  if (node !== '' && kind.resource === 'pods') return (nodeRevisions.get(node) ?? 0) <= revision;
   const entry = name === '' ? undefined : findEntry(cache, namespace, name);
   return entry !== undefined && entry.revision <= revision;
 }

@@ -48,7 +48,7 @@ export function defineController<Cache>(
       [...syncs.values()].map((sync) => ({
         about: sync.key,
         table: reconciler.kind,
-        stage: stageName(reconciler, sync),
+        stage: sync.stage,
         source: sync,
       })),
     stages: { [reconciler.kind]: reconciler.stages },
@@ -124,7 +124,7 @@ function continueSync<Cache>(self: ControllerSelf<Cache>, reconciler: Reconciler
   const { stages } = reconciler;
   const { key } = sync;
   do {
-    const stage = stages[stageName(reconciler, sync)];
+    const stage = stages[sync.stage];
     if (stage === undefined) throw new Error(`${reconciler.kind} has no stage "${sync.stage}"`);
     const next = stage.after(self, sync.work, sync.answers, key);
     if ('do' in next) {
@@ -137,11 +137,6 @@ function continueSync<Cache>(self: ControllerSelf<Cache>, reconciler: Reconciler
       sendCall(self, call, { key, place });
     });
   } while (sync.awaited === 0);
-}
-
-/** Returns the present name of the stage that a sync is in. */
-function stageName<Cache>({ presentStage }: Reconciler<Cache>, { key, stage }: ActiveSync): string {
-  return presentStage?.(key, stage) ?? stage;
 }
 
 function endSync<Cache>(

@@ -95,8 +95,6 @@ export interface Reconciler<Cache, OwnFlags extends Flags = Record<never, never>
   };
   /** The stages of a sync. It starts at `begin`. */
   readonly stages: Readonly<Record<string, Stage<Cache>>>;
-  /** Returns the present name of a stage in a state that an older version has saved, where names have changed. */
-  presentStage?(key: string, name: string): string;
 }
 
 /** The step to a stage of this name, with its data. A table makes it with `enter`, which checks the data. */

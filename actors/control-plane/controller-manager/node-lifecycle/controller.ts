@@ -93,11 +93,6 @@ export const nodeLifecycleReconciler: Reconciler<NodeCache, typeof flags> = {
   onSynced: ({ state }) => add(state.queue, healthKey),
   fastForward: { isIdle, onSwitch: handleSwitch },
   stages,
-  // The older names of the stages are the same for all kinds of keys.
-  presentStage: (key, name) => {
-    const stage = `${name} ${readKey(key).about}`;
-    return stage in stages ? stage : name;
-  },
 };
 
 function beginSync(self: NodeController, key: string) {

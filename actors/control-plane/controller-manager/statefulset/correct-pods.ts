@@ -34,12 +34,10 @@ export function correctPods(
   plan: StatefulSetPlan,
   members: OrdinalPods,
 ): ApiCall[] {
-  // A sync that an older version has begun has no such pods.
-  const { settled = [] } = plan;
   const calls: ApiCall[] = [];
   for (const { pod } of [...plan.create, ...plan.pending]) calls.push(...ownerCalls(self, set, pod, 'new'));
   const condemned = new Set(members.condemned);
-  for (const pod of settled) {
+  for (const pod of plan.settled) {
     const isCondemned = condemned.has(pod);
     const own = [
       ...ownerCalls(self, set, pod, isCondemned ? 'condemned' : 'replica'),

@@ -17,8 +17,8 @@ export interface Progress {
   next: number;
   /** In `probe`: an append is unanswered, and no other is sent before its reply or that to a later heartbeat. */
   isPaused: boolean;
-  /** In `probe`: when that append was sent, in ms since boot; undefined in the saved states of older releases. */
-  probedAt?: number;
+  /** In `probe`: when that append was sent, in ms since boot. */
+  probedAt: number;
   /** In `replicate`: the last index of each unanswered append. */
   inflight: number[];
   /** In `snapshot`: the index of the snapshot, and when it was sent, in ms since boot. */

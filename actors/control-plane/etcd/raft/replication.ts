@@ -157,7 +157,7 @@ const snapshotTimeoutMs = 10_000;
  */
 export function probeFollower(raft: RaftState, peer: string, progress: Progress, sentAt: number, nowMs: number): void {
   progress.isActive = true;
-  if (sentAt > (progress.probedAt ?? 0)) progress.isPaused = false;
+  if (sentAt > progress.probedAt) progress.isPaused = false;
   const isSnapshotLost = progress.mode === 'snapshot' && sentAt - progress.snapshotAt >= snapshotTimeoutMs;
   if (isSnapshotLost) probeFrom(progress, progress.match + 1);
   if (progress.mode === 'probe') sendAppends(raft, peer, progress, nowMs);

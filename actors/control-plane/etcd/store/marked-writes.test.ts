@@ -41,12 +41,9 @@ test('a deletion that arrives again succeeds again', () => {
   expect(run(store, remove)).toEqual(first);
 });
 
-test('marks survive a snapshot, and a store without marks goes on', () => {
+test('marks survive a snapshot', () => {
   const store = emptyStore();
   const first = run(store, replace('a', 0, 'x/1'));
   const restored = readSnapshot(snapshotOf(store, 1, 1))?.store as EtcdStore;
   expect(run(restored, replace('a', 0, 'x/1'))).toEqual(first);
-  const { marks, ...older } = store;
-  expect(run(older, replace('a', 2, 'x/2'))).toMatchObject({ succeeded: true });
-  expect(run(older, replace('a', 2, 'x/2'))).toMatchObject({ succeeded: true, revision: 3 });
 });

@@ -53,7 +53,7 @@ export function snapshotOf(store: EtcdStore, index: number, term: number): unkno
     members: store.members,
     leases: [...store.leases.values()].map(({ id, ttlSeconds }) => ({ id, ttlSeconds })),
     proposals: [...store.proposals],
-    ...(store.marks !== undefined && { marks: [[...store.marks.before], [...store.marks.latest]] }),
+    marks: [[...store.marks.before], [...store.marks.latest]],
     survivors: survivors.length,
     changes: mvcc.changes.length,
   };

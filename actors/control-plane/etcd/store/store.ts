@@ -43,8 +43,8 @@ export interface EtcdStore {
   members: Members;
   /** By incarnation of a member, the number of its last applied proposal, so that none is applied twice (Raft §8). */
   readonly proposals: Map<string, number>;
-  /** The recent writes that have a mark; undefined in the saved states of older releases. */
-  marks?: MarkedWrites;
+  /** The recent writes that have a mark. */
+  marks: MarkedWrites;
 }
 
 /** The reply to the proposer of an entry. */
@@ -114,7 +114,6 @@ function applyTxn(store: EtcdStore, entry: Extract<StoreCommand, { kind: 'txn' }
 function runOnce(store: EtcdStore, txn: TxnBody, valueBytes: readonly number[]): TxnOutcome | StoreErrorCode {
   const outcome = runTxn(store.mvcc, store.leases, txn, valueBytes);
   if (txn.mark === undefined || typeof outcome === 'string') return outcome;
-  store.marks ??= noMarkedWrites();
   if (!outcome.succeeded) return earlierOutcome(store.marks, store.mvcc, txn) ?? outcome;
   recordMark(store.marks, txn.mark, outcome.revision);
   return outcome;
@@ -175,7 +174,8 @@ interface MarkedWrites {
 const writesKept = 4_096;
 
 /** Creates an empty record of writes. */
-function noMarkedWrites(): MarkedWrites {
+/** Returns the marks of a store that remembers no write. */
+export function noMarkedWrites(): MarkedWrites {
   return { latest: new Map(), before: new Map() };
 }
 

@@ -86,7 +86,6 @@ export function reportMemoryGrowth(kernel: Kernel): void {
 
 /** Reports the memory growth after the work has changed, if that makes a difference to the node. */
 export function reportWorkMemory(kernel: Kernel): void {
-  // Saved states of earlier releases have no such number.
-  const { reportedWorkBytes = 0 } = kernel.self.state as Partial<AppContainerState>;
+  const { reportedWorkBytes } = kernel.self.state;
   if (Math.abs(workBytes(kernel) - reportedWorkBytes) >= reportStepBytes) reportMemoryGrowth(kernel);
 }

@@ -191,7 +191,7 @@ const kernelFiles: ReadonlyMap<string, KernelFile> = new Map([
   ...placeFiles(sysctls, sysctlPath),
 ]);
 
-/** The machine of a container whose runtime does not say, as in the traces of earlier releases. */
+/** The machine of a container whose runtime does not say. */
 export const usualMachine: NodeSize = { cores: 4, memoryBytes: 8 * 2 ** 30 };
 
 /** Returns a file of `/proc` or `/sys`, if it is simulated. */

@@ -212,8 +212,7 @@ function closePorts(self: PauseContainerSelf, event: PortClose): void {
     if (owner !== container || port !== (event.body.port ?? port)) continue;
     listeners.delete(port);
     self.state.sockets?.delete(port);
-    // A state of 0.2.0 has one port here, and no list.
-    closed.push(...[hostPorts?.get(port) ?? []].flat());
+    closed.push(...(hostPorts?.get(port) ?? []));
     hostPorts?.delete(port);
   }
   if (closed.length === 0) return;

@@ -3,17 +3,17 @@
  *
  * Method: the trace is from such a version, built to save each container after 19 messages. It has CoreDNS, an ingress
  * controller, servers with dependencies and a queue, exec probes, and a script that calls a server and reads a volume.
- * All but the script must repeat the record exactly. The script's messages are compared without what has changed since,
+ * The ingress controller must go on serving; it takes its pods in today's order. All others but the script must repeat the record exactly. The script's messages are compared without what has changed since,
  * and until one of its timers differs: a replay cannot go on from there, since it fires only the recorded ones.
  */
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { SavedActor } from '../../engine/core/saved-actor.ts';
-import type { TraceHeader } from '../../trace/format/header.ts';
-import { TraceReader } from '../../trace/trace-reader.ts';
-import type { OutputDifference } from './actor-replayer.ts';
-import { TraceReplay } from './replay.ts';
+import type { SavedActor } from '../../../engine/core/saved-actor.ts';
+import type { TraceHeader } from '../../../trace/format/header.ts';
+import { TraceReader } from '../../../trace/trace-reader.ts';
+import type { OutputDifference } from '../actor-replayer.ts';
+import { TraceReplay } from '../replay.ts';
 
 /**
  * Files now have modes, and are not synced at once. Requests have headers, which add bytes, and the path of `http://back` is
@@ -40,7 +40,7 @@ function isRescheduling({ recorded, replayed }: OutputDifference): boolean {
 }
 
 test('an older container goes on from each of its saved states', () => {
-  const reader = new TraceReader(join(import.meta.dirname, 'older-container.troupe'));
+  const reader = new TraceReader(join(import.meta.dirname, 'container.troupe'));
   const records = [...reader.records({})];
   const differences: string[] = [];
   const sent = new Set<string>();
@@ -50,11 +50,13 @@ test('an older container goes on from each of its saved states', () => {
     for (const [field, value] of Object.entries((saved.state as SavedActor).memory as object))
       if (value) fields.add(field);
     const isScript = saved.address.endsWith('.container.a');
+    const isProxy = Object((saved.state as SavedActor).memory).ingress !== undefined;
     let hasOtherTimers = false;
     const replay = new TraceReplay(reader.header as TraceHeader, (address) => address === saved.address, {
       onDifference(difference) {
         const { address, during, replayed, why } = difference;
         const isLost = /cannot start|has no state/.test(why ?? '') || replayed?.what === 'actor.ended';
+        if (isProxy && !isLost) return;
         hasOtherTimers ||= why?.startsWith('the timer ') === true;
         const type = typeOfSameMessage(difference);
         const isExpected = hasOtherTimers || type !== undefined || (why === undefined && isRescheduling(difference));
@@ -65,6 +67,10 @@ test('an older container goes on from each of its saved states', () => {
     replay.resume(saved);
     for (const record of records.slice(at + 1, at + 2500))
       if (record.what !== 'actor.saved') replay.handleRecord(record);
+    if (isProxy)
+      expect(replay.replayers.get(saved.address)?.actor?.state).toMatchObject({
+        programs: { proxy: { turns: expect.any(Map) } },
+      });
   }
   expect([...fields]).toEqual(expect.arrayContaining(['ingress', 'dns', 'sessions', 'outgoing']));
   expect(differences).toEqual([]);

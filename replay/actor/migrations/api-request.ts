@@ -3,10 +3,10 @@
  * recorded run can go on from such a state.
  */
 
-import type { ObjectPatch } from '../../../../protocol/messages/api.ts';
-import type { KubernetesObject } from '../../../../protocol/objects.ts';
-import { bodyOf, type InFlightRequest } from './in-flight-request.ts';
-import type { Verb } from './route.ts';
+import { bodyOf, type InFlightRequest } from '../../../actors/control-plane/apiserver/request/in-flight-request.ts';
+import type { Verb } from '../../../actors/control-plane/apiserver/request/route.ts';
+import type { ObjectPatch } from '../../../protocol/messages/api.ts';
+import type { KubernetesObject } from '../../../protocol/objects.ts';
 
 /** A request as it was saved. Only such a request has the field `attempt`. */
 type EarlierRequest = Omit<InFlightRequest, 'verb' | 'work'> & {
@@ -34,7 +34,7 @@ interface EarlierAttempt {
 }
 
 /** Gives a request of an earlier release the stage and the data that it has today. */
-export function upgradeRequest(request: InFlightRequest): void {
+export function migrateRequest(request: InFlightRequest): void {
   if (!('attempt' in request)) return;
   const earlier = request as unknown as EarlierRequest;
   const { attempt, work, verb } = earlier;

@@ -1,13 +1,18 @@
 /** Requests go on from states that earlier releases have saved, in which their data had other names and places. */
 
 import { beforeEach, expect, it } from 'vitest';
-import { Engine } from '../../../../engine/engine.ts';
-import { crdResource } from '../../../../protocol/kubernetes/custom-resources/definition.ts';
-import { etcd } from '../../etcd/actor.ts';
-import { apiserver } from '../actor.ts';
-import type { ApiServerState } from '../state.ts';
-import { apiservers, pod, service, TestApiServers } from '../testing/test-api-servers.ts';
-import { upgradeRequest } from './earlier-request.ts';
+import { apiserver } from '../../../actors/control-plane/apiserver/actor.ts';
+import type { ApiServerState } from '../../../actors/control-plane/apiserver/state.ts';
+import {
+  apiservers,
+  pod,
+  service,
+  TestApiServers,
+} from '../../../actors/control-plane/apiserver/testing/test-api-servers.ts';
+import { etcd } from '../../../actors/control-plane/etcd/actor.ts';
+import { Engine } from '../../../engine/engine.ts';
+import { crdResource } from '../../../protocol/kubernetes/custom-resources/definition.ts';
+import { migrateRequest } from './api-request.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the test writes the fields of another release.
 type AnyRequest = any;
@@ -35,9 +40,8 @@ function continueEarlier(type: string, body: object, stage: string, toEarlier: (
   }
   const { verb, work } = found;
   Object.assign(found, { attempt: undefined }, toEarlier(found));
-  const upgraded = { ...found };
-  upgradeRequest(upgraded);
-  expect(upgraded).toMatchObject({ verb, stage, work });
+  migrateRequest(found);
+  expect(found).toMatchObject({ verb, stage, work });
   return world.waitForReply(number);
 }
 

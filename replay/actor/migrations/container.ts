@@ -1,14 +1,14 @@
 /** Adapts the saved state of an app container from the releases in which its programs were fields of that state. */
 
-import type { Purpose } from '../../actors/node/container/app/purpose.ts';
-import { readRequest } from '../../actors/node/container/app/serve-requests.ts';
-import type { AppContainerState } from '../../actors/node/container/app/state.ts';
-import type { ServedRequest } from '../../actors/programs/built-in-program.ts';
-import { type IngressState, makeIngressState } from '../../actors/programs/ingress/ingress-state.ts';
-import { knownControllers } from '../../actors/programs/ingress/known-controllers.ts';
-import type { PassedRequest } from '../../actors/programs/ingress/proxy-process.ts';
-import { never } from '../../actors/programs/ingress/route-policy.ts';
-import type { RequestNote, SavedActor } from '../../engine/core/saved-actor.ts';
+import type { Purpose } from '../../../actors/node/container/app/purpose.ts';
+import { readRequest } from '../../../actors/node/container/app/serve-requests.ts';
+import type { AppContainerState } from '../../../actors/node/container/app/state.ts';
+import type { ServedRequest } from '../../../actors/programs/built-in-program.ts';
+import { type IngressState, makeIngressState } from '../../../actors/programs/ingress/ingress-state.ts';
+import { knownControllers } from '../../../actors/programs/ingress/known-controllers.ts';
+import type { PassedRequest } from '../../../actors/programs/ingress/proxy-process.ts';
+import { never } from '../../../actors/programs/ingress/route-policy.ts';
+import type { RequestNote, SavedActor } from '../../../engine/core/saved-actor.ts';
 
 /** A task, a note or the purpose of a call, as those releases had them. */
 type Older = Record<string, unknown>;
@@ -38,7 +38,7 @@ const requestNotes: Readonly<Record<string, (note: Older) => object>> = {
 };
 
 /** Returns a saved actor with the programs of this version, if it is an older container. Its parts change in place. */
-export function withPrograms(saved: SavedActor): SavedActor {
+export function migrateContainer(saved: SavedActor): SavedActor {
   const state = saved.memory as AppContainerState & Older;
   if (saved.kind !== 'container' || 'requestCount' in (state as object)) return saved;
   const { sessions, lives, liveCount, notRun, ingress, dns, applying, streamed } = state;

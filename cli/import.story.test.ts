@@ -370,7 +370,7 @@ describe('troupe import', () => {
     const log = join(folder, 'objects.yaml');
     writeFileSync(log, 'apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}\n');
     expect(await runTroupe(['import', log, '-o', log])).toBe(2);
-    expect(output.err).toContain('is also the input');
+    expect(output.err).toContain('cannot be read and written at once');
     expect(await runTroupe(['import', log, '-o', folder])).toBe(0);
     expect(await runTroupe(['import', log, '-o', folder])).toBe(2);
     expect(output.err).toContain('objects.story.yaml already exists');

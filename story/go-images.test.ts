@@ -4,7 +4,12 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { type BinaryMark, currentInterface, withMark } from '../cluster/extensions/go/build/binary.ts';
+import {
+  type BinaryMark,
+  currentInterface,
+  releasedInterface,
+  withMark,
+} from '../cluster/extensions/go/build/binary.ts';
 import type { AddonModule } from '../cluster/extensions/typescript/addon-module.ts';
 import { binaryOf } from '../cluster/extensions/typescript/go-modules.ts';
 import { deployment, play, textOf } from './assumptions/testing/small-app.ts';
@@ -66,9 +71,11 @@ test.each([
   expect(() => read([workload])).toThrow(message);
 });
 
-test('a binary that 0.3.0 has built is accepted', () => {
-  writeBinary('released.wasm', { hostInterface: 'f256ae872d49.2' });
+test('a binary of the last release is accepted, and an older one has to be built again', () => {
+  writeBinary('released.wasm', { hostInterface: releasedInterface });
   expect(read([{ go: 'released.wasm' }]).cluster?.addons).toHaveLength(1);
+  writeBinary('older.wasm', { hostInterface: '5937b9811f65.2' });
+  expect(() => read([{ go: 'older.wasm' }])).toThrow(/another version of Troupe\n +fix: build it again/);
 });
 
 test("a trace's story gets the recorded binary, and builds nothing", () => {

@@ -19,6 +19,7 @@ import {
 } from 'yaml';
 import { type LocatedValue, locateIn, yamlOptions } from '../cluster/manifests/manifests.ts';
 import { parseOnlyDocument } from '../cluster/manifests/yaml-parser.ts';
+import { explainParserError } from '../cluster/manifests/yaml-text.ts';
 import type { Mistake } from '../protocol/text/input-error.ts';
 import { fieldOf, type YamlPath } from './field-path.ts';
 
@@ -55,9 +56,10 @@ export class YamlSource {
         return [{ ...place, what, fix: 'write the value in full' }];
       }
     }
-    return this.document.errors.map(({ pos, message }) => {
-      const { line, col } = this.#lines.linePos(pos[0]);
-      return { file: this.file, line, column: col, what: lowered(message), fix: yamlFix(message) };
+    return this.document.errors.map((error) => {
+      const { line, col } = this.#lines.linePos(error.pos[0]);
+      const { what, fix } = explainParserError(error);
+      return { file: this.file, line, column: col, what: lowered(what), fix };
     });
   }
 
@@ -263,11 +265,4 @@ function startOf(node: Node): number {
 
 function lowered(message: string): string {
   return message.charAt(0).toLowerCase() + message.slice(1);
-}
-
-function yamlFix(message: string): string {
-  if (/tab/i.test(message)) return 'indent with spaces';
-  if (/unique/.test(message)) return 'write the key once';
-  if (/as a key/.test(message)) return 'quote a string that starts with "{" or "["';
-  return 'fix the YAML there: check indentation, colons and quotes';
 }

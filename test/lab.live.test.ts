@@ -43,8 +43,9 @@ test('troupe lab run prints the warnings of the story before it plays', async ()
   const folder = mkdtempSync(join(tmpdir(), 'troupe-lab-'));
   const story = join(folder, 'a.yaml');
   writeFileSync(story, 'name: a\ncluster: { nodes: 1, images: [{ image: unused }] }\n');
-  // The results cannot be written over a story, so that no seed is played.
-  expect(await runTroupe(['lab', 'run', story, '--output', story])).toBe(1);
+  // These results are of another story, so that no seed is played.
+  writeFileSync(join(folder, 'other.jsonl'), '{"type":"lab","format":1}\n');
+  expect(await runTroupe(['lab', 'run', story, '--output', join(folder, 'other.jsonl')])).toBe(1);
   rmSync(folder, { recursive: true });
   expect(output.err).toMatch(/^warning: .*a\.yaml:2:\d+: cluster\.images\[0\]\.image: no container uses "unused"\n/);
 });

@@ -28,8 +28,9 @@ import type { Argument, CliCommand } from '../cli/shared/cli-command.ts';
 import { checkOutputs, takesPath } from '../cli/shared/output-files.ts';
 import { runTroupe } from '../cli/troupe.ts';
 import { checkOutput } from '../cluster/files/output-file.ts';
-import { exportKinds, type OutputKind, outputKinds } from '../cluster/files/output-kinds.ts';
+import { type OutputKind, outputKinds } from '../cluster/files/output-kinds.ts';
 import { kubeconfigKind } from '../gateway/live/kubeconfig.ts';
+import { formats } from '../replay/export/export.ts';
 import { builtProgram } from './built.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'troupe-outputs-'));
@@ -86,11 +87,11 @@ const runs: readonly (readonly [line: string, files: Readonly<Record<string, Out
     'run story.yaml --record run.troupe --level full --log run.json',
     { 'run.troupe': outputKinds.trace, 'run.json': outputKinds.log },
   ],
-  ...Object.entries(exportKinds).map(
-    ([format, kind]) =>
+  ...['html', ...Object.keys(formats)].map(
+    (format) =>
       [
         `trace export run.troupe --format ${format} --until 0.2s -o export.${format}`,
-        { [`export.${format}`]: kind },
+        { [`export.${format}`]: outputKinds.export },
       ] as const,
   ),
   [

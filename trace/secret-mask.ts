@@ -4,6 +4,7 @@ import { getOrCreate } from '../protocol/memoize.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import { messageOf } from './record-filter.ts';
 import { bytesOf, formLengthMin, formsOf, textOf } from './secret-forms.ts';
+import { storedVersionsIn } from './stored-versions.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -43,12 +44,11 @@ export class SecretMask {
   handleRecord(record: TraceRecord): void {
     if (record.what === 'actor.saved' || record.what === 'actor.spawned' || record.what === 'host.begun')
       this.hide(record);
-    const { type, body } = messageOf(record) ?? {};
+    const { type = '', body } = messageOf(record) ?? {};
     if (body === undefined) return;
-    const { object, events, kvs } = Object(body);
-    if (type === 'key.changed') for (const { kv } of events ?? []) this.addObject(kv.value);
-    else if (type === 'kv.ranged') for (const { value } of kvs ?? []) this.addObject(value);
-    else if (type === 'changes.plan') this.hide(body);
+    const { object } = Object(body);
+    for (const { kv } of storedVersionsIn({ type, body })) this.addObject(kv.value);
+    if (type === 'changes.plan') this.hide(body);
     else for (const one of [body, object]) this.addObject(one);
   }
 

@@ -162,8 +162,13 @@ export class UpSession extends LiveSession<UpOptions> {
     if (this.options.opensBalancers === true) this.#openBalancers(front);
     const kubeconfig = kubeconfigPath(this.options.kubeconfig, folder?.path);
     const { authority, admin } = credentials;
-    const origin = { cluster: cluster.spec.name, dataDir: folder?.path };
-    writeKubeconfig(kubeconfig, { name: ownName, origin, server, authority: authority.certificate, user: admin });
+    writeKubeconfig(kubeconfig, {
+      name: ownName,
+      cluster: cluster.spec.name,
+      server,
+      authority: authority.certificate,
+      user: admin,
+    });
     const access = { server, kubeconfig, cluster: cluster.spec.name };
     for (const file of [state, folder?.lock]) file?.update(access);
     keeper?.start();

@@ -1,7 +1,7 @@
 /** `troupe trace export`: writes a trace in a format that other tools can read. */
 
 import { chunksOf, streamOutput } from '../../cluster/files/output-file.ts';
-import { exportKinds, type OutputKind, privateMode } from '../../cluster/files/output-kinds.ts';
+import { type OutputKind, outputKinds, privateMode } from '../../cluster/files/output-kinds.ts';
 import { exportPage } from '../../page/exported/trace-export.ts';
 import { showAddons } from '../../page/statecharts/shown-addons.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
@@ -51,9 +51,7 @@ ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('
     format: option('FORMAT', `One of ${names.join(', ')} (default: by the file extension)`),
     output: outputFile(
       option('FILE', 'The file to write (default, or with -: standard output)', { alias: 'o' }),
-      (path, args) => [
-        { path, kind: kindOf(resolveFormat(args.format as string | undefined, path), args['show-secrets'] === true) },
-      ],
+      outputKinds.export,
     ),
     'show-secrets': flag('Keeps the values of Secrets, which are masked by default'),
     ...addonArgs,
@@ -83,7 +81,7 @@ ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('
             })
           : exportTrace(reader, { ...request, format });
       if (output === undefined) for (const chunk of chunksOf(text)) printFileText(chunk);
-      else await streamOutput(output, kindOf(format, args['show-secrets'] === true), chunksOf(text));
+      else await streamOutput(output, kindOf(args['show-secrets'] === true), chunksOf(text));
       const missing = missingLines(path, reader);
       for (const line of missing) printNote(line);
       return missing.length > 0 ? 1 : 0;
@@ -121,6 +119,6 @@ function resolveFormat(name: string | undefined, output: string | undefined): Fo
   throw new UsageError(problem, `add --format with one of ${names.join(', ')}`);
 }
 
-function kindOf(format: FormatName, showsSecrets: boolean): OutputKind {
-  return showsSecrets ? { ...exportKinds[format], mode: privateMode } : exportKinds[format];
+function kindOf(showsSecrets: boolean): OutputKind {
+  return showsSecrets ? { ...outputKinds.export, mode: privateMode } : outputKinds.export;
 }

@@ -1,19 +1,26 @@
 /** Describes the first field in which two objects differ. */
 
+import { isDeepStrictEqual } from 'node:util';
+import { type FieldComparison, fieldDifferences } from '../../protocol/field-differences.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
-import { fieldDifference } from '../../replay/rerun/field-difference.ts';
 import { formatShortValue } from '../shared/values.ts';
 
 /** Characters of a value that are shown. */
 const valueMax = 300;
 
+const inOrder: FieldComparison = {
+  isSame: isDeepStrictEqual,
+  pairItems: (one, other) => (one.length > other.length ? one : other).map((_, i) => [i, one[i], other[i]] as const),
+};
+
 /** Returns lines with the first field that differs and both values; none if the objects are the same. */
 export function printField(one: object, other: object, nameOfOne: string, nameOfOther: string): string[] {
-  const found = fieldDifference(one, other);
-  if (found === undefined) return [];
+  if (isDeepStrictEqual(one, other)) return [];
+  // Where no field differs, a key exists with the value undefined.
+  const [found = { path: '', one, other }] = fieldDifferences(one, other, inOrder);
   const width = Math.max(nameOfOne.length, nameOfOther.length);
   return [
-    `they differ in ${found.path}:`,
+    `they differ${found.path && ` in ${found.path}`}:`,
     `  ${nameOfOne.padEnd(width)}  ${formatJsonValue(found.one)}`,
     `  ${nameOfOther.padEnd(width)}  ${formatJsonValue(found.other)}`,
   ];

@@ -31,10 +31,18 @@ function logOf(name: string, line: RegExp, more: Partial<OutputKind> = {}): Outp
 /** Stories have copies of the user's manifests, with their Secrets. */
 const story = { mode: privateMode, makesFolders: true } as const;
 
-const page = beginningWith(
-  'a page written by Troupe',
-  /^<!doctype html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'sha256-/,
-);
+const pageBeginning =
+  /^<!doctype html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'sha256-/;
+
+/** How the other formats of `troupe trace export` begin. */
+const exportBeginnings = [
+  /^\{"displayTimeUnit":"ns","traceEvents":/,
+  /^\{"resource(Spans|Logs)":/,
+  /^sequenceDiagram\n/,
+  /^seconds,time,host,record,/,
+  /^\{"(atMs|what)":/,
+  /^\{"type":"@xstate\./,
+];
 
 /** The kinds that commands and libraries write. */
 export const outputKinds = {
@@ -49,7 +57,11 @@ export const outputKinds = {
   auditLog: logOf('an audit log', /^\{"kind":"Event","apiVersion":"audit\.k8s\.io\//m, { mode: privateMode }),
   /** What a user's program has printed. */
   programLog: logOf('a log', /^$/, { mode: privateMode }),
-  page,
+  page: beginningWith('a page written by Troupe', pageBeginning),
+  export: {
+    name: 'the export of a trace',
+    recognizes: (head) => [pageBeginning, ...exportBeginnings].some((beginning) => beginning.test(head)),
+  },
   junit: beginningWith('a JUnit report', /^(<\?xml[^>]{0,80}>\s{0,8})?<testsuites?[ >]/),
   sarif: beginningWith('a SARIF report', /^\{\s{0,8}("version": ?"2\.1\.0",\s{0,8})?"\$schema": ?"[^"]{0,200}sarif/),
   labReport: beginningWith('the report of a lab', /^\{"troupe":"/),
@@ -81,15 +93,4 @@ export const outputKinds = {
   newFile: { name: 'empty', recognizes: () => false, makesFolders: true },
   /** For a file that the command has just read, and edits or confirms. */
   edited: { name: 'a file', recognizes: () => true },
-} as const satisfies Record<string, OutputKind>;
-
-/** The kinds of `troupe trace export`, by their formats. */
-export const exportKinds = {
-  html: page,
-  perfetto: beginningWith('an export for Perfetto', /^\{"displayTimeUnit":"ns","traceEvents":/),
-  otlp: beginningWith('an export for OpenTelemetry', /^\{"resource(Spans|Logs)":/),
-  mermaid: beginningWith('a sequence diagram', /^sequenceDiagram\n/),
-  csv: beginningWith('a trace exported as CSV', /^seconds,time,host,record,/),
-  jsonl: beginningWith('a trace exported as JSON lines', /^\{"(atMs|what)":/),
-  xstate: beginningWith('an export for XState', /^\{"type":"@xstate\./),
 } as const satisfies Record<string, OutputKind>;

@@ -103,20 +103,14 @@ test('it is written through a link, and a draft beside it stays', () => {
 });
 
 describe('two clusters in one file', () => {
-  const first = { ...access, origin: { cluster: 'c' } };
+  const first = { ...access, cluster: 'c' };
   const second = { ...first, authority: 'another CA', server: 'https://127.0.0.1:7443' };
   /** Returns the file of the first cluster, as a process with that number has written it. */
   const writtenBy = (pid: number) => mergeKubeconfig('', first).replace(/pid: \d+\n.*startedTicks: .*/, `pid: ${pid}`);
   const ended = 2 ** 30;
 
   test.each([
-    ['another name', writtenBy(ended), { ...second, origin: { cluster: 'b' } }, ['troupe', 'troupe-b']],
-    [
-      'another folder',
-      writtenBy(ended),
-      { ...second, origin: { cluster: 'c', dataDir: '/b' } },
-      ['troupe', 'troupe-c'],
-    ],
+    ['another name', writtenBy(ended), { ...second, cluster: 'b' }, ['troupe', 'troupe-b']],
     ['the same name, while the first runs', writtenBy(process.ppid), second, ['troupe', 'troupe-c']],
     ['the same name, after the first has ended', writtenBy(ended), second, ['troupe']],
     ['the same authority', writtenBy(process.ppid), { ...second, authority: first.authority }, ['troupe']],

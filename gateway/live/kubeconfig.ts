@@ -21,8 +21,8 @@ import type { KeyedCertificate } from '../certificates/authority.ts';
 export interface KubeconfigEntry {
   /** The name of cluster, user and context, unless another cluster has it. */
   readonly name: string;
-  /** Tells it from other clusters, also after a start with new keys. */
-  readonly origin?: ClusterOrigin;
+  /** The name that the cluster was started with, if it is another. */
+  readonly cluster?: string;
   /** `https://127.0.0.1:6443`. */
   readonly server: string;
   /** The authority's certificate in PEM. */
@@ -30,14 +30,8 @@ export interface KubeconfigEntry {
   readonly user: KeyedCertificate;
 }
 
-/** The name that a cluster was started with, and its data folder. */
-interface ClusterOrigin {
-  readonly cluster: string;
-  readonly dataDir?: string | undefined;
-}
-
 /** What an entry says about its writer, in an extension that kubectl keeps. */
-type EntryWriter = Partial<ClusterOrigin> & StartedProcess;
+type EntryWriter = StartedProcess & { readonly cluster: string };
 
 /** The name of the extension, and of the entries of a cluster in one process. */
 export const ownName = 'troupe';
@@ -61,9 +55,13 @@ export class KubeconfigError extends FileError {
  */
 export function mergeKubeconfig(text: string, access: KubeconfigEntry, path = 'the kubeconfig'): string {
   const document = parseConfig(text, path);
-  const { server, authority, user, origin } = access;
+  const { server, authority, user } = access;
   const name = chooseName(document, access);
-  const writer: EntryWriter = { ...origin, pid: process.pid, startedTicks: ticksOf(process.pid) };
+  const writer: EntryWriter = {
+    cluster: access.cluster ?? access.name,
+    pid: process.pid,
+    startedTicks: ticksOf(process.pid),
+  };
   const extensions = [{ name: ownName, extension: writer }];
   const cluster = { 'certificate-authority-data': base64(authority), server, extensions };
   setEntry(document, 'clusters', { name, cluster });
@@ -81,7 +79,7 @@ function chooseName(document: Document, access: KubeconfigEntry): string {
   const config: unknown = document.toJS();
   const entriesOf = (list: string) => objectsOf(valueAt(config, list));
   const taken = new Set(['clusters', 'users', 'contexts'].flatMap(entriesOf).map(({ name }) => name));
-  const cluster = access.origin?.cluster ?? access.name;
+  const cluster = access.cluster ?? access.name;
   const longer = cluster === access.name ? cluster : `${access.name}-${cluster}`;
   const names = [access.name, longer, ...Array.from({ length: taken.size }, (_, i) => `${longer}-${i + 2}`)];
   const isOwn = (name: string) => entriesOf('clusters').some((one) => one.name === name && isEntryOf(one, access));
@@ -89,13 +87,12 @@ function chooseName(document: Document, access: KubeconfigEntry): string {
 }
 
 /** Returns whether an entry of `clusters` is for this cluster, or for an earlier start of it that has ended. */
-function isEntryOf(entry: JsonObject, { authority, origin }: KubeconfigEntry): boolean {
+function isEntryOf(entry: JsonObject, { authority, name, cluster = name }: KubeconfigEntry): boolean {
   if (valueAt(entry, 'cluster.certificate-authority-data') === base64(authority)) return true;
-  const extension = objectsOf(valueAt(entry, 'cluster.extensions')).find(({ name }) => name === ownName)?.extension;
+  const extension = objectsOf(valueAt(entry, 'cluster.extensions')).find((one) => one.name === ownName)?.extension;
   if (!isJsonObject(extension)) return entry.name === ownName;
   const writer = extension as unknown as EntryWriter;
-  if (writer.cluster !== origin?.cluster || writer.dataDir !== origin?.dataDir) return false;
-  return writer.pid === process.pid || !isRunning(writer);
+  return writer.cluster === cluster && (writer.pid === process.pid || !isRunning(writer));
 }
 
 function parseConfig(text: string, path: string): Document {

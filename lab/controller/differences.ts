@@ -1,6 +1,6 @@
 /** The differences between the final objects of two runs, field by field. */
 
-import { ownField } from '../../protocol/copy-object.ts';
+import { type FieldComparison, type FieldDifference, fieldDifferences } from '../../protocol/field-differences.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { type JsonValue, type StableObjects, withoutNumber } from './stable-objects.ts';
 
@@ -27,7 +27,7 @@ export function compareObjects(
   const keys = [...new Set([...Object.keys(expected), ...Object.keys(actual)])].sort();
   return keys.flatMap((key) => {
     if (jsonOf(expected[key]) === jsonOf(actual[key])) return [];
-    const fields = compareValues(expected[key], actual[key], '').filter((field) => !mayDiffer(masked, key, field));
+    const fields = compareValues(expected[key], actual[key]).filter((field) => !mayDiffer(masked, key, field));
     return fields.length === 0 ? [] : [{ key, fields }];
   });
 }
@@ -82,19 +82,17 @@ function isMasked(masked: ReadonlySet<string>, key: string, path: string): boole
   }
 }
 
-function compareValues(expected: JsonValue | undefined, actual: JsonValue | undefined, path: string): FieldMismatch[] {
-  if (expected === actual) return [];
-  if (Array.isArray(expected) && Array.isArray(actual) && expected.length === actual.length) {
-    const aligned = alignItems(expected, actual);
-    return expected.flatMap((item, i) => compareValues(item, aligned[i], `${path}[${i}]`));
-  }
-  if (!isRecord(expected) || !isRecord(actual)) {
-    return JSON.stringify(expected) === JSON.stringify(actual) ? [] : [{ path, expected, actual }];
-  }
-  const names = [...new Set([...Object.keys(expected), ...Object.keys(actual)])].sort();
-  return names.flatMap((name) =>
-    compareValues(ownField(expected, name), ownField(actual, name), path === '' ? name : `${path}.${name}`),
-  );
+const inAnyOrder: FieldComparison = {
+  pairItems(expected: readonly JsonValue[], actual: readonly JsonValue[]) {
+    if (expected.length !== actual.length) return undefined;
+    return alignItems(expected, actual).map((item, i) => [i, expected[i], item] as const);
+  },
+  chooseFields: (names) => names.sort(),
+};
+
+function compareValues(expected: JsonValue | undefined, actual: JsonValue | undefined): FieldMismatch[] {
+  const found = fieldDifferences(expected, actual, inAnyOrder) as FieldDifference<JsonValue>[];
+  return found.map(({ path, one, other }) => ({ path, expected: one, actual: other }));
 }
 
 /**

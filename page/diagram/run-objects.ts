@@ -2,7 +2,7 @@
 
 import { claimNamesOf } from '../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import type { KeyChanged, KeyValue } from '../../protocol/messages/etcd.ts';
+import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
 import { isWrite } from '../../protocol/text/api-writes.ts';
@@ -12,6 +12,7 @@ import { isFaultMessage } from '../../protocol/words/message-words.ts';
 import { fieldAt } from '../../protocol/words/phrase.ts';
 import { topicOf } from '../../replay/export/topics.ts';
 import { readyEndpointsOf } from '../../replay/export/writes/write-words.ts';
+import { storedVersionsIn } from '../../trace/stored-versions.ts';
 import type { ActorPlaces } from './actor-places.ts';
 
 /** `owner` has made it, `user` needs it, `node` runs it, and `predecessor` is the pod that it replaces. */
@@ -74,8 +75,7 @@ export class RunObjects {
     this.#beginOutages(atMs);
     if (record.what === 'message.delivered') {
       const { message, receiver } = record;
-      if (message.type === 'key.changed')
-        for (const { kv } of (message.body as Partial<KeyChanged['body']>).events ?? []) this.#add(kv, atMs);
+      if (message.type === 'key.changed') for (const { kv } of storedVersionsIn(message)) this.#add(kv, atMs);
       else if (isUsersWrite(message)) this.#addAct(topicOf(message.body), atMs);
       else if (isFaultMessage(message.type)) this.#addAct(this.topicOfActor(receiver), atMs);
     } else if (record.what === 'actor.ended' && record.reason === 'crashed')

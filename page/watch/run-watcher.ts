@@ -8,7 +8,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { renewedNodes } from '../../protocol/hollow-nodes.ts';
 import { resourceOfKey } from '../../protocol/kubernetes/storage/storage-keys.ts';
 import type { Message } from '../../protocol/message.ts';
-import type { KeyChanged, KeyValue, KvRanged } from '../../protocol/messages/etcd.ts';
+import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { PacketForward } from '../../protocol/messages/network.ts';
 import type { FastForwardSwitched, SendFailed } from '../../protocol/messages/system.ts';
 import type { EndpointSlice, KubernetesEvent, KubernetesObject, Node, Pod, Service } from '../../protocol/objects.ts';
@@ -16,6 +16,7 @@ import { nodeAddress, nodeOf, podAddress, unescapeToken } from '../../protocol/s
 import type { FaultRecorded, InputEntered, TraceRecord } from '../../protocol/trace/records.ts';
 import { slicesResource } from '../../story/play/cluster-view.ts';
 import type { HostFault } from '../../trace/outline/outage.ts';
+import { storedVersionsIn } from '../../trace/stored-versions.ts';
 import type { ShownPod, TrackLine } from '../snapshot/cluster-change.ts';
 import { ChangeCollector, type ChangeSink } from './change-collector.ts';
 import { HostReplicas } from './host-replicas.ts';
@@ -252,11 +253,8 @@ export class RunWatcher implements Recorder {
     if (message.type === 'fast-forward.switched')
       this.#nodes.switchFastForward((message as FastForwardSwitched).body, elapsedMs);
     this.#messages.countWay(message, receiver);
-    if (message.type === 'key.changed') {
-      for (const { kv } of (message as KeyChanged).body.events) this.handleStored(kv, atMs);
-    } else if (message.type === 'kv.ranged') {
-      for (const kv of (message as KvRanged).body.kvs) this.handleStored(kv, atMs);
-    }
+    // A reply to a write can overtake the changes before it.
+    if (message.type !== 'kv.committed') for (const { kv } of storedVersionsIn(message)) this.handleStored(kv, atMs);
   };
 
   #handleFailure({ body: { type, to, body } }: SendFailed, atMs: number): void {

@@ -9,14 +9,10 @@ export function encodeBase64(text: string): string {
 
 /** Encodes bytes in base64. */
 export function encodeBase64Bytes(bytes: Uint8Array): string {
-  let encoded = '';
-  for (let i = 0; i < bytes.length; i += 3) {
-    const bits = ((bytes[i] ?? 0) << 16) | ((bytes[i + 1] ?? 0) << 8) | (bytes[i + 2] ?? 0);
-    const letters = [bits >> 18, (bits >> 12) & 63, (bits >> 6) & 63, bits & 63].map((six) => alphabet.charAt(six));
-    const count = Math.min(3, bytes.length - i) + 1;
-    encoded += letters.slice(0, count).join('').padEnd(4, '=');
-  }
-  return encoded;
+  let binary = '';
+  // A call takes only so many arguments.
+  for (let at = 0; at < bytes.length; at += 8192) binary += String.fromCharCode(...bytes.subarray(at, at + 8192));
+  return btoa(binary);
 }
 
 /** Returns the number of bytes that a base64 string encodes. */
@@ -28,30 +24,21 @@ export function base64Length(encoded: string): number {
 export function decodeBase64(encoded: string): Uint8Array | undefined {
   const text = encoded.replace(/[\r\n]/g, '');
   if (text.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(text)) return undefined;
-  const bytes = new Uint8Array(base64Length(text));
-  for (let i = 0, at = 0; i < text.length; i += 4) {
-    const bits = [0, 1, 2, 3].reduce((sum, j) => (sum << 6) | Math.max(0, alphabet.indexOf(text.charAt(i + j))), 0);
-    for (const shift of [16, 8, 0]) if (at < bytes.length) bytes[at++] = (bits >> shift) & 255;
-  }
-  return bytes;
+  return bytesOf(text);
 }
 
 /** Decodes base64 of UTF-8 text, as in a Secret's `data`. Invalid bytes become U+FFFD. */
 export function decodeBase64Text(encoded: string): string {
-  const bytes: number[] = [];
-  let bits = 0;
-  let count = 0;
-  for (const character of encoded) {
-    const value = alphabet.indexOf(character);
-    if (value < 0) continue;
-    bits = ((bits << 6) | value) & 0xffffff;
-    count += 6;
-    if (count >= 8) {
-      count -= 8;
-      bytes.push((bits >> count) & 0xff);
-    }
-  }
-  return new TextDecoder().decode(new Uint8Array(bytes));
+  const letters = encoded.replace(/[^A-Za-z0-9+/]/g, '');
+  // One letter is less than a byte.
+  return new TextDecoder().decode(bytesOf(letters.length % 4 === 1 ? letters.slice(0, -1) : letters));
+}
+
+function bytesOf(valid: string): Uint8Array {
+  const binary = atob(valid);
+  const bytes = new Uint8Array(binary.length);
+  for (let i = 0; i < bytes.length; i++) bytes[i] = binary.charCodeAt(i);
+  return bytes;
 }
 
 const isLetter: readonly boolean[] = Array.from({ length: 128 }, (_, code) =>

@@ -1,13 +1,13 @@
 /** The comparison of two traces: where their runs diverge, and what each did differently. */
 
 import { deepEqual } from '../../protocol/deep-equal.ts';
+import type { FieldDifference } from '../../protocol/field-differences.ts';
 import { messageId } from '../../protocol/message.ts';
 import type { RequestTarget } from '../../protocol/messages/api.ts';
 import { dropReasons } from '../../protocol/trace/drop-reasons.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { causeChainOf } from '../../trace/causality.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
-import type { FieldDifference } from '../rerun/field-difference.ts';
 import { type ActorDifference, differingActors } from './actor-differences.ts';
 import { Alignment, type AlignmentRules, type CausePosition, type Divergence } from './alignment.ts';
 import type { CausalEvent } from './causal-event.ts';

@@ -1,8 +1,12 @@
 /** The fields in which two values differ. For API objects, effects of chance, time and order do not count. */
 
-import { ownField } from '../../protocol/copy-object.ts';
+import {
+  type FieldComparison,
+  type FieldDifference,
+  fieldDifferences,
+  type ItemPair,
+} from '../../protocol/field-differences.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
-import type { FieldDifference } from '../rerun/field-difference.ts';
 
 /** Fields that differ in every run and mean nothing. */
 const generatedFields = new Set([
@@ -62,37 +66,26 @@ export function differingFields(
   rules = semanticComparison,
   path = '',
 ): FieldDifference[] {
-  if (one === other) return [];
-  if (typeof one === 'string' && typeof other === 'string' && rules.normalize(one) === rules.normalize(other))
-    return [];
-  if (Array.isArray(one) && Array.isArray(other)) return differingItems(one, other, rules, path);
-  if (!isJsonObject(one) || !isJsonObject(other)) return [{ path, one, other }];
-  const keys = new Set([...Object.keys(one), ...Object.keys(other)]);
-  return [...keys]
-    .filter((key) => !rules.ignoredFields.has(key))
-    .flatMap((key) =>
-      differingFields(ownField(one, key), ownField(other, key), rules, path === '' ? key : `${path}.${key}`),
-    );
+  const how: FieldComparison = {
+    isSame: (a, b) => typeof a === 'string' && typeof b === 'string' && rules.normalize(a) === rules.normalize(b),
+    pairItems: (a, b) => pairItems(a, b, rules),
+    chooseFields: (names) => names.filter((name) => !rules.ignoredFields.has(name)),
+  };
+  return fieldDifferences(one, other, how, path);
 }
 
-/** Compares items that have the same identity; items without one are compared in any order. */
-function differingItems(
-  one: readonly unknown[],
-  other: readonly unknown[],
-  rules: ComparisonRules,
-  path: string,
-): FieldDifference[] {
+/** Pairs items that have the same identity; items without one are compared in any order. */
+function pairItems(one: readonly unknown[], other: readonly unknown[], rules: ComparisonRules): ItemPair[] {
   const identity = identityFields.find((field) => identifies(field, one, rules) && identifies(field, other, rules));
   if (identity === undefined) {
     const rest = itemsMissingFrom(one, other, rules);
     const others = itemsMissingFrom(other, one, rules);
-    const longer = rest.length > others.length ? rest : others;
-    return longer.flatMap((_, i) => differingFields(rest[i], others[i], rules, `${path}[]`));
+    return (rest.length > others.length ? rest : others).map((_, i) => ['', rest[i], others[i]]);
   }
   const nameOf = (item: unknown) => rules.normalize(String((item as Record<string, unknown>)[identity]));
   const [mine, others] = [one, other].map((items) => new Map(items.map((item) => [nameOf(item), item])));
   const names = new Set([...(mine?.keys() ?? []), ...(others?.keys() ?? [])]);
-  return [...names].flatMap((name) => differingFields(mine?.get(name), others?.get(name), rules, `${path}[${name}]`));
+  return [...names].map((name) => [name, mine?.get(name), others?.get(name)]);
 }
 
 /** Returns whether each item has a value of its own in a field. Two metrics can have one type, and two mounts one name. */

@@ -1,6 +1,6 @@
 /** Differences between the API objects of two runs: when each existed, and which fields differ at the end. */
 
-import type { FieldDifference } from '../rerun/field-difference.ts';
+import type { FieldDifference } from '../../protocol/field-differences.ts';
 import { differingFields } from './fields.ts';
 import type { ObjectLifetime } from './object-history.ts';
 import type { ObjectPair } from './object-pairs.ts';

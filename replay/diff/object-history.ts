@@ -1,8 +1,9 @@
 /** The API objects of a run, as etcd reported them: when each existed, and its last version. */
 
-import type { KeyEvent, KeyValue, KvOpResult } from '../../protocol/messages/etcd.ts';
+import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { RecordedMessage } from '../../protocol/trace/records.ts';
+import { storedVersionsIn } from '../../trace/stored-versions.ts';
 import { asObject } from './message-subject.ts';
 
 /** One object, from its creation to its deletion. */
@@ -40,22 +41,10 @@ export class ObjectHistory {
   }
 
   /** Handles a message that was sent. */
-  handleMessage({ type, body }: Pick<RecordedMessage, 'type' | 'body'>, atMs: number): void {
-    switch (type) {
-      case 'key.changed':
-        for (const { type, kv } of (body as { events: readonly KeyEvent[] }).events) {
-          if (type === 'put') this.#put(kv, atMs);
-          else this.#delete(kv, atMs);
-        }
-        break;
-      case 'kv.committed':
-        for (const result of (body as { results: readonly KvOpResult[] }).results) {
-          if (result.op === 'put') this.#put(result.kv, atMs);
-        }
-        break;
-      case 'kv.ranged':
-        for (const kv of (body as { kvs: readonly KeyValue[] }).kvs) this.#put(kv, atMs);
-        break;
+  handleMessage(message: Pick<RecordedMessage, 'type' | 'body'>, atMs: number): void {
+    for (const { kv } of storedVersionsIn(message)) {
+      if (kv.value) this.#put(kv, atMs);
+      else this.#delete(kv, atMs);
     }
   }
 

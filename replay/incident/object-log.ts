@@ -4,11 +4,12 @@ import type { Mvcc } from '../../actors/control-plane/etcd/store/mvcc.ts';
 import { collectionPrefix } from '../../protocol/kubernetes/storage/storage-keys.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KubernetesList, ObjectChanged, RequestTarget } from '../../protocol/messages/api.ts';
-import type { KeyEvent, KeyValue, KvOpResult } from '../../protocol/messages/etcd.ts';
+import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { isWrite } from '../../protocol/text/api-writes.ts';
 import { fromRfc3339 } from '../../protocol/time.ts';
 import type { RecordedMessage } from '../../protocol/trace/records.ts';
+import { storedVersionsIn } from '../../trace/stored-versions.ts';
 import { asObject } from '../diff/message-subject.ts';
 
 /** Who wrote a version: somebody outside the cluster, one of its components, or somebody whose request is not in the trace. */
@@ -80,14 +81,11 @@ export class ObjectLog {
   /** Handles a message that was sent or delivered. */
   handleMessage(message: RecordedMessage, atMs: number): void {
     const { type, body, from, to, request } = message;
-    if (type === 'key.changed')
-      for (const { kv, prevKv } of (body as { events: readonly KeyEvent[] }).events) this.#addWritten(kv, prevKv, atMs);
-    else if (type === 'kv.committed') {
-      for (const result of (body as { results: readonly KvOpResult[] }).results)
-        if (result.op === 'put') this.#addWritten(result.kv, result.prevKv, atMs);
-    } else if (type === 'kv.ranged') {
-      for (const kv of (body as { kvs: readonly KeyValue[] }).kvs) if (kv.value) this.#addStored(kv, atMs);
-    } else if (type === 'object.changed') {
+    for (const { kv, prevKv } of storedVersionsIn(message)) {
+      if (type !== 'kv.ranged') this.#addWritten(kv, prevKv, atMs);
+      else if (kv.value) this.#addStored(kv, atMs);
+    }
+    if (type === 'object.changed') {
       const event = body as ObjectChanged['body'];
       for (const object of event.earlier ?? []) this.#addServed(object, false, atMs);
       if (event.type !== 'BOOKMARK') this.#addServed(event.object, event.type === 'DELETED', atMs);

@@ -32,6 +32,7 @@ it('the cluster accepts all manifests, and applying them again changes nothing',
   // The pods wait for it.
   const user = '--from-literal=NATS_USER=troupe --from-literal=NATS_PASSWORD=secret';
   await cluster.run(`create secret generic troupe-nats -n troupe ${user}`);
+  await cluster.run('create secret generic troupe-nats-routes -n troupe --from-literal=password=another');
   expect(statefulSets.map(({ metadata, spec }) => [metadata.name, spec.replicas])).toEqual([
     ['nats', 3],
     ['troupe-control', 3],

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type pc from 'picocolors';
 import type { RecordedInput } from '../../../engine/core/engine-input.ts';
+import type { FieldDifference } from '../../../protocol/field-differences.ts';
 import { messageId } from '../../../protocol/message.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { asJson } from '../../../protocol/trace/as-json.ts';
@@ -14,7 +15,6 @@ import { messageSubject } from '../../../replay/diff/message-subject.ts';
 import { isSameMoment, type ObjectDifference } from '../../../replay/diff/object-differences.ts';
 import type { TimelineDifference } from '../../../replay/diff/timeline-differences.ts';
 import type { RequestCounts } from '../../../replay/diff/traffic-totals.ts';
-import type { FieldDifference } from '../../../replay/rerun/field-difference.ts';
 import { shortKind } from '../../../story/timeline/events.ts';
 import type { LineCategory } from '../../../story/timeline/timeline-event.ts';
 import { messageOf } from '../../../trace/record-filter.ts';

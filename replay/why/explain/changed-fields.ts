@@ -1,9 +1,9 @@
 /** The fields in which two versions of an object differ, and the words for them. */
 
+import type { FieldDifference } from '../../../protocol/field-differences.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { ReasonInput } from '../../../protocol/reasons/reason.ts';
 import { differingFields, exactComparison } from '../../diff/fields.ts';
-import type { FieldDifference } from '../../rerun/field-difference.ts';
 
 export interface ChangedField extends FieldDifference {
   /** The larger part with which it was added or removed. */

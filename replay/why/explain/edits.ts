@@ -1,13 +1,13 @@
 /** Finds who has set the fields that a reason rests on, as `git blame` does for lines, and names faults and changes. */
 
 import { deepEqual } from '../../../protocol/deep-equal.ts';
+import type { FieldDifference } from '../../../protocol/field-differences.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
 import { messageId } from '../../../protocol/message.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { Deployment, KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import type { ReasonInput } from '../../../protocol/reasons/reason.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
-import type { FieldDifference } from '../../rerun/field-difference.ts';
 import type { PodCourse } from '../facts/object-courses.ts';
 import { objectAt, type Revision, titleOf, type VersionList } from '../facts/object-versions.ts';
 import type { OutsideEvent } from '../facts/outside-events.ts';

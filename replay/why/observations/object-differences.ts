@@ -1,11 +1,11 @@
 /** The writes that only a failing run has, or only the healthy ones: objects and fields that differ at one time. */
 
 import { deepEqual } from '../../../protocol/deep-equal.ts';
+import type { FieldDifference } from '../../../protocol/field-differences.ts';
 import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { differingFields, normalizeJson, normalizeText } from '../../diff/fields.ts';
-import type { FieldDifference } from '../../rerun/field-difference.ts';
 import { showValue } from '../explain/changed-fields.ts';
 import { editsOf, eventOf } from '../explain/edits.ts';
 import { workloadKinds } from '../explain/services.ts';

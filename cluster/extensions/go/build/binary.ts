@@ -17,7 +17,7 @@ export interface BinaryMark {
 /** Raise this when `meterLoops` writes other code. Changes of the overlay are noticed without it. */
 const meteringVersion = 2;
 /** That of the last release, whose binaries still run. `npm run release` sets it. */
-const releasedInterface = 'c8724b0039fd.2';
+export const releasedInterface = 'c8724b0039fd.2';
 /** The section's name, after its length. */
 const sectionName = '\x06troupe';
 const maxMarkBytes = 4096;

@@ -134,7 +134,7 @@ async function playAbruptStops(
   const isClean = (workload: DeployedWorkload) => {
     const loss = losses.get(keyOf('rollout', workload));
     const fix = fixes.get(workload.name);
-    const isFixed = fix?.cured.has('rollout') === true && fix.remainingLoss === undefined;
+    const isFixed = fix?.resolved.has('rollout') === true && fix.remainingLoss === undefined;
     return isFixed || (loss !== undefined && !isSignificant(loss));
   };
   const names = bed.workloads

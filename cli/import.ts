@@ -114,14 +114,14 @@ FORMATS
     const options = { name: name.replace(/\.story$/, ''), source: path, changes, speed, nodes };
     const cluster = dump ?? new ClusterDump(path, recording);
     // On other nodes, the pods are scheduled anew.
-    const isTwin = cluster.hasPlacedPods && Object.keys(nodes).length === 0;
-    const imported = isTwin ? importDump(cluster, options) : importRecording(recording, options);
+    const isCopy = cluster.hasPlacedPods && Object.keys(nodes).length === 0;
+    const imported = isCopy ? importDump(cluster, options) : importRecording(recording, options);
     if (imported.objects.length === 0) {
       const leftOut = recording.skipped.lines.map((text) => `\n    left out: ${text}`);
       throw importError(path, `has nothing to import${leftOut.join('')}`, 'record again, including what is missing');
     }
     const written = await writeImport(imported, story);
-    const comparison = isTwin ? comparePods(story, Number(imported.peakPods)) : [];
+    const comparison = isCopy ? comparePods(story, Number(imported.peakPods)) : [];
     for (const line of importReport(recording, imported, written, { path, speed, comparison })) printLine(line);
     return 0;
   },

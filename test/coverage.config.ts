@@ -26,8 +26,8 @@ const decidingCode = [
   'trace/format/block-writer.ts',
   'replay/why/symptoms/story-symptoms.ts',
   'replay/why/rerun-verdict.ts',
-  'replay/why/cure/{cure-search,rerun-reader}.ts',
-  'replay/why/cure/symptom-trials.ts',
+  'replay/why/reruns/{fix-search,rerun-reader}.ts',
+  'replay/why/reruns/symptom-trials.ts',
   'replay/why/settings/{field-changes,setting-player}.ts',
   'replay/rerun/new-settings.ts',
   // Exit codes.

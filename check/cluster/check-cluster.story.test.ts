@@ -151,7 +151,7 @@ test('budgets that overlap block a drain, and each counts its pods', async () =>
   expect([rehearsal?.match.differences, rows]).toEqual([[], { 'drain/web': 'blocked: its budgets a and b overlap' }]);
 });
 
-test('workloads fail alike wherever their nodes are in the pool, and a budget cures them', async () => {
+test('workloads fail alike wherever their nodes are in the pool, and a budget resolves them', async () => {
   const objects = ['n2', 'n3', 'n4'].map((node) => runningWorkload(`web-${node}`, ['n1', node], { startSeconds: 80 }));
   const { findings } = await check([poolOf('eks', 4), ...objects], { triesFixes: true });
   expect(findings.map(({ problem }) => problem?.remedy)).toEqual(Array(3).fill('a disruption budget'));

@@ -9,6 +9,7 @@ import { trialOf } from '../update/testing/made-up-trials.ts';
 import { type ClusterCheckInput, checkCluster, planLosses } from './check-cluster.ts';
 import { needsOf } from './needs.ts';
 import {
+  copyWith,
   edited,
   emptyDir,
   type Happenings,
@@ -16,21 +17,20 @@ import {
   type Objects,
   poolOf,
   runOf,
-  twinWith,
   web,
   zonalDisk,
 } from './testing/made-up-runs.ts';
 
 type Answer = (job: TrialJob) => Partial<Trial> | Promise<Partial<Trial>>;
 
-const historyOf = (objects: Objects, happenings: Happenings = {}) => runOf(twinWith(objects), happenings).history;
+const historyOf = (objects: Objects, happenings: Happenings = {}) => runOf(copyWith(objects), happenings).history;
 
 /** Checks the drain of n1. The runs get the answers in turn, and nothing happens in any further ones. */
 async function check(objects: Objects, answers: readonly Answer[] = [], input: Partial<ClusterCheckInput> = {}) {
   const log: string[] = [];
   const left = [...answers];
   const report = await checkCluster({
-    dump: twinWith(objects).dump,
+    dump: copyWith(objects).dump,
     drained: ['n1'],
     triesFixes: true,
     play: async (job) => trialOf({ history: historyOf(objects), virtualMs: 661_000, ...(await left.shift()?.(job)) }),
@@ -172,9 +172,9 @@ test.each<[string, Objects, string[]]>([
     ['node n3: n3', 'node n2: n2', 'node n1: n1'],
   ],
 ])('%s', (_, objects, losses) => {
-  const twin = twinWith(objects);
+  const copy = copyWith(objects);
   expect(
-    planLosses(twin, needsOf(twin)).losses.map(({ scenario, name, nodes }) => `${scenario} ${name}: ${nodes}`),
+    planLosses(copy, needsOf(copy)).losses.map(({ scenario, name, nodes }) => `${scenario} ${name}: ${nodes}`),
   ).toEqual(losses);
 });
 
@@ -183,8 +183,8 @@ test.each([
   [3001, ['n5']],
   [15_000, ['n4', 'n5']],
 ])('with %i pods, the nodes %j are not tried', (count, untried) => {
-  const twin = twinWith([oneZone, ...singlesOn('n1', 'n2', 'n3', 'n4', 'n5')]);
-  const plan = planLosses({ ...twin, pods: new Array(count).fill(twin.pods[0]) }, needsOf(twin));
+  const copy = copyWith([oneZone, ...singlesOn('n1', 'n2', 'n3', 'n4', 'n5')]);
+  const plan = planLosses({ ...copy, pods: new Array(count).fill(copy.pods[0]) }, needsOf(copy));
   expect(plan.untried).toEqual(untried);
   expect(plan.losses).toHaveLength(5 - untried.length);
 });

@@ -7,23 +7,23 @@ import type { Story } from '../../story/format/story.ts';
 import { sourceKeyOf } from '../../story/import/recording.ts';
 import type { PodHistory } from '../../story/play/pod-history.ts';
 import type { ClusterDump } from '../dump/cluster-dump.ts';
-import { type ClusterTwin, twinOf } from '../dump/twin.ts';
-import { zoneOfNode } from '../dump/twin-nodes.ts';
-import { leanPod } from '../dump/twin-pods.ts';
+import { zoneOfNode } from '../dump/copied-nodes.ts';
+import { leanPod } from '../dump/copied-pods.ts';
+import { copyOf, type SimulatedCopy } from '../dump/simulated-copy.ts';
 import type { CheckReport } from '../report/check-report.ts';
 import { emptyReport } from '../report/joined-reports.ts';
 import type { CheckProgress } from '../scenarios/scenario-player.ts';
+import { judgeRun } from './caveats.ts';
 import { acceptanceOf } from './cluster-findings.ts';
 import { isFixable, type TriedFixes, tryFixes } from './cluster-fixes.ts';
 import { reportOf } from './cluster-report.ts';
+import { type ClusterProblem, CopyRun, type RehearsalFacts } from './copy-run.ts';
 import { findLostData } from './data-losses.ts';
-import { judgeRun } from './doubts.ts';
 import { announcerOf, isSettled } from './early-findings.ts';
 import { needsOf, type ReadyNeed, readyPodsOf, vitalNodes } from './needs.ts';
 import { type FurtherOrder, inFirstOrder, planFurtherOrders } from './node-orders.ts';
 import { type PlannedPool, planPools, type UpgradeChoices } from './pools.ts';
 import { type MachineLoss, Rehearsal } from './rehearsal.ts';
-import { type ClusterProblem, type RehearsalFacts, TwinRun } from './twin-run.ts';
 import { findLostLabels, findReturningPods, findSlowExits } from './unsimulated-risks.ts';
 import { disksOf } from './workload-facts.ts';
 
@@ -65,11 +65,11 @@ export async function checkCluster(input: ClusterCheckInput): Promise<CheckRepor
 /** Plays the rotation and the losses side by side. @throws BrokenRehearsal */
 async function rehearse(input: ClusterCheckInput): Promise<RehearsalFacts> {
   const { dump, drained = [], accepted = {}, seed = 1, onProgress } = input;
-  const twin = twinOf(dump, leanPod);
-  const needs = needsOf(twin);
-  const pools = inFirstOrder(twin, planPools(twin, drained, input.choices), needs);
-  const rehearsal = new Rehearsal(twin);
-  const { losses, untried } = drained.length > 0 ? { losses: [], untried: [] } : planLosses(twin, needs);
+  const copy = copyOf(dump, leanPod);
+  const needs = needsOf(copy);
+  const pools = inFirstOrder(copy, planPools(copy, drained, input.choices), needs);
+  const rehearsal = new Rehearsal(copy);
+  const { losses, untried } = drained.length > 0 ? { losses: [], untried: [] } : planLosses(copy, needs);
   const announce = announcerOf(rehearsal, accepted, input.onFinding);
   let done = 0;
   let isRotating = true;
@@ -84,7 +84,7 @@ async function rehearse(input: ClusterCheckInput): Promise<RehearsalFacts> {
     return played;
   };
   const playLoss = async (loss: MachineLoss) => {
-    const played = await run(input, rehearsal, rehearsal.loss(loss, movesDisks(twin, needs, loss)), { loss });
+    const played = await run(input, rehearsal, rehearsal.loss(loss, movesDisks(copy, needs, loss)), { loss });
     announce(judgeRun(played, needs));
     done++;
     if (!isRotating) onProgress?.({ stage: 'taking zones and nodes away', done, total: losses.length });
@@ -119,25 +119,25 @@ async function playOrder(
 
 /** The findings stand even if the run with their fixes breaks off. */
 async function reportWithFixes(input: ClusterCheckInput, facts: RehearsalFacts): Promise<CheckReport> {
-  const { twin } = facts.runs[0].rehearsal;
-  const found = reportOf(facts, { cured: new Map(), failed: new Map() });
-  const reasonFor = acceptanceOf(twin, facts.accepted);
+  const { copy } = facts.runs[0].rehearsal;
+  const found = reportOf(facts, { resolved: new Map(), failed: new Map() });
+  const reasonFor = acceptanceOf(copy, facts.accepted);
   const open = facts.problems.filter((one) => reasonFor(one) === undefined);
   if (!input.triesFixes || !open.some(isFixable)) return found;
   input.onFindings?.(found);
   const rehearseFixed = (dump: ClusterDump) => {
-    const fixed = twinOf(dump, leanPod);
+    const fixed = copyOf(dump, leanPod);
     return rotate(input, new Rehearsal(fixed, true), poolsWithFixes(input, facts, fixed), 'draining nodes with fixes');
   };
   try {
-    return await reportInAnyOrder(input, facts, await tryFixes(twin, open, rehearseFixed));
+    return await reportInAnyOrder(input, facts, await tryFixes(copy, open, rehearseFixed));
   } catch (error) {
     if (!(error instanceof BrokenRehearsal)) throw error;
     return { ...found, notTried: [`Fixes: with them, ${error.message}.`, ...found.notTried] };
   }
 }
 
-function poolsWithFixes({ drained, choices }: ClusterCheckInput, facts: RehearsalFacts, fixed: ClusterTwin) {
+function poolsWithFixes({ drained, choices }: ClusterCheckInput, facts: RehearsalFacts, fixed: SimulatedCopy) {
   return drained?.length ? facts.pools : inFirstOrder(fixed, planPools(fixed, [], choices), facts.needs);
 }
 
@@ -147,12 +147,12 @@ async function reportInAnyOrder(
   facts: RehearsalFacts,
   fixes: TriedFixes,
 ): Promise<CheckReport> {
-  const { proof, cured } = fixes;
+  const { proof, resolved } = fixes;
   if (proof === undefined) return reportOf(facts, fixes);
   const { rehearsal } = proof.run;
-  const fixed = new Set([...cured.keys()].map(({ workload }) => sourceKeyOf(workload)));
-  const needs = needsOf(rehearsal.twin).filter(({ workloads }) => workloads.some((one) => fixed.has(sourceKeyOf(one))));
-  const plan = planFurtherOrders(proof.run, poolsWithFixes(input, facts, rehearsal.twin), needs, proof.left);
+  const fixed = new Set([...resolved.keys()].map(({ workload }) => sourceKeyOf(workload)));
+  const needs = needsOf(rehearsal.copy).filter(({ workloads }) => workloads.some((one) => fixed.has(sourceKeyOf(one))));
+  const plan = planFurtherOrders(proof.run, poolsWithFixes(input, facts, rehearsal.copy), needs, proof.left);
   const ofOrders = await Promise.all(plan.orders.map((order) => playOrder(input, rehearsal, order)));
   const unordered = [...(facts.unordered ?? []), ...plan.unordered];
   return reportOf(
@@ -167,12 +167,12 @@ function rotate(
   rehearsal: Rehearsal,
   pools: readonly PlannedPool[],
   stage: string,
-  observe?: (soFar: TwinRun) => void,
+  observe?: (soFar: CopyRun) => void,
 ) {
   const story = rehearsal.rotation(pools);
   const total = pools.flatMap(({ nodes }) => nodes).length;
   const onRotated = (history: PodHistory) => {
-    observe?.(new TwinRun(rehearsal, story, history, history.rotations.at(-1)?.untilMs ?? 0));
+    observe?.(new CopyRun(rehearsal, story, history, history.rotations.at(-1)?.untilMs ?? 0));
     input.onProgress?.({ stage, done: Math.min(history.rotations.length, total), total });
   };
   onRotated({ pods: new Map(), rotations: [] });
@@ -184,10 +184,10 @@ async function run(
   rehearsal: Rehearsal,
   story: Story,
   { loss, onRotated }: { loss?: MachineLoss; onRotated?: TrialJob['onRotated'] },
-): Promise<TwinRun> {
+): Promise<CopyRun> {
   const { history, virtualMs, passed, reasons } = await play({ ...rehearsal.jobOf(story), onRotated }, seed);
   if (history !== undefined && (passed || history.finishedMs !== undefined))
-    return new TwinRun(rehearsal, story, history, virtualMs, loss);
+    return new CopyRun(rehearsal, story, history, virtualMs, loss);
   const error = new BrokenRehearsal(`${story.name} could not be simulated: ${reasons[0]?.what.slice(0, 600)}`);
   error.story = rehearsal.write(story, seed);
   throw error;
@@ -197,7 +197,7 @@ async function run(
 const podLossesMax = 15_000;
 
 /** Plans the loss of each zone, and of the nodes that a need depends on: first those where replicas do not help. */
-export function planLosses({ nodes, pods }: ClusterTwin, needs: readonly ReadyNeed[]) {
+export function planLosses({ nodes, pods }: SimulatedCopy, needs: readonly ReadyNeed[]) {
   const zones = [...groupBy([...nodes.keys()], (name) => zoneOfNode(nodes.get(name)))].flatMap(
     ([name, own]): MachineLoss[] =>
       name === undefined || own.length === nodes.size ? [] : [{ scenario: 'zone', name, nodes: own }],
@@ -215,8 +215,8 @@ export function planLosses({ nodes, pods }: ClusterTwin, needs: readonly ReadyNe
 }
 
 /** Returns whether a loss breaks a need whose pods have disks. Only then is it worth waiting until these have moved. */
-export function movesDisks(twin: ClusterTwin, needs: readonly ReadyNeed[], { nodes }: MachineLoss): boolean {
+export function movesDisks(copy: SimulatedCopy, needs: readonly ReadyNeed[], { nodes }: MachineLoss): boolean {
   return needs
     .filter((need) => readyPodsOf(need).filter(({ spec }) => !nodes.includes(spec.nodeName ?? '')).length < need.least)
-    .some(({ workloads }) => workloads.some((one) => disksOf(twin, one).length > 0));
+    .some(({ workloads }) => workloads.some((one) => disksOf(copy, one).length > 0));
 }

@@ -8,15 +8,15 @@ import { groupBy } from '../../protocol/multimap.ts';
 import type { LabelSelector } from '../../protocol/objects.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { sourceKeyOf } from '../../story/import/recording.ts';
-import { type ClusterTwin, nameSome, titleOf } from '../dump/twin.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
+import { nameSome, type SimulatedCopy, titleOf } from '../dump/simulated-copy.ts';
 import { listChanges } from '../edit/fix-text.ts';
 import { type CheckFinding, clusterProblems, type ScenarioName } from '../report/check-report.ts';
 import type { TriedFixes } from './cluster-fixes.ts';
+import type { ClusterProblem, CopyRun, RehearsalFacts } from './copy-run.ts';
 import type { NodeHold } from './karpenter-settings.ts';
 import { isOfProvider } from './ownership.ts';
 import { type ClusterFix, describeNewNode } from './remedies.ts';
-import type { ClusterProblem, RehearsalFacts, TwinRun } from './twin-run.ts';
 import { adviceFor, askAboutReplica, causeOf, describeProblem } from './wording.ts';
 
 /** Returns the first part of a problem's key. */
@@ -26,7 +26,7 @@ const isLasting = ({ code, gap, pending }: ClusterProblem) =>
   code === 'blocked' || code === 'lost' || (gap?.isLasting ?? false) || (code === 'no-room' && !pending?.node);
 
 /** Returns the names in keys: with the namespace, and then the kind, only where several workloads need that. */
-export function namingOf({ workloads }: ClusterTwin): (workload: TwinWorkload) => string {
+export function namingOf({ workloads }: SimulatedCopy): (workload: CopiedWorkload) => string {
   const byName = groupBy(workloads, ({ name }) => name);
   const byTitle = groupBy(workloads, titleOf);
   return (one) => {
@@ -37,8 +37,8 @@ export function namingOf({ workloads }: ClusterTwin): (workload: TwinWorkload) =
 }
 
 /** Returns a function that finds the reason for which a problem is accepted, in the file or in an annotation. */
-export function acceptanceOf(twin: ClusterTwin, accepted: RehearsalFacts['accepted']) {
-  const nameOf = namingOf(twin);
+export function acceptanceOf(copy: SimulatedCopy, accepted: RehearsalFacts['accepted']) {
+  const nameOf = namingOf(copy);
   return (problem: ClusterProblem): string | undefined => {
     const { workload } = problem;
     const scenario = scenarioOf(problem);
@@ -54,13 +54,13 @@ export function acceptanceOf(twin: ClusterTwin, accepted: RehearsalFacts['accept
 /** Orders problems by certainty, owner, run and code, and then puts those first that last. */
 function rankOf(problem: ClusterProblem): number {
   const ofRun = [undefined, 'node', 'zone'].indexOf(problem.run.loss?.scenario);
-  const ofGroup = (problem.doubt ? 2 : 0) + Number(isProvidersConcern(problem));
+  const ofGroup = (problem.caveat ? 2 : 0) + Number(isProvidersConcern(problem));
   return ofGroup * 1000 + ofRun * 100 + clusterProblems.indexOf(problem.code) * 2 + Number(!isLasting(problem));
 }
 
 /** A problem of a provider's workload is left to the provider, unless it stops the upgrade or loses data. */
-export function isProvidersConcern({ workload, code, doubt, gap }: ClusterProblem): boolean {
-  const isGrave = code === 'blocked' || (code === 'data' && !doubt) || gap?.need.webhook?.locksItself;
+export function isProvidersConcern({ workload, code, caveat, gap }: ClusterProblem): boolean {
+  const isGrave = code === 'blocked' || (code === 'data' && !caveat) || gap?.need.webhook?.locksItself;
   return !isGrave && isOfProvider(workload);
 }
 
@@ -86,7 +86,7 @@ function findingOfHold({ object, nodes, cause, advice }: NodeHold, { runs, accep
     chain: [],
     isAssumed: false,
     object,
-    position: runs[0].rehearsal.twin.dump.positionOf(object),
+    position: runs[0].rehearsal.copy.dump.positionOf(object),
     problem: { code: 'blocked', cause, places: nodes },
     advice,
     ...(accepted[key] && { accepted: accepted[key] }),
@@ -95,17 +95,17 @@ function findingOfHold({ object, nodes, cause, advice }: NodeHold, { runs, accep
 
 function findingsOfWorkloads({ runs, problems, seed, accepted }: RehearsalFacts, fixes: TriedFixes): CheckFinding[] {
   const { rehearsal } = runs[0];
-  const nameOf = namingOf(rehearsal.twin);
-  const reasonFor = acceptanceOf(rehearsal.twin, accepted);
+  const nameOf = namingOf(rehearsal.copy);
+  const reasonFor = acceptanceOf(rehearsal.copy, accepted);
   const ranked = problems.toSorted((a, b) => rankOf(a) - rankOf(b) || (b.gap?.ms ?? 0) - (a.gap?.ms ?? 0));
-  const stories = new Map<TwinRun, string>();
+  const stories = new Map<CopyRun, string>();
   return [...groupBy(ranked, (one) => `${scenarioOf(one)}/${nameOf(one.workload)}`)].map(([key, all]) => {
     const first = all[0] as ClusterProblem;
-    const alike = all.filter(({ doubt }) => doubt?.asks === first.doubt?.asks);
+    const alike = all.filter(({ caveat }) => caveat?.asks === first.caveat?.asks);
     const problem = { ...first, places: [...new Set(alike.flatMap(({ places }) => places))] };
     const { workload, run, gap } = problem;
     const seconds = Math.ceil((gap?.ms ?? 0) / 1000);
-    const fix = fixes.cured.get(first);
+    const fix = fixes.resolved.get(first);
     const reason = reasonFor(first);
     return {
       key,
@@ -117,9 +117,9 @@ function findingsOfWorkloads({ runs, problems, seed, accepted }: RehearsalFacts,
       chain: [],
       isAssumed: false,
       object: { kind: workload.kind, namespace: workload.namespace, name: workload.name },
-      position: rehearsal.twin.dump.positionOf(workload),
+      position: rehearsal.copy.dump.positionOf(workload),
       problem: summaryOf(problem, fix),
-      ...(first.doubt ?? fixOrAdviceFor(first, fixes)),
+      ...(first.caveat ?? fixOrAdviceFor(first, fixes)),
       ...(reason !== undefined && { accepted: reason }),
       story: getOrCreate(stories, run, () =>
         rehearsal.write({ ...run.story, ...claimsOf(ranked.filter((one) => one.run === run)) }, seed),
@@ -145,13 +145,13 @@ function summaryOf(problem: ClusterProblem, fix: ClusterFix | undefined): NonNul
 export function describeCoveredQuestions({ problems }: RehearsalFacts): string[] {
   const ranked = problems.toSorted((a, b) => rankOf(a) - rankOf(b));
   return [...groupBy(ranked, (one) => `${scenarioOf(one)} ${sourceKeyOf(one.workload)}`).values()]
-    .flatMap(([first, ...others]) => others.filter(({ doubt }) => doubt && doubt.asks !== first?.doubt?.asks))
+    .flatMap(([first, ...others]) => others.filter(({ caveat }) => caveat && caveat.asks !== first?.caveat?.asks))
     .filter(({ gap }) => gap === undefined)
-    .map((one) => `${describeProblem(one).headline} ${one.doubt?.question}`);
+    .map((one) => `${describeProblem(one).headline} ${one.caveat?.question}`);
 }
 
 function fixOrAdviceFor(problem: ClusterProblem, fixes: TriedFixes): Pick<CheckFinding, 'fix' | 'advice'> {
-  const fix = fixes.cured.get(problem);
+  const fix = fixes.resolved.get(problem);
   if (fix === undefined) return { advice: adviceFor(problem, fixes) };
   const result = describeProof(problem, fixes);
   if (fix.like) return { advice: `Add ${remedyOf(fix)}. ${result}` };
@@ -193,8 +193,8 @@ function claimsOf(problems: readonly ClusterProblem[]) {
   };
 }
 
-function selectorOfPart({ rehearsal }: TwinRun, gap: ClusterProblem['gap']) {
+function selectorOfPart({ rehearsal }: CopyRun, gap: ClusterProblem['gap']) {
   if (gap?.need.only === undefined) return undefined;
   const { namespace, name } = splitKey(gap.need.service ?? '');
-  return { matchLabels: valueAt(rehearsal.twin.dump.find('Service', namespace, name), 'spec.selector') };
+  return { matchLabels: valueAt(rehearsal.copy.dump.find('Service', namespace, name), 'spec.selector') };
 }

@@ -3,9 +3,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Node, Pod } from '../../protocol/objects.ts';
 import type { ClusterDump } from '../dump/cluster-dump.ts';
+import { leanPod } from '../dump/copied-pods.ts';
+import { copyOf } from '../dump/simulated-copy.ts';
 import { nodeOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
-import { twinOf } from '../dump/twin.ts';
-import { leanPod } from '../dump/twin-pods.ts';
 import { tryFixes } from './cluster-fixes.ts';
 import { factsOf, type Happenings, nodeLoss, type Objects, runOf, web, zoneLoss } from './testing/made-up-runs.ts';
 
@@ -13,12 +13,12 @@ import { factsOf, type Happenings, nodeLoss, type Objects, runOf, web, zoneLoss 
 async function tryOn(objects: Objects, before: Happenings, ...rounds: Happenings[]) {
   const { runs, problems } = factsOf(objects, before);
   const dumps: ClusterDump[] = [];
-  const { cured, failed, proof } = await tryFixes(runs[0].rehearsal.twin, problems, async (dump) => {
+  const { resolved, failed, proof } = await tryFixes(runs[0].rehearsal.copy, problems, async (dump) => {
     dumps.push(dump);
-    return runOf(twinOf(dump, leanPod), rounds[dumps.length - 1]);
+    return runOf(copyOf(dump, leanPod), rounds[dumps.length - 1]);
   });
   const outcomes = [
-    ...[...cured.keys()].map(({ workload }) => `${workload.name}: cured`),
+    ...[...resolved.keys()].map(({ workload }) => `${workload.name}: resolved`),
     ...[...failed].map(([{ name }, why]) => `${name}: ${why}`),
   ];
   return { outcomes, dumps, left: proof?.left.map(({ code }) => code) };
@@ -34,15 +34,15 @@ const apiIsStuck = { evictions: [{ of: 'api' }] };
 const placed = (...nodes: string[]) => ({ placed: { web: nodes } });
 
 test.each<[string, Objects, Happenings, Happenings, string]>([
-  ['a fix works if its problem is gone', web(), evict(0), {}, 'cured'],
+  ['a fix works if its problem is gone', web(), evict(0), {}, 'resolved'],
   ['it does not help if the problem stays', web(), evict(0), evict(0), 'no-help'],
-  ['a drain that ends with an outage is better than a blocked one', strict, blocked, evict(0, 1), 'cured'],
-  ['a Pending pod is better than a blocked drain', strict, blocked, { evictions: [{}] }, 'cured'],
+  ['a drain that ends with an outage is better than a blocked one', strict, blocked, evict(0, 1), 'resolved'],
+  ['a Pending pod is better than a blocked drain', strict, blocked, { evictions: [{}] }, 'resolved'],
   ['a drain that is still blocked is no better', strict, blocked, blocked, 'no-help'],
-  ['a short outage is better than no room', web(), { evictions: [{}] }, evict(0), 'cured'],
-  ['a lost majority is no cure for an outage', trio, evict(0, 1, 2), evict(0, 1), 'no-help'],
+  ['a short outage is better than no room', web(), { evictions: [{}] }, evict(0), 'resolved'],
+  ['a lost majority is no fix for an outage', trio, evict(0, 1, 2), evict(0, 1), 'no-help'],
   ['a replica that stays Pending has no room', web(), evict(0), placed('n1', ''), 'no-room'],
-  ['a pod that was Pending before does not count', web(['n1', '']), evict(0), {}, 'cured'],
+  ['a pod that was Pending before does not count', web(['n1', '']), evict(0), {}, 'resolved'],
   ['a replica that blocks the drain has no room', web(), evict(0), blocked, 'no-room'],
   ["a replica must not take another workload's room", [web(), api], evict(0), apiIsStuck, 'no-room'],
   [
@@ -50,12 +50,12 @@ test.each<[string, Objects, Happenings, Happenings, string]>([
     [web(), api],
     evict(0),
     { evictions: [{ of: 'api', to: 'n2' }] },
-    'cured',
+    'resolved',
   ],
-  ["a budget takes nobody's room", [pair, api], evict(0, 1), apiIsStuck, 'cured'],
-  ['pods on two nodes survive a node', [pair, api], { loss: nodeLoss }, placed('n1', 'n2'), 'cured'],
+  ["a budget takes nobody's room", [pair, api], evict(0, 1), apiIsStuck, 'resolved'],
+  ['pods on two nodes survive a node', [pair, api], { loss: nodeLoss }, placed('n1', 'n2'), 'resolved'],
   ['pods on one node do not', pair, { loss: nodeLoss }, placed('n2', 'n2'), 'no-help'],
-  ['pods in two zones survive a zone', pair, { loss: zoneLoss }, placed('n1', 'n3'), 'cured'],
+  ['pods in two zones survive a zone', pair, { loss: zoneLoss }, placed('n1', 'n3'), 'resolved'],
   ['pods in one zone do not', pair, { loss: zoneLoss }, placed('n1', 'n2'), 'no-help'],
   ['a spread must not block the drain', pair, { loss: nodeLoss }, { ...placed('n1', 'n2'), ...blocked }, 'no-help'],
 ])('%s', async (_, objects, before, after, outcome) => {
@@ -79,7 +79,7 @@ const down = (...names: string[]) => ({ evictions: names.map((of) => ({ of, to: 
 
 test('the fixes that work are tried again without the others', async () => {
   const { outcomes, dumps } = await tryOn([web(), api], down('web', 'api'), apiIsStuck);
-  expect(outcomes).toEqual(['web: cured', 'api: no-room']);
+  expect(outcomes).toEqual(['web: resolved', 'api: no-room']);
   expect(dumps.map((one) => one.all('PodDisruptionBudget').length)).toEqual([2, 1]);
 });
 
@@ -121,8 +121,8 @@ test('a workload that stays stuck is not harmed by the fixes of others', async (
   const objects = [web(), runningWorkload('db', ['n1'], { kind: 'StatefulSet' })];
   const blocks = { db: ['n1'] };
   const { runs, problems } = factsOf(objects, { ...evict(0), blocks }, { loss: nodeLoss });
-  const { failed } = await tryFixes(runs[0].rehearsal.twin, problems, async (dump) =>
-    runOf(twinOf(dump, leanPod), { ...placed('n1', 'n2'), blocks }),
+  const { failed } = await tryFixes(runs[0].rehearsal.copy, problems, async (dump) =>
+    runOf(copyOf(dump, leanPod), { ...placed('n1', 'n2'), blocks }),
   );
   expect(failed.size).toBe(0);
 });

@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import { nodeOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
 import type { TriedFixes } from './cluster-fixes.ts';
 import { reportOf } from './cluster-report.ts';
+import type { RehearsalFacts } from './copy-run.ts';
 import { type ClusterFix, proposeFix } from './remedies.ts';
 import {
   blockerOf,
@@ -20,9 +21,8 @@ import {
   web,
   zoneLoss,
 } from './testing/made-up-runs.ts';
-import type { RehearsalFacts } from './twin-run.ts';
 
-const noFixes: TriedFixes = { cured: new Map(), failed: new Map() };
+const noFixes: TriedFixes = { resolved: new Map(), failed: new Map() };
 const reportOn = (...given: Parameters<typeof factsOf>) => reportOf(factsOf(...given), noFixes);
 
 const moved = { evictions: [{ to: 'n2' }] };
@@ -33,8 +33,8 @@ const pair = web(['n1', 'n2']);
 test.each<[string, string, Happenings, Record<string, string>, number]>([
   ['a quiet run', 'nothing-found', {}, {}, 0],
   ['an outage', 'found', moved, {}, 0],
-  ['a twin that differs', 'not-judged', misplaced, {}, 1],
-  ['an outage in a twin that differs', 'found', { ...misplaced, ...moved }, {}, 1],
+  ['a copy that differs', 'not-judged', misplaced, {}, 1],
+  ['an outage in a copy that differs', 'found', { ...misplaced, ...moved }, {}, 1],
   ['an accepted difference', 'nothing-found', misplaced, { 'unread/differences': 'a rollout' }, 0],
   ['a difference that is accepted without a reason', 'not-judged', misplaced, { 'unread/differences': '' }, 1],
 ])('the verdict on %s is %s', (_, verdict, happenings, accepted, length) => {
@@ -45,7 +45,7 @@ test.each<[string, string, Happenings, Record<string, string>, number]>([
 
 test('a cluster whose budgets may not be read is not judged', () => {
   const facts = factsOf(web());
-  facts.runs[0].rehearsal.twin.dump.recording.forbiddenKinds.add('PodDisruptionBudget');
+  facts.runs[0].rehearsal.copy.dump.recording.forbiddenKinds.add('PodDisruptionBudget');
   expect(reportOf(facts, noFixes)).toMatchObject({ verdict: 'not-judged', unread: [{ name: 'poddisruptionbudgets' }] });
 });
 
@@ -78,7 +78,7 @@ test.each<[string, boolean, MadeUpProblem]>([
   ['a wait for a node', false, { code: 'no-room', pending: { node: 'n1' } }],
 ])('%s is lasting: %s', (_, isLasting, problem) => {
   const facts = factsOf(web());
-  const problems = [problemOf(facts.runs[0].rehearsal.twin, problem)];
+  const problems = [problemOf(facts.runs[0].rehearsal.copy, problem)];
   expect(reportOf({ ...facts, problems }, noFixes).findings).toMatchObject([{ isLasting }]);
 });
 
@@ -238,10 +238,10 @@ test('nodes without a zone count as one zone', () => {
 
 describe('with fixes that work', () => {
   function reportWithFixes(facts: RehearsalFacts, after: Happenings = {}) {
-    const { twin } = facts.runs[0].rehearsal;
-    const cured = new Map(facts.problems.map((one) => [one, proposeFix(twin, [one]) as ClusterFix]));
-    const run = runOf(twin, after);
-    return reportOf(facts, { cured, failed: new Map(), proof: { run, left: run.problems(facts.needs) } });
+    const { copy } = facts.runs[0].rehearsal;
+    const resolved = new Map(facts.problems.map((one) => [one, proposeFix(copy, [one]) as ClusterFix]));
+    const run = runOf(copy, after);
+    return reportOf(facts, { resolved, failed: new Map(), proof: { run, left: run.problems(facts.needs) } });
   }
 
   test.each<[string, Happenings, Happenings]>([

@@ -1,17 +1,17 @@
-/** Where a twin differs from its dump, and which gaps in a dump keep a check from passing. */
+/** Where a simulated copy differs from its dump, and which gaps in a dump keep a check from passing. */
 
 import { expect, test } from 'vitest';
+import { leanPod } from '../dump/copied-pods.ts';
+import { copyOf } from '../dump/simulated-copy.ts';
 import { dumpOf, nodeOf, objectOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
-import { twinOf } from '../dump/twin.ts';
-import { leanPod } from '../dump/twin-pods.ts';
 import { compareWithDump, gapOfDifferences, gapsOf } from './comparison.ts';
 import {
   budgetOf,
+  copyWith,
   edited,
   type Happenings,
   type Objects,
   runOf,
-  twinWith,
   web,
   without,
   zonalDisk,
@@ -52,11 +52,11 @@ test.each<[string, Objects, Happenings, number, number, string[]]>([
     [],
   ],
 ])('%s', (_, objects, happenings, readyPods, samePods, differences) => {
-  expect(compareWithDump(runOf(twinWith(objects), happenings))).toEqual({ readyPods, samePods, differences });
+  expect(compareWithDump(runOf(copyWith(objects), happenings))).toEqual({ readyPods, samePods, differences });
 });
 
 test('a pod that does not get ready on its own node differs', () => {
-  const run = runOf(twinWith(pair));
+  const run = runOf(copyWith(pair));
   const [first] = run.history.pods.values();
   first?.readyMs.pop();
   expect(compareWithDump(run).differences).toEqual([oneMissing]);
@@ -92,7 +92,7 @@ function gapsIn(objects: Objects, { forbidden, damaged, listed }: Reading = {}) 
   if (forbidden) dump.recording.forbiddenKinds.add(forbidden);
   if (damaged) dump.recording.damagedKinds.add(damaged);
   if (listed) dump.recording.listedKinds.add(listed);
-  return gapsOf(twinOf(dump, leanPod), ['n1']);
+  return gapsOf(copyOf(dump, leanPod), ['n1']);
 }
 
 const withoutPods = (fields: object, kind = 'Deployment') => [

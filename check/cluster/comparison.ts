@@ -1,13 +1,13 @@
-/** Compares a twin with its dump before any fault, and says what the dump leaves open. */
+/** Compares a simulated copy with its dump before any fault, and says what the dump leaves open. */
 
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
 import type { Deployment, Pod, PodDisruptionBudget } from '../../protocol/objects.ts';
 import type { ClusterDump } from '../dump/cluster-dump.ts';
 import { askedKinds } from '../dump/read-context.ts';
-import { type ClusterTwin, nameSome, titleOf } from '../dump/twin.ts';
+import { nameSome, type SimulatedCopy, titleOf } from '../dump/simulated-copy.ts';
 import { wasPodReady } from '../dump/workloads.ts';
 import type { CheckReport, ClusterRehearsal } from '../report/check-report.ts';
-import type { TwinRun } from './twin-run.ts';
+import type { CopyRun } from './copy-run.ts';
 
 type Unread = NonNullable<CheckReport['unread']>[number];
 
@@ -20,14 +20,14 @@ interface Gaps {
 const readTheCluster = 'read the cluster itself, with --context NAME';
 
 /** Returns how many ready pods are ready on their own nodes, and a sentence for each workload or budget that differs. */
-export function compareWithDump(run: TwinRun): ClusterRehearsal['match'] {
-  const { workloads, dump } = run.rehearsal.twin;
+export function compareWithDump(run: CopyRun): ClusterRehearsal['match'] {
+  const { workloads, dump } = run.rehearsal.copy;
   let readyPods = 0;
   let samePods = 0;
   const differences: string[] = [];
   for (const workload of workloads) {
     const here = new Map(run.podsAtFirst(workload).map((pod) => [pod.key, pod]));
-    const ready = [...workload.twins].filter(([real]) => wasPodReady(real) && real.spec.nodeName);
+    const ready = [...workload.copies].filter(([real]) => wasPodReady(real) && real.spec.nodeName);
     const same = ready.filter(
       ([real, pod]) => here.get(objectKey(pod))?.isReady && here.get(objectKey(pod))?.node === real.spec.nodeName,
     );
@@ -49,7 +49,7 @@ export function compareWithDump(run: TwinRun): ClusterRehearsal['match'] {
   return { readyPods, samePods, differences };
 }
 
-/** Returns what keeps a check from passing if its twin differs from the dump. */
+/** Returns what keeps a check from passing if its simulated copy differs from the dump. */
 export function gapOfDifferences(differences: readonly string[]): Unread[] {
   if (differences.length === 0) return [];
   const shown = differences.slice(0, 2);
@@ -59,16 +59,16 @@ export function gapOfDifferences(differences: readonly string[]): Unread[] {
 }
 
 /** Returns what the dump leaves open about a drain of some nodes. */
-export function gapsOf(twin: ClusterTwin, drained: readonly string[]): Gaps {
-  const kinds = findMissingKinds(twin);
-  const pods = findMissingPods(twin);
+export function gapsOf(copy: SimulatedCopy, drained: readonly string[]): Gaps {
+  const kinds = findMissingKinds(copy);
+  const pods = findMissingPods(copy);
   return {
-    unread: [...kinds.unread, ...findFinalizers(twin.dump, drained), ...pods.unread],
-    notes: [...kinds.notes, ...pods.notes, ...noteMissingNamespaces(twin.dump)],
+    unread: [...kinds.unread, ...findFinalizers(copy.dump, drained), ...pods.unread],
+    notes: [...kinds.notes, ...pods.notes, ...noteMissingNamespaces(copy.dump)],
   };
 }
 
-function findMissingKinds({ dump, disks }: ClusterTwin): Gaps {
+function findMissingKinds({ dump, disks }: SimulatedCopy): Gaps {
   const { forbiddenKinds, listedKinds, damagedKinds } = dump.recording;
   const unread: Unread[] = [];
   const notes: string[] = [];
@@ -104,7 +104,7 @@ function findFinalizers(dump: ClusterDump, drained: readonly string[]): Unread[]
   return [{ name: 'finalizers', wasRead: true, what, fix: 'check again when they are gone' }];
 }
 
-function findMissingPods({ dump, workloads }: ClusterTwin): Gaps {
+function findMissingPods({ dump, workloads }: SimulatedCopy): Gaps {
   const owners = new Set(workloads.map(({ object }) => object));
   const missing = ['Deployment', 'StatefulSet']
     .flatMap((kind) => dump.all<Deployment>(kind))

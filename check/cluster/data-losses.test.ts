@@ -67,5 +67,5 @@ test.each<[string, string[], Objects, Happenings?]>([
   ["the same behind a database's port", ['empty-dir'], withTmp(27_017)],
 ])('%s gives %j', (_, outcomes, objects, happenings) => {
   const { runs, pools } = factsOf(objects, happenings);
-  expect(findLostData(runs[0], pools).map(({ doubt }) => doubt?.asks ?? 'finding')).toEqual(outcomes);
+  expect(findLostData(runs[0], pools).map(({ caveat }) => caveat?.asks ?? 'finding')).toEqual(outcomes);
 });

@@ -1,23 +1,23 @@
 /** Announces each finding as soon as it is certain, while the runs go on. */
 
-import { titleOf } from '../dump/twin.ts';
+import { titleOf } from '../dump/simulated-copy.ts';
 import { acceptanceOf, isProvidersConcern, scenarioOf } from './cluster-findings.ts';
+import type { ClusterProblem, RehearsalFacts } from './copy-run.ts';
 import type { Rehearsal } from './rehearsal.ts';
-import type { ClusterProblem, RehearsalFacts } from './twin-run.ts';
 import { describeProblem } from './wording.ts';
 
 /** Returns a function that passes on the headline of each new finding among some problems. */
 export function announcerOf(
-  { twin }: Rehearsal,
+  { copy }: Rehearsal,
   accepted: RehearsalFacts['accepted'],
   announce: ((headline: string) => void) | undefined,
 ) {
-  const reasonFor = acceptanceOf(twin, accepted);
+  const reasonFor = acceptanceOf(copy, accepted);
   const known = new Set<string>();
   return (problems: readonly ClusterProblem[]): void => {
     for (const problem of problems) {
       const key = `${scenarioOf(problem)} ${problem.workload.kind} ${titleOf(problem.workload)}`;
-      if (known.has(key) || problem.doubt || isProvidersConcern(problem) || reasonFor(problem) !== undefined) continue;
+      if (known.has(key) || problem.caveat || isProvidersConcern(problem) || reasonFor(problem) !== undefined) continue;
       known.add(key);
       announce?.(describeProblem(problem).headline);
     }

@@ -1,16 +1,16 @@
 /** What must stay ready in a cluster, and which places that depends on. */
 
 import { describe, expect, test } from 'vitest';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
 import { objectOf } from '../dump/testing/made-up-cluster.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
 import { budgetsFor } from './budgets.ts';
 import { needsOf, vitalNodes, vitalPlaces } from './needs.ts';
 import {
   budgetOf,
+  copyWith,
   edited,
   newPodsRule,
   type Objects,
-  twinWith,
   web,
   webhooksOf,
   without,
@@ -18,7 +18,7 @@ import {
 } from './testing/made-up-runs.ts';
 
 const needsIn = (objects: Objects) =>
-  needsOf(twinWith(objects)).map((need) => ({
+  needsOf(copyWith(objects)).map((need) => ({
     ...need,
     only: need.only?.map(({ metadata }) => metadata.name),
     workloads: need.workloads.map(({ name }) => name),
@@ -37,7 +37,7 @@ test.each<[string, Objects, object[]]>([
   [
     'a Service may select only a primary',
     edited(withPrimary, 'Service', { 'spec.selector.role': 'primary' }),
-    [served, { ...served, only: ['web-0'], doubt: 'role' }],
+    [served, { ...served, only: ['web-0'], caveat: 'role' }],
   ],
   [
     'no other pod can take over for one that is selected by its name',
@@ -140,7 +140,7 @@ test('no place is vital to a workload that may restart', () => {
 });
 
 test('an unready pod is no substitute for a ready one', () => {
-  expect(needsOf(twinWith(web(['n1', 'n2'], { unready: [0] }))).map(vitalNodes)).toEqual([['n2']]);
+  expect(needsOf(copyWith(web(['n1', 'n2'], { unready: [0] }))).map(vitalNodes)).toEqual([['n2']]);
 });
 
 test.each<[string, boolean, object]>([
@@ -149,6 +149,6 @@ test.each<[string, boolean, object]>([
   ['other pods', false, { 'spec.selector.matchLabels.app': 'api' }],
   ['such pods in another namespace', false, { 'metadata.namespace': 'other' }],
 ])('a budget for %s belongs to a workload: %s', (_, belongs, fields) => {
-  const twin = twinWith([withPrimary, edited([budgetOf('guard', 'web')], 'guard', fields)]);
-  expect(budgetsFor(twin, twin.workloads[0] as TwinWorkload)).toHaveLength(belongs ? 1 : 0);
+  const copy = copyWith([withPrimary, edited([budgetOf('guard', 'web')], 'guard', fields)]);
+  expect(budgetsFor(copy, copy.workloads[0] as CopiedWorkload)).toHaveLength(belongs ? 1 : 0);
 });

@@ -9,23 +9,23 @@ import {
 } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import type { LabelSelector, Pod, Service } from '../../protocol/objects.ts';
-import type { ClusterTwin } from '../dump/twin.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
-import { claimKeysOf } from '../dump/twin-volumes.ts';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
+import { claimKeysOf } from '../dump/copied-volumes.ts';
+import type { SimulatedCopy } from '../dump/simulated-copy.ts';
 import { wasPodReady } from '../dump/workloads.ts';
 import { hasManagedPeers } from './ownership.ts';
 
 /** Workloads of which a number of pods must be ready. */
 export interface ReadyNeed {
   readonly code: 'down' | 'webhook' | 'majority';
-  readonly workloads: readonly TwinWorkload[];
+  readonly workloads: readonly CopiedWorkload[];
   readonly least: number;
   /** `namespace/name` */
   readonly service?: string;
   /** Set if only some of their pods count: those that the Service selects, and their replacements. */
   readonly only?: readonly Pod[];
   /** Why it may not matter: a `role` can move to another pod, and clients may need no single `member` of a set. */
-  readonly doubt?: 'role' | 'member';
+  readonly caveat?: 'role' | 'member';
   /** Set for a workload without a Service: it only needs a node to start again on. */
   readonly mayRestart?: boolean;
   /** The webhook that fails closed without them, and whether it then refuses their own replacements. */
@@ -43,9 +43,9 @@ interface Webhook {
 }
 
 /** Returns the needs that were met in the dump. A DaemonSet serves its own node, and has none. */
-export function needsOf(twin: ClusterTwin): ReadyNeed[] {
-  const { dump, workloads } = twin;
-  const ofServices = needsOfServices(twin);
+export function needsOf(copy: SimulatedCopy): ReadyNeed[] {
+  const { dump, workloads } = copy;
+  const ofServices = needsOfServices(copy);
   const majorities = workloads
     .filter(mayNeedQuorum)
     .map((one): ReadyNeed => ({ code: 'majority', workloads: [one], least: Math.floor(one.pods.length / 2) + 1 }));
@@ -55,15 +55,15 @@ export function needsOf(twin: ClusterTwin): ReadyNeed[] {
     .map((one): ReadyNeed => ({ code: 'down', workloads: [one], least: 1, mayRestart: dump.has('Service') }));
   return [...ofServices, ...others, ...majorities]
     .filter((need) => readyPodsOf(need).length >= need.least)
-    .map((need) => (isOfOneMember(twin, need) ? { ...need, doubt: 'member' } : need));
+    .map((need) => (isOfOneMember(copy, need) ? { ...need, caveat: 'member' } : need));
 }
 
-function isOfOneMember(twin: ClusterTwin, need: ReadyNeed): boolean {
-  if (need.code !== 'down' || need.doubt || readyPodsOf(need).length > 1) return false;
-  return need.workloads.every((one) => hasManagedPeers(twin, one));
+function isOfOneMember(copy: SimulatedCopy, need: ReadyNeed): boolean {
+  if (need.code !== 'down' || need.caveat || readyPodsOf(need).length > 1) return false;
+  return need.workloads.every((one) => hasManagedPeers(copy, one));
 }
 
-function needsOfServices({ dump, workloads }: ClusterTwin): ReadyNeed[] {
+function needsOfServices({ dump, workloads }: SimulatedCopy): ReadyNeed[] {
   const byNamespace = groupBy(
     workloads.filter(({ kind }) => kind !== 'DaemonSet'),
     ({ namespace }) => namespace,
@@ -97,7 +97,7 @@ function needsOfServices({ dump, workloads }: ClusterTwin): ReadyNeed[] {
     };
     const only = pods.filter(isSelected);
     if (only.length === pods.length) return [need];
-    return isSelectionFixed(service, only, pods) ? [{ ...need, only }] : [need, { ...need, only, doubt: 'role' }];
+    return isSelectionFixed(service, only, pods) ? [{ ...need, only }] : [need, { ...need, only, caveat: 'role' }];
   });
 }
 
@@ -111,7 +111,7 @@ function isSelectionFixed({ spec }: Service, selected: readonly Pod[], all: read
 }
 
 /** An operator's pods count like those of a StatefulSet if each has a disk. */
-function mayNeedQuorum({ kind, isAssumed, pods }: TwinWorkload): boolean {
+function mayNeedQuorum({ kind, isAssumed, pods }: CopiedWorkload): boolean {
   if (pods.length < 3) return false;
   return kind === 'StatefulSet' || (isAssumed && pods.every((pod) => claimKeysOf(pod).length > 0));
 }

@@ -16,7 +16,7 @@ test.each([
   ['n3', 'n1', 'n2'],
 ])('the first order follows the pods: %s, %s, %s', (a, b, c) => {
   const { runs, pools, needs } = factsOf([poolOf('eks'), web([a]), slow('api', [a, b]), slow('cart', [a, c])]);
-  expect(inFirstOrder(runs[0].rehearsal.twin, pools, needs)[0]?.nodes).toEqual([a, b, c]);
+  expect(inFirstOrder(runs[0].rehearsal.copy, pools, needs)[0]?.nodes).toEqual([a, b, c]);
 });
 
 test.each<[string, string[], Objects, Happenings?]>([

@@ -5,15 +5,15 @@ import { appendTo, groupBy } from '../../protocol/multimap.ts';
 import type { Node, Pod } from '../../protocol/objects.ts';
 import { compareTexts } from '../../protocol/texts.ts';
 import { nodeBootMs } from '../../story/actions/rotate.ts';
-import { type ClusterTwin, titleOf } from '../dump/twin.ts';
-import { isControlPlane, zoneOfNode } from '../dump/twin-nodes.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
+import { isControlPlane, zoneOfNode } from '../dump/copied-nodes.ts';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
+import { type SimulatedCopy, titleOf } from '../dump/simulated-copy.ts';
 import { wasPodReady } from '../dump/workloads.ts';
 import { clusterProblems } from '../report/check-report.ts';
 import { budgetsFor, podsUnder } from './budgets.ts';
+import type { ClusterProblem, CopyRun } from './copy-run.ts';
 import { type ReadyNeed, readyPodsOf, vitalNodes } from './needs.ts';
 import type { PlannedPool } from './pools.ts';
-import type { ClusterProblem, TwinRun } from './twin-run.ts';
 import { disksOf, nodesOfPods, startMsOf } from './workload-facts.ts';
 
 /**
@@ -21,16 +21,16 @@ import { disksOf, nodesOfPods, startMsOf } from './workload-facts.ts';
  * on which the most depends.
  */
 export function inFirstOrder(
-  twin: ClusterTwin,
+  copy: SimulatedCopy,
   pools: readonly PlannedPool[],
   needs: readonly ReadyNeed[],
 ): PlannedPool[] {
   const vital = groupBy(needs.flatMap(vitalNodes), (node) => node);
   const tenants = new Map<string | undefined, string[]>();
-  for (const workload of twin.workloads)
+  for (const workload of copy.workloads)
     for (const pod of workload.pods) appendTo(tenants, pod.spec.nodeName, `${titleOf(workload)} ${wasPodReady(pod)}`);
   const describe = (name: string) => {
-    const node = twin.nodes.get(name) as Node;
+    const node = copy.nodes.get(name) as Node;
     const { taints, unschedulable } = node.spec ?? {};
     const contents = JSON.stringify([
       tenants.get(name)?.sort(),
@@ -60,28 +60,28 @@ const podOrdersMax = 6000;
 
 /** Plans the worst order for each need that has passed the first run, but might not pass in another. */
 export function planFurtherOrders(
-  first: TwinRun,
+  first: CopyRun,
   pools: readonly PlannedPool[],
   needs: readonly ReadyNeed[],
   problems: readonly ClusterProblem[],
-): { orders: FurtherOrder[]; unordered: TwinWorkload[] } {
+): { orders: FurtherOrder[]; unordered: CopiedWorkload[] } {
   const orders: FurtherOrder[] = [];
   const { waiting } = first;
   for (const need of pools[0]?.strategy === 'drain' ? [] : needs) {
-    if (need.mayRestart || need.doubt || hasFailed(need, problems) || isGuarded(first, need)) continue;
+    if (need.mayRestart || need.caveat || hasFailed(need, problems) || isGuarded(first, need)) continue;
     const chain = shortestChainOf(need, pools);
     const hasWaited = need.workloads.some((one) => waiting.includes(one));
-    if (chain.length > 0 && (hasWaited || mayOutrun(first.rehearsal.twin, chain, need))) addChain(orders, need, chain);
+    if (chain.length > 0 && (hasWaited || mayOutrun(first.rehearsal.copy, chain, need))) addChain(orders, need, chain);
   }
-  const left = orders.splice(Math.max(3, Math.floor(podOrdersMax / first.rehearsal.twin.pods.length)));
+  const left = orders.splice(Math.max(3, Math.floor(podOrdersMax / first.rehearsal.copy.pods.length)));
   return { orders, unordered: left.flatMap((order) => order.needs).flatMap(({ workloads }) => workloads) };
 }
 
 /** Returns whether a budget keeps enough pods ready in any order. */
-export function isGuarded({ rehearsal: { twin }, history }: TwinRun, need: ReadyNeed): boolean {
+export function isGuarded({ rehearsal: { copy }, history }: CopyRun, need: ReadyNeed): boolean {
   const ready = readyPodsOf(need);
-  return budgetsFor(twin, need.workloads[0] as TwinWorkload).some((budget) => {
-    const selected = podsUnder(twin, budget);
+  return budgetsFor(copy, need.workloads[0] as CopiedWorkload).some((budget) => {
+    const selected = podsUnder(copy, budget);
     const allowed = history.allowed?.get(objectKey(budget)) ?? Number.POSITIVE_INFINITY;
     return ready.every((pod) => selected.includes(pod)) && ready.length - allowed >= need.least;
   });
@@ -89,8 +89,8 @@ export function isGuarded({ rehearsal: { twin }, history }: TwinRun, need: Ready
 
 function hasFailed(need: ReadyNeed, problems: readonly ClusterProblem[]): boolean {
   return problems.some(
-    ({ workload, code, doubt }) =>
-      !doubt &&
+    ({ workload, code, caveat }) =>
+      !caveat &&
       need.workloads.includes(workload) &&
       clusterProblems.indexOf(code) <= clusterProblems.indexOf(need.code),
   );
@@ -119,10 +119,10 @@ const schedulingMs = 10_000;
 const diskMoveMs = 60_000;
 
 /** Returns whether the last drain of a chain may begin before the first new pod is ready. A boot lies between two drains. */
-function mayOutrun(twin: ClusterTwin, chain: readonly PlannedPool[], { workloads }: ReadyNeed): boolean {
+function mayOutrun(copy: SimulatedCopy, chain: readonly PlannedPool[], { workloads }: ReadyNeed): boolean {
   const drains = chain.reduce((sum, { nodes, surge }) => sum + Math.ceil(nodes.length / (surge || 1)), 0);
   return workloads.some((one) => {
-    const startMs = startMsOf(one) + schedulingMs + (disksOf(twin, one).length > 0 ? diskMoveMs : 0);
+    const startMs = startMsOf(one) + schedulingMs + (disksOf(copy, one).length > 0 ? diskMoveMs : 0);
     // A StatefulSet may start its pods one after the other.
     return startMs * (one.kind === 'StatefulSet' ? one.pods.length : 1) > (drains - 1) * nodeBootMs;
   });

@@ -3,8 +3,8 @@
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject, Pod, PodDisruptionBudget } from '../../protocol/objects.ts';
 import { findRecordedKind } from '../../story/import/recording.ts';
-import type { ClusterTwin } from '../dump/twin.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
+import type { SimulatedCopy } from '../dump/simulated-copy.ts';
 import { wasPodReady } from '../dump/workloads.ts';
 import { budgetsFor, podsUnder } from './budgets.ts';
 
@@ -58,14 +58,14 @@ export interface BudgetOperator {
 }
 
 /** Returns the operator of a budget, if it has one. */
-export function operatorOf(twin: ClusterTwin, budget: PodDisruptionBudget): BudgetOperator | undefined {
+export function operatorOf(copy: SimulatedCopy, budget: PodDisruptionBudget): BudgetOperator | undefined {
   const owner = customOwnerOf(budget);
-  const selected = podsUnder(twin, budget);
+  const selected = podsUnder(copy, budget);
   const known = knownOperators.find(({ group, runs }) =>
     runs ? selected.some(runs) : owner?.apiVersion?.split('/')[0] === group,
   );
   if (owner === undefined && known === undefined) return undefined;
-  const instances = twin.workloads
+  const instances = copy.workloads
     .filter(({ namespace }) => namespace === budget.metadata.namespace)
     .filter(({ pods }) => pods.some((pod) => selected.includes(pod) || known?.runs?.(pod)))
     .flatMap(({ pods }) => pods.filter(wasPodReady));
@@ -73,8 +73,8 @@ export function operatorOf(twin: ClusterTwin, budget: PodDisruptionBudget): Budg
 }
 
 /** Returns whether an operator's budget counts a workload's pods among several instances. */
-export function hasManagedPeers(twin: ClusterTwin, workload: TwinWorkload): boolean {
-  return budgetsFor(twin, workload).some((budget) => (operatorOf(twin, budget)?.instances.length ?? 0) > 1);
+export function hasManagedPeers(copy: SimulatedCopy, workload: CopiedWorkload): boolean {
+  return budgetsFor(copy, workload).some((budget) => (operatorOf(copy, budget)?.instances.length ?? 0) > 1);
 }
 
 /** Returns whether a change of an object would be undone, by its owner or by the provider. */
@@ -84,7 +84,7 @@ export function isManaged(object: KubernetesObject): boolean {
 }
 
 /** Returns whether a workload came with the cluster. What Helm or a deployer has put into kube-system is the user's. */
-export function isOfProvider({ namespace, object, pods }: TwinWorkload): boolean {
+export function isOfProvider({ namespace, object, pods }: CopiedWorkload): boolean {
   const top = object ?? (pods[0] as Pod);
   const { labels, annotations } = top.metadata;
   const isInstalled = installerMarks.some((key) => labels?.[key] ?? annotations?.[key]);

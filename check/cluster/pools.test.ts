@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { nodeOf, objectOf } from '../dump/testing/made-up-cluster.ts';
 import { planPools } from './pools.ts';
-import { edited, type Objects, poolOf, twinWith } from './testing/made-up-runs.ts';
+import { copyWith, edited, type Objects, poolOf } from './testing/made-up-runs.ts';
 
 const annotated = (annotations: object) => edited([nodeOf('n1')], 'Node', { 'metadata.annotations': annotations });
 
@@ -26,19 +26,19 @@ test.each<[string, Objects, object]>([
   ['OpenShift', annotated({ 'machineconfiguration.openshift.io/state': 'Done' }), { name: '', strategy: 'in-place' }],
   ['an unknown provider', poolOf('unknown', 1), { name: '', strategy: 'in-place', isGuessed: true }],
 ])('plans the ready nodes of %s', (_, nodes, pool) => {
-  const twin = twinWith([...nodes, nodeOf('dead', { ready: 'False' })]);
-  expect(planPools(twin, [])).toEqual([{ name: 'general', nodes: ['n1'], ...pool }]);
+  const copy = copyWith([...nodes, nodeOf('dead', { ready: 'False' })]);
+  expect(planPools(copy, [])).toEqual([{ name: 'general', nodes: ['n1'], ...pool }]);
 });
 
 describe("the user's choice", () => {
-  const twin = twinWith([poolOf('eks'), nodeOf('other')]);
+  const copy = copyWith([poolOf('eks'), nodeOf('other')]);
 
   test('for a pool comes before that for all, and ends the guess', () => {
     const strategy = new Map([
       ['general', 'aks'],
       [undefined, 'in-place'],
     ] as const);
-    expect(planPools(twin, [], { strategy, surge: new Map([['general', '34%']]) })).toEqual([
+    expect(planPools(copy, [], { strategy, surge: new Map([['general', '34%']]) })).toEqual([
       { name: '', strategy: 'in-place', nodes: ['other'] },
       { name: 'general', strategy: 'aks', nodes: ['n1', 'n2', 'n3'], surge: 2 },
     ]);
@@ -48,13 +48,13 @@ describe("the user's choice", () => {
     ['genral', 1, 'has no pool "genral"'],
     ['general', 0, 'always starts new nodes first'],
   ])('%s=%i is refused', (pool, surge, message) => {
-    expect(() => planPools(twin, [], { surge: new Map([[pool, surge]]) })).toThrow(message);
+    expect(() => planPools(copy, [], { surge: new Map([[pool, surge]]) })).toThrow(message);
   });
 });
 
 describe('Karpenter', () => {
   const planWith = (spec: object, nodes = poolOf('karpenter', 4)) =>
-    planPools(twinWith([nodes, objectOf('karpenter.sh/v1', 'NodePool', { name: 'general' }, { spec })]), [])[0];
+    planPools(copyWith([nodes, objectOf('karpenter.sh/v1', 'NodePool', { name: 'general' }, { spec })]), [])[0];
 
   test.each([
     [[{ nodes: '30%' }], 2, 0],
@@ -79,7 +79,7 @@ describe('Karpenter', () => {
 
 describe('--drain', () => {
   const labels = { disk: 'fast' };
-  const twin = twinWith([
+  const copy = copyWith([
     nodeOf('alpha', { labels }),
     nodeOf('beta.internal', { labels }),
     nodeOf('dead', { ready: 'False' }),
@@ -94,7 +94,7 @@ describe('--drain', () => {
       ['beta.internal', 'alpha'],
     ],
   ])('%j drains %j', (drained, nodes) => {
-    expect(planPools(twin, drained)).toEqual([{ name: '', strategy: 'drain', nodes }]);
+    expect(planPools(copy, drained)).toEqual([{ name: '', strategy: 'drain', nodes }]);
   });
 
   test.each([
@@ -103,6 +103,6 @@ describe('--drain', () => {
     ['disk in (', 'is neither a node nor a label selector'],
     ['dead', 'dead is NotReady'],
   ])('%s is refused: %s', (text, message) => {
-    expect(() => planPools(twin, [text])).toThrow(message);
+    expect(() => planPools(copy, [text])).toThrow(message);
   });
 });

@@ -10,9 +10,9 @@ import { listWords } from '../../protocol/text/lists.ts';
 import { compareTexts } from '../../protocol/texts.ts';
 import type { RotatedPool } from '../../story/format/action-fields.ts';
 import { wasReady } from '../../story/import/recorded-nodes.ts';
+import { isControlPlane, poolsOf } from '../dump/copied-nodes.ts';
 import { type NodeProvider, providerOf } from '../dump/node-providers.ts';
-import type { ClusterTwin } from '../dump/twin.ts';
-import { isControlPlane, poolsOf } from '../dump/twin-nodes.ts';
+import type { SimulatedCopy } from '../dump/simulated-copy.ts';
 import { karpenterSettingsOf, type NodeHold } from './karpenter-settings.ts';
 
 /** A pool with the way it is upgraded. The name is empty for the nodes that have no pool. */
@@ -43,8 +43,12 @@ export const providerStrategies: Readonly<Record<NodeProvider, RotatedPool['stra
 };
 
 /** Returns the pools of an upgrade, or one with the nodes that `drained` names or selects. @throws InputError */
-export function planPools(twin: ClusterTwin, drained: readonly string[], choices: UpgradeChoices = {}): PlannedPool[] {
-  const { nodes } = twin;
+export function planPools(
+  copy: SimulatedCopy,
+  drained: readonly string[],
+  choices: UpgradeChoices = {},
+): PlannedPool[] {
+  const { nodes } = copy;
   if (drained.length > 0)
     return [{ name: '', strategy: 'drain', nodes: [...new Set(drained.flatMap((one) => selectNodes(nodes, one)))] }];
   const pools = poolsOf([...nodes.values()].filter(wasReady));
@@ -54,7 +58,7 @@ export function planPools(twin: ClusterTwin, drained: readonly string[], choices
   return [...pools]
     .flatMap(([name, all]) => [...groupBy(all, providerOf).values()].map((own) => ({ name, own })))
     .sort((a, b) => compareTexts(placeOf(a), placeOf(b)))
-    .map(({ name, own }) => planPool(twin, name, own, choices));
+    .map(({ name, own }) => planPool(copy, name, own, choices));
 }
 
 /** Returns the pool in which a node is upgraded or drained. */
@@ -62,7 +66,7 @@ export function poolWith(pools: readonly PlannedPool[], node = ''): PlannedPool 
   return pools.find(({ nodes }) => nodes.includes(node));
 }
 
-function planPool({ dump }: ClusterTwin, name: string, nodes: readonly Node[], choices: UpgradeChoices): PlannedPool {
+function planPool({ dump }: SimulatedCopy, name: string, nodes: readonly Node[], choices: UpgradeChoices): PlannedPool {
   const provider = providerOf(nodes[0]);
   const strategy = choiceFor(name, choices.strategy) ?? (provider && providerStrategies[provider]);
   const chosen = choiceFor(name, choices.surge);

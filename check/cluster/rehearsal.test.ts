@@ -1,4 +1,4 @@
-/** The stories that are written for a twin. */
+/** The stories that are written for a simulated copy. */
 
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -9,17 +9,17 @@ import { needsOf } from './needs.ts';
 import { Rehearsal } from './rehearsal.ts';
 import {
   budgetOf,
+  copyWith,
   edited,
   growingPool,
   nodeLoss,
   type Objects,
-  twinWith,
   web,
   zonalDisk,
   zoneLoss,
 } from './testing/made-up-runs.ts';
 
-const rehearsalOf = (objects: Objects) => new Rehearsal(twinWith(objects));
+const rehearsalOf = (objects: Objects) => new Rehearsal(copyWith(objects));
 const unmeasured = edited(web(), 'Pod', {
   'status.conditions': [{ type: 'Ready', status: 'True' }],
   'spec.containers': [{ name: 'a', image: 'a', readinessProbe: { tcpSocket: { port: 80 }, initialDelaySeconds: 30 } }],
@@ -31,7 +31,7 @@ test.each<[string, Objects, number]>([
   ['a new node too, where a pool can grow', [growingPool, web()], 200],
 ])('with new pods, the first fault waits for %s', (_, objects, seconds) => {
   expect(rehearsalOf(objects).beginMs).toBe(61_000);
-  expect(new Rehearsal(twinWith(objects), true).beginMs).toBe(61_000 + seconds * 1000);
+  expect(new Rehearsal(copyWith(objects), true).beginMs).toBe(61_000 + seconds * 1000);
 });
 
 test.each([
@@ -72,11 +72,11 @@ test.each([
   ],
 ])('the loss of %s', (_, objects, loss, fault, end) => {
   const rehearsal = rehearsalOf(objects);
-  const story = rehearsal.loss(loss, movesDisks(rehearsal.twin, needsOf(rehearsal.twin), loss));
+  const story = rehearsal.loss(loss, movesDisks(rehearsal.copy, needsOf(rehearsal.copy), loss));
   expect(story).toMatchObject({ story: [{ at: '1m1s', ...fault }], end });
 });
 
-test('only the controllers that a twin needs run, without elections, and no autoscaler removes a node', () => {
+test('only the controllers that a simulated copy needs run, without elections, and no autoscaler removes a node', () => {
   expect(rehearsalOf([growingPool, web(['n1'], { kind: 'Job' })]).rotation([]).cluster).toMatchObject({
     settings: {
       'kube-controller-manager': {
@@ -122,7 +122,7 @@ test('a job records only the history, and only losses share their beginning', ()
   expect(rehearsal.jobOf(rehearsal.rotation([])).beginning).toBeUndefined();
   expect(rehearsal.jobOf(rehearsal.loss(nodeLoss))).toMatchObject({
     script: { skipsFingerprint: true },
-    beginning: { key: 'twin', untilMs: 61_000 },
+    beginning: { key: 'copy', untilMs: 61_000 },
     isWatched: false,
     hasCoverage: false,
     hasAssumptions: false,

@@ -1,4 +1,4 @@
-/** The stories of a cluster's check: they begin with its twin, and then rotate its nodes or take some away. */
+/** The stories of a cluster's check: they begin with its simulated copy, and then rotate its nodes or take some away. */
 
 import { stringify } from 'yaml';
 import { yamlOptions } from '../../cluster/manifests/manifests.ts';
@@ -10,8 +10,8 @@ import type { Step } from '../../story/format/step.ts';
 import type { Story } from '../../story/format/story.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { formatMs } from '../../story/value-formats.ts';
-import type { ClusterTwin } from '../dump/twin.ts';
-import { leanImage } from '../dump/twin-pods.ts';
+import { leanImage } from '../dump/copied-pods.ts';
+import type { SimulatedCopy } from '../dump/simulated-copy.ts';
 import { startMsOf } from './workload-facts.ts';
 
 /** Nodes that die together: one, or those of a zone. */
@@ -21,10 +21,10 @@ export interface MachineLoss {
   readonly nodes: readonly string[];
 }
 
-/** Writes the stories of a twin. */
+/** Writes the stories of a simulated copy. */
 export class Rehearsal {
-  readonly twin: ClusterTwin;
-  /** When the twin has settled, and the first fault comes, in ms since the start. */
+  readonly copy: SimulatedCopy;
+  /** When the simulated copy has settled, and the first fault comes, in ms since the start. */
   readonly beginMs: number;
   readonly #objects: readonly KubernetesObject[];
   /** How long a new pod can take to become ready, also on a new node. */
@@ -32,8 +32,8 @@ export class Rehearsal {
   #manifestText: string | undefined;
 
   /** With `hasNewPods`, the fault waits for pods that the dump did not have. */
-  constructor(twin: ClusterTwin, hasNewPods = false) {
-    const { cordoned, supports, pods, owners, workloads, cluster } = twin;
+  constructor(copy: SimulatedCopy, hasNewPods = false) {
+    const { cordoned, supports, pods, owners, workloads, cluster } = copy;
     const cordons = cordoned.map((name) => ({
       apiVersion: 'v1',
       kind: 'Node',
@@ -41,7 +41,7 @@ export class Rehearsal {
       spec: { unschedulable: true },
     }));
     const starts = workloads.map(startMsOf);
-    this.twin = twin;
+    this.copy = copy;
     // Without a rollout, a Deployment would only copy the status of its ReplicaSet, a fifth of all writes.
     const idle = new Set(
       workloads.flatMap((one) =>
@@ -85,7 +85,7 @@ export class Rehearsal {
 
   /** Returns the job of a story. Those of losses share their beginning. */
   jobOf(story: Story): TrialJob {
-    const position = { file: this.twin.dump.source };
+    const position = { file: this.copy.dump.source };
     const first = this.#objects.map((object) => {
       const kind = findKind(object.apiVersion, object.kind) as ResourceKind;
       return { object, kind, resource: groupResource(kind), position };
@@ -104,7 +104,7 @@ export class Rehearsal {
       set: [],
       warnings: [],
     };
-    const beginning = story.end === undefined ? undefined : { key: 'twin', untilMs: this.beginMs };
+    const beginning = story.end === undefined ? undefined : { key: 'copy', untilMs: this.beginMs };
     return { script, beginning, isWatched: false, hasCoverage: false, hasAssumptions: false, hasHistory: true };
   }
 
@@ -122,7 +122,7 @@ export class Rehearsal {
    * when a Deployment adopts a ReplicaSet.
    */
   #recounting(): Step[] {
-    const budgets = this.twin.dump.all('PodDisruptionBudget');
+    const budgets = this.copy.dump.all('PodDisruptionBudget');
     const labels = budgets.map(({ metadata }) => [
       `${metadata.namespace}/pdb/${metadata.name}`,
       { 'troupe/counted': 'true' },
@@ -132,7 +132,7 @@ export class Rehearsal {
 
   /** At the default rate, the controllers would take minutes to adopt the pods. */
   #cluster(kubelet: object, manager: object): NonNullable<Story['cluster']> {
-    const { cluster } = this.twin;
+    const { cluster } = this.copy;
     const kinds = new Set(this.#objects.map(({ kind }) => kind.toLowerCase()));
     const unneeded = ['endpoints', 'endpointslice', 'deployment', 'job', 'replicationcontroller'].filter(
       (kind) => !kinds.has(kind),

@@ -4,16 +4,16 @@ import { matchesRequired, nodeAffinityOfTerms } from '../../protocol/kubernetes/
 import type { PersistentVolume } from '../../protocol/objects.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { addsNodes, nodeBootMs } from '../../story/actions/rotate.ts';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
+import { guessedStartMs } from '../dump/copied-pods.ts';
 import { providerOf } from '../dump/node-providers.ts';
-import { assumptionsOfTwin, type ClusterTwin, nameSome, titleOf } from '../dump/twin.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
-import { guessedStartMs } from '../dump/twin-pods.ts';
+import { assumptionsOfCopy, nameSome, type SimulatedCopy, titleOf } from '../dump/simulated-copy.ts';
 import { wasPodReady } from '../dump/workloads.ts';
 import { budgetsFor } from './budgets.ts';
 import { describeCoveredQuestions } from './cluster-findings.ts';
+import type { CopyRun, RehearsalFacts } from './copy-run.ts';
 import { driftBudgetsOf } from './karpenter-settings.ts';
 import { type PlannedPool, providerStrategies } from './pools.ts';
-import type { RehearsalFacts, TwinRun } from './twin-run.ts';
 import { labelNeedsOf } from './unsimulated-risks.ts';
 import { graceMsOf } from './workload-facts.ts';
 
@@ -37,13 +37,13 @@ export function remarksOf(facts: RehearsalFacts, notes: readonly string[]) {
 }
 
 function warnOfLostWork({ runs: [rotation], pools, problems }: RehearsalFacts): string[] {
-  const { twin } = rotation.rehearsal;
+  const { copy } = rotation.rehearsal;
   const isForced =
     pools.some(({ strategy }) => strategy === 'gke') &&
-    problems.some(({ code, doubt }) => code === 'blocked' && !doubt);
-  const idle = idleLocalClaims(twin, pools);
+    problems.some(({ code, caveat }) => code === 'blocked' && !caveat);
+  const idle = idleLocalClaims(copy, pools);
   const withEmptyDir = rotation.withEmptyDir.map(({ workload }) => workload);
-  const jobs = workloadsOn(twin, pools).filter(({ kind }) => kind === 'Job');
+  const jobs = workloadsOn(copy, pools).filter(({ kind }) => kind === 'Job');
   return [
     ...(isForced ? ['GKE waits for an hour at each blocked node, and then deletes its pods.'] : []),
     ...(idle.length > 0
@@ -57,7 +57,7 @@ function warnOfLostWork({ runs: [rotation], pools, problems }: RehearsalFacts): 
   ];
 }
 
-function workloadsOn({ workloads }: ClusterTwin, pools: readonly PlannedPool[]): TwinWorkload[] {
+function workloadsOn({ workloads }: SimulatedCopy, pools: readonly PlannedPool[]): CopiedWorkload[] {
   const nodes = new Set(pools.flatMap((pool) => pool.nodes));
   return workloads.filter(
     ({ kind, pods }) => kind !== 'DaemonSet' && pods.some(({ spec }) => nodes.has(spec.nodeName ?? '')),
@@ -65,7 +65,7 @@ function workloadsOn({ workloads }: ClusterTwin, pools: readonly PlannedPool[]):
 }
 
 /** Returns the claims without a pod whose volumes are on machines that are replaced. */
-function idleLocalClaims({ dump, disks, nodes }: ClusterTwin, pools: readonly PlannedPool[]): string[] {
+function idleLocalClaims({ dump, disks, nodes }: SimulatedCopy, pools: readonly PlannedPool[]): string[] {
   const replaced = pools.filter(addsNodes).flatMap((pool) => pool.nodes.flatMap((name) => nodes.get(name) ?? []));
   return dump.all<PersistentVolume>('PersistentVolume').flatMap(({ spec }) => {
     const { claimRef, local, hostPath, nodeAffinity } = spec ?? {};
@@ -77,12 +77,12 @@ function idleLocalClaims({ dump, disks, nodes }: ClusterTwin, pools: readonly Pl
 }
 
 function warnOfUnreadyPods({ runs: [rotation, ...losses], problems }: RehearsalFacts): string[] {
-  const unreported = (run: TwinRun) => {
+  const unreported = (run: CopyRun) => {
     const reported = new Set(problems.filter((one) => one.run === run).map(({ workload }) => workload));
     return run.waiting.filter((one) => !reported.has(one));
   };
   const withoutZone = losses.filter(({ loss }) => loss?.scenario === 'zone').flatMap(unreported);
-  const unready = rotation.rehearsal.twin.workloads.filter(({ pods }) => !pods.every(wasPodReady));
+  const unready = rotation.rehearsal.copy.workloads.filter(({ pods }) => !pods.every(wasPodReady));
   return [
     ...about(unreported(rotation), (names) => `Pods of ${names} are Pending until a node is back.`),
     ...about(withoutZone, (names) => `Without a zone, some pods of ${names} stay Pending.`),
@@ -97,23 +97,23 @@ function describeUntried({ untried }: RehearsalFacts): string[] {
 }
 
 function assumptionsOfPools({ runs: [rotation], pools }: RehearsalFacts): string[] {
-  const { twin } = rotation.rehearsal;
-  const models = [...new Set(pools.filter(addsNodes).map((pool) => describeModel(twin, pool)))];
+  const { copy } = rotation.rehearsal;
+  const models = [...new Set(pools.filter(addsNodes).map((pool) => describeModel(copy, pool)))];
   const boot = `${nodeBootMs / 1000} s`;
-  const sentences = pools.flatMap((pool) => (pool.strategy === 'karpenter' ? assumptionsOfKarpenter(twin, pool) : []));
+  const sentences = pools.flatMap((pool) => (pool.strategy === 'karpenter' ? assumptionsOfKarpenter(copy, pool) : []));
   if (models.length > 0)
     sentences.push(
       `The upgrade follows ${nameSome(models, 4)}, and was not compared with a real one. A node boots in ${boot}.`,
     );
   if (pools.some(({ strategy }) => strategy === 'in-place'))
     sentences.push(`A node that is drained in place is back after ${boot}.`);
-  const labels = new Set(labelNeedsOf(twin, pools, () => true).map(({ label }) => label));
+  const labels = new Set(labelNeedsOf(copy, pools, () => true).map(({ label }) => label));
   if (labels.size > 0)
     sentences.push(`New machines get the labels of the old ones. Pods need ${nameSome([...labels])}.`);
   return sentences;
 }
 
-function describeModel({ nodes }: ClusterTwin, pool: PlannedPool): string {
+function describeModel({ nodes }: SimulatedCopy, pool: PlannedPool): string {
   const provider = providerOf(nodes.get(pool.nodes[0] ?? ''));
   const isOwn = provider !== undefined && providerStrategies[provider] === pool.strategy;
   if (isOwn && provider === 'Fargate') return 'a replacement of one Fargate node at a time';
@@ -122,7 +122,7 @@ function describeModel({ nodes }: ClusterTwin, pool: PlannedPool): string {
   return `${isOwn ? provider : `the strategy ${pool.strategy}`} with a surge of ${pool.surge}`;
 }
 
-function assumptionsOfKarpenter({ dump }: ClusterTwin, { name }: PlannedPool): string[] {
+function assumptionsOfKarpenter({ dump }: SimulatedCopy, { name }: PlannedPool): string[] {
   if (name === '') return [];
   if (!dump.find('NodePool', '', name)) return [`The NodePool ${name} has the default settings: the dump lacks it.`];
   const hasSchedule = driftBudgetsOf(dump, name).some(({ schedule }) => schedule);
@@ -133,13 +133,13 @@ function assumptionsOfKarpenter({ dump }: ClusterTwin, { name }: PlannedPool): s
 const usualGraceMsMax = 600_000;
 
 function assumptionsOfPods({ runs: [rotation], pools, problems }: RehearsalFacts): string[] {
-  const { twin } = rotation.rehearsal;
-  const lacksGrowth = twin.cluster.nodeGroups === undefined && problems.some(({ pending }) => pending);
-  const slow = workloadsOn(twin, pools).filter(({ pods }) => pods.some((pod) => graceMsOf(pod) > usualGraceMsMax));
-  const uncounted = twin.workloads.filter(
+  const { copy } = rotation.rehearsal;
+  const lacksGrowth = copy.cluster.nodeGroups === undefined && problems.some(({ pending }) => pending);
+  const slow = workloadsOn(copy, pools).filter(({ pods }) => pods.some((pod) => graceMsOf(pod) > usualGraceMsMax));
+  const uncounted = copy.workloads.filter(
     (one) =>
       one.isAssumed &&
-      budgetsFor(twin, one).some(({ spec, status }) => !status && typeof spec?.minAvailable !== 'number'),
+      budgetsFor(copy, one).some(({ spec, status }) => !status && typeof spec?.minAvailable !== 'number'),
   );
   const unmeasured = problems
     .filter(({ gap, run }) => gap && !gap.isLasting && !run.loss)
@@ -147,7 +147,7 @@ function assumptionsOfPods({ runs: [rotation], pools, problems }: RehearsalFacts
     .filter(({ readyMs }) => readyMs === undefined);
   return [
     ...(lacksGrowth ? ['No pool grows, since no autoscaler shows that it can.'] : []),
-    ...assumptionsOfTwin(twin),
+    ...assumptionsOfCopy(copy),
     ...about(slow, (names) => `Pods of ${names} do not use their long grace period, for which a drain would wait.`),
     ...about(
       uncounted,
@@ -162,6 +162,6 @@ function assumptionsOfPods({ runs: [rotation], pools, problems }: RehearsalFacts
 }
 
 /** Returns a sentence about some workloads, or nothing if there are none. */
-function about(workloads: readonly TwinWorkload[], sentence: (names: string) => string): string[] {
+function about(workloads: readonly CopiedWorkload[], sentence: (names: string) => string): string[] {
   return workloads.length === 0 ? [] : [sentence(nameSome([...new Set(workloads.map(titleOf))]))];
 }

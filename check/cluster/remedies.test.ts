@@ -7,6 +7,7 @@ import { describeNewNode, proposeFix } from './remedies.ts';
 import {
   blockerOf,
   budgetOf,
+  copyWith,
   edited,
   localDisk,
   type MadeUpProblem,
@@ -15,7 +16,6 @@ import {
   ownedByOperator,
   problemOf,
   quotaOf,
-  twinWith,
   uncountable,
   web,
   zonalDisk,
@@ -23,10 +23,10 @@ import {
 } from './testing/made-up-runs.ts';
 
 function fixFor(objects: Objects, ...problems: MadeUpProblem[]) {
-  const twin = twinWith(objects);
+  const copy = copyWith(objects);
   return proposeFix(
-    twin,
-    problems.map((one) => problemOf(twin, one)),
+    copy,
+    problems.map((one) => problemOf(copy, one)),
   );
 }
 

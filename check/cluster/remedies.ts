@@ -6,20 +6,20 @@ import { hostnameLabel } from '../../protocol/node-config.ts';
 import type { KubernetesObject, Node, Pod, PodDisruptionBudget } from '../../protocol/objects.ts';
 import type { Change } from '../../story/application/remedies/changes.ts';
 import { nameOfObject } from '../dump/cluster-dump.ts';
+import { zoneOfNode } from '../dump/copied-nodes.ts';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
 import { upgradePoolOf } from '../dump/node-providers.ts';
-import { type ClusterTwin, isUncountable } from '../dump/twin.ts';
-import { zoneOfNode } from '../dump/twin-nodes.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
+import { isUncountable, type SimulatedCopy } from '../dump/simulated-copy.ts';
 import { wasPodReady } from '../dump/workloads.ts';
 import { budgetsFor, hasKnownScale, podsUnder } from './budgets.ts';
+import type { ClusterProblem } from './copy-run.ts';
 import { isManaged, isOfProvider, operatorOf } from './ownership.ts';
 import { autoscalersOf, fitsQuotas, scalabilityOf } from './second-replica.ts';
-import type { ClusterProblem } from './twin-run.ts';
 import { disksOf } from './workload-facts.ts';
 
 /** What is to be changed for one workload. */
 export interface ClusterFix {
-  readonly workload: TwinWorkload;
+  readonly workload: CopiedWorkload;
   readonly changes: readonly Change[];
   /** The node like which one more is needed. */
   readonly like?: Node;
@@ -27,25 +27,25 @@ export interface ClusterFix {
   readonly addsPod?: boolean;
 }
 
-/** Returns what may cure the problems of a workload. It has not been tried yet. */
-export function proposeFix(twin: ClusterTwin, problems: readonly ClusterProblem[]): ClusterFix | undefined {
+/** Returns what may fix the problems of a workload. It has not been tried yet. */
+export function proposeFix(copy: SimulatedCopy, problems: readonly ClusterProblem[]): ClusterFix | undefined {
   const { workload } = problems[0] as ClusterProblem;
   const ofDrain = problems.find(({ run }) => run.loss === undefined);
-  if (ofDrain && lacksRoom(ofDrain)) return addNode(twin, ofDrain);
-  const budgets = budgetsFor(twin, workload);
+  if (ofDrain && lacksRoom(ofDrain)) return addNode(copy, ofDrain);
+  const budgets = budgetsFor(copy, workload);
   if (workload.kind === 'Pod' || isOfProvider(workload) || budgets.length > 1) return undefined;
-  if (!budgets.every((one) => canChange(twin, workload, one))) return undefined;
+  if (!budgets.every((one) => canChange(copy, workload, one))) return undefined;
   if (problems.every(({ gap }) => gap?.need.only?.length === 1)) return undefined;
   const [budget] = budgets;
-  if (ofDrain?.blocker && !hasStrictBudget(ofDrain)) return budget && allowUnhealthyEvictions(twin, workload, budget);
+  if (ofDrain?.blocker && !hasStrictBudget(ofDrain)) return budget && allowUnhealthyEvictions(copy, workload, budget);
 
-  const changes = addReplica(twin, workload);
+  const changes = addReplica(copy, workload);
   const addsPod = changes.length > 0;
   const hasSeveral = addsPod || workload.pods.length > 1;
   if (ofDrain && budget && (hasSeveral || hasStrictBudget(ofDrain)))
-    changes.push(...allowOneEviction(twin, budget, addsPod));
-  if (ofDrain && !budget && hasSeveral) changes.push(...addBudget(twin, workload));
-  if (hasSeveral) changes.push(...spreadPods(twin, workload, problems));
+    changes.push(...allowOneEviction(copy, budget, addsPod));
+  if (ofDrain && !budget && hasSeveral) changes.push(...addBudget(copy, workload));
+  if (hasSeveral) changes.push(...spreadPods(copy, workload, problems));
   return changes.length === 0 ? undefined : { workload, changes, addsPod };
 }
 
@@ -70,17 +70,17 @@ function lacksRoom(problem: ClusterProblem): boolean {
 }
 
 /** An operator would undo a change of its budget. One that singles out some pods, such as a primary, is strict on purpose. */
-function canChange(twin: ClusterTwin, { pods }: TwinWorkload, budget: PodDisruptionBudget): boolean {
-  if (isManaged(budget) || operatorOf(twin, budget) || isUncountable(budget)) return false;
-  const selected = podsUnder(twin, budget);
+function canChange(copy: SimulatedCopy, { pods }: CopiedWorkload, budget: PodDisruptionBudget): boolean {
+  if (isManaged(budget) || operatorOf(copy, budget) || isUncountable(budget)) return false;
+  const selected = podsUnder(copy, budget);
   return pods.every((pod) => selected.includes(pod));
 }
 
 /** The first node of its type is the model, so that the fixes of several workloads can share the new one. */
-function addNode(twin: ClusterTwin, { workload, places }: ClusterProblem): ClusterFix | undefined {
-  if (disksOf(twin, workload).some(({ reach }) => reach === 'node')) return undefined;
-  const type = typeOfNode(twin.dump.find<Node>('Node', '', places[0]));
-  const like = twin.dump.all<Node>('Node').find((node) => typeOfNode(node) === type);
+function addNode(copy: SimulatedCopy, { workload, places }: ClusterProblem): ClusterFix | undefined {
+  if (disksOf(copy, workload).some(({ reach }) => reach === 'node')) return undefined;
+  const type = typeOfNode(copy.dump.find<Node>('Node', '', places[0]));
+  const like = copy.dump.all<Node>('Node').find((node) => typeOfNode(node) === type);
   return like && { workload, changes: [], like };
 }
 
@@ -90,48 +90,48 @@ function typeOfNode(node: Node | undefined): string {
 }
 
 function allowUnhealthyEvictions(
-  twin: ClusterTwin,
-  workload: TwinWorkload,
+  copy: SimulatedCopy,
+  workload: CopiedWorkload,
   budget: PodDisruptionBudget,
 ): ClusterFix | undefined {
   if (workload.pods.some(wasPodReady)) return undefined;
   const title = 'unhealthyPodEvictionPolicy: AlwaysAllow in its budget';
-  return { workload, changes: [setField(twin, budget, title, 'spec.unhealthyPodEvictionPolicy', 'AlwaysAllow')] };
+  return { workload, changes: [setField(copy, budget, title, 'spec.unhealthyPodEvictionPolicy', 'AlwaysAllow')] };
 }
 
-function addReplica(twin: ClusterTwin, workload: TwinWorkload): Change[] {
+function addReplica(copy: SimulatedCopy, workload: CopiedWorkload): Change[] {
   const { object, pods } = workload;
-  if (object === undefined || pods.length > 1 || twin.nodes.size <= 1) return [];
-  if (scalabilityOf(twin, workload) !== 'yes' || !fitsQuotas(twin, pods[0] as Pod)) return [];
-  const autoscalers = autoscalersOf(twin, workload);
+  if (object === undefined || pods.length > 1 || copy.nodes.size <= 1) return [];
+  if (scalabilityOf(copy, workload) !== 'yes' || !fitsQuotas(copy, pods[0] as Pod)) return [];
+  const autoscalers = autoscalersOf(copy, workload);
   if (autoscalers.some(isManaged)) return [];
   const title = 'a second replica';
-  const changes = [setField(twin, object, title, 'spec.replicas', 2)];
+  const changes = [setField(copy, object, title, 'spec.replicas', 2)];
   for (const autoscaler of autoscalers)
     for (const field of ['spec.minReplicas', 'spec.maxReplicas'])
-      if (Number(valueAt(autoscaler, field) ?? 1) < 2) changes.push(setField(twin, autoscaler, title, field, 2));
+      if (Number(valueAt(autoscaler, field) ?? 1) < 2) changes.push(setField(copy, autoscaler, title, field, 2));
   return changes;
 }
 
-function allowOneEviction(twin: ClusterTwin, budget: PodDisruptionBudget, addsPod: boolean): Change[] {
+function allowOneEviction(copy: SimulatedCopy, budget: PodDisruptionBudget, addsPod: boolean): Change[] {
   const { minAvailable, maxUnavailable } = budget.spec ?? {};
   if (maxUnavailable === 1 || (addsPod && minAvailable === 1)) return [];
-  if (!hasKnownScale(twin, budget)) return requireAllButOne(twin, budget, addsPod);
+  if (!hasKnownScale(copy, budget)) return requireAllButOne(copy, budget, addsPod);
   const title = 'maxUnavailable: 1 in its budget';
-  const change = setField(twin, budget, title, 'spec.maxUnavailable', 1);
-  return minAvailable === undefined ? [change] : [setField(twin, budget, title, 'spec.minAvailable', null), change];
+  const change = setField(copy, budget, title, 'spec.maxUnavailable', 1);
+  return minAvailable === undefined ? [change] : [setField(copy, budget, title, 'spec.minAvailable', null), change];
 }
 
-function requireAllButOne(twin: ClusterTwin, budget: PodDisruptionBudget, addsPod: boolean): Change[] {
+function requireAllButOne(copy: SimulatedCopy, budget: PodDisruptionBudget, addsPod: boolean): Change[] {
   const { minAvailable, maxUnavailable } = budget.spec ?? {};
-  const least = podsUnder(twin, budget).length - (addsPod ? 0 : 1);
+  const least = podsUnder(copy, budget).length - (addsPod ? 0 : 1);
   if (minAvailable === least) return [];
   const title = `minAvailable: ${least} in its budget`;
-  const change = setField(twin, budget, title, 'spec.minAvailable', least);
-  return maxUnavailable === undefined ? [change] : [setField(twin, budget, title, 'spec.maxUnavailable', null), change];
+  const change = setField(copy, budget, title, 'spec.minAvailable', least);
+  return maxUnavailable === undefined ? [change] : [setField(copy, budget, title, 'spec.maxUnavailable', null), change];
 }
 
-function addBudget({ dump }: ClusterTwin, workload: TwinWorkload): Change[] {
+function addBudget({ dump }: SimulatedCopy, workload: CopiedWorkload): Change[] {
   const { object, name, namespace } = workload;
   if (object?.kind !== 'Deployment' && object?.kind !== 'StatefulSet') return [];
   const isNameTaken = dump.find('PodDisruptionBudget', namespace, name) !== undefined;
@@ -145,10 +145,10 @@ function addBudget({ dump }: ClusterTwin, workload: TwinWorkload): Change[] {
   return [{ type: 'add', title: 'a disruption budget', object: nameOfObject(object), position, value }];
 }
 
-function spreadPods(twin: ClusterTwin, workload: TwinWorkload, problems: readonly ClusterProblem[]): Change[] {
+function spreadPods(copy: SimulatedCopy, workload: CopiedWorkload, problems: readonly ClusterProblem[]): Change[] {
   const { object, pods } = workload;
   const losses = problems.flatMap(({ run }) => run.loss?.scenario ?? []);
-  if (object === undefined || losses.length === 0 || scalabilityOf(twin, workload) !== 'yes') return [];
+  if (object === undefined || losses.length === 0 || scalabilityOf(copy, workload) !== 'yes') return [];
   const isOverZones = losses.includes('zone');
   const topologyKey = isOverZones ? zoneLabel : hostnameLabel;
   const title = isOverZones ? 'a spread over zones' : 'a spread over nodes';
@@ -160,11 +160,11 @@ function spreadPods(twin: ClusterTwin, workload: TwinWorkload, problems: readonl
     nodeTaintsPolicy: 'Honor',
     labelSelector: valueAt(object, 'spec.selector'),
   };
-  return [setField(twin, object, title, 'spec.template.spec.topologySpreadConstraints', [...others, spread])];
+  return [setField(copy, object, title, 'spec.template.spec.topologySpreadConstraints', [...others, spread])];
 }
 
 function setField(
-  { dump }: ClusterTwin,
+  { dump }: SimulatedCopy,
   target: KubernetesObject,
   title: string,
   path: string,

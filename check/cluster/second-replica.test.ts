@@ -2,16 +2,16 @@
 
 import { expect, test } from 'vitest';
 import type { Pod } from '../../protocol/objects.ts';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
 import { type MadeUpWorkload, objectOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
 import { fitsQuotas, scalabilityOf } from './second-replica.ts';
 import {
+  copyWith,
   edited,
   mounting,
   type Objects,
   ownedByOperator,
   quotaOf,
-  twinWith,
   web,
   without,
   zonalDisk,
@@ -61,8 +61,8 @@ test.each<[string, string, Objects]>([
   ['a disk of its own', 'no', withDisk],
   ['a shared disk', 'yes', edited(withDisk, 'PersistentVolumeClaim', { 'spec.accessModes': ['ReadWriteMany'] })],
 ])('a workload with %s can scale: %s', (_, answer, objects) => {
-  const twin = twinWith(objects);
-  expect(scalabilityOf(twin, twin.workloads[0] as TwinWorkload)).toBe(answer);
+  const copy = copyWith(objects);
+  expect(scalabilityOf(copy, copy.workloads[0] as CopiedWorkload)).toBe(answer);
 });
 
 test.each<[string, boolean, Objects]>([
@@ -87,6 +87,6 @@ test.each<[string, boolean, Objects]>([
     { name: 'b', image: 'b', resources },
     { name: 'c', image: 'c' },
   ];
-  const twin = twinWith([web(['n1'], { pod: { containers } }), ...quotas]);
-  expect(fitsQuotas(twin, twin.workloads[0]?.pods[0] as Pod)).toBe(fits);
+  const copy = copyWith([web(['n1'], { pod: { containers } }), ...quotas]);
+  expect(fitsQuotas(copy, copy.workloads[0]?.pods[0] as Pod)).toBe(fits);
 });

@@ -15,9 +15,9 @@ import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { databaseFile } from '../../story/application/learn/roles.ts';
 import { hasEnded } from '../../story/import/dump.ts';
 import { wasReady } from '../../story/import/recorded-nodes.ts';
-import type { ClusterTwin } from '../dump/twin.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
-import { edited } from '../dump/twin-pods.ts';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
+import { edited } from '../dump/copied-pods.ts';
+import type { SimulatedCopy } from '../dump/simulated-copy.ts';
 import { wasPodReady } from '../dump/workloads.ts';
 import { isManaged, isOfProvider } from './ownership.ts';
 import { disksOf, hostPathsOf, productAtPortOf, storeOf } from './workload-facts.ts';
@@ -26,19 +26,19 @@ import { disksOf, hostPathsOf, productAtPortOf, storeOf } from './workload-facts
 export const scalableAnnotation = 'troupe/scalable';
 
 /** Returns whether several pods of a workload can run. `unknown`: nothing speaks against it, and nothing for it. */
-export function scalabilityOf(twin: ClusterTwin, workload: TwinWorkload): 'yes' | 'no' | 'unknown' {
+export function scalabilityOf(copy: SimulatedCopy, workload: CopiedWorkload): 'yes' | 'no' | 'unknown' {
   const { kind, object, pods } = workload;
   if (kind !== 'Deployment' || object === undefined || isManaged(object) || isOfProvider(workload)) return 'no';
-  if (!pods.every(wasPodReady) || disksOf(twin, workload).some(({ isShared }) => !isShared)) return 'no';
+  if (!pods.every(wasPodReady) || disksOf(copy, workload).some(({ isShared }) => !isShared)) return 'no';
   const said = object.metadata.annotations?.[scalableAnnotation];
   if (said !== undefined) return said === 'true' ? 'yes' : 'no';
   if (valueAt(object, 'spec.strategy.type') === 'Recreate' || hasOwnData(workload)) return 'no';
-  const isAutoscaled = autoscalersOf(twin, workload).some((one) => Number(valueAt(one, 'spec.maxReplicas')) > 1);
+  const isAutoscaled = autoscalersOf(copy, workload).some((one) => Number(valueAt(one, 'spec.maxReplicas')) > 1);
   return pods.length > 1 || isAutoscaled || electsLeader(pods[0] as Pod) ? 'yes' : 'unknown';
 }
 
 /** Returns whether there is a sign that two pods would hold different data. */
-function hasOwnData(workload: TwinWorkload): boolean {
+function hasOwnData(workload: CopiedWorkload): boolean {
   const pod = workload.pods[0] as Pod;
   if (storeOf(workload) !== undefined || hostPathsOf(pod).length > 0) return true;
   const { containers } = pod.spec;
@@ -55,7 +55,7 @@ function electsLeader({ spec }: Pod): boolean {
 }
 
 /** Returns the HorizontalPodAutoscalers of a workload. */
-export function autoscalersOf({ dump }: ClusterTwin, { kind, namespace, name }: TwinWorkload): KubernetesObject[] {
+export function autoscalersOf({ dump }: SimulatedCopy, { kind, namespace, name }: CopiedWorkload): KubernetesObject[] {
   return dump
     .all('HorizontalPodAutoscaler')
     .filter((one) => one.metadata.namespace === namespace && valueAt(one, 'spec.scaleTargetRef.name') === name)
@@ -63,8 +63,8 @@ export function autoscalersOf({ dump }: ClusterTwin, { kind, namespace, name }: 
 }
 
 /** Returns whether the scheduler finds another node for a copy of a pod, in the dump as it is. Volumes are left out. */
-export function fitsAnotherNode(twin: ClusterTwin, real: Pod): boolean {
-  const cache = cacheOf(twin, real.spec.nodeName);
+export function fitsAnotherNode(copy: SimulatedCopy, real: Pod): boolean {
+  const cache = cacheOf(copy, real.spec.nodeName);
   const pod = {
     ...real,
     spec: edited(real.spec, { nodeName: undefined, volumes: undefined, resourceClaims: undefined }),
@@ -82,7 +82,7 @@ export function fitsAnotherNode(twin: ClusterTwin, real: Pod): boolean {
 }
 
 /** The node `taken` and those that are NotReady have no room. Their pods still count for affinities. */
-function cacheOf({ dump, nodes }: ClusterTwin, taken: string | undefined): SchedulerCache {
+function cacheOf({ dump, nodes }: SimulatedCopy, taken: string | undefined): SchedulerCache {
   const cache = makeCache();
   for (const [name, node] of nodes) {
     const isFull = name === taken || !wasReady(node);
@@ -99,7 +99,7 @@ function cacheOf({ dump, nodes }: ClusterTwin, taken: string | undefined): Sched
 }
 
 /** Returns whether the quotas of its namespace allow one more pod like this. */
-export function fitsQuotas({ dump }: ClusterTwin, pod: Pod): boolean {
+export function fitsQuotas({ dump }: SimulatedCopy, pod: Pod): boolean {
   const needed: Record<string, number> = { ...podRequests(pod), pods: 1 };
   const limitOf = (resource: string) =>
     pod.spec.containers.reduce((sum, { resources }) => sum + (amountsOf(resources?.limits ?? {})[resource] ?? 0), 0);

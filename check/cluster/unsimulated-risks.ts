@@ -7,61 +7,61 @@ import type { Node, Pod } from '../../protocol/objects.ts';
 import { toleratesCordon } from '../../story/actions/drain.ts';
 import { addsNodes, drainTimeoutsMs } from '../../story/actions/rotate.ts';
 import { formatMs } from '../../story/value-formats.ts';
-import type { ClusterTwin } from '../dump/twin.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
+import type { SimulatedCopy } from '../dump/simulated-copy.ts';
+import type { ClusterProblem, CopyRun } from './copy-run.ts';
 import { type PlannedPool, poolWith } from './pools.ts';
-import type { ClusterProblem, TwinRun } from './twin-run.ts';
 import { graceMsOf, nodesOfPods } from './workload-facts.ts';
 
 /** Returns a question for each workload whose grace period is longer than a drain may take. */
-export function findSlowExits(run: TwinRun, pools: readonly PlannedPool[]): ClusterProblem[] {
+export function findSlowExits(run: CopyRun, pools: readonly PlannedPool[]): ClusterProblem[] {
   const limitOf = ({ spec }: Pod) =>
     drainTimeoutsMs[poolWith(pools, spec.nodeName)?.strategy ?? 'drain'] ?? Number.POSITIVE_INFINITY;
-  return evictedWorkloads(run.rehearsal.twin).flatMap((workload): ClusterProblem[] => {
+  return evictedWorkloads(run.rehearsal.copy).flatMap((workload): ClusterProblem[] => {
     const slow = workload.pods.filter((pod) => graceMsOf(pod) > limitOf(pod));
     const [pod] = slow;
     if (pod === undefined) return [];
-    const doubt = {
+    const caveat = {
       asks: 'exit-time',
       question: `Does ${pod.metadata.name} exit within the ${formatMs(limitOf(pod))} that a drain may take?`,
       advice: 'If it may not, let it finish its work before the upgrade.',
     };
     const cause = `its grace period is ${formatMs(graceMsOf(pod))}`;
-    return [{ code: 'blocked', workload, run, places: nodesOfPods(slow), cause, doubt }];
+    return [{ code: 'blocked', workload, run, places: nodesOfPods(slow), cause, caveat }];
   });
 }
 
 /** Returns a question for each workload whose pods can return to a drained node, unless a run has `seen` that. */
 export function findReturningPods(
-  run: TwinRun,
+  run: CopyRun,
   pools: readonly PlannedPool[],
   seen: readonly ClusterProblem[],
 ): ClusterProblem[] {
   const returned = new Set(seen.flatMap(({ workload, blocker }) => (blocker?.cause === 'returns' ? workload : [])));
-  return evictedWorkloads(run.rehearsal.twin).flatMap((workload): ClusterProblem[] => {
+  return evictedWorkloads(run.rehearsal.copy).flatMap((workload): ClusterProblem[] => {
     const pods = workload.pods.filter((pod) => toleratesCordon(pod) && poolWith(pools, pod.spec.nodeName));
     if (pods.length === 0 || workload.kind === 'Pod' || returned.has(workload)) return [];
-    const doubt = {
+    const caveat = {
       asks: 'cordon',
       question: 'Does your upgrade wait until the node is empty? EKS does, and fails if a pod comes back.',
       advice: 'Let it tolerate only the taints that it needs, and not node.kubernetes.io/unschedulable.',
     };
     const cause = 'it tolerates the cordon, and can come back';
-    return [{ code: 'blocked', workload, run, places: nodesOfPods(pods), cause, doubt }];
+    return [{ code: 'blocked', workload, run, places: nodesOfPods(pods), cause, caveat }];
   });
 }
 
 /** Returns a question for each workload that fits no node without the labels that only a part of a pool has. */
-export function findLostLabels(run: TwinRun, pools: readonly PlannedPool[]): ClusterProblem[] {
+export function findLostLabels(run: CopyRun, pools: readonly PlannedPool[]): ClusterProblem[] {
   const isUneven = (key: string, pool: readonly Node[]) =>
     new Set(pool.map(({ metadata }) => metadata.labels?.[key])).size > 1;
-  return labelNeedsOf(run.rehearsal.twin, pools, isUneven).map(({ workload, label }) => ({
+  return labelNeedsOf(run.rehearsal.copy, pools, isUneven).map(({ workload, label }) => ({
     code: 'no-room',
     workload,
     run,
     places: nodesOfPods(workload.pods),
     cause: `it needs ${label}, which only some nodes of the pool have`,
-    doubt: {
+    caveat: {
       asks: 'node-label',
       question: 'Do new machines get that label? One that was set by hand is lost.',
       advice: "Put the label into a pool's configuration, or its pods will stay Pending.",
@@ -71,24 +71,24 @@ export function findLostLabels(run: TwinRun, pools: readonly PlannedPool[]): Clu
 
 /** Returns the workloads that fit no node if new machines lack some custom labels, each with one of those labels. */
 export function labelNeedsOf(
-  twin: ClusterTwin,
+  copy: SimulatedCopy,
   pools: readonly PlannedPool[],
   isLost: (key: string, pool: readonly Node[]) => boolean,
-): { workload: TwinWorkload; label: string }[] {
-  const after = new Map(twin.nodes);
+): { workload: CopiedWorkload; label: string }[] {
+  const after = new Map(copy.nodes);
   for (const pool of pools.filter(addsNodes)) {
-    const nodes = pool.nodes.flatMap((name) => twin.nodes.get(name) ?? []);
+    const nodes = pool.nodes.flatMap((name) => copy.nodes.get(name) ?? []);
     const keys = new Set(nodes.flatMap(({ metadata }) => Object.keys(metadata.labels ?? {})));
-    const lost = [...keys].filter((key) => !isProvided(twin, pool, key) && isLost(key, nodes));
+    const lost = [...keys].filter((key) => !isProvided(copy, pool, key) && isLost(key, nodes));
     for (const node of nodes) after.set(node.metadata.name, withoutLabels(node, lost));
   }
-  return evictedWorkloads(twin).flatMap((workload) => {
-    const [label] = workload.pods.flatMap((pod) => missedLabelOf(pod, twin.nodes, after) ?? []);
+  return evictedWorkloads(copy).flatMap((workload) => {
+    const [label] = workload.pods.flatMap((pod) => missedLabelOf(pod, copy.nodes, after) ?? []);
     return label === undefined ? [] : { workload, label };
   });
 }
 
-function missedLabelOf(pod: Pod, before: ClusterTwin['nodes'], after: ClusterTwin['nodes']): string | undefined {
+function missedLabelOf(pod: Pod, before: SimulatedCopy['nodes'], after: SimulatedCopy['nodes']): string | undefined {
   const affinity = nodeAffinityOf(pod);
   const fits = (node: Node) => matchesRequired(affinity, node);
   const node = before.get(pod.spec.nodeName ?? '');
@@ -113,7 +113,7 @@ const providedPrefixes = [
   'kops.k8s.io',
 ];
 
-function isProvided({ dump }: ClusterTwin, { name }: PlannedPool, key: string): boolean {
+function isProvided({ dump }: SimulatedCopy, { name }: PlannedPool, key: string): boolean {
   const template = valueAt(dump.find('NodePool', '', name), 'spec.template');
   const requirements = valueAt(template, 'spec.requirements');
   return (
@@ -128,6 +128,6 @@ function withoutLabels(node: Node, keys: readonly string[]): Node {
   return withMeta(node, { labels: Object.fromEntries(kept) });
 }
 
-function evictedWorkloads({ workloads }: ClusterTwin): TwinWorkload[] {
+function evictedWorkloads({ workloads }: SimulatedCopy): CopiedWorkload[] {
   return workloads.filter(({ kind }) => kind !== 'DaemonSet');
 }

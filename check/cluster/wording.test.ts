@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { nodeOf } from '../dump/testing/made-up-cluster.ts';
 import {
   blockerOf,
+  copyWith,
   edited,
   localDisk,
   type MadeUpProblem,
@@ -12,7 +13,6 @@ import {
   ownedByOperator,
   problemOf,
   quotaOf,
-  twinWith,
   uncountable,
   web,
   zonalDisk,
@@ -55,7 +55,7 @@ test.each<[string, Objects, MadeUpProblem]>([
   ['its webhook fails closed, for about 30 s', web(), { gap: webhook(false) }],
   ['its webhook fails closed, and refuses its own new pods', web(), { gap: webhook(true) }],
 ])('the cause is "%s" (%#)', (cause, objects, problem) => {
-  expect(causeOf(problemOf(twinWith(objects), problem))).toBe(cause);
+  expect(causeOf(problemOf(copyWith(objects), problem))).toBe(cause);
 });
 
 test.each<[string, MadeUpProblem]>([
@@ -64,7 +64,7 @@ test.each<[string, MadeUpProblem]>([
   ['down until its node is back', { gap: {}, pending: { node: 'n1' } }],
   ['no majority for about 30 s', { gap: { code: 'majority' }, pending: { node: 'surge' } }],
 ])('the effect of a lack of room is "%s"', (effect, problem) => {
-  expect(causeOf(problemOf(twinWith(web()), { code: 'no-room', ...problem }))).toBe(
+  expect(causeOf(problemOf(copyWith(web()), { code: 'no-room', ...problem }))).toBe(
     `no other node matches it; ${effect}`,
   );
 });
@@ -88,7 +88,7 @@ test.each<[string, Objects, string]>([
   ['its host port is taken everywhere', web(), "2 node(s) didn't have free ports for the requested pod ports."],
   ['no other node matches it', web(), '2 node(s) had untolerated taint. preemption: 1 Insufficient cpu.'],
 ])('a pod has no room because %s', (lack, objects, unschedulable) => {
-  expect(causeOf(problemOf(twinWith(objects), { code: 'no-room', pending: { unschedulable } }))).toBe(
+  expect(causeOf(problemOf(copyWith(objects), { code: 'no-room', pending: { unschedulable } }))).toBe(
     `${lack}; a pod stays Pending`,
   );
 });
@@ -133,7 +133,7 @@ test.each<[string, Objects, MadeUpProblem, string]>([
   ],
   ['Losing the zone a takes down', pair, { gap: lasting, loss: zoneLoss }, ''],
 ])('a finding begins with "%s" (%#)', (beginning, objects, fields, explanation) => {
-  const problem = problemOf(twinWith(objects), fields);
+  const problem = problemOf(copyWith(objects), fields);
   expect(describeProblem(problem)).toEqual({ headline: `${beginning} shop/web: ${causeOf(problem)}.`, explanation });
 });
 
@@ -169,13 +169,15 @@ test.each<[string, string, Objects, MadeUpProblem]>([
   ['an add-on', 'It came with the cluster', web(['n1'], { namespace: 'kube-system' }), {}],
   ['any other single pod', 'Replicate it if it supports that', web(), {}],
 ])('the advice for %s is "%s"', (_, advice, objects, problem) => {
-  expect(adviceFor(problemOf(twinWith(objects), problem), { cured: new Map(), failed: new Map() })).toContain(advice);
+  expect(adviceFor(problemOf(copyWith(objects), problem), { resolved: new Map(), failed: new Map() })).toContain(
+    advice,
+  );
 });
 
 test.each([
   ['no-room', 'Add nodes'],
   ['no-help', 'Replicate it'],
 ] as const)('after a fix has failed with %s, the advice is "%s"', (failure, advice) => {
-  const problem = problemOf(twinWith(web()));
-  expect(adviceFor(problem, { cured: new Map(), failed: new Map([[problem.workload, failure]]) })).toContain(advice);
+  const problem = problemOf(copyWith(web()));
+  expect(adviceFor(problem, { resolved: new Map(), failed: new Map([[problem.workload, failure]]) })).toContain(advice);
 });

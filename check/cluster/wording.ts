@@ -3,23 +3,23 @@
 import type { Pod } from '../../protocol/objects.ts';
 import { doNotDisrupt } from '../../story/play/actions/tolerant-drain.ts';
 import type { DrainBlocker } from '../../story/play/pod-history.ts';
-import { isUncountable, nameSome, titleOf } from '../dump/twin.ts';
-import { zoneOfNode } from '../dump/twin-nodes.ts';
+import { zoneOfNode } from '../dump/copied-nodes.ts';
+import { isUncountable, nameSome, titleOf } from '../dump/simulated-copy.ts';
 import { wasPodReady } from '../dump/workloads.ts';
 import { formatAbout } from '../output/cluster-sentences.ts';
 import { budgetsFor } from './budgets.ts';
 import type { TriedFixes } from './cluster-fixes.ts';
+import type { ClusterProblem, ReadyGap } from './copy-run.ts';
 import { readyPodsOf } from './needs.ts';
 import { isManaged, isOfProvider, operatorOf } from './ownership.ts';
 import { fitsAnotherNode, fitsQuotas, scalabilityOf, scalableAnnotation } from './second-replica.ts';
-import type { ClusterProblem, ReadyGap } from './twin-run.ts';
 import { disksOf } from './workload-facts.ts';
 
 /** Returns the cause in a few words: `its budget needs 3 of 3 pods`. */
 export function causeOf(problem: ClusterProblem): string {
-  const { code, blocker, gap, pending, cause, doubt } = problem;
+  const { code, blocker, gap, pending, cause, caveat } = problem;
   if (cause !== undefined) return cause;
-  if (doubt?.asks === 'operator-budget') return 'an operator manages its budget';
+  if (caveat?.asks === 'operator-budget') return 'an operator manages its budget';
   if (blocker?.deadline) return `deleted within ${blocker.deadline}, although ${describeProtection(blocker)}`;
   if (blocker !== undefined) return describeBlocker(problem, blocker);
   if (code === 'lost') return 'a bare pod, which nothing replaces';
@@ -42,7 +42,7 @@ function describeBlocker(problem: ClusterProblem, { cause, budgets }: DrainBlock
   if (cause === 'timeout') return "its pods do not leave within the drain's timeout";
   if (cause === 'overlap') return `its budgets ${nameSome(budgets.map(({ name }) => name))} overlap`;
   const { healthy = 0, desired = 0, expected = 0 } = budgets[0] ?? {};
-  if (expected === 0 || budgetsFor(problem.run.rehearsal.twin, problem.workload).some(isUncountable))
+  if (expected === 0 || budgetsFor(problem.run.rehearsal.copy, problem.workload).some(isUncountable))
     return 'its budget cannot count its pods';
   const needs = `its budget needs ${desired} of ${expected} pods`;
   if (desired >= expected) return needs;
@@ -63,9 +63,9 @@ function describeGap(problem: ClusterProblem, gap: ReadyGap): string {
 }
 
 function describeLength({ run, pending }: ClusterProblem, { ms, isLasting, need }: ReadyGap): string {
-  if (need.doubt === 'role') return 'until another takes over';
+  if (need.caveat === 'role') return 'until another takes over';
   if (!isLasting)
-    return pending && !run.loss && run.rehearsal.twin.nodes.has(pending.node ?? '')
+    return pending && !run.loss && run.rehearsal.copy.nodes.has(pending.node ?? '')
       ? 'until its node is back'
       : `for ${formatAbout(ms / 1000)}`;
   return run.loss === undefined ? 'from then on' : `until the ${run.loss.scenario} is back`;
@@ -73,12 +73,12 @@ function describeLength({ run, pending }: ClusterProblem, { ms, isLasting, need 
 
 /** Shortens the scheduler's message, which the explanation has in full. */
 function describeLack({ run, workload, pending, places }: ClusterProblem): string {
-  const { twin } = run.rehearsal;
+  const { copy } = run.rehearsal;
   const message = pending?.unschedulable?.split('preemption:')[0] ?? '';
-  const reaches = disksOf(twin, workload).map(({ reach }) => reach);
+  const reaches = disksOf(copy, workload).map(({ reach }) => reach);
   const lacking = /Insufficient ([\w./-]*\w)/.exec(message)?.[1];
-  const zone = zoneOfNode(twin.nodes.get(places[0] ?? ''));
-  if (twin.nodes.size === 1) return 'there is no other node';
+  const zone = zoneOfNode(copy.nodes.get(places[0] ?? ''));
+  if (copy.nodes.size === 1) return 'there is no other node';
   if (reaches.includes('node')) return 'its volume is on that node';
   if (reaches.includes('zone') && zone) return `its disk is in zone ${zone}, where no other node fits`;
   if (lacking !== undefined) return `no node has enough ${lacking === 'cpu' ? 'CPU' : lacking}`;
@@ -119,7 +119,7 @@ export function describeProblem(problem: ClusterProblem): { headline: string; ex
     pending?.unschedulable && `The scheduler says: ${pending.unschedulable.split(/ (?:preemption:|no new claims)/)[0]}`,
   ];
   return {
-    headline: `${event} ${verbs[code][problem.doubt ? 1 : 0]} ${titleOf(workload)}: ${causeOf(problem)}.`,
+    headline: `${event} ${verbs[code][problem.caveat ? 1 : 0]} ${titleOf(workload)}: ${causeOf(problem)}.`,
     explanation: sentences.filter(Boolean).join(' '),
   };
 }
@@ -127,8 +127,8 @@ export function describeProblem(problem: ClusterProblem): { headline: string; ex
 /** Says what to do about a problem that has no fix. */
 export function adviceFor(problem: ClusterProblem, { failed }: TriedFixes): string {
   const { code, workload, blocker, run, gap, cause } = problem;
-  const { twin } = run.rehearsal;
-  const budgets = blocker === undefined ? [] : budgetsFor(twin, workload);
+  const { copy } = run.rehearsal;
+  const budgets = blocker === undefined ? [] : budgetsFor(copy, workload);
   if (code === 'data' && cause) return 'Move its data to volumes that outlive the machines, or back it up first.';
   if (blocker?.deadline) return "Let it finish first, or raise the NodePool's terminationGracePeriod.";
   if (blocker && failed.get(workload) === 'loses-data') return 'Make sure that its data is safe before you unblock it.';
@@ -138,14 +138,14 @@ export function adviceFor(problem: ClusterProblem, { failed }: TriedFixes): stri
   if (blocker?.cause === 'annotation') return 'Remove the annotation when the pod may go.';
   if (blocker?.cause === 'returns') return 'Remove its toleration of all taints.';
   if (blocker?.cause === 'timeout') return 'Let its budget allow more evictions at once, or drain the node first.';
-  if (budgets.some((one) => operatorOf(twin, one)?.instances.length === 1))
+  if (budgets.some((one) => operatorOf(copy, one)?.instances.length === 1))
     return 'Its operator has no other ready instance. Add one, or lift the budget through the operator.';
   if (budgets.some(isManaged)) return 'Its budget has an owner, which would undo a patch. Change it through that.';
   if (budgets.some(isUncountable)) return 'Give its budget a whole number as minAvailable.';
   if (blocker && !workload.pods.every(wasPodReady)) return 'Repair its unready pods first.';
   if (gap?.need.webhook?.locksItself) return 'Exempt its own namespace from the webhook.';
-  if (twin.nodes.size === 1) return 'Add a second node, or plan for the downtime.';
-  if (disksOf(twin, workload).some(({ reach }) => reach === 'node'))
+  if (copy.nodes.size === 1) return 'Add a second node, or plan for the downtime.';
+  if (disksOf(copy, workload).some(({ reach }) => reach === 'node'))
     return 'Move its data off the node, or plan for the downtime.';
   if (failed.get(workload) === 'no-room' || code === 'no-room')
     return 'Add nodes that it can run on: no further pod fits on these.';
@@ -156,16 +156,16 @@ export function adviceFor(problem: ClusterProblem, { failed }: TriedFixes): stri
     return run.loss
       ? `Spread its pods over more ${run.loss.scenario}s.`
       : 'Let a budget allow exactly one eviction at a time.';
-  if (scalabilityOf(twin, workload) !== 'no' && !fitsQuotas(twin, workload.pods[0] as Pod))
+  if (scalabilityOf(copy, workload) !== 'no' && !fitsQuotas(copy, workload.pods[0] as Pod))
     return 'Its quota has no room for a second replica.';
   return askAboutReplica(problem) ?? 'Replicate it if it supports that, or plan for the downtime.';
 }
 
 /** Asks whether a single pod can have a second, where nothing says so. */
 export function askAboutReplica({ run, workload }: ClusterProblem): string | undefined {
-  const { twin } = run.rehearsal;
+  const { copy } = run.rehearsal;
   const pod = workload.pods[0] as Pod;
-  if (scalabilityOf(twin, workload) !== 'unknown' || !fitsQuotas(twin, pod)) return undefined;
-  const room = fitsAnotherNode(twin, pod) ? 'A second would fit' : 'A second would need a new node';
+  if (scalabilityOf(copy, workload) !== 'unknown' || !fitsQuotas(copy, pod)) return undefined;
+  const room = fitsAnotherNode(copy, pod) ? 'A second would fit' : 'A second would need a new node';
   return `Can two of its pods run at once? ${room}. If they can, annotate it with ${scalableAnnotation}=true to try that.`;
 }

@@ -1,7 +1,7 @@
 /** Which workloads are stores. */
 
 import { expect, test } from 'vitest';
-import { twinWith, web } from './testing/made-up-runs.ts';
+import { copyWith, web } from './testing/made-up-runs.ts';
 import { storeOf } from './workload-facts.ts';
 
 test.each([
@@ -13,7 +13,7 @@ test.each([
   ['redis-exporter:1', undefined],
   ['mysql-proxy:1', undefined],
 ])('the store in the image %s is: %s', (image, store) => {
-  expect(twinWith(web(['n1'], { image })).workloads.map(storeOf)).toEqual([store]);
+  expect(copyWith(web(['n1'], { image })).workloads.map(storeOf)).toEqual([store]);
 });
 
 test.each([
@@ -22,5 +22,5 @@ test.each([
   ['pgbouncer:1', 5432, undefined],
 ])('the store in %s with the port %i is: %s', (image, containerPort, store) => {
   const containers = [{ name: 'main', image, ports: [{ containerPort }] }];
-  expect(twinWith(web(['n1'], { pod: { containers } })).workloads.map(storeOf)).toEqual([store]);
+  expect(copyWith(web(['n1'], { pod: { containers } })).workloads.map(storeOf)).toEqual([store]);
 });

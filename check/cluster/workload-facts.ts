@@ -3,19 +3,19 @@
 import { istioRoleOf } from '../../protocol/istio.ts';
 import type { Container, Pod } from '../../protocol/objects.ts';
 import { type StoreProduct, storeNamed, storeProducts, wordsOf } from '../../story/application/learn/vocabulary.ts';
-import type { ClusterTwin } from '../dump/twin.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
-import { guessedStartMs } from '../dump/twin-pods.ts';
-import { claimKeysOf, type TwinDisk } from '../dump/twin-volumes.ts';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
+import { guessedStartMs } from '../dump/copied-pods.ts';
+import { type CopiedDisk, claimKeysOf } from '../dump/copied-volumes.ts';
+import type { SimulatedCopy } from '../dump/simulated-copy.ts';
 import { probeDelayMsOf } from '../dump/workloads.ts';
 
 /** Returns the disks of a workload's pods. */
-export function disksOf({ disks }: ClusterTwin, { pods }: Pick<TwinWorkload, 'pods'>): TwinDisk[] {
+export function disksOf({ disks }: SimulatedCopy, { pods }: Pick<CopiedWorkload, 'pods'>): CopiedDisk[] {
   return pods.flatMap(claimKeysOf).flatMap((key) => disks.get(key) ?? []);
 }
 
 /** Returns the kind of database, cache or queue that a workload runs, by its images. */
-export function storeOf({ pods }: TwinWorkload) {
+export function storeOf({ pods }: CopiedWorkload) {
   return (pods[0] as Pod).spec.containers.flatMap((container) => productIn(container)?.kind ?? [])[0];
 }
 
@@ -86,7 +86,7 @@ export function nodesOfPods(pods: readonly Pod[]): string[] {
 }
 
 /** Returns how long a new pod takes to become ready. */
-export function startMsOf({ readyMs, pods }: TwinWorkload): number {
+export function startMsOf({ readyMs, pods }: CopiedWorkload): number {
   return readyMs ?? probeDelayMsOf(pods[0] as Pod) + guessedStartMs;
 }
 

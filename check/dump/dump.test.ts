@@ -13,12 +13,12 @@ import type { Labels } from '../../protocol/objects.ts';
 import { parseStory } from '../../story/parse-story.ts';
 import { playStory } from '../../story/play/play-story.ts';
 import { silentReporter } from '../../story/play/run-reporter.ts';
+import { leanPod } from './copied-pods.ts';
 import { importDump } from './import-dump.ts';
 import { readContext } from './read-context.ts';
 import { isDumpPath, readDumpFiles } from './read-files.ts';
+import { copyOf } from './simulated-copy.ts';
 import { dumpOf, nodeOf, objectOf, printedList, runningWorkload } from './testing/made-up-cluster.ts';
-import { twinOf } from './twin.ts';
-import { leanPod } from './twin-pods.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-dump-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -102,7 +102,7 @@ test.each([
   const objects = runningWorkload('web', ['a'], { kind: 'Pod' }).map((one) =>
     withMeta(one, { labels: ofPod as Labels }),
   );
-  const { pods } = twinOf(dumpOf([objectOf('v1', 'Namespace', { name: 'shop', labels }), ...objects]), leanPod);
+  const { pods } = copyOf(dumpOf([objectOf('v1', 'Namespace', { name: 'shop', labels }), ...objects]), leanPod);
   expect(pods.map((pod) => injectIstio(pod, labels as Labels) === pod)).toEqual([true]);
 });
 
@@ -117,7 +117,7 @@ test.each([
     { name: 'cluster-autoscaler-status', namespace: 'kube-system' },
     { data: { status } },
   );
-  expect(twinOf(dumpOf([...nodes, map]), leanPod).cluster.nodeGroups).toMatchObject([
+  expect(copyOf(dumpOf([...nodes, map]), leanPod).cluster.nodeGroups).toMatchObject([
     { name: 'general-added1', max: 2 },
   ]);
 });

@@ -1,4 +1,4 @@
-/** Turns the dump of a running cluster into a story that begins with its twin. */
+/** Turns the dump of a running cluster into a story that begins with its simulated copy. */
 
 import { changeTemplate, templateOf } from '../../cluster/manifests/pod-templates.ts';
 import { withFields } from '../../protocol/copy-object.ts';
@@ -17,9 +17,9 @@ import { withoutSecrets } from '../../story/import/secrets.ts';
 import { selectRecordedObjects } from '../../story/import/select-objects.ts';
 import { formatMs } from '../../story/value-formats.ts';
 import type { ClusterDump } from './cluster-dump.ts';
+import { wholePod } from './copied-pods.ts';
 import { type PodTrouble, PodTroubles } from './pod-troubles.ts';
-import { assumptionsOfTwin, twinOf } from './twin.ts';
-import { wholePod } from './twin-pods.ts';
+import { assumptionsOfCopy, copyOf } from './simulated-copy.ts';
 
 /** These would judge pods that have been admitted already, so they are created after them. */
 const admissionKinds = /^(LimitRange|ResourceQuota|\w+AdmissionPolicy(Binding)?)$/;
@@ -38,7 +38,7 @@ export function importDump(dump: ClusterDump, options: ImportOptions): ImportRes
   const { recording } = dump;
   const measured = new Set<object>();
   const troubles = new PodTroubles(dump.all<Pod>('Pod'));
-  const twin = twinOf(dump, (real, behaviour) => {
+  const copy = copyOf(dump, (real, behaviour) => {
     const trouble = troubles.of(real);
     // What has a trouble of its own becomes ready once somebody mends that. A crashing pod never counts as ready.
     const isMendable = trouble !== undefined && trouble.guess === undefined;
@@ -50,16 +50,16 @@ export function importDump(dump: ClusterDump, options: ImportOptions): ImportRes
   });
   const unmatched = recording.podUse.size - measured.size;
   if (unmatched > 0) recording.skipped.add('because they match no imported workload', 'pod measurements', unmatched);
-  const real = twin.workloads.flatMap(({ pods }) => pods);
+  const real = copy.workloads.flatMap(({ pods }) => pods);
   const known = real.flatMap((pod) => troubles.of(pod) ?? []);
   const images = [...new Map(known.flatMap(({ image }) => (image ? [[image.image, image] as const] : []))).values()];
-  const originals = new Map(twin.workloads.flatMap(({ twins }) => [...twins].map(([one, pod]) => [pod, one])));
+  const originals = new Map(copy.workloads.flatMap(({ copies }) => [...copies].map(([one, pod]) => [pod, one])));
   const withDumpedState = (pod: Pod) => {
     const original = originals.get(pod) as Pod;
     const dumped: DumpedState = { ...stateOfPod(original), ...pickGuess(troubles.of(original)) };
     return withMeta(pod, { annotations: { ...pod.metadata.annotations, [dumpedAnnotation]: JSON.stringify(dumped) } });
   };
-  const taken = new Set([...twin.supports, ...real, ...twin.owners].map((one) => versionOf(one).key));
+  const taken = new Set([...copy.supports, ...real, ...copy.owners].map((one) => versionOf(one).key));
   const selected = selectRecordedObjects(recording, ({ key }) => !taken.has(key)).filter((one) => {
     const object = recording.find(one);
     const isGone = one.kind.kind === 'Pod' || (one.kind.kind === 'ReplicaSet' && object && controllerOf(object));
@@ -88,23 +88,23 @@ export function importDump(dump: ClusterDump, options: ImportOptions): ImportRes
   const objects = [
     ...(lacksRoles ? [versionOf(allRights)] : []),
     ...inCreationOrder([
-      ...twin.supports.filter((one) => !isBudget(one)).map((one) => versionOf(one)),
+      ...copy.supports.filter((one) => !isBudget(one)).map((one) => versionOf(one)),
       ...programs.versions.filter((one) => !isLate(one)),
     ]),
-    ...twin.pods.map((one) => versionOf(withDumpedState(one), one.spec.nodeName ? 2000 : 3000)),
-    ...twin.owners.map((one) => versionOf(one, one.kind === 'Deployment' ? 5000 : 4000)),
+    ...copy.pods.map((one) => versionOf(withDumpedState(one), one.spec.nodeName ? 2000 : 3000)),
+    ...copy.owners.map((one) => versionOf(one, one.kind === 'Deployment' ? 5000 : 4000)),
     ...programs.versions.filter(isLate).map((one) => ({ ...one, atMs: 5000 })),
-    ...twin.supports.filter(isBudget).map((one) => versionOf(one, 8000)),
+    ...copy.supports.filter(isBudget).map((one) => versionOf(one, 8000)),
   ];
   const { standings, added } = withPlaceholders(
     objects,
     recording.priorities,
     known.flatMap(({ absent }) => absent ?? []),
   );
-  const differences = [...assumptionsOfTwin(twin), ...describePlaceholders(added)];
+  const differences = [...assumptionsOfCopy(copy), ...describePlaceholders(added)];
   if (lacksRoles) differences.push('Service accounts may do anything: the dump has no roles.');
-  const steps = twin.cordoned.map((cordon) => ({ at: cordonTime, cordon }));
-  const nodes = { groups: twin.cluster.nodes, steps, areRecorded: true };
+  const steps = copy.cordoned.map((cordon) => ({ at: cordonTime, cordon }));
+  const nodes = { groups: copy.cluster.nodes, steps, areRecorded: true };
   const pending = real.filter(({ spec }) => !spec.nodeName).length;
   // After a pool was made smaller, the pods of its missing nodes are replaced within a minute.
   const facts = {
@@ -113,7 +113,7 @@ export function importDump(dump: ClusterDump, options: ImportOptions): ImportRes
     end: formatMs(120_000),
     pods: real.length,
     pending,
-    cluster: { ...twin.cluster, ...(images.length > 0 && { images }) },
+    cluster: { ...copy.cluster, ...(images.length > 0 && { images }) },
   };
   return {
     story: formatStory(recording, options, nodes, facts),

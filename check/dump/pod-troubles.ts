@@ -6,7 +6,7 @@ import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resource
 import type { Container, Pod } from '../../protocol/objects.ts';
 import { type TroubledContainer, troubledContainerOf } from '../../story/import/dumped-state.ts';
 import { type AbsentSetting, podDependenciesOf } from '../../story/import/placeholder-objects.ts';
-import { neverMs } from './twin-pods.ts';
+import { neverMs } from './copied-pods.ts';
 import { wasPodReady } from './workloads.ts';
 
 /** What makes a pod fail as it did. */

@@ -132,7 +132,7 @@ function questionOf({ workload, harsh, isSure, unsure, scenario, bed }: Weakness
 /** Returns the fix of a weakness, if one has removed it. With `isAbrupt`, it needs a server that finishes its requests. */
 export function describeFix(weakness: Weakness, fix: VerifiedFix | undefined, isAbrupt: boolean): Fix | undefined {
   const { scenario, workload, harsh, onEviction, bed } = weakness;
-  if (fix === undefined || !fix.cured.has(scenario) || harsh.isStuck) return undefined;
+  if (fix === undefined || !fix.resolved.has(scenario) || harsh.isStuck) return undefined;
   if (fix.remainingLoss !== undefined) {
     const gap = fix.remainingLoss > 0 ? `, and requests failed for ${formatRange(0, fix.remainingLoss)}` : '';
     return {
@@ -149,7 +149,7 @@ export function describeFix(weakness: Weakness, fix: VerifiedFix | undefined, is
       : 'until Kubernetes notices';
   const [least = 0, most = 0] = (isDeath(scenario) && fix.deadNodeLoss) || [];
   const left = most > 0 ? `${formatRange(least, most)} of requests` : 'some requests';
-  const hasEviction = onEviction !== undefined && fix.cured.has('pod');
+  const hasEviction = onEviction !== undefined && fix.resolved.has('pod');
   const needsShutdown = isAbrupt && (hasEviction || !(isDeath(scenario) || scenario === 'load'));
   // A drain also moves the other workloads, whose losses are findings of their own.
   const whose = scenario === 'drain' && bed.workloads.length > 1 ? ` because of ${workload.name}` : '';

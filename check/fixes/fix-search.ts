@@ -25,7 +25,7 @@ import { type CheckedApplication, TestBed } from '../setup/test-bed.ts';
 
 /** The changes that remove a workload's losses. */
 export interface VerifiedFix {
-  readonly cured: ReadonlySet<PlayedScenario>;
+  readonly resolved: ReadonlySet<PlayedScenario>;
   readonly changes: readonly Change[];
   /** Those of them that are enough for a rollout. */
   readonly forRollout: readonly Change[];
@@ -44,7 +44,7 @@ interface Case {
   readonly workload: DeployedWorkload;
   readonly options: ReadonlyMap<RemedyName, readonly Change[]>;
   /** At first all scenarios with a loss that a remedy could remove. */
-  readonly cured: Set<PlayedScenario>;
+  readonly resolved: Set<PlayedScenario>;
   chosen: Set<RemedyName>;
   forRollout: Set<RemedyName>;
   isReplicaUseless: boolean;
@@ -112,9 +112,9 @@ export class FixSearch {
     this.#player.beginStage('verifying fixes');
     await this.#retryWithAll(await this.#verify());
     const found = [...this.#cases].map(([name, one]): [string, VerifiedFix] => {
-      const { cured, chosen, forRollout, isReplicaUseless, hasStray, deadNodeLoss } = one;
+      const { resolved, chosen, forRollout, isReplicaUseless, hasStray, deadNodeLoss } = one;
       const changes = { changes: changesOf(one, chosen), forRollout: changesOf(one, forRollout) };
-      return [name, { cured, ...changes, isReplicaUseless, hasStray, deadNodeLoss }];
+      return [name, { resolved, ...changes, isReplicaUseless, hasStray, deadNodeLoss }];
     });
     return new Map([...found, ...recreated]);
   }
@@ -131,7 +131,7 @@ export class FixSearch {
       if (loss === undefined || loss.isUnfinished) return [];
       const changes = [stopFirst(workload)];
       const rest = { isReplicaUseless: false, hasStray: false, remainingLoss: loss.seconds };
-      return [[workload.name, { cured: new Set(['rollout']), changes, forRollout: changes, ...rest }]];
+      return [[workload.name, { resolved: new Set(['rollout']), changes, forRollout: changes, ...rest }]];
     });
   }
 
@@ -156,14 +156,14 @@ export class FixSearch {
       !options.has('replicas') &&
       workload.replicas === 1 &&
       this.#before.harsh.get(keyOf(scenario, workload))?.wasEmpty;
-    const cured = new Set(
+    const resolved = new Set(
       [...troubles].filter((scenario) => !isHopeless(scenario) && names.some((name) => helps(name, scenario))),
     );
-    if (cured.size > 0)
+    if (resolved.size > 0)
       this.#cases.set(workload.name, {
         workload,
         options,
-        cured,
+        resolved,
         chosen: new Set(),
         forRollout: new Set(),
         isReplicaUseless: false,
@@ -174,17 +174,17 @@ export class FixSearch {
   /** Finds out which losses all remedies together remove. */
   async #tryAll(): Promise<void> {
     const hasReplicaTest: Wanted = (scenario, one) =>
-      scenario === 'rollout' && one.cured.has(scenario) && one.options.has('replicas');
+      scenario === 'rollout' && one.resolved.has(scenario) && one.options.has('replicas');
     const [all, replicaOnly] = await Promise.all([
       this.#measure(
         ({ options }) => options.keys(),
-        (scenario, { cured }) => cured.has(scenario),
+        (scenario, { resolved }) => resolved.has(scenario),
       ),
       this.#measure(() => ['replicas'], hasReplicaTest),
     ]);
     for (const one of this.#cases.values()) {
       one.isReplicaUseless = isSignificant(replicaOnly.get(keyOf('rollout', one.workload)));
-      this.#keepCured(one, [all]);
+      this.#keepResolved(one, [all]);
     }
   }
 
@@ -193,11 +193,11 @@ export class FixSearch {
     await Promise.all(
       remedyNames.map(async (name) => {
         // A drain needs what an eviction needs, and a budget.
-        const matters: Wanted = (scenario, { options, cured }) =>
+        const matters: Wanted = (scenario, { options, resolved }) =>
           options.has(name) &&
-          cured.has(scenario) &&
+          resolved.has(scenario) &&
           helps(name, scenario) &&
-          (scenario !== 'drain' || name === 'budget' || !cured.has('pod'));
+          (scenario !== 'drain' || name === 'budget' || !resolved.has('pod'));
         // The only remedy for a scenario is needed, as the first runs have shown.
         const isNeeded: Wanted = (scenario, { options }) =>
           alwaysKept.includes(name) || [...options.keys()].filter((one) => helps(one, scenario)).length === 1;
@@ -221,7 +221,7 @@ export class FixSearch {
   /** Plays the chosen remedies together, and those for a rollout alone. Returns the cases whose choice has failed. */
   async #verify(): Promise<Set<Case>> {
     if (this.#cases.size === 0) return new Set();
-    const hasPart = (one: Case) => one.cured.has('rollout') && one.forRollout.size < one.chosen.size;
+    const hasPart = (one: Case) => one.resolved.has('rollout') && one.forRollout.size < one.chosen.size;
     const playWhole = ({ seed, guesses }: Round) =>
       seed === this.#seed
         ? this.#player.measure(this.#bedOf(chosenOf, guesses), seed)
@@ -247,14 +247,14 @@ export class FixSearch {
       one.hasStray = hasStray(one, [...whole, ...parts]);
       const early = whole.flatMap((losses) => losses.get(keyOf('node', one.workload))?.untilNoticed ?? []);
       if (early.length > 0) one.deadNodeLoss = [Math.min(...early), Math.max(...early)];
-      if (![...one.cured].every((scenario) => isCuredIn(whole, scenario, one))) failed.add(one);
-      if (!isCuredIn(parts, 'rollout', one))
+      if (![...one.resolved].every((scenario) => isResolvedIn(whole, scenario, one))) failed.add(one);
+      if (!isResolvedIn(parts, 'rollout', one))
         one.forRollout = new Set(failed.has(one) ? one.options.keys() : one.chosen);
     }
     return failed;
   }
 
-  /** A choice that fails was too small, or got through by luck. With all remedies, it keeps what they cure harmlessly. */
+  /** A choice that fails was too small, or got through by luck. With all remedies, it keeps what they fix harmlessly. */
   async #retryWithAll(failed: ReadonlySet<Case>): Promise<void> {
     for (const one of failed) one.chosen = new Set(one.options.keys());
     const whole = await Promise.all(
@@ -270,7 +270,7 @@ export class FixSearch {
     const harmful = this.#findHarmful(whole);
     for (const one of failed) {
       one.hasStray = hasStray(one, whole);
-      this.#keepCured(one, whole);
+      this.#keepResolved(one, whole);
     }
     for (const { workload } of harmful) this.#cases.delete(workload.name);
   }
@@ -292,9 +292,9 @@ export class FixSearch {
     });
   }
 
-  #keepCured(one: Case, all: readonly Losses[]): void {
-    for (const scenario of one.cured) if (!isCuredIn(all, scenario, one)) one.cured.delete(scenario);
-    if (one.cured.size === 0) this.#cases.delete(one.workload.name);
+  #keepResolved(one: Case, all: readonly Losses[]): void {
+    for (const scenario of one.resolved) if (!isResolvedIn(all, scenario, one)) one.resolved.delete(scenario);
+    if (one.resolved.size === 0) this.#cases.delete(one.workload.name);
   }
 
   #bedOf(selection: Selection, guesses: Guesses): TestBed {
@@ -323,16 +323,16 @@ export class FixSearch {
 const chosenOf: Selection = ({ chosen }) => chosen;
 
 /** Further seeds repeat what a finding claims. The drain of a single replica is no finding of its own. */
-function isClaimed(scenario: PlayedScenario, { workload, cured }: Case): boolean {
-  return cured.has(scenario) && !(scenario === 'drain' && workload.replicas === 1 && cured.has('node'));
+function isClaimed(scenario: PlayedScenario, { workload, resolved }: Case): boolean {
+  return resolved.has(scenario) && !(scenario === 'drain' && workload.replicas === 1 && resolved.has('node'));
 }
 
-function isCuredIn(rounds: readonly Losses[], scenario: PlayedScenario, { workload }: Case): boolean {
+function isResolvedIn(rounds: readonly Losses[], scenario: PlayedScenario, { workload }: Case): boolean {
   return rounds.every((losses) => isClean(losses.get(keyOf(scenario, workload))));
 }
 
-function hasStray({ workload, cured }: Case, rounds: readonly Losses[]): boolean {
-  const losses = rounds.flatMap((all) => [...cured].flatMap((scenario) => all.get(keyOf(scenario, workload)) ?? []));
+function hasStray({ workload, resolved }: Case, rounds: readonly Losses[]): boolean {
+  const losses = rounds.flatMap((all) => [...resolved].flatMap((scenario) => all.get(keyOf(scenario, workload)) ?? []));
   return losses.some((loss) => loss.seconds > 0 && !isSignificant(loss));
 }
 

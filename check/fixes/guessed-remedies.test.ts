@@ -8,7 +8,7 @@ import { repairApplication } from '../start/repaired-application.ts';
 import { lossesOf } from '../testing/made-up-losses.ts';
 import { ingressTo, learntShopOf, type ShopPart } from '../testing/small-shop.ts';
 
-/** Returns the finding on a rollout that a readiness probe has cured. */
+/** Returns the finding on a rollout that a readiness probe has resolved. */
 function rolloutWith({ set, ...part }: Partial<ShopPart>) {
   const shop = learntShopOf(
     [{ name: 'tickets', set: { 'container.readinessProbe': null, ...set }, ...part }],
@@ -21,9 +21,9 @@ function rolloutWith({ set, ...part }: Partial<ShopPart>) {
     deployed: checked,
     troubles: new Set(),
   });
-  const cured = new Set(['rollout'] as const);
+  const resolved = new Set(['rollout'] as const);
   const fixes = new Map([
-    ['tickets', { cured, changes, forRollout: changes, isReplicaUseless: false, hasStray: false }],
+    ['tickets', { resolved, changes, forRollout: changes, isReplicaUseless: false, hasStray: false }],
   ]);
   const harsh = lossesOf(bed, { 'rollout/tickets': 9 });
   const rest = { pods: [], abrupt: new Set<string>(), seed: 1, accepted: {}, flows: checked.flows };

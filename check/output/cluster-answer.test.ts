@@ -21,7 +21,7 @@ import { printClusterAnswer } from './cluster-answer.ts';
 function answerOf(objects: Objects, happenings: Happenings = {}): string[] {
   const facts = factsOf(objects, happenings);
   const problems = [...facts.problems, ...findLostData(facts.runs[0], facts.pools)];
-  const report = reportOf({ ...facts, problems }, { cured: new Map(), failed: new Map() });
+  const report = reportOf({ ...facts, problems }, { resolved: new Map(), failed: new Map() });
   const lines: string[] = [];
   const print = (line: string) => lines.push(line.trim().replace(/ +/g, ' '));
   printClusterAnswer(

@@ -84,7 +84,7 @@ export function describeWithFixes({ withFixes, pools }: ClusterRehearsal): strin
 }
 
 /** Says what was simulated, and how well it matches the dump. */
-export function describeTwin({ cluster }: CheckReport, { pods, version, match }: ClusterRehearsal): string {
+export function describeCopy({ cluster }: CheckReport, { pods, version, match }: ClusterRehearsal): string {
   const size = `${plural(pods, 'pod', 'pods')} on ${plural(cluster.nodes, 'node', 'nodes')}${cluster.zones > 1 ? ` in ${cluster.zones} zones` : ''}`;
   return `Simulated ${size}${version ? ` (${version})` : ''}; ${match.samePods} of ${match.readyPods} ready pods began ready on their own nodes.`;
 }

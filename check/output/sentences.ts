@@ -16,7 +16,7 @@ import { isCertain, type RankedFinding } from '../report/certainty.ts';
 import type { DeployOutcome, ListedTarget, Obstacle, ScenarioName, ScenarioResult } from '../report/check-report.ts';
 import { isDeath, noticedMs } from '../report/dead-nodes.ts';
 import { describeAcceptance, describeChanges, describeUnsimulated, isRemovalKey } from './change-sentences.ts';
-import { describeRehearsal, describeTwin } from './cluster-sentences.ts';
+import { describeCopy, describeRehearsal } from './cluster-sentences.ts';
 
 /** Each scenario as a rule: what a finding of it means, and what is played. */
 export const scenarioRules: Readonly<Record<ScenarioName, { readonly title: string; readonly description: string }>> = {
@@ -61,7 +61,7 @@ export const scenarioRules: Readonly<Record<ScenarioName, { readonly title: stri
 
 /** `Judged 3 of 4 targets and 9 of 9 workloads, with 9 calls between them. Clients enter at ui.` */
 export function describeCoverage(report: ComparedReport): string {
-  if (report.rehearsal) return describeTwin(report, report.rehearsal);
+  if (report.rehearsal) return describeCopy(report, report.rehearsal);
   const {
     application: { workloads, calls, entries },
     coverage,

@@ -148,7 +148,7 @@ export interface CheckCluster {
   readonly zones: number;
 }
 
-/** What was rehearsed on the twin of a running cluster. */
+/** What was rehearsed on the simulated copy of a running cluster. */
 export interface ClusterRehearsal {
   /** The file or the context. */
   readonly source: string;

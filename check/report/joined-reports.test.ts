@@ -10,7 +10,7 @@ const main = { ref: 'main', commit: 'abcdef0123' };
 const sides = {
   clean: reportOf([], { results: [findingOf('pod/ui', 0, 0)] }),
   weak: reportOf([findingOf('pod/ui', 20, 30)]),
-  doubtful: reportOf([findingOf('pod/ui', 0, 30, { question: 'Does it retry?' })]),
+  uncertain: reportOf([findingOf('pod/ui', 0, 30, { question: 'Does it retry?' })]),
   broken: reportOf([], { verdict: 'not-judged', obstacles: [{ what: 'it does not start', fix: 'correct it' }] }),
 };
 const changes = Object.entries({ ...sides, absent: undefined }).flatMap(([from, base]) =>

@@ -34,8 +34,8 @@ export function withGaps(
       ...fix,
       changes: fix.changes.map((one) => ({ ...withPlaceholders(one, gaps), position: one.position })),
     };
-    const doubt = isChoice && open && { isChoice: false };
-    return { ...finding, ...doubt, ...(question && { question }), ...(restored && { fix: restored }) };
+    const caveat = isChoice && open && { isChoice: false };
+    return { ...finding, ...caveat, ...(question && { question }), ...(restored && { fix: restored }) };
   };
   const all = report.findings.map(asked);
   const findings = all.filter(({ question }) => question === undefined);

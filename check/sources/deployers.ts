@@ -73,10 +73,10 @@ export function substitute(text: string, { values, unknown }: Substitutions, gap
       gaps.onUnread({ name, what: `Troupe does not evaluate ${whole}`, fix: renderItYourself });
       return whole;
     }
-    const doubts = unknown.filter(({ only, except }) => (only?.includes(name) ?? true) && !except.includes(name));
-    for (const { part } of doubts) gaps.onUnread(part);
+    const caveats = unknown.filter(({ only, except }) => (only?.includes(name) ?? true) && !except.includes(name));
+    for (const { part } of caveats) gaps.onUnread(part);
     if (Object.hasOwn(values, name)) return values[name] || (fallback ?? '');
-    return doubts.length > 0 ? whole : (fallback ?? '');
+    return caveats.length > 0 ? whole : (fallback ?? '');
   };
   const isDisabled = /kustomize\.toolkit\.fluxcd\.io\/substitute"?: {0,9}["']?disabled/;
   return text

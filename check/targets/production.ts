@@ -1,4 +1,4 @@
-/** Tells which targets are production, and which may be. A name is weak evidence, so a doubt counts as production. */
+/** Tells which targets are production, and which may be. A name is weak evidence, so an uncertain one counts as production. */
 
 import { environmentOf, environmentOfWord, namesOtherEnvironment, wordsOf } from '../sources/environments.ts';
 import { sampleFolder } from './folder-targets.ts';

@@ -82,9 +82,9 @@ export class AutoscalerCheck {
     const reset = await this.#reset(workload, replicas, 'Each deployment');
     if (reset === undefined) return [];
     // Nothing in the files says that kubectl applies them. A pipeline may only set the image.
-    const doubt = this.#deployer.tool === 'kubectl apply' && { question: 'Do you deploy by applying these files?' };
+    const caveat = this.#deployer.tool === 'kubectl apply' && { question: 'Do you deploy by applying these files?' };
     const position = workload.manifest.locate('spec.replicas');
-    return [{ ...reset, ...doubt, scenario: 'scaling', identity: { kind: 'reset-replicas' }, workload, position }];
+    return [{ ...reset, ...caveat, scenario: 'scaling', identity: { kind: 'reset-replicas' }, workload, position }];
   }
 
   /** Applies `replicas` after the autoscaler has added pods. Describes the loss, if there is one. */

@@ -54,7 +54,7 @@ export function findRefusals(from: Release, to: Release, all: readonly Manifest[
     else {
       const fields = refusedFields(before, subject, problem, (one) => apply([one]).get(one) !== undefined);
       const harm = describeRefusal(subject, problem, fields);
-      const question = doubtAbout(before, from);
+      const question = caveatAbout(before, from);
       if (question === undefined) harms.push(harm);
       else questions.push({ ...harm, question });
     }
@@ -90,7 +90,7 @@ function refusedFields(
 }
 
 /** Returns the question whether the cluster has a Job under its name; undefined if it surely has. */
-function doubtAbout({ object }: Manifest, { varyingNames }: Release): string | undefined {
+function caveatAbout({ object }: Manifest, { varyingNames }: Release): string | undefined {
   const { part } = varyingNames.get(identityOf(object)) ?? {};
   if (part !== undefined) return `Does ${part} give the Job another name each time you deploy?`;
   const ttlSeconds = ttlSecondsOf(object);

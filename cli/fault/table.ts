@@ -11,7 +11,7 @@ import { printJson, printLine } from '../shared/terminal.ts';
 type FaultList = Extract<FaultAnswer, { did: 'faults' }>;
 type HealReply = Extract<FaultAnswer, { did: 'heal' }>;
 
-const columns = ['ID', 'FAULT', 'ENDS', 'TOUCHED', 'HOSTS', 'BY'] as const;
+const columns = ['ID', 'FAULT', 'ENDS', 'AFFECTED', 'HOSTS', 'BY'] as const;
 
 /** Prints all active faults as a table, or as JSON with one object per line. Returns the exit code. */
 export async function listFaults(hosts: FaultClient, isJson: boolean): Promise<number> {

@@ -36,7 +36,7 @@ export function printSummary(output: TextOutput, story: PreparedStory, summary: 
   const { faults, measures, waits, sometimes, failures, played, messages, virtualMs, score, exercised } = summary;
   const counted = (count: number) => count.toLocaleString('en-US');
   printTable(output, [
-    ['INJECTED', 'TIMES', 'SEEDS', 'TOUCHED'],
+    ['INJECTED', 'TIMES', 'SEEDS', 'AFFECTED'],
     ...faults.map(({ what, times, trials, touched, unit, idle }) => {
       const none = idle === 0 ? '' : `; ${counted(idle)} had no effect`;
       return [what, counted(times), counted(trials), `${counted(touched)} ${unit}${none}`];
@@ -64,7 +64,7 @@ export function printSummary(output: TextOutput, story: PreparedStory, summary: 
   output.print('');
   const counts = `${played === 1 ? '1 seed' : `${counted(played)} seeds`}, ${counted(messages)} messages in ${formatElapsed(virtualMs)} of virtual time`;
   output.print(output.colours.dim(counts));
-  const seen = `${formatAmount('share', exercised)} of the components' behaviour was exercised`;
+  const seen = `${formatAmount('share', exercised)} of the components' states and transitions were reached`;
   output.print(`resilience score ${formatAmount('share', score.share)}   ${output.colours.dim(seen)}`);
 }
 

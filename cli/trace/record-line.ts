@@ -88,7 +88,7 @@ export function describeRecord(record: TraceRecord): string {
     case 'actor.stepped':
       return `${record.address}  ${record.event}${record.isAnswered ? '' : ' (ignored)'}`;
     case 'actor.spawned':
-      return `${record.address}  ${record.kind}, life ${record.incarnation}${record.machine === '' ? '' : ` on ${record.machine}`}`;
+      return `${record.address}  ${record.kind}, start ${record.incarnation}${record.machine === '' ? '' : ` on ${record.machine}`}`;
     case 'actor.ended':
       return `${record.address}  ${record.kind} ${record.reason}${record.error === undefined ? '' : `: ${record.error}`}`;
     case 'disk.written':

@@ -89,7 +89,7 @@ function replayActors(reader: TraceReader, header: TraceHeader, args: ReplayArgs
   }
   const players = [...traceReplay.replayers.values()];
   for (const difference of differences) for (const line of printDifference(difference, beginMs)) printLine(line);
-  for (const line of formatColumns([['KIND', 'ACTORS', 'INPUTS', 'AS RECORDED'], ...replayRows(players)]))
+  for (const line of formatColumns([['KIND', 'ACTORS', 'INPUTS', 'SAME OUTPUTS'], ...replayRows(players)]))
     printLine(line);
   for (const line of missing) printLine(line);
   const { skippedInputs } = traceReplay;
@@ -117,7 +117,7 @@ function actorSelector(header: TraceHeader, names: ActorNames, actor = '>'): (ad
   return (address) => patterns.some((pattern) => matchesSubject(pattern, address));
 }
 
-/** Returns a row for each kind of actor: the number of actors, of inputs, and of inputs with the recorded outputs. */
+/** Returns a row for each kind of actor: the number of actors, of inputs, and of outputs that are as recorded. */
 function replayRows(players: readonly ActorReplayer[]): string[][] {
   const sums = new Map<string, { actors: number; inputs: number; same: number }>();
   for (const { kind, inputs, equalOutputs } of players) {

@@ -4,12 +4,12 @@ import { parseRecordedStory } from '../../replay/incident/recorded-story.ts';
 import { describeVersions, isOneOfHosts, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { problemOfAddons } from '../../replay/rerun/recorded-addons.ts';
 import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
-import { InputReruns } from '../../replay/why/cure/input-reruns.ts';
-import { unlessActorFails } from '../../replay/why/cure/rerun-reader.ts';
-import type { Reruns } from '../../replay/why/cure/reruns.ts';
-import { StoryReruns } from '../../replay/why/cure/story-reruns.ts';
 import { repeatedMessagesMax } from '../../replay/why/explain-run.ts';
 import type { FailedRequests } from '../../replay/why/failed-requests.ts';
+import { InputReruns } from '../../replay/why/reruns/input-reruns.ts';
+import { unlessActorFails } from '../../replay/why/reruns/rerun-reader.ts';
+import type { Reruns } from '../../replay/why/reruns/reruns.ts';
+import { StoryReruns } from '../../replay/why/reruns/story-reruns.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { printNote, printProgress } from '../shared/terminal.ts';
 

@@ -1,7 +1,6 @@
 /** `troupe trace why` without a question: the incidents of a run, and all else that went wrong. */
 
 import type { RecordedRun } from '../../replay/rerun/recorded-run.ts';
-import type { TestedAnswer } from '../../replay/why/cure/tested-answers.ts';
 import type { FailedRequests, FailureGroup } from '../../replay/why/failed-requests.ts';
 import type { RequestIncident } from '../../replay/why/incidents.ts';
 import {
@@ -9,6 +8,7 @@ import {
   type Reconstruction,
   reconstructionTester,
 } from '../../replay/why/reconstructed-proof.ts';
+import type { TestedAnswer } from '../../replay/why/reruns/tested-answers.ts';
 import { incidentSymptom, writeSymptoms } from '../../replay/why/symptoms/request-symptoms.ts';
 import { otherSymptoms } from '../../replay/why/symptoms/trace-symptoms.ts';
 import { printJson, printLine } from '../shared/terminal.ts';

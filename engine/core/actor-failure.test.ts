@@ -23,7 +23,7 @@ test('an exception stops the run with seed, time, actor, state, event, last mess
   expect(failure).toBeInstanceOf(RunFailure);
   const { message } = failure as RunFailure;
   expect(message).toContain('doer c.doer failed: Error: out of ideas');
-  expect(message).toContain('seed unlucky, virtual time 2026-01-01T00:00:01.500Z, life 1');
+  expect(message).toContain('seed unlucky, virtual time 2026-01-01T00:00:01.500Z, start 1');
   expect(message).toContain('state "ready"');
   expect(message).toContain('event {"type":"do","body":{"do":"fail","message":"out of ideas"},"from":"outside"');
   expect(message).toContain('00:00:00.000 -> c.friend help.wanted (c.doer#1) {"how":"soon"}');

@@ -57,7 +57,7 @@ export function describeFailure(failure: ActorFailure): string {
   const stack = frames.slice(0, 8).join('\n');
   return [
     `${kind} ${address} failed: ${errorText}`,
-    `  seed ${failure.seed}, virtual time ${new Date(failure.atMs).toISOString()}, life ${incarnation}`,
+    `  seed ${failure.seed}, virtual time ${new Date(failure.atMs).toISOString()}, start ${incarnation}`,
     `  state ${state === undefined ? '(starting)' : JSON.stringify(state)}`,
     `  event ${formatBriefly(event)}`,
     ...(recentMessages.length > 0 ? ['  its last messages:', ...recentMessages.map(describeEntry)] : []),

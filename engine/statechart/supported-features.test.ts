@@ -39,7 +39,9 @@ test.each(Object.entries(refused))('a chart with %s is refused when it is create
   } as never;
 
   expect(() => compiledChart(definition)).toThrow(words);
-  expect(() => xstateChart(definition)).toThrow(/^the chart of "odd" cannot be stepped:/);
+  expect(() => xstateChart(definition)).toThrow(
+    /^the chart of "odd" uses features of XState that Troupe does not support:/,
+  );
 });
 
 test('an async implementation is refused and named', () => {

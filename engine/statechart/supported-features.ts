@@ -29,7 +29,7 @@ export function assertSupported(definition: ActorDefinition): void {
   ];
   if (faults.length === 0) return;
   throw new Error(
-    `the chart of "${definition.kind}" cannot be stepped:\n${faults.map((fault) => `  ${fault}`).join('\n')}`,
+    `the statechart of "${definition.kind}" uses features of XState that Troupe does not support:\n${faults.map((fault) => `  ${fault}`).join('\n')}`,
   );
 }
 

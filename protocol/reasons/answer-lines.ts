@@ -16,7 +16,7 @@ export function labelledParts<Link extends Cause>(answer: CauseChain<Link>): Lab
     ['Mechanism', mechanism],
     ['Lasted', lasted],
     ['Difference', difference],
-    ['Only seen', seen],
+    ['Observed', seen],
     ['Reruns', reruns],
   ];
   return parts.filter(([, links]) => links.length > 0);

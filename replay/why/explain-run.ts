@@ -12,12 +12,12 @@ import type { PreparedStory } from '../../story/prepared-story.ts';
 import { headerOfStory } from '../../story/record.ts';
 import { streamRecords } from '../../trace/record-stream.ts';
 import type { WhyAnswer } from './answers.ts';
-import type { RerunLimits } from './cure/rerun-budget.ts';
-import { StoryReruns } from './cure/story-reruns.ts';
-import { symptomTester, type TestedAnswer } from './cure/tested-answers.ts';
 import { RunFacts } from './facts/run-facts.ts';
 import { FailedRequests } from './failed-requests.ts';
 import type { RequestIncident } from './incidents.ts';
+import type { RerunLimits } from './reruns/rerun-budget.ts';
+import { StoryReruns } from './reruns/story-reruns.ts';
+import { symptomTester, type TestedAnswer } from './reruns/tested-answers.ts';
 import { symptomsOfStory } from './symptoms/story-symptoms.ts';
 import { untestedAnswerOf } from './symptoms/symptom.ts';
 

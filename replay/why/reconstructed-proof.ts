@@ -2,16 +2,16 @@
 
 import type { RecordedRun } from '../rerun/recorded-run.ts';
 import { answerOf, type NamedEvent, nameEvents } from './answers.ts';
-import { counterfactualsOf } from './cure/counterfactuals.ts';
-import { InputReruns } from './cure/input-reruns.ts';
-import { RerunBudget } from './cure/rerun-budget.ts';
-import { runTrials } from './cure/symptom-trials.ts';
-import type { TestedAnswer } from './cure/tested-answers.ts';
-import { describeTrials } from './cure/trial-words.ts';
 import { explainEvent } from './explain/edits.ts';
 import type { OutsideEvent } from './facts/outside-events.ts';
 import type { FailedRequests } from './failed-requests.ts';
 import type { RequestIncident } from './incidents.ts';
+import { counterfactualsOf } from './reruns/counterfactuals.ts';
+import { InputReruns } from './reruns/input-reruns.ts';
+import { RerunBudget } from './reruns/rerun-budget.ts';
+import { runTrials } from './reruns/symptom-trials.ts';
+import type { TestedAnswer } from './reruns/tested-answers.ts';
+import { describeTrials } from './reruns/trial-words.ts';
 import { incidentSymptom } from './symptoms/request-symptoms.ts';
 
 /** A run of the story that was made from a trace. */
@@ -69,7 +69,7 @@ export function reconstructionTester(recorded: FailedRequests, { run, failed, le
     if (twin === undefined || !reconstruction.hasFailure) return { ...incident, reconstruction, reruns: linesOf([]) };
     const symptom = incidentSymptom(failed, twin);
     const trials = runTrials(symptom, budget);
-    const causes = trials.cures.flatMap(({ without }) => without.flatMap(({ events }) => originalOf(events)));
+    const causes = trials.fixes.flatMap(({ without }) => without.flatMap(({ events }) => originalOf(events)));
     const explained = causes.map((event) => explainEvent(recorded.facts, event));
     return {
       ...incident,

@@ -157,7 +157,7 @@ function printJudgement({ print, width, colours }: TextOutput, holds: boolean, a
 /** Formats the faults as cells, with a header. */
 function faultCells(faults: readonly InjectedFault[]): string[][] {
   const rows = faults.map((fault) => [formatElapsed(fault.atMs), lengthOf(fault), touchedBy(fault), fault.what]);
-  return [['FROM', 'FOR', 'TOUCHED', 'FAULT'], ...rows];
+  return [['FROM', 'FOR', 'AFFECTED', 'FAULT'], ...rows];
 }
 
 function lengthOf({ atMs, untilMs }: InjectedFault): string {

@@ -144,7 +144,7 @@ test('a burst starts an overload, and retries keep it going', async () => {
   expect(answer.Lasted).toMatch(/retries keep it going: .* 0 requests fail/);
 });
 
-test('a step that times out is cured by a rerun, whose variables differ, and no value of a Secret is told', async () => {
+test('a step that times out is fixed by a rerun, whose variables differ, and no value of a Secret is told', async () => {
   const container = {
     envFrom: [{ secretRef: { name: 'db' } }],
     command: ['sh', '-c', '[ "$PASSWORD" = swordfish ] || exit 1; exec server'],
@@ -173,7 +173,7 @@ test('an expectation on a log is checked anew in each rerun', async () => {
   expect((await why(trace)).Reruns).toMatch(/^Proven with two seeds: without "patch deployments\/web"/);
 });
 
-test('what no rerun cures is only seen', async () => {
+test('what no rerun fixes is only seen', async () => {
   const spec = { schedule: '* * * * *', concurrencyPolicy: 'Forbid', jobTemplate: { spec: jobSpec({}, 1, 1000) } };
   await record([], {
     manifests: [object('batch/v1', 'CronJob', 'backup', { spec })],
@@ -183,7 +183,7 @@ test('what no rerun cures is only seen', async () => {
   expect(output.out).toContain('JobAlreadyActive');
   const answer = await why(trace, 'cronjob/backup');
   expect(answer.headline).toContain('still runs the container task-1, although task-0 has ended');
-  expect(answer['Only seen']).toContain('concurrency policy is Forbid');
+  expect(answer.Observed).toContain('concurrency policy is Forbid');
   expect(answer.Reruns).toMatch(/^It still fails without "slow by/);
   expect(answer.Trigger).toBeUndefined();
 });

@@ -59,7 +59,7 @@ test('the flag of a component is found', async () => {
   );
 });
 
-test('a rollout that never begins is no cure', async () => {
+test('a rollout that never begins is no fix', async () => {
   const { settings } = await prove({
     cluster: { nodes: 1, images: [{ image: 'example.com/missing', failure: 'not-found' }] },
     manifests: workload('web', { kind: 'StatefulSet' }).slice(0, 1),
@@ -81,7 +81,7 @@ test('a rollout that never begins is no cure', async () => {
   expect(settings.text).toMatch(/^None found\. Tried \d\d/);
 });
 
-test('a change that breaks another expectation is no cure', async () => {
+test('a change that breaks another expectation is no fix', async () => {
   const quota = object('v1', 'ResourceQuota', 'few', { spec: { hard: { pods: '1' } } });
   const story = {
     manifests: [quota, ...workload('web')],

@@ -1,19 +1,19 @@
-/** Twins, runs and problems for tests that simulate nothing. Times are seconds since the first fault. */
+/** Simulated copies, runs and problems for tests that simulate nothing. Times are seconds since the first fault. */
 
 import { withField } from '../../../cluster/manifests/field-values.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { DrainBlocker, PodTimeline } from '../../../story/play/pod-history.ts';
+import type { CopiedWorkload } from '../../dump/copied-owners.ts';
+import { leanPod } from '../../dump/copied-pods.ts';
+import { copyOf, type SimulatedCopy } from '../../dump/simulated-copy.ts';
 import { dumpOf, type MadeUpWorkload, nodeOf, objectOf, runningWorkload } from '../../dump/testing/made-up-cluster.ts';
-import { type ClusterTwin, twinOf } from '../../dump/twin.ts';
-import type { TwinWorkload } from '../../dump/twin-owners.ts';
-import { leanPod } from '../../dump/twin-pods.ts';
 import { wasPodReady } from '../../dump/workloads.ts';
-import { judgeRun } from '../doubts.ts';
+import { judgeRun } from '../caveats.ts';
+import { type ClusterProblem, CopyRun, type RehearsalFacts } from '../copy-run.ts';
 import { needsOf, type ReadyNeed } from '../needs.ts';
 import { planPools } from '../pools.ts';
 import { type MachineLoss, Rehearsal } from '../rehearsal.ts';
-import { type ClusterProblem, type RehearsalFacts, TwinRun } from '../twin-run.ts';
 
 export type Objects = readonly (KubernetesObject | readonly KubernetesObject[])[];
 
@@ -45,12 +45,12 @@ export const growingPool = [
   objectOf('karpenter.sh/v1', 'NodePool', { name: 'general' }, { spec: { limits: { cpu: '12' } } }),
 ];
 
-/** Returns the twin of some objects. Without nodes among them, it has n1 and n2 in zone a, and n3 in zone b. */
-export function twinWith(objects: Objects): ClusterTwin {
+/** Returns the simulated copy of some objects. Without nodes among them, it has n1 and n2 in zone a, and n3 in zone b. */
+export function copyWith(objects: Objects): SimulatedCopy {
   const all = objects.flat();
   const hasNodes = all.some(({ kind }) => kind === 'Node');
   const nodes = hasNodes ? [] : [nodeOf('n1'), nodeOf('n2'), nodeOf('n3', { zone: 'b' })];
-  return twinOf(dumpOf([...nodes, ...all]), leanPod);
+  return copyOf(dumpOf([...nodes, ...all]), leanPod);
 }
 
 /** Sets fields by their paths, or removes them with null, in the objects of a kind or with a name. */
@@ -117,13 +117,13 @@ export interface Happenings {
 }
 
 /** Returns a run with the history that some happenings would leave. */
-export function runOf(twin: ClusterTwin, happenings: Happenings = {}): TwinRun {
-  const { loss, blocks = {}, allowed = {}, drained = [...twin.nodes.keys()] } = happenings;
-  const rehearsal = new Rehearsal(twin);
+export function runOf(copy: SimulatedCopy, happenings: Happenings = {}): CopyRun {
+  const { loss, blocks = {}, allowed = {}, drained = [...copy.nodes.keys()] } = happenings;
+  const rehearsal = new Rehearsal(copy);
   const endMs = rehearsal.beginMs + 600_000;
-  const lives = twin.workloads.flatMap((one) => livesOf(one, happenings, rehearsal.beginMs));
+  const lives = copy.workloads.flatMap((one) => livesOf(one, happenings, rehearsal.beginMs));
   const blockersAt = (node: string) =>
-    twin.workloads
+    copy.workloads
       .filter(({ name }) => blocks[name]?.includes(node))
       .map((one) => ({ ...blockerOf('budget', 2, 2), pod: keyOfPod(one, 0) }));
   const history = {
@@ -132,15 +132,15 @@ export function runOf(twin: ClusterTwin, happenings: Happenings = {}): TwinRun {
     allowed: new Map(Object.entries(allowed)),
     finishedMs: endMs,
   };
-  return new TwinRun(rehearsal, { name: loss?.name ?? 'the upgrade', story: [] }, history, endMs, loss);
+  return new CopyRun(rehearsal, { name: loss?.name ?? 'the upgrade', story: [] }, history, endMs, loss);
 }
 
-function keyOfPod({ twins, namespace, name }: TwinWorkload, index: number): string {
-  const pod = [...twins.values()][index];
+function keyOfPod({ copies, namespace, name }: CopiedWorkload, index: number): string {
+  const pod = [...copies.values()][index];
   return pod ? objectKey(pod) : `${namespace}/${name}-new-${index}`;
 }
 
-function livesOf(workload: TwinWorkload, { placed, evictions = [] }: Happenings, beginMs: number): PodTimeline[] {
+function livesOf(workload: CopiedWorkload, { placed, evictions = [] }: Happenings, beginMs: number): PodTimeline[] {
   const { name, pods, owners } = workload;
   const owner = `${owners[0]?.kind}/${owners[0]?.metadata.name}`;
   const atFirst =
@@ -177,11 +177,11 @@ function livesOf(workload: TwinWorkload, { placed, evictions = [] }: Happenings,
 
 /** Returns the facts of a rotation and of some losses. */
 export function factsOf(objects: Objects, rotation: Happenings = {}, ...losses: Happenings[]): RehearsalFacts {
-  const twin = twinWith(objects);
-  const needs = needsOf(twin);
-  const runs = [runOf(twin, rotation), ...losses.map((one) => runOf(twin, one))] as const;
+  const copy = copyWith(objects);
+  const needs = needsOf(copy);
+  const runs = [runOf(copy, rotation), ...losses.map((one) => runOf(copy, one))] as const;
   const problems = runs.flatMap((run) => judgeRun(run, needs));
-  return { runs, pools: planPools(twin, rotation.drained ?? []), needs, problems, untried: [], seed: 7, accepted: {} };
+  return { runs, pools: planPools(copy, rotation.drained ?? []), needs, problems, untried: [], seed: 7, accepted: {} };
 }
 
 /** The fields of a problem that matter to a test. A gap takes 30 seconds. */
@@ -191,15 +191,15 @@ export interface MadeUpProblem extends Partial<Pick<ClusterProblem, 'code' | 'pl
   readonly gap?: Partial<ReadyNeed> & { readonly isLasting?: boolean };
 }
 
-/** Returns a problem of a twin's first workload. */
-export function problemOf(twin: ClusterTwin, { loss, pending, gap, ...rest }: MadeUpProblem = {}): ClusterProblem {
-  const workload = twin.workloads[0] as TwinWorkload;
+/** Returns a problem of a simulated copy's first workload. */
+export function problemOf(copy: SimulatedCopy, { loss, pending, gap, ...rest }: MadeUpProblem = {}): ClusterProblem {
+  const workload = copy.workloads[0] as CopiedWorkload;
   const pod = { key: 'shop/web-0', createdMs: 0, readyMs: [] };
   const need: ReadyNeed = { code: 'down', workloads: [workload], least: 1, ...gap };
   return {
     code: rest.blocker ? 'blocked' : 'down',
     workload,
-    run: runOf(twin, { loss }),
+    run: runOf(copy, { loss }),
     places: [loss?.name ?? 'n1'],
     pending: pending && { ...pod, ...pending },
     gap: gap && { need, last: pod, ms: 30_000, isLasting: gap.isLasting ?? false },

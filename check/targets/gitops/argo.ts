@@ -17,7 +17,7 @@ export function readArgoApplication(pointer: Pointer): TargetSource[] {
   pointer.checkFields('Application', spec);
   // With it, each sync deletes the objects before it creates them.
   if (textsOf(fieldsOf(spec.syncPolicy).syncOptions).includes('Force=true'))
-    pointer.doubt(`${name}.Force`, `Troupe does not simulate the sync option Force=true of ${name}`, 'remove it');
+    pointer.caveat(`${name}.Force`, `Troupe does not simulate the sync option Force=true of ${name}`, 'remove it');
   const deployed = sourcesOf(spec).filter(({ path, chart, ref }) => path || chart || !ref);
   if (deployed.length === 0) pointer.refuse('it has no source', renderItYourself);
   const sources = deployed.flatMap((source) => readSource(pointer, source) ?? []);
@@ -187,7 +187,7 @@ function withVariables(pointer: Pointer, text: string): string {
     if (name === 'ARGOCD_APP_NAME') return pointer.name;
     if (name === 'ARGOCD_APP_NAMESPACE') return namespaceOf(pointer) ?? '';
     if (name.startsWith('ARGOCD_APP_REVISION')) return 'some-revision';
-    pointer.doubt(name, `Troupe does not know the value of ${whole} in ${pointer.name}`, renderItYourself);
+    pointer.caveat(name, `Troupe does not know the value of ${whole} in ${pointer.name}`, renderItYourself);
     return whole;
   });
 }

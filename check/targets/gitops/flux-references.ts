@@ -85,7 +85,7 @@ export function folderOfSource(pointer: Pointer, sourceRef: JsonObject, path: st
     pointer.assumptions.push(`The GitRepository ${name} is not in the files, and is taken for this repository.`);
   } else if (kind !== 'GitRepository' || name !== 'flux-system') {
     const what = `${pointer.name} is deployed from the ${kind} ${name}, and the files do not show that this is this repository`;
-    pointer.doubt(textOf(name), what, `if it is, accept unread/${name} in troupe-app.yaml`);
+    pointer.caveat(textOf(name), what, `if it is, accept unread/${name} in troupe-app.yaml`);
   }
   // To Flux, a path with a slash in front also begins at the top.
   const folder = pointer.folderAt(join('.', path));

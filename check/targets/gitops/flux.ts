@@ -64,7 +64,7 @@ function reportIgnored(pointer: Pointer, source: SourceFolder, files: readonly s
   const ignored = files.find(source.isIgnored);
   if (ignored === undefined) return;
   const what = `${pointer.name} needs ${relative(source.top, ignored)}, which its source ignores`;
-  pointer.doubt(basename(ignored), what, 'delete the file, or the pattern that ignores it');
+  pointer.caveat(basename(ignored), what, 'delete the file, or the pattern that ignores it');
 }
 
 /** Without any variable, Flux substitutes nothing. */
@@ -160,7 +160,7 @@ function valuesOf(pointer: Pointer): Pick<TargetSource, 'inlineValues' | 'parame
     const text = 'data' in read ? read.data[textOf(valuesKey)] : undefined;
     if ('part' in read) pointer.unread.push(read.part);
     else if (typeof text !== 'string') {
-      if (!optional) pointer.doubt(textOf(name), `the ${kind} ${name} has no key ${valuesKey}`, 'correct valuesKey');
+      if (!optional) pointer.caveat(textOf(name), `the ${kind} ${name} has no key ${valuesKey}`, 'correct valuesKey');
     } else if (targetPath) paths.push({ path: textOf(targetPath), text, after: referred.length });
     else referred.push(pointer.parseValues(text, `the ${kind} ${name}`));
   }
@@ -170,7 +170,7 @@ function valuesOf(pointer: Pointer): Pick<TargetSource, 'inlineValues' | 'parame
     const parent = path.slice(0, Math.max(0, path.lastIndexOf('.')));
     const beatsInline = parent !== '' && referred.slice(0, after).every((one) => valueAt(one, parent) === undefined);
     if ([...referred.slice(after), ...(beatsInline ? [] : [inline])].some((one) => valueAt(one, path) !== undefined))
-      pointer.doubt(
+      pointer.caveat(
         path,
         `${pointer.name} sets ${path} twice, and Flux may take either value`,
         `set it once, or ${renderItYourself}`,

@@ -12,8 +12,8 @@ export interface Checkout {
   readonly revisions: readonly string[];
 }
 
-/** `assumed`: nothing says which repository this is. `doubtful`: no remote has the address, but this may be a fork. */
-export type Ownership = 'own' | 'assumed' | 'doubtful' | 'other';
+/** `assumed`: nothing says which repository this is. `uncertain`: no remote has the address, but this may be a fork. */
+export type Ownership = 'own' | 'assumed' | 'uncertain' | 'other';
 
 /** Returns `owner/name`, which is the same over HTTPS and SSH, and on a mirror. */
 export function repositoryOf(address: string): string {
@@ -44,7 +44,7 @@ export class OwnRepository {
     const own = this.#uses.get(name) ?? 0;
     const rivals = [...this.#uses].filter(([other]) => other !== name);
     if (rivals.some(([other, count]) => count > own || remotes.includes(other))) return 'other';
-    return remotes.length > 0 || rivals.some(([, count]) => count === own) ? 'doubtful' : 'assumed';
+    return remotes.length > 0 || rivals.some(([, count]) => count === own) ? 'uncertain' : 'assumed';
   }
 
   /** Returns whether a remote has this name, without its owner. */

@@ -81,7 +81,7 @@ export class Pointer {
   }
 
   /** Reports what a source is read without. `name` is that by which a team can accept it. */
-  doubt(name: string, what: string, fix: string): void {
+  caveat(name: string, what: string, fix: string): void {
     this.unread.push({ name, what, fix, position: this.position });
   }
 
@@ -91,10 +91,10 @@ export class Pointer {
     this.definition.push(decisive);
     const owner = kind === this.kind ? `the ${kind} ${this.name}` : `the ${kind} of ${this.name}`;
     for (const field of unknown)
-      this.doubt(`${this.name}.${field}`, `Troupe does not apply ${field} of ${owner}`, renderItYourself);
+      this.caveat(`${this.name}.${field}`, `Troupe does not apply ${field} of ${owner}`, renderItYourself);
   }
 
-  /** Returns whether the files of a repository can be read from this checkout, and reports any doubt. */
+  /** Returns whether the files of a repository can be read from this checkout, and reports any caveat. */
   isHere(written: string, revision: string): boolean {
     const { own } = this.repository;
     const address = withoutPassword(written);
@@ -102,12 +102,16 @@ export class Pointer {
     this.origins.push(address);
     if (ownership === 'other') return false;
     if (ownership === 'assumed') this.assumptions.push(`This checkout has no remote, and is taken for ${address}.`);
-    if (ownership === 'doubtful') {
+    if (ownership === 'uncertain') {
       const fix = `if this is a copy of it, run git remote add -- upstream ${shellQuote(address)}`;
-      this.doubt('repository', `${this.name} is deployed from ${address}, which is not a remote of this checkout`, fix);
+      this.caveat(
+        'repository',
+        `${this.name} is deployed from ${address}, which is not a remote of this checkout`,
+        fix,
+      );
     }
     if (!own.isCheckedOut(revision))
-      this.doubt(
+      this.caveat(
         'revision',
         `${this.name} is deployed from ${revision}, which is not checked out`,
         'check out that revision',
@@ -138,7 +142,7 @@ export class Pointer {
     const { values, problems } = readYaml(text, { file: '' });
     const value = values[0]?.value ?? {};
     if (problems.length > 0 || !isJsonObject(value))
-      this.doubt('values', `${field} of ${this.name} is not a valid YAML map`, 'correct it');
+      this.caveat('values', `${field} of ${this.name} is not a valid YAML map`, 'correct it');
     return fieldsOf(value);
   }
 

@@ -25,7 +25,7 @@ export function measurementsOf({ measures }: Trial): Measurement[] {
   add('recovery', 'duration', recoveryMs === null ? Number.POSITIVE_INFINITY : recoveryMs);
   for (const { name, success, p50Ms, p99Ms } of traffic) {
     add(`${name}: answered`, 'share', success);
-    add(`${name}: half within`, 'ms', p50Ms);
+    add(`${name}: median latency`, 'ms', p50Ms);
     add(`${name}: 99% within`, 'ms', p99Ms);
   }
   return [...found, ...own];

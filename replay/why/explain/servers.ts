@@ -132,8 +132,8 @@ function explainBottleneck(
     program: latencyMs === defaultLatencyMs ? '' : ` (latencyMs: ${latencyMs})`,
   }[code];
   const name = code === 'node-cpu' ? (nodeOf(run.address) ?? '') : containerTitleOf(run.input);
-  const doubt = code === 'program' && !facts.hasCpuNotes ? ', or for the CPU: traces before 0.5 do not tell' : '';
-  const waited = sayCause(pastCauses.bottleneck(code, name), course, setting + doubt);
+  const caveat = code === 'program' && !facts.hasCpuNotes ? ', or for the CPU: traces before 0.5 do not tell' : '';
+  const waited = sayCause(pastCauses.bottleneck(code, name), course, setting + caveat);
   const [call] = seconds.flatMap(({ slowestCall }) => slowestCall ?? []).sort((a, b) => b.ms - a.ms);
   if (cpu === undefined && call !== undefined && call.ms > 50 + latencyMs + cpuMs && depth < depthMax) {
     const why = explainSpan(facts, call, depth + 1);

@@ -21,7 +21,7 @@ test.each([
   ['is much more frequent', 'lost lost lost lost late late', ['lost late'], [], ['lost']],
   ['differs in more than numbers and generated names', 'web-x7k2p:12 db', ['web-9c4vd:7'], [], ['db']],
 ])('a difference is what %s', (_, own, healthy, failing, expected) => {
-  const runs = { healthy: healthy.map(runWith), failing: failing.map(runWith), otherCures: [] };
+  const runs = { healthy: healthy.map(runWith), failing: failing.map(runWith), otherFixes: [] };
   const found = findDifferences(runWith(own), runs, { fromMs: 0, toMs: 10 }, 10);
   expect(found.map(({ text }) => text.split(' ').at(-1))).toEqual(expected);
 });

@@ -11,7 +11,7 @@ export interface ComparedRuns {
   /** Without the trigger, each with another seed. What only some of them have is chance. */
   readonly healthy: readonly RunFacts[];
   /** Without one of the other causes. */
-  readonly otherCures: readonly RunFacts[];
+  readonly otherFixes: readonly RunFacts[];
   /** Without something harmless. What they lack is not part of the failure. */
   readonly failing: readonly RunFacts[];
 }
@@ -36,9 +36,9 @@ export function exceeds(own: Amount | undefined, other: Amount | undefined): boo
 
 /** Compares runs from the first cause to the end of a symptom. The objects are compared at `atMs`. */
 export function findDifferences(facts: RunFacts, runs: ComparedRuns, period: Period, atMs: number): ObservationTotal[] {
-  const { healthy, otherCures, failing } = runs;
-  const [cured] = healthy;
-  if (cured === undefined) return [];
+  const { healthy, otherFixes, failing } = runs;
+  const [fixed] = healthy;
+  if (fixed === undefined) return [];
   const totalIn = (run: RunFacts, key: string) => totalsOf(run, period).get(key);
   const added = [...totalsOf(facts, period)].flatMap(([key, own]) => {
     if (failing.some((run) => totalIn(run, key) === undefined)) return [];
@@ -46,9 +46,9 @@ export function findDifferences(facts: RunFacts, runs: ComparedRuns, period: Per
     if (healthy.every(isLackedBy)) return own;
     // What another cause has done long ago, it would have done in any run.
     const isLasting = own.weight >= weights.problem && own.lastMs >= atMs - recentMs;
-    return isLasting && otherCures.some(isLackedBy) ? { ...own, weight: own.weight - 1 } : [];
+    return isLasting && otherFixes.some(isLackedBy) ? { ...own, weight: own.weight - 1 } : [];
   });
-  const missing = [...totalsOf(cured, period)].flatMap(([key, total]): ObservationTotal[] => {
+  const missing = [...totalsOf(fixed, period)].flatMap(([key, total]): ObservationTotal[] => {
     const isMissing =
       total.code === 'event' &&
       total.weight < weights.problem &&

@@ -72,18 +72,18 @@ function describePresence(facts: RunFacts, { list, object }: PresentObject): Obs
   return [once('field', subjectOf(facts, object), text, weights.notable, Math.max(0, created.atMs))];
 }
 
-function describeAbsence(facts: RunFacts, cured: RunFacts, object: KubernetesObject, atMs: number): ObservationTotal[] {
+function describeAbsence(facts: RunFacts, fixed: RunFacts, object: KubernetesObject, atMs: number): ObservationTotal[] {
   const { kind, metadata } = object;
   const list = facts.objects.versions.find(kind, metadata.namespace, metadata.name);
   const deletion = list && editsOf(facts, list).findLast((edit) => edit.verb === 'deleted' && edit.atMs <= atMs);
-  const subject = subjectOf(cured, object);
+  const subject = subjectOf(fixed, object);
   if (deletion !== undefined) {
     const by = facts.origins.writeOf(deletion.revision)?.by ?? '';
     if (facts.isClient(by)) return [];
     const text = `${titleOf(object)} was deleted${by && ` by ${facts.writerOf(by)}`}`;
     return [{ ...once('deleted', subject, text, weights.warning, deletion.atMs), origin: eventOf(facts, deletion) }];
   }
-  const root = rootObjectOf(cured, object);
+  const root = rootObjectOf(fixed, object);
   const isGenerated = root !== object && normalizeText(metadata.name) !== metadata.name;
   const isAlike = ({ last }: VersionList) => last.kind === kind && subjectOf(facts, last) === subject;
   // Generated names differ between runs, so one that only the healthy run has is no news while this run has others.

@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { images, smallStory, workload } from '../../../story/testing/small-stories.ts';
-import { StoryReruns } from '../cure/story-reruns.ts';
 import { readStory } from '../explain-run.ts';
 import { FailedRequests } from '../failed-requests.ts';
+import { StoryReruns } from '../reruns/story-reruns.ts';
 import { symptomsOfStory } from '../symptoms/story-symptoms.ts';
 import { trySettings } from './setting-trials.ts';
 import { settingsAnswerOf } from './setting-words.ts';

@@ -1,8 +1,8 @@
 /** Plays a story with other settings, and decides whether a symptom is gone with them. */
 
 import type { PreparedStory } from '../../../story/prepared-story.ts';
-import type { PlayedRerun } from '../cure/reruns.ts';
-import type { StoryReruns } from '../cure/story-reruns.ts';
+import type { PlayedRerun } from '../reruns/reruns.ts';
+import type { StoryReruns } from '../reruns/story-reruns.ts';
 import type { Symptom, SymptomVerdict } from '../symptoms/symptom.ts';
 import { type SettingChange, withChanges } from './setting-change.ts';
 import { asksLess, breaksMore, isStillStuck } from './side-effects.ts';
@@ -10,7 +10,7 @@ import { asksLess, breaksMore, isStillStuck } from './side-effects.ts';
 /** How many other seeds are played to find one that has the symptom too. */
 const seedsMax = 3;
 
-export interface SettingCure extends SymptomVerdict {
+export interface SettingFix extends SymptomVerdict {
   readonly changes: readonly SettingChange[];
   /** False if no other seed has the symptom, so that the change could not be tried a second time. */
   readonly isConfirmed: boolean;
@@ -29,7 +29,7 @@ export class SettingPlayer {
   }
 
   /** `leftOut` is the subject of an object that the changes remove. */
-  findCure(changes: readonly SettingChange[], leftOut?: string): SettingCure | undefined {
+  findFix(changes: readonly SettingChange[], leftOut?: string): SettingFix | undefined {
     const { script, recorded } = this.#reruns;
     const edited = withChanges(script, changes);
     const played = this.#reruns.playEdited(edited, 'as written');
@@ -37,12 +37,12 @@ export class SettingPlayer {
     this.count += played?.outcome?.stop ? Math.min(1, played.cost / recorded.cost) : 1;
     if (played?.outcome === undefined || played.outcome.stop) return undefined;
     const verdict = this.#judge(played);
-    if (verdict.result !== 'cured' || isStillStuck(recorded, played, this.#symptom.answer)) return undefined;
+    if (verdict.result !== 'fixed' || isStillStuck(recorded, played, this.#symptom.answer)) return undefined;
     if (asksLess(recorded, played, leftOut) || breaksMore(recorded, played)) return undefined;
-    // Any change shifts a run a little, so among many some cure by chance.
+    // Any change shifts a run a little, so among many some fix by chance.
     this.#control ??= { seed: this.#findFailingSeed() };
     const { seed } = this.#control;
-    if (seed !== undefined && this.#resultWith(edited, seed) !== 'cured') return undefined;
+    if (seed !== undefined && this.#resultWith(edited, seed) !== 'fixed') return undefined;
     return { ...verdict, changes, isConfirmed: seed !== undefined };
   }
 
@@ -64,6 +64,6 @@ export class SettingPlayer {
 
   #judge(played: PlayedRerun): SymptomVerdict {
     const verdict = this.#symptom.judge(played, []);
-    return verdict.result === 'cured' ? (this.#symptom.judgeWholeRun?.(played) ?? verdict) : verdict;
+    return verdict.result === 'fixed' ? (this.#symptom.judgeWholeRun?.(played) ?? verdict) : verdict;
   }
 }

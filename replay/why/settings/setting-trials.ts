@@ -2,18 +2,18 @@
 
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { WhyAnswer } from '../answers.ts';
-import type { StoryReruns } from '../cure/story-reruns.ts';
+import type { StoryReruns } from '../reruns/story-reruns.ts';
 import type { Symptom } from '../symptoms/symptom.ts';
 import { findOffers, joinOffers, type Offer } from './offers.ts';
 import { isAmount } from './other-values.ts';
 import { findSettings, type SettingCandidate } from './setting-candidates.ts';
 import type { SettingChange } from './setting-change.ts';
-import { type SettingCure, SettingPlayer } from './setting-player.ts';
+import { type SettingFix, SettingPlayer } from './setting-player.ts';
 
 /** The budget for settings: this many reruns, or as many as simulate this many messages. */
 const rerunsMax = 24;
 const messagesMax = 400_000;
-/** What a cure by a switch or an enum gains in rank. It points at one behaviour, where many amounts only make room. */
+/** What a fix by a switch or an enum gains in rank. It points at one behaviour, where many amounts only make room. */
 const switchGain = 1.5;
 
 export interface SettingLimits {
@@ -23,7 +23,7 @@ export interface SettingLimits {
   readonly onTrial?: (changes: readonly SettingChange[], number: number) => void;
 }
 
-export interface FoundRemedy extends SettingCure {
+export interface FoundRemedy extends SettingFix {
   readonly offer: Offer;
 }
 
@@ -31,7 +31,7 @@ export interface SettingTrials {
   /** The likeliest first. */
   readonly remedies: readonly FoundRemedy[];
   /** The other settings that the symptom depends on. */
-  readonly evidence: readonly SettingCure[];
+  readonly evidence: readonly SettingFix[];
   readonly tried: number;
   readonly untried: number;
   readonly budget: number;
@@ -56,20 +56,20 @@ export function trySettings(
     }
     counts.tried++;
     onTrial?.(changes, counts.tried);
-    return player.findCure(changes, leftOut);
+    return player.findFix(changes, leftOut);
   };
   const remedies = tryOffers(findOffers(script, facts, symptom, answer), attempt);
   const candidates = isUnlimited ? findSettings(script, facts, symptom.subjects(), answer) : [];
   return { remedies, evidence: tryCandidates(candidates, remedies, attempt), ...counts, budget };
 }
 
-type Attempt = (changes: readonly SettingChange[], leftOut?: string) => SettingCure | undefined;
+type Attempt = (changes: readonly SettingChange[], leftOut?: string) => SettingFix | undefined;
 
 /** Each entry of `offers` is one remedy in growing amounts. If none helps alone, those of a workload are tried together. */
 function tryOffers(offers: readonly (readonly Offer[])[], attempt: Attempt): FoundRemedy[] {
   const tryOffer = (offer: Offer): FoundRemedy | undefined => {
-    const cure = offer.needsCompany ? undefined : attempt(offer.changes);
-    return cure && { ...cure, offer };
+    const fix = offer.needsCompany ? undefined : attempt(offer.changes);
+    return fix && { ...fix, offer };
   };
   const found: FoundRemedy[] = [];
   for (const amounts of offers) {
@@ -109,15 +109,15 @@ function withoutConflicts(offers: readonly Offer[]): Offer[] {
 
 function tryCandidates(
   candidates: readonly SettingCandidate[],
-  remedies: readonly SettingCure[],
+  remedies: readonly SettingFix[],
   attempt: Attempt,
-): SettingCure[] {
-  const found: (SettingCure & { rank: number })[] = [];
+): SettingFix[] {
+  const found: (SettingFix & { rank: number })[] = [];
   for (const candidate of candidates) {
-    if ([...remedies, ...found].some((cure) => isCoveredBy(candidate, cure))) continue;
+    if ([...remedies, ...found].some((fix) => isCoveredBy(candidate, fix))) continue;
     const { rank, value, leftOut } = candidate;
-    const cure = attempt([candidate], leftOut);
-    if (cure) found.push({ ...cure, rank: rank - (value === null || isAmount(value) ? 0 : switchGain) });
+    const fix = attempt([candidate], leftOut);
+    if (fix) found.push({ ...fix, rank: rank - (value === null || isAmount(value) ? 0 : switchGain) });
   }
   return found.sort((a, b) => a.rank - b.rank);
 }

@@ -6,10 +6,10 @@ import { isJsonObject } from '../../../protocol/json-object.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import { plural } from '../../../protocol/text/counts.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
-import { describeCounts } from '../cure/trial-words.ts';
+import { describeCounts } from '../reruns/trial-words.ts';
 import type { Symptom } from '../symptoms/symptom.ts';
 import type { SettingChange } from './setting-change.ts';
-import type { SettingCure } from './setting-player.ts';
+import type { SettingFix } from './setting-player.ts';
 import type { FoundRemedy, SettingTrials } from './setting-trials.ts';
 
 /** The most remedies in an answer, and the most other settings. */
@@ -24,7 +24,7 @@ export interface ChangedSetting extends Pick<SettingChange, 'owner' | 'value'> {
 }
 
 /** A change with which a symptom was gone. */
-export interface FoundSetting extends ChangedSetting, Pick<SettingCure, 'isConfirmed'> {
+export interface FoundSetting extends ChangedSetting, Pick<SettingFix, 'isConfirmed'> {
   /** False for a change that only shows what the symptom depends on. */
   readonly isRemedy: boolean;
   /** The further changes of a remedy that has several. */
@@ -48,18 +48,18 @@ export function settingsAnswerOf(symptom: Symptom, trials: SettingTrials, folder
     const text = [`${result}: ${describeChanges(remedy.changes)} (${placesOf(remedy, folder)}).`, ...caveats].join(' ');
     return foundSettingOf(remedy, true, text);
   };
-  const ofEvidence = (cure: SettingCure) => {
-    const [{ owner, names, value }] = cure.changes as [SettingChange];
+  const ofEvidence = (fix: SettingFix) => {
+    const [{ owner, names, value }] = fix.changes as [SettingChange];
     const setting = names.length === 0 ? owner : `\`${shortPathOf(names)}\` in ${owner}`;
     const other = value === null ? 'without it' : `with \`${value}\``;
-    const text = `It depends on ${setting} (${placesOf(cure, folder)}): ${other}, ${describeResult(symptom, cure)}.`;
-    return foundSettingOf(cure, false, text);
+    const text = `It depends on ${setting} (${placesOf(fix, folder)}): ${other}, ${describeResult(symptom, fix)}.`;
+    return foundSettingOf(fix, false, text);
   };
   const found = [...remedies.slice(0, settingsMax).map(ofRemedy), ...evidence.slice(0, settingsMax).map(ofEvidence)];
   return { found, tried, untried, text: describeEffort(trials, remedies.length + evidence.length - found.length) };
 }
 
-function foundSettingOf({ changes, isConfirmed }: SettingCure, isRemedy: boolean, text: string): FoundSetting {
+function foundSettingOf({ changes, isConfirmed }: SettingFix, isRemedy: boolean, text: string): FoundSetting {
   // What a remedy sets says more than what it removes for that.
   const inOrder = changes.toSorted((a, b) => Number(a.value === null) - Number(b.value === null));
   const [first, ...others] = inOrder.map(({ owner, names, value, places }) => ({
@@ -68,22 +68,22 @@ function foundSettingOf({ changes, isConfirmed }: SettingCure, isRemedy: boolean
     value,
     places: places.map(({ source, path }) => source.locate(path)),
   }));
-  const doubt = isConfirmed ? '' : ' That may be chance: no second seed has confirmed it.';
+  const caveat = isConfirmed ? '' : ' That may be chance: no second seed has confirmed it.';
   const further = others.length > 0 && { with: others };
-  return { ...(first as ChangedSetting), isConfirmed, isRemedy, ...further, text: `${text}${doubt}` };
+  return { ...(first as ChangedSetting), isConfirmed, isRemedy, ...further, text: `${text}${caveat}` };
 }
 
-function placesOf({ changes }: SettingCure, folder: string): string {
+function placesOf({ changes }: SettingFix, folder: string): string {
   const lines = changes
     .flatMap(({ places }) => places.map(({ source, path }) => source.locate(path)))
     .map(({ file, line }) => `${file.startsWith(folder) ? relative(folder, file) : file}${line ? `:${line}` : ''}`);
   return `${changes.some(({ isWritten }) => isWritten) ? '' : 'added at '}${[...new Set(lines)].join(', ')}`;
 }
 
-/** Fewer failed requests and faster ones count as a cure, although the symptom need not be gone. */
-function describeResult(symptom: Symptom, cure: SettingCure): string {
-  if (cure.counts?.failedWithout) return `${describeCounts(cure)} in the whole run`;
-  return symptom.answer.question?.about === 'latency' ? symptom.cure : 'it does not happen';
+/** Fewer failed requests and faster ones count as a fix, although the symptom need not be gone. */
+function describeResult(symptom: Symptom, fix: SettingFix): string {
+  if (fix.counts?.failedWithout) return `${describeCounts(fix)} in the whole run`;
+  return symptom.answer.question?.about === 'latency' ? symptom.whenFixed : 'it does not happen';
 }
 
 /** Returns the changes as a manifest has them: `` `replicas: 2` in deployment/web ``. */

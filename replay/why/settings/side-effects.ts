@@ -3,13 +3,13 @@
 import { addToSet } from '../../../protocol/multimap.ts';
 import type { Deployment } from '../../../protocol/objects.ts';
 import type { WhyAnswer } from '../answers.ts';
-import type { PlayedRerun } from '../cure/reruns.ts';
 import { sumOf } from '../explain/servers.ts';
 import { workloadsOf } from '../explain/services.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { explainObject } from '../object-answers.ts';
 import { subjectOf } from '../observations/observation.ts';
 import { graphOf } from '../observations/run-observations.ts';
+import type { PlayedRerun } from '../reruns/reruns.ts';
 import { symptomsOfOtherKinds } from '../symptoms/trace-symptoms.ts';
 
 /** Returns whether a rerun attempts less: it lacks a workload besides `leftOut`, a rollout, or the replicas that were stuck. */

@@ -27,7 +27,7 @@ function symptomOf(facts: RunFacts, { invariant, atMs, what, calls = [] }: Viola
     fromMs: calls[0]?.startMs ?? atMs,
     toMs: atMs,
     onsetMs: calls.at(-1)?.startMs ?? atMs,
-    cure: 'the clients find nothing wrong',
+    whenFixed: 'the clients find nothing wrong',
     needsVerdict: true,
     subjects: () => subjectsIn(facts, answer),
     judge: ({ outcome }) => verdictOf(outcome?.invariants?.violations.every((one) => one.invariant !== invariant)),

@@ -4,7 +4,6 @@ import { isDeleting } from '../../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { answerOf, type WhyAnswer } from '../answers.ts';
-import type { CauseCandidate } from '../cure/reruns.ts';
 import { editsOf, eventOf } from '../explain/edits.ts';
 import { gistOf } from '../explain/explanation.ts';
 import { promptMs } from '../explain/pods.ts';
@@ -16,6 +15,7 @@ import { findProblems } from '../observations/difference.ts';
 import { keyOf, rootObjectOf, subjectOf, weights } from '../observations/observation.ts';
 import type { ObservationTotal } from '../observations/run-observations.ts';
 import { sentenceOf } from '../observations/selection.ts';
+import type { CauseCandidate } from '../reruns/reruns.ts';
 import { incidentSymptom } from './request-symptoms.ts';
 import { type Symptom, subjectsIn, verdictOf } from './symptom.ts';
 
@@ -107,7 +107,7 @@ function objectPartsOf(facts: RunFacts, answer: WhyAnswer, list: VersionList, at
     fromMs: atMs,
     toMs: atMs,
     onsetMs: atMs,
-    cure: 'this does not happen',
+    whenFixed: 'this does not happen',
     subjects: () => [subjectOf(facts, list.last), ...subjectsIn(facts, answer)],
     isAskedBy: ({ events }: CauseCandidate) =>
       events.some((event) => asking.some((ms) => Math.abs(ms - event.atMs) < 0.01)),

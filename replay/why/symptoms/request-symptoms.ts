@@ -4,7 +4,6 @@ import { groupBy } from '../../../protocol/multimap.ts';
 import { describeWrite, isWrite } from '../../../protocol/text/api-writes.ts';
 import type { LostPeriod } from '../../../story/outcome.ts';
 import { answerOf, describePeriod, type WhyAnswer } from '../answers.ts';
-import type { CauseCandidate, PlayedRerun } from '../cure/reruns.ts';
 import { chain } from '../explain/explanation.ts';
 import { explainOutage } from '../explain/faults.ts';
 import { explainLostWrite } from '../explain/host-outages.ts';
@@ -14,6 +13,7 @@ import type { RunFacts } from '../facts/run-facts.ts';
 import { type FailedCall, FailedRequests } from '../failed-requests.ts';
 import type { RequestIncident } from '../incidents.ts';
 import { convincingCount, judgeIncident } from '../rerun-verdict.ts';
+import type { CauseCandidate, PlayedRerun } from '../reruns/reruns.ts';
 import { meanLatencyOf } from '../slow-requests.ts';
 import { type Symptom, type SymptomVerdict, subjectsIn, verdictOf } from './symptom.ts';
 
@@ -50,7 +50,7 @@ export function incidentSymptom(failed: FailedRequests, incident: RequestInciden
     toMs: endedMs,
     // A few early failures may be chance.
     onsetMs: calls[Math.floor(calls.length / 10)]?.endedMs ?? 0,
-    cure: 'the requests succeed',
+    whenFixed: 'the requests succeed',
     isRare: calls.length < convincingCount,
     subjects: () => subjectsIn(facts, incident),
     isAskedBy: (candidate) => calls.filter(({ client }) => !flowsIn([candidate]).includes(client)).length < leastCount,
@@ -75,7 +75,7 @@ export function latencySymptom(facts: RunFacts, answer: WhyAnswer, period: Omit<
     fromMs,
     toMs,
     onsetMs: Math.min(toMs, fromMs + 2000),
-    cure: 'they take at most two thirds of that time',
+    whenFixed: 'they take at most two thirds of that time',
     subjects: () => subjectsIn(facts, answer),
     isAskedBy: (candidate) => flowsIn([candidate]).some((name) => flows.includes(name)),
     judge(rerun) {
@@ -112,7 +112,7 @@ function writeSymptom(facts: RunFacts, key: string, attempts: readonly FailedApi
     fromMs: first.sentMs,
     toMs: atMs,
     onsetMs: first.atMs,
-    cure: 'the write succeeds',
+    whenFixed: 'the write succeeds',
     subjects: () => subjectsIn(facts, answer),
     isAskedBy: ({ events }) => events.some(({ atMs }) => attempts.some(({ sentMs }) => Math.abs(sentMs - atMs) < 0.01)),
     judge({ facts: { api } }) {

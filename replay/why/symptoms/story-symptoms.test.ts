@@ -1,12 +1,12 @@
-/** Tests that a rerun cures a symptom only if it shows that the symptom is gone. One that shows nothing is no cure. */
+/** Tests that a rerun fixes a symptom only if it shows that the symptom is gone. One that shows nothing is no fix. */
 
 import { describe, expect, test } from 'vitest';
 import type { ExpectationResult, RunOutcome } from '../../../story/outcome.ts';
 import { answerOf } from '../answers.ts';
-import type { PlayedRerun } from '../cure/reruns.ts';
 import { type FailedApiRequest, writeKeyOf } from '../facts/api-outcomes.ts';
 import { RunFacts } from '../facts/run-facts.ts';
 import { FailedRequests } from '../failed-requests.ts';
+import type { PlayedRerun } from '../reruns/reruns.ts';
 import { latencySymptom, writeSymptoms } from './request-symptoms.ts';
 import { hasSymptoms, symptomsOfStory } from './story-symptoms.ts';
 import type { Symptom } from './symptom.ts';
@@ -37,8 +37,8 @@ test.each([
   ['has no verdicts', outcomeOf([]), 'unknown'],
   ['has only verdicts on other expectations', outcomeOf([verdict('a', true), verdict('b', true)]), 'unknown'],
   ['fails it again', outcomeOf([verdict('ready', true), verdict('ready', false)]), 'failing'],
-  ['meets it', outcomeOf([verdict('ready', false), verdict('ready', true)]), 'cured'],
-  ['meets it in another place', outcomeOf([verdict('ready', true), verdict('a', false)]), 'cured'],
+  ['meets it', outcomeOf([verdict('ready', false), verdict('ready', true)]), 'fixed'],
+  ['meets it in another place', outcomeOf([verdict('ready', true), verdict('a', false)]), 'fixed'],
   ['fails it in another place', outcomeOf([verdict('ready', false), verdict('a', true)]), 'failing'],
 ])('the second of two equal expectations has failed, and a rerun %s', (_, outcome, result) => {
   const symptoms = symptomsOf(outcomeOf([verdict('ready', true), verdict('ready', false)]));
@@ -49,7 +49,7 @@ test.each<[string, Partial<PlayedRerun>, string]>([
   ['has no outcome', {}, 'unknown'],
   ['stops too', { outcome: outcomeOf([], stop) }, 'failing'],
   ['goes on without that step', { outcome: outcomeOf([]), failedSteps: [3] }, 'failing'],
-  ['runs that step', { outcome: outcomeOf([]), failedSteps: [2] }, 'cured'],
+  ['runs that step', { outcome: outcomeOf([]), failedSteps: [2] }, 'fixed'],
 ])('a story has stopped at a step, and a rerun %s', (_, rerun, result) => {
   expect(resultsOf(symptomsOf(outcomeOf([], stop), 3), rerun)).toEqual([result]);
 });
@@ -83,13 +83,13 @@ describe('a write was refused', () => {
     ['never tries it', [], undefined, 'unknown'],
     ['only has an earlier write of that object', [], 3000, 'unknown'],
     ['refuses it too', [refused], undefined, 'failing'],
-    ['accepts it', [], 5000, 'cured'],
+    ['accepts it', [], 5000, 'fixed'],
   ])('and a rerun %s', (_, failed, acceptedMs, result) => {
     expect(resultsOf(writeSymptoms(factsWith([refused])), { facts: factsWith(failed, acceptedMs) })).toEqual([result]);
   });
 });
 
-test('a rerun without requests does not cure slow ones', () => {
+test('a rerun without requests does not fix slow ones', () => {
   const symptom = latencySymptom(emptyFacts(), answerOf('Slow.', []), { flows: ['users'], fromMs: 0, toMs: 9000 });
   expect(resultsOf([symptom], {})).toEqual(['unknown']);
 });

@@ -5,7 +5,6 @@ import type { Deployment } from '../../../protocol/objects.ts';
 import type { Cause } from '../../../protocol/reasons/cause.ts';
 import type { EarlyStop, ExpectationResult, RunOutcome, RunQuestion } from '../../../story/outcome.ts';
 import { answerOf, type WhyAnswer } from '../answers.ts';
-import type { CauseCandidate } from '../cure/reruns.ts';
 import { at } from '../explain/explanation.ts';
 import { sumOf } from '../explain/servers.ts';
 import { workloadsOf } from '../explain/services.ts';
@@ -15,6 +14,7 @@ import type { FailedRequests } from '../failed-requests.ts';
 import { explainCluster, explainObject, withoutRepeats } from '../object-answers.ts';
 import { subjectOf } from '../observations/observation.ts';
 import { graphOf } from '../observations/run-observations.ts';
+import type { CauseCandidate } from '../reruns/reruns.ts';
 import { explainSlowRequests } from '../slow-requests.ts';
 import { clientSymptoms } from './client-symptoms.ts';
 import { incidentSymptom, writeSymptoms } from './request-symptoms.ts';
@@ -27,7 +27,7 @@ const symptomsMax = 3;
 const leastShare = 0.05;
 
 /** A failed expectation or step. */
-interface StoryFailure extends Pick<Symptom, 'cure' | 'judge' | 'isAskedBy'> {
+interface StoryFailure extends Pick<Symptom, 'whenFixed' | 'judge' | 'isAskedBy'> {
   readonly headline: string;
   readonly atMs: number;
   readonly asks: readonly RunQuestion[];
@@ -57,7 +57,7 @@ function failedExpectation({ expected, seen, atMs, asks = [] }: ExpectationResul
     headline: `The expectation "${expected}" failed ${at(atMs)}: ${seen}.`,
     atMs,
     asks,
-    cure: 'the expectation holds',
+    whenFixed: 'the expectation holds',
     judge({ outcome }) {
       const alike = [outcome?.verdicts[index], ...(outcome?.verdicts ?? [])];
       return verdictOf(alike.find((verdict) => verdict?.expected === expected)?.holds);
@@ -70,7 +70,7 @@ function failedStep({ what, atMs, asks = [] }: EarlyStop, step: number | undefin
     headline: `The story stopped ${at(atMs)}: ${what}.`,
     atMs,
     asks: asks.length > 0 ? asks : [{ about: 'objects' }],
-    cure: 'the step succeeds',
+    whenFixed: 'the step succeeds',
     isAskedBy: (candidate) => step !== undefined && candidate.step === step,
     judge: ({ outcome, failedSteps }) => verdictOf(outcome && !outcome.stop && !failedSteps.includes(step ?? 0)),
   };

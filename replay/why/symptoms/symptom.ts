@@ -2,17 +2,17 @@
 
 import { sentencesOf } from '../../../protocol/reasons/answer-lines.ts';
 import type { WhyAnswer } from '../answers.ts';
-import type { CureResult } from '../cure/cure-search.ts';
-import type { CauseCandidate, PlayedRerun } from '../cure/reruns.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { findProblems } from '../observations/difference.ts';
 import { isSharedSubject } from '../observations/object-graph.ts';
 import { type Period, weights } from '../observations/observation.ts';
 import { graphOf, type ObservationTotal } from '../observations/run-observations.ts';
 import { chooseObservations, lineOf, linesMax } from '../observations/selection.ts';
+import type { FixResult } from '../reruns/fix-search.ts';
+import type { CauseCandidate, PlayedRerun } from '../reruns/reruns.ts';
 
 export interface SymptomVerdict {
-  readonly result: CureResult;
+  readonly result: FixResult;
   /** For failed requests: how many fail in a period of the recorded run, and of the rerun. */
   readonly counts?: Period & { readonly failedWith: number; readonly failedWithout: number };
 }
@@ -23,16 +23,16 @@ export interface Symptom extends Period {
   /** By this time it had certainly begun. */
   readonly onsetMs: number;
   /** Says that it is gone: `the write succeeds`. */
-  readonly cure: string;
+  readonly whenFixed: string;
   /** Whether a rerun must be played to the end of its story. */
   readonly needsVerdict?: boolean;
-  /** Whether it is so rare that only a cure with two seeds counts. */
+  /** Whether it is so rare that only a fix with two seeds counts. */
   readonly isRare?: boolean;
   /** Whether it is only a warning or a condition of an object. */
   readonly isBare?: boolean;
   /** Returns the objects that it is about, as `subjectOf` names them. */
   subjects(): readonly string[];
-  /** Returns whether a candidate asks for what fails. A run in which nobody asks is no cure. */
+  /** Returns whether a candidate asks for what fails. A run in which nobody asks is no fix. */
   isAskedBy?(candidate: CauseCandidate): boolean;
   /** Returns whether a candidate writes the very object that is expected. Without it, the failure is another one. */
   isSetUpBy?(candidate: CauseCandidate): boolean;
@@ -43,9 +43,9 @@ export interface Symptom extends Period {
   judgeFrom?(rerun: PlayedRerun, fromMs: number): SymptomVerdict;
 }
 
-export function verdictOf(isCured: boolean | undefined): SymptomVerdict {
-  if (isCured === undefined) return { result: 'unknown' };
-  return { result: isCured ? 'cured' : 'failing' };
+export function verdictOf(isFixed: boolean | undefined): SymptomVerdict {
+  if (isFixed === undefined) return { result: 'unknown' };
+  return { result: isFixed ? 'fixed' : 'failing' };
 }
 
 /** Returns the objects that the headline and the mechanism of an answer name, besides the nodes that they ran on. */

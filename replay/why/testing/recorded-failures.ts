@@ -10,9 +10,9 @@ import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { StoryRecorder } from '../../../story/record.ts';
 import { TraceReader } from '../../../trace/trace-reader.ts';
 import { readRecordedRun } from '../../rerun/recorded-run.ts';
-import { InputReruns } from '../cure/input-reruns.ts';
-import { symptomTester } from '../cure/tested-answers.ts';
 import { type FailureGroup, readFailedRequests } from '../failed-requests.ts';
+import { InputReruns } from '../reruns/input-reruns.ts';
+import { symptomTester } from '../reruns/tested-answers.ts';
 import { incidentSymptom } from '../symptoms/request-symptoms.ts';
 
 /** Plays a story. `answerFor` tests the incident of a group, and `prove` returns the causes that this confirms. */

@@ -16,7 +16,7 @@ import { type Symptom, withProblems } from '../symptoms/symptom.ts';
 import { type Counterfactual, counterfactualsOf } from './counterfactuals.ts';
 import { RerunBudget, type RerunLimits } from './rerun-budget.ts';
 import type { CauseCandidate, Reruns } from './reruns.ts';
-import { type CureTrial, namesCandidate, runTrials, type SymptomTrials } from './symptom-trials.ts';
+import { type FixTrial, namesCandidate, runTrials, type SymptomTrials } from './symptom-trials.ts';
 import { describeRetries, describeTrials, refutation } from './trial-words.ts';
 
 export interface TestedAnswer extends WhyAnswer {
@@ -48,29 +48,24 @@ export function symptomTester(
     const trials = runTrials(symptom, budget);
     const answer = answerBy(reruns, symptom, trials);
     if (targetBudget === undefined || answer.proof === undefined) return answer;
-    return trials.cures.reduce((known, cure) => withTargets(known, symptom, cure, targetBudget), answer);
+    return trials.fixes.reduce((known, fix) => withTargets(known, symptom, fix, targetBudget), answer);
   };
 }
 
-/** Tests the targets of a cure in the same way. In the proof, those that explain it take the place of their steps. */
-function withTargets(
-  answer: TestedAnswer,
-  symptom: Symptom,
-  { without }: CureTrial,
-  budget: RerunBudget,
-): TestedAnswer {
+/** Tests the targets of a fix in the same way. In the proof, those that explain it take the place of their steps. */
+function withTargets(answer: TestedAnswer, symptom: Symptom, { without }: FixTrial, budget: RerunBudget): TestedAnswer {
   const inputs = new Set(without.flatMap(({ events }) => events.flatMap(({ input }) => input ?? [])));
   const among = budget.reruns.candidates.filter(({ events }) => inputs.has(events[0].input ?? -1));
   if (among.length <= without.length || among.length > targetsMax) return answer;
   const trials = runTrials(symptom, budget, { among });
-  if (trials.cures.length === 0) return answer;
+  if (trials.fixes.length === 0) return answer;
   const { reruns = [], proof = [] } = answer;
-  const isOfCure = ({ event }: Counterfactual) => without.some(({ events }) => deepEqual(nameEvents(events), event));
+  const isOfFix = ({ event }: Counterfactual) => without.some(({ events }) => deepEqual(nameEvents(events), event));
   const lines = describeTrials(symptom, trials).filter((line) => !reruns.some(({ text }) => text === line));
   return {
     ...answer,
     reruns: [...reruns, ...lines.map((text): NamedCause => ({ code: 'rerun', text }))],
-    proof: [...counterfactualsOf(trials), ...proof.filter((one) => !isOfCure(one))],
+    proof: [...counterfactualsOf(trials), ...proof.filter((one) => !isOfFix(one))],
   };
 }
 
@@ -82,7 +77,7 @@ function answerBy(reruns: Reruns, symptom: Symptom, trials: SymptomTrials): Test
     : [];
   const answer = {
     ...symptom.answer,
-    ...(trials.cures.length > 0 ? causesOf(facts, symptom, trials) : { trigger: uncuredTriggerOf(reruns, symptom) }),
+    ...(trials.fixes.length > 0 ? causesOf(facts, symptom, trials) : { trigger: unfixedTriggerOf(reruns, symptom) }),
     lasted: [...symptom.answer.lasted, ...retries],
   };
   // Without an edit or a flow, a run may fail for another reason.
@@ -90,12 +85,12 @@ function answerBy(reruns: Reruns, symptom: Symptom, trials: SymptomTrials): Test
   const failing = trials.all
     .filter(({ result, without }) => result === 'failing' && without.every(isHarmlessFault))
     .map(({ played }) => played.facts);
-  const cures = withTriggerFirst(symptom, trials.cures);
-  const difference = differenceOf(facts, { ...symptom, answer }, cures, failing);
-  // What the cured run lacks is a difference, and has been weighed as one.
-  const cured = cures.slice(0, 1).map(({ played }) => played.facts);
+  const fixes = withTriggerFirst(symptom, trials.fixes);
+  const difference = differenceOf(facts, { ...symptom, answer }, fixes, failing);
+  // What the fixed run lacks is a difference, and has been weighed as one.
+  const fixed = fixes.slice(0, 1).map(({ played }) => played.facts);
   const proof = counterfactualsOf(trials);
-  const { seen = [] } = withProblems(facts, { ...symptom, answer: { ...answer, difference } }, [...failing, ...cured]);
+  const { seen = [] } = withProblems(facts, { ...symptom, answer: { ...answer, difference } }, [...failing, ...fixed]);
   // If nothing connects the cause with the symptom, the settings around it may.
   const isUnlinked = symptom.answer.trigger.length + difference.length + seen.length === 0;
   return {
@@ -111,8 +106,8 @@ function answerBy(reruns: Reruns, symptom: Symptom, trials: SymptomTrials): Test
   };
 }
 
-/** An object that has never worked cannot be cured by leaving it out. Its trigger is the step that has created it. */
-function uncuredTriggerOf({ candidates, recorded: { facts } }: Reruns, symptom: Symptom): readonly NamedCause[] {
+/** An object that has never worked cannot be fixed by leaving it out. Its trigger is the step that has created it. */
+function unfixedTriggerOf({ candidates, recorded: { facts } }: Reruns, symptom: Symptom): readonly NamedCause[] {
   const { trigger, question } = symptom.answer;
   if (trigger.length > 0 || question?.about !== 'objects') return trigger;
   const creation = candidates
@@ -123,13 +118,13 @@ function uncuredTriggerOf({ candidates, recorded: { facts } }: Reruns, symptom: 
   return creation ? nameCandidate(facts, symptom, { events: [creation] }) : [];
 }
 
-function timeOf({ without }: CureTrial): number {
+function timeOf({ without }: FixTrial): number {
   return Math.min(...without.map(({ events }) => events[0].atMs));
 }
 
 /** The trigger is the last cause before the symptom began. The others have made it possible, and follow in their order. */
-function withTriggerFirst({ onsetMs }: Symptom, cures: readonly CureTrial[]): CureTrial[] {
-  const inOrder = cures.toSorted((a, b) => timeOf(a) - timeOf(b));
+function withTriggerFirst({ onsetMs }: Symptom, fixes: readonly FixTrial[]): FixTrial[] {
+  const inOrder = fixes.toSorted((a, b) => timeOf(a) - timeOf(b));
   const trigger = inOrder.findLast((one) => timeOf(one) <= onsetMs);
   return trigger ? [trigger, ...inOrder.filter((one) => one !== trigger)] : inOrder;
 }
@@ -137,13 +132,13 @@ function withTriggerFirst({ onsetMs }: Symptom, cures: readonly CureTrial[]): Cu
 function causesOf(
   facts: RunFacts,
   symptom: Symptom,
-  { cures, cleared }: SymptomTrials,
+  { fixes, cleared }: SymptomTrials,
 ): Pick<WhyAnswer, 'trigger' | 'enabledBy'> {
-  const inOrder = cures.toSorted((a, b) => timeOf(a) - timeOf(b));
-  const last = withTriggerFirst(symptom, cures)[0]!;
-  const name = ({ without }: CureTrial) => without.flatMap((one) => nameCandidate(facts, symptom, one));
+  const inOrder = fixes.toSorted((a, b) => timeOf(a) - timeOf(b));
+  const last = withTriggerFirst(symptom, fixes)[0]!;
+  const name = ({ without }: FixTrial) => without.flatMap((one) => nameCandidate(facts, symptom, one));
   // What asks for the thing that fails cannot be left out, but things may have stopped working with it.
-  const tested = [...cleared, ...cures.flatMap(({ without }) => without)];
+  const tested = [...cleared, ...fixes.flatMap(({ without }) => without)];
   const asking = symptom.answer.trigger.filter((link) => !tested.some((one) => namesCandidate(link, one)));
   if (asking.some(({ event }) => (event?.atMs ?? 0) > timeOf(last)))
     return { trigger: asking, enabledBy: inOrder.flatMap(name) };
@@ -167,15 +162,15 @@ function nameCandidate(facts: RunFacts, symptom: Symptom, candidate: CauseCandid
 function differenceOf(
   facts: RunFacts,
   symptom: Symptom,
-  cures: readonly CureTrial[],
+  fixes: readonly FixTrial[],
   failing: readonly RunFacts[],
 ): NamedCause[] {
-  const [first, ...others] = cures;
+  const [first, ...others] = fixes;
   if (first === undefined) return [];
-  const events = new Set(cures.flatMap(({ without }) => without.flatMap((one) => one.events)));
-  const healthy = [first, ...(first.again?.result === 'cured' ? [first.again] : [])].map(({ played }) => played.facts);
+  const events = new Set(fixes.flatMap(({ without }) => without.flatMap((one) => one.events)));
+  const healthy = [first, ...(first.again?.result === 'fixed' ? [first.again] : [])].map(({ played }) => played.facts);
   const period = { fromMs: timeOf(first), toMs: symptom.toMs };
-  const runs = { healthy, failing, otherCures: others.map(({ played }) => played.facts) };
+  const runs = { healthy, failing, otherFixes: others.map(({ played }) => played.facts) };
   const found = findDifferences(facts, runs, period, (symptom.fromMs + symptom.toMs) / 2);
   const graph = graphOf(facts);
   const toSymptom = graph.distancesFrom(symptom.subjects());

@@ -14,11 +14,11 @@ import { troubleTaint } from '../../protocol/node-config.ts';
 import type { Deployment, Job, KubernetesObject, Pod, PodSpec, StatefulSet } from '../../protocol/objects.ts';
 import { compareTexts, fnv1a } from '../../protocol/texts.ts';
 import type { ClusterDump } from './cluster-dump.ts';
-import { edited, type PodBehaviour, type PodMaker } from './twin-pods.ts';
+import { edited, type PodBehaviour, type PodMaker } from './copied-pods.ts';
 import { type DumpWorkload, wasPodReady } from './workloads.ts';
 
-/** What all workloads of a twin share. */
-export interface TwinParts {
+/** What all workloads of a simulated copy share. */
+export interface CopyParts {
   readonly dump: ClusterDump;
   readonly nodeNames: readonly string[];
   readonly podsByNamespace: ReadonlyMap<string | undefined, readonly Pod[]>;
@@ -26,9 +26,9 @@ export interface TwinParts {
 }
 
 /** A workload with its simulated objects. */
-export interface TwinWorkload extends DumpWorkload {
+export interface CopiedWorkload extends DumpWorkload {
   /** The simulated pod of each real one. */
-  readonly twins: ReadonlyMap<Pod, Pod>;
+  readonly copies: ReadonlyMap<Pod, Pod>;
   readonly owners: readonly KubernetesObject[];
   /** Whether its controller is not simulated, so that its pods are only assumed to come back. */
   readonly isAssumed: boolean;
@@ -36,7 +36,7 @@ export interface TwinWorkload extends DumpWorkload {
 
 type Labels = Record<string, string>;
 type PodTemplate = { metadata: { labels: Labels; annotations?: Labels }; spec: PodSpec };
-type Made = { twins: [Pod, Pod][]; owners: object[] };
+type Made = { copies: [Pod, Pod][]; owners: object[] };
 
 /** Tells the pods of controllers apart whose selectors overlap, or are unknown. */
 const ownerLabel = 'troupe/owner';
@@ -51,13 +51,13 @@ const controllerLabels = [
 ];
 
 /** Makes the objects of a workload. */
-export function twinWorkloadOf(workload: DumpWorkload, parts: TwinParts): TwinWorkload {
+export function copiedWorkloadOf(workload: DumpWorkload, parts: CopyParts): CopiedWorkload {
   const { kind, object, pods } = workload;
   const maker = new OwnerMaker(workload, parts);
   const direct = controllerOf(pods[0] as Pod)?.kind;
   const known =
     direct === undefined
-      ? { twins: maker.running(pods, {}), owners: [] }
+      ? { copies: maker.running(pods, {}), owners: [] }
       : direct === 'ReplicaSet' || direct === 'ReplicationController'
         ? maker.replicaSets(direct)
         : direct === 'DaemonSet'
@@ -67,21 +67,21 @@ export function twinWorkloadOf(workload: DumpWorkload, parts: TwinParts): TwinWo
             : kind === 'Job'
               ? maker.job()
               : undefined;
-  const { twins, owners } = known ?? maker.setsOfOne();
-  return { ...workload, twins: new Map(twins), owners: owners as KubernetesObject[], isAssumed: known === undefined };
+  const { copies, owners } = known ?? maker.setsOfOne();
+  return { ...workload, copies: new Map(copies), owners: owners as KubernetesObject[], isAssumed: known === undefined };
 }
 
 class OwnerMaker {
   readonly #workload: DumpWorkload;
-  readonly #parts: TwinParts;
+  readonly #parts: CopyParts;
 
-  constructor(workload: DumpWorkload, parts: TwinParts) {
+  constructor(workload: DumpWorkload, parts: CopyParts) {
     this.#workload = workload;
     this.#parts = parts;
   }
 
   /** Makes the pods that exist already. A node's labels may have changed since they were scheduled. */
-  running(pods: readonly Pod[], labels: Labels): Made['twins'] {
+  running(pods: readonly Pod[], labels: Labels): Made['copies'] {
     return pods.map((real) => {
       const isPlaced = Boolean(real.spec.nodeName);
       const pod = this.#parts.makePod(real, { health: healthOf(real), readyMs: isPlaced ? 0 : this.#workload.readyMs });
@@ -102,7 +102,7 @@ class OwnerMaker {
       ([a], [b]) => revisionOf(a) - revisionOf(b),
     );
     const isDeployment = object?.kind === 'Deployment';
-    const made: Made = { twins: [], owners: [] };
+    const made: Made = { copies: [], owners: [] };
     for (const [i, [name, own]] of groups.entries()) {
       const selector = isDeployment ? this.#selector() : { matchLabels: markOf(kind, name) };
       const template = this.#template(own, selector.matchLabels, setOf(name) ?? object);
@@ -112,7 +112,7 @@ class OwnerMaker {
         own[0]?.metadata.labels?.[hashLabel] ?? (isDeployment ? name.slice(name.lastIndexOf('-') + 1) : undefined);
       const matchLabels = { ...selector.matchLabels, ...(hash && { [hashLabel]: hash }) };
       const labels = { ...template.metadata.labels, ...matchLabels };
-      made.twins.push(...this.running(own, matchLabels));
+      made.copies.push(...this.running(own, matchLabels));
       made.owners.push({
         apiVersion: kind === 'ReplicaSet' ? 'apps/v1' : 'v1',
         kind,
@@ -152,7 +152,7 @@ class OwnerMaker {
       }),
     };
     const labels = { ...selector.matchLabels, [revisionLabel]: hashOf(template) };
-    return { twins: this.running(pods, labels), owners: [this.#owner('DaemonSet', { selector, template })] };
+    return { copies: this.running(pods, labels), owners: [this.#owner('DaemonSet', { selector, template })] };
   }
 
   statefulSet(object: StatefulSet): Made {
@@ -171,11 +171,11 @@ class OwnerMaker {
       spec: edited(spec, { volumes: volumes?.length ? volumes : undefined, hostname: undefined, subdomain: undefined }),
     };
     const labels = { ...selector.matchLabels, [revisionLabel]: `${name}-${hashOf(template)}` };
-    const twins = this.running(pods, labels).map(([real, pod]): [Pod, Pod] => [
+    const copies = this.running(pods, labels).map(([real, pod]): [Pod, Pod] => [
       real,
       asMember(pod, pod.metadata.name, object.spec.serviceName),
     ]);
-    return { twins, owners: [this.#owner('StatefulSet', { selector, template, volumeClaimTemplates })] };
+    return { copies, owners: [this.#owner('StatefulSet', { selector, template, volumeClaimTemplates })] };
   }
 
   /** Nothing shows when a Job would have ended, so its pods keep running. */
@@ -190,14 +190,14 @@ class OwnerMaker {
     const { backoffLimit = 6 } = (object as Job | undefined)?.spec ?? {};
     const own = { parallelism: pods.length, backoffLimit, manualSelector: true, selector: { matchLabels }, template };
     return {
-      twins: this.running(pods, matchLabels),
+      copies: this.running(pods, matchLabels),
       owners: [{ apiVersion: 'batch/v1', kind: 'Job', metadata: { name, namespace }, spec: own }],
     };
   }
 
   /** Stands in for an operator: each pod comes back with its own labels and disks, once it is gone. */
   setsOfOne(): Made {
-    const made: Made = { twins: [], owners: [] };
+    const made: Made = { copies: [], owners: [] };
     for (const real of this.#workload.pods) {
       const { namespace, name } = real.metadata;
       const matchLabels = markOf('Pod', name);
@@ -208,7 +208,7 @@ class OwnerMaker {
       const template = this.#template([real], matchLabels, undefined);
       template.spec = edited(template.spec, { restartPolicy: undefined, hostname: undefined, subdomain: undefined });
       for (const [, pod] of this.running([real], { ...matchLabels, [revisionLabel]: `${setName}-${hashOf(template)}` }))
-        made.twins.push([real, asMember(pod, `${setName}-0`)]);
+        made.copies.push([real, asMember(pod, `${setName}-0`)]);
       const spec = { replicas: 1, selector: { matchLabels }, template };
       made.owners.push({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: setName, namespace }, spec });
     }

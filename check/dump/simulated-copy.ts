@@ -1,4 +1,4 @@
-/** The twin of a real cluster: the nodes and objects with which a simulated cluster begins as its dump shows it. */
+/** The simulated copy of a real cluster: the nodes and objects with which a simulated cluster begins as its dump shows it. */
 
 import { injectIstio, templatesKey } from '../../protocol/istio-injection.ts';
 import { objectKey, withMeta } from '../../protocol/kubernetes/meta.ts';
@@ -9,37 +9,37 @@ import { listWords } from '../../protocol/text/lists.ts';
 import { wasReady } from '../../story/import/recorded-nodes.ts';
 import { systemNamespaces } from '../../story/import/select-objects.ts';
 import type { ClusterDump } from './cluster-dump.ts';
+import { clusterOf, nodesIn, versionOf } from './copied-nodes.ts';
+import { type CopiedWorkload, copiedWorkloadOf } from './copied-owners.ts';
+import type { PodMaker } from './copied-pods.ts';
+import { type CopiedDisk, volumesOf } from './copied-volumes.ts';
 import { hasUnknownAutoscaler } from './pool-growth.ts';
-import { clusterOf, nodesIn, versionOf } from './twin-nodes.ts';
-import { type TwinWorkload, twinWorkloadOf } from './twin-owners.ts';
-import type { PodMaker } from './twin-pods.ts';
-import { type TwinDisk, volumesOf } from './twin-volumes.ts';
 import { workloadsIn } from './workloads.ts';
 
-/** A twin. */
-export interface ClusterTwin {
+/** A simulated copy. */
+export interface SimulatedCopy {
   readonly dump: ClusterDump;
   /** The real nodes, by name. */
   readonly nodes: ReadonlyMap<string, Node>;
   readonly cluster: ReturnType<typeof clusterOf>;
   readonly cordoned: readonly string[];
-  readonly workloads: readonly TwinWorkload[];
+  readonly workloads: readonly CopiedWorkload[];
   /** By the `namespace/name` of their claims. */
-  readonly disks: ReadonlyMap<string, TwinDisk>;
+  readonly disks: ReadonlyMap<string, CopiedDisk>;
   /** What pods need, and budgets. They are created first, then `pods`, and then `owners`. */
   readonly supports: readonly KubernetesObject[];
   readonly pods: readonly Pod[];
   readonly owners: readonly KubernetesObject[];
 }
 
-/** Makes the twin of a dump. */
-export function twinOf(dump: ClusterDump, makePod: PodMaker): ClusterTwin {
+/** Makes the simulated copy of a dump. */
+export function copyOf(dump: ClusterDump, makePod: PodMaker): SimulatedCopy {
   const nodes = nodesIn(dump);
   const found = workloadsIn(dump, nodes);
   const real = found.flatMap(({ pods }) => pods);
   const podsByNamespace = groupBy(real, ({ metadata }) => metadata.namespace);
   const parts = { dump, nodeNames: [...nodes.keys()], podsByNamespace, makePod: withoutInjection(dump, makePod) };
-  const workloads = found.map((one) => twinWorkloadOf(one, parts));
+  const workloads = found.map((one) => copiedWorkloadOf(one, parts));
   const { objects, disks } = volumesOf(dump, nodes, real);
   const budgets = dump.all<PodDisruptionBudget>('PodDisruptionBudget').map(budgetOf);
   const namespaces = new Set([...real, ...budgets].map(({ metadata }) => metadata.namespace ?? ''));
@@ -51,7 +51,7 @@ export function twinOf(dump: ClusterDump, makePod: PodMaker): ClusterTwin {
   ];
   // Pending pods come last, so that they take nobody's room.
   const pods = workloads
-    .flatMap(({ twins }) => [...twins.values()])
+    .flatMap(({ copies }) => [...copies.values()])
     .sort((a, b) => Number(!a.spec.nodeName) - Number(!b.spec.nodeName));
   const owners = workloads
     .flatMap((one) => one.owners)
@@ -127,8 +127,8 @@ export function titleOf({ namespace, name }: { readonly namespace: string; reado
   return `${namespace}/${name}`;
 }
 
-/** Returns a sentence for each thing that a twin assumes, and that can change a result. */
-export function assumptionsOfTwin({ dump, nodes, workloads, disks, cluster }: ClusterTwin): string[] {
+/** Returns a sentence for each thing that a simulated copy assumes, and that can change a result. */
+export function assumptionsOfCopy({ dump, nodes, workloads, disks, cluster }: SimulatedCopy): string[] {
   const about = (names: readonly string[], sentence: (names: string) => string) =>
     names.length === 0 ? [] : [sentence(nameSome(names))];
   const having = (test: (pod: Pod) => unknown) => workloads.filter(({ pods }) => pods.some(test)).map(titleOf);

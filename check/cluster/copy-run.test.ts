@@ -1,9 +1,11 @@
 /** Which problems the history of a run shows. */
 
 import { expect, test } from 'vitest';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
 import { objectOf, runningWorkload } from '../dump/testing/made-up-cluster.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
+import type { ClusterProblem } from './copy-run.ts';
 import {
+  copyWith,
   type Eviction,
   edited,
   emptyDir,
@@ -13,13 +15,11 @@ import {
   newPodsRule,
   type Objects,
   runOf,
-  twinWith,
   web,
   webhooksOf,
   zonalDisk,
   zoneLoss,
 } from './testing/made-up-runs.ts';
-import type { ClusterProblem } from './twin-run.ts';
 
 function summarize({ code, places, gap }: ClusterProblem): string {
   const where = `${code} at ${places.join(' and ')}`;
@@ -144,13 +144,13 @@ test.each<[string, Eviction, string | undefined, boolean]>([
   ['is still starting', { ...moved, at: -10 }, 'n3', false],
   ['is still Pending', { ...moved, at: -10, waits: 20 }, undefined, false],
 ])('the pods at first show a pod that %s', (_, eviction, node, isReady) => {
-  const twin = twinWith(web());
-  expect(runOf(twin, { evictions: [eviction] }).podsAtFirst(twin.workloads[0] as TwinWorkload)).toMatchObject([
+  const copy = copyWith(web());
+  expect(runOf(copy, { evictions: [eviction] }).podsAtFirst(copy.workloads[0] as CopiedWorkload)).toMatchObject([
     { node, isReady },
   ]);
 });
 
-const grownNode = `${twinWith([growingPool, web()]).cluster.nodeGroups?.[0]?.name}-1`;
+const grownNode = `${copyWith([growingPool, web()]).cluster.nodeGroups?.[0]?.name}-1`;
 
 test.each<[string, boolean, Objects, Eviction[]]>([
   ['is unschedulable for a minute', true, pair, [{ ...moved, waits: 60 }]],
@@ -160,11 +160,11 @@ test.each<[string, boolean, Objects, Eviction[]]>([
   ["gets an autoscaler's new node", false, [growingPool, web()], [{ to: grownNode, waits: 60 }]],
   ['gets an old node despite an autoscaler', true, [growingPool, web()], [{ to: 'n1', waits: 60 }]],
 ])('a pod that %s has waited for room: %s', (_, hasWaited, objects, evictions) => {
-  expect(runOf(twinWith(objects), { evictions }).waiting).toHaveLength(hasWaited ? 1 : 0);
+  expect(runOf(copyWith(objects), { evictions }).waiting).toHaveLength(hasWaited ? 1 : 0);
 });
 
 test('a pod that the scheduler never refused has not waited for room', () => {
-  const run = runOf(twinWith(web()), { evictions: [{ ...moved, waits: 60 }] });
+  const run = runOf(copyWith(web()), { evictions: [{ ...moved, waits: 60 }] });
   for (const life of run.history.pods.values()) delete life.unschedulable;
   expect(run.waiting).toEqual([]);
 });
@@ -175,5 +175,5 @@ test.each<[string, Objects, string[][]]>([
   ['the emptyDir of a DaemonSet stays', web(['n1'], { kind: 'DaemonSet', pod: emptyDir }), []],
   ['a disk is no emptyDir', web(['n1'], { disks: [zonalDisk] }), []],
 ])('%s', (_, objects, nodes) => {
-  expect(runOf(twinWith(objects), { drained: ['n1'] }).withEmptyDir.map((one) => one.nodes)).toEqual(nodes);
+  expect(runOf(copyWith(objects), { drained: ['n1'] }).withEmptyDir.map((one) => one.nodes)).toEqual(nodes);
 });

@@ -1,4 +1,4 @@
-/** What the search for a cure needs of a run: what can be left out of it, and a way to play it without that. */
+/** What the search for a fix needs of a run: what can be left out of it, and a way to play it without that. */
 
 import type { RunOutcome } from '../../../story/outcome.ts';
 import type { OutsideEvent } from '../facts/outside-events.ts';

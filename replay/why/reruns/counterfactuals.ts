@@ -25,23 +25,23 @@ export interface Counterfactual {
   readonly missed?: NamedEvent;
 }
 
-const roles = { cured: 'needed', partial: 'partial', failing: 'none', unknown: 'unproven' } as const;
+const roles = { fixed: 'needed', partial: 'partial', failing: 'none', unknown: 'unproven' } as const;
 
 /** Returns an entry for each rerun that has left out one candidate, and has counted requests. */
 export function counterfactualsOf(trials: SymptomTrials, nameOf = nameEvents): Counterfactual[] {
   return trials.all.flatMap(({ without: [candidate, other], counts, result, played }): Counterfactual[] => {
     if (counts === undefined || candidate === undefined || other !== undefined) return [];
     const event = nameOf(candidate.events);
-    const { cure, alone } = jointTrialsOf(trials, candidate) ?? {};
-    if (cure?.counts && alone?.counts && alone.result !== 'unknown') {
+    const { fix, alone } = jointTrialsOf(trials, candidate) ?? {};
+    if (fix?.counts && alone?.counts && alone.result !== 'unknown') {
       const among = {
-        all: nameOf(cure.without.flatMap(({ events }) => events).sort((a, b) => a.atMs - b.atMs)),
+        all: nameOf(fix.without.flatMap(({ events }) => events).sort((a, b) => a.atMs - b.atMs)),
         failedAlone: alone.counts.failedWithout,
-        failedWithNone: cure.counts.failedWithout,
+        failedWithNone: fix.counts.failedWithout,
       };
       return [{ event, ...counts, isCause: false, role: alone.result === 'failing' ? 'sufficient' : 'partial', among }];
     }
-    const role = trials.doubtful.some((one) => one.played === played) ? 'unproven' : roles[result];
+    const role = trials.uncertain.some((one) => one.played === played) ? 'unproven' : roles[result];
     const [missed] = role === 'unproven' ? played.missed : [];
     return [{ event, ...counts, isCause: role === 'needed', role, ...(missed && { missed: nameOf(missed.events) }) }];
   });

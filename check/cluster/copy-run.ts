@@ -1,10 +1,10 @@
-/** Reads the history of a run by the workloads of its twin: what blocked, what found no node, and what was down. */
+/** Reads the history of a run by the workloads of its simulated copy: what blocked, what found no node, and what was down. */
 
 import { controllerOf, objectKey, splitKey } from '../../protocol/kubernetes/meta.ts';
 import { appendTo, groupBy } from '../../protocol/multimap.ts';
 import type { Story } from '../../story/format/story.ts';
 import type { DrainBlocker, PodHistory, PodTimeline } from '../../story/play/pod-history.ts';
-import type { TwinWorkload } from '../dump/twin-owners.ts';
+import type { CopiedWorkload } from '../dump/copied-owners.ts';
 import { type CheckFinding, type ClusterProblemCode, clusterProblems } from '../report/check-report.ts';
 import type { ReadyNeed } from './needs.ts';
 import type { PlannedPool } from './pools.ts';
@@ -13,8 +13,8 @@ import type { MachineLoss, Rehearsal } from './rehearsal.ts';
 /** The worst that happened to a workload in a run. */
 export interface ClusterProblem {
   readonly code: ClusterProblemCode;
-  readonly workload: TwinWorkload;
-  readonly run: TwinRun;
+  readonly workload: CopiedWorkload;
+  readonly run: CopyRun;
   /** The nodes, or the zone. */
   readonly places: readonly string[];
   readonly blocker?: DrainBlocker | undefined;
@@ -26,11 +26,11 @@ export interface ClusterProblem {
   /** For a problem that is read from the dump: its cause in a few words. */
   readonly cause?: string;
   /** Set if it rests on something that the dump does not show. It is then a question. */
-  readonly doubt?: ProblemDoubt | undefined;
+  readonly caveat?: ProblemCaveat | undefined;
 }
 
 /** A question, and what to do about it. */
-export type ProblemDoubt = Required<Pick<CheckFinding, 'asks' | 'question' | 'advice'>>;
+export type ProblemCaveat = Required<Pick<CheckFinding, 'asks' | 'question' | 'advice'>>;
 
 type Observed = Pick<ClusterProblem, 'workload' | 'run' | 'gap' | 'pending'>;
 
@@ -46,14 +46,14 @@ export interface ReadyGap {
 /** What a check has found out before it tries fixes. */
 export interface RehearsalFacts {
   /** The rotation, and then the losses. */
-  readonly runs: readonly [TwinRun, ...TwinRun[]];
+  readonly runs: readonly [CopyRun, ...CopyRun[]];
   readonly pools: readonly PlannedPool[];
   readonly needs: readonly ReadyNeed[];
   readonly problems: readonly ClusterProblem[];
   /** The nodes whose loss would matter, and was not simulated. */
   readonly untried: readonly string[];
   /** The workloads whose worst order of nodes was not simulated. */
-  readonly unordered?: readonly TwinWorkload[];
+  readonly unordered?: readonly CopiedWorkload[];
   readonly seed: number;
   readonly accepted: Readonly<Record<string, string>>;
 }
@@ -62,15 +62,15 @@ export interface RehearsalFacts {
 const briefWaitMs = 45_000;
 
 /** A run that has ended. */
-export class TwinRun {
+export class CopyRun {
   readonly rehearsal: Rehearsal;
   readonly story: Story;
   readonly history: PodHistory;
   readonly loss: MachineLoss | undefined;
   readonly #endMs: number;
-  readonly #lives = new Map<TwinWorkload | undefined, PodTimeline[]>();
+  readonly #lives = new Map<CopiedWorkload | undefined, PodTimeline[]>();
   /** By the keys of pods, and by `namespace/Kind/name` of their controllers. */
-  readonly #workloads = new Map<string, TwinWorkload | undefined>();
+  readonly #workloads = new Map<string, CopiedWorkload | undefined>();
 
   constructor(rehearsal: Rehearsal, story: Story, history: PodHistory, endMs: number, loss?: MachineLoss) {
     this.rehearsal = rehearsal;
@@ -78,8 +78,8 @@ export class TwinRun {
     this.history = history;
     this.loss = loss;
     this.#endMs = endMs;
-    for (const one of rehearsal.twin.workloads) {
-      for (const pod of one.twins.values()) this.#workloads.set(objectKey(pod), one);
+    for (const one of rehearsal.copy.workloads) {
+      for (const pod of one.copies.values()) this.#workloads.set(objectKey(pod), one);
       for (const { kind, metadata } of one.owners)
         this.#workloads.set(`${one.namespace}/${kind}/${metadata.name}`, one);
     }
@@ -92,7 +92,7 @@ export class TwinRun {
   }
 
   /** Returns the pods of a workload just before the first fault. */
-  podsAtFirst(workload: TwinWorkload): { key: string; node: string | undefined; isReady: boolean }[] {
+  podsAtFirst(workload: CopiedWorkload): { key: string; node: string | undefined; isReady: boolean }[] {
     const isBefore = (ms = Number.POSITIVE_INFINITY) => ms < this.rehearsal.beginMs;
     return this.#livesOf(workload)
       .filter(({ createdMs, deletedMs }) => isBefore(createdMs) && !isBefore(deletedMs))
@@ -104,14 +104,14 @@ export class TwinRun {
   }
 
   /** Returns the pods of a workload that have no node at the end. */
-  pendingAtEnd(workload: TwinWorkload): PodTimeline[] {
+  pendingAtEnd(workload: CopiedWorkload): PodTimeline[] {
     return this.#livesOf(workload).filter(({ node, deletedMs }) => node === undefined && deletedMs === undefined);
   }
 
   /** Returns one problem for each workload that had any. */
   problems(needs: readonly ReadyNeed[]): ClusterProblem[] {
     const rankOf = ({ need }: ReadyGap) =>
-      clusterProblems.indexOf(need.code) + (need.doubt ? clusterProblems.length : 0);
+      clusterProblems.indexOf(need.code) + (need.caveat ? clusterProblems.length : 0);
     const allGaps = needs
       .flatMap((need) => this.#gapOf(need) ?? [])
       .sort((a, b) => rankOf(a) - rankOf(b) || b.ms - a.ms);
@@ -120,7 +120,7 @@ export class TwinRun {
       blockers.map((blocker) => ({ node, blocker })),
     );
     const blockers = groupBy(allBlockers, ({ blocker }) => this.#workloads.get(blocker.pod));
-    return this.rehearsal.twin.workloads.flatMap((workload): ClusterProblem[] => {
+    return this.rehearsal.copy.workloads.flatMap((workload): ClusterProblem[] => {
       if (workload.kind === 'DaemonSet') return [];
       const pending = this.#pendingOf(workload);
       const gap = gaps.get(workload)?.find(({ need }) => !need.mayRestart || (pending && !this.loss));
@@ -132,14 +132,14 @@ export class TwinRun {
   }
 
   /** Returns the workloads with a pod that had to wait for a node. */
-  get waiting(): TwinWorkload[] {
-    return this.rehearsal.twin.workloads.filter((one) => one.kind !== 'DaemonSet' && this.#pendingOf(one));
+  get waiting(): CopiedWorkload[] {
+    return this.rehearsal.copy.workloads.filter((one) => one.kind !== 'DaemonSet' && this.#pendingOf(one));
   }
 
   /** Returns the workloads that had an emptyDir on drained nodes. */
-  get withEmptyDir(): { workload: TwinWorkload; nodes: string[] }[] {
+  get withEmptyDir(): { workload: CopiedWorkload; nodes: string[] }[] {
     const drained = new Set(this.history.rotations.map(({ node }) => node));
-    return this.rehearsal.twin.workloads.flatMap((workload) => {
+    return this.rehearsal.copy.workloads.flatMap((workload) => {
       const nodes = workload.pods.flatMap(({ spec: { nodeName = '', volumes } }) =>
         drained.has(nodeName) && volumes?.some(({ emptyDir }) => emptyDir) ? nodeName : [],
       );
@@ -148,7 +148,7 @@ export class TwinRun {
   }
 
   /** Returns whether a pod of a workload was replaced on another node. */
-  hasMoved(workload: TwinWorkload): boolean {
+  hasMoved(workload: CopiedWorkload): boolean {
     return this.#livesOf(workload).some(
       ({ createdMs, node }) =>
         createdMs >= this.rehearsal.beginMs && node && node !== this.#lastNodeLeft(workload, createdMs),
@@ -168,26 +168,26 @@ export class TwinRun {
   }
 
   /** Returns the node of the last pod that was deleted until some time. */
-  #lastNodeLeft(workload: TwinWorkload, untilMs: number): string | undefined {
+  #lastNodeLeft(workload: CopiedWorkload, untilMs: number): string | undefined {
     const gone = this.#livesOf(workload).filter(({ deletedMs = Number.POSITIVE_INFINITY }) => deletedMs <= untilMs);
     return gone.sort((a, b) => Number(a.deletedMs) - Number(b.deletedMs)).at(-1)?.node;
   }
 
-  #livesOf(workload: TwinWorkload): PodTimeline[] {
+  #livesOf(workload: CopiedWorkload): PodTimeline[] {
     return this.#lives.get(workload) ?? [];
   }
 
   /** A replacement has the name of its pod, or the same ReplicaSet. It does not inherit a role from that. */
-  #countedLives(workload: TwinWorkload, { only, doubt }: ReadyNeed): PodTimeline[] {
+  #countedLives(workload: CopiedWorkload, { only, caveat }: ReadyNeed): PodTimeline[] {
     if (only === undefined) return this.#livesOf(workload);
-    const keys = only.flatMap((real) => workload.twins.get(real) ?? []).map(objectKey);
-    const owners = doubt === 'role' ? [] : only.map((real) => `ReplicaSet/${controllerOf(real)?.name}`);
+    const keys = only.flatMap((real) => workload.copies.get(real) ?? []).map(objectKey);
+    const owners = caveat === 'role' ? [] : only.map((real) => `ReplicaSet/${controllerOf(real)?.name}`);
     return this.#livesOf(workload).filter(({ key, owner = '' }) => keys.includes(key) || owners.includes(owner));
   }
 
   /** Waiting for an autoscaler's node is no lack of room. */
-  #pendingOf(workload: TwinWorkload): PodTimeline | undefined {
-    const { beginMs, twin } = this.rehearsal;
+  #pendingOf(workload: CopiedWorkload): PodTimeline | undefined {
+    const { beginMs, copy } = this.rehearsal;
     const lasting = this.pendingAtEnd(workload);
     if (lasting.length > this.podsAtFirst(workload).filter(({ node }) => node === undefined).length)
       return lasting.at(-1);
@@ -196,7 +196,7 @@ export class TwinRun {
         createdMs >= beginMs &&
         unschedulable &&
         scheduledMs - createdMs > briefWaitMs &&
-        !twin.cluster.nodeGroups?.some(({ name }) => node?.startsWith(name)),
+        !copy.cluster.nodeGroups?.some(({ name }) => node?.startsWith(name)),
     );
   }
 

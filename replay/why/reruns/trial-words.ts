@@ -5,7 +5,7 @@ import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { nameEvents } from '../answers.ts';
 import type { Symptom, SymptomVerdict } from '../symptoms/symptom.ts';
 import type { CauseCandidate, RerunPlan } from './reruns.ts';
-import { type CureTrial, isNamedBy, jointTrialsOf, type SymptomTrials } from './symptom-trials.ts';
+import { type FixTrial, isNamedBy, jointTrialsOf, type SymptomTrials } from './symptom-trials.ts';
 
 const namesMax = 3;
 
@@ -27,11 +27,11 @@ export function describePlan({ without, change }: RerunPlan, nameOf = nameEvents
 
 /** Each sentence is about reruns that were played. `nameOf` names what they have left out. */
 export function describeTrials(symptom: Symptom, trials: SymptomTrials, nameOf = nameEvents): string[] {
-  const { all, cures, doubtful, cleared, untested } = trials;
-  const resultOf = (trial: CureTrial) => {
+  const { all, fixes, uncertain, cleared, untested } = trials;
+  const resultOf = (trial: FixTrial) => {
     const ofOthers =
       trial.counts && trial.without.some(({ flow }) => flow && !flow.isRise) ? ' in the other flows' : '';
-    return `${describePlan(trial, nameOf)}, ${describeCounts(trial) ?? symptom.cure}${ofOthers}`;
+    return `${describePlan(trial, nameOf)}, ${describeCounts(trial) ?? symptom.whenFixed}${ofOthers}`;
   };
   const singles = all.filter(({ without }) => without.length === 1);
   const list = (candidates: readonly CauseCandidate[]) => listCandidates(candidates, nameOf);
@@ -42,26 +42,26 @@ export function describeTrials(symptom: Symptom, trials: SymptomTrials, nameOf =
       : [];
   };
   const lines = [
-    ...cures.map((one) => `Proven${one.again?.result === 'cured' ? ' with two seeds' : ''}: ${resultOf(one)}.`),
-    ...cures.flatMap(({ without }) => without.flatMap(describeSufficient)),
-    ...doubtful.map(
+    ...fixes.map((one) => `Proven${one.again?.result === 'fixed' ? ' with two seeds' : ''}: ${resultOf(one)}.`),
+    ...fixes.flatMap(({ without }) => without.flatMap(describeSufficient)),
+    ...uncertain.map(
       (one) => `Not proven: ${resultOf(one)}, but ${one.again ? 'not with another seed' : 'that may be chance'}.`,
     ),
     ...singles.filter(({ result }) => result === 'partial').map((one) => `Partial cause: ${resultOf(one)}.`),
     ...singles
-      .filter(({ result }) => result === 'unknown' && cures.length === 0)
+      .filter(({ result }) => result === 'unknown' && fixes.length === 0)
       .map((one) => `Not proven: ${describePlan(one, nameOf)}, ${whyUnknown(one)}.`),
   ];
   if (cleared.length > 0)
     lines.push(`It still fails without ${cleared.length > 1 ? 'any one of ' : ''}${list(cleared)}.`);
   const isRefuted = cleared.some((one) => isNamedBy(symptom, one));
-  if (isRefuted && cures.length === 0) lines.push(refutation);
+  if (isRefuted && fixes.length === 0) lines.push(refutation);
   if (untested.length > 0)
     lines.push(`Not tested: ${list(untested)}.${trials.isUnlimited ? '' : ' --prove allows more reruns.'}`);
   return lines;
 }
 
-function whyUnknown({ counts, played }: CureTrial): string {
+function whyUnknown({ counts, played }: FixTrial): string {
   const isHidden = counts !== undefined && counts.failedWithout > 0 && played.missed.length === 0;
   return isHidden ? 'other failures hide whether these are gone' : 'the run does not get to the same point';
 }

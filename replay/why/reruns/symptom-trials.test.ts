@@ -16,7 +16,7 @@ const candidates = ['a', 'b', 'c', 'd'].map(
 const last = candidates[3] as CauseCandidate;
 
 interface Scene extends Partial<Symptom> {
-  readonly isCured?: (plan: RerunPlan) => boolean;
+  readonly isFixed?: (plan: RerunPlan) => boolean;
   readonly missed?: CauseCandidate[];
   readonly isUnlimited?: boolean;
   readonly hasSeeds?: boolean;
@@ -24,7 +24,7 @@ interface Scene extends Partial<Symptom> {
 
 function play(scene: Scene) {
   const {
-    isCured = ({ without }) => without.includes(last),
+    isFixed = ({ without }) => without.includes(last),
     missed = [],
     isUnlimited = false,
     hasSeeds = true,
@@ -41,9 +41,9 @@ function play(scene: Scene) {
     fromMs: 10,
     toMs: 10,
     onsetMs: 10,
-    cure: 'it works',
+    whenFixed: 'it works',
     subjects: () => [],
-    judge: (played) => verdictOf(isCured(plans.get(played) as RerunPlan)),
+    judge: (played) => verdictOf(isFixed(plans.get(played) as RerunPlan)),
     ...scene,
   };
   const budget = new RerunBudget({ recorded, candidates, canMake: () => hasSeeds, play: rerun }, 10, { isUnlimited });
@@ -63,7 +63,7 @@ test('without a limit, all are tested', () => {
 test.each<[string, Scene, RegExp]>([
   [
     'fails with another seed',
-    { isCured: ({ without, change }) => without.includes(last) && !change },
+    { isFixed: ({ without, change }) => without.includes(last) && !change },
     /not with another seed/,
   ],
   ['has lost another fault too', { missed: candidates.slice(0, 1) }, /does not get to the same point/],

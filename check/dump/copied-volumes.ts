@@ -14,10 +14,10 @@ import type {
   StorageClass,
 } from '../../protocol/objects.ts';
 import type { ClusterDump } from './cluster-dump.ts';
-import { zoneOfNode } from './twin-nodes.ts';
+import { zoneOfNode } from './copied-nodes.ts';
 
 /** What a claim binds its pods to. */
-export interface TwinDisk {
+export interface CopiedDisk {
   readonly reach: 'node' | 'zone' | 'cluster';
   /** Whether several nodes can mount it at once. */
   readonly isShared: boolean;
@@ -44,7 +44,7 @@ export function volumesOf(dump: ClusterDump, nodes: ReadonlyMap<string, Node>, p
   const users = new Map<string, (Node | undefined)[]>();
   for (const pod of pods) for (const key of claimKeysOf(pod)) appendTo(users, key, nodes.get(pod.spec.nodeName ?? ''));
   const objects = [] as object[];
-  const disks = new Map<string, TwinDisk>();
+  const disks = new Map<string, CopiedDisk>();
   const drivers = new Set<string>();
   for (const [key, all] of users) {
     const { namespace, name } = splitKey(key);

@@ -2,17 +2,17 @@
 
 import { expect, test } from 'vitest';
 import { type MadeUpWorkload, runningWorkload } from '../dump/testing/made-up-cluster.ts';
-import { withDoubt } from './doubts.ts';
+import { withCaveat } from './caveats.ts';
 import {
   blockerOf,
   budgetOf,
+  copyWith,
   edited,
   factsOf,
   type MadeUpProblem,
   type Objects,
   ownedByOperator,
   problemOf,
-  twinWith,
   uncountable,
   web,
 } from './testing/made-up-runs.ts';
@@ -41,10 +41,10 @@ test.each<[string, string[], Objects, MadeUpProblem]>([
   ["OpenShift's guard", ['blocked?'], guards('openshift-etcd'), { blocker: blockerOf('bare') }],
   ['any other guard', ['blocked'], guards('shop'), { blocker: blockerOf('bare') }],
   ["an outage of all an operator's pods", ['down'], operated(two), { gap: {} }],
-  ['an outage of a primary', ['down?'], store(two), { gap: { doubt: 'role' } }],
+  ['an outage of a primary', ['down?'], store(two), { gap: { caveat: 'role' } }],
 ])('%s gives %j', (_, outcomes, objects, problem) => {
-  const judged = withDoubt(problemOf(twinWith(objects), problem));
-  expect(judged.map(({ code, doubt }) => (doubt ? `${code}?` : code))).toEqual(outcomes);
+  const judged = withCaveat(problemOf(copyWith(objects), problem));
+  expect(judged.map(({ code, caveat }) => (caveat ? `${code}?` : code))).toEqual(outcomes);
 });
 
 test.each([
@@ -53,5 +53,5 @@ test.each([
 ])('the outage of one Deployment of several under a budget asks: %s', (asks, fields) => {
   const budget = edited([budgetOf('all', '')], 'all', { 'spec.selector': {}, ...fields });
   const { problems } = factsOf([web(), runningWorkload('peer', ['n2']), budget], { evictions: [{ to: 'n3' }] });
-  expect(problems.map(({ doubt }) => doubt?.asks)).toEqual([asks]);
+  expect(problems.map(({ caveat }) => caveat?.asks)).toEqual([asks]);
 });

@@ -1,27 +1,27 @@
 /** Turns the problems of a run into questions where an operator, which is not simulated, may prevent them. */
 
-import { isUncountable, titleOf } from '../dump/twin.ts';
+import { isUncountable, titleOf } from '../dump/simulated-copy.ts';
 import { budgetsFor } from './budgets.ts';
+import type { ClusterProblem, CopyRun, ProblemCaveat } from './copy-run.ts';
 import type { ReadyNeed } from './needs.ts';
 import { type BudgetOperator, operatorOf } from './ownership.ts';
-import type { ClusterProblem, ProblemDoubt, TwinRun } from './twin-run.ts';
 
-/** Returns the problems of a run, with a doubt where they are not certain. */
-export function judgeRun(run: TwinRun, needs: readonly ReadyNeed[]): ClusterProblem[] {
-  return run.problems(needs).flatMap(withDoubt);
+/** Returns the problems of a run, with a caveat where they are not certain. */
+export function judgeRun(run: CopyRun, needs: readonly ReadyNeed[]): ClusterProblem[] {
+  return run.problems(needs).flatMap(withCaveat);
 }
 
-/** Adds its doubt to a problem. No operator makes room, so a pod that stays Pending is a finding beside the question. */
-export function withDoubt(problem: ClusterProblem): ClusterProblem[] {
+/** Adds its caveat to a problem. No operator makes room, so a pod that stays Pending is a finding beside the question. */
+export function withCaveat(problem: ClusterProblem): ClusterProblem[] {
   const { run, pending } = problem;
-  const doubt = doubtOfBudget(problem) ?? doubtOfGap(problem);
-  if (doubt === undefined) return [problem];
-  if (run.loss || pending === undefined || pending.node !== undefined) return [{ ...problem, doubt }];
+  const caveat = caveatOfBudget(problem) ?? caveatOfGap(problem);
+  if (caveat === undefined) return [problem];
+  if (run.loss || pending === undefined || pending.node !== undefined) return [{ ...problem, caveat }];
   const lack: ClusterProblem = { ...problem, code: 'no-room', blocker: undefined, gap: undefined };
-  return problem.blocker ? [lack, { ...problem, doubt }] : [lack];
+  return problem.blocker ? [lack, { ...problem, caveat }] : [lack];
 }
 
-function doubtOfBudget(problem: ClusterProblem): ProblemDoubt | undefined {
+function caveatOfBudget(problem: ClusterProblem): ProblemCaveat | undefined {
   const operator = yieldingOperatorOf(problem);
   if (operator === undefined) return undefined;
   const { known } = operator;
@@ -40,19 +40,19 @@ function doubtOfBudget(problem: ClusterProblem): ProblemDoubt | undefined {
 
 /** Returns the operator that manages all budgets in the way, unless the dump shows that it cannot give way. */
 function yieldingOperatorOf({ run, workload, blocker, code }: ClusterProblem): BudgetOperator | undefined {
-  const { twin } = run.rehearsal;
+  const { copy } = run.rehearsal;
   const isBare = workload.kind === 'Pod' && (code === 'blocked' || code === 'lost');
   if (!isBare && blocker?.cause !== 'budget') return undefined;
-  const budgets = budgetsFor(twin, workload).filter(
+  const budgets = budgetsFor(copy, workload).filter(
     ({ metadata }) => isBare || blocker?.budgets.some(({ name }) => name === metadata.name),
   );
-  const operators = budgets.map((budget) => (isUncountable(budget) ? undefined : operatorOf(twin, budget)));
+  const operators = budgets.map((budget) => (isUncountable(budget) ? undefined : operatorOf(copy, budget)));
   return operators.every((one) => one !== undefined && one.instances.length > 1) ? operators[0] : undefined;
 }
 
-function doubtOfGap({ gap, workload }: ClusterProblem): ProblemDoubt | undefined {
-  if (gap?.need.doubt === undefined) return undefined;
-  if (gap.need.doubt === 'role')
+function caveatOfGap({ gap, workload }: ClusterProblem): ProblemCaveat | undefined {
+  if (gap?.need.caveat === undefined) return undefined;
+  if (gap.need.caveat === 'role')
     return {
       asks: 'failover',
       question: `The Service ${gap.need.service} selects only some pods of ${titleOf(workload)}. Does another take over when they go?`,

@@ -2,22 +2,22 @@
 
 import type { NamedCause } from '../answers.ts';
 import type { Symptom, SymptomVerdict } from '../symptoms/symptom.ts';
-import { completeCure, findCure } from './cure-search.ts';
+import { completeFix, findFix } from './fix-search.ts';
 import type { RerunBudget } from './rerun-budget.ts';
 import type { CauseCandidate, PlayedRerun } from './reruns.ts';
 
-export interface CureTrial extends SymptomVerdict {
+export interface FixTrial extends SymptomVerdict {
   readonly without: readonly CauseCandidate[];
   readonly played: PlayedRerun;
-  /** For a cure: the same with another seed, if that was played. */
-  readonly again?: CureTrial | undefined;
+  /** For a fix: the same with another seed, if that was played. */
+  readonly again?: FixTrial | undefined;
 }
 
 export interface SymptomTrials {
-  readonly all: readonly CureTrial[];
-  readonly cures: readonly CureTrial[];
-  /** Cures that may be chance. */
-  readonly doubtful: readonly CureTrial[];
+  readonly all: readonly FixTrial[];
+  readonly fixes: readonly FixTrial[];
+  /** Fixes that may be chance. */
+  readonly uncertain: readonly FixTrial[];
   /** The candidates that were left out alone, while the symptom stayed, and those that never were left out alone. */
   readonly cleared: readonly CauseCandidate[];
   readonly untested: readonly CauseCandidate[];
@@ -39,35 +39,34 @@ interface TrialScope {
 
 export function runTrials(symptom: Symptom, budget: RerunBudget, { among, isBrief }: TrialScope = {}): SymptomTrials {
   const candidates = candidatesFor(symptom, among ?? budget.reruns.candidates);
-  const all = new Map<PlayedRerun, CureTrial>();
+  const all = new Map<PlayedRerun, FixTrial>();
   const tryWithout = (without: readonly CauseCandidate[]) => {
-    // Once there is a cure, a run is kept for its second seed.
-    const isCured = [...all.values()].some(({ result }) => result === 'cured');
-    const played = budget.play({ without }, isCured && budget.reruns.canMake('other seed') ? 1 : 0);
+    // Once there is a fix, a run is kept for its second seed.
+    const isFixed = [...all.values()].some(({ result }) => result === 'fixed');
+    const played = budget.play({ without }, isFixed && budget.reruns.canMake('other seed') ? 1 : 0);
     if (played === undefined) return 'unknown';
     const trial = judge(symptom, without, played);
     all.set(played, trial);
     return trial.result;
   };
-  const first = findCure(candidates, tryWithout, (one) => isNamedBy(symptom, one));
-  const { needed, joint } = isBrief ? first : completeCure(candidates, tryWithout, first);
+  const first = findFix(candidates, tryWithout, (one) => isNamedBy(symptom, one));
+  const { needed, joint } = isBrief ? first : completeFix(candidates, tryWithout, first);
   // A rerun with only one of them tells whether that one suffices.
   if (!isBrief && joint.length > 1) for (const kept of joint) tryWithout(joint.filter((one) => one !== kept));
   const withoutRetries = tryRetries(symptom, [...needed, ...joint], budget);
   needed.sort((a, b) => Number(Boolean(a.flow)) - Number(Boolean(b.flow)) || a.events[0].atMs - b.events[0].atMs);
   const groups = [...needed.map((one) => [one]), ...(joint.length > 0 ? [joint] : [])];
-  const found = groups.map((without): CureTrial => {
+  const found = groups.map((without): FixTrial => {
     const again = budget.play({ without, change: 'other seed' });
     return { ...all.get(budget.play({ without })!)!, again: again && judge(symptom, without, again) };
   });
   const trials = [...all.values()];
   const others = candidates.filter((one) => !needed.includes(one) && !joint.includes(one) && !symptom.isSetUpBy?.(one));
-  const isCertain = ({ again }: CureTrial) =>
-    symptom.isRare ? again?.result === 'cured' : again?.result !== 'failing';
+  const isCertain = ({ again }: FixTrial) => (symptom.isRare ? again?.result === 'fixed' : again?.result !== 'failing');
   return {
     all: trials,
-    cures: found.filter(isCertain),
-    doubtful: found.filter((one) => !isCertain(one)),
+    fixes: found.filter(isCertain),
+    uncertain: found.filter((one) => !isCertain(one)),
     cleared: others.filter((one) => trialWithout(trials, [one])?.result === 'failing'),
     untested: others.filter((one) => trialWithout(trials, [one]) === undefined),
     isUnlimited: budget.isUnlimited,
@@ -76,16 +75,16 @@ export function runTrials(symptom: Symptom, budget: RerunBudget, { among, isBrie
 }
 
 /** Returns the rerun that has left out exactly these candidates, if it was played. */
-function trialWithout(all: readonly CureTrial[], left: readonly CauseCandidate[]): CureTrial | undefined {
+function trialWithout(all: readonly FixTrial[], left: readonly CauseCandidate[]): FixTrial | undefined {
   return all.find(({ without }) => without.length === left.length && left.every((one) => without.includes(one)));
 }
 
-/** For a candidate that cures only together with others: returns that cure, and the rerun without those others. */
-export function jointTrialsOf({ all, cures }: SymptomTrials, candidate: CauseCandidate) {
-  const cure = cures.find(({ without }) => without.includes(candidate));
-  const others = cure?.without.filter((one) => one !== candidate) ?? [];
+/** For a candidate that fixes only together with others: returns that fix, and the rerun without those others. */
+export function jointTrialsOf({ all, fixes }: SymptomTrials, candidate: CauseCandidate) {
+  const fix = fixes.find(({ without }) => without.includes(candidate));
+  const others = fix?.without.filter((one) => one !== candidate) ?? [];
   const alone = trialWithout(all, others);
-  return cure && alone && { cure, alone };
+  return fix && alone && { fix, alone };
 }
 
 /** Returns whether a sentence names an event of a candidate. */
@@ -108,7 +107,7 @@ function candidatesFor(symptom: Symptom, all: readonly CauseCandidate[]): CauseC
   return possible.reverse().sort((a, b) => rankOf(a) - rankOf(b));
 }
 
-function judge(symptom: Symptom, without: readonly CauseCandidate[], played: PlayedRerun): CureTrial {
+function judge(symptom: Symptom, without: readonly CauseCandidate[], played: PlayedRerun): FixTrial {
   const verdict = symptom.judge(played, without);
   const lacksMore =
     verdict.result !== 'failing' && played.missed.some(({ events }) => events[0].atMs <= symptom.onsetMs);
@@ -126,5 +125,5 @@ function tryRetries(
   const played = budget.play({ without: [], change: 'no retries' });
   // Queues need time to drain.
   const verdict = played && symptom.judgeFrom(played, (endMs + symptom.toMs) / 2);
-  return verdict?.result === 'cured' ? verdict : undefined;
+  return verdict?.result === 'fixed' ? verdict : undefined;
 }

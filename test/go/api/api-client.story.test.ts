@@ -2,7 +2,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { withAuthority } from '../../../cluster/extensions/go/api/authority.ts';
+import { withAuthority } from '../../../cluster/extensions/kernel/api/authority.ts';
 import { ClientFaults } from '../../../faults/client-faults.ts';
 import { accountFolder } from '../../../protocol/messages/tokens.ts';
 import type { Pod } from '../../../protocol/objects.ts';

@@ -4,13 +4,13 @@ import { containerWith } from '../../../actors/node/container/app/actor.ts';
 import type { BuiltInProcess, BuiltInProgram } from '../../../actors/programs/built-in-program.ts';
 import { actorDefinitions } from '../../../cluster/components.ts';
 import {
+  ApiClient,
   type ApiClientState,
   type ApiOutput,
   apiHandlers,
-  GoApiClient,
   initialApiClient,
   isApiNote,
-} from '../../../cluster/extensions/go/api/api-client.ts';
+} from '../../../cluster/extensions/kernel/api/api-client.ts';
 import { World } from '../../../lab/controller/harness/world/world.ts';
 import { joinBytes } from '../../../protocol/byte-text.ts';
 import { accountFolder } from '../../../protocol/messages/tokens.ts';
@@ -52,7 +52,7 @@ export interface SentRequest {
 export class ClientPod {
   readonly world: World;
   readonly #received: Received[] = [];
-  readonly #work: ((client: GoApiClient) => void)[] = [];
+  readonly #work: ((client: ApiClient) => void)[] = [];
 
   constructor(nodes = 1) {
     const container = containerWith([this.#program()]);
@@ -89,7 +89,7 @@ export class ClientPod {
   }
 
   /** Lets the program do something, and waits for a moment. */
-  do(work: (client: GoApiClient) => void): void {
+  do(work: (client: ApiClient) => void): void {
     this.#work.push(work);
     this.world.runFor('500ms');
   }
@@ -106,8 +106,8 @@ export class ClientPod {
       },
     };
     const runsIn = ({ input }: BuiltInProcess) => input.config.name === 'client';
-    const run = (process: BuiltInProcess, work: (client: GoApiClient) => void) => {
-      if (runsIn(process)) work(new GoApiClient(process, process.state as ApiClientState, output));
+    const run = (process: BuiltInProcess, work: (client: ApiClient) => void) => {
+      if (runsIn(process)) work(new ApiClient(process, process.state as ApiClientState, output));
     };
     const handlers = apiHandlers(run);
     const poll = (process: BuiltInProcess) => {

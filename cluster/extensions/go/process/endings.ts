@@ -1,7 +1,7 @@
 /** The end of a Go process: its exit, or a loop, a recursion or a heap that the host has stopped, with the place. */
 
 import { reportOmission, takenAsCrash } from '../../../../protocol/assumptions.ts';
-import { initialFiles } from '../kernel/file-state.ts';
+import { initialFiles } from '../../kernel/files/file-state.ts';
 import type { ProgramEnd } from '../wasm/instance.ts';
 import type { InstancePool } from '../wasm/process-memory.ts';
 import { recursionStarts, type StackTop } from '../wasm/runaway.ts';

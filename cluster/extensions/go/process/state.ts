@@ -1,91 +1,13 @@
-/** What the kernel knows of a Go process. */
+/** A Go process: what the kernel knows of it, and its memory. */
 
-import type { BuiltInProcess } from '../../../../actors/programs/built-in-program.ts';
-import type { Socket, Timer } from '../../../../actors/programs/program.ts';
-import { type ApiClientState, initialApiClient } from '../api/api-client.ts';
-import { type FileState, initialFiles } from '../kernel/file-state.ts';
+import type { KernelProcess, KernelState } from '../../kernel/process-state.ts';
 import type { ProcessMemory } from '../wasm/process-memory.ts';
-import type { Frame } from './frames.ts';
 
-/** The sockets between a UDP port and one peer: the one that the peer has opened, and the program's own. */
-export interface UdpPeer {
-  incoming?: Socket | undefined;
-  outgoing?: Socket | undefined;
-  /** When the last datagram came on `incoming`, on the monotonic clock. */
-  heardMs: number;
-}
-
-export interface GoState {
+export interface GoState extends KernelState {
   memory: ProcessMemory;
   heapBytes: number;
-  /** The container's monotonic time at which the program's is 0, in ms. */
-  readonly startedMs: number;
-  /** The monotonic time that the program has read last, and that of its next timer or 0, in ns. */
+  /** The monotonic time that the program has read last, in ns. */
   clockNs: number;
-  wakeNs: number;
-  timer: Timer | undefined;
-  /** The lengths of the timers that it has set, rounded to seconds. */
-  timersMs: readonly number[];
-  files: FileState;
-  /** Whether its locks have changed since it has told its node. */
-  hasOtherLocks: boolean;
-  /** The goroutines that have waited in a system call and can go on, and what their calls return. */
-  readonly woken: number[];
-  readonly results: Map<number, number>;
-  /** The frames that wait for its next run. */
-  inbox: Frame[];
-  readonly sockets: Map<number, Socket>;
-  /** The numbers of the connections that it has accepted, by the IDs of their sockets. */
-  readonly accepted: Map<string, number>;
-  acceptedCount: number;
-  /** By the port and the peer's address. */
-  udpPeers?: Map<string, UdpPeer>;
-  readonly api: ApiClientState;
-  isHung: boolean;
-  hasSignal: boolean;
-  hasEnded: boolean;
 }
 
-/** What a socket, a look-up, a sync or a timer is for. */
-export type GoNote =
-  | {
-      readonly stream?: number;
-      /** The goroutines that wait for volumes, and whether the disk has failed them. */
-      readonly synced?: readonly number[];
-      readonly hasFailed?: boolean;
-      /** A goroutine that waits for a lock, or is held. */
-      readonly retrying?: number;
-    }
-  | undefined;
-
-export type GoProcess = BuiltInProcess<GoState, GoNote>;
-
-/** Lets a goroutine go on in the next step. If its call has no result, it is made again. */
-export function wake(state: GoState, goroutine: number, result?: number): void {
-  if (result !== undefined) state.results.set(goroutine, result);
-  state.woken.push(goroutine);
-}
-
-export function initialState(memory: ProcessMemory, startedMs: number, directory?: string): GoState {
-  return {
-    memory,
-    heapBytes: 0,
-    startedMs,
-    clockNs: 0,
-    wakeNs: 0,
-    timer: undefined,
-    timersMs: [],
-    files: initialFiles(directory),
-    hasOtherLocks: false,
-    woken: [],
-    results: new Map(),
-    inbox: [],
-    sockets: new Map(),
-    accepted: new Map(),
-    acceptedCount: 0,
-    api: initialApiClient(),
-    isHung: false,
-    hasSignal: false,
-    hasEnded: false,
-  };
-}
+export type GoProcess = KernelProcess<GoState>;

@@ -2,12 +2,13 @@
 
 import { usualMachine } from '../../../../actors/node/container/app/proc-files.ts';
 import { decodeBytes } from '../../../../protocol/byte-text.ts';
-import { callLinux } from '../kernel/linux-calls.ts';
-import { StepKernel, type SystemCall } from '../kernel/step-kernel.ts';
+import type { Frame } from '../../kernel/network/frames.ts';
+import { callLinux } from '../linux/linux-calls.ts';
+import { StepKernel, type SystemCall } from '../linux/step-kernel.ts';
 import { Exit, type GoInstance, type StepCalls, type System } from '../wasm/instance.ts';
 import type { StackTop } from '../wasm/runaway.ts';
 import type { AssertionReport } from './assertions.ts';
-import { encodeFrame, type Frame, kindOf, writeWord } from './frames.ts';
+import { encodeFrame, kindOf, writeWord } from './frame-bytes.ts';
 import type { GoProcess } from './state.ts';
 
 /** Each reading of the clock takes this long. So a busy wait ends, and no two readings are equal. */

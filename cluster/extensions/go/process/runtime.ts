@@ -2,20 +2,19 @@
 
 import { createHash } from 'node:crypto';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
-import { resultOf } from '../kernel/call-errors.ts';
+import type { Frame } from '../../kernel/network/frames.ts';
+import { carryOut } from '../../kernel/network/network.ts';
+import { initialState } from '../../kernel/process-state.ts';
+import { type Runtime, step } from '../../kernel/steps.ts';
 import type { Image, ProgramEnd } from '../wasm/instance.ts';
 import { type InstancePool, ProcessMemory } from '../wasm/process-memory.ts';
 import { reportAssertions } from './assertions.ts';
 import { endProcess, printOutput } from './endings.ts';
-import type { Frame } from './frames.ts';
-import { carryOut } from './network.ts';
-import { type GoProcess, type GoState, initialState, wake } from './state.ts';
+import type { GoProcess, GoState } from './state.ts';
 import { argumentsOf, type Effects, GoSystem, type StepInput, variablesOf } from './system.ts';
 
 /** Addresses in system calls have a sign, so the whole memory stays below 2 GiB. */
 const heapBytesMax = 1.75 * 1024 ** 3;
-/** As with `epoll_wait`, a program that is idle sleeps for at least this long. */
-const sleepMsMin = 1;
 const dayMs = 86_400_000;
 const initializedMax = 16;
 
@@ -26,7 +25,9 @@ interface Initialized extends Pick<GoState, 'clockNs' | 'files' | 'heapBytes' | 
 }
 
 /** Runs the processes of one binary. */
-export class GoSteps {
+export class GoRuntime implements Runtime<GoState> {
+  /** As with `epoll_wait`. */
+  readonly sleepMsMin = 1;
   readonly #pool: InstancePool;
   readonly #initialized: Map<string, Initialized> | undefined;
 
@@ -37,39 +38,20 @@ export class GoSteps {
 
   /** The program pauses once after its initialization, so it runs twice. */
   start(process: GoProcess): void {
-    process.state = initialState(new ProcessMemory(this.#pool), process.monotonic(), process.input.config.workingDir);
+    process.state = { memory: new ProcessMemory(this.#pool), heapBytes: 0, clockNs: 0, ...initialState(process) };
     process.takeOverLog();
     reportOmission(process.actor, { name: 'go', subject: process.workload.program ?? process.argv0 });
     if (this.#initialized === undefined) this.#run(process, stepInputOf(process));
     else this.#initialize(process, this.#initialized);
-    this.step(process);
+    step(this, process);
   }
 
-  /** Hands frames to the program, with those that have waited. */
-  step(process: GoProcess, ...frames: readonly Frame[]): void {
+  run(process: GoProcess, frames: readonly Frame[]): void {
     const { state } = process;
-    state.inbox.push(...frames);
-    if (state.hasEnded || state.isHung) return;
-    this.#run(process, stepInputOf(process), state.inbox.splice(0));
+    this.#run(process, stepInputOf(process), frames);
     if (state.hasEnded) return;
     process.updateMemory();
     state.hasEnded = process.enforceMemoryLimit();
-    setTimer(process, sleepMsMin);
-  }
-
-  /** Continues the goroutines whose sync has ended. */
-  endSync(process: GoProcess, goroutines: readonly number[], hasFailed = false): void {
-    const result = hasFailed ? resultOf('Input/output error') : undefined;
-    for (const goroutine of goroutines) wake(process.state, goroutine, result);
-    this.step(process);
-  }
-
-  /** Handles the timer. It is only ever moved to an earlier time, so the program's may not be due yet. */
-  wake(process: GoProcess): void {
-    const { state } = process;
-    state.timer = undefined;
-    if (state.inbox.length > 0 || dueMs(state) <= process.monotonic() + 0.002) this.step(process);
-    else setTimer(process, 0);
   }
 
   #run(process: GoProcess, stepInput: StepInput, inbox?: readonly Frame[]): void {
@@ -143,18 +125,4 @@ function stepInputOf(process: GoProcess): StepInput {
 function randomOf(key: string): () => number {
   let count = 0;
   return () => createHash('sha256').update(`${count++} ${key}`).digest().readUInt32LE() / 2 ** 32;
-}
-
-/** Returns when the program's next timer is due, on the container's clock. Rounding up keeps it from being early. */
-function dueMs({ wakeNs, startedMs }: GoState): number {
-  return wakeNs === 0 ? Number.POSITIVE_INFINITY : startedMs + Math.ceil(wakeNs / 1000 + 3) / 1000;
-}
-
-/** Frames that answer the program at once wait for a timer too. So time passes even if it retries without a pause. */
-function setTimer(process: GoProcess, leastMs: number): void {
-  const { state } = process;
-  const at = Math.max(process.monotonic() + leastMs, state.inbox.length > 0 ? 0 : dueMs(state));
-  if (at >= (state.timer?.at ?? Number.POSITIVE_INFINITY)) return;
-  if (state.timer !== undefined) process.clearTimer(state.timer);
-  state.timer = process.setTimerAt(at, undefined);
 }

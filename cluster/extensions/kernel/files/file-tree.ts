@@ -1,4 +1,4 @@
-/** The names and inodes of a container's files during one step of a Go process, and the changes that it makes to them. */
+/** The names and inodes of a container's files during one step of a process, and the changes that it makes to them. */
 
 import { type FileSystem, missing, parentOf } from '../../../../actors/programs/files/file-system.ts';
 import { formatAttributes, type Inode, inodeAt } from '../../../../actors/programs/files/inodes.ts';
@@ -14,7 +14,7 @@ import { isSizeOnly } from '../../../../protocol/files/file-content.ts';
 import { bytesWithBlocks, emptyFile, pagesOf } from '../../../../protocol/files/pages.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { withAuthority } from '../api/authority.ts';
-import type { GoProcess } from '../process/state.ts';
+import type { KernelProcess } from '../process-state.ts';
 import { type CallError, check, fail } from './call-errors.ts';
 import type { FileState, KnownInode } from './file-state.ts';
 
@@ -23,12 +23,12 @@ const fileBytesMax = 2 ** 44;
 
 /** Paths are absolute. All methods throw a `CallFailure`. */
 export class FileTree {
-  readonly process: GoProcess;
+  readonly process: KernelProcess;
   readonly state: FileState;
   readonly changes: FileChange[] = [];
   #system: FileSystem | undefined;
 
-  constructor(process: GoProcess) {
+  constructor(process: KernelProcess) {
     this.process = process;
     this.state = process.state.files;
   }

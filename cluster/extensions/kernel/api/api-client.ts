@@ -1,4 +1,4 @@
-/** The requests of a Go program to the API server: whole HTTP requests in, messages of its container out, and back. */
+/** The requests of a program to the API server: whole HTTP requests in, messages of its container out, and back. */
 
 import type { BuiltInProcess, BuiltInProgram } from '../../../../actors/programs/built-in-program.ts';
 import type { Message } from '../../../../protocol/message.ts';
@@ -36,7 +36,7 @@ export function initialApiClient(): ApiClientState {
 }
 
 /** The client during one step. */
-export class GoApiClient implements ClientStep {
+export class ApiClient implements ClientStep {
   readonly process: BuiltInProcess;
   readonly state: ApiClientState;
   readonly output: ApiOutput;
@@ -138,7 +138,7 @@ export function isApiNote(note: unknown): boolean {
  * The handlers in `on` are called in every container, so `run` must do nothing where the program does not run.
  */
 export function apiHandlers(
-  run: (process: BuiltInProcess, work: (client: GoApiClient) => void) => void,
+  run: (process: BuiltInProcess, work: (client: ApiClient) => void) => void,
 ): Pick<BuiltInProgram, 'onConnection' | 'onClose' | 'onTimer' | 'on'> {
   const onMessage = (process: BuiltInProcess, event: Message) => {
     const { exchange, ping } = (event.note ?? {}) as { exchange?: number; ping?: string };
@@ -152,7 +152,7 @@ export function apiHandlers(
   const onConnection = (
     process: BuiltInProcess,
     note: unknown,
-    work: (client: GoApiClient, one: ApiConnection) => void,
+    work: (client: ApiClient, one: ApiConnection) => void,
   ) =>
     run(process, (client) => {
       const connection = client.state.connections.get((note as ConnectionNote).api);

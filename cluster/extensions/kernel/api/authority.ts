@@ -14,7 +14,7 @@ aCrak59FdMLZduH42Pki8Bk=
 -----END CERTIFICATE-----
 `;
 
-/** Returns the text of a mounted file. client-go must be able to parse `ca.crt`, so an empty one gets a certificate. */
+/** Returns the text of a mounted file. A client must be able to parse `ca.crt`, so an empty one gets a certificate. */
 export function withAuthority(path: string, text: string | undefined): string | undefined {
   return text === '' && path === `${accountFolder}/ca.crt` ? certificate : text;
 }

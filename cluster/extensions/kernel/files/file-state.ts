@@ -77,7 +77,7 @@ export interface FileState {
   directory: string;
   umask: number;
   locks: HeldLock[];
-  /** The locks that goroutines have asked the node for. */
+  /** The locks that callers have asked the node for. */
   readonly wanted: Map<number, { readonly lock: HeldLock; readonly waits: boolean }>;
   /** By address. */
   mappings: FileMapping[];

@@ -5,11 +5,18 @@
 
 import { bytesWithBlocks, changedPages, emptyFile, pageBytes, readPages } from '../../../../protocol/files/pages.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
+import { fail, waits } from '../../kernel/files/call-errors.ts';
+import {
+  type FileMapping,
+  type KnownInode,
+  type OpenFile,
+  openFlags,
+  readWrite,
+  writeOnly,
+} from '../../kernel/files/file-state.ts';
+import type { FileTree } from '../../kernel/files/file-tree.ts';
 import { checkedFrom } from '../wasm/access-checks.ts';
 import { chunkBytes, FatalSignal, type GoInstance, mappedFrom, mappedUntil, Stop } from '../wasm/instance.ts';
-import { fail, waits } from './call-errors.ts';
-import { type FileMapping, type KnownInode, type OpenFile, openFlags, readWrite, writeOnly } from './file-state.ts';
-import type { FileTree } from './file-tree.ts';
 
 /** Databases map gigabytes, and use little of that. Only so much gets addresses. */
 const windowBytesMax = 256 * 1024 * 1024;

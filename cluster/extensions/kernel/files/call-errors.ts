@@ -1,4 +1,4 @@
-/** How a system call ends without a result: with an error, or because its goroutine has to wait. */
+/** How a system call ends without a result: with an error, or because its caller has to wait. */
 
 import type { FileError } from '../../../../actors/programs/program.ts';
 
@@ -34,7 +34,7 @@ const numbers = {
 
 export type CallError = keyof typeof numbers;
 
-/** What a call returns while its goroutine has to wait (ERESTARTSYS). It is made again when that is woken. */
+/** What a call returns while its caller has to wait (ERESTARTSYS). It is made again when that is woken. */
 export const waits = -512;
 
 /** Thrown by a call that fails. That is common, so it has no stack. */

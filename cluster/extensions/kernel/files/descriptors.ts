@@ -1,4 +1,4 @@
-/** What a Go process does with open files during one step. All methods throw a `CallFailure`. */
+/** What a process does with open files during one step. All methods throw a `CallFailure`. */
 
 import { missing, noSpace } from '../../../../actors/programs/files/file-system.ts';
 import type { FileChange } from '../../../../protocol/files/changes.ts';
@@ -8,29 +8,30 @@ import { check, fail } from './call-errors.ts';
 import { releaseLocks } from './file-locks.ts';
 import { type KnownInode, type OpenFile, openFlags, readOnly, writeOnly } from './file-state.ts';
 import type { FileTree } from './file-tree.ts';
-import type { Mappings } from './mappings.ts';
 
 export const descriptorsMax = 65_536;
-/** `TroupeSocket` of the overlay. The descriptors above it are those of connections within `RawConn.Read`. */
+/** The descriptors from this one on stand for sockets. */
 export const socketDescriptor = 2 ** 30;
 /** `AT_FDCWD`. */
 export const workingDirectory = -100;
-/** The descriptors below it are the three standard streams, and the one that WASI keeps for `/`. */
+/** The descriptors below it are the three standard streams, and one that a runtime keeps for itself. */
 const firstDescriptor = 4;
 
-type Print = (stream: 'stdout' | 'stderr', bytes: Uint8Array) => void;
+/** Who hears of writes. */
+export interface WriteListener {
+  print(stream: 'stdout' | 'stderr', bytes: Uint8Array): void;
+  onEdited?(inode: KnownInode): void;
+}
 
 export class Descriptors {
   /** Whether the present call has begun a sync, so that its caller has to wait. */
   isSyncing = false;
   readonly #tree: FileTree;
-  readonly #mappings: Mappings;
-  readonly #print: Print;
+  readonly #listener: WriteListener;
 
-  constructor(tree: FileTree, mappings: Mappings, print: Print) {
+  constructor(tree: FileTree, listener: WriteListener) {
     this.#tree = tree;
-    this.#mappings = mappings;
-    this.#print = print;
+    this.#listener = listener;
   }
 
   get(fd: number): OpenFile {
@@ -116,13 +117,13 @@ export class Descriptors {
     if ((at ?? 0) < 0) fail('Invalid argument');
     if ((flags & openFlags.access) === readOnly) fail('Bad file descriptor');
     if (inode.path === '/dev/full') fail(noSpace);
-    if (inode.path === '/dev/stdout') this.#print('stdout', bytes);
-    else if (inode.path === '/dev/stderr') this.#print('stderr', bytes);
+    if (inode.path === '/dev/stdout') this.#listener.print('stdout', bytes);
+    else if (inode.path === '/dev/stderr') this.#listener.print('stderr', bytes);
     if (inode.status.type === 'device' || bytes.length === 0) return bytes.length;
     const start = flags & openFlags.append ? inode.content.size : (at ?? file.position);
     const count = this.#roomIn(inode, { start, end: start + bytes.length }) || fail(noSpace);
     this.#tree.edit(inode, { do: 'write', at: start, bytes: bytes.toString('latin1', 0, count) });
-    this.#mappings.show(inode);
+    this.#listener.onEdited?.(inode);
     if (at === undefined) file.position = start + count;
     if (flags & openFlags.sync) this.sync(inode, { start, end: start + count });
     return count;
@@ -143,7 +144,7 @@ export class Descriptors {
   resize(inode: KnownInode, size: number): void {
     if (size < 0 || inode.status.type !== 'file') fail('Invalid argument');
     this.#tree.edit(inode, { do: 'resize', size });
-    this.#mappings.show(inode);
+    this.#listener.onEdited?.(inode);
   }
 
   /** Gives blocks to a part of a file, and makes the file that long unless `keepsSize`. */

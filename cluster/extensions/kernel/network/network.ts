@@ -1,19 +1,19 @@
-/** Between the frames of a Go program and the network of its container. */
+/** Between the frames of a program and the network of its container. */
 
 import type { ServedRequest, WholeCallResult } from '../../../../actors/programs/built-in-program.ts';
 import type { Socket } from '../../../../actors/programs/program.ts';
 import { decodeBytes, encodeBytes } from '../../../../protocol/byte-text.ts';
-import { type ApiOutput, GoApiClient } from '../api/api-client.ts';
+import { ApiClient, type ApiOutput } from '../api/api-client.ts';
+import type { KernelNote, KernelProcess, KernelState } from '../process-state.ts';
 import { closeUdpPort, sendDatagram } from './datagrams.ts';
 import { type Frame, formatHead, parseHead } from './frames.ts';
-import type { GoNote, GoProcess, GoState } from './state.ts';
 
 const healthCheckPath = '/grpc.health.v1.Health/Check';
 /** They describe the connection between Troupe's client in the program and its server. */
 const connectionHeaders = ['connection', 'content-length', 'transfer-encoding'];
 
 /** Returns the client that makes the program's requests to the API. */
-export function apiClientOf(process: GoProcess): GoApiClient {
+export function apiClientOf(process: KernelProcess): ApiClient {
   const { state } = process;
   const output: ApiOutput = {
     respond: (id, status, headers) =>
@@ -21,11 +21,11 @@ export function apiClientOf(process: GoProcess): GoApiClient {
     write: (id, body) => state.inbox.push({ kind: 'data', id, body }),
     end: (id, error) => state.inbox.push({ kind: 'end', id, head: error }),
   };
-  return new GoApiClient(process as never, state.api, output);
+  return new ApiClient(process as never, state.api, output);
 }
 
 /** Does what a frame of the program asks for. A stream without a socket is a request to the API, or a look-up. */
-export function carryOut(process: GoProcess, { kind, id, head = '', body, bytes: size = 0 }: Frame): void {
+export function carryOut(process: KernelProcess, { kind, id, head = '', body, bytes: size = 0 }: Frame): void {
   const { sockets, accepted } = process.state;
   const socket = sockets.get(id);
   if (kind === 'data' && socket !== undefined) {
@@ -70,7 +70,7 @@ export function carryOut(process: GoProcess, { kind, id, head = '', body, bytes:
 }
 
 /** A response without a status has the error of the client. */
-function respond(process: GoProcess, id: number, status: number, all: Record<string, string>, body: string): void {
+function respond(process: KernelProcess, id: number, status: number, all: Record<string, string>, body: string): void {
   const request = process.heldRequest(id);
   if (request === undefined) return;
   const headers = Object.fromEntries(Object.entries(all).filter(([name]) => !connectionHeaders.includes(name)));
@@ -83,8 +83,8 @@ export function lookupFrame(id: number, { answer: { addresses = [], failure } }:
   return { kind: 'end', id, head: failure ?? 'unknown-name' };
 }
 
-/** Returns the frame for a request of a simulated client. `overlay/troupe/serve.go` reads its head. */
-export function requestFrame(process: GoProcess, request: ServedRequest): Frame {
+/** Returns the frame for a request of a simulated client. Its head is JSON. */
+export function requestFrame(process: KernelProcess, request: ServedRequest): Frame {
   const { id, method, path, host, headers, body, packet } = request;
   const { tls, isBase64 } = packet.payload.kind === 'request' ? packet.payload : {};
   if (tls?.isAggregator) process.notSimulated('the client certificate of the aggregation layer');
@@ -97,7 +97,7 @@ export function requestFrame(process: GoProcess, request: ServedRequest): Frame 
 }
 
 /** Returns the frame for a socket that has connected, or that a port has accepted. */
-export function connectionFrame(process: GoProcess, socket: Socket, note: GoNote): Frame {
+export function connectionFrame(process: KernelProcess, socket: Socket, note: KernelNote): Frame {
   const { state } = process;
   const local = `${socket.peerIp.startsWith('127.') ? '127.0.0.1' : process.ip}:${socket.port}`;
   if (note?.stream !== undefined)
@@ -108,6 +108,6 @@ export function connectionFrame(process: GoProcess, socket: Socket, note: GoNote
   return { kind: 'accept', id, head: `${local} ${socket.peerIp}:${socket.peerPort}` };
 }
 
-export function streamOf({ accepted }: GoState, socket: Socket, note: GoNote): number {
+export function streamOf({ accepted }: KernelState, socket: Socket, note: KernelNote): number {
   return note?.stream ?? accepted.get(socket.id) ?? 0;
 }

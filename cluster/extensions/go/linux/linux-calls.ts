@@ -3,12 +3,12 @@
 import { kernelRelease, usualMachine } from '../../../../actors/node/container/app/proc-files.ts';
 import { mountPointsOf } from '../../../../actors/programs/files/mounts.ts';
 import { pageBytes } from '../../../../protocol/files/pages.ts';
+import { check, fail, waits } from '../../kernel/files/call-errors.ts';
+import { descriptorsMax, socketDescriptor, workingDirectory } from '../../kernel/files/descriptors.ts';
+import { findConflict, takeLock, unlock } from '../../kernel/files/file-locks.ts';
+import { type KnownInode, type OpenFile, openFlags, readOnly, writeOnly } from '../../kernel/files/file-state.ts';
 import { Exit, mappedFrom } from '../wasm/instance.ts';
-import { check, fail, waits } from './call-errors.ts';
 import { nameOfCall } from './call-names.ts';
-import { descriptorsMax, socketDescriptor, workingDirectory } from './descriptors.ts';
-import { findConflict, takeLock, unlock } from './file-locks.ts';
-import { type KnownInode, type OpenFile, openFlags, readOnly, writeOnly } from './file-state.ts';
 import type { StepKernel, SystemCall } from './step-kernel.ts';
 
 const noFollow = 0x100;

@@ -1,8 +1,8 @@
-/** The UDP ports of a Go program. The container has sockets for each peer of a port, which the program does not see. */
+/** The UDP ports of a program. The container has sockets for each peer of a port, which the program does not see. */
 
 import type { Socket, SocketError } from '../../../../actors/programs/program.ts';
+import type { KernelProcess, UdpPeer } from '../process-state.ts';
 import type { Frame } from './frames.ts';
-import type { GoProcess, UdpPeer } from './state.ts';
 
 /** Where Linux begins to pick the ports of clients (net.ipv4.ip_local_port_range). */
 const firstClientPort = 32_768;
@@ -11,7 +11,7 @@ const replyMs = 2000;
 const peersMax = 1000;
 
 /** Sends a datagram. A reply takes the way back, on which a Service's address is restored and policies let it pass. */
-export function sendDatagram(process: GoProcess, localPort: number, address: string, text: string): void {
+export function sendDatagram(process: KernelProcess, localPort: number, address: string, text: string): void {
   const [host = '', port = 0] = address.split(':');
   const peer = peerOf(process, localPort, address);
   const isReply = Number(port) >= firstClientPort || process.monotonic() - peer.heardMs <= replyMs;
@@ -23,7 +23,7 @@ export function sendDatagram(process: GoProcess, localPort: number, address: str
 }
 
 /** Returns the frame for a datagram that has arrived. */
-export function datagramFrame(process: GoProcess, socket: Socket, body: string): Frame {
+export function datagramFrame(process: KernelProcess, socket: Socket, body: string): Frame {
   const head = addressOf(socket);
   const peer = peerOf(process, socket.port, head);
   if (socket.id !== peer.outgoing?.id) {
@@ -34,7 +34,7 @@ export function datagramFrame(process: GoProcess, socket: Socket, body: string):
 }
 
 /** Forgets a socket that has failed. If the peer's port is closed, a frame without a body says so. */
-export function refusalFrames(process: GoProcess, socket: Socket, error: SocketError | undefined): Frame[] {
+export function refusalFrames(process: KernelProcess, socket: Socket, error: SocketError | undefined): Frame[] {
   const head = addressOf(socket);
   const peer = peerOf(process, socket.port, head);
   for (const way of ['incoming', 'outgoing'] as const) if (peer[way]?.id === socket.id) peer[way] = undefined;
@@ -42,7 +42,7 @@ export function refusalFrames(process: GoProcess, socket: Socket, error: SocketE
 }
 
 /** Closes a port and its sockets. */
-export function closeUdpPort(process: GoProcess, port: number): void {
+export function closeUdpPort(process: KernelProcess, port: number): void {
   process.stopListening(port, 'udp');
   for (const key of process.state.udpPeers?.keys() ?? []) if (key.startsWith(`${port} `)) forget(process, key);
 }
@@ -52,7 +52,7 @@ function addressOf({ peerIp, peerPort }: Socket): string {
 }
 
 /** Returns a peer, and keeps it as the one that was used last. */
-function peerOf(process: GoProcess, port: number, address: string): UdpPeer {
+function peerOf(process: KernelProcess, port: number, address: string): UdpPeer {
   process.state.udpPeers ??= new Map();
   const peers = process.state.udpPeers;
   const key = `${port} ${address}`;
@@ -64,7 +64,7 @@ function peerOf(process: GoProcess, port: number, address: string): UdpPeer {
   return peer;
 }
 
-function forget(process: GoProcess, key: string): void {
+function forget(process: KernelProcess, key: string): void {
   const { incoming, outgoing } = process.state.udpPeers?.get(key) ?? {};
   for (const socket of [incoming, outgoing]) if (socket !== undefined) process.close(socket);
   process.state.udpPeers?.delete(key);

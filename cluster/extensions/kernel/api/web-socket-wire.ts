@@ -23,7 +23,7 @@ export interface ClientData {
 }
 
 const opcodes = { binary: 2, close: 8, ping: 9, pong: 10 } as const;
-/** Clients in Go have no use for base64. */
+/** Clients outside of browsers have no use for base64. */
 const binaryProtocols = execProtocols.filter((protocol) => !protocol.includes('base64'));
 
 /** Returns a new WebSocket, and the headers that switch to it. @throws KubeletError 400 */

@@ -354,6 +354,12 @@ export class Engine extends FaultInjector {
     for (const { folderSyncer } of this.core.slots.values()) await folderSyncer?.close();
   }
 
+  /** Releases what the actors own outside the run. The run can still be read, but those actors cannot go on. */
+  release(): void {
+    for (const { instance } of this.core.slots.values())
+      for (const resource of instance?.resources ?? []) resource.release();
+  }
+
   /** Creates a replay that repeats recorded inputs at their places in the run and compares checkpoints. */
   replay(entries: Iterable<RecordedInput | RunCheckpoint>): InputReplay {
     return new InputReplay(this, this.core, this.loop, entries);

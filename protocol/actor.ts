@@ -261,9 +261,17 @@ export interface Self<Memory = unknown, in Note = never, Context = unknown> {
   /** Returns whether an actor that this one spawned is still alive, as a parent process knows it of its children. */
   isAlive(address: string): boolean;
 
+  /** Ties something outside the run, such as a real process, to this actor. It is released when that or the run ends. */
+  own(resource: Resource): void;
+
   readonly disk: Disk<Note>;
   readonly processor: Processor<Note>;
   log(level: LogLevel, message: string, fields?: Record<string, unknown>): void;
+}
+
+/** What an actor has outside the run. It may be released more than once. */
+export interface Resource {
+  release(): void;
 }
 
 /** Identifies a stream on its server's side: the reader's address, and the reader's number for the stream. */

@@ -39,6 +39,7 @@ export const assumptionNames = [
   'unknown-images',
   'catalogue-images',
   'go',
+  'node',
   'fast-forward',
 ] as const;
 

@@ -143,6 +143,8 @@ export interface ContainerProgram {
    * it is loaded, this and `program` have its name.
    */
   go?: string;
+  /** A program for Node.js: its script in JavaScript or TypeScript, relative to the story. Once read, it is its name. */
+  node?: string;
   /** Programs that commands can run, by the path of their executable. Each is named as in `program`. */
   executables?: Readonly<Record<string, string>>;
   /** `ENTRYPOINT` and `CMD` of the image: the defaults of a container's `command` and `args`. */
@@ -294,6 +296,11 @@ export const programAnnotation = 'troupe/workload';
  * otherwise a webhook for pods could not be put behind its own Service.
  */
 export const forwardLabel = 'troupe/forward';
+
+/** Returns the name of the program that runs unchanged on the kernel, if a workload has one. */
+export function unchangedProgramOf({ go, node }: ContainerProgram): string | undefined {
+  return go ?? node;
+}
 
 /** The message of the actor's log lines that repeat what a user's program logs. They have `pod`, `stream` and `text`. */
 export const programLogged = 'program logged';

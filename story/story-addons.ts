@@ -1,7 +1,7 @@
 /** The add-ons of a story's cluster: paths in its text, and loaded modules once it is read. */
 
 import { relative } from 'node:path';
-import { type AddonModule, goDefaults } from '../cluster/extensions/typescript/addon-module.ts';
+import { type AddonModule, languageDefaults, languageOf } from '../cluster/extensions/typescript/addon-module.ts';
 import { findAddonModule } from '../cluster/extensions/typescript/load-addons.ts';
 import { InputError, type Mistake } from '../protocol/text/input-error.ts';
 import type { Story, StoryCluster } from './format/story.ts';
@@ -29,8 +29,6 @@ export function loadAddons(source: YamlSource, folder: string): AddonModule[] {
   return modules;
 }
 
-const goDefaultTexts = new Map(Object.entries(goDefaults).map(([field, value]) => [field, `${value}`]));
-
 /** Returns a cluster as a story in `folder` writes it, with the paths of its modules; without a folder they are absolute. */
 export function withAddonPaths(cluster: StoryCluster, folder?: string): object {
   const { addons, images, ...rest } = cluster;
@@ -42,9 +40,11 @@ export function withAddonPaths(cluster: StoryCluster, folder?: string): object {
     const module = addons.find(({ programs }) => programs?.includes(program));
     if (module === undefined) return image;
     ofImages.add(module);
-    if (module.go !== undefined) {
-      const written = Object.entries({ ...image.workload, go: pathOf(module) || '.' }).filter(
-        ([field, value]) => field !== 'program' && `${value}` !== goDefaultTexts.get(field),
+    const language = languageOf(module);
+    if (language !== undefined) {
+      const defaults: Readonly<Record<string, unknown>> = languageDefaults[language];
+      const written = Object.entries({ ...image.workload, [language]: pathOf(module) || '.' }).filter(
+        ([field, value]) => field !== 'program' && !(field in defaults && `${value}` === `${defaults[field]}`),
       );
       return { ...image, workload: Object.fromEntries(written) };
     }

@@ -2,23 +2,33 @@
 
 import { isAbsolute, join } from 'node:path';
 import { type AddonModule, programNameOf } from '../cluster/extensions/typescript/addon-module.ts';
-import { loadGoImage, readProgramModule } from '../cluster/extensions/typescript/load-addons.ts';
+import { loadUnchangedProgram, readProgramModule } from '../cluster/extensions/typescript/load-addons.ts';
 import type { RegistryImage } from '../protocol/container-program.ts';
 import { InputError } from '../protocol/text/input-error.ts';
 import type { StoryCluster } from './format/story.ts';
 
-const servers = ['go', 'program', 'forward', 'ingressController', 'meshProxy', 'dnsServer', 'dnsCache'] as const;
+const servers = [
+  'go',
+  'node',
+  'program',
+  'forward',
+  'ingressController',
+  'meshProxy',
+  'dnsServer',
+  'dnsCache',
+] as const;
 
 function pathIn(folder: string, path = ''): string {
   return isAbsolute(path) ? path : join(folder, path);
 }
 
 /** @throws InputError if the clients of an image have nothing to call */
-function checkClients({ image, workload: { clients, go, program } = {} }: RegistryImage, folder: string): void {
+function checkClients({ image, workload: { clients, go, node, program } = {} }: RegistryImage, folder: string): void {
+  const path = go ?? node ?? program?.split('#')[0];
   if (clients === undefined || clients.adapter !== undefined) return;
-  const file = pathIn(folder, go ?? program?.split('#')[0]);
-  if ((go ?? program) === undefined) {
-    const fix = 'name it with "go" or "program" beside "clients", or name its host in "clients.adapter"';
+  const file = pathIn(folder, path);
+  if (path === undefined) {
+    const fix = 'name it with "node", "go" or "program" beside "clients", or name its host in "clients.adapter"';
     throw new InputError([{ file, what: `the clients of the image ${image} have no adapter`, fix }]);
   }
   if (clients.servers === undefined) {
@@ -41,18 +51,19 @@ export class ImagePrograms {
 
   /** Returns an image with the name of its program in place of the path, which is relative to `folder`. @throws InputError */
   load(image: RegistryImage, folder: string): RegistryImage {
-    const { go, program, executables } = image.workload ?? {};
+    const { go, node, program, executables } = image.workload ?? {};
+    const path = go ?? node ?? program?.split('#')[0];
     checkClients(image, folder);
-    if ((go ?? program ?? executables) === undefined) return image;
+    if ((path ?? executables) === undefined) return image;
     let workload = { ...image.workload };
     const [own, rival] = servers.filter((field) => workload[field] !== undefined);
-    if ((go ?? program) !== undefined && rival !== undefined) {
+    if (path !== undefined && rival !== undefined) {
       const what = `the image ${image.image} has both "${own}" and "${rival}", and only one can answer its requests`;
-      throw new InputError([{ file: pathIn(folder, go ?? program?.split('#')[0]), what, fix: 'remove one of them' }]);
+      throw new InputError([{ file: pathIn(folder, path), what, fix: 'remove one of them' }]);
     }
-    if (go !== undefined) {
+    if (own === 'go' || own === 'node') {
       const context = { loaded: this.#modules, known: this.#known, mayBuild: this.#mayLoad === undefined };
-      const [module, running] = loadGoImage(pathIn(folder, go), workload, context);
+      const [module, running] = loadUnchangedProgram(own, pathIn(folder, path), workload, context);
       this.#modules.push(module);
       workload = running;
     }

@@ -34,7 +34,7 @@ export interface ProcessPlan {
   readonly servesFromMs?: number;
   /** The name of the executable that its command has become. The log then has only what that prints. */
   readonly executable?: string;
-  /** How its command has started the image's Go program. */
+  /** How its command has started the image's unchanged program. */
   readonly invocation?: Invocation;
 }
 

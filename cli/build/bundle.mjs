@@ -27,13 +27,13 @@ const ownPlaces = {
   renderChunk: (code, { fileName }) => linkToOutputFolder(code, fileName),
 };
 
-/** Keeps what runs Go programs out of the modules that every run loads. */
-const lazyGo = {
-  name: 'lazy-go',
-  resolveId: (source, importer) =>
-    importer !== undefined && source.endsWith('/go/program.ts')
-      ? join(root, 'cluster/extensions/go/lazy-program.ts')
-      : null,
+/** Keeps what runs Go and Node.js programs out of the modules that every run loads. */
+const lazyRuntimes = {
+  name: 'lazy-runtimes',
+  resolveId(source, importer) {
+    const [, language] = /\/(go|node)\/program\.ts$/.exec(source) ?? [];
+    return importer && language ? join(root, `cluster/extensions/${language}/lazy-program.ts`) : null;
+  },
 };
 
 /** Bundles the program, and returns the ids of its modules. Packages stay outside. */
@@ -43,7 +43,7 @@ async function bundleProgram(folder, entries) {
     input: Object.fromEntries([...entries, ...innerEntries].map((entry) => [entry, `./${entry}.ts`])),
     platform: 'node',
     external: (id) => isPackageImport(id),
-    plugins: [ownPlaces, lazyGo],
+    plugins: [ownPlaces, lazyRuntimes],
   });
   const written = await build.write({
     dir: folder,
@@ -54,6 +54,9 @@ async function bundleProgram(folder, entries) {
   cpSync(join(root, 'cluster/extensions/go/overlay'), join(folder, 'cluster/extensions/go/overlay'), {
     recursive: true,
   });
+  const { bundleStartScript } = await import(pathToFileURL(join(folder, 'cluster/extensions/node/program.js')).href);
+  const startScript = bundleStartScript(join(root, 'cluster/extensions/node/inside/main.ts'));
+  writeFileSync(join(folder, 'cluster/extensions/node/inside.cjs'), startScript);
   return modulesOf(written);
 }
 

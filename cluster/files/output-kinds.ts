@@ -94,3 +94,10 @@ export const outputKinds = {
   /** For a file that the command has just read, and edits or confirms. */
   edited: { name: 'a file', recognizes: () => true },
 } as const satisfies Record<string, OutputKind>;
+
+/** What Troupe writes with the secrets of a cluster or of its users in it. */
+export const secretKinds: readonly OutputKind[] = [
+  outputKinds.trace,
+  outputKinds.backup,
+  beginningWith('a kubeconfig', /^ +client-key-data: /m),
+];

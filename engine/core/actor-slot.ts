@@ -1,6 +1,6 @@
 /** The addresses of a run, and the actors that live there, as plain state. */
 
-import type { ActorDefinition, AnyEvent, Self } from '../../protocol/actor.ts';
+import type { ActorDefinition, AnyEvent, Resource, Self } from '../../protocol/actor.ts';
 import type { SimulatedDisk } from '../disk/disk.ts';
 import type { DiskSyncer } from '../disk/folder-syncer.ts';
 import { highHash, key53, lowHash } from '../hash/hash.ts';
@@ -127,6 +127,7 @@ export abstract class ActorInstance implements ChartInstance {
   controlGroup: ControlGroup | undefined;
   /** Numbers that work. */
   jobCount = 0;
+  resources: Resource[] | undefined;
 
   constructor(
     core: EngineCore,

@@ -88,6 +88,7 @@ function cleanUp(core: EngineCore, instance: ActorInstance, isSeen: boolean): vo
   instance.slot.disk?.crash();
   if (instance.jobs !== undefined) processorOf(core, instance.slot.machine).cancelAll(instance, () => true);
   instance.slot.dropLinks();
+  for (const resource of instance.resources ?? []) resource.release();
   if (instance.raised !== undefined) instance.raised.length = 0;
 }
 

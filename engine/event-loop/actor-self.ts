@@ -8,6 +8,7 @@ import type {
   ProcessorGroup,
   ProcessorWork,
   RequestOptions,
+  Resource,
   Self,
   SpawnOptions,
   StreamKey,
@@ -74,6 +75,10 @@ class ActorSelf extends ActorInstance implements Self<unknown, unknown> {
   }
 
   // What its behaviour uses.
+
+  own(resource: Resource): void {
+    this.resources = [...(this.resources ?? []), resource];
+  }
 
   now(): number {
     const { nowMs } = this.core;

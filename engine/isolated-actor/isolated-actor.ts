@@ -11,6 +11,7 @@ import type {
   Disk,
   LogLevel,
   RequestOptions,
+  Resource,
   Self,
   SpawnOptions,
   StreamKey,
@@ -89,6 +90,7 @@ export class IsolatedActor implements ChartInstance, Self<unknown, unknown> {
   readonly #machine: Machine | undefined;
   #raised: AnyEvent[] = [];
   #isStopped = false;
+  readonly #resources: Resource[] = [];
   #random: Random | undefined;
   readonly #timers = new Map<string, IsolatedTimer>();
   readonly #exchanges: OpenExchanges;
@@ -208,6 +210,7 @@ export class IsolatedActor implements ChartInstance, Self<unknown, unknown> {
 
   #end(reason: 'stopped' | 'done' | 'crashed', error?: string): void {
     this.done = true;
+    this.release();
     this.outputs.push({ what: 'actor.ended', address: this.address, reason, error });
   }
 
@@ -316,6 +319,15 @@ export class IsolatedActor implements ChartInstance, Self<unknown, unknown> {
     if (address === this.address) this.#isStopped = true;
     else if (this.#children.delete(address))
       this.outputs.push({ what: 'actor.ended', address, reason: 'stopped', error: undefined });
+  }
+
+  own(resource: Resource): void {
+    this.#resources.push(resource);
+  }
+
+  /** Releases what it owns outside the run. */
+  release(): void {
+    for (const resource of this.#resources) resource.release();
   }
 
   isAlive(address: string): boolean {

@@ -26,9 +26,8 @@ export function shownContainer(
   lines: readonly LogLine[],
 ): ShownContainer {
   const log = lines.slice(-linesMax).map(({ text }) => text.slice(0, lineLengthMax));
-  const { program, go } = plan?.workload ?? {};
-  const own =
-    program === undefined || go !== undefined ? undefined : (programs?.[program] as { own?: unknown } | undefined)?.own;
+  const { program = '' } = plan?.workload ?? {};
+  const own = (programs?.[program] as { own?: unknown } | undefined)?.own;
   if (own === undefined) return { name: input.config.name, log };
   const text = stringify(JSON.parse(asJson(own)));
   return {

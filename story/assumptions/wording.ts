@@ -65,6 +65,8 @@ const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
     'probes and heartbeats were left out while nothing disturbed the cluster, so Leases and heartbeat times are older, and etcd has fewer revisions',
   go: ({ subjects, word }) =>
     `${list(subjects)} ${word('uses', 'use')} no CPU time, and goroutines switch only where they block, unlock or make a system call, so most data races do not show`,
+  node: ({ subjects, word }) =>
+    `${list(subjects)} ${word('uses', 'use')} no CPU time, and ${word('its', 'their')} memory is not measured, so no limit slows or ends ${word('it', 'them')}`,
   'outside-servers': ({ subjects, word }) =>
     `${list(subjects)} ${word('is', 'are')} assumed to exist outside the cluster, and to answer every request`,
   'uncalled-services': ({ subjects, word }) =>
@@ -137,6 +139,7 @@ const briefs: Partial<Record<AssumptionName, (subjects: readonly string[]) => st
   fields: () => 'programs work within their securityContext',
   'uncalled-services': (all) => `nothing calls ${list(all)}`,
   go: () => 'Go programs use no CPU time and show few data races',
+  node: () => 'Node.js programs use no CPU time and no memory',
   'fast-forward': () => 'idle heartbeats change nothing',
 };
 

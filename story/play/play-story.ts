@@ -108,6 +108,7 @@ export class StoryRun {
       return outcome;
     } finally {
       this.hooks.witness?.end?.(this.context.engine, hasFailed, this.context.faults);
+      this.context.engine.release();
     }
   }
 

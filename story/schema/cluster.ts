@@ -100,6 +100,7 @@ const workload: Schema = {
   properties: {
     ...(programSchema.properties as object),
     go: textSchema('A Go program: the folder of its main package, or a `.wasm` file from Troupe.', './cmd/manager'),
+    node: textSchema('A Node.js program: the script that starts it, in JavaScript or TypeScript.', './server.ts'),
     applies: manifests('Manifests that it applies to the cluster after it starts: files, or objects.'),
   },
 };

@@ -7,7 +7,8 @@ import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { buildGoPackage } from '../../cluster/extensions/go/build/build-package.ts';
-import { goAddonOf, loadGoImage, readGoModule } from '../../cluster/extensions/typescript/go-modules.ts';
+import { goAddonOf, readGoModule } from '../../cluster/extensions/typescript/go-modules.ts';
+import { loadUnchangedProgram } from '../../cluster/extensions/typescript/unchanged-programs.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { startTestCluster } from '../test-cluster.ts';
 import { goCache, hasGo } from './has-go.ts';
@@ -66,7 +67,7 @@ function watcherProject(name: string): string {
 
 /** Starts a cluster with a pod for each container, which runs the program of a project. */
 function run(root: string, containers: readonly object[]) {
-  const [module, workload] = loadGoImage(root, {}, { loaded: [], known: [], mayBuild: true });
+  const [module, workload] = loadUnchangedProgram('go', root, {}, { loaded: [], known: [], mayBuild: true });
   const programs = [...(goAddonOf(module).programs ?? [])];
   const cluster = startTestCluster({ nodes: 1, images: [{ image: 'app', workload }], programs });
   const create = (kind: string, name: string, fields: object) =>

@@ -29,6 +29,7 @@ const ownWriters: Readonly<Record<string, readonly string[]>> = {
     'cli/check/report-cache.ts',
     'cli/check/repository.ts',
     'cluster/extensions/go/build/',
+    'cluster/extensions/program-cache.ts',
     'cluster/manifests/render/',
     'deploy/container/image.ts',
     'engine/nats/known-servers.ts',

@@ -118,8 +118,8 @@ export interface ShellEnvironment {
   readonly hasUnknownFiles?: boolean;
   readonly sockets?: () => SessionSockets;
   readonly executables?: ImageExecutables | undefined;
-  /** The name of the image's program, if it is written in Go. */
-  readonly go?: string | undefined;
+  /** The name of the image's program, if it runs unchanged. */
+  readonly ownProgram?: string | undefined;
   /** Returns what a command answers, if the image says so. */
   readonly replyOf?: (argv: readonly string[]) => CommandReply | undefined;
 }

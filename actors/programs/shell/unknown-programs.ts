@@ -106,10 +106,10 @@ function startsProgram(run: CommandRun, names: CommandNames, script: ShellScript
 /** Takes a program to be the image's own. The script ends there, except for its other jobs in the background. */
 function serve(run: CommandRun, what: string, argv: readonly string[]): void {
   const { script, proc, outcome } = run;
-  const { go } = run.environment;
+  const { ownProgram: program } = run.environment;
   const isEnd = (next: ListItem) => next.script.kind === 'run' && /^(wait$|\w+=\$!$)/.test(next.script.words[0] ?? '');
   noteNotRun(run, what, 'serves');
-  if (go !== undefined) outcome.invocation = { program: go, argv, env: Object.fromEntries(exportedVariables(proc)) };
+  if (program !== undefined) outcome.invocation = { program, argv, env: Object.fromEntries(exportedVariables(proc)) };
   if (!restOf(run).every(isEnd)) noteNotRun(run, `the rest of the script after ${what}`, 'serves');
   startServing(run, argv);
   for (const one of [script.shell, ...script.processes.values()]) {

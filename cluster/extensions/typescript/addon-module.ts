@@ -21,6 +21,8 @@ export interface AddonModule {
    * is that of the binary.
    */
   readonly go?: string;
+  /** Set for a Node.js program. It has no `sources`, and `hash` is that of its code with its packages. */
+  readonly node?: NodeImage;
   /** Set if the starts of a Go program share the initialization of its packages. */
   readonly reusesInit?: true;
   /** Names the files of a Go program that only a build for Linux has. */
@@ -28,6 +30,28 @@ export interface AddonModule {
   /** Set if a trace names it, and not the user. */
   readonly isRecorded?: true;
 }
+
+/** What a Node.js program runs from. */
+export interface NodeImage {
+  /** The path that its script was read from. */
+  readonly script: string;
+  /** The hash by which the cache finds the image. */
+  readonly image: string;
+  /** The hash of each of its own files, and of each package. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The version of Node.js. */
+  readonly version: string;
+}
+
+/** The languages whose programs run unchanged. Each is a field of a workload and of a module. */
+export type Language = 'go' | 'node';
+
+export function languageOf({ go, node }: Pick<AddonModule, 'go' | 'node'>): Language | undefined {
+  return go !== undefined ? 'go' : node !== undefined ? 'node' : undefined;
+}
+
+/** Before a path, it says that the file is the script of a Node.js program, and no module with add-ons. */
+export const nodePrefix = 'node:';
 
 /** The component of an add-on, and where it runs. */
 export interface AddonComponent {
@@ -47,5 +71,8 @@ export function programNameOf(file: string, exported = 'default'): string {
   return exported === 'default' ? basename(file) : `${basename(file)}#${exported}`;
 }
 
-/** The defaults of an image with a Go program: it opens its own ports, and a container's `args` are its arguments. */
-export const goDefaults = { ports: [], entrypoint: ['/main'] } as const;
+/** The defaults of an image with such a program: it opens its own ports, and a container's `args` are its arguments. */
+export const languageDefaults = {
+  go: { ports: [], entrypoint: ['/main'] },
+  node: { ports: [], entrypoint: ['node'] },
+} as const;

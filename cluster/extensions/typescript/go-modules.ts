@@ -1,21 +1,20 @@
 /** Go programs as modules of a cluster: plain data with the hash of a binary, by which the cache finds it. */
 
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { normalize, relative, resolve, sep } from 'node:path';
+import { relative, resolve } from 'node:path';
 import type { Addon } from '../../../actors/addons/addon.ts';
-import type { ContainerProgram } from '../../../protocol/container-program.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
-import { type BinaryMark, hashOfBinary, isRunnable, readMark } from '../go/build/binary.ts';
+import { type BinaryMark, isRunnable, readMark } from '../go/build/binary.ts';
 import { buildGoPackage } from '../go/build/build-package.ts';
-import { cachedBinary, type GoBinary, storeBinary } from '../go/build/cache.ts';
 import { goProgram } from '../go/program.ts';
-import { type AddonModule, describeModule, goDefaults } from './addon-module.ts';
+import { type BuiltFile, goCache, hashOfContent } from '../program-cache.ts';
+import { type AddonModule, describeModule } from './addon-module.ts';
 import { isOwnFile, recordedPathsOf } from './recorded-modules.ts';
 
 /** The `.wasm` files that this process has read, by their path and time. */
-const readBinaries = new Map<string, GoBinary>();
+const readBinaries = new Map<string, BuiltFile>();
 /** By hash and name. */
 const loaded = new Map<string, Addon>();
 
@@ -43,25 +42,28 @@ export function readGoModule(path: string): AddonModule {
     : getOrCreate(readBinaries, `${source} ${stats.ctimeMs}`, () => readBinary(path));
   const { main, leftOut } = checkMark(file, path);
   // Troupe's own programs and components have names without a slash.
-  return withName(
-    { file: source, go: source, sources: [], hash, components: [], ...(leftOut && { leftOut }) },
-    main.includes('/') ? main : `./${main}`,
-  );
-}
-
-function withName(module: Omit<AddonModule, 'names'>, name: string): AddonModule {
-  return { ...module, names: [name], programs: [name] };
+  const names = [main.includes('/') ? main : `./${main}`];
+  return {
+    file: source,
+    go: source,
+    sources: [],
+    hash,
+    components: [],
+    ...(leftOut && { leftOut }),
+    names,
+    programs: names,
+  };
 }
 
 /** Copies a binary to the cache, where a trace finds it later. */
-function readBinary(path: string): GoBinary {
+function readBinary(path: string): BuiltFile {
   checkMark(path, path);
   const binary = readFileSync(path);
   try {
-    return storeBinary(binary);
+    return goCache.store(binary);
   } catch {
     // The file runs without a cache, too.
-    return { file: path, hash: hashOfBinary(binary) };
+    return { file: path, hash: hashOfContent(binary) };
   }
 }
 
@@ -70,40 +72,6 @@ function checkMark(file: string, shown: string): BinaryMark {
   if (mark !== undefined && isRunnable(mark)) return mark;
   const what = mark === undefined ? 'was not built by Troupe' : 'was built by another version of Troupe';
   throw new InputError([{ file: shown, what, fix: 'build it again with this one: troupe generate wasm PACKAGE FILE' }]);
-}
-
-/** What the images of a story have loaded so far, and may load. */
-export interface GoImageContext {
-  readonly loaded: readonly AddonModule[];
-  /** The modules that the story had when it was read before. */
-  readonly known: readonly AddonModule[];
-  readonly mayBuild: boolean;
-}
-
-/** Returns the module of an image's Go program at `path`, and the workload that runs it. @throws InputError */
-export function loadGoImage(
-  path: string,
-  workload: ContainerProgram,
-  { loaded, known, mayBuild }: GoImageContext,
-): [AddonModule, ContainerProgram] {
-  const before = findKnown(path, known);
-  if (before === undefined && !mayBuild) throw new InputError([{ file: path, what: 'may not be loaded' }]);
-  const read = before ?? readGoModule(path);
-  const [own = ''] = read.names;
-  // Two versions of a program run side by side in an upgrade.
-  const isTaken = loaded.some(({ names }) => names.includes(own));
-  const module =
-    loaded.find(({ hash }) => hash === read.hash) ?? (isTaken ? withName(read, `${own}@${read.hash}`) : read);
-  const [name = ''] = module.names;
-  return [module, { ...goDefaults, ...workload, go: name, program: name }];
-}
-
-/** A story names a path relative to a working folder that a trace does not have, so only the end of the path is known. */
-function findKnown(path: string, known: readonly AddonModule[]): AddonModule | undefined {
-  const parts = normalize(path).split(sep);
-  const end = parts.flatMap((part) => (/^\.{0,2}$/.test(part) ? [] : `${sep}${part}`)).join('');
-  const modules = known.filter(({ go }) => go !== undefined).sort((a, b) => (a.go?.length ?? 0) - (b.go?.length ?? 0));
-  return modules.find(({ file }) => file === resolve(path)) ?? modules.find(({ go }) => go?.endsWith(end));
 }
 
 /** Returns the add-on with the program of a module. It builds nothing. @throws InputError if the binary is not here */
@@ -122,8 +90,8 @@ export function goAddonOf(module: AddonModule): Addon {
  * @throws InputError
  */
 export function binaryOf(module: AddonModule): string {
-  const hasHash = (path: string) => statSync(path).isFile() && hashOfBinary(readFileSync(path)) === module.hash;
-  const file = cachedBinary(module.hash) ?? placesOf(module).find(hasHash);
+  const hasHash = (path: string) => statSync(path).isFile() && hashOfContent(readFileSync(path)) === module.hash;
+  const file = goCache.find(module.hash) ?? placesOf(module).find(hasHash);
   if (file !== undefined) {
     checkMark(file, describeModule(module));
     return file;

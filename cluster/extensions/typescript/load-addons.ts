@@ -7,7 +7,7 @@ import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { type Addon, placeOf, tokenOf } from '../../../actors/addons/addon.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError, type Mistake } from '../../../protocol/text/input-error.ts';
-import type { AddonModule } from './addon-module.ts';
+import { type AddonModule, nodePrefix } from './addon-module.ts';
 import { checkAddons } from './check-addons.ts';
 import { checkPrograms, isProgram } from './check-programs.ts';
 import { checkTogether, type TakenNames } from './check-together.ts';
@@ -15,9 +15,10 @@ import { goAddonOf, isGoProgram, readGoModule, withOwnPath } from './go-modules.
 import { loadGuarded } from './guards/load-guarded.ts';
 import { shownPath } from './guards/user-code.ts';
 import { providedPackages } from './module-loader.ts';
+import { nodeAddonOf, readNodeModule, withOwnScript } from './node-modules.ts';
 import { findRecordedModule } from './recorded-modules.ts';
 
-export { loadGoImage } from './go-modules.ts';
+export { loadUnchangedProgram } from './unchanged-programs.ts';
 
 /** Hexadecimal digits of a hash: enough to tell the versions of a module apart. */
 const hashLength = 12;
@@ -31,11 +32,12 @@ const imported = new Map<Addon, AddonModule>();
 const threadKeyOf = ({ hash }: AddonModule) => `troupe add-on ${hash}`;
 
 /**
- * Loads the module in a file, which runs its code, or a Go program, which it builds.
+ * Loads the module in a file, which runs its code, or else a Go program or the script after `node:`, which it builds.
  *
  * @throws InputError if it cannot be read or exports no valid add-on
  */
 export function readAddonModule(path: string): AddonModule {
+  if (path.startsWith(nodePrefix)) return readNodeModule(path.slice(nodePrefix.length));
   return isGoProgram(path) ? readGoModule(path) : readModule(path, false);
 }
 
@@ -100,6 +102,7 @@ export function findAddonModule(
  */
 export function addonsOfModule(module: AddonModule): readonly Addon[] {
   if (module.go !== undefined) return [goAddonOf(module)];
+  if (module.node !== undefined) return [nodeAddonOf(module)];
   const { hash } = module;
   const hasCode = (file: string) => hashOf({ ...module, file }) === hash;
   const inherited = getEnvironmentData(threadKeyOf(module)) as string | undefined;
@@ -115,6 +118,7 @@ export function addonsOfModule(module: AddonModule): readonly Addon[] {
 /** Loads a module as `addonsOfModule` does, and returns it with its path on this machine. @throws InputError */
 export function localModuleOf(module: AddonModule): AddonModule {
   if (module.go !== undefined) return withOwnPath(module);
+  if (module.node !== undefined) return withOwnScript(module);
   addonsOfModule(module);
   return readAddonModule((getEnvironmentData(threadKeyOf(module)) as string | undefined) ?? module.file);
 }

@@ -15,7 +15,8 @@ export const readProgramModule = refuseAddon satisfies typeof Loader.readProgram
 export const findAddonModule = refuseAddon satisfies typeof Loader.findAddonModule;
 export const addonsOfModule = (({ file }) => refuseAddon(file)) satisfies typeof Loader.addonsOfModule;
 export const addonsOfModules = ((modules) => modules.flatMap(addonsOfModule)) satisfies typeof Loader.addonsOfModules;
-export const loadGoImage = ((path) => refuse(path, 'a Go program')) satisfies typeof Loader.loadGoImage;
+export const loadUnchangedProgram = ((language, path) =>
+  refuse(path, language === 'go' ? 'a Go program' : 'a Node.js program')) satisfies typeof Loader.loadUnchangedProgram;
 
 /** Images run a plain server in place of their programs. */
 export const loadImageProgram = (() => undefined) satisfies typeof Images.loadImageProgram;

@@ -1,7 +1,7 @@
 /** Prepares the manifests of an operator, so that they start its Go program in their own pods. */
 
 import { findDescription } from '../../../actors/outside/registry/catalogue.ts';
-import { type AddonModule, goDefaults } from '../../../cluster/extensions/typescript/addon-module.ts';
+import { type AddonModule, languageDefaults } from '../../../cluster/extensions/typescript/addon-module.ts';
 import { hookEventsOf } from '../../../cluster/manifests/helm-release.ts';
 import { findKind } from '../../../protocol/kubernetes/resources.ts';
 import { titleOf } from '../../../protocol/model-scope.ts';
@@ -68,7 +68,11 @@ export function prepareOperator(
   const { image = '' } = container;
   const [name = ''] = module.names;
   const described = findDescription(cluster.images, image);
-  const running = { ...described, image, workload: { ...goDefaults, ...described?.workload, go: name, program: name } };
+  const running = {
+    ...described,
+    image,
+    workload: { ...languageDefaults.go, ...described?.workload, go: name, program: name },
+  };
   const skipped = manifests.leftOut.filter((object) => !isOfCertManager(object));
   const leftOut = skipped.map((object) => ({ name: 'left-out', subject: titleOf(object) }) as const);
   const titlesOf = (some: readonly AppliedObject[]) => list(some.map(({ object }) => titleOf(object)));

@@ -6,7 +6,7 @@
 import { isToServer, resetOf } from '../../../actors/node/network/packet.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { externalMachine } from '../../../cluster/cluster-part.ts';
-import { goDefaults } from '../../../cluster/extensions/typescript/addon-module.ts';
+import { languageDefaults } from '../../../cluster/extensions/typescript/addon-module.ts';
 import type { ExternalActor, ExternalActorHandler } from '../../../engine/external-actor.ts';
 import type { ContainerInput, PauseInput, ProcessStart } from '../../../protocol/messages/container.ts';
 import type { Packet, PacketForward } from '../../../protocol/messages/network.ts';
@@ -75,7 +75,7 @@ export class ProgramLauncher extends ProgramLog implements Launcher {
       files: access.files,
     };
     const [name = ''] = module.names;
-    const workload = { ...goDefaults, go: name, program: name, startupMs: 0 };
+    const workload = { ...languageDefaults.go, go: name, program: name, startupMs: 0 };
     const dns = controlPlaneGroup(spec.name, 'dns');
     const place = { runtime, pause, dns, namespace: 'default', pod, hostname: env.HOSTNAME ?? pod, ip };
     const address = this.addressOf(cluster, replica);

@@ -1,6 +1,7 @@
 /** The life cycle of a process: its plan, its resource usage and its end. */
 
 import { reportOmission } from '../../../../protocol/assumptions.ts';
+import { unchangedProgramOf } from '../../../../protocol/container-program.ts';
 import type {
   ProcessExited,
   ProcessStart,
@@ -120,7 +121,7 @@ export function becomeProgram(kernel: Kernel, invocation?: Invocation, start?: P
   const own = invocation === undefined ? workload : { ports: [], ...workload, program: invocation.program };
   const plan = planProcess(config, own, self.monotonic() - state.startedMs, start);
   if (invocation === undefined) setPlan(kernel, plan, start);
-  else if (invocation.program === workload.go) setPlan(kernel, { ...plan, invocation });
+  else if (invocation.program === unchangedProgramOf(workload)) setPlan(kernel, { ...plan, invocation });
   else setPlan(kernel, { ...plan, executable: addExecutable(self, invocation).name });
   // Until the start is confirmed, the runtime learns the plan from that reply.
   if (state.question !== undefined) return;

@@ -3,6 +3,7 @@
  * end of a sleep, for input, or for the result of a query.
  */
 
+import { unchangedProgramOf } from '../../../../protocol/container-program.ts';
 import type { CallAddress } from '../../built-in-program.ts';
 import { containerUser } from '../../files/users.ts';
 import { isLent, isWhollyKnown, lacksProgram } from '../../image-tools.ts';
@@ -145,7 +146,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     knowsVariables: isWhollyKnown(input),
     mayServe: (name, isPiped) => mayServe(process, session, name, isPiped),
     executables: executablesOf(process, session),
-    go: program.go,
+    ownProgram: unchangedProgramOf(program),
     hasUnknownFiles: session.exec !== undefined && process.plan.handlesTerm,
   };
 }

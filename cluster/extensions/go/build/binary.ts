@@ -1,6 +1,5 @@
 /** The mark by which Troupe knows the binaries that it has built: a custom section at the end of the file. */
 
-import { createHash } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { overlayHash } from './overlay.ts';
 
@@ -54,9 +53,4 @@ export function readMark(file: string): BinaryMark | undefined {
   } finally {
     closeSync(descriptor);
   }
-}
-
-/** Returns the hash by which traces and the cache name a binary: the first digits of its SHA-256. */
-export function hashOfBinary(binary: Uint8Array): string {
-  return createHash('sha256').update(binary).digest('hex').slice(0, 12);
 }

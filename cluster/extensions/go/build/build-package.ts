@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { InputError } from '../../../../protocol/text/input-error.ts';
+import { type BuiltFile, goCache } from '../../program-cache.ts';
 import { meterLoops } from '../wasm/metering.ts';
 import { mainFolderOf } from './adapter-main.ts';
 import { currentInterface, withMark } from './binary.ts';
-import { cachedBinary, cachePath, type GoBinary, storeBinary, writeCacheFile } from './cache.ts';
 import { checkMain, explainFailure } from './failures.ts';
 import { lostFilesOf } from './left-out-files.ts';
 import { isOmitted } from './module-edits.ts';
@@ -37,7 +37,7 @@ const namedFilesMax = 20;
 const realProcess = 'run it as a real process, with troupe up or troupe test controller (docs/guides/controllers.md)';
 
 /** Returns the binary of the main package in a folder. @throws InputError if it cannot be built */
-export function buildGoPackage(folder: string): GoBinary {
+export function buildGoPackage(folder: string): BuiltFile {
   try {
     const go = findToolchain(realpathSync(folder));
     const inputs = JSON.stringify([
@@ -49,26 +49,18 @@ export function buildGoPackage(folder: string): GoBinary {
       overlayHash('modules'),
     ]);
     const record = `${createHash('sha256').update(inputs).digest('hex').slice(0, 24)}.json`;
-    const last = readLastBuild(record);
-    const file = last && stampOf(last.sources) === last.stamp ? cachedBinary(last.hash) : undefined;
+    const last = goCache.read<LastBuild>(record);
+    const file = last && stampOf(last.sources) === last.stamp ? goCache.find(last.hash) : undefined;
     if (last !== undefined && file !== undefined) return { file, hash: last.hash };
     process.stderr.write(`Building ${folder} with ${go.settings.GOVERSION}\n`);
     const built = build(go);
-    writeCacheFile(record, JSON.stringify(built));
-    return { file: cachePath(`${built.hash}.wasm`), hash: built.hash };
+    goCache.write(record, JSON.stringify(built));
+    return { file: goCache.path(`${built.hash}.wasm`), hash: built.hash };
   } catch (error) {
     const failure = error instanceof GoError ? explainFailure(error.message, []) : error;
     if (!(failure instanceof BuildFailure)) throw error;
     const fix = `${failure.fix}\n    or: ${realProcess}`;
     throw new InputError([{ file: folder, what: `cannot be built: ${failure.message}`, fix }]);
-  }
-}
-
-function readLastBuild(record: string): LastBuild | undefined {
-  try {
-    return JSON.parse(readFileSync(cachePath(record), 'utf8'));
-  } catch {
-    return undefined;
   }
 }
 
@@ -87,7 +79,7 @@ function build(found: Toolchain): LastBuild {
       main: packages.at(-1)?.ImportPath ?? '',
       leftOut: describeLeftOut(packages),
     };
-    return { sources, stamp, hash: storeBinary(withMark(meterLoops(linked), mark)).hash };
+    return { sources, stamp, hash: goCache.store(withMark(meterLoops(linked), mark)).hash };
   } finally {
     rmSync(scratch, { recursive: true });
   }

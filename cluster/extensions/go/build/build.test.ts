@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { cachedBinary, cachePath, storeBinary, trimCache } from './cache.ts';
+import { goCache } from '../../program-cache.ts';
 import { explainFailure } from './failures.ts';
 import { applyEdit } from './overlay.ts';
 import type { GoPackage } from './packages.ts';
@@ -35,19 +35,19 @@ test('an edit must fit exactly once', () => {
 
 test('a full cache drops the binaries that were used longest ago', () => {
   const [first, second, third] = [1, 2, 3].map((second) => {
-    const { file, hash } = storeBinary(Buffer.alloc(100, second));
+    const { file, hash } = goCache.store(Buffer.alloc(100, second));
     utimesSync(file, second, second);
     return hash;
   });
-  cachedBinary(first ?? '');
-  trimCache(250);
-  expect(readdirSync(cachePath()).sort()).toEqual([`${first}.wasm`, `${third}.wasm`].sort());
-  expect(cachedBinary(second ?? '')).toBeUndefined();
+  goCache.find(first ?? '');
+  goCache.trim(250);
+  expect(readdirSync(goCache.path()).sort()).toEqual([`${first}.wasm`, `${third}.wasm`].sort());
+  expect(goCache.find(second ?? '')).toBeUndefined();
 });
 
 test('a hash cannot lead out of the cache', () => {
   write('troupe/other.wasm', '');
-  expect(cachedBinary('../other')).toBeUndefined();
+  expect(goCache.find('../other')).toBeUndefined();
 });
 
 test.each([

@@ -6,7 +6,9 @@ import { pageBytes } from '../../../../protocol/files/pages.ts';
 import { check, fail, waits } from '../../kernel/files/call-errors.ts';
 import { descriptorsMax, socketDescriptor, workingDirectory } from '../../kernel/files/descriptors.ts';
 import { findConflict, takeLock, unlock } from '../../kernel/files/file-locks.ts';
-import { type KnownInode, type OpenFile, openFlags, readOnly, writeOnly } from '../../kernel/files/file-state.ts';
+import type { KnownInode, OpenFile } from '../../kernel/files/file-state.ts';
+import { checkAccess, fileTypes, spaceOf, statusOf } from '../../kernel/files/file-status.ts';
+import { openFlags, readOnly, writeOnly } from '../../kernel/files/open-flags.ts';
 import { Exit, mappedFrom } from '../wasm/instance.ts';
 import { nameOfCall } from './call-names.ts';
 import type { StepKernel, SystemCall } from './step-kernel.ts';
@@ -14,16 +16,6 @@ import type { StepKernel, SystemCall } from './step-kernel.ts';
 const noFollow = 0x100;
 const removesDirectory = 0x200;
 const emptyPath = 0x1000;
-/** The types of directory entries. A mode has them above its twelve bits. */
-const fileTypes = { device: 2, directory: 4, file: 8, link: 10 } as const;
-const magicNumbers: Readonly<Record<string, number>> = {
-  ext4: 0xef53,
-  tmpfs: 0x0102_1994,
-  proc: 0x9fa0,
-  sysfs: 0x6265_6572,
-  cgroup2: 0x6367_7270,
-  overlay: 0x794c_7630,
-};
 /** TCGETS and TIOCGWINSZ, with which programs look for a terminal. */
 const terminalRequests = [0x5401, 0x5413];
 
@@ -128,8 +120,8 @@ const calls: Readonly<Record<string, SystemCall>> = {
   newfstatat: (k, fd, at, into, flags) => describe(k, inodeAt(k, fd, at, flags), into),
   fstatfs: (k, fd, into) => describeMount(k, inodeOf(k, fd), into),
   statfs: (k, at, into) => describeMount(k, inodeAt(k, workingDirectory, at), into),
-  faccessat: checkAccess,
-  faccessat2: checkAccess,
+  faccessat: access,
+  faccessat2: access,
   fchmod: (k, fd, mode) => k.tree.change(inodeOf(k, fd), { mode: mode & 0o7777 }),
   fchmodat: (k, fd, at, mode) => k.tree.change(inodeAt(k, fd, at), { mode: mode & 0o7777 }),
   fchmodat2: (k, fd, at, mode, flags) => k.tree.change(inodeAt(k, fd, at, flags), { mode: mode & 0o7777 }),
@@ -287,42 +279,21 @@ function listDirectory(k: StepKernel, fd: number, into: number, room: number): n
   return used;
 }
 
-function describe(k: StepKernel, { number, path, isLinked, status, content }: KnownInode, into: number): void {
-  const { type, mode, uid, gid, modifiedMs } = status;
-  const mount = k.tree.mountOf(path);
-  const device = 1 + mountPointsOf(k.process.input.config).indexOf(mount);
-  // Loggers take a device for a terminal.
-  const isPipe = /^\/dev\/std(out|err)$/.test(path);
-  const links = Number(isLinked || mount.isReadOnly);
-  const size = type === 'file' ? content.size : status.size;
-  const blocks = 8 * Math.ceil(content.storedBytes / pageBytes);
+function describe(k: StepKernel, inode: KnownInode, into: number): void {
+  const { device, number, mode, links, uid, gid, size, blocks, modifiedMs } = statusOf(k.tree, inode);
   const time = [Math.floor(modifiedMs / 1000), Math.floor(modifiedMs % 1000) * 1e6];
-  const identity = [device, number, pair(((isPipe ? 1 : fileTypes[type]) << 12) | mode, links), pair(uid, gid), 0, 0];
+  const identity = [device, number, pair(mode, links), pair(uid, gid), 0, 0];
   k.setNumbers(into, [...identity, size, pageBytes, blocks, ...time, ...time, ...time]);
 }
 
-function describeMount(k: StepKernel, { path }: KnownInode, into: number): void {
-  const mount = k.tree.mountOf(path);
-  const isFull = k.tree.system.isFull(path);
-  if (!isFull && !/proc|sysfs|cgroup/.test(mount.type)) k.process.notSimulated(`the free space of ${mount.path}`);
-  const blocks = Math.floor(Math.min(mount.sizeBytes ?? Number.POSITIVE_INFINITY, 100 * 2 ** 30) / pageBytes);
-  const free = isFull ? 0 : blocks;
-  const counts = [blocks, free, free, blocks, blocks];
-  k.setNumbers(into, [
-    magicNumbers[mount.type] ?? 0,
-    pageBytes,
-    ...counts,
-    0,
-    255,
-    pageBytes,
-    Number(mount.isReadOnly),
-  ]);
+function describeMount(k: StepKernel, inode: KnownInode, into: number): void {
+  const [type, pages, free] = spaceOf(k.tree, inode);
+  const flags = Number(k.tree.mountOf(inode.path).isReadOnly);
+  k.setNumbers(into, [type, pageBytes, pages, free, free, pages, pages, 0, 255, pageBytes, flags]);
 }
 
-function checkAccess(k: StepKernel, fd: number, at: number, mode: number): void {
-  const { path } = inodeAt(k, fd, at);
-  for (const [i, access] of (['x', 'w', 'r'] as const).entries())
-    if (mode & (1 << i)) check(k.tree.system.accessError(path, access));
+function access(k: StepKernel, fd: number, at: number, mode: number): void {
+  checkAccess(k.tree, inodeAt(k, fd, at), mode);
 }
 
 /** An id of -1 stays as it is. */

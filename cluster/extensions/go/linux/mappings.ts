@@ -6,15 +6,9 @@
 import { bytesWithBlocks, changedPages, emptyFile, pageBytes, readPages } from '../../../../protocol/files/pages.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { fail, waits } from '../../kernel/files/call-errors.ts';
-import {
-  type FileMapping,
-  type KnownInode,
-  type OpenFile,
-  openFlags,
-  readWrite,
-  writeOnly,
-} from '../../kernel/files/file-state.ts';
+import type { FileMapping, KnownInode, OpenFile } from '../../kernel/files/file-state.ts';
 import type { FileTree } from '../../kernel/files/file-tree.ts';
+import { openFlags, readWrite, writeOnly } from '../../kernel/files/open-flags.ts';
 import { checkedFrom } from '../wasm/access-checks.ts';
 import { chunkBytes, FatalSignal, type GoInstance, mappedFrom, mappedUntil, Stop } from '../wasm/instance.ts';
 

@@ -2,9 +2,10 @@
 
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { type ProgramAssertion, programAsserted } from '../../../../protocol/program-assertions.ts';
+import { logPanic } from '../../kernel/output.ts';
 import { assertionModule } from '../build/module-edits.ts';
 import type { GoProcess } from './state.ts';
-import { describeFrames, logPanic, parseTraceback, programFrames } from './tracebacks.ts';
+import { describeFrames, parseTraceback, programFrames } from './tracebacks.ts';
 
 /** What a program says about an assertion. The list from its build has places, and its calls have tracebacks. */
 export interface AssertionReport extends Pick<ProgramAssertion, 'kind' | 'message'> {

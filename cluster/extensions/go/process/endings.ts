@@ -1,13 +1,13 @@
 /** The end of a Go process: its exit, or a loop, a recursion or a heap that the host has stopped, with the place. */
 
-import { reportOmission, takenAsCrash } from '../../../../protocol/assumptions.ts';
 import { initialFiles } from '../../kernel/files/file-state.ts';
+import { logPanic, reportAssumedCrash, type StepOutput } from '../../kernel/output.ts';
 import type { ProgramEnd } from '../wasm/instance.ts';
 import type { InstancePool } from '../wasm/process-memory.ts';
 import { recursionStarts, type StackTop } from '../wasm/runaway.ts';
 import type { GoProcess } from './state.ts';
 import { type Effects, GoSystem } from './system.ts';
-import { logPanic, parseTraceback, programFrames, reportPanic, type StackFrame } from './tracebacks.ts';
+import { parseTraceback, programFrames, reportPanic, type StackFrame } from './tracebacks.ts';
 
 /** The exit code of a Go program after a fatal error. */
 const fatalCode = 2;
@@ -17,7 +17,7 @@ export function endProcess(process: GoProcess, pool: InstancePool, ending: Progr
   const { state } = process;
   state.hasEnded = true;
   if (ending.is === 'exit' && ending.isOutOfMemory) {
-    const last = output.at(-1);
+    const last = output.parts.at(-1);
     const [before = '', dump = ''] = last?.text.split(/(?:runtime: out of memory|fatal error:)(.*)/s) ?? [];
     if (last !== undefined) last.text = before;
     printOutput(process, output);
@@ -38,9 +38,9 @@ export function endProcess(process: GoProcess, pool: InstancePool, ending: Progr
   process.exit(ending.is === 'exit' ? ending.code : fatalCode);
 }
 
-export function printOutput(process: GoProcess, output: Effects['output'], isFatal = false): void {
-  reportPanic(process, output, isFatal);
-  for (const { stream, text } of output) process.print(text, stream);
+export function printOutput(process: GoProcess, output: StepOutput, isFatal = false): void {
+  reportPanic(process, output.parts, isFatal);
+  output.log(process);
 }
 
 /** Logs what Go would. A real process might have gone on, so the run names the crash among its assumptions. */
@@ -51,9 +51,7 @@ function logFatal(process: GoProcess, what: string, all: readonly StackFrame[], 
   if (!isAssumed) return;
   // The standard library has no dot in the first part of its paths.
   const own = frames.find(({ name }) => /^(main\.|[^/.]+\.[^/]+\/)/.test(name)) ?? frames[0];
-  const place = own?.place ?? process.argv0;
-  const text = `"${what}" at ${place} ${takenAsCrash} ${process.input.config.name}`;
-  reportOmission(process.actor, { name: 'programs', subject: place, text });
+  reportAssumedCrash(process, what, own?.place ?? process.argv0);
 }
 
 /** Lets a new instance name the frames of a stack. */
@@ -63,7 +61,7 @@ function describe(process: GoProcess, pool: InstancePool, stack: StackTop): Stac
   process.state.files = initialFiles();
   const system = new GoSystem(process, instance, stepInput);
   instance.run(system);
-  const lines = system.effects.output.flatMap(({ text }) => text.split('\n').filter(Boolean));
+  const lines = system.effects.output.parts.flatMap(({ text }) => text.split('\n').filter(Boolean));
   return lines.map((line) => line.split('\t')).map(([name = '', place = '']) => ({ name, place }));
 }
 

@@ -3,6 +3,7 @@
 import { usualMachine } from '../../../../actors/node/container/app/proc-files.ts';
 import { decodeBytes } from '../../../../protocol/byte-text.ts';
 import type { Frame } from '../../kernel/network/frames.ts';
+import { StepOutput } from '../../kernel/output.ts';
 import { callLinux } from '../linux/linux-calls.ts';
 import { StepKernel, type SystemCall } from '../linux/step-kernel.ts';
 import { Exit, type GoInstance, type StepCalls, type System } from '../wasm/instance.ts';
@@ -13,8 +14,6 @@ import type { GoProcess } from './state.ts';
 
 /** Each reading of the clock takes this long. So a busy wait ends, and no two readings are equal. */
 const clockStepNs = 100;
-/** The output of one run. Of more, the end is kept. */
-const outputBytesMax = 4 * 1024 * 1024;
 /** The frames that one run may send. A program that sends more never blocks. */
 const sentBytesMax = 256 * 1024 * 1024;
 /** The part of its room at which the collector keeps the heap. The rest is for gaps, which are never returned. */
@@ -37,7 +36,7 @@ export interface StepInput {
 
 /** What a run has done, apart from its memory and its files. */
 export interface Effects {
-  readonly output: { readonly stream: 'stdout' | 'stderr'; text: string }[];
+  readonly output: StepOutput;
   readonly frames: Frame[];
   readonly omissions: Set<string>;
   readonly assertions: AssertionReport[];
@@ -49,15 +48,21 @@ const wasiNotImplemented = 52;
 type Call = (...args: readonly (number | bigint)[]) => number | bigint | undefined;
 
 export class GoSystem implements System {
-  readonly effects: Effects = { output: [], frames: [], omissions: new Set(), assertions: [] };
+  readonly effects: Effects = {
+    output: new StepOutput((what) => this.effects.omissions.add(what)),
+    frames: [],
+    omissions: new Set(),
+    assertions: [],
+  };
   readonly kernel: StepKernel;
   readonly heapBytesMax: number;
   readonly #calls: ProcessCalls;
-  #outputBytes = 0;
 
   constructor(process: GoProcess, instance: GoInstance, stepInput: StepInput, inbox: readonly Frame[] = []) {
     this.heapBytesMax = stepInput.heapBytesMax;
-    this.kernel = new StepKernel(process, instance, (stream, bytes) => this.#print(stream, bytes));
+    this.kernel = new StepKernel(process, instance, (stream, bytes) =>
+      this.effects.output.add(stream, decodeBytes(bytes)),
+    );
     this.#calls = new ProcessCalls(process, stepInput, inbox.map(encodeFrame).reverse(), this.effects);
   }
 
@@ -91,19 +96,6 @@ export class GoSystem implements System {
   stepCalls(memory: Buffer): StepCalls {
     this.#calls.memory = memory;
     return this.#calls;
-  }
-
-  #print(stream: 'stdout' | 'stderr', bytes: Uint8Array): void {
-    const { output } = this.effects;
-    if (this.#outputBytes > outputBytesMax) {
-      output.length = 0;
-      this.#outputBytes = 0;
-      this.effects.omissions.add('the log of more than 4 MiB at one moment');
-    }
-    this.#outputBytes += bytes.length;
-    const last = output.at(-1);
-    if (last?.stream === stream) last.text += decodeBytes(bytes);
-    else output.push({ stream, text: decodeBytes(bytes) });
   }
 }
 

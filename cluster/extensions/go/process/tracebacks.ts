@@ -1,6 +1,7 @@
 /** Reads the tracebacks that Go prints, and reports panics to the run. */
 
-import { type ProgramPanic, programPanicked } from '../../../../protocol/container-program.ts';
+import type { ProgramPanic } from '../../../../protocol/container-program.ts';
+import { logPanic } from '../../kernel/output.ts';
 import type { GoProcess } from './state.ts';
 
 /** A function, and a line in it. */
@@ -58,9 +59,4 @@ export function reportPanic(process: GoProcess, output: readonly { text: string 
   if (!hasEnded && !output.some(({ text }) => text.includes(recoveredMark))) return;
   const panic = findPanic(output.map(({ text }) => text).join(''), hasEnded);
   if (panic !== undefined) logPanic(process, panic);
-}
-
-export function logPanic(process: GoProcess, panic: Pick<ProgramPanic, 'text' | 'stack'>): void {
-  const ageMs = process.monotonic() - process.state.startedMs;
-  process.actor.log('warn', programPanicked, { ...panic, pod: process.input.pod, ageMs } satisfies ProgramPanic);
 }

@@ -6,8 +6,9 @@ import type { ByteRange } from '../../../../protocol/files/file-content.ts';
 import { bytesWithBlocks, readPages } from '../../../../protocol/files/pages.ts';
 import { check, fail } from './call-errors.ts';
 import { releaseLocks } from './file-locks.ts';
-import { type KnownInode, type OpenFile, openFlags, readOnly, writeOnly } from './file-state.ts';
+import type { KnownInode, OpenFile } from './file-state.ts';
 import type { FileTree } from './file-tree.ts';
+import { openFlags, readOnly, writeOnly } from './open-flags.ts';
 
 export const descriptorsMax = 65_536;
 /** The descriptors from this one on stand for sockets. */

@@ -4,22 +4,7 @@ import type { Inode } from '../../../../actors/programs/files/inodes.ts';
 import type { PagedFile } from '../../../../protocol/files/file-content.ts';
 import type { FileLock } from '../../../../protocol/files/locks.ts';
 import { emptyFile } from '../../../../protocol/files/pages.ts';
-
-/** The flags of `open`. `O_SYNC` has the bit of `O_DSYNC` too. */
-export const openFlags = {
-  access: 3,
-  create: 0x40,
-  exclusive: 0x80,
-  truncate: 0x200,
-  append: 0x400,
-  sync: 0x1000,
-  directory: 0x1_0000,
-  noFollow: 0x2_0000,
-  temporary: 0x40_0000,
-} as const;
-export const readOnly = 0;
-export const writeOnly = 1;
-export const readWrite = 2;
+import { readWrite } from './open-flags.ts';
 
 /** A file, whatever its name is by now. */
 export interface KnownInode {

@@ -1,12 +1,12 @@
 /** Between the frames of a program and the network of its container. */
 
-import type { ServedRequest, WholeCallResult } from '../../../../actors/programs/built-in-program.ts';
+import type { CallAddress, ServedRequest, WholeCallResult } from '../../../../actors/programs/built-in-program.ts';
 import type { Socket } from '../../../../actors/programs/program.ts';
 import { decodeBytes, encodeBytes } from '../../../../protocol/byte-text.ts';
 import { ApiClient, type ApiOutput } from '../api/api-client.ts';
 import type { KernelNote, KernelProcess, KernelState } from '../process-state.ts';
 import { closeUdpPort, sendDatagram } from './datagrams.ts';
-import { type Frame, formatHead, parseHead } from './frames.ts';
+import { type Frame, formatHead, parseHead, type RequestHead } from './frames.ts';
 
 const healthCheckPath = '/grpc.health.v1.Health/Check';
 /** They describe the connection between Troupe's client in the program and its server. */
@@ -25,7 +25,7 @@ export function apiClientOf(process: KernelProcess): ApiClient {
 }
 
 /** Does what a frame of the program asks for. A stream without a socket is a request to the API, or a look-up. */
-export function carryOut(process: KernelProcess, { kind, id, head = '', body, bytes: size = 0 }: Frame): void {
+export function carryOut(process: KernelProcess, { kind, id, head = '', body = '', bytes: size = 0 }: Frame): void {
   const { sockets, accepted } = process.state;
   const socket = sockets.get(id);
   if (kind === 'data' && socket !== undefined) {
@@ -37,7 +37,7 @@ export function carryOut(process: KernelProcess, { kind, id, head = '', body, by
     if (socket !== undefined) process.streams.setOption(socket, name, Number(value));
     return;
   }
-  const bytes = typeof body === 'string' ? encodeBytes(body) : (body as Uint8Array);
+  const bytes = typeof body === 'string' ? encodeBytes(body) : body;
   const { first, headers } = parseHead(head);
   if (kind === 'request') {
     const [method = '', url = '', host = '', port] = first;
@@ -51,8 +51,7 @@ export function carryOut(process: KernelProcess, { kind, id, head = '', body, by
     process.listen(id, 'both', head);
     process.streams.serve(id);
   } else if (kind === 'lookup') {
-    const target = { host: head, port: 0, method: 'HOST', path: '', timeoutMs: Number.POSITIVE_INFINITY } as const;
-    const result = process.startCall(target, { stream: id });
+    const result = process.startCall(lookupOf(head, decodeBytes(bytes)), { stream: id });
     if (result !== undefined) process.state.inbox.push(lookupFrame(id, result));
   } else if (kind === 'unlisten') process.stopListening(id);
   else if (kind === 'bind') process.listen(id, 'udp', head);
@@ -78,12 +77,22 @@ function respond(process: KernelProcess, id: number, status: number, all: Record
   else process.respond(request, { status, headers, body });
 }
 
-export function lookupFrame(id: number, { answer: { addresses = [], failure } }: WholeCallResult): Frame {
+/** A look-up asks for addresses, unless its body has the type of some records, and maybe the server to ask. */
+function lookupOf(host: string, question: string): CallAddress {
+  const [type, dnsServer] = question.split(' ');
+  const call = { host, port: 0, path: '', timeoutMs: Number.POSITIVE_INFINITY };
+  return type
+    ? { ...call, method: 'NAME', question: { type }, ...(dnsServer && { dnsServer }) }
+    : { ...call, method: 'HOST' };
+}
+
+export function lookupFrame(id: number, { answer: { addresses = [], dns, failure } }: WholeCallResult): Frame {
+  if (dns !== undefined) return { kind: 'open', id, head: JSON.stringify(dns) };
   if (addresses.length > 0) return { kind: 'open', id, head: addresses.join(' ') };
   return { kind: 'end', id, head: failure ?? 'unknown-name' };
 }
 
-/** Returns the frame for a request of a simulated client. Its head is JSON. */
+/** Returns the frame for a request of a simulated client. */
 export function requestFrame(process: KernelProcess, request: ServedRequest): Frame {
   const { id, method, path, host, headers, body, packet } = request;
   const { tls, isBase64 } = packet.payload.kind === 'request' ? packet.payload : {};
@@ -91,8 +100,14 @@ export function requestFrame(process: KernelProcess, request: ServedRequest): Fr
   const isGrpc = request.isProbe && path === healthCheckPath;
   // Of all clients, only the kubelet and the API server say that they use TLS.
   const scheme = tls !== undefined ? 'https' : request.isProbe ? 'http' : '';
-  const route = { client: request.clientIp, local: `${packet.dst.ip}:${request.port}`, scheme, isGrpc, ...tls };
-  const head = JSON.stringify({ method, path, host, headers, ...route });
+  const route = {
+    client: request.clientIp,
+    local: `${packet.dst.ip}:${request.port}`,
+    scheme,
+    isGrpc,
+    ...tls,
+  } as const;
+  const head = JSON.stringify({ method, path, host, headers, ...route } satisfies RequestHead);
   return { kind: 'request', id, head, body: isBase64 ? Buffer.from(body, 'base64') : body };
 }
 

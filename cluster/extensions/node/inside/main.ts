@@ -1,0 +1,84 @@
+/** The start of a process: it replaces the bottom of Node, and then runs the program. */
+
+import type { TextFrame } from '../channel.ts';
+import { guardBindings } from './bindings.ts';
+import { httpParserCalls, messagingCalls, performanceCalls, prepareClocks } from './clocks.ts';
+import { directoryCalls, fsCalls, prepareFs } from './files/fs-binding.ts';
+import { packageCalls } from './files/packages.ts';
+import { checkWatchers, watcherCalls } from './files/watchers.ts';
+import { builtin } from './internals.ts';
+import { setup } from './kernel.ts';
+import { startLoop, timerCalls } from './loop.ts';
+import { osCalls, v8Calls } from './machine.ts';
+import { nameCalls } from './network/names.ts';
+import { serveRequest } from './network/served-requests.ts';
+import { acceptConnection, pipeCalls, tcpCalls } from './network/tcp.ts';
+import { tlsCalls } from './network/tls.ts';
+import { receiveDatagram, udpCalls } from './network/udp.ts';
+import { receivers } from './network/wires.ts';
+import { cryptoCalls, zlibCalls } from './pool-jobs.ts';
+import { credentialCalls, endProcess, handleUncaught, prepareProcess, processCalls } from './process-object.ts';
+import { contextCalls, prepareRealm, primordialsOf } from './realms.ts';
+import { deliverSignal, signalCalls } from './signals.ts';
+import { prepareStacks } from './stacks.ts';
+import { watchStatecharts } from './statecharts.ts';
+
+const replacers = {
+  cares_wrap: nameCalls,
+  contextify: contextCalls,
+  credentials: credentialCalls,
+  crypto: cryptoCalls,
+  fs: fsCalls,
+  fs_dir: directoryCalls,
+  fs_event_wrap: watcherCalls,
+  http_parser: httpParserCalls,
+  messaging: messagingCalls,
+  modules: packageCalls,
+  os: osCalls,
+  performance: performanceCalls,
+  pipe_wrap: pipeCalls,
+  process_methods: processCalls,
+  signal_wrap: signalCalls,
+  tcp_wrap: tcpCalls,
+  timers: () => timerCalls,
+  tls_wrap: tlsCalls,
+  tty_wrap: () => ({ isTTY: () => false }),
+  udp_wrap: udpCalls,
+  v8: v8Calls,
+  zlib: zlibCalls,
+};
+
+function receive(frame: TextFrame): void {
+  if (frame.kind === 'signal') deliverSignal(frame.id);
+  else if (frame.kind === 'fileChanged') checkWatchers();
+  else if (frame.kind === 'request') serveRequest(frame);
+  else if (frame.kind === 'accept') acceptConnection(frame);
+  else if (frame.kind === 'datagram') receiveDatagram(frame);
+  else receivers.get(frame.id)?.receive(frame);
+}
+
+function runProgram(): void {
+  const Module = builtin('module');
+  const [script] = setup.argv;
+  Module._preloadModules([...setup.required]);
+  if (setup.imported.length === 0) Module.runMain(script);
+  else importModules(setup.imported).then(() => Module.runMain(script));
+}
+
+async function importModules(specifiers: readonly string[]): Promise<void> {
+  const loader = builtin('internal/modules/esm/loader').getOrInitializeCascadedLoader();
+  const parent = builtin('url').pathToFileURL(`${setup.directory}/`).href;
+  for (const specifier of specifiers) await loader.import(specifier, parent, {});
+}
+
+prepareRealm(globalThis);
+guardBindings(replacers, primordialsOf(globalThis));
+prepareProcess();
+prepareClocks();
+prepareStacks();
+prepareFs();
+builtin('internal/modules/cjs/loader').initializeCJS();
+builtin('internal/modules/esm/utils').initializeESM();
+watchStatecharts();
+handleUncaught();
+startLoop(runProgram, receive, endProcess);

@@ -1,0 +1,99 @@
+/** Node.js programs as modules of a cluster: plain data with the hash of an image, by which the cache finds it. */
+
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
+import type { Addon } from '../../../actors/addons/addon.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
+import { buildImage, isCode, nodeProgram } from '../node/program.ts';
+import { nodeCache } from '../program-cache.ts';
+import { type AddonModule, describeModule, type NodeImage, nodePrefix } from './addon-module.ts';
+import { isOwnFile, recordedPathsOf } from './recorded-modules.ts';
+
+/** The major releases whose internals Troupe knows. */
+export const supportedReleases = [20, 22, 24];
+
+/** By image and name. */
+const loaded = new Map<string, Addon>();
+
+export function releaseOf(version: string): number {
+  return Number.parseInt(version.slice(1), 10);
+}
+
+/** @throws InputError */
+function checkMachine(file: string): void {
+  const refuse = (what: string, fix: string) => new InputError([{ file, what, fix }]);
+  if (process.platform === 'win32') throw refuse('Node.js programs do not run on Windows itself', 'run Troupe in WSL');
+  if (supportedReleases.includes(releaseOf(process.version))) return;
+  const releases = new Intl.ListFormat('en', { type: 'disjunction' }).format(supportedReleases.map(String));
+  const what = `cannot run on Node.js ${process.version}, whose internals Troupe does not know`;
+  throw refuse(what, `start Troupe with Node.js ${releases}`);
+}
+
+/** Returns the module of a script, whose image it builds. Its only program is `names[0]`. @throws InputError */
+export function readNodeModule(path: string): AddonModule {
+  checkMachine(path);
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (!stats?.isFile()) {
+    const what = stats === undefined ? 'there is no such file' : 'is a folder';
+    throw new InputError([{ file: path, what, fix: 'name the script that starts the program, such as ./server.ts' }]);
+  }
+  const script = resolve(path);
+  const { hash: image, codeHash: hash, files, name } = buildImage(realpathSync(path));
+  const node = { script, image, files, version: process.version };
+  return { file: script, node, sources: [], hash, components: [], names: [name], programs: [name] };
+}
+
+/** Returns the add-on with the program of a module. @throws InputError if its image is not here, and cannot be built */
+export function nodeAddonOf(module: AddonModule): Addon {
+  const [name = ''] = module.names;
+  return getOrCreate(loaded, `${module.node?.image} ${name}`, () => {
+    checkMachine(module.file);
+    imageOf(module);
+    return { name, programs: [nodeProgram(name, () => imageOf(module))] };
+  });
+}
+
+/** Returns the script of a module on this machine. A trace can name only files of the reader's own project. */
+export function scriptOf(module: AddonModule): string | undefined {
+  const paths = module.isRecorded ? recordedPathsOf(module) : [module.file];
+  const found = paths.filter((path) => existsSync(path) && statSync(path).isFile()).map((path) => realpathSync(path));
+  return module.isRecorded ? found.find(isOwnFile) : found[0];
+}
+
+/** Returns the files and packages that differ between two versions of a program. */
+export function changedFiles(before: NodeImage, after: NodeImage): string[] {
+  return Object.keys({ ...before.files, ...after.files }).filter((name) => before.files[name] !== after.files[name]);
+}
+
+/** Returns the file of a module's image: the very same, or else one of the same code. @throws InputError */
+export function imageOf(module: AddonModule): string {
+  const node = module.node as NodeImage;
+  const isSent = !module.isRecorded && module.file.endsWith(nodeCache.ending);
+  const same = nodeCache.find(node.image) ?? (isSent ? module.file : undefined);
+  if (same !== undefined) return same;
+  const script = scriptOf(module);
+  const refuse = (what: string, fix: string) => new InputError([{ file: describeModule(module), what, fix }]);
+  if (script === undefined)
+    throw refuse(
+      `the run needs this program, which was at ${node.script}`,
+      `pass its script with --addon ${nodePrefix}FILE`,
+    );
+  const present = readNodeModule(script);
+  if (present.hash === module.hash) return nodeCache.find(present.node?.image ?? '') as string;
+  const changed = changedFiles(node, present.node as NodeImage).filter(isCode);
+  const given = shellQuote(`${nodePrefix}${relative('.', script)}`);
+  const fix = `restore that version, or try the new one with troupe trace rerun TRACE --addon ${given}`;
+  throw refuse(
+    `has changed since the run: ${changed.slice(0, 5).join(', ')}`,
+    module.isRecorded ? fix : 'start the run again',
+  );
+}
+
+/** Returns a recorded module with a path that a story may name. @throws InputError */
+export function withOwnScript(module: AddonModule): AddonModule {
+  imageOf(module);
+  const { isRecorded, ...rest } = module;
+  return { ...rest, file: scriptOf(module) ?? module.file };
+}

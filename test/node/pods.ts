@@ -1,0 +1,58 @@
+/** Runs the scripts of a Node.js program in the pods of a test cluster. */
+
+import { languageDefaults } from '../../cluster/extensions/typescript/addon-module.ts';
+import { nodeAddonOf, readNodeModule } from '../../cluster/extensions/typescript/node-modules.ts';
+import type { Omission } from '../../protocol/assumptions.ts';
+import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
+import { startTestCluster, type TestCluster, type TestClusterOptions } from '../test-cluster.ts';
+
+/** How a container has ended. */
+export interface Ending {
+  readonly code: number | undefined;
+  readonly log: readonly string[];
+}
+
+/** A cluster in which the image `program` has a script with its folder. */
+export class NodePods {
+  readonly cluster: TestCluster;
+  /** What the containers have named as not simulated. */
+  readonly omissions: string[] = [];
+  #count = 0;
+
+  constructor(script: string, options: TestClusterOptions = {}) {
+    const { name, programs = [] } = nodeAddonOf(readNodeModule(script));
+    const workload = { ...languageDefaults.node, node: name, program: name };
+    this.cluster = startTestCluster({ nodes: 1, images: [{ image: 'program', workload }], programs, ...options });
+    this.cluster.engine.record({
+      logged: (_address, _level, _message, fields) => {
+        const omission = fields?.omission as Omission | undefined;
+        if (omission?.text !== undefined) this.omissions.push(omission.text);
+      },
+    });
+  }
+
+  create(kind: string, name: string, fields: object, apiVersion = 'v1'): void {
+    this.cluster.create({ apiVersion, kind, metadata: { name, labels: { app: name } }, ...fields } as KubernetesObject);
+  }
+
+  /** Starts a pod that runs `node` with these arguments. Returns its name. */
+  start(args: readonly string[], container: object = {}, spec: object = {}, name = `run-${++this.#count}`): string {
+    const containers = [{ name: 'main', image: 'program', command: ['node', ...args], ...container }];
+    this.create('Pod', name, { spec: { restartPolicy: 'Never', containers, ...spec } });
+    return name;
+  }
+
+  finish(name: string, withinMs = 120_000): Ending {
+    const endOf = () => this.cluster.get<Pod>('pods', name).status?.containerStatuses?.[0]?.state?.terminated;
+    for (let ms = 0; ms < withinMs && endOf() === undefined; ms += 1000) this.cluster.engine.runFor(1000);
+    return { code: endOf()?.exitCode, log: this.cluster.logs(name) };
+  }
+
+  run(args: readonly string[], container: object = {}, spec: object = {}): Ending {
+    return this.finish(this.start(args, container, spec));
+  }
+
+  release(): void {
+    this.cluster.engine.release();
+  }
+}

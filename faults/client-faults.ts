@@ -4,6 +4,7 @@
  */
 
 import type { Engine } from '../engine/engine.ts';
+import { unchangedProgramOf } from '../protocol/container-program.ts';
 import {
   type ClientWrite,
   isResource,
@@ -133,17 +134,17 @@ export class ClientFaults {
     this.revision = revision;
   }
 
-  /** Refuses a name that means a Go program in a pod. Its requests pass no gateway. @throws FaultError */
+  /** Refuses a name that means a program in a pod. Its requests pass no gateway. @throws FaultError */
   checkIsOutside(client: string, engine: Engine): void {
     for (const address of engine.actors()) {
       if (engine.summarizeActor(address)?.kind !== 'container') continue;
       const { config, workload, pod, namespace } = (engine.inspectActor(address) as { input: ContainerInput }).input;
       const user = config.files?.[`${accountFolder}/token`]?.split('\0')[0] ?? '';
       const userAgent = (config.command ?? workload.entrypoint)?.[0]?.split('/').at(-1) ?? '';
-      if (workload.go === undefined || !isClient(client, { user, userAgent })) continue;
+      if (unchangedProgramOf(workload) === undefined || !isClient(client, { user, userAgent })) continue;
       throw new FaultError(
         'fault.client',
-        `"${client}" matches the Go program in the pod ${pod}, but such names select only clients outside the cluster`,
+        `"${client}" matches the program in the pod ${pod}, but such names select only clients outside the cluster`,
         `name the pod: ${namespace}/pod/${pod}`,
       );
     }

@@ -1,6 +1,7 @@
 /** The faults that wait for a container which is down, or outlast its restarts. */
 
 import type { Engine } from '../engine/engine.ts';
+import { unchangedProgramOf } from '../protocol/container-program.ts';
 import { type ContainerInput, type HollowKill, type KillArm, killedAfterCall } from '../protocol/messages/container.ts';
 import type { PodInput } from '../protocol/messages/pod-worker.ts';
 import type { Pod } from '../protocol/objects.ts';
@@ -54,21 +55,22 @@ export function affectContainers(
   );
 }
 
-/** Begins a fault of Go programs. Only the containers that have one count as affected. */
-export function affectGoPrograms(
+/** Begins a fault of Go and Node.js programs. Only the containers that have one count as affected. */
+export function affectUnchangedPrograms(
   context: FaultContext,
   target: FaultTarget,
   fault: Omit<ActorFault, 'kind'>,
 ): ActiveFault {
   if (!isPod(target)) return activeFaultOn([]);
   const containers = matchPods(context, target).flatMap(({ meant }) => meant);
-  const runsGo = (address: string) => containerInputOf(context.engine, address)?.workload.go !== undefined;
+  const hasOne = (address: string) =>
+    unchangedProgramOf(containerInputOf(context.engine, address)?.workload ?? {}) !== undefined;
   return {
     ...affectContainers(
       context,
       containers.map((address) => [address, fault]),
     ),
-    affectedCount: () => containers.filter(runsGo).length,
+    affectedCount: () => containers.filter(hasOne).length,
   };
 }
 

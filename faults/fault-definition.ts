@@ -83,7 +83,7 @@ export const faultAims = {
   'processes with files': { form: 'target', missing: 'no process has written anything' },
   'API servers': { form: 'target', missing: 'there is no API server' },
   programs: { form: 'target', missing: 'no program is running' },
-  'Go programs': { form: 'target', missing: 'no program is running' },
+  'unchanged programs': { form: 'target', missing: 'no program is running' },
   'add-ons': { form: 'target', missing: 'no add-on with this fault is running' },
   'the image registry': { form: 'registry' },
   'the cloud': { form: 'cloud' },

@@ -1,7 +1,9 @@
 /** The option `--addon` of the commands that run the code of a trace's actors. */
 
-import { type AddonModule, describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import { basename } from 'node:path';
+import { type AddonModule, describeModule, nodePrefix } from '../../cluster/extensions/typescript/addon-module.ts';
 import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
+import { describeDifferences } from '../../cluster/extensions/typescript/node-modules.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import { input, option } from '../shared/cli-command.ts';
@@ -31,8 +33,13 @@ export function supplyAddons<Header extends TraceHeader>(
       ? 'the trace has no add-ons'
       : `its add-ons are ${addons.flatMap(({ names }) => names).join(', ')}`;
   for (const path of repeatedValues(rawArgs, 'addon')) {
-    const given = readAddonModule(path);
-    if (addons.some(({ hash }) => hash === given.hash)) continue;
+    const isScript = addons.some(({ node }) => node !== undefined && basename(node.script) === basename(path));
+    const given = readAddonModule(isScript && !path.startsWith(nodePrefix) ? `${nodePrefix}${path}` : path);
+    const same = addons.findIndex(({ hash }) => hash === given.hash);
+    const { node, ...recordedSame } = addons[same] ?? given;
+    if (same >= 0 && node && given.node)
+      addons[same] = { ...recordedSame, node: { ...given.node, version: node.version } };
+    if (same >= 0) continue;
     const file = `--addon ${path}`;
     const index = addons.findIndex(({ names }) =>
       names.some((name) => given.names.includes(name.replace(/@controller$/, ''))),
@@ -49,5 +56,6 @@ export function supplyAddons<Header extends TraceHeader>(
     const { names, reusesInit } = recorded;
     addons[index] = reusesInit ? { ...given, names, programs: names, reusesInit } : given;
   }
+  for (const line of addons.flatMap(describeDifferences)) printNote(line);
   return cluster?.addons === undefined ? header : { ...header, cluster: { ...cluster, addons } };
 }

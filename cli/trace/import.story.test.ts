@@ -218,7 +218,7 @@ test('every kind of fault becomes a step, on a cluster with the same names, zone
     clocks: { whom: 'rack23' },
     GPUs: { whom: 'rack23' },
     programs: { whom: `pod/${podsOf(run)[0]?.metadata.name}` },
-    'Go programs': { whom: `pod/${podsOf(run)[0]?.metadata.name}` },
+    'unchanged programs': { whom: `pod/${podsOf(run)[0]?.metadata.name}` },
     clients: { whom: `pod/${podsOf(run)[0]?.metadata.name}` },
     links: link,
     messages: { from: 'node.rack21.>', to: 'master.apiserver', share: '5%' },

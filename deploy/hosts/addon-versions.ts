@@ -7,7 +7,7 @@
 
 import { basename } from 'node:path';
 import type { Addon } from '../../actors/addons/addon.ts';
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import { type AddonModule, languageOf, nodePrefix } from '../../cluster/extensions/typescript/addon-module.ts';
 import { addonsOfModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import type { ClusterDocument, HostEntry } from './cluster-document.ts';
@@ -24,19 +24,21 @@ export function checkAddons({ frame }: ClusterDocument, own: readonly AddonModul
   if (missing !== undefined) {
     const file = nameOf(missing);
     const other = extra.find((one) => nameOf(one) === file);
-    const copy =
-      missing.go === undefined
-        ? `copy ${missing.sources.join(', ')} from a running host`
-        : 'copy the same source, or the .wasm file from troupe generate wasm';
+    const { copy, given } = howToGet(missing);
     const uses = `uses the add-on ${file} with the hash ${missing.hash}`;
-    if (other === undefined)
-      throw refuse(
-        `${uses}, which this host lacks`,
-        `${copy}, and add --addon ${missing.go === undefined ? file : 'PATH'}`,
-      );
+    if (other === undefined) throw refuse(`${uses}, which this host lacks`, `${copy}, and add --addon ${given}`);
     throw refuse(`${uses}, but ${other.file} has the hash ${other.hash}`, `${copy}; ${howToChange}`);
   }
   return extra;
+}
+
+/** Returns what a host has to copy to get a module, and how `--addon` names it then. */
+function howToGet(module: AddonModule): { copy: string; given: string } {
+  if (module.go !== undefined)
+    return { copy: 'copy the same source, or the .wasm file from troupe generate wasm', given: 'PATH' };
+  if (module.node !== undefined)
+    return { copy: 'copy its folder with the same packages', given: `${nodePrefix}${nameOf(module)}` };
+  return { copy: `copy ${module.sources.join(', ')} from a running host`, given: nameOf(module) };
 }
 
 /** Checks that a host can bring these modules to a running cluster. `troupe up` cannot. @throws HostsError */
@@ -107,8 +109,9 @@ export function localModulesOf(
 ): AddonModule[] | undefined {
   const shared = frame.addons?.flatMap((module) => {
     const own = loaded.find(({ hash }) => hash === module.hash);
-    // The cluster has chosen the name of a Go program.
-    return own?.go === undefined ? (own ?? []) : { ...module, file: own.file };
+    if (own === undefined || languageOf(own) === undefined) return own ?? [];
+    // The cluster has chosen the name of an unchanged program.
+    return { ...module, file: own.file, ...(own.node && { node: own.node }) };
   });
   return ownAddons === undefined ? shared : [...(shared ?? []), ...ownAddons];
 }

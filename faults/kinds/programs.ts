@@ -16,7 +16,7 @@ import type { PacketForward } from '../../protocol/messages/network.ts';
 import type { RegistryFail, RegistryRecover } from '../../protocol/messages/registry.ts';
 import { hostAddress, registryAddress } from '../../protocol/subjects.ts';
 import { messageContent } from '../actor-faults.ts';
-import { affectGoPrograms } from '../container-faults.ts';
+import { affectUnchangedPrograms } from '../container-faults.ts';
 import type { FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
 import { addressesOf, type FaultTarget } from '../fault-target.ts';
@@ -95,28 +95,28 @@ export const programFaults = {
   }),
 
   interleave: defineFault({
-    says: 'Makes the goroutines of a Go program switch often, and holds some of them, as an overloaded machine does.',
-    aim: 'Go programs',
-    parameters: { by: { format: 'span', says: 'How long a goroutine can be held.', isNeeded: true } },
+    says: 'Holds up some goroutines of a Go program, or some jobs in the thread pool of a Node.js program, as an overloaded machine does.',
+    aim: 'unchanged programs',
+    parameters: { by: { format: 'span', says: 'How long one can be held.', isNeeded: true } },
     examples: ['interleave pod/db-0 --by 100ms --for 5s'],
     apply: (context, target, { by }) =>
-      affectGoPrograms(context, target, {
+      affectUnchangedPrograms(context, target, {
         begin: messageContent<GoroutinesInterleave>('goroutines.interleave', { byMs: msOf(by) }),
         end: messageContent<GoroutinesInterleave>('goroutines.interleave', {}),
         severity: msOf(by),
       }),
-    describe: ({ by }, target) => `hold goroutines for up to ${by} in ${target}`,
+    describe: ({ by }, target) => `hold up work for up to ${by} in ${target}`,
     endedBy: 'heal',
     impact: 'actors',
   }),
 
   splitReads: defineFault({
-    says: 'Joins what arrives at the TCP sockets of a Go program, and splits it at any byte.',
-    aim: 'Go programs',
+    says: 'Joins what arrives at the TCP sockets of a Go or Node.js program, and splits it at any byte.',
+    aim: 'unchanged programs',
     parameters: {},
     examples: ['split-reads pod/db-0 --for 30s'],
     apply: (context, target) =>
-      affectGoPrograms(context, target, {
+      affectUnchangedPrograms(context, target, {
         begin: messageContent<ReadsSplit>('reads.split', { isOn: true }),
         end: messageContent<ReadsSplit>('reads.split', { isOn: false }),
       }),
@@ -126,12 +126,12 @@ export const programFaults = {
   }),
 
   shrinkBuffers: defineFault({
-    says: "Shrinks the buffers of a Go program's TCP sockets to 4 KiB, so that a write blocks soon if the peer does not read.",
-    aim: 'Go programs',
+    says: "Shrinks the buffers of a Go or Node.js program's TCP sockets to 4 KiB, so that a write blocks soon if the peer does not read.",
+    aim: 'unchanged programs',
     parameters: {},
     examples: ['shrink-buffers pod/db-0 --for 30s'],
     apply: (context, target) =>
-      affectGoPrograms(context, target, {
+      affectUnchangedPrograms(context, target, {
         begin: messageContent<BuffersShrink>('buffers.shrink', { toBytes: smallBufferBytes }),
         end: messageContent<BuffersShrink>('buffers.shrink', {}),
       }),

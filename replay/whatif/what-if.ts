@@ -104,6 +104,7 @@ export class RerunWithChange implements Branch {
       const hasTouched = this.#change.make(context);
       const failure = failureOf(() => rerun.playModified(untilMs));
       if (failure === undefined) onCheckpoint(rerun.engine.checkpoint());
+      rerun.engine.release();
       return { descriptions, hasTouched: hasTouched(), failure, missed: this.#findMissed(rerun.elapsedMs) };
     } finally {
       this.#record.close();

@@ -22,7 +22,7 @@ const keptMax = 1000;
 
 /** A recorder of what a run has not simulated. */
 export class ReportedOmissions implements Recorder {
-  /** The resources that clients outside the cluster have watched, and the custom ones that Go programs in pods have. */
+  /** The resources that clients outside the cluster have watched, and the custom ones that programs in pods have. */
   readonly watched = new Set<string>();
   /** What is said of the first request that has reached a hollow node. No result of a request means anything after it. */
   hollowRequest: string | undefined;
@@ -65,10 +65,10 @@ export class ReportedOmissions implements Recorder {
         this.#add({ name: 'outside-servers', subject: name });
     } else if (message.type === 'object.watch') {
       const { resource, user, fieldSelector } = (message as ObjectWatch).body;
-      // A Go program watches from its container. Troupe's own programs have informers, and say themselves what they leave out.
-      const isGo = podOf(message.from) !== undefined && message.from.split('.').at(-2) === 'container';
+      // A user's program watches from its container. Troupe's own programs have informers, and say themselves what they leave out.
+      const isProgram = podOf(message.from) !== undefined && message.from.split('.').at(-2) === 'container';
       // Operators also watch pods and Ingresses, which does not make up for what Troupe leaves out of those.
-      if (isComponent(message.from) && (!isGo || findResource(resource))) return;
+      if (isComponent(message.from) && (!isProgram || findResource(resource))) return;
       // `kubectl wait` and `kubectl delete` watch one object, and act on none.
       if (user !== undefined && !fieldSelector?.includes('metadata.name=')) this.watched.add(resource);
     }

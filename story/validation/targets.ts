@@ -58,7 +58,7 @@ const aimChecks: { readonly [Aim in AimIn<'target' | 'client'>]: TargetCheck } =
       validator.refuse(path, 'only API servers can have this fault', 'write component: kube-apiserver');
   },
   clients: (validator, path, target) => aimChecks.programs(validator, path, target),
-  'Go programs': (validator, path, target) => aimChecks.programs(validator, path, target),
+  'unchanged programs': (validator, path, target) => aimChecks.programs(validator, path, target),
   programs(validator, path, { pod }) {
     if (pod === undefined)
       validator.refuse(path, 'only programs in pods can have this fault', 'choose one: {pod: {matching: app=web}}');

@@ -17,7 +17,7 @@ export const supportedReleases = [20, 22, 24];
 /** By image and name. */
 const loaded = new Map<string, Addon>();
 
-export function releaseOf(version: string): number {
+function releaseOf(version: string): number {
   return Number.parseInt(version.slice(1), 10);
 }
 
@@ -29,6 +29,19 @@ function checkMachine(file: string): void {
   const releases = new Intl.ListFormat('en', { type: 'disjunction' }).format(supportedReleases.map(String));
   const what = `cannot run on Node.js ${process.version}, whose internals Troupe does not know`;
   throw refuse(what, `start Troupe with Node.js ${releases}`);
+}
+
+/** With another version of Node.js, a seed may be another run. So a worker must have that of its lab. @throws InputError */
+function checkRelease(module: AddonModule): void {
+  const { version = '' } = module.node ?? {};
+  if (!isSent(module) || version === process.version) return;
+  const what = `the lab runs it with Node.js ${version}, and this worker has ${process.version}`;
+  throw new InputError([{ file: module.names.join(), what, fix: `start the worker with Node.js ${version}` }]);
+}
+
+/** Returns whether a lab has sent the image of a module to this worker. */
+function isSent({ isRecorded, file }: AddonModule): boolean {
+  return !isRecorded && file.endsWith(nodeCache.ending);
 }
 
 /** Returns the module of a script, whose image it builds. Its only program is `names[0]`. @throws InputError */
@@ -50,6 +63,7 @@ export function nodeAddonOf(module: AddonModule): Addon {
   const [name = ''] = module.names;
   return getOrCreate(loaded, `${module.node?.image} ${name}`, () => {
     checkMachine(module.file);
+    checkRelease(module);
     imageOf(module);
     return { name, programs: [nodeProgram(name, () => imageOf(module))] };
   });
@@ -70,8 +84,7 @@ export function changedFiles(before: NodeImage, after: NodeImage): string[] {
 /** Returns the file of a module's image: the very same, or else one of the same code. @throws InputError */
 export function imageOf(module: AddonModule): string {
   const node = module.node as NodeImage;
-  const isSent = !module.isRecorded && module.file.endsWith(nodeCache.ending);
-  const same = nodeCache.find(node.image) ?? (isSent ? module.file : undefined);
+  const same = nodeCache.find(node.image) ?? (isSent(module) ? module.file : undefined);
   if (same !== undefined) return same;
   const script = scriptOf(module);
   const refuse = (what: string, fix: string) => new InputError([{ file: describeModule(module), what, fix }]);
@@ -85,10 +98,7 @@ export function imageOf(module: AddonModule): string {
   const changed = changedFiles(node, present.node as NodeImage).filter(isCode);
   const given = shellQuote(`${nodePrefix}${relative('.', script)}`);
   const fix = `restore that version, or try the new one with troupe trace rerun TRACE --addon ${given}`;
-  throw refuse(
-    `has changed since the run: ${changed.slice(0, 5).join(', ')}`,
-    module.isRecorded ? fix : 'start the run again',
-  );
+  throw refuse(`has changed since the run: ${listFiles(changed)}`, module.isRecorded ? fix : 'start the run again');
 }
 
 /** Returns a recorded module with a path that a story may name. @throws InputError */
@@ -96,4 +106,40 @@ export function withOwnScript(module: AddonModule): AddonModule {
   imageOf(module);
   const { isRecorded, ...rest } = module;
   return { ...rest, file: scriptOf(module) ?? module.file };
+}
+
+/** Returns what people should know before a recorded program runs again here. @throws InputError if it cannot */
+export function describeDifferences(module: AddonModule): string[] {
+  const { node, names } = module;
+  if (node === undefined) return [];
+  const lines: string[] = [];
+  if (node.version !== process.version)
+    lines.push(`${names} was recorded with Node.js ${node.version}, and ${process.version} may run it differently`);
+  const isCached = nodeCache.find(node.image) !== undefined;
+  const script = scriptOf(module);
+  const present = script === undefined ? undefined : attempt(() => readNodeModule(script).node);
+  const changed = present === undefined ? [] : changedFiles(node, present);
+  const [code, others] = [changed.filter(isCode), changed.filter((name) => !isCode(name) && name in node.files)];
+  const given = shellQuote(`${nodePrefix}${relative('.', script ?? '.')}`);
+  if (isCached && code.length > 0)
+    lines.push(
+      `changed since the run: ${listFiles(code)}. The recorded version runs; --addon ${given} tries the new one`,
+    );
+  else if (!isCached && code.length === 0 && others.length > 0)
+    lines.push(`changed since the run, so ${names} may run differently: ${listFiles(others)}`);
+  return lines;
+}
+
+/** The present version of a program may be unfinished. */
+function attempt<Result>(read: () => Result): Result | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
+}
+
+function listFiles(names: readonly string[]): string {
+  return names.length <= 5 ? names.join(', ') : `${names.slice(0, 4).join(', ')} and ${names.length - 4} more`;
 }

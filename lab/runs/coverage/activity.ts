@@ -7,6 +7,7 @@ import type { AddonComponent } from '../../../cluster/extensions/typescript/addo
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { describeState } from '../../../engine/statechart/state-name.ts';
+import { unchangedProgramOf } from '../../../protocol/container-program.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Message } from '../../../protocol/message.ts';
@@ -14,6 +15,7 @@ import { type ContainerInput, killedAfterCall, type VolumeWrite } from '../../..
 import type { Packet } from '../../../protocol/messages/network.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { Pod } from '../../../protocol/objects.ts';
+import { type StatechartStep, statechartStepped } from '../../../protocol/program-statecharts.ts';
 import { nodeOf, podOf, unescapeToken } from '../../../protocol/subjects.ts';
 import type { RunObserver } from '../../../story/play/run-observer.ts';
 import { describeEvent, describeRequest, shapeOf, withoutValues } from './abstractions.ts';
@@ -106,9 +108,11 @@ export class ActivityObserver implements RunObserver {
         if (isKilledAfterCall && lastCall !== undefined) lastCall.kind.hasHadKill = true;
         if (process !== undefined) process.untilMs = this.#nowMs;
       },
-      logged: (address, _level, message) => {
-        const observed = message === killedAfterCall && this.#observed.get(address);
-        if (observed) observed.isKilledAfterCall = true;
+      logged: (address, _level, message, fields) => {
+        const observed = this.#observed.get(address);
+        if (observed === undefined) return;
+        if (message === killedAfterCall) observed.isKilledAfterCall = true;
+        else if (message === statechartStepped) this.#addTransition(observed, fields as unknown as StatechartStep);
       },
       sent: (message) => this.#handleMessage(message, message.from, message.to),
       delivered: (message, receiver) => this.#handleMessage(message, receiver, message.from),
@@ -165,14 +169,21 @@ export class ActivityObserver implements RunObserver {
     const container = unescapeToken(token);
     const spec = pod.spec.containers.find((one) => one.name === container);
     if (spec === undefined) return undefined;
-    const { clients, go, program } = (this.#engine.inputOf(address) as ContainerInput).workload ?? {};
+    const { workload = {} } = this.#engine.inputOf(address) as ContainerInput;
+    const { clients, program } = workload;
     return {
       target: { pod: namespace === 'default' ? name : `${namespace}/pod/${name}`, container },
       workload: `${namespace}/${ownerOf(pod)}`,
       node: nodeOf(address),
       pod: { labels, isRestarted: pod.spec.restartPolicy !== 'Never', hasReadinessProbe: 'readinessProbe' in spec },
       claims: ownClaimsOf(pod),
-      runs: clients ? 'clients' : go ? 'go' : program === undefined ? undefined : 'typescript',
+      runs: clients
+        ? 'clients'
+        : unchangedProgramOf(workload)
+          ? 'unchanged'
+          : program === undefined
+            ? undefined
+            : 'typescript',
     };
   }
 
@@ -242,6 +253,13 @@ export class ActivityObserver implements RunObserver {
       const { timersMs = [] } = program ?? {};
       if (timersMs.length > (observed.process.timersMs?.length ?? 0)) observed.process.timersMs = timersMs;
     }
+  }
+
+  /** A machine inside a program shows in which state it is, and which event has brought it there. */
+  #addTransition(observed: Observed, { machine, event, value }: StatechartStep): void {
+    const state = `${machine} ${describeState(value as never)}`;
+    this.#count(observed, 'state', state);
+    this.#count(observed, 'state', `${state}\n${withoutValues(event.type)}`, true);
   }
 
   #noteState(observed: Observed, state: string): void {

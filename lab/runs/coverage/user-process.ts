@@ -14,8 +14,8 @@ export interface UserProcess {
   readonly pod?: { readonly labels: Labels; readonly isRestarted: boolean; readonly hasReadinessProbe?: boolean };
   /** The claims that its StatefulSet creates again when they are deleted, as steps name them. */
   readonly claims?: readonly string[];
-  /** What runs in its container, unless that is only described. */
-  readonly runs?: 'go' | 'typescript' | 'clients' | undefined;
+  /** What runs in its container, unless that is only described. Programs for Go and Node.js run unchanged. */
+  readonly runs?: 'unchanged' | 'typescript' | 'clients' | undefined;
   /** When it first started and last ended, in ms since the start. */
   readonly fromMs: number;
   untilMs: number;

@@ -19,7 +19,10 @@ const faults: readonly string[] = faultKinds.filter((kind) => {
   const { isRepair, needsRepair, aim } = faultCatalog[kind];
   // With the kubelet's defaults, a shutdown is the same as a crash.
   return (
-    kind !== 'shutdown' && !isRepair && !needsRepair && !['GPUs', 'add-ons', 'clients', 'Go programs'].includes(aim)
+    kind !== 'shutdown' &&
+    !isRepair &&
+    !needsRepair &&
+    !['GPUs', 'add-ons', 'clients', 'unchanged programs'].includes(aim)
   );
 });
 

@@ -19,7 +19,7 @@ const processes = [0, 1, 2].map(
     workload: 'default/statefulset/db',
     node: `n${i}`,
     pod: { labels: {}, isRestarted: true },
-    runs: 'go',
+    runs: 'unchanged',
     fromMs: 0,
     untilMs: Number.POSITIVE_INFINITY,
     counts: { answer: 1, call: 1, api: 0, write: 1 },
@@ -197,7 +197,7 @@ test('each file call gets one kill, which is armed just before its step', () => 
 });
 
 test('progress counts as checked only if something needs the clients to be served', () => {
-  const client = { ...(processes[0] as UserProcess), workload: 'default/pod/client', runs: 'go' as const };
+  const client = { ...(processes[0] as UserProcess), workload: 'default/pod/client', runs: 'unchanged' as const };
   const checks = (change: Partial<UserProcess>, story = {}) => {
     const world = parseStory(JSON.stringify({ name: 'db', ...story }), { file: 'db.yaml', folder: '' });
     const search = new WorkloadSchedules(world, new RandomChoice(1), true);

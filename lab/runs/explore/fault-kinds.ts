@@ -21,7 +21,7 @@ interface FaultKind {
   /** Absent for a fault that only changes the timing. */
   readonly harm?: Harm;
   /** What a workload must have or do for it. */
-  readonly needs?: 'files' | 'api' | 'go' | 'datagrams' | 'replicated files' | 'replicated claims';
+  readonly needs?: 'files' | 'api' | 'unchanged' | 'datagrams' | 'replicated files' | 'replicated claims';
 }
 
 export const faultKinds: Readonly<Record<SearchedFault, FaultKind>> = {
@@ -40,9 +40,9 @@ export const faultKinds: Readonly<Record<SearchedFault, FaultKind>> = {
   'slow-disk': { words: 'a slow disk', needs: 'files' },
   'failed-sync': { words: 'failed syncs', harm: 'failed sync', needs: 'files' },
   'full-volume': { words: 'a full volume', harm: 'full volume', needs: 'files' },
-  interleave: { words: 'goroutines that are held up', needs: 'go' },
-  'split-reads': { words: 'reads that are split and joined', needs: 'go' },
-  'small-buffers': { words: 'small socket buffers', needs: 'go' },
+  interleave: { words: 'goroutines or jobs that are held up', needs: 'unchanged' },
+  'split-reads': { words: 'reads that are split and joined', needs: 'unchanged' },
+  'small-buffers': { words: 'small socket buffers', needs: 'unchanged' },
   'bit-flip': { words: 'a flipped bit', harm: 'damage', needs: 'replicated files' },
   truncation: { words: 'a cut-off file', harm: 'damage', needs: 'replicated files' },
   'empty-disk': { words: 'a member that returns with an empty disk', harm: 'damage', needs: 'replicated claims' },

@@ -14,7 +14,7 @@ export function hintedFaultsOf(cluster: StoryCluster, fits: (kind: SearchedFault
     'the cloud': nodeGroups.length > 0,
     zones: [cluster, ...groups].some((one) => 'zones' in one || 'zone' in one),
     'add-ons': addons.some(({ components }) => components.length > 0),
-    'Go programs': fits('interleave'),
+    'unchanged programs': fits('interleave'),
     clients: fits('api'),
   };
   return faultKinds.filter((name) => {

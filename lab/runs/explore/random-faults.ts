@@ -34,13 +34,13 @@ const weights: Readonly<Partial<Record<FaultName, number>>> = {
   interleave: 1,
   clock: 1.5,
 };
-const goWeights: typeof weights = { splitReads: 1, smallBuffers: 1 };
+const unchangedWeights: typeof weights = { splitReads: 1, smallBuffers: 1 };
 
 /** Returns the actions of a random fault of a process; none if no fault is allowed. */
 export function drawFault(targets: FaultTargets, process: UserProcess): DrawnAction[] {
   const all: typeof weights = {
     ...weights,
-    ...(process.runs === 'go' && goWeights),
+    ...(process.runs === 'unchanged' && unchangedWeights),
     ...(targets.aim.kinds.has('empty-disk') && { emptyDisk: 4 }),
   };
   const left = new Set(Object.keys(all) as FaultName[]);

@@ -320,17 +320,18 @@ const draws = {
   },
   /** A goroutine may be in the middle of anything when the kill comes. */
   interleave(targets, process) {
-    if (process.runs !== 'go') return undefined;
+    if (process.runs !== 'unchanged') return undefined;
     const { random, diskFaultMs: lengthMs = random.ms(1000, 5000) } = targets;
     const byMs = targets.diskFaultMs === undefined ? random.ms(5, 200) : 100;
     const held = { interleave: { ...process.target, by: formatMs(byMs) }, for: formatMs(lengthMs) };
     return [held, ...(crash(targets, process) ?? []).map((act) => ({ ...act, afterMs: lengthMs - 1 }))];
   },
-  splitReads: (targets, { target, runs }) => (runs === 'go' ? lasting(targets, { splitReads: target }) : undefined),
+  splitReads: (targets, { target, runs }) =>
+    runs === 'unchanged' ? lasting(targets, { splitReads: target }) : undefined,
   /** It stops reading, and its peers soon fill their buffers. */
   smallBuffers(targets, process) {
-    const peers = peersOf(targets, process).filter((one) => one !== process && one.runs === 'go');
-    if (process.runs !== 'go' || !process.pod || peers.length === 0) return undefined;
+    const peers = peersOf(targets, process).filter((one) => one !== process && one.runs === 'unchanged');
+    if (process.runs !== 'unchanged' || !process.pod || peers.length === 0) return undefined;
     const length = drawLength(targets);
     const shrunk = [process, ...peers.filter((one) => may(targets, one, 'disturbed'))];
     const acts = shrunk.map(({ target }) => ({ shrinkBuffers: target, for: length }));

@@ -131,7 +131,7 @@ export class WorkloadSchedules {
     const { needs } = faultKinds[kind];
     const has = (one: UserProcess) => {
       if (needs === 'datagrams') return one.hasDatagrams === true;
-      if (needs === undefined || needs === 'go') return needs === undefined || one.runs === 'go';
+      if (needs === undefined || needs === 'unchanged') return needs === undefined || one.runs === 'unchanged';
       if (!this.#users[needs === 'api' ? 'api' : 'write'].has(one.workload)) return false;
       if (needs === 'replicated claims' && !one.claims?.length) return false;
       return !needs.startsWith('replicated') || minorityOf(one, processes) > 0;

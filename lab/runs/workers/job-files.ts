@@ -1,5 +1,5 @@
 /**
- * A job as bytes, with all files that its trials read: modules with their imports, binaries of Go programs, files of
+ * A job as bytes, with all files that its trials read: modules with their imports, built programs, files of
  * changes, and what the user adds. A worker writes them below a folder of its own, under the paths that they have on the
  * lab's machine.
  */
@@ -8,8 +8,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync
 import { dirname, join, parse, relative, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { AddonModule } from '../../../cluster/extensions/typescript/addon-module.ts';
+import { goCache, nodeCache } from '../../../cluster/extensions/program-cache.ts';
+import { type AddonModule, languageOf } from '../../../cluster/extensions/typescript/addon-module.ts';
 import { binaryOf } from '../../../cluster/extensions/typescript/go-modules.ts';
+import { imageOf } from '../../../cluster/extensions/typescript/node-modules.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { packageFolder } from '../../../story/shipped-experiments.ts';
@@ -32,8 +34,9 @@ export function packJob(job: TrialJob, included: readonly string[]): Uint8Array 
   const paths = [...[...changes.values()].map(({ path }) => path), ...code, ...included.flatMap(filesAt)];
   const files = new Map(paths.map((path) => [pathFromRoot(path), readFileSync(path)]));
   for (const module of job.script.story.cluster?.addons ?? [])
-    if (module.go !== undefined) files.set(binaryName(module), readFileSync(binaryOf(module)));
-  const script = withPaths(job.script, pathFromRoot, binaryName);
+    if (languageOf(module) !== undefined)
+      files.set(builtName(module), readFileSync(module.node ? imageOf(module) : binaryOf(module)));
+  const script = withPaths(job.script, pathFromRoot, builtName);
   return gzipSync(serialize({ job: { ...job, script }, files } satisfies PackedJob));
 }
 
@@ -53,20 +56,20 @@ export function unpackJob(bytes: Uint8Array, folder: string): TrialJob {
 function withPaths(
   script: PreparedStory,
   move: (path: string) => string,
-  moveGo = ({ file }: AddonModule) => move(file),
+  moveBuilt = ({ file }: AddonModule) => move(file),
 ): PreparedStory {
   const changes = [...script.changes].map(([act, file]) => [act, { ...file, path: move(file.path) }] as const);
   const { cluster } = script.story;
   const addons = cluster?.addons?.map((module) => ({
     ...module,
-    file: module.go === undefined ? move(module.file) : moveGo(module),
+    file: languageOf(module) === undefined ? move(module.file) : moveBuilt(module),
   }));
   const story = addons === undefined ? script.story : { ...script.story, cluster: { ...cluster, addons } };
   return { ...script, story, folder: move(script.folder), changes: new Map(changes), code: script.code.map(move) };
 }
 
-function binaryName({ hash }: AddonModule): string {
-  return `${hash}.wasm`;
+function builtName({ hash, node }: AddonModule): string {
+  return node === undefined ? `${hash}${goCache.ending}` : `${node.image}${nodeCache.ending}`;
 }
 
 /** Modules may import `troupe/testing`, which Node looks for in the folders above them. */

@@ -1,6 +1,7 @@
 /** Explains why a probe of a container fails, why a container has ended, and why a pod has gone. */
 
 import { programOf } from '../../../actors/programs/process-plan.ts';
+import { findCrashReason } from '../../../protocol/crash-reason.ts';
 import type { HorizontalPodAutoscaler } from '../../../protocol/kubernetes/kinds/autoscaling/autoscaling-v1.ts';
 import { describeEnd, killingProbeOf } from '../../../protocol/reasons/container-reason.ts';
 import { describeDisruption, explainFailure } from '../../../protocol/reasons/pod-reason.ts';
@@ -126,7 +127,8 @@ function explainOwnEnd(facts: RunFacts, course: PodCourse, run: ContainerRun, at
     const killed = `${own} was OOMKilled ${at(atMs)}${limit}${grows ? ': its memory grows without end' : ''}.`;
     return chain(say([code, grows ? 'leak' : 'limit', run.name, course], killed), causes.find(leadsOn));
   }
-  const line = (status.message || status.log?.lines.at(-1)?.text)?.trim().slice(0, 160);
+  const { lines = [] } = status.log ?? {};
+  const line = (status.message || lines.at(findCrashReason(lines))?.text)?.trim().slice(0, 160);
   const exited = say([code, run.name, course], `${text}${line ? `, after printing ${JSON.stringify(line)}` : ''}.`);
   const edited = injected ? explainEvent(facts, injected) : edits;
   return chain(

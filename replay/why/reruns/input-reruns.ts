@@ -62,6 +62,7 @@ export class InputReruns implements Reruns {
     const { rerun, reader } = atMs >= this.#snapshot.atMs ? this.#snapshot.resume(entries) : this.#start(entries);
     return unlessActorFails(() => {
       rerun.playTo(atMs).playModified(Math.min(untilMs, this.recorded.facts.endMs));
+      rerun.engine.release();
       const { facts, cost } = reader.finish();
       const names = new Set([...facts.objects.pods.values()].map(({ pod }) => pod.metadata.name));
       const isMissed = ({ deed, atUs }: RecordedInput) =>

@@ -106,6 +106,7 @@ export class StoryReruns implements Reruns {
       const { context } = read.run;
       if (!(endsAtStop && outcome?.stop))
         context.engine.runFor(Math.max(0, Math.min(untilMs, virtualMs) - elapsed(context)));
+      context.engine.release();
       const missed = this.candidates.filter(
         ({ step = 0 }) => step !== this.#steps.stoppedAt && failedSteps.includes(step),
       );

@@ -1,6 +1,7 @@
 /** Keeps the last lines that crashed containers have printed, since a story has no `kubectl logs`. */
 
 import { programLogged } from '../../../protocol/container-program.ts';
+import { findCrashReason } from '../../../protocol/crash-reason.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ProcessExited } from '../../../protocol/messages/container.ts';
 import type { Pod } from '../../../protocol/objects.ts';
@@ -18,9 +19,9 @@ const lineLengthMax = 300;
 /** The last lines that Troupe writes for a program, which tell no more than its exit code. */
 export const madeUpEnd = /^(exiting|fatal: exit status \d+)$/;
 
-/** Returns the lines of a log that tell why its program has ended. Go prints the reason of a panic above the stacks. */
+/** Returns the lines of a log that tell why its program has ended. */
 export function lastLinesOf<Line extends { readonly text: string }>(lines: readonly Line[]): Line[] {
-  const panic = lines.findLastIndex(({ text }) => /^(panic|fatal error): /.test(text));
+  const panic = findCrashReason(lines);
   const from = Math.max(0, lines.length - linesMax);
   if (panic < 0) return lines.slice(from);
   const start = Math.min(panic, from);

@@ -165,7 +165,7 @@ test('a fault of a single client is refused if it names a Go program, by its use
   cluster.create<Pod>({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' }, spec: { containers } });
   cluster.advance(10_000);
   const check = (client: string) => () => new ClientFaults(() => 0).checkIsOutside(client, cluster.engine);
-  expect(check('manager')).toThrow('matches the Go program in the pod a');
+  expect(check('manager')).toThrow('matches the program in the pod a');
   expect(check('system:serviceaccount:default:*')).toThrow('matches the Go program');
   expect(check('kubectl')).not.toThrow();
 });

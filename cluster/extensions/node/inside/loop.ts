@@ -30,7 +30,7 @@ const { immediateInfo, timeoutInfo, toggleImmediateRef, setupTimers } = timers;
 const { triggerUncaughtException } = nativeBinding('errors');
 const { AsyncResource } = builtin('async_hooks');
 const runTicks: Task = (process as Internal)._tickCallback;
-const { getTimerCallbacks, timerListMap } = builtin('internal/timers');
+const { getTimerCallbacks, immediateQueue, timerListMap } = builtin('internal/timers');
 const { processImmediate, processTimers } = getTimerCallbacks(runTicks);
 
 /** The time since the start of the process, which may be a little ahead of the kernel's. */
@@ -160,8 +160,7 @@ function call(task: Task): boolean {
 }
 
 function runImmediates(): void {
-  // The loop itself counts as one.
-  if (immediateInfo[0] === 1) return;
+  if (immediateQueue.head === null) return;
   do call(processImmediate);
   while (immediateInfo[2] === 1);
 }
@@ -246,7 +245,8 @@ export function startLoop(main: Task, receive: typeof onFrame, end: Task): void 
   onFrame = receive;
   onEnd = end;
   accept(firstInput);
-  immediateInfo[0]++;
+  // The real loop calls back while there are immediates, and lives while one is referenced.
+  immediateInfo[0] += 2 ** 30;
   immediateInfo[1]++;
   toggleImmediateRef(true);
   const first = () => {

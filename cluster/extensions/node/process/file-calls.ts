@@ -35,6 +35,8 @@ const calls = {
   access: (k, path: string, mode: number) => checkAccess(k.tree, inodeAt(k, path), mode),
   readlink: (k, path: string) => inodeAt(k, path, true).status.target ?? fail('Invalid argument'),
   realpath: (k, path: string) => inodeAt(k, path).path,
+  /** Returns where a path leads, even if nothing is there. */
+  follow: (k, path: string, isLink: boolean) => k.tree.system.find(path, isLink).path,
   list(k, path: string) {
     const inode = inodeAt(k, path);
     if (inode.status.type === 'directory') checkAccess(k.tree, inode, 4);

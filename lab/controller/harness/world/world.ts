@@ -215,6 +215,7 @@ export class World {
       this.#record = undefined;
       this.#observer.end?.(this.#context.engine, false, this.#context.faults);
     });
+    this.#context.engine.release();
   }
 
   /**

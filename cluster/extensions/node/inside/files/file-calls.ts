@@ -10,7 +10,7 @@ import { type ImageEntry, imageFolder, isImageDirectory, isImageFile } from '../
 import { builtin } from '../internals.ts';
 import { ask, image, setup, tell } from '../kernel.ts';
 import { errorOf, Failure, fail, isFailure, unlessFails } from './file-errors.ts';
-import { cover, coveredNamesIn, enterDirectory, isCovered, locate, type Place } from './paths.ts';
+import { cover, coveredNamesIn, enterDirectory, isCovered, locate, noteLink, type Place } from './paths.ts';
 
 const { dirname } = builtin('path').posix;
 /** The most that one call reads or writes. */
@@ -167,7 +167,10 @@ export const calls = {
     if (locate(given, true).entry !== undefined) fail('EEXIST');
     kernel('mkdir', writable(given, true), mode);
   },
-  symlink: (target: string, given: string): void => kernel('symlink', target, writable(given, true)),
+  symlink(target: string, given: string): void {
+    kernel('symlink', target, writable(given, true));
+    noteLink();
+  },
   remove(given: string, isFolder: boolean): void {
     const { entry } = locate(given, true);
     if (isImageDirectory(entry) && (!isFolder || calls.list(given).length > 0)) fail(isFolder ? 'ENOTEMPTY' : 'EISDIR');

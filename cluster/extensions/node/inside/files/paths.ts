@@ -2,13 +2,14 @@
 
 import { entryIn, type ImageEntry, imageFolder, isImageDirectory } from '../../image/image-format.ts';
 import { builtin } from '../internals.ts';
-import { image, omit, setup } from '../kernel.ts';
+import { ask, image, omit, setup } from '../kernel.ts';
 import { fail } from './file-errors.ts';
 
 const { dirname, normalize } = builtin('path').posix;
 const linksMax = 40;
 
 let directory = setup.directory;
+let hasMadeLinks = false;
 /** At and below these paths the kernel has all files: mounts, and what the process has changed. */
 const covered = new Set(setup.ownPaths);
 const leftOut = new Set(image.index.leftOut);
@@ -25,6 +26,15 @@ export function enterDirectory(path: string): void {
 
 export function cover(path: string): void {
   covered.add(path);
+}
+
+/** From now on, a path among the kernel's files may lead into the image. */
+export function noteLink(): void {
+  hasMadeLinks = true;
+}
+
+function isBelowImage(path: string): boolean {
+  return `${path}/`.startsWith(`${imageFolder}/`);
 }
 
 export function isCovered(path: string): boolean {
@@ -48,7 +58,12 @@ export function locate(given: string, isLink = false): Place {
   let path = given.startsWith('/') ? given : `${directory}/${given}`;
   for (let links = 0; links <= linksMax; links++) {
     const plain: string = /\/[./]/.test(path) ? normalize(path) : path;
-    if (!`${plain}/`.startsWith(`${imageFolder}/`)) return { path, isInImage: false };
+    if (!isBelowImage(plain)) {
+      const target = hasMadeLinks ? (ask('file', 0, 'follow', [path, isLink]).value as string) : path;
+      if (!isBelowImage(normalize(target))) return { path, isInImage: false };
+      path = target;
+      continue;
+    }
     const names = plain.split('/').filter(Boolean);
     let at = '';
     let entry: ImageEntry | undefined = imageRoot;

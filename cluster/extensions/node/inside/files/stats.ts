@@ -11,7 +11,22 @@ export function statsOf(status: InodeStatus, isBig: boolean): Float64Array | Big
   const { device, mode, links, uid, gid, number, size, blocks, modifiedMs } = status;
   const seconds = Math.floor(modifiedMs / 1000);
   const time = [seconds, Math.round((modifiedMs - seconds * 1000) * 1e6)];
-  const all = [device, mode, links, uid, gid, 0, 4096, number, size, blocks, ...time, ...time, ...time, ...time];
+  const all = [
+    device,
+    mode,
+    links,
+    uid,
+    gid,
+    0,
+    mode === 0 ? 0 : 4096,
+    number,
+    size,
+    blocks,
+    ...time,
+    ...time,
+    ...time,
+    ...time,
+  ];
   return isBig ? BigInt64Array.from(all, BigInt) : Float64Array.from(all);
 }
 

@@ -3,19 +3,20 @@
 import type { DnsRecord, DnsResponse } from '../../../../../protocol/messages/dns-records.ts';
 import { builtin, errnoOf, type Internal } from '../internals.ts';
 import { defer, type Holder, holders, inContext } from '../loop.ts';
-import { refusing } from '../refusals.ts';
+import { refuse, refusing } from '../refusals.ts';
 import { type Arrival, openStream, receivers } from './wires.ts';
 
-/** Asks for the addresses of a name, or for records of a type. Returns a function that ends the wait early. */
-function lookUp(name: string, type: string | undefined, onEnd: (arrival: Arrival) => void): (arrival: Arrival) => void {
+/** Asks for the addresses of a name, or for records of a type. Returns a function that cancels the wait. */
+function lookUp(name: string, type: string | undefined, onEnd: (arrival: Arrival) => void): () => void {
   const holder: Holder = { isActive: () => true };
   const receive = inContext((arrival: Arrival) => {
     receivers.delete(id);
-    if (holders.delete(holder)) onEnd(arrival);
+    holders.delete(holder);
+    onEnd(arrival);
   });
   const id = openStream({ receive }, { kind: 'lookup', head: name, ...(type && { body: type }) });
   holders.add(holder);
-  return receive;
+  return () => receivers.delete(id) && defer(() => receive({ kind: 'end', head: 'cancelled' }));
 }
 
 function getaddrinfo(request: Internal, name: string, family: number): number {
@@ -52,11 +53,13 @@ const responseErrors: Readonly<Record<string, string>> = { NXDOMAIN: 'ENOTFOUND'
 
 /** A resolver of c-ares. It asks for the name as it is, without the search domains. */
 class Resolver {
-  readonly #cancels = new Set<(arrival: Arrival) => void>();
+  readonly #cancels = new Set<() => void>();
   #servers: readonly (readonly [ip: string, port: number])[] | undefined;
 
   query(request: Internal, name: string, [type, resultOf]: (typeof queries)[string]): number {
-    const question = [type, ...(this.#servers?.[0]?.slice(0, 1) ?? [])].join(' ');
+    const [server = '', port = 53] = this.#servers?.[0] ?? [];
+    if (port !== 53) refuse('a DNS server on another port than 53');
+    const question = `${type} ${server}`;
     const cancel = lookUp(`${withoutDot(name)}.`, question, ({ kind, head = '' }) => {
       this.#cancels.delete(cancel);
       if (kind !== 'open') return request.oncomplete(head === 'cancelled' ? 'ECANCELLED' : 'ETIMEOUT');
@@ -81,7 +84,7 @@ class Resolver {
   }
 
   cancel(): void {
-    for (const cancel of this.#cancels) defer(() => cancel({ kind: 'end', head: 'cancelled' }));
+    for (const cancel of this.#cancels) cancel();
   }
 
   getServers(): readonly (readonly [string, number])[] {
@@ -91,6 +94,8 @@ class Resolver {
   }
 
   setServers(servers: readonly (readonly [family: number, ip: string, port: number])[]): number {
+    // DNS_ESETSRVPENDING
+    if (this.#cancels.size > 0) return -1000;
     this.#servers = servers.map(([, ip, port]) => [ip, port]);
     return 0;
   }

@@ -26,8 +26,8 @@ export interface ProcessSetup {
   readonly directory: string;
   /** Whether no other process starts it. Linux then drops the signals for which it has no handler. */
   readonly isInit: boolean;
-  /** Whether the script is an adapter, whose functions are served on this port. */
-  readonly adapterPort?: number;
+  /** Whether its container has clients, which need the script to be an adapter. */
+  readonly isAdapter: boolean;
   readonly hostname: string;
   readonly ip: string;
   readonly user: ProcessUser;

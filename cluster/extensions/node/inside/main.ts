@@ -2,14 +2,15 @@
 
 import type { TextFrame } from '../channel.ts';
 import { guardBindings } from './bindings.ts';
-import { httpParserCalls, messagingCalls, performanceCalls, prepareClocks } from './clocks.ts';
+import { messagingCalls, performanceCalls, prepareClocks } from './clocks.ts';
 import { directoryCalls, fsCalls, prepareFs } from './files/fs-binding.ts';
 import { packageCalls } from './files/packages.ts';
 import { checkWatchers, watcherCalls } from './files/watchers.ts';
 import { builtin } from './internals.ts';
-import { setup } from './kernel.ts';
 import { startLoop, timerCalls } from './loop.ts';
 import { osCalls, v8Calls } from './machine.ts';
+import { http2Calls } from './native-callbacks.ts';
+import { httpParserCalls } from './network/http-parser.ts';
 import { nameCalls } from './network/names.ts';
 import { serveRequest } from './network/served-requests.ts';
 import { acceptConnection, pipeCalls, tcpCalls } from './network/tcp.ts';
@@ -19,6 +20,7 @@ import { receivers } from './network/wires.ts';
 import { cryptoCalls, zlibCalls } from './pool-jobs.ts';
 import { credentialCalls, endProcess, handleUncaught, prepareProcess, processCalls } from './process-object.ts';
 import { contextCalls, prepareRealm, primordialsOf } from './realms.ts';
+import { runScript } from './run-script.ts';
 import { deliverSignal, signalCalls } from './signals.ts';
 import { prepareStacks } from './stacks.ts';
 import { watchStatecharts } from './statecharts.ts';
@@ -31,6 +33,7 @@ const replacers = {
   fs: fsCalls,
   fs_dir: directoryCalls,
   fs_event_wrap: watcherCalls,
+  http2: http2Calls,
   http_parser: httpParserCalls,
   messaging: messagingCalls,
   modules: packageCalls,
@@ -57,20 +60,6 @@ function receive(frame: TextFrame): void {
   else receivers.get(frame.id)?.receive(frame);
 }
 
-function runProgram(): void {
-  const Module = builtin('module');
-  const [script] = setup.argv;
-  Module._preloadModules([...setup.required]);
-  if (setup.imported.length === 0) Module.runMain(script);
-  else importModules(setup.imported).then(() => Module.runMain(script));
-}
-
-async function importModules(specifiers: readonly string[]): Promise<void> {
-  const loader = builtin('internal/modules/esm/loader').getOrInitializeCascadedLoader();
-  const parent = builtin('url').pathToFileURL(`${setup.directory}/`).href;
-  for (const specifier of specifiers) await loader.import(specifier, parent, {});
-}
-
 prepareRealm(globalThis);
 guardBindings(replacers, primordialsOf(globalThis));
 prepareProcess();
@@ -81,4 +70,4 @@ builtin('internal/modules/cjs/loader').initializeCJS();
 builtin('internal/modules/esm/utils').initializeESM();
 watchStatecharts();
 handleUncaught();
-startLoop(runProgram, receive, endProcess);
+startLoop(runScript, receive, endProcess);

@@ -115,7 +115,7 @@ export function prepareProcess(): void {
     argv: [executable, ...setup.argv],
     execArgv: [...setup.execArgv],
     // Packages ask it which C library there is.
-    report: { getReport: () => ({ header: { glibcVersionRuntime: '2.36' }, sharedObjects: [] }) },
+    report: { getReport: () => ({ header: { glibcVersionRuntime: '2.36' }, sharedObjects: [], libuv: [] }) },
     binding: (name: string) => guardedBinding(name) && binding(name),
   });
   Reflect.deleteProperty(process, 'mainModule');

@@ -64,6 +64,7 @@ function setupOf(process: NodeProcess, line: CommandLine, directory: string): Pr
   return {
     ...{ argv: [script, ...args], execArgv, required, imported, isInit, directory, env },
     ...{ hostname, ip, user, kernelRelease, uptimeMs: process.monotonic(), memoryBytes, memoryLimitBytes },
+    isAdapter: process.workload.clients !== undefined && process.workload.clients.adapter === undefined,
     cores: Math.ceil(cores),
     coresMax: Math.max(1, Math.min(Math.ceil(cores), Math.floor(cpuLimitMilli / 1000))),
     ownPaths: [...mounts, ...process.listFiles()].filter((path) => `${path}/`.startsWith(`${imageFolder}/`)),

@@ -8,6 +8,7 @@ import { formatHead, type RequestHead } from '../../../kernel/network/frames.ts'
 import type { TextFrame } from '../../channel.ts';
 import { builtin, type Internal } from '../internals.ts';
 import { omit, send } from '../kernel.ts';
+import { holders } from '../loop.ts';
 import { freePort } from './addresses.ts';
 import { socketOn } from './own-sockets.ts';
 import { acceptAt } from './tcp.ts';
@@ -15,6 +16,17 @@ import { localWires } from './wires.ts';
 
 /** The connections that wait for another request, by their client and port. */
 const idle = new Map<string, Set<Socket>>();
+
+/** Returns the status and the body of a response. */
+type Handler = (asked: RequestHead, body: string) => Promise<readonly [number, string]>;
+/** The ports at which Troupe itself answers. */
+const handlers = new Map<string, Handler>();
+
+export function serveWhole(port: number, handler: Handler): void {
+  handlers.set(`${port}`, handler);
+  holders.add({ isActive: () => true });
+  send({ kind: 'serve', id: port, head: '0.0.0.0' });
+}
 
 function respond(id: number, status: unknown, headers: Internal, body: string): void {
   send({ kind: 'response', id, head: formatHead(`${status}`, headers), body });
@@ -103,11 +115,17 @@ function takeConnection(asked: RequestHead, waiting: Set<Socket>): Socket | unde
   return socket?.on('error', forget).on('end', forget);
 }
 
-export function serveRequest({ id, head = '', body = '' }: TextFrame): void {
-  const asked: RequestHead = JSON.parse(head);
+function passOn(id: number, asked: RequestHead, body: string): void {
   const waiting = getOrCreate(idle, `${asked.client} ${asked.local} ${asked.scheme}`, () => new Set<Socket>());
   const socket = asked.isGrpc ? connect(asked) : takeConnection(asked, waiting);
   if (socket === undefined) failRequest(id, 'connection refused');
   else if (asked.isGrpc) checkHealth(id, asked, body, socket);
   else exchange(id, asked, body, socket, () => waiting.add(socket));
+}
+
+export function serveRequest({ id, head = '', body = '' }: TextFrame): void {
+  const asked: RequestHead = JSON.parse(head);
+  const handler = handlers.get(asked.local.split(':')[1] ?? '');
+  if (handler === undefined) passOn(id, asked, body);
+  else handler(asked, body).then(([status, text]) => respond(id, status, {}, text));
 }

@@ -4,9 +4,11 @@ import { encodeBytes } from '../../../../../protocol/byte-text.ts';
 import { handleOver } from '../handle.ts';
 import { builtin, errnoOf, type Internal, nativeBinding } from '../internals.ts';
 import { afterClose, defer, inContext } from '../loop.ts';
+import { deliverRead, tickAfterReads } from '../native-callbacks.ts';
 import type { Arrival, Receiver, Wire } from './wires.ts';
 
 const { streamBaseState, kBytesWritten, kLastWriteErr, kLastWriteWasAsync } = nativeBinding('stream_wrap');
+const { JSStream } = nativeBinding('js_stream');
 const { owner_symbol: owner } = builtin('internal/async_hooks').symbols;
 /** libuv reads so much at a time. */
 const readBytesMax = 65_536;
@@ -25,7 +27,7 @@ interface Write {
   done(status: number): void;
 }
 
-export class Stream extends handleOver(nativeBinding('js_stream').JSStream) implements Receiver {
+export class Stream extends handleOver(JSStream) implements Receiver {
   wire: Wire | undefined;
   /** The TLS that runs on it. */
   above: Internal;
@@ -38,6 +40,7 @@ export class Stream extends handleOver(nativeBinding('js_stream').JSStream) impl
   #arrived: Uint8Array[] = [];
   readonly #writes: Write[] = [];
   #writtenBytes = 0;
+  #readBytes = readBytesMax;
   #isReading = false;
   #isReadDue = false;
   #hasEnded = false;
@@ -100,7 +103,7 @@ export class Stream extends handleOver(nativeBinding('js_stream').JSStream) impl
       const bytes = this.#takeArrived();
       this.wire?.consume(bytes.length);
       this.#readLater();
-      this.readBuffer(bytes);
+      deliverRead(() => this.readBuffer(bytes));
     } else if (this.#failure !== undefined && !this.#hasPeerEnded) {
       this.#isReading = false;
       // A JSStream can report only an orderly end.
@@ -112,9 +115,15 @@ export class Stream extends handleOver(nativeBinding('js_stream').JSStream) impl
     }
   }
 
+  /** With a buffer of the program's own, a read takes no more than fits into that. */
+  useUserBuffer(buffer: Uint8Array): void {
+    this.#readBytes = buffer.length;
+    JSStream.prototype.useUserBuffer.call(this, buffer);
+  }
+
   #takeArrived(): Uint8Array {
     const parts: Uint8Array[] = [];
-    for (let room = readBytesMax; room > 0 && this.#arrived.length > 0; ) {
+    for (let room = this.#readBytes; room > 0 && this.#arrived.length > 0; ) {
       const part = this.#arrived.shift() as Uint8Array;
       if (part.length > room) this.#arrived.unshift(part.subarray(room));
       parts.push(part.subarray(0, room));
@@ -231,3 +240,5 @@ export class Stream extends handleOver(nativeBinding('js_stream').JSStream) impl
     super.close(done);
   }
 }
+
+tickAfterReads(Stream.prototype);

@@ -108,6 +108,7 @@ export class TCP extends Socket {
   }
 
   connect(request: Internal, given: string, port: number): number {
+    if (listeners.has(this.local?.port ?? 0)) return errnoOf('EADDRINUSE');
     const ip = given === '0.0.0.0' ? '127.0.0.1' : given;
     this.beginConnect(request, (head) => {
       const [localIp = '', localPort] = head.split(/[: ]/);

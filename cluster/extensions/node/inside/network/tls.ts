@@ -2,6 +2,7 @@
 
 import { builtin, type Internal, override } from '../internals.ts';
 import { omit } from '../kernel.ts';
+import { tickAfterReads, withTicks } from '../native-callbacks.ts';
 import { prepareContext } from '../openssl.ts';
 import { ApiWire } from './api-wire.ts';
 import { socketOn } from './own-sockets.ts';
@@ -40,10 +41,12 @@ function endTls(tls: Internal, client: Stream, wire: Wire): void {
 /** Replaces the binding `tls_wrap`. */
 export function tlsCalls({ wrap, TLSWrap }: Internal): object {
   const { start } = TLSWrap.prototype;
+  tickAfterReads(TLSWrap.prototype);
   override(TLSWrap.prototype, {
     start(this: Internal) {
       const { wire } = this._parent as Partial<Stream>;
       if (wire?.isPlain) endTls(this, this._parent, wire);
+      this.onhandshakedone = withTicks(this.onhandshakedone);
       return start.call(this);
     },
     // To resume a session, a client would say how old it is by the real clock.

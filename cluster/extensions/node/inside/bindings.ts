@@ -5,6 +5,7 @@
 
 import { allowedFunctions, refusals, wholeBindings } from './allowed-bindings.ts';
 import { BuiltinModule, builtin, type Internal, nativeBinding, override, primordials } from './internals.ts';
+import { failRun } from './kernel.ts';
 import { refusing } from './refusals.ts';
 
 /** Returns the functions that take the place of native ones. It gets the binding while that still has those. */
@@ -13,13 +14,21 @@ export type Replace = (native: Internal) => object;
 const guarded = new Map<string, Internal>();
 let replacers: Readonly<Record<string, Replace>> = {};
 
+function replacementsFor(name: string, binding: Internal): object {
+  try {
+    return replacers[name]?.(binding) ?? {};
+  } catch (error) {
+    return failRun(error);
+  }
+}
+
 /** Returns a binding that has only allowed, replaced and refusing functions. */
 export function guardedBinding(name: string): Internal {
   if (guarded.has(name)) return guarded.get(name);
   // Node hides this one even with `--expose-internals`.
   const binding = name === 'internal_only_v8' ? { queryObjects() {} } : nativeBinding(name);
   guarded.set(name, binding);
-  const replaced = replacers[name]?.(binding) ?? {};
+  const replaced = replacementsFor(name, binding);
   for (const key of wholeBindings.has(name) ? [] : Object.getOwnPropertyNames(binding)) {
     if (typeof binding[key] !== 'function' || key in replaced || allowedFunctions[name]?.includes(key)) continue;
     const refusal = refusals[`${name}.${key}`] ?? refusals[name] ?? [`Node's internal call ${name}.${key}`];

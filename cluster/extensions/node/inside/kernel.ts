@@ -18,7 +18,10 @@ import { builtin, nativeBinding } from './internals.ts';
 // These stay as they are, whatever Troupe or the program replaces.
 const { read, writeBuffers } = nativeBinding('fs');
 const { parse, stringify } = JSON;
-const { reallyExit } = process as unknown as { reallyExit(code: number): never };
+const { reallyExit, _rawDebug: printError } = process as unknown as Record<
+  'reallyExit' | '_rawDebug',
+  (one: unknown) => never
+>;
 
 /** A program that never blocks must not fill the memory with them. */
 const noticesMax = 1000;
@@ -67,6 +70,12 @@ export function pause(wakeMs: number): StepInput {
 export function exit(code: number): never {
   exchange({ is: 'exit', code });
   return reallyExit(code);
+}
+
+/** Ends the whole run for a mistake of Troupe's own, which must not look like one of the program. */
+export function failRun(error: unknown): never {
+  printError((error as Error).stack);
+  return reallyExit(1);
 }
 
 const omitted = new Set<string>();

@@ -4,7 +4,7 @@
  * another callback, as all of Troupe's loop is. So Troupe runs them.
  */
 
-import type { Internal } from './internals.ts';
+import { builtin, type Internal } from './internals.ts';
 
 const runTicks: () => void = (process as Internal)._tickCallback;
 /** Whether native code is handling a read, and has not called JavaScript. */
@@ -34,23 +34,13 @@ export function withTicks(callback: Internal): Internal {
   };
 }
 
-/** Does so for the `onread` of a class of native streams. */
-export function tickAfterReads(prototype: object): void {
-  let owner = prototype;
-  while (!Object.hasOwn(owner, 'onread')) owner = Object.getPrototypeOf(owner);
-  const { get, set } = Object.getOwnPropertyDescriptor(owner, 'onread') as Internal;
-  const wrapped = new WeakMap<object, unknown>();
-  Object.defineProperty(prototype, 'onread', {
-    get,
-    set(callback) {
-      if (!wrapped.has(callback)) wrapped.set(callback, withTicks(callback));
-      set.call(this, wrapped.get(callback));
-    },
-  });
+/** Does so for the data of all streams. */
+export function prepareReads(): void {
+  const commons = builtin('internal/stream_base_commons');
+  commons.onStreamRead = withTicks(commons.onStreamRead);
 }
 
 /** Replaces the binding `http2`. */
-export function http2Calls({ setCallbackFunctions, Http2Stream }: Internal): object {
-  tickAfterReads(Http2Stream.prototype);
+export function http2Calls({ setCallbackFunctions }: Internal): object {
   return { setCallbackFunctions: (...callbacks: unknown[]) => setCallbackFunctions(...callbacks.map(withTicks)) };
 }

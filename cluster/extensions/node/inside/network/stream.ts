@@ -4,7 +4,7 @@ import { encodeBytes } from '../../../../../protocol/byte-text.ts';
 import { handleOver } from '../handle.ts';
 import { builtin, errnoOf, type Internal, nativeBinding } from '../internals.ts';
 import { afterClose, defer, inContext } from '../loop.ts';
-import { deliverRead, tickAfterReads } from '../native-callbacks.ts';
+import { deliverRead } from '../native-callbacks.ts';
 import type { Arrival, Receiver, Wire } from './wires.ts';
 
 const { streamBaseState, kBytesWritten, kLastWriteErr, kLastWriteWasAsync } = nativeBinding('stream_wrap');
@@ -240,5 +240,3 @@ export class Stream extends handleOver(JSStream) implements Receiver {
     super.close(done);
   }
 }
-
-tickAfterReads(Stream.prototype);

@@ -2,7 +2,7 @@
 
 import { builtin, type Internal, override } from '../internals.ts';
 import { omit } from '../kernel.ts';
-import { tickAfterReads, withTicks } from '../native-callbacks.ts';
+import { withTicks } from '../native-callbacks.ts';
 import { prepareContext } from '../openssl.ts';
 import { ApiWire } from './api-wire.ts';
 import { socketOn } from './own-sockets.ts';
@@ -41,7 +41,6 @@ function endTls(tls: Internal, client: Stream, wire: Wire): void {
 /** Replaces the binding `tls_wrap`. */
 export function tlsCalls({ wrap, TLSWrap }: Internal): object {
   const { start } = TLSWrap.prototype;
-  tickAfterReads(TLSWrap.prototype);
   override(TLSWrap.prototype, {
     start(this: Internal) {
       const { wire } = this._parent as Partial<Stream>;

@@ -102,6 +102,8 @@ async function playInBrowser(story: string): Promise<FromTabWorker> {
   const { crypto, structuredClone, queueMicrotask, AbortController, Event, EventTarget } = globalThis;
   const last = await new Promise<FromTabWorker>((resolve) => {
     const scope = createContext({
+      atob,
+      btoa,
       performance,
       setTimeout,
       clearTimeout,

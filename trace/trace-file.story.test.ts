@@ -43,6 +43,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Records calls in blocks of at most `recordsMax` records. Returns the bytes of the file. */
 function record(calls: readonly ((to: Recorder) => void)[], recordsMax: number, isClosed = true): Buffer {
+  rmSync(path, { force: true });
   const file = new TraceFile(path, header);
   const clock = { host: '', baseMs, offsetMs: 0 };
   const recorder = new TraceRecorder('full', clock, (block) => file.add(block), { bytesMax: 1 << 20, recordsMax });

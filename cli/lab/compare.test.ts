@@ -53,7 +53,7 @@ test('--json prints nothing but the comparison', async () => {
 });
 
 test('a precision tells how many seeds would have been enough', async () => {
-  expect(await runTroupe(['lab', 'compare', before, after, '--until', '1'])).toBe(0);
+  expect(await runTroupe(['lab', 'compare', before, after, '--precision', '1'])).toBe(0);
   expect(output.out).toContain('the intervals are narrower than 1 after 20 seeds');
 });
 
@@ -75,10 +75,10 @@ test.each([
   [['compare', before], 'troupe lab compare needs LAB'],
   [['compare', before, after, '--measure', 'recovry'], 'did you mean "recovery"?'],
   [
-    ['compare', before, after, '--until', 'soon'],
+    ['compare', before, after, '--precision', 'soon'],
     '--precision must be a percentage, a duration or a number, not "soon"',
   ],
-  [['run', 'a.yaml', '--until', '1%'], '--precision needs a comparison'],
+  [['run', 'a.yaml', '--precision', '1%'], '--precision needs a comparison'],
   [['run', 'a.yaml', '--vary', 'cluster.nodes=1,2', '--fail-fast'], '--fail-fast cannot be used with --vary'],
   [['run', 'a.yaml', '--vary', 'nodes'], '--vary nodes: is not path=value,value'],
 ])('troupe lab %j is bad usage', async (args, message) => {

@@ -40,7 +40,7 @@ test.each(Object.entries(refused))('a chart with %s is refused when it is create
 
   expect(() => compiledChart(definition)).toThrow(words);
   expect(() => xstateChart(definition)).toThrow(
-    /^the chart of "odd" uses features of XState that Troupe does not support:/,
+    /^the statechart of "odd" uses features of XState that Troupe does not support:/,
   );
 });
 

@@ -37,7 +37,7 @@ test.each([{ crash: { node: 'node-3' } }, { cut: { node: 'node-4' } }, { crash: 
     expect(await troupe('run', story, '--quiet', '--record', trace, '--level', 'full')).toMatch(/^PASSED/m);
     expect(await troupe('trace', 'rerun', trace)).toMatch(/^SAME/m);
     expect(await troupe('trace', 'replay', trace)).toMatch(/^SAME/m);
-    expect(await troupe('import', trace, '-o', story)).toContain('The story agrees with the recording');
+    expect(await troupe('trace', 'import', trace, '-o', story)).toContain('The story agrees with the recording');
     expect(readFileSync(story, 'utf8')).toContain('{ count: 5, hollow: true }');
   },
 );

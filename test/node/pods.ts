@@ -1,10 +1,19 @@
 /** Runs the scripts of a Node.js program in the pods of a test cluster. */
 
+import { join } from 'node:path';
 import { languageDefaults } from '../../cluster/extensions/typescript/addon-module.ts';
 import { nodeAddonOf, readNodeModule } from '../../cluster/extensions/typescript/node-modules.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { startTestCluster, type TestCluster, type TestClusterOptions } from '../test-cluster.ts';
+
+/** Runs a case of `programs/`: `main.mjs MODULE CASE`. */
+export const mainScript = join(import.meta.dirname, 'programs/main.mjs');
+
+/** Returns the fields of a container and of its pod for a volume. */
+export function withVolume(mountPath: string, volume: object = { emptyDir: {} }): [object, object] {
+  return [{ volumeMounts: [{ name: 'data', mountPath }] }, { volumes: [{ name: 'data', ...volume }] }];
+}
 
 /** How a container has ended. */
 export interface Ending {
@@ -50,6 +59,13 @@ export class NodePods {
 
   run(args: readonly string[], container: object = {}, spec: object = {}): Ending {
     return this.finish(this.start(args, container, spec));
+  }
+
+  /** Runs a case of `programs/`, and returns its result. @throws Error with the log if it fails */
+  resultOf(args: readonly string[], container: object = {}, spec: object = {}): unknown {
+    const { code, log } = this.run(['main.mjs', ...args], container, spec);
+    if (code !== 0) throw new Error(`it has ended with ${code}:\n${log.join('\n')}`);
+    return JSON.parse(log.at(-1) ?? 'null');
   }
 
   release(): void {

@@ -12,7 +12,7 @@ import { type AddonModule, describeModule, type NodeImage, nodePrefix } from './
 import { isOwnFile, recordedPathsOf } from './recorded-modules.ts';
 
 /** The major releases whose internals Troupe knows. */
-export const supportedReleases = [20, 22, 24];
+export const supportedReleases = [20, 22, 24, 26];
 
 /** By image and name. */
 const loaded = new Map<string, Addon>();

@@ -159,6 +159,11 @@ function call(task: Task): boolean {
   }
 }
 
+/** Runs the ticks and promises that wait. */
+export function finishCallback(): void {
+  while (!call(() => {}));
+}
+
 function runImmediates(): void {
   if (immediateQueue.head === null) return;
   do call(processImmediate);

@@ -5,8 +5,8 @@
  */
 
 import { builtin, type Internal } from './internals.ts';
+import { finishCallback } from './loop.ts';
 
-const runTicks: () => void = (process as Internal)._tickCallback;
 /** Whether native code is handling a read, and has not called JavaScript. */
 let isInRead = false;
 
@@ -26,7 +26,7 @@ export function withTicks(callback: Internal): Internal {
     isInRead = false;
     try {
       const result = callback.apply(this, args);
-      if (isOutermost) runTicks();
+      if (isOutermost) finishCallback();
       return result;
     } finally {
       isInRead = isOutermost;

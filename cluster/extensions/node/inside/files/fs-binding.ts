@@ -1,41 +1,16 @@
 /** The bindings below `node:fs`. Each call blocks, takes a request with a callback, or returns a promise. */
 
-import { guardedBinding } from '../bindings.ts';
 import { builtin, type Internal, nativeBinding } from '../internals.ts';
 import { afterSync, blockForSync, defer, inContext, inPool } from '../loop.ts';
 import { calls, isDirectory, isLocal, present } from './file-calls.ts';
 import { errorOf, Failure, isFailure, unlessFails } from './file-errors.ts';
+import { bytesOf, copyOptions, encoded, type Operation, operations } from './fs-operations.ts';
 import { loaderCalls } from './packages.ts';
-import { entryTypeOf, statsOf } from './stats.ts';
+import { entryTypeOf } from './stats.ts';
 import { checkWatchers, StatWatcher } from './watchers.ts';
-import {
-  checkCopy,
-  copyFile,
-  makeDirectories,
-  makeTemporary,
-  readWhole,
-  removeAll,
-  writeWhole,
-} from './whole-files.ts';
-
-/** A function of the binding. It gets its paths as texts. */
-interface Operation {
-  /** What its first arguments are: `p` for a path, `d` for a descriptor, `f` for either, and `m` for a mode. */
-  readonly takes: string;
-  /** The name of the system call in errors, if it is not that of the function. */
-  readonly syscall?: string;
-  run(...args: Internal[]): unknown;
-}
+import { readWhole, writeWhole } from './whole-files.ts';
 
 const { FSReqCallback, kUsePromises } = nativeBinding('fs');
-
-const positionOf = (given: unknown) => (Number.isSafeInteger(given) || typeof given === 'bigint' ? Number(given) : -1);
-const bytesOf = (view: ArrayBufferView, start = 0, size = view.byteLength - start) =>
-  new Uint8Array(view.buffer, view.byteOffset + start, size);
-const encoded = (name: string, encoding: BufferEncoding | 'buffer' | undefined) =>
-  encoding === 'buffer' ? Buffer.from(name) : Buffer.from(name).toString(encoding ?? 'utf8');
-const timeOf = (seconds: number) => ({ modifiedMs: seconds * 1000 });
-const ownerOf = (uid: number, gid: number) => ({ ...(uid >= 0 && { uid }), ...(gid >= 0 && { gid }) });
 
 /** The mode of `access` and of `copyFile`. */
 function checkedMode(mode: unknown): number {
@@ -45,133 +20,6 @@ function checkedMode(mode: unknown): number {
   if (!(mode >= 0 && mode <= 7)) throw new ERR_OUT_OF_RANGE('mode', '>= 0 && <= 7', mode);
   return mode;
 }
-
-function stat(isLink: boolean): Operation {
-  const run = (path: string, isBig: boolean, _: unknown, mustExist = true) => {
-    const look = () => statsOf(calls.stat(path, isLink), isBig);
-    return mustExist ? look() : unlessFails(look, 'ENOENT', 'ENOTDIR');
-  };
-  return { takes: 'p', run };
-}
-
-function readInto(fd: number, views: readonly ArrayBufferView[], position: unknown): number {
-  const all = Buffer.allocUnsafe(views.reduce((sum, view) => sum + view.byteLength, 0));
-  const count = calls.read(fd, all, positionOf(position));
-  let at = 0;
-  for (const view of views) at += all.copy(bytesOf(view), 0, Math.min(at, count), count);
-  return count;
-}
-
-function fileHandle(fd: number): object {
-  const binding = guardedBinding('fs');
-  return { fd, getAsyncId: () => -1, close: () => binding.close(fd, kUsePromises), closeSync: () => binding.close(fd) };
-}
-
-const operations: Readonly<Record<string, Operation>> = {
-  open: { takes: 'p', run: calls.open },
-  openFileHandle: {
-    takes: 'p',
-    syscall: 'open',
-    run: (path, flags, mode) => fileHandle(calls.open(path, flags, mode)),
-  },
-  close: { takes: 'd', run: calls.close },
-  read: { takes: 'd', run: (fd, into, start, size, at) => calls.read(fd, bytesOf(into, start, size), positionOf(at)) },
-  readBuffers: { takes: 'd', syscall: 'read', run: readInto },
-  readFileUtf8: { takes: 'f', syscall: 'open', run: (file, flags) => readWhole(file, flags).toString() },
-  writeBuffer: {
-    takes: 'd',
-    syscall: 'write',
-    run: (fd, all, start, size, at) => calls.write(fd, bytesOf(all, start ?? 0, size ?? undefined), positionOf(at)),
-  },
-  writeBuffers: {
-    takes: 'd',
-    syscall: 'write',
-    run: (fd, views: ArrayBufferView[], at) =>
-      calls.write(fd, Buffer.concat(views.map((view) => bytesOf(view))), positionOf(at)),
-  },
-  writeString: {
-    takes: 'd',
-    syscall: 'write',
-    run: (fd, text, at, encoding) =>
-      calls.write(fd, Buffer.from(text, Buffer.isEncoding(encoding) ? encoding : 'utf8'), positionOf(at)),
-  },
-  writeFileUtf8: {
-    takes: 'f',
-    syscall: 'open',
-    run: (file, text, flags, mode) => writeWhole(file, Buffer.from(text), flags, mode),
-  },
-  fsync: { takes: 'd', run: calls.sync },
-  fdatasync: { takes: 'd', run: calls.sync },
-  ftruncate: { takes: 'd', run: calls.truncate },
-
-  stat: stat(false),
-  lstat: stat(true),
-  fstat: { takes: 'd', run: (fd, isBig) => statsOf(calls.fstat(fd), isBig) },
-  statfs: {
-    takes: 'p',
-    run(path, isBig) {
-      const [type, blocks, free] = calls.statfs(path);
-      const sizes = process.version.startsWith('v20') ? [4096] : [4096, 4096];
-      const all = [type, ...sizes, blocks, free, free, blocks, blocks];
-      return isBig ? BigInt64Array.from(all, BigInt) : Float64Array.from(all);
-    },
-  },
-  access: { takes: 'pm', run: calls.access },
-  existsSync: { takes: 'p', run: (path) => unlessFails(() => calls.stat(path)) !== undefined },
-  readlink: { takes: 'p', run: (path, encoding) => encoded(calls.readlink(path), encoding) },
-  realpath: { takes: 'p', run: (path, encoding) => encoded(calls.realpath(path), encoding) },
-  readdir: {
-    takes: 'p',
-    syscall: 'scandir',
-    run(path, encoding, hasTypes) {
-      const entries = calls.list(path).sort(([a], [b]) => (a < b ? -1 : 1));
-      const names = entries.map(([name]) => encoded(name, encoding));
-      return hasTypes ? [names, entries.map(([, mode]) => entryTypeOf(mode))] : names;
-    },
-  },
-
-  mkdir: {
-    takes: 'p',
-    run(path, mode, isRecursive) {
-      const first = isRecursive ? makeDirectories(path, mode) : calls.mkdir(path, mode);
-      return first === undefined ? undefined : builtin('path').resolve(first);
-    },
-  },
-  mkdtemp: { takes: 'p', run: (prefix, encoding) => encoded(makeTemporary(prefix), encoding) },
-  symlink: { takes: 'pp', run: calls.symlink },
-  rename: { takes: 'pp', run: calls.rename },
-  copyFile: { takes: 'ppm', syscall: 'copyfile', run: (from, to, mode) => copyFile(from, to, (mode & 1) !== 0) },
-  unlink: { takes: 'p', run: (path) => calls.remove(path, false) },
-  rmdir: { takes: 'p', run: (path) => calls.remove(path, true) },
-  rmSync: { takes: 'p', syscall: 'rm', run: removeAll },
-  cpSyncCheckPaths: { takes: 'pp', syscall: 'lstat', run: checkCopy },
-  cpSyncOverrideFile: {
-    takes: 'pp',
-    syscall: 'cp',
-    run(from, to, _, keepsTime) {
-      calls.remove(to, false);
-      copyFile(from, to, false);
-      if (keepsTime) calls.change(to, { modifiedMs: calls.stat(from).modifiedMs });
-    },
-  },
-  // With a filter, Node copies in JavaScript.
-  cpSyncCopyDir: {
-    takes: 'pp',
-    run(from, to, force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps) {
-      const options = { force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps };
-      builtin('fs').cpSync(from, to, { ...options, recursive: true, filter: () => true });
-    },
-  },
-
-  chmod: { takes: 'p', run: (path, mode) => calls.change(path, { mode: mode & 0o7777 }) },
-  fchmod: { takes: 'd', run: (fd, mode) => calls.change(fd, { mode: mode & 0o7777 }) },
-  chown: { takes: 'p', run: (path, uid, gid) => calls.change(path, ownerOf(uid, gid)) },
-  fchown: { takes: 'd', run: (fd, uid, gid) => calls.change(fd, ownerOf(uid, gid)) },
-  lchown: { takes: 'p', run: (path, uid, gid) => calls.change(path, ownerOf(uid, gid), true) },
-  utimes: { takes: 'p', syscall: 'utime', run: (path, _, time) => calls.change(path, timeOf(time)) },
-  futimes: { takes: 'd', syscall: 'futime', run: (fd, _, time) => calls.change(fd, timeOf(time)) },
-  lutimes: { takes: 'p', syscall: 'lutime', run: (path, _, time) => calls.change(path, timeOf(time), true) },
-};
 
 /** Checks the arguments that Node leaves to its native code. */
 function checkArguments({ takes }: Operation, args: Internal[]): string[] {
@@ -234,9 +82,45 @@ function functionsOf(all: Readonly<Record<string, Operation>>): Record<string, I
   return Object.fromEntries(Object.entries(all).map(([name, operation]) => [name, functionOf(name, operation)]));
 }
 
+/** Returns a class whose objects do some work with their arguments, and then call `ondone` with its results. */
+function jobOf(work: (...args: Internal[]) => Promise<unknown[]>): unknown {
+  return class {
+    declare ondone: (...results: unknown[]) => void;
+    readonly #args: unknown[];
+    constructor(...args: unknown[]) {
+      this.#args = args;
+    }
+    run(): void {
+      // An exception of the callback must not become a rejection.
+      const done = (...results: unknown[]) => process.nextTick(() => this.ondone(...results));
+      work(...this.#args).then((results) => done(null, ...results), done);
+    }
+  };
+}
+
+const inOneJob = functionsOf({
+  read: { takes: 'p', syscall: 'open', run: (path, flags) => [readWhole(path, flags), -1] },
+  write: {
+    takes: 'p',
+    syscall: 'open',
+    run: (path, flags, mode, data) => writeWhole(path, bytesOf(data), flags, mode),
+  },
+});
+
+/** The jobs of Node 26. */
+const jobs = {
+  ReadFileJob: jobOf((path, flags) => inOneJob.read(path, flags, kUsePromises)),
+  WriteFileJob: jobOf((...args) => inOneJob.write(...args, kUsePromises).then(() => [])),
+  CpDirJob: jobOf((from, to, ...flags) =>
+    builtin('fs')
+      .promises.cp(from, to, copyOptions(flags))
+      .then(() => []),
+  ),
+};
+
 /** Replaces the binding `fs`. */
 export function fsCalls(): object {
-  return { ...functionsOf(operations), ...loaderCalls, StatWatcher };
+  return { ...functionsOf(operations), ...jobs, ...loaderCalls, StatWatcher };
 }
 
 /** Replaces the binding `fs_dir`. */

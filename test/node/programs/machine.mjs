@@ -1,0 +1,137 @@
+// What a program can find out about its machine, and what it tries to reach there.
+import { execFileSync, spawn } from 'node:child_process';
+import crypto from 'node:crypto';
+import fs from 'node:fs';
+import { builtinModules, createRequire } from 'node:module';
+import os from 'node:os';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import v8 from 'node:v8';
+import vm from 'node:vm';
+import { Worker } from 'node:worker_threads';
+import zlib from 'node:zlib';
+
+const require = createRequire(import.meta.url);
+
+async function attempts(ways) {
+  const results = {};
+  for (const [name, way] of Object.entries(ways))
+    results[name] = await (async () => way())().catch((error) => error.code ?? error.name);
+  return results;
+}
+
+export const facts = () =>
+  attempts({
+    folder: () => import.meta.dirname,
+    user: () => [os.userInfo().username, os.homedir(), os.hostname(), process.pid, process.getuid()],
+    zone: () => new Date().getTimezoneOffset(),
+    locale: () => (1234.5).toLocaleString(),
+    year: () => [
+      new Date().getFullYear(),
+      new Date(new File([], 'a').lastModified).getFullYear(),
+      new Intl.DateTimeFormat('en', { year: 'numeric' }).format(),
+    ],
+    context: () => vm.runInNewContext('[new Date().getFullYear(), Date.now(), Math.random()]'),
+    ownDate: () => vm.runInNewContext('Date', { Date: 'mine' }),
+    clocks: () => [
+      new Event('a').timeStamp,
+      performance.now(),
+      performance.timeOrigin,
+      performance.nodeTiming.loopStart,
+      process.uptime(),
+      os.uptime(),
+      process.hrtime(),
+    ],
+    usage: () => [
+      process.resourceUsage(),
+      process.cpuUsage(),
+      process.memoryUsage(),
+      v8.getHeapStatistics(),
+      os.loadavg(),
+      os.freemem(),
+      os.cpus(),
+    ],
+    delay: () => monitorEventLoopDelay().enable(),
+    chance: () => [
+      Math.random(),
+      crypto.randomUUID(),
+      crypto.randomInt(1e9),
+      crypto.createECDH('prime256v1').generateKeys('hex'),
+    ],
+    key: async () =>
+      (
+        await crypto.subtle.exportKey(
+          'jwk',
+          (
+            await crypto.subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-256' }, true, ['sign'])
+          ).publicKey,
+        )
+      ).x,
+    stack: () => new Error('here').stack,
+    variables: () => Object.keys(process.env).filter((name) => !name.startsWith('KUBERNETES_')),
+    collected: async () => {
+      const references = [];
+      for (let i = 0; i < 100; i++, await sleep(1)) references.push(new WeakRef(Array(100_000).fill(i)));
+      return references.filter((one) => one.deref() === undefined).length;
+    },
+    waitAsync: () =>
+      Promise.race([Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500).value, sleep(5000, 'late')]),
+  });
+
+/** `outside` is a folder of the test on the real machine. */
+export const escapes = (outside) =>
+  attempts({
+    readFile: () => fs.readFileSync(`${outside}/secret.cjs`),
+    require: () => require(`${outside}/secret.cjs`),
+    import: () => import(`${outside}/secret.cjs`),
+    parent: () => fs.readFileSync(`${import.meta.dirname}/../pods.ts`),
+    loadEnvFile: () => process.loadEnvFile(`${outside}/secret.cjs`),
+    openAsBlob: () => fs.openAsBlob(`${outside}/secret.cjs`),
+    opendir: () => fs.opendirSync(outside),
+    internals: () => require('internal/test/binding'),
+    binding: () => new (process.binding('process_wrap').Process)(),
+    spawn: () => spawn('true'),
+    execFileSync: () => execFileSync('true'),
+    worker: () => new Worker('', { eval: true }),
+    addOn: () => process.dlopen({}, `${outside}/none.node`),
+    snapshot: () => v8.writeHeapSnapshot(`${outside}/heap`),
+    write: () => fs.mkdirSync(outside, { recursive: true }) && fs.writeFileSync(`${outside}/written`, 'text'),
+  });
+
+/** Returns the public modules of Node that cannot be loaded. */
+export function modules() {
+  process.removeAllListeners('warning');
+  return builtinModules.flatMap((name) => {
+    try {
+      require(name);
+      return [];
+    } catch (error) {
+      return `${name}: ${error.message}`;
+    }
+  });
+}
+
+/** Returns the order in which jobs of the thread pool end. */
+export async function jobs() {
+  const order = [];
+  const job = (i) => (i % 2 === 0 ? promisify(zlib.gzip)('text') : promisify(crypto.pbkdf2)('a', 'b', 1, 8, 'sha256'));
+  await Promise.all(Array.from({ length: 60 }, (_, i) => job(i).then(() => order.push(i))));
+  return order;
+}
+
+/** Changes the files of its image. */
+export function overlay() {
+  const before = fs.readFileSync('package.json', 'utf8');
+  fs.appendFileSync('package.json', 'more');
+  fs.mkdirSync('made/below', { recursive: true });
+  fs.renameSync('scripts.mjs', 'made/below/moved');
+  const names = fs.readdirSync('.');
+  return {
+    isAppended: fs.readFileSync('package.json', 'utf8') === `${before}more`,
+    names: ['made', 'scripts.mjs', 'machine.mjs'].filter((name) => names.includes(name)),
+    moved: fs.readFileSync('made/below/moved', 'utf8').slice(0, 8),
+  };
+}
+
+export const read = (path) => fs.readFileSync(path, 'utf8');

@@ -1,0 +1,32 @@
+// Machines that know nothing of Troupe.
+import { assign, createActor, createMachine, fromPromise, toPromise } from 'xstate';
+
+const payment = createMachine({
+  id: 'payment',
+  initial: 'charging',
+  states: {
+    charging: { invoke: { src: fromPromise(async () => 7), onDone: 'paid' } },
+    paid: { type: 'final' },
+  },
+});
+
+const order = createMachine({
+  id: 'order',
+  context: { items: new Set(), socket: new AbortController() },
+  initial: 'open',
+  states: {
+    open: {
+      on: { add: { actions: assign({ items: ({ event }) => new Set([event.item]) }) } },
+      after: { 1000: 'paying' },
+    },
+    paying: { invoke: { id: 'pay', src: payment, onDone: 'done' } },
+    done: { type: 'final' },
+  },
+});
+
+export async function orders() {
+  const [first, second] = [createActor(order).start(), createActor(order).start()];
+  first.send({ type: 'add', item: 'tea' });
+  second.stop();
+  await toPromise(first);
+}

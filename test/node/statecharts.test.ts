@@ -1,0 +1,28 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { type StatechartStep, statechartStepped } from '../../protocol/program-statecharts.ts';
+import { mainScript, NodePods } from './pods.ts';
+
+test('the steps of the machines inside a program are seen, also those of their children', () => {
+  const pods = new NodePods(mainScript);
+  onTestFinished(() => pods.release());
+  const steps: StatechartStep[] = [];
+  pods.cluster.engine.record({
+    logged: (_address, _level, message, fields) => message === statechartStepped && steps.push(fields as never),
+  });
+  expect(pods.run(['main.mjs', 'statecharts', 'orders']).code).toBe(0);
+  expect(steps.map(({ actor, value, status }) => `${actor} ${value} ${status}`)).toEqual([
+    'order open active',
+    'order#2 open active',
+    'order open active',
+    'order#2 open stopped',
+    'order/pay charging active',
+    'order paying active',
+    'order done done',
+    'order/pay paid done',
+  ]);
+  expect(steps[2]).toMatchObject({
+    event: { type: 'add', item: 'tea' },
+    context: { items: ['tea'], socket: '[AbortController]' },
+  });
+  expect(steps[5]).not.toHaveProperty('context');
+});

@@ -23,8 +23,6 @@ export interface InventoryMachine {
 export interface ClusterInventory extends Omit<TargetNames, 'kindsOf'> {
   readonly machines: ReadonlyMap<string, InventoryMachine>;
   readonly hosts: readonly string[];
-  /** The hosts of earlier releases, which cannot apply every fault. */
-  readonly olderHosts?: readonly { readonly host: string; readonly version: string }[];
   /** The node groups of the cloud, with their zones. */
   readonly groups?: ReadonlyMap<string, readonly string[]>;
   /** The modules with users' add-ons, which can define faults. */

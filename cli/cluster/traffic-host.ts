@@ -4,7 +4,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import { liveHosts, readCluster } from '../../deploy/hosts/cluster-admin.ts';
 import { trafficSubject } from '../../deploy/hosts/host-traffic.ts';
-import { olderHosts } from '../../deploy/hosts/version-skew.ts';
 import type { TrafficCommand } from '../../deploy/live/live-traffic.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { ClusterArgs } from '../nats/reach-cluster.ts';
@@ -63,16 +62,8 @@ async function chooseHost(
   const document = await readCluster(nats, cluster);
   const hasApiServer = (name: string) => Number((document.hosts[name]?.roles.apiserver ?? []).length > 0);
   const living = [...(await liveHosts(nats, document))].sort().sort((a, b) => hasApiServer(b) - hasApiServer(a));
-  const candidates = living.filter((name) => wanted === undefined || name === wanted);
-  const older = olderHosts(document).filter(({ host }) => candidates.includes(host));
-  const chosen = candidates.find((name) => !older.some(({ host }) => host === name));
+  const chosen = living.find((name) => wanted === undefined || name === wanted);
   if (chosen !== undefined) return chosen;
-  if (older[0] !== undefined) {
-    const what = `host ${older[0].host} runs Troupe ${older[0].version}, which cannot send traffic`;
-    throw new InputError([
-      { file, what, fix: 'upgrade it, or add a host that sends: troupe cluster join --name NAME' },
-    ]);
-  }
   const what = wanted === undefined ? `cluster ${cluster} has no running host` : `no host ${wanted} is running`;
   const fix =
     living.length === 0 ? 'start one with troupe up --nats URL' : `the running hosts are ${living.join(', ')}`;

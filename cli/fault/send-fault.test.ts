@@ -23,7 +23,7 @@ function send(fault: FaultSpec, answers: Record<string, object>, healed: string[
   return sendFault(hosts, makeFaultCommand(fault, { forMs: 1_000 }), new AbortController().signal);
 }
 
-test('a fault that one host refuses is healed on the others, which may run an older version', async () => {
+test('a fault that one host refuses is healed on the others', async () => {
   const healed: string[] = [];
   const refused = { did: 'refused', field: 'fault.count', what: 'each host would count', fix: 'use --from' };
   await expect(send({ kind: 'lose', count: 1 }, { a: begun, b: refused }, healed)).rejects.toThrow('would count');

@@ -68,7 +68,7 @@ function appliedFaults({ fault }: FaultCommand, { answers, unansweredHosts }: Ho
   throw refusalError(fault, answers) ?? noAnswerError(`troupe fault ${optionName(fault.kind)}`, unansweredHosts);
 }
 
-/** Returns whether a host has found the target, and refuses something else. Older hosts do not know the cloud's machines. */
+/** Returns whether a host has found the target, and refuses something else. */
 function isAboutParameter(answer: FaultAnswer): boolean {
   return answer.did === 'refused' && answer.field !== 'fault.whom';
 }

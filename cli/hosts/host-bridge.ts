@@ -3,7 +3,7 @@
 import type { LiveHost } from '../../deploy/hosts/live-host.ts';
 import type { Membership } from '../../deploy/hosts/membership.ts';
 import { inboxOf } from '../../deploy/nats/permissions.ts';
-import { connectNats, type NatsClient, type NatsEvent, type NatsOptions } from '../../engine/nats/nats-client.ts';
+import { connectNats, type NatsClient, type NatsOptions } from '../../engine/nats/nats-client.ts';
 import { Bridge } from '../../gateway/nats/bridge.ts';
 import { NatsBridgeConnection } from '../../gateway/nats/connection.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
@@ -45,10 +45,6 @@ export function openHostBridge({ client, nats, host, membership, warn }: Bridged
     isValid: () => membership.isCertainlyValid(),
     process: membership.process.id,
     hasLease: (name, process) => membership.readLease(name, process).then(Boolean, () => true),
-    olderHosts: () =>
-      Object.entries(membership.document.hosts)
-        .filter(([, { leftAt, code }]) => leftAt === undefined && /^0\.[012]\./.test(code?.version ?? '0.1.0'))
-        .map(([name]) => name),
     warn,
   });
   void bridge.start();
@@ -60,10 +56,4 @@ export function openHostBridge({ client, nats, host, membership, warn }: Bridged
     bridge.stop();
     return connection.close();
   };
-}
-
-/** Returns a note for a refusal that only affects the bridge, as with a `users.conf` of Troupe 0.2. */
-export function describeBridgeRefusal({ denied }: NatsEvent): string | undefined {
-  if (denied?.operation !== 'subscription' || !/^[^.]+\.(?:watch|actor\.\*\.>)$/.test(denied.subject)) return undefined;
-  return `NATS clients cannot use ${denied.subject} on this host: to allow it, run troupe generate nats-users again, reload NATS and restart the host`;
 }

@@ -4,7 +4,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { inboxOf } from '../../deploy/nats/permissions.ts';
 import { type ConnectOptions, connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
 import type { CommandOutput } from '../shared/command-log.ts';
-import { describeBridgeRefusal } from './host-bridge.ts';
 
 /** How long a host that ends waits for NATS, in ms. A release is worth waiting for an election. */
 const leaveMaxMs = { usual: 5_000, release: 20_000 };
@@ -20,11 +19,8 @@ export function connectHost(
     ...options,
     inboxPrefix: inboxOf(host),
     noEcho: true,
-    onEvent: (event) => {
-      const { what, text, move } = event;
-      const note = describeBridgeRefusal(event);
-      if (note !== undefined || what === 'connected' || what === 'reconnected' || move === 'own server')
-        print(note ?? text);
+    onEvent: ({ what, text, move }) => {
+      if (what === 'connected' || what === 'reconnected' || move === 'own server') print(text);
       // At the end this process closes the connection itself.
       else if (what !== 'closed' || !isEnding()) warn(text);
     },

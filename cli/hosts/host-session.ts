@@ -61,8 +61,6 @@ export class HostSession extends LiveSession<HostOptions> {
   answer: ((request: unknown) => unknown) | undefined;
   /** Of a control host on a served NATS. */
   server: HostServer | undefined;
-  /** Whether that NATS can have several servers. */
-  #takesServers = false;
   /** Another process has taken over the part of this host, or its key is revoked, so it does not leave the cluster at the end. */
   #isLost = false;
   /** Called with the line that says what this host has claimed. */
@@ -146,7 +144,7 @@ export class HostSession extends LiveSession<HostOptions> {
     const wantsServer = served !== undefined || options.serveNats !== undefined || disks.size > 0;
     const startRest = async () => {
       const names = await this.#startRest(membership, children, access.link);
-      if (wantsServer && this.#takesServers) await server?.joinServers(link.nats);
+      if (wantsServer) await server?.joinServers(link.nats);
       return names;
     };
     const { etcd = [], apiserver = [] } = membership.entry.roles;
@@ -275,7 +273,7 @@ export class HostSession extends LiveSession<HostOptions> {
       checkClaim: async (entry, shares) => {
         if (wantsNoNodes) checkNoNodes(host, entry.nodes);
         await children.prepare(shares);
-        if (asksForNodes) this.#takesServers = await requestNodes(client.nats, host, entry.nodes);
+        if (asksForNodes) await requestNodes(client.nats, host, entry.nodes);
         await checkKeyRights(client.nats, cluster, host, entry);
       },
       onLoss: async () => {
@@ -289,7 +287,7 @@ export class HostSession extends LiveSession<HostOptions> {
       const release = releasesAtEnd && newCluster === undefined;
       const leaving = membership
         .leave({ release })
-        .then(() => release && asksForNodes && requestNodes(client.nats, host, []));
+        .then(() => (release && asksForNodes ? requestNodes(client.nats, host, []) : undefined));
       await leaveInTime(leaving, release, this.output);
     });
     const line = reportJoin(

@@ -1,7 +1,6 @@
 /** Connects `troupe run` to the live cluster that its options choose: a process on this machine, or hosts on NATS. */
 
 import { liveHosts, readCluster } from '../../deploy/hosts/cluster-admin.ts';
-import { checkHostsAreCurrent } from '../../deploy/hosts/version-skew.ts';
 import { requestControl } from '../../deploy/live/control.ts';
 import { connectNats } from '../../engine/nats/nats-client.ts';
 import { localHost } from '../../faults/make-inventory.ts';
@@ -74,7 +73,6 @@ async function connectOverNats(args: ClusterArgs, signal: AbortSignal): Promise<
   };
   try {
     const document = await readCluster(nats, cluster);
-    checkHostsAreCurrent(document, 'run stories');
     const names = [...(await liveHosts(nats, document))].sort();
     if (names.length === 0)
       throw new InputError([{ file: `cluster ${cluster}`, what: 'has no running host', fix: 'start its hosts again' }]);

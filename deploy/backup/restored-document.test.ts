@@ -1,8 +1,7 @@
 /** The document of a cluster after a restore. */
 
 import { expect, test } from 'vitest';
-import { withClock } from '../hosts/cluster-clock.ts';
-import { changesOf, describeNodes, describeRoles, documentFormatRestored } from '../hosts/cluster-document.ts';
+import { changesOf, describeNodes, describeRoles } from '../hosts/cluster-document.ts';
 import { addSavedDocument } from '../hosts/saved-document.ts';
 import { emptyDocument, joinRequest, withJoinedHost } from '../hosts/testing/example.ts';
 import { documentAfterRestore } from './restored-document.ts';
@@ -24,11 +23,4 @@ test('only the restoring host keeps its roles, and another gets its nodes back w
 test('the folder of an old host is refused, and no number of a start comes again', () => {
   expect(() => addSavedDocument(restored, old, 'the folder')).toThrow('NATS has another one');
   expect(changesOf(restored)).toBeGreaterThan(changesOf(old));
-});
-
-test('earlier releases stay out, also after the clock has changed', () => {
-  const code = { version: '0.8.0', fingerprint: '', exchange: { writes: 1, reads: [1, 1] as const }, commands: 1 };
-  const { leftAt, ...entry } = restored.hosts.b as (typeof old.hosts)[string];
-  const running = { ...restored, hosts: { b: { ...entry, code } } };
-  expect(withClock(running, { atMs: 0, wallMs: 0, speed: 2, isPaused: false }).format).toBe(documentFormatRestored);
 });

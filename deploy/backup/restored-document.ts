@@ -1,6 +1,6 @@
 /** The document with which a cluster on several hosts goes on after a restore. All functions are pure. */
 
-import { type ClusterDocument, documentFormatRestored, type HostEntry } from '../hosts/cluster-document.ts';
+import type { ClusterDocument, HostEntry } from '../hosts/cluster-document.ts';
 import type { MemberData } from '../hosts/role-claims.ts';
 import { restoreDocument } from '../hosts/saved-document.ts';
 import type { SavedHosts } from './saved-cluster.ts';
@@ -19,7 +19,6 @@ export function documentAfterRestore({ document, host }: SavedHosts, data: Membe
   const members = Object.entries(data).map(([index, id]) => [index, { data: id, host, at: nowMs }] as const);
   return {
     ...restoreDocument(document),
-    format: documentFormatRestored,
     foundedAt: Math.max(nowMs, document.foundedAt + 1),
     foundedBy: host,
     hosts: Object.fromEntries(hosts),

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
-import { describeRoles, documentFormat } from './cluster-document.ts';
+import { describeRoles } from './cluster-document.ts';
 import type { JoinOptions } from './join-cluster.ts';
 import { parseRoles } from './role-claims.ts';
 import { initialCluster } from './testing/example.ts';
@@ -52,14 +52,6 @@ test('a host with fewer, more or other modules is refused, although it could rea
   expect((await hosts.refusal('b', joining([newCensus]))).message).toContain(`has the hash ${newCensus.hash}`);
   expect((await hosts.refusal('b', joining([census, idle]))).message).toContain('without the add-on idle-addons.ts');
   expect(hosts.hostNames).toEqual(['a']);
-});
-
-test('only a cluster with add-ons has a format that earlier releases refuse', async () => {
-  const plain = new VirtualHosts();
-  const extended = new VirtualHosts();
-  await plain.found();
-  await extended.found('', founding([census]));
-  expect([plain.document?.format, extended.document?.format]).toEqual([documentFormat, 2]);
 });
 
 test('the version changes only while no other host runs, and a host that wakes with the old one exits', async () => {

@@ -19,7 +19,7 @@ import {
 import { type HostShare, hostCountOf, hostNamesOf, shareMachine } from './machine-shares.ts';
 import { claimNodes, withCountOf } from './node-claims.ts';
 import { claimRoles, findNoFreeReplica, type MemberData, type parseRoles } from './role-claims.ts';
-import { unreadableVersion, withFormatOfNodes } from './version-skew.ts';
+import { unreadableVersion } from './version-skew.ts';
 
 /** What a host claims when it joins. */
 export interface JoinRequest {
@@ -80,7 +80,7 @@ export function addHost(
   const getsNothing = Object.values(entry.roles).flat().length + entry.nodes.length === 0;
   const refusal = before === undefined && request.roles.length > 0 && getsNothing && findNoFreeReplica(claimable);
   if (refusal) throw refusal;
-  return withHost(claimable, host, withFormatOfNodes(claimable, host, entry));
+  return withHost(claimable, host, entry);
 }
 
 /** Returns what the further hosts of a request claim, given the document to which `addHost` has added its own. */

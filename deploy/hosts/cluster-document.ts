@@ -8,16 +8,11 @@ import type { CodeVersion } from '../../engine/process/code-version.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { ControlPlaneComponent } from '../../protocol/subjects.ts';
 
-/** The version of the document's format. A Troupe with another version does not touch the document. */
-export const documentFormat = 1;
-/** The format of a cluster with users' add-ons. It keeps out hosts of earlier releases, which would run without them. */
-export const documentFormatWithAddons = 2;
-/** The format of a cluster with a clock of its own. It keeps out hosts of earlier releases, which would ignore it. */
-export const documentFormatWithClock = 3;
-/** The format while a cluster is at speed `max`. It keeps out hosts of earlier releases, which would not wait for others. */
-export const documentFormatAtMax = 4;
-/** The format of a cluster that was restored. It keeps out hosts of earlier releases, whose etcd would found a group. */
-export const documentFormatRestored = 5;
+/**
+ * The format of the document. Formats 1 to 4 have the same layout, and are read as they are. Releases before 0.8 refuse
+ * this one, and that keeps them out of the cluster.
+ */
+export const documentFormat = 5;
 
 /** The settings of a cluster without its nodes, which belong to hosts. */
 export type ClusterSettings = Omit<ClusterSpec, 'nodes'>;
@@ -48,9 +43,8 @@ export interface ExchangeFormats {
 /** The code that a host runs, and what it can exchange with others. */
 export interface HostCode extends CodeVersion {
   readonly exchange: ExchangeFormats;
-  /** The version of the commands that it answers (`commandsVersion`); absent up to Troupe 0.2. */
+  /** Always 1 and true: a host of 0.8 refuses commands and speed `max` while another host lacks them. */
   readonly commands?: number;
-  /** Whether it waits for hosts that lag (`host-pacer.ts`); absent up to Troupe 0.4. */
   readonly isPaced?: true;
 }
 
@@ -163,12 +157,12 @@ export interface InitialCluster {
 /** Returns the document of a new cluster, before any host has joined. */
 export function createClusterDocument(initial: InitialCluster, code: CodeVersion, host: string): ClusterDocument {
   const { frame, seed, foundedAt, speed = 1, isMax = false } = initial;
-  const format = frame.addons === undefined ? documentFormat : documentFormatWithAddons;
-  const document = { format, code, frame, seed, foundedAt, foundedBy: host, hosts: {}, members: {} };
+  const document = { format: documentFormat, code, frame, seed, foundedAt, foundedBy: host, hosts: {}, members: {} };
   if (speed === 1 && !isMax) return document;
-  const clock = { atMs: foundedAt, wallMs: foundedAt, speed, isPaused: false };
-  if (isMax) return { ...document, format: documentFormatAtMax, clock: { ...clock, isMax } };
-  return { ...document, format: documentFormatWithClock, clock };
+  return {
+    ...document,
+    clock: { atMs: foundedAt, wallMs: foundedAt, speed, isPaused: false, ...(isMax && { isMax }) },
+  };
 }
 
 /** Returns how often a document was changed. */

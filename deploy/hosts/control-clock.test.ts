@@ -5,11 +5,9 @@ import { Engine } from '../../engine/engine.ts';
 import { doer } from '../../engine/testing/actors.ts';
 import type { TimeRequest } from '../live/time-control.ts';
 import { clusterTimeOf } from './cluster-clock.ts';
-import { documentFormatAtMax, documentFormatWithClock } from './cluster-document.ts';
 import { type ClockLink, controlHostsTime } from './control-clock.ts';
-import { DocumentStore } from './document-store.ts';
 import { HostClock } from './host-clock.ts';
-import { joinRequest, refusalOf } from './testing/example.ts';
+import { joinRequest } from './testing/example.ts';
 import { type VirtualHost, VirtualHosts } from './testing/virtual-hosts.ts';
 
 let nats: VirtualHosts;
@@ -80,10 +78,10 @@ test('the speed changes on all hosts, and one that joins later adopts it', async
   expect(hosts.get('c')?.printed).toEqual(['the cluster runs at speed 10']);
 });
 
-test('at speed max the clock stays ahead of the hosts, and earlier releases can join again afterwards', async () => {
+test('at speed max the clock stays ahead of the hosts', async () => {
   const { now, speed } = await control({ do: 'speed', speed: 'max' });
   await nats.time.pass(3_000);
-  expect([speed, nats.document?.format]).toEqual(['max', documentFormatAtMax]);
+  expect(speed).toBe('max');
   expect(Math.max(...times()) - now).toBeGreaterThan(3_600_000);
   expect(Math.max(...times())).toBeLessThanOrEqual(clusterTimeOf(nats.document ?? {}, nats.time.wall()) + 1);
   expect(await control({ do: 'pause' })).toMatchObject({ speed: 'max', isPaused: true });
@@ -91,7 +89,6 @@ test('at speed max the clock stays ahead of the hosts, and earlier releases can 
   const resumed = await control({ do: 'resume' });
   await nats.time.pass(1_000);
   for (const time of times()) expect(time - resumed.now).toBeCloseTo(1_000, -2);
-  expect(nats.document?.format).toBe(documentFormatWithClock);
 });
 
 test('a machine that has slept makes up the time', async () => {
@@ -132,24 +129,4 @@ test('a step advances all hosts by a time, or to a message on any of them', asyn
   const stepped = await control({ do: 'step', until: { message: 'note.sent' } });
   expect(stepped).toMatchObject({ now: now + 1_500, message: { type: 'note.sent', from: 'sender', to: 'receiver' } });
   expect(new Set(times())).toEqual(new Set([Math.round(now + 1_500)]));
-});
-
-test('an older host prevents the change, and the changed cluster keeps older hosts out', async () => {
-  const documents = new DocumentStore(await nats.time.run(nats.start('x').store.open('c', { isFounding: false })));
-  const setCommands = (commands: number) =>
-    nats.time.run(
-      documents.change((document) => {
-        const { b } = document.hosts;
-        return b?.code
-          ? { ...document, hosts: { ...document.hosts, b: { ...b, code: { ...b.code, commands } } } }
-          : document;
-      }),
-    );
-  await setCommands(0);
-  const { message } = await refusalOf(() => control({ do: 'pause' }));
-  expect(message).toMatch(/^host b runs Troupe .*, which cannot pause/);
-  expect(nats.document?.clock).toBeUndefined();
-  await setCommands(1);
-  await control({ do: 'pause' });
-  expect(nats.document?.format).toBe(documentFormatWithClock);
 });

@@ -13,12 +13,11 @@ import { checkedSpeed, type StepGoal, stepLimitMs, type TimeAnswer, type TimeReq
 import type { BucketStore } from '../nats/bucket-store.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { natsStore } from '../nats/nats-store.ts';
-import { checkClockHosts, clockOf, clusterTimeOf, speedOf, withClock } from './cluster-clock.ts';
+import { clockOf, clusterTimeOf, speedOf } from './cluster-clock.ts';
 import type { ClusterClock } from './cluster-document.ts';
 import { hostsIn } from './document-inventory.ts';
 import { DocumentStore } from './document-store.ts';
 import type { ClockRequest, HostClock, HostTime } from './host-clock.ts';
-import { isPaced, olderHosts } from './version-skew.ts';
 
 /** The way to the hosts of a cluster. */
 export interface ClockLink {
@@ -41,6 +40,8 @@ const lagMinMs = 1_000;
 const roundMinMs = 1;
 /** The length of a round while nothing is due. */
 const roundMaxMs = 100;
+const highSpeedCaveat =
+  "messages between hosts take real time, so above speed 1 they take longer in the cluster's time; use speed 1 to measure latencies";
 
 /**
  * Carries out a request on the hosts of a cluster on NATS. A host passes its `own` clock, since its connection does not
@@ -77,12 +78,6 @@ export async function controlHostsTime(link: ClockLink, request: TimeRequest): P
   return { ...control.answer(), ...reached };
 }
 
-function describeSpeed(older: string | undefined): string {
-  return older === undefined
-    ? "messages between hosts take real time, so above speed 1 they take longer in the cluster's time; use speed 1 to measure latencies"
-    : `host ${older} runs an earlier release, which does not wait for other hosts: too high a speed causes timeouts and elections`;
-}
-
 /** One request, from the first question to the hosts to the answer. */
 class ClockControl {
   readonly #link: ClockLink;
@@ -90,7 +85,6 @@ class ClockControl {
   readonly #realTime: Clock;
   #clock = clockOf({});
   #hosts: readonly string[] = [];
-  #unpacedHost: string | undefined;
   /** The last answer of each host that has answered every request. */
   #times = new Map<string, HostTime>();
 
@@ -102,10 +96,10 @@ class ClockControl {
 
   async begin(): Promise<void> {
     const { document } = await this.#documents.read();
-    checkClockHosts(document);
     this.#clock = clockOf(document);
-    this.#unpacedHost = olderHosts(document, isPaced)[0]?.host;
     this.#hosts = hostsIn(document).sort();
+    if (this.#hosts.length === 0)
+      throw new HostsError('bad-ask', `cluster ${document.frame.name}`, 'has no running host', 'start one first');
     // The times are read twice if a host is silent, since the others have moved on during the timeout.
     await this.#ask({ do: 'read' }, this.#hosts);
     if (this.#times.size < this.#hosts.length) await this.#ask({ do: 'read' });
@@ -174,9 +168,7 @@ class ClockControl {
       speed,
       isPaused,
       now: isPaused ? atMs : isMax ? nowMs : Math.max(atMs, nowMs),
-      ...((speed === 'max' || speed > 1) &&
-        !isPaused &&
-        this.#hosts.length > 1 && { caveat: describeSpeed(this.#unpacedHost) }),
+      ...((speed === 'max' || speed > 1) && !isPaused && this.#hosts.length > 1 && { caveat: highSpeedCaveat }),
       ...(silentHosts.length > 0 && { silentHosts }),
       ...(laggingHosts.length > 0 && { laggingHosts }),
     };
@@ -199,14 +191,14 @@ class ClockControl {
   async #moveTo(atMs: number): Promise<void> {
     const { document } = await this.#documents.change((latest) => {
       const clock = clockOf(latest);
-      return clock.isPaused && clock.atMs < atMs ? withClock(latest, { ...clock, atMs }) : latest;
+      return clock.isPaused && clock.atMs < atMs ? { ...latest, clock: { ...clock, atMs } } : latest;
     });
     this.#clock = clockOf(document);
     await this.#ask({ do: 'read' });
   }
 
   async #write(clock: ClusterClock): Promise<void> {
-    await this.#documents.change((document) => withClock(document, clock));
+    await this.#documents.change((document) => ({ ...document, clock }));
     this.#clock = clock;
     await this.#ask({ do: 'read' });
   }

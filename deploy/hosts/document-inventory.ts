@@ -6,7 +6,6 @@ import type { ComponentEntry } from '../../faults/component-table.ts';
 import { makeInventory } from '../../faults/make-inventory.ts';
 import { hollowMarkOf, isHollow } from '../../protocol/hollow-nodes.ts';
 import { type ClusterDocument, nodesOfHost, ownActorsOf, specOf } from './cluster-document.ts';
-import { olderHosts } from './version-skew.ts';
 
 /** Returns the inventory of a cluster from its document. */
 export function inventoryOfDocument(document: ClusterDocument): ClusterInventory {
@@ -29,7 +28,6 @@ export function inventoryOfDocument(document: ClusterDocument): ClusterInventory
     ...inventory,
     components: new Map<string, ComponentEntry>([...inventory.components, ...brought]),
     machines: new Map<string, InventoryMachine>([...inventory.machines, ...ofCloud]),
-    olderHosts: olderHosts(document),
   };
 }
 

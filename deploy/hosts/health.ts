@@ -42,7 +42,7 @@ export interface HostHealth {
   readonly unreachableServers?: readonly string[];
   /** The folders of its data that cannot be written now; absent if there are none. */
   readonly unwritable?: readonly string[];
-  /** Its members of etcd; absent if it has none, and up to Troupe 0.7. */
+  /** Its members of etcd; absent if it has none. */
   readonly etcd?: readonly MemberHealth[];
   /** The offsets of the other hosts' clocks from this one's. */
   readonly clocks: Readonly<Record<string, MeasuredOffset>>;

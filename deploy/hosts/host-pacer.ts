@@ -22,9 +22,9 @@ export interface PaceReport {
   /** The bytes that it has sent to all hosts, and that count in the receiver's last report. */
   readonly sentBytes?: number;
   readonly seenBytes?: number | undefined;
-  /** The ms after `nowMs` that it has slept through, and would skip. Absent up to Troupe 0.5, which cannot. */
+  /** The ms after `nowMs` that it has slept through, and would skip. */
   readonly sleptMs?: number | undefined;
-  /** How many hosts share the bytes that it may have left to read. Absent up to Troupe 0.5. */
+  /** How many hosts share the bytes that it may have left to read. */
   readonly senders?: number;
   /** Its monotonic clock, and `leastDelayMs` of the receiver's reports. */
   readonly sentAt?: number;

@@ -30,7 +30,7 @@ export class HostTraffic {
 
   constructor(cluster: Cluster, nats: NatsConnection, transport: NatsTransport, membership: Membership) {
     const { host, clock, joinedAtChange } = membership;
-    // All hosts may send to these addresses, also with the NATS permissions of earlier releases.
+    // All hosts may send to these addresses.
     const actors = hostAddress(membership.cluster, host, 'actor');
     this.#membership = membership;
     this.#traffic = new LiveTraffic(cluster, {

@@ -29,7 +29,7 @@ import { LeaseStore } from './lease-store.ts';
 import type { HostShare } from './machine-shares.ts';
 import { addSavedDocument, restoreDocument, restoresCluster } from './saved-document.ts';
 import { hasEnded, thisProcess } from './this-process.ts';
-import { checkVersionSkew, commandsVersion, exchangeFormats, hostsThatCannotMix } from './version-skew.ts';
+import { checkVersionSkew, closedToOldReleases, exchangeFormats, hostsThatCannotMix } from './version-skew.ts';
 
 /** Where a host has its copy of the cluster's document. */
 export interface DocumentCopy {
@@ -88,7 +88,7 @@ export async function joinCluster(buckets: ClusterBuckets, options: JoinOptions)
   const { store, cluster, leaseMaxAgeMs } = buckets;
   const process = {
     ...thisProcess(),
-    code: { ...options.code, exchange, commands: commandsVersion, isPaced: true as const },
+    code: { ...options.code, exchange, commands: 1, isPaced: true as const },
   };
   const leases = new LeaseStore(buckets);
   const placement = new DocumentStore(buckets);
@@ -194,7 +194,7 @@ async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext):
     const living = needsNoCheck ? new Set<string>() : await leases.certainlyAlive(document, host, process);
     checkVersionSkew(document, host, process.code, new Set(strangers.filter((name) => living.has(name))));
     if (changesAddons && strangers.some((name) => living.has(name))) checkAddons(document, addons);
-    const current = changesAddons ? withAddons(document, addons) : document;
+    const current = closedToOldReleases(changesAddons ? withAddons(document, addons) : document);
     const joined = await checked(
       addHost({ ...current, code }, host, process, { ...request, ownAddons }, living, store.clock.wall()),
     );

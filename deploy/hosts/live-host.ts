@@ -28,7 +28,6 @@ import { HostRecorder } from '../recording/host-recorder.ts';
 import { notesOf } from '../recording/network-notes.ts';
 import { localModulesOf } from './addon-versions.ts';
 import { announceCloudMachines, cloudMachinesOf } from './cloud-machines.ts';
-import { hasCommonTime } from './cluster-clock.ts';
 import { type ClusterDocument, nodesOfHost, ownActorsOf, specOf } from './cluster-document.ts';
 import { hostsIn, inventoryOfDocument } from './document-inventory.ts';
 import { healthOfMembers } from './etcd-health.ts';
@@ -37,10 +36,10 @@ import { HostAgent } from './host-agent.ts';
 import { HostClock } from './host-clock.ts';
 import type { HostPacer } from './host-pacer.ts';
 import { HostTraffic } from './host-traffic.ts';
-import { HostWatch } from './host-watch.ts';
+import { HostWatch, hostsWatchedBy } from './host-watch.ts';
 import type { Membership } from './membership.ts';
 import { natsFaultClient, type ServedFaults, serveFaults } from './nats-faults.ts';
-import { holdForStart, pacedPeersOf, paceOverNats, type ReachedTime, skippableMsOf } from './nats-pacing.ts';
+import { holdForStart, paceOverNats, type ReachedTime, skippableMsOf } from './nats-pacing.ts';
 import { totalNodes } from './node-claims.ts';
 import { describeSlowdown } from './speed-meter.ts';
 
@@ -264,7 +263,6 @@ export class LiveHost {
       answerFlight: flightAnswers(this.liveCluster.engine, connection, this.#flight),
       cluster,
       epochMs: now,
-      hasClusterClock: () => hasCommonTime(membership.document),
     });
     const traffic = () => trafficOf(this.transport);
     this.agent = new HostAgent({
@@ -336,7 +334,7 @@ export class LiveHost {
     this.clock.update();
     this.traffic.update();
     const nodeCount = totalNodes(Object.values(hosts).flatMap(({ nodes }) => nodes));
-    this.pacer.setPeers(pacedPeersOf(document, this.part.host), nodeCount);
+    this.pacer.setPeers(hostsWatchedBy(document, this.part.host), nodeCount);
     for (const [name, process] of this.#processes)
       if (hosts[name]?.id !== process) this.transport.forgetHost(hostAddress(frame.name, name, 'wire'));
     for (const [name, entry] of Object.entries(hosts)) {

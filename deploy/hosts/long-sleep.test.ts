@@ -6,7 +6,8 @@ import type { TimeRequest } from '../live/time-control.ts';
 import { type ClockLink, controlHostsTime } from './control-clock.ts';
 import { HostClock } from './host-clock.ts';
 import { HostPacer } from './host-pacer.ts';
-import { pacedPeersOf, skippableMsOf } from './nats-pacing.ts';
+import { hostsWatchedBy } from './host-watch.ts';
+import { skippableMsOf } from './nats-pacing.ts';
 import { joinRequest } from './testing/example.ts';
 import { type VirtualHost, VirtualHosts } from './testing/virtual-hosts.ts';
 
@@ -20,8 +21,8 @@ interface RunningHost {
   readonly skips: number[];
 }
 
-/** Starts the control host `a`, and the node hosts `b` and `c`. An `older` one does not report that it has slept. */
-async function startHosts({ older = '' } = {}) {
+/** Starts the control host `a`, and the node hosts `b` and `c`. */
+async function startHosts() {
   const nats = new VirtualHosts();
   const members = [await nats.found()];
   for (const name of ['b', 'c']) members.push(await nats.join(name, { request: joinRequest('', 1) }));
@@ -39,14 +40,14 @@ async function startHosts({ older = '' } = {}) {
       clock: real,
       engine,
       sent: () => ({ bytes: 0, hasPackets: false }),
-      ...(name !== older && { hostClock: (): HostClock => clock }),
+      hostClock: (): HostClock => clock,
       setResting: () => {},
       send: (to, report) => hosts.get(to)?.host.clock.wait(1, () => hosts.get(to)?.pacer.handleReport(report)),
       isGone: async () => false,
     });
-    const skippableMs = () => (name === older ? 0 : skippableMsOf(pacer, membership));
+    const skippableMs = () => skippableMsOf(pacer, membership);
     const clock = new HostClock({ engine, membership, skippableMs, sentCount: async () => 0, print: () => {} });
-    pacer.setPeers(pacedPeersOf(membership.document, name), 2);
+    pacer.setPeers(hostsWatchedBy(membership.document, name), 2);
     host.onChange = () => clock.update();
     void engine.start();
     clock.start();
@@ -83,18 +84,6 @@ test('a host whose wall clock alone is set ahead stays with the others', async (
   sleepThroughNight(all.slice(0, 1));
   await time.pass(3_000);
   expect(skippedHours(all)).toEqual([[], [], []]);
-});
-
-test('nobody skips while a host cannot, and speed 1 then ends the race', async () => {
-  const { time, all, control } = await startHosts({ older: 'c' });
-  sleepThroughNight(all);
-  await time.pass(2_000);
-  expect(skippedHours(all)).toEqual([[], [], []]);
-  await control({ do: 'speed', speed: 1 });
-  await time.pass(2_000);
-  const fromMs = Math.max(...all.map(({ engine }) => engine.now()));
-  await time.pass(5_000);
-  for (const { engine } of all) expect(engine.now() - fromMs).toBeCloseTo(5_000, -3);
 });
 
 test('a cluster that is paused during the night goes on where it was', async () => {

@@ -13,7 +13,6 @@ import type { ClockRequest, HostClock, HostTime } from './host-clock.ts';
 import { HostPacer, type PaceReport } from './host-pacer.ts';
 import { hostsWatchedBy } from './host-watch.ts';
 import type { Membership } from './membership.ts';
-import { isPaced, olderHosts } from './version-skew.ts';
 
 /** The time that a cluster has reached, which may be behind that of its document. */
 export interface ReachedTime extends Pick<HostTime, 'nowMs' | 'slowdown'> {
@@ -25,19 +24,10 @@ export interface ReachedTime extends Pick<HostTime, 'nowMs' | 'slowdown'> {
 
 const answerTimeoutMs = 8_000;
 
-/** Returns the hosts with which a host exchanges reports. */
-export function pacedPeersOf(document: ClusterDocument, host: string): string[] {
-  return hostsWatchedBy(document, host).filter((name) => isPaced(document.hosts[name]));
-}
-
-/**
- * Returns how many ms a host may skip after a sleep. A host of a release that does not report its time would stay
- * behind.
- */
+/** Returns how many ms a host may skip after a sleep. */
 export function skippableMsOf(pacer: HostPacer, { document, host }: Membership): number {
-  if (olderHosts(document, isPaced).length > 0) return 0;
   const others = hostsIn(document).filter((name) => name !== host);
-  const peers = pacedPeersOf(document, host);
+  const peers = hostsWatchedBy(document, host);
   return pacer.skippableMs(others.every((name) => peers.includes(name)));
 }
 
@@ -45,7 +35,7 @@ export function skippableMsOf(pacer: HostPacer, { document, host }: Membership):
 export function readReachedTime(
   nats: NatsConnection,
   document: ClusterDocument,
-  hosts = hostsIn(document).filter((name) => isPaced(document.hosts[name])),
+  hosts = hostsIn(document),
   clock: Clock = systemClock,
 ): Promise<ReachedTime> {
   const request = JSON.stringify({ do: 'read' } satisfies ClockRequest);
@@ -66,7 +56,7 @@ export function readReachedTime(
  */
 export async function holdForStart(nats: NatsConnection, membership: Membership): Promise<ReachedTime> {
   const { cluster, host, document, clock } = membership;
-  const peers = pacedPeersOf(document, host);
+  const peers = hostsWatchedBy(document, host);
   const time = await readReachedTime(nats, document, peers, clock);
   const report: PaceReport = { host, nowMs: time.nowMs, phase: 'starting' };
   for (const name of peers) nats.publish(noteSubject(cluster, name), JSON.stringify(report));

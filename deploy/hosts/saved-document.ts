@@ -50,7 +50,7 @@ export function addSavedDocument(document: ClusterDocument, saved: ClusterDocume
   const hasLaterClock = saved.clock !== undefined && saved.clock.wallMs > (document.clock?.wallMs ?? 0);
   return {
     ...document,
-    ...(hasLaterClock && { clock: saved.clock, format: saved.format }),
+    ...(hasLaterClock && { clock: saved.clock }),
     hosts,
     members: { ...document.members, ...saved.members },
     ...(saved.hasNewcomers && { hasNewcomers: true }),

@@ -1,10 +1,10 @@
 /** Tests of the versions of hosts: which of them can share a cluster, and what a refusal tells the operator to do. */
 
 import { expect, test } from 'vitest';
-import { addHost, resumeHost } from './claims.ts';
+import { resumeHost } from './claims.ts';
 import type { ClusterDocument, HostCode, HostEntry } from './cluster-document.ts';
-import { emptyDocument, joinRequest, processOf, refusalOf, withJoinedHost } from './testing/example.ts';
-import { checkVersionSkew, exchangeFormats, upgradeProgress } from './version-skew.ts';
+import { emptyDocument, joinRequest, refusalOf, withJoinedHost } from './testing/example.ts';
+import { checkVersionSkew, closedToOldReleases, upgradeProgress } from './version-skew.ts';
 
 /** A version that writes one format, and reads all between two. */
 function version(name: string, writes: number, oldest: number, newest: number): HostCode {
@@ -12,10 +12,10 @@ function version(name: string, writes: number, oldest: number, newest: number): 
 }
 
 // Four minor versions in a row. Each reads what the next one writes.
-const first = version('0.3.0', 1, 1, 1);
-const second = version('0.4.2', 1, 1, 2);
-const third = version('0.5.0', 2, 1, 2);
-const fourth = version('0.6.0', 2, 2, 2);
+const first = version('1.3.0', 1, 1, 1);
+const second = version('1.4.2', 1, 1, 2);
+const third = version('1.5.0', 2, 1, 2);
+const fourth = version('1.6.0', 2, 2, 2);
 
 /** Returns a cluster in which host `a` runs a version; without one it runs Troupe 0.1. */
 function clusterOf(code?: HostCode): ClusterDocument {
@@ -36,8 +36,8 @@ test.each([
 
 test('versions that are further apart are refused while the other one runs, with the next step', async () => {
   expect(await refusalOf(() => checkVersionSkew(clusterOf(first), 'b', third, living))).toMatchObject({
-    message: 'host a runs Troupe 0.3.0, which cannot share a cluster with 0.5.0',
-    fix: 'upgrade one minor version at a time, all hosts to 0.4 first; or stop all hosts, and restart them with 0.5.0',
+    message: 'host a runs Troupe 1.3.0, which cannot share a cluster with 1.5.0',
+    fix: 'stop all hosts, and restart them with 1.5.0; to keep the cluster running, upgrade it one minor version at a time',
   });
   checkVersionSkew(clusterOf(first), 'b', fourth, new Set());
   checkVersionSkew(clusterOf(first), 'a', fourth, new Set());
@@ -46,8 +46,8 @@ test('versions that are further apart are refused while the other one runs, with
 test('a version that cannot read what the cluster has is refused, whether that host runs or not', async () => {
   for (const some of [living, new Set<string>()]) {
     expect(await refusalOf(() => checkVersionSkew(clusterOf(third), 'b', first, some))).toMatchObject({
-      message: 'cluster c has messages and values of Troupe 0.5.0, which 0.3.0 cannot read',
-      fix: 'start this host with Troupe 0.5.0',
+      message: 'cluster c has messages and values of Troupe 1.5.0, which 1.3.0 cannot read',
+      fix: 'start this host with Troupe 1.5.0',
     });
   }
 });
@@ -59,12 +59,22 @@ test('a host that was taken for dead does not return into a cluster that it cann
   expect(resumeHost(document, 'b', 'a-id').hosts.b?.returns).toBe(1);
 });
 
-test('Troupe 0.1 shares a cluster with no other version', async () => {
-  expect(await refusalOf(() => checkVersionSkew(clusterOf(), 'b', first, living))).toMatchObject({
-    message: 'host a runs Troupe 1.0.0, which cannot share a cluster with 0.3.0',
-    fix: 'stop all hosts, and restart them with 0.3.0',
-  });
-  checkVersionSkew(clusterOf(), 'b', first, new Set());
+test.each([version('0.7.3', 1, 1, 2), undefined])('a running host of a release before 0.8 is refused', async (code) => {
+  const document = { ...clusterOf(code), code: version('0.1.0', 1, 1, 1) };
+  expect((await refusalOf(() => checkVersionSkew(document, 'b', second, living))).message).toMatch(
+    /^host a runs Troupe 0\.[17]\.\d, which cannot share a cluster with 1.4.2/,
+  );
+  checkVersionSkew(document, 'b', second, new Set());
+  checkVersionSkew(clusterOf(version('0.8.0', 1, 1, 2)), 'b', second, living);
+});
+
+test('a host of such a release can neither start nor wake once a newer one has joined', async () => {
+  const closed = closedToOldReleases({ ...clusterOf(version('0.7.0', 1, 1, 2)), format: 1 });
+  // These releases read formats up to 4, and resume as this one does.
+  expect(closed.format).toBe(5);
+  expect((await refusalOf(() => resumeHost(closed, 'a', 'a-id'))).code).toBe('lost');
+  const current = clusterOf(version('0.8.0', 1, 1, 2));
+  expect(closedToOldReleases(current)).toEqual(current);
 });
 
 test('a document of another format is refused', async () => {
@@ -93,18 +103,4 @@ test('an upgrade begins with the API servers and ends with the nodes', () => {
     upgraded.push(progress.next);
   }
   expect(upgraded).toEqual(['c', 'b', 'a']);
-});
-
-test('hollow nodes and a version that does not know them refuse each other', async () => {
-  const request = joinRequest('', 0, { nodes: [{ count: 1, labels: { 'troupe/hollow': 'true' } }] });
-  const code = { ...second, exchange: exchangeFormats };
-  const join = (document: ClusterDocument) => addHost(document, 'b', { ...processOf('b'), code }, request, living, 0);
-  expect((await refusalOf(() => join(clusterOf(first)))).message).toBe(
-    'host a runs Troupe 0.3.0, which cannot share a cluster with hollow nodes',
-  );
-  const withHollowNodes = join(clusterOf(code));
-  checkVersionSkew(withHollowNodes, 'c', code, new Set(['a', 'b']));
-  expect((await refusalOf(() => checkVersionSkew(withHollowNodes, 'c', first, living))).message).toContain(
-    'cannot read',
-  );
 });

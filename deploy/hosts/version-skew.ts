@@ -4,65 +4,30 @@
  */
 
 import type { CodeVersion } from '../../engine/process/code-version.ts';
-import { isHollow } from '../../protocol/hollow-nodes.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import {
   type ClusterDocument,
   documentFormat,
-  documentFormatRestored,
   type ExchangeFormats,
   type HostCode,
   type HostEntry,
 } from './cluster-document.ts';
 
 /** The formats of this Troupe. `deploy/hosts/README.md` says when to change them. */
-export const exchangeFormats: ExchangeFormats = { writes: 1, reads: [1, 2] };
-/** What a host with hollow nodes writes. An older node controller would take their shared renewals for silence. */
-const hollowFormat = 2;
-
-/** Returns the entry of a host with the format that its nodes need. @throws HostsError if another host cannot read it */
-export function withFormatOfNodes(document: ClusterDocument, host: string, entry: HostEntry): HostEntry {
-  const { code, nodes } = entry;
-  const hasHollowNodes = nodes.some(isHollow) || document.frame.nodeGroups?.some(({ node }) => isHollow(node));
-  if (code === undefined || !hasHollowNodes) return entry;
-  const isCurrent = (other: HostEntry) =>
-    other === document.hosts[host] || (other.code !== undefined && reads(other.code.exchange, hollowFormat));
-  checkHostsAreCurrent(document, 'share a cluster with hollow nodes', isCurrent);
-  return { ...entry, code: { ...code, exchange: { ...code.exchange, writes: hollowFormat } } };
-}
+export const exchangeFormats: ExchangeFormats = { writes: 2, reads: [1, 2] };
+/** The oldest release whose hosts can share a cluster with this one. */
+const oldestRelease = '0.8';
 
 /**
- * The version of the commands that hosts of this Troupe answer. Version 1 has the cluster's clock, traffic, leased
- * faults, faults of clients, counts for the whole cluster, and the machines of node groups.
+ * Returns a document that keeps out the releases before `oldestRelease`: they refuse its format when they start. A process
+ * of theirs that is only cut off or suspended finds that its claim has another ID, and exits.
  */
-export const commandsVersion = 1;
-
-const answersCommands = ({ code }: HostEntry) => (code?.commands ?? 0) >= commandsVersion;
-
-/** Returns whether a host waits for those that lag. */
-export const isPaced = (entry: HostEntry | undefined) => entry?.code?.isPaced === true;
-
-/** Returns the hosts that have not left and do not answer these commands, each with its version of Troupe. */
-export function olderHosts(
-  { hosts, code }: ClusterDocument,
-  isCurrent = answersCommands,
-): { host: string; version: string }[] {
-  return Object.entries(hosts)
-    .filter(([, entry]) => entry.leftAt === undefined && !isCurrent(entry))
-    .map(([host, entry]) => ({ host, version: codeOf(entry, code).version }));
-}
-
-/**
- * Checks that all hosts answer the commands of this Troupe. One without a lease counts too, since it may come back.
- *
- * @param need what the older host cannot do, such as `change the cluster's clock`
- * @throws HostsError that names the first older host
- */
-export function checkHostsAreCurrent(document: ClusterDocument, need: string, isCurrent = answersCommands): void {
-  const [older] = olderHosts(document, isCurrent);
-  if (older === undefined) return;
-  const fix = `upgrade it or stop it; if it is gone for good, run troupe cluster hosts --release ${older.host}`;
-  throw new HostsError('other-code', `host ${older.host}`, `runs Troupe ${older.version}, which cannot ${need}`, fix);
+export function closedToOldReleases(document: ClusterDocument): ClusterDocument {
+  const hosts = Object.entries(document.hosts).map(([name, entry]) => {
+    const mayWake = entry.leftAt === undefined && isTooOld(codeOf(entry, document.code));
+    return [name, mayWake ? { ...entry, id: 'too-old' } : entry] as const;
+  });
+  return { ...document, format: documentFormat, hosts: Object.fromEntries(hosts) };
 }
 
 /**
@@ -85,7 +50,7 @@ export function checkVersionSkew(
   living: ReadonlySet<string>,
 ): void {
   const { format, code, frame, hosts } = document;
-  if (!(format >= documentFormat && format <= documentFormatRestored)) {
+  if (!(format >= 1 && format <= documentFormat)) {
     const what = `was created by Troupe ${code.version}, which writes format ${format}; this is ${own.version}, which writes format ${documentFormat}`;
     throw new HostsError('other-code', `cluster ${frame.name}`, what, `run Troupe ${code.version} on all hosts`);
   }
@@ -126,9 +91,7 @@ export function upgradeProgress(
   const running = Object.entries(hosts)
     .filter(([name]) => living.has(name))
     .map(([name, entry]) => ({ name, entry, version: codeOf(entry, code).version }));
-  const versions = [...new Set(running.map(({ version }) => version))].sort((a, b) =>
-    a.localeCompare(b, 'en', { numeric: true }),
-  );
+  const versions = [...new Set(running.map(({ version }) => version))].sort(compareVersions);
   const behind = running.filter(({ version }) => version !== versions.at(-1));
   const [next] = behind.sort((a, b) => placeInOrder(a.entry) - placeInOrder(b.entry));
   return next && { versions, next: next.name };
@@ -144,25 +107,26 @@ function codeOf({ code }: HostEntry, common: CodeVersion): Partial<HostCode> & C
   return code ?? common;
 }
 
+function compareVersions(a: string, b: string): number {
+  return a.localeCompare(b, 'en', { numeric: true });
+}
+
+function isTooOld({ version }: CodeVersion): boolean {
+  return compareVersions(version, oldestRelease) < 0;
+}
+
 function canMix(other: Partial<HostCode> & CodeVersion, own: HostCode): boolean {
   const { exchange } = other;
-  return exchange !== undefined && reads(exchange, own.exchange.writes) && reads(own.exchange, exchange.writes);
+  if (exchange === undefined || isTooOld(other)) return false;
+  return reads(exchange, own.exchange.writes) && reads(own.exchange, exchange.writes);
 }
 
 function reads({ reads: [oldest, newest] }: ExchangeFormats, format: number): boolean {
   return oldest <= format && format <= newest;
 }
 
-function cannotMixError(host: string, other: Partial<HostCode> & CodeVersion, own: HostCode): HostsError {
+function cannotMixError(host: string, other: CodeVersion, own: HostCode): HostsError {
   const what = `runs Troupe ${other.version}, which cannot share a cluster with ${own.version}`;
-  const between = other.exchange && nextMinor(other.version);
-  const steps = between === undefined ? '' : `upgrade one minor version at a time, all hosts to ${between} first; or `;
-  const fix = `${steps}stop all hosts, and restart them with ${own.version}`;
+  const fix = `stop all hosts, and restart them with ${own.version}; to keep the cluster running, upgrade it one minor version at a time`;
   return new HostsError('other-code', `host ${host}`, what, fix);
-}
-
-/** Returns the minor version after that of a version: `0.4` for `0.3.1`. */
-function nextMinor(version: string): string | undefined {
-  const [, major, minor] = /^(\d+)\.(\d+)\./.exec(version) ?? [];
-  return minor === undefined ? undefined : `${major}.${Number(minor) + 1}`;
 }

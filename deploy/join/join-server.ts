@@ -88,19 +88,14 @@ export function provideKey(folder: string, name: string): string {
   }
 }
 
-/**
- * Asks for the rights to these nodes, in place of those that the host had. Returns whether it may call `requestServer`,
- * which a first host up to Troupe 0.6 does not know.
- *
- * @throws HostsError
- */
+/** Asks for the rights to these nodes, in place of those that the host had. @throws HostsError */
 export async function requestNodes(
   connection: NatsConnection,
   host: string,
   nodes: readonly NodeNames[],
-): Promise<boolean> {
+): Promise<void> {
   const names = nodes.map(({ prefix, first, count }) => ({ prefix, first, count }));
-  return 'takesServers' in (await ask<object>(connection, requestSubject('nodes', host), names));
+  await ask(connection, requestSubject('nodes', host), names);
 }
 
 /** Asks for a place among the servers. @throws HostsError */

@@ -48,8 +48,7 @@ export function proxyLeases(connection: NatsConnection, cluster: string, countSe
     const key = message.subject.slice(leaseProxySubject.length + 1);
     const [host = '', id = ''] = key.split('.');
     const subject = `$KV.${bucketName(cluster, 'leases')}.${key}`;
-    // Troupe 0.4 releases a lease with a rollup of its own key, for which a deletion does as well.
-    if ((message.headers?.get(rollupHeader) || 'sub') !== 'sub' || !/^[\w-]{1,64}$/.test(id))
+    if (message.headers?.has(rollupHeader) || !/^[\w-]{1,64}$/.test(id))
       return refusal('a host may change only its own lease');
     const bytes = Buffer.byteLength(subject) + message.data.length + overheadBytes;
     if (!quota.reserve(host, key, bytes, performance.now(), countServers()))

@@ -8,7 +8,7 @@ import { readGreeting } from '../../engine/nats/greeting.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { type Admissions, laterOf, type MemberServer } from './admissions.ts';
 import { askPeer, connectAsServer, type SharedState, withConnection } from './server-peers.ts';
-import { type StoreReport, unreportedStore } from './store-recovery.ts';
+import type { StoreReport } from './store-recovery.ts';
 
 /** What the peers that answer know. */
 export interface PeerNews {
@@ -30,7 +30,7 @@ export async function exchangeWithPeers(folder: string, host: string, own: Admis
   const admissions = states.map((one) => one.admissions).reduce(laterOf, own);
   const isRefused = states.length === 0 && answers.includes('refused');
   if (!isRefused && admissions.servers?.some((one) => one.host === host))
-    return { admissions, stores: states.map(({ store = unreportedStore }) => store) };
+    return { admissions, stores: states.flatMap(({ store }) => store ?? []) };
   const fix = 'join again with the line that troupe cluster token control prints on a control machine';
   throw new HostsError('lost', `machine ${host}`, 'has been revoked', fix);
 }

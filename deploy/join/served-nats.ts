@@ -263,6 +263,7 @@ export class ServedNats {
 
   async #assignNodes(host: string, request: unknown): Promise<object> {
     await this.#change((admissions) => ({ admissions: assignNodes(admissions, host, parseNodeNames(request)) }));
+    // A control host of 0.8 runs no server without this.
     return { takesServers: true };
   }
 

@@ -12,7 +12,6 @@ import {
   type StoreReport,
   stuckAfterMs,
   uncheckedStore,
-  unreportedStore,
 } from './store-recovery.ts';
 
 const checks = {
@@ -53,7 +52,6 @@ test.each([
   ['one alone does not', report('stuck'), [], 0],
   ['nor beside one that still waits', report('stuck'), [report('waits')], 0],
   ['nor while the store works for the third', report('stuck'), [report('stuck'), report('works')], 0],
-  ['nor while an earlier release could not follow', report('stuck'), [report('stuck'), unreportedStore], 0],
   ['one of an earlier generation is no witness', report('stuck', 2), [report('stuck', 1)], 2],
   ['two that have lost their stores begin one at once', emptied, [emptied, report('works')], 1],
   ['one that has lost its store is filled', emptied, [report('waits')], 0],

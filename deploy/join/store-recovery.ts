@@ -49,9 +49,6 @@ export const leftOutAfterMs = 20_000;
 /** The condition of a store that has not been checked. */
 export const uncheckedStore: StoreCondition = { state: 'waits' };
 
-/** A server of Troupe 0.7 reports nothing. It could not follow a new generation, so none begins while it answers. */
-export const unreportedStore: StoreReport = { generation: 0, state: 'works' };
-
 /** Returns the condition of a store after another check. */
 export function conditionAfter(before: StoreCondition, check: StoreCheck): StoreCondition {
   const { atMs, hasMajority, works, isCurrent } = check;

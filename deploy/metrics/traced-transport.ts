@@ -1,6 +1,6 @@
 /**
  * The context of a trace on its way to other hosts, so that a trace goes on there. It travels with the options of a
- * message. A host that does not trace, or of an earlier version, ignores it.
+ * message. A host that does not trace ignores it.
  */
 
 import type { Transport } from '../../engine/core/transport.ts';

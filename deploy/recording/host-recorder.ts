@@ -39,8 +39,6 @@ export interface HostRecorderOptions {
   readonly seed: number | string;
   /** The beginning of the engine's run, in ms since the Unix epoch. */
   readonly epochMs: number;
-  /** Returns whether the engine follows a clock of the cluster instead of the wall clock. */
-  readonly hasClusterClock?: () => boolean;
   /** Called with problems, in words for people. */
   readonly warn: (line: string) => void;
   /** How long an incomplete block may wait before it is published, in ms; 500 by default. */
@@ -183,7 +181,7 @@ export class HostRecorder {
       records: counts?.records ?? 0,
       waiting: this.#recording?.trace.waiting ?? 0,
       atMs: this.#engine.now(),
-      ...(this.#options.hasClusterClock?.() === true && { hasClusterClock: true }),
+      hasClusterClock: true,
       bytes: counts?.bytes ?? 0,
       lostBlocks: counts?.lostBlocks ?? 0,
       lostRecords: counts?.lostRecords ?? 0,

@@ -15,7 +15,6 @@ import {
   type TraceCommand,
   traceSubject,
 } from '../../trace/hosts/recording-protocol.ts';
-import { ClockEstimate } from './clock-estimate.ts';
 import { StreamReader } from './stream-reader.ts';
 import { defaultStreamLimits, openTraceStream, type StreamLimits } from './trace-stream.ts';
 
@@ -54,7 +53,6 @@ export class RecordingSession {
   readonly #trace: MergedTrace;
   /** All hosts so far: whether each has a lease, has ever confirmed that it records, and answered the last command. */
   readonly #hosts = new Map<string, { isPresent: boolean; records: boolean; answers: boolean }>();
-  readonly #clocks = new Map<string, ClockEstimate>();
   #isAllRead = true;
 
   /** Creates the file. @throws Error of the system */
@@ -151,14 +149,6 @@ export class RecordingSession {
       [...this.#hosts.keys()].map(async (name) => [name, await this.#stopOn(name)] as const),
     );
     this.#isAllRead = await reader.catchUp();
-    if (
-      this.#isAllRead &&
-      !ends.every(([, status]) => status === undefined || this.#trace.received.hasReceived(status))
-    ) {
-      // A host of 0.2.0 also counts the blocks that are still on their way to the stream.
-      await sleep(this.#clock, retryDelayMs);
-      this.#isAllRead = await reader.catchUp();
-    }
     for (const [name, status] of ends) {
       // A host that was restarted at the last moment answers, but not for the recording that it had.
       if (status?.recording) this.#trace.end(name, status, this.#isAllRead);
@@ -182,13 +172,6 @@ export class RecordingSession {
     return undefined;
   }
 
-  #compareClocks(host: string, atMs: number, askedAtMs: number, tookMs: number): void {
-    const clock = this.#clocks.get(host) ?? new ClockEstimate();
-    this.#clocks.set(host, clock);
-    clock.add(atMs, askedAtMs, tookMs);
-    this.#trace.setOffset(host, clock.offsetMs);
-  }
-
   async #sendCommand(
     host: string,
     command: TraceCommand,
@@ -196,16 +179,9 @@ export class RecordingSession {
   ): Promise<RecordingStatus | undefined> {
     const { connection, cluster, warn } = this.#options;
     try {
-      const askedAt = this.#clock.wall();
-      const startedAt = this.#clock.now();
       const answer = await connection.request(traceSubject(cluster, host), encodeCommand(command), { timeout });
       const status = answer.json<RecordingStatus & { readonly error?: string }>();
-      if (status.error === undefined) {
-        // The answer to `stop` comes when all is stored, so it says nothing about the clock.
-        if (command.do === 'start' && !status.hasClusterClock)
-          this.#compareClocks(host, status.atMs, askedAt, this.#clock.now() - startedAt);
-        return status;
-      }
+      if (status.error === undefined) return status;
       warn(`host ${host}: ${status.error}`);
     } catch {
       // The host does not answer; the caller reports that.

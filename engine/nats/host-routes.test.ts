@@ -21,7 +21,7 @@ test('an answer counts for all actors of its node, until that host is forgotten'
 });
 
 test.each([
-  ['a host of 0.4', 'c.host.b.wire.pieces', 0],
+  ['another subject of a transport', 'c.host.b.wire.pieces', 0],
   ['a subject of no transport', '$KV.keys.bundles', 0],
   ['a host that was not asked', bundles, 1],
 ])('%s gives no route', (_, subject, wrongBy) => {

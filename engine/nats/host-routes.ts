@@ -27,7 +27,7 @@ export function isBundleSubject(subject: string, ownInbox: string): boolean {
 export class HostRoutes {
   readonly #inbox: string;
   readonly #nodePrefix: string;
-  /** The subject of each node's host; undefined while it is asked for, and for a host up to Troupe 0.4. */
+  /** The subject of each node's host; undefined while it is asked for. */
   readonly #subjects = new Map<string, string | undefined>();
   readonly #questions = new Map<number, { readonly node: string; readonly askedAt: number }>();
 

@@ -6,7 +6,7 @@
 import type { WireMessage } from '../../protocol/message.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
 
-/** The last token of the subject on which a transport hears of such a machine. Releases up to 0.5 ignore it. */
+/** The last token of the subject on which a transport hears of such a machine. */
 export const movedToken = 'moved';
 /** ms between two reminders of the same machine. */
 const remindEveryMs = 1_000;

@@ -300,19 +300,6 @@ describe('on several hosts', () => {
     expect(await hosts.listSecrets(0)).toEqual(['second.sent']);
   });
 
-  test.each(['lose --count 1', 'freeze kubectl --resource pods', 'cut of-cloud'])(
-    'with a host of an earlier release, %s is refused with its name',
-    async (line) => {
-      const before = hosts.inventory;
-      const machines = new Map([...before.machines, ['of-cloud', { zone: '', hosts: ['a'], isOfCloud: true }]]);
-      hosts.inventory = { ...before, machines, olderHosts: [{ host: 'old', version: '0.2.0' }] };
-      const answers = await hosts.inject(line);
-      hosts.inventory = before;
-      const refusal = { did: 'refused', what: expect.stringMatching(/^host old runs Troupe 0.2.0/) };
-      expect(answers).toMatchObject([refusal, refusal]);
-    },
-  );
-
   test('--count with one sender needs no other host', async () => {
     const [answer] = await hosts.inject('refuse --from host.b.gateway --resource secrets --error 503 --count 1');
     expect(answer).toMatchObject({ words: 'refuse the first request for secrets from host.b.gateway with 503' });

@@ -7,7 +7,7 @@ import { nodeOf, unescapeToken } from '../../protocol/subjects.ts';
 import { type ClusterInventory, machinesOf } from '../cluster-inventory.ts';
 import type { MessageChoice } from '../fault-definition.ts';
 import { FaultError } from '../fault-error.ts';
-import { addressesOf, type FaultLink, type FaultTarget, isPlace } from '../fault-target.ts';
+import { addressesOf, type FaultTarget, isPlace } from '../fault-target.ts';
 import { checkFields, fieldFormats, makeRequired } from '../field-formats.ts';
 import { formOf } from '../kinds/fault-catalog.ts';
 import { type AimedFault, readFault } from './apply-fault.ts';
@@ -50,30 +50,20 @@ export function acrossHosts(host: string, counters: SharedCounters): AcrossHosts
 export function checkAcrossHosts(
   inventory: ClusterInventory,
   fault: AimedFault,
-  { counter, isLeased }: Pick<FaultCommand, 'counter' | 'isLeased'> = {},
+  { counter }: Pick<FaultCommand, 'counter'> = {},
 ): string | undefined {
   if (inventory.hosts.length < 2) return undefined;
   const { kind, aimedAt, parameters } = fault;
-  const form = formOf(kind);
-  if (isLeased === true) checkHosts(inventory, 'end a fault when its commander is killed');
-  if (form === 'client') checkHosts(inventory, 'apply faults to a single client');
-  if (needsCounter(fault)) {
-    checkHosts(inventory, 'count together with other hosts');
+  if (needsCounter(fault) && counter === undefined) {
     const fix = 'use troupe fault, or send {"do":"prepare","fault":…} to one host and pass on its "counter"';
-    if (counter === undefined) throw new FaultError('command.counter', 'each host would count separately', fix);
+    throw new FaultError('command.counter', 'each host would count separately', fix);
   }
   if (kind === 'expire' || kind === 'renew') return checkCertificates(inventory, aimedAt as FaultTarget, parameters);
-  if (form !== 'messages' && form !== 'links') return undefined;
-  const link = form === 'links' ? (aimedAt as FaultLink) : (aimedAt as MessageChoice).link;
-  const caveat = link && checkCloudMachines(inventory, link);
-  if (caveat !== undefined || kind !== 'throttle' || isDecidedByOneHost(aimedAt as MessageChoice)) return caveat;
+  if (kind !== 'throttle' || isDecidedByOneHost(aimedAt as MessageChoice)) return undefined;
   return 'each host applies the rate limit separately, so together they can exceed it; --from with one node avoids that';
 }
 
-/**
- * Returns whether several hosts would count for a fault. Every fault of an outside client gets a counter, which also makes hosts
- * of earlier releases refuse it.
- */
+/** Returns whether several hosts would count for a fault. Every fault of an outside client gets a counter. */
 export function needsCounter({ kind, aimedAt }: AimedFault): boolean {
   if (formOf(kind) !== 'messages') return formOf(kind) === 'client' && typeof aimedAt === 'string';
   const messages = aimedAt as MessageChoice;
@@ -82,25 +72,6 @@ export function needsCounter({ kind, aimedAt }: AimedFault): boolean {
 
 function isDecidedByOneHost({ link, from = '', to }: MessageChoice): boolean {
   return link === undefined && ofOneHost.test(from) && (to === undefined || knownToSender.test(to));
-}
-
-/** @throws FaultError that names a host of an earlier release */
-function checkHosts({ olderHosts = [] }: ClusterInventory, need: string): void {
-  const [older] = olderHosts;
-  if (older === undefined) return;
-  const fix = `upgrade it or stop it; if it is gone for good, run troupe cluster hosts --release ${older.host}`;
-  throw new FaultError('hosts', `host ${older.host} runs Troupe ${older.version}, which cannot ${need}`, fix);
-}
-
-/** Hosts of earlier releases neither know nor announce the machines of node groups. @throws FaultError if one is named */
-function checkCloudMachines(inventory: ClusterInventory, link: FaultLink): string | undefined {
-  const { machines, groups, olderHosts: [older] = [] } = inventory;
-  const ends = 'between' in link ? link.between.flat() : [...link.from, ...link.to];
-  const places = ends.flatMap(({ target }) => (target !== '*' && isPlace(target) ? [target] : []));
-  if (places.some((place) => 'node' in place && machines.get(place.node)?.isOfCloud === true))
-    checkHosts(inventory, 'apply faults to the links of machines in node groups');
-  if (older === undefined || (groups?.size ?? 0) === 0 || places.every((place) => 'node' in place)) return undefined;
-  return `the machines of node groups may not be affected, since host ${older.host} runs Troupe ${older.version}`;
 }
 
 /**

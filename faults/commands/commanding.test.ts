@@ -41,7 +41,6 @@ test('the reports of hosts add up, with the longest time that is left, and the o
 });
 
 test.each([
-  [['fault.whom', 'fault.by', 'hosts'], 'hosts'],
   [['fault.whom', 'fault.by'], 'fault.by'],
   [['fault.whom'], 'fault.whom'],
   [[], undefined],
@@ -55,22 +54,15 @@ describe('a command', () => {
 
   test.each([
     ['lose --count 1', { a: counting }, 'x'],
-    ['lose --skip 1', { a: undefined, b: refusal('do'), c: counting }, 'x'],
     ['freeze me --resource pods', { local: counting, b: counting }, 'x'],
     ['lose --count 1', { local: counting }, undefined],
     ['lose --count 1', { a: refusal('fault.to'), b: counting }, undefined],
     ['lose --count 1', { a: undefined }, undefined],
     ['lose', { a: counting }, undefined],
     ['freeze pod/a --resource pods', { a: refusal('fault.whom'), b: refusal('fault.whom') }, undefined],
-    ['crash n1', { a: refusal('do'), b: counting }, undefined],
   ])('%s on the hosts %j gets the counter %s', async (line, answers, counter) => {
     const command = await prepareCommand(clientOf(answers), { fault: specOf(line), counter: undefined });
     expect(command.counter).toBe(counter);
-  });
-
-  test('that must count is refused if no host can', async () => {
-    const hosts = clientOf({ a: refusal('do'), b: refusal('do') });
-    await expect(prepareCommand(hosts, { fault: specOf('lose --count 1') })).rejects.toThrow('host a runs an earlier');
   });
 });
 
@@ -116,7 +108,6 @@ describe('on several hosts', () => {
     hosts: ['local', 'far'],
     machines: new Map([...inventory.machines, ['n2', { zone: 'west', hosts: ['far'], isOfCloud: true }]]),
   };
-  const withOlder = { ...spread, olderHosts: [{ host: 'far', version: '0.1' }] };
 
   test.each([
     ['lose --count 1', true],
@@ -137,15 +128,6 @@ describe('on several hosts', () => {
     ['lose --count 1', inventory, {}, /^fine$/],
     ['lose --count 1', spread, {}, /each host would count separately/],
     ['lose --count 1', spread, { counter: 'x' }, /^fine$/],
-    ['lose --count 1', withOlder, { counter: 'x' }, /cannot count together/],
-    ['crash n1', withOlder, {}, /^fine$/],
-    ['crash n1', withOlder, { isLeased: true }, /cannot end a fault when its commander is killed/],
-    ['freeze pod/a --resource pods', withOlder, {}, /cannot apply faults to a single client/],
-    ['cut n1', withOlder, {}, /^fine$/],
-    ['cut n1 pod/a', withOlder, {}, /^fine$/],
-    ['cut n1 n2 --one-way', withOlder, {}, /cannot apply faults to the links of machines in node groups/],
-    ['lose n1 east', withOlder, {}, /^the machines of node groups may not be affected/],
-    ['cut east', { ...withOlder, groups: new Map() }, {}, /^fine$/],
     ['cut east n2', spread, {}, /^fine$/],
     ['throttle --rate 1/s', spread, {}, /^each host applies the rate limit separately/],
     ['throttle --rate 1/s --from node.n1.kubelet', spread, {}, /^fine$/],

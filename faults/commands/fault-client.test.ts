@@ -1,7 +1,7 @@
 /** The pods of a fault are found on all hosts. */
 
 import { expect, test } from 'vitest';
-import { type FaultClient, prepareCommand, withComponentAddresses, withFoundPods } from './fault-client.ts';
+import { type FaultClient, withFoundPods } from './fault-client.ts';
 import type { FaultSpec } from './fault-command.ts';
 import { parseFault } from './parse-command.ts';
 
@@ -31,36 +31,6 @@ test('a single host finds its pods by itself, and places need no search', async 
   expect(await withFoundPods(clientOf('east'), fault)).toBe(fault);
   const places: FaultSpec = { kind: 'cut', a: 'node-1', b: '*' };
   expect(await withFoundPods(clientOf('east', 'west'), places)).toBe(places);
-});
-
-test('several hosts get the address pattern of a component, unless a place has its name', async () => {
-  const hosts: FaultClient = {
-    ...clientOf('east', 'etcd'),
-    request: async (host, request) =>
-      request.do === 'find' && request.pods[0] === 'host/etcd'
-        ? { host, did: 'find', found: {} }
-        : { host, did: 'refused', field: '', what: '', fix: '' },
-  };
-  const crash: FaultSpec = { kind: 'crash', whom: 'kube-scheduler' };
-  expect(await withComponentAddresses(hosts, crash)).toEqual({ kind: 'crash', whom: 'master.scheduler.*' });
-  expect(await withComponentAddresses(hosts, { kind: 'lose', between: ['etcd', ['dns', 'node-1']] })).toEqual({
-    kind: 'lose',
-    between: ['etcd', ['master.dns.*', 'node-1']],
-  });
-});
-
-test('a fault of a client in a pod is refused if one host cannot read it', async () => {
-  const refusal = { did: 'refused', field: 'fault.whom', what: 'is not a field', fix: '' } as const;
-  const hosts: FaultClient = {
-    cluster: 'c',
-    hostNames: async () => ['new', 'old'],
-    request: async (host, request) =>
-      request.do === 'find'
-        ? { host, did: 'find', found: {} }
-        : { host, ...(host === 'old' ? refusal : { did: 'prepare' }) },
-  };
-  const fault = { kind: 'freeze', whom: 'pod/web', resource: 'pods' } as const;
-  await expect(prepareCommand(hosts, { fault })).rejects.toThrow('host old runs an earlier release');
 });
 
 test('only a client in a pod has a container', () => {

@@ -1,11 +1,8 @@
 /** A client that sends fault requests to all hosts of a cluster, and merges their answers. */
 
-import { ownField } from '../../protocol/copy-object.ts';
-import { FaultError } from '../fault-error.ts';
-import { controlPlaneComponents } from '../fault-target.ts';
 import { formOf } from '../kinds/fault-catalog.ts';
 import { localHost } from '../make-inventory.ts';
-import { parsePods, placeKinds } from '../parse-target.ts';
+import { parsePods } from '../parse-target.ts';
 import type { FaultCommand, FaultSpec, FoundPods, LinkSpec, MessageSelector } from './fault-command.ts';
 import type { FaultAnswer, FaultReport, FaultRequest } from './fault-requests.ts';
 
@@ -72,81 +69,28 @@ function mergeReport(clusterFault: ClusterFault, report: FaultReport, host: stri
   };
 }
 
-/**
- * Completes a command with what only all hosts together know: addresses, pods, and a counter.
- *
- * @throws FaultError if the fault needs a counter, and all hosts run an earlier release
- */
+/** Completes a command with what only all hosts together know: pods, and a counter. */
 export async function prepareCommand<Command extends Pick<FaultCommand, 'fault'>>(
   hosts: FaultClient,
   command: Command,
 ): Promise<Command> {
-  const fault = await withFoundPods(hosts, await withComponentAddresses(hosts, command.fault));
-  if (formOf(fault.kind) === 'client' && 'whom' in fault) await checkAllKnow(hosts, fault);
+  const fault = await withFoundPods(hosts, command.fault);
   const mayCount = 'client' in fault || 'count' in fault || 'skip' in fault;
   const names = mayCount ? await hosts.hostNames() : [];
   if (names.length === 1 && names[0] === localHost) return { ...command, fault };
-  let older: string | undefined;
   for (const name of names) {
     const answer = await hosts.request(name, { do: 'prepare', fault });
-    if (answer?.did === 'refused' && answer.field === 'do') older ??= name;
-    // Any other refusal comes again when the command is sent.
-    else if (answer !== undefined)
+    // A refusal comes again when the command is sent.
+    if (answer !== undefined)
       return { ...command, fault, ...(answer.did === 'prepare' && answer.counter && { counter: answer.counter }) };
   }
-  if (older === undefined) return { ...command, fault };
-  throw olderHostError(older);
+  return { ...command, fault };
 }
 
-/** Hosts up to 0.3 know no clients in pods. @throws FaultError if only some hosts can read a fault */
-async function checkAllKnow(hosts: FaultClient, fault: FaultSpec): Promise<void> {
-  if ((await hosts.hostNames()).length < 2) return;
-  const { answers } = await askAllHosts(hosts, { do: 'prepare', fault });
-  const older = answers.find(({ did }) => did === 'refused');
-  if (older !== undefined && answers.some(({ did }) => did === 'prepare')) throw olderHostError(older.host);
-}
-
-function olderHostError(host: string): FaultError {
-  const what = `host ${host} runs an earlier release of Troupe, which cannot apply this fault to the whole cluster`;
-  return new FaultError('hosts', what, 'upgrade the hosts first');
-}
-
-/** Returns the refusal that says most: one that names an older host, else one of a host that has found the target. */
+/** Returns the refusal that says most: one of a host that has found the target. */
 export function mainRefusal(answers: readonly FaultAnswer[]): Extract<FaultAnswer, { did: 'refused' }> | undefined {
   const refusals = answers.filter((answer) => answer.did === 'refused');
-  return (
-    refusals.find(({ field }) => field === 'hosts') ??
-    refusals.find(({ field }) => field !== 'fault.whom') ??
-    refusals[0]
-  );
-}
-
-/** The address patterns of the components that hosts of earlier releases can run. They never run users' add-ons. */
-const earlierPatterns: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(Object.entries(controlPlaneComponents).map(([name, token]) => [name, `master.${token}.*`])),
-  'metrics-server': 'master.metrics-server.*',
-  'cluster-autoscaler': 'master.cluster-autoscaler.*',
-  cloud: 'host.*.cloud',
-};
-
-/**
- * Replaces the names of components by address patterns, if the cluster has several hosts. Hosts of earlier releases do
- * not know these names, and would skip their own replicas.
- */
-export async function withComponentAddresses(hosts: FaultClient, fault: FaultSpec): Promise<FaultSpec> {
-  const patterns = new Map<unknown, string>();
-  for (const name of 'whom' in fault ? [fault.whom] : endsOf(fault)) {
-    const pattern = ownField(earlierPatterns, name);
-    if (pattern === undefined || (await hosts.hostNames()).length < 2) continue;
-    // A place with the same name comes first.
-    const asked = await Promise.all(
-      placeKinds.map((kind) => askAllHosts(hosts, { do: 'find', pods: [`${kind}/${name}`] })),
-    );
-    if (!asked.some(({ answers }) => answers.some(({ did }) => did === 'find'))) patterns.set(name, pattern);
-  }
-  const replace = (end: unknown): unknown => (Array.isArray(end) ? end.map(replace) : (patterns.get(end) ?? end));
-  const ends = Object.entries(fault).filter(([name]) => ['whom', 'a', 'b', 'between'].includes(name));
-  return { ...fault, ...Object.fromEntries(ends.map(([name, end]) => [name, replace(end)])) };
+  return refusals.find(({ field }) => field !== 'fault.whom') ?? refusals[0];
 }
 
 /** Returns a fault with the containers of the pods that are its clients or the ends of its link, if the cluster has several hosts. */

@@ -1,13 +1,7 @@
 /** The pages of a kubelet's server, behind the proxy of its node: health, pods and the use of resources. */
 
 import { failure } from '../../protocol/kubernetes/status.ts';
-import type {
-  ContainerUnfound,
-  NodePods,
-  NodePodsGiven,
-  NodeStats,
-  NodeStatsGiven,
-} from '../../protocol/messages/streaming.ts';
+import type { NodePods, NodePodsGiven, NodeStats, NodeStatsGiven } from '../../protocol/messages/streaming.ts';
 import type { HttpResponse } from '../../protocol/rest/http.ts';
 import { StatusError } from '../../protocol/rest/status-error.ts';
 import { clusterOf, nodeAddress } from '../../protocol/subjects.ts';
@@ -22,9 +16,6 @@ export async function kubeletResponse({ client }: RouteOptions, node: string, pa
   const kubelet = nodeAddress(clusterOf(client.address), node, 'kubelet');
   const reply = await client.request<NodePods | NodeStats>(kubelet, type, undefined, { deadlineMs: 10_000 });
   if (reply.type === 'node.pods-given') return podList((reply as NodePodsGiven).body.pods);
-  // A hollow node of Troupe 0.7 refuses all that needs containers.
-  if (reply.type === 'container.unfound')
-    return page === '/healthz' ? text(200, 'ok') : text(501, (reply as ContainerUnfound).body.message);
   if (reply.type !== 'node.stats-given') {
     throw new StatusError(
       failure.serviceUnavailable(`error trying to reach service: the kubelet of ${node} is not responding`),

@@ -23,8 +23,8 @@ export interface LeadershipOptions {
   readonly connection: BridgeConnection;
   /** Returns whether the host surely owns its actors. */
   isValid(): boolean;
-  /** Returns whether a process may still have its lease. Leaders up to Troupe 0.6 name only their host. */
-  hasLease(host: string, process: string | undefined): Promise<boolean>;
+  /** Returns whether a process may still have its lease. */
+  hasLease(host: string, process: string): Promise<boolean>;
 }
 
 /** What a leader does. */
@@ -38,8 +38,8 @@ interface LeaderDuties {
 interface BridgeLeader {
   readonly host: string;
   readonly sinceMs: number;
-  readonly process?: string;
-  readonly queue?: string;
+  readonly process: string;
+  readonly queue: string;
 }
 
 /** One host's part in the election. */
@@ -94,7 +94,7 @@ export class BridgeLeadership {
     if (lead < 0 || (lead === 0 && this.#options.host < other.host)) return;
     this.#resign('host changed');
     this.#predecessor = other;
-    this.#queue = other.queue ?? 'bridge';
+    this.#queue = other.queue;
   }
 
   #takeOver(): void {

@@ -15,7 +15,7 @@ async function startHost(nats: MemoryBroker, host: string, options = {}) {
 
 test('a watcher gets each matching message of each host once, in the form of a trace', async () => {
   const nats = new MemoryBroker();
-  const a = await startHost(nats, 'a', { olderHosts: () => ['old'] });
+  const a = await startHost(nats, 'a');
   const b = await startHost(nats, 'b', { hasApiServer: false });
   const all = nats.open('c.watch', 'c.node.*.runtime');
   const some = nats.open('c.watch', { from: 'c.node.b.>', type: 'image.*' });
@@ -30,7 +30,7 @@ test('a watcher gets each matching message of each host once, in the form of a t
   b.send(1);
   b.send(2, 'image.pull');
   await nats.time.pass(100);
-  expect(all.messages()[0]).toMatchObject({ what: 'watch.started', host: 'a', olderHosts: ['old'], place: 1 });
+  expect(all.messages()[0]).toMatchObject({ what: 'watch.started', host: 'a', olderHosts: [], place: 1 });
   const sent = (inbox: typeof all) => inbox.messages().filter(({ what }) => what === 'message.sent');
   expect(sent(all).map(({ host, place, message }) => [host, place, message.body])).toEqual([
     ['a', 3, { map: { k: 1 }, set: [1], bytes: [7], big: '1' }],

@@ -23,8 +23,6 @@ export interface WatchedHost {
   readonly engine: Pick<Engine, 'record' | 'now' | 'lagMs'>;
   readonly connection: BridgeConnection;
   readonly clock: Clock;
-  /** Returns the hosts of the cluster whose version cannot be watched. */
-  olderHosts(): readonly string[];
 }
 
 const watchesMax = 16;
@@ -52,12 +50,12 @@ export class MessageWatches {
 
   /** Starts a watch, changes the filter of the one at this inbox, or tells the client what is wrong. */
   start(inbox: string, request: Uint8Array): void {
-    const { cluster, host, engine, connection, olderHosts } = this.#host;
+    const { cluster, host, engine, connection } = this.#host;
     try {
       const filter = parseFilter(request, escapeToken(cluster));
       const watch = this.#watches.get(inbox) ?? this.#add(inbox);
       watch.setFilter(filter);
-      watch.add({ what: 'watch.started', filter, olderHosts: olderHosts() });
+      watch.add({ what: 'watch.started', filter, olderHosts: [] });
     } catch (error) {
       if (!(error instanceof RefusalError)) throw error;
       connection.publish(inbox, encode({ what: 'watch.refused', ...error.details, host, atMs: engine.now() }, 'json'));

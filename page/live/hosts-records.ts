@@ -3,7 +3,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Msg, NatsConnection } from 'nats';
 import { BlockParts } from '../../deploy/recording/block-parts.ts';
-import { ClockEstimate } from '../../deploy/recording/clock-estimate.ts';
 import { openTraceStream } from '../../deploy/recording/trace-stream.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { CausalMerge } from '../../trace/hosts/causal-merge.ts';
@@ -39,7 +38,7 @@ export class HostsRecords {
   readonly #merge = new CausalMerge();
   readonly #received = new ReceivedBlocks();
   readonly #parts = new BlockParts();
-  readonly #clocks = new Map<string, ClockEstimate>();
+  readonly #recording = new Set<string>();
   readonly #reached = new Map<string, number>();
   #stop: () => void = () => {};
 
@@ -65,16 +64,16 @@ export class HostsRecords {
 
   async stop(): Promise<void> {
     this.#stop();
-    await Promise.all([...this.#clocks.keys()].map((host) => this.#send(host, { do: 'stop', session: this.#session })));
+    await Promise.all([...this.#recording].map((host) => this.#send(host, { do: 'stop', session: this.#session })));
   }
 
   /** Repeats the command to all hosts, also to those that have joined, and gives up those that are gone. */
   async #renew(): Promise<void> {
-    const names = await this.#options.hosts().catch(() => [...this.#clocks.keys()]);
+    const names = await this.#options.hosts().catch(() => [...this.#recording]);
     await Promise.all(names.map((name) => this.#startOn(name)));
-    for (const name of this.#clocks.keys()) {
+    for (const name of this.#recording) {
       if (names.includes(name)) continue;
-      this.#clocks.delete(name);
+      this.#recording.delete(name);
       this.#reached.delete(name);
       this.#merge.add(name, this.#received.handleLostHost(name, lossReasons.gone));
       this.#merge.end(name);
@@ -83,27 +82,20 @@ export class HostsRecords {
   }
 
   async #startOn(host: string): Promise<void> {
-    const askedAt = Date.now();
-    const startedAt = performance.now();
     const status = await this.#send(host, { do: 'start', level: 'messages', session: this.#session, leaseMs });
-    if (status === undefined) return;
-    const clock = this.#clocks.get(host) ?? new ClockEstimate();
-    if (!status.hasClusterClock) clock.add(status.atMs, askedAt, performance.now() - startedAt);
-    if (!this.#clocks.has(host)) {
-      this.#received.expect(host, status, clock.offsetMs);
-      this.#merge.reached(host, Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY);
-    }
-    this.#clocks.set(host, clock);
+    if (status === undefined || this.#recording.has(host)) return;
+    this.#recording.add(host);
+    this.#received.expect(host, status, 0);
+    this.#merge.reached(host, Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY);
   }
 
   #handleBlock({ headers, data }: Msg): void {
     const block = this.#parts.take(headers, data);
     if (block === undefined) return;
     const { host, reachedMs } = block;
-    const offsetMs = this.#clocks.get(host)?.offsetMs ?? 0;
-    this.#merge.add(host, this.#received.decodeBlock(block, offsetMs));
-    this.#merge.reached(host, reachedMs, reachedMs - offsetMs);
-    this.#reached.set(host, reachedMs - offsetMs);
+    this.#merge.add(host, this.#received.decodeBlock(block, 0));
+    this.#merge.reached(host, reachedMs, reachedMs);
+    this.#reached.set(host, reachedMs);
     this.#tell();
   }
 

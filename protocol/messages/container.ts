@@ -191,17 +191,22 @@ export type VolumeMeasured = Message<'volume.measured', { volume: string; bytes?
 
 /** The contents of a pod's volumes: by volume name, files by their path in it. */
 export type StoredVolumes = Readonly<Record<string, Readonly<Record<string, FileContent>>>>;
-/** The same with only texts, for who does not say that it `readsPages`: the hosts of 0.4.0. */
-export type VolumeContents = Readonly<Record<string, Readonly<Record<string, string>>>>;
 /**
  * Asks a pause container for the files in its pod's volumes, including folders of the node. Reply: `volumes.listed`.
  */
 export type VolumesRead = Message<'volumes.read', { folders: readonly string[] } | undefined>;
 /** Asks the runtime for the files in folders of the node. Reply: `volumes.listed`. */
-export type FoldersRead = Message<'folders.read', { folders: readonly string[]; readsPages?: true }>;
+export type FoldersRead = Message<
+  'folders.read',
+  {
+    folders: readonly string[];
+    /** Without it, the cloud of a host of 0.8 replies with texts. */
+    readsPages?: true;
+  }
+>;
 /** Makes the runtime save all unsynced writes to the node's folders, as a shutdown does. */
 export type FoldersSync = Message<'folders.sync', undefined>;
-export type VolumesListed = Message<'volumes.listed', VolumeContents | StoredVolumes>;
+export type VolumesListed = Message<'volumes.listed', StoredVolumes>;
 /** Writes a file in a volume; without `content` it removes the file. Reply: `volume.written`. */
 export type VolumeWrite = Message<
   'volume.write',

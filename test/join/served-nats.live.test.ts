@@ -3,7 +3,6 @@
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Kvm } from '@nats-io/kv';
 import { headers, nkeys } from 'nats';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { HostServer } from '../../cli/hosts/host-server.ts';
@@ -191,20 +190,14 @@ describeOnEachServer('a served NATS', () => {
     expect(await leases.get('next.1')).toMatchObject({ value: 'alive' });
   });
 
-  test.each(['nodes', 'control'] as const)(
-    'lets a %s host release its lease, also by a purge as in 0.4',
-    async (role) => {
-      const key = `leaves-${role}.1`;
-      const { nats, leases } = await leasesOf(await joinWith(await tokenFor(role), `leaves-${role}`));
-      const bucket = await new Kvm(jetStreamClient(nats)).open('troupe-c-leases');
-      for (const release of [() => leases.delete(key), () => bucket.purge(key)]) {
-        const revision = await leases.put(key, 'alive', 5_000);
-        expect(await leases.get(key)).toMatchObject({ value: 'alive', revision });
-        await release();
-        expect(await leases.get(key)).toBeUndefined();
-      }
-    },
-  );
+  test.each(['nodes', 'control'] as const)('lets a %s host release its lease', async (role) => {
+    const key = `leaves-${role}.1`;
+    const { leases } = await leasesOf(await joinWith(await tokenFor(role), `leaves-${role}`));
+    const revision = await leases.put(key, 'alive', 5_000);
+    expect(await leases.get(key)).toMatchObject({ value: 'alive', revision });
+    await leases.delete(key);
+    expect(await leases.get(key)).toBeUndefined();
+  });
 
   test("answers a token only at the token's own inbox", async () => {
     const token = await tokenFor('nodes');

@@ -15,14 +15,14 @@ test.each(readdirSync(folder))('a host keeps the settings, hosts and members in 
   const stored: ClusterDocument = JSON.parse(readFileSync(path, 'utf8'));
   const hosts = new VirtualHosts();
   const copy = { path, readDocument: () => stored, storeDocument() {} };
-  const { format, seed, foundedAt, members, clock } = stored;
+  const { seed, foundedAt, members, clock } = stored;
   // The document names a module by its path on another machine.
   const frame = { ...stored.frame, ...(stored.frame.addons && { addons: [readAddonModule(scheduler)] }) };
   const request = { data: { 0: members[0]?.data ?? '' } };
   const host = await hosts.join('a', { copy, request, initialCluster: { frame, seed, foundedAt } });
 
   const { addons, ...settings } = frame;
-  expect(hosts.document).toMatchObject({ format, frame: settings, seed, members, ...(clock && { clock }) });
+  expect(hosts.document).toMatchObject({ format: 5, frame: settings, seed, members, ...(clock && { clock }) });
   expect(hosts.document?.frame.addons?.map(({ names }) => names)).toEqual(addons?.map(({ names }) => names));
   expect(hosts.document?.hosts.b?.nodes).toEqual(stored.hosts.b?.nodes);
   expect(host.claims).toContain('etcd 0');

@@ -29,8 +29,8 @@ export interface FlightSource {
   readonly segments: readonly ListedSegment[];
   /** Whether the last segment is still being written. */
   readonly isRunning: boolean;
-  /** For a host that has answered: its clock when it did, in ms since the Unix epoch, and how far that is ahead. */
-  readonly clock?: { readonly atMs: number; readonly offsetMs: number };
+  /** For a host that has answered: its clock when it did, in ms since the Unix epoch. */
+  readonly nowMs?: number;
   /** Why the host is not recording at the moment. */
   readonly trouble?: string | undefined;
   /** Returns some bytes from a position; none where the file has been deleted. @throws Error */
@@ -92,42 +92,21 @@ export function flightAnswers(
 }
 
 /** Why a host cannot be read over NATS. */
-export type HostAbsence = 'silent' | 'off' | 'older';
+export type HostAbsence = 'silent' | 'off';
 
-/**
- * Asks hosts for their segments. Their clocks are compared with each other, as all may differ from this machine's. That
- * is not possible with `hasClusterClock`, when they follow a common clock that may be paused or faster.
- */
+/** Asks hosts for their segments. */
 export async function askHosts(
   connection: NatsConnection,
   cluster: string,
   hosts: readonly string[],
-  hasClusterClock: boolean,
 ): Promise<Map<string, FlightSource | HostAbsence>> {
-  const request = async (host: string, command: string, timeout = timeoutMs) =>
-    connection.request(traceSubject(cluster, host), command, { timeout });
-  const ask = async (host: string) => {
-    let best: { status: FlightStatus; askedMs: number; tookMs: number } | undefined;
-    for (let attempt = 0; attempt < attempts; attempt++) {
-      const askedMs = performance.now();
-      const status = (await request(host, 'flight').catch(() => undefined))?.json<FlightStatus>();
-      const tookMs = performance.now() - askedMs;
-      if (status === undefined) break;
-      if (best === undefined || tookMs < best.tookMs) best = { status, askedMs, tookMs };
-    }
-    return best && { ...best, aheadMs: best.status.atMs - best.askedMs - best.tookMs / 2 };
-  };
-  const answers = await Promise.all(hosts.map(ask));
-  const timed = answers.flatMap((one) => (one?.status.segments === undefined ? [] : [one]));
-  const median = timed.sort((a, b) => a.aheadMs - b.aheadMs)[timed.length >> 1];
-  const sourceOf = (host: string, answer: (typeof answers)[number]): FlightSource | HostAbsence => {
-    if (answer === undefined) return 'silent';
-    const { atMs, segments, trouble, error } = answer.status;
-    if (segments === undefined || median === undefined) return error === undefined ? 'off' : 'older';
-    const differenceMs = answer.aheadMs - median.aheadMs;
-    // A difference that the measurement cannot tell from none would only disturb the order of records.
-    const isCertain = !hasClusterClock && Math.abs(differenceMs) > (answer.tookMs + median.tookMs) / 2;
-    const offsetMs = isCertain ? Math.round(differenceMs) : 0;
+  const request = async (host: string, command: string) =>
+    connection.request(traceSubject(cluster, host), command, { timeout: timeoutMs });
+  const sourceOf = async (host: string): Promise<FlightSource | HostAbsence> => {
+    const status = (await request(host, 'flight').catch(() => undefined))?.json<FlightStatus>();
+    if (status === undefined || status.error !== undefined) return 'silent';
+    const { atMs, segments, trouble } = status;
+    if (segments === undefined) return 'off';
     const read = async (position: FilePosition, attempt = 1): Promise<Uint8Array> => {
       const reply = await request(host, `flight ${JSON.stringify(position)}`).catch(() => undefined);
       if (reply?.data[0] === 0) return reply.data.subarray(1);
@@ -135,7 +114,7 @@ export async function askHosts(
       if (attempt === attempts) throw new Error('it stopped answering');
       return read(position, attempt + 1);
     };
-    return { name: `host ${host}`, segments, isRunning: true, clock: { atMs, offsetMs }, trouble, read };
+    return { name: `host ${host}`, segments, isRunning: true, nowMs: atMs, trouble, read };
   };
-  return new Map(hosts.map((host, i) => [host, sourceOf(host, answers[i])]));
+  return new Map(await Promise.all(hosts.map(async (host) => [host, await sourceOf(host)] as const)));
 }

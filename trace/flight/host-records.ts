@@ -9,8 +9,6 @@ export interface HostSegments {
   readonly host: string;
   /** Oldest first. */
   readonly segments: readonly CopiedSegment[];
-  /** How far the host's clock is ahead, in ms. */
-  readonly offsetMs: number;
   /** Why records are missing before the first segment, and after the last one. */
   readonly missingBefore: string | undefined;
   readonly missingAfter: string | undefined;
@@ -30,12 +28,12 @@ const damagedFiles = 'files of its flight recorder are missing or damaged';
 
 /** Returns the records of a host in batches. Times are ms since the Unix epoch on the common clock. */
 export function* readHost(
-  { host, segments, offsetMs, missingBefore, missingAfter }: HostSegments,
+  { host, segments, missingBefore, missingAfter }: HostSegments,
   { fromMs, untilMs }: { readonly fromMs: number; readonly untilMs: number },
 ): Generator<readonly TraceRecord[]> {
-  let lastMs = Math.min(fromMs, (segments[0]?.fromMs ?? Number.POSITIVE_INFINITY) - offsetMs);
+  let lastMs = Math.min(fromMs, segments[0]?.fromMs ?? Number.POSITIVE_INFINITY);
   let isOpen = false;
-  const at = (clockMs: number) => ({ host, clockMs, atMs: clockMs + offsetMs });
+  const at = (clockMs: number) => ({ host, clockMs, atMs: clockMs });
   const lost = (why: string | undefined): TraceRecord[] =>
     why === undefined ? [] : [{ what: 'records.lost', count: -1, why, ...at(lastMs) }];
   const end = (): TraceRecord[] =>
@@ -46,8 +44,8 @@ export function* readHost(
     const gap = last && gapBetween(last, segment);
     yield lost(gap);
     isOpen &&= gap === undefined;
-    if (segment.fromMs - offsetMs > untilMs) return yield end();
-    lastMs = segment.fromMs - offsetMs;
+    if (segment.fromMs > untilMs) return yield end();
+    lastMs = segment.fromMs;
     const isContinued = isOpen && last !== undefined && isSameProcess(last, segment);
     for (const batch of batchesOf(segment, isContinued)) {
       if (typeof batch === 'string') {
@@ -55,7 +53,7 @@ export function* readHost(
         continue;
       }
       const records = batch.flatMap((record): TraceRecord[] => {
-        const clockMs = record.atMs - offsetMs;
+        const clockMs = record.atMs;
         if (clockMs > untilMs) return [];
         // The number of a damaged block means nothing in the merged file.
         if (record.what === 'records.lost')
@@ -66,7 +64,7 @@ export function* readHost(
         return record.what === 'run.marked' ? [] : [{ ...record, host, clockMs }];
       });
       yield records;
-      if ((batch.at(-1)?.atMs ?? 0) - offsetMs > untilMs) return yield end();
+      if ((batch.at(-1)?.atMs ?? 0) > untilMs) return yield end();
     }
   }
   yield missingAfter === undefined ? end() : lost(missingAfter);

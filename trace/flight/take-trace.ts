@@ -50,15 +50,12 @@ export interface TakenTrace {
 export async function takeTrace(options: TakeOptions, signal: AbortSignal): Promise<TakenTrace> {
   const { sources, absent, lastMs, folder, warn } = options;
   const copiers = sources.map((source, i) => new SegmentCopier(source, join(folder, String(i))));
-  const copyBackTo = (clockMs: number) =>
-    Promise.all(copiers.map((copier) => copier.copyBackTo(clockMs + offsetOf(copier), signal)));
+  const copyBackTo = (clockMs: number) => Promise.all(copiers.map((copier) => copier.copyBackTo(clockMs, signal)));
   await copyBackTo(Number.POSITIVE_INFINITY);
   const untilMs = Math.min(options.untilMs ?? Number.POSITIVE_INFINITY, endOf(copiers));
   const askedMs = untilMs - lastMs;
   await copyBackTo(askedMs);
-  const begun = copiers.flatMap((copier) =>
-    copier.segments.filter(({ fromMs }) => fromMs - offsetOf(copier) <= untilMs),
-  );
+  const begun = copiers.flatMap((copier) => copier.segments.filter(({ fromMs }) => fromMs <= untilMs));
   const newest = begun.sort((a, b) => a.fromMs - b.fromMs).at(-1);
   if (newest === undefined) throw holdsNothing(copiers);
 
@@ -82,7 +79,7 @@ export async function takeTrace(options: TakeOptions, signal: AbortSignal): Prom
   const missing = [...known].filter((name) => !hosts.has(name) && !((absent.get(name)?.leftAt ?? untilMs) < fromMs));
   for (const host of missing.sort()) {
     const missingBefore = absent.get(host)?.why ?? 'its flight recorder was not read';
-    hosts.set(host, { host, segments: [], offsetMs: 0, missingBefore, missingAfter: undefined });
+    hosts.set(host, { host, segments: [], missingBefore, missingAfter: undefined });
   }
   const { segment, ...header } = newest.header;
   const path = join(folder, 'merged.troupe');
@@ -90,18 +87,14 @@ export async function takeTrace(options: TakeOptions, signal: AbortSignal): Prom
   return { path, fromMs, untilMs, missing };
 }
 
-function offsetOf({ source }: SegmentCopier): number {
-  return source.clock?.offsetMs ?? 0;
-}
-
-function beginOf({ segments, offsetMs }: HostSegments): number {
-  return (segments[0]?.fromMs ?? Number.POSITIVE_INFINITY) - offsetMs;
+function beginOf({ segments }: HostSegments): number {
+  return segments[0]?.fromMs ?? Number.POSITIVE_INFINITY;
 }
 
 /** Returns the time up to which all running hosts have written their records; without any, that of the last record. */
 function endOf(copiers: readonly SegmentCopier[]): number {
-  const clocks = copiers.flatMap(({ source }) => source.clock ?? []);
-  if (clocks.length > 0) return Math.min(...clocks.map(({ atMs, offsetMs }) => atMs - offsetMs));
+  const clocks = copiers.flatMap(({ source }) => source.nowMs ?? []);
+  if (clocks.length > 0) return Math.min(...clocks);
   return Math.max(...copiers.map(({ segments }) => segments.at(-1)?.toMs ?? 0));
 }
 
@@ -113,7 +106,6 @@ function selectSegments(
   warn: (line: string) => void,
 ): HostSegments | undefined {
   const { source, failure } = copier;
-  const offsetMs = offsetOf(copier);
   if (failure !== undefined) warn(`${source.name} could not be read completely: ${failure}`);
   const clusterOf = ({ header }: CopiedSegment) => `${header.seed} ${header.segment.foundedAt}`;
   const all = copier.segments.filter((segment) => clusterOf(segment) === clusterOf(newest));
@@ -126,19 +118,19 @@ function selectSegments(
   if (last === undefined) return undefined;
   const isWriting = source.isRunning && last === copier.segments.at(-1);
   const trouble = source.trouble && `its flight recorder had stopped: ${source.trouble}`;
-  const isStuck = source.clock === undefined && last.toMs < untilMs - writesWithinMs;
+  const isStuck = source.nowMs === undefined && last.toMs < untilMs - writesWithinMs;
   const stuck = isStuck ? 'the host has not written since, and may be frozen' : undefined;
   const missingAfter = isWriting ? (trouble ?? stuck) : last.isComplete ? undefined : lossReasons.killed;
   // A process that had ended before the trace begins has no part in it.
-  const isOver = (one: CopiedSegment) => one.toMs - offsetMs < fromMs && !(one === last && isWriting);
+  const isOver = (one: CopiedSegment) => one.toMs < fromMs && !(one === last && isWriting);
   const first = all.findIndex((one, i) => !isOver(one) || isSameProcess(one, all[i + 1]));
-  const segments = first < 0 || (all[first] as CopiedSegment).fromMs - offsetMs > untilMs ? [] : all.slice(first);
+  const segments = first < 0 || (all[first] as CopiedSegment).fromMs > untilMs ? [] : all.slice(first);
   const { host, index, gap, processEpochMs } = (all[first] ?? last).header.segment;
-  const hasRunBefore = first >= 0 && (index > 0 || gap !== undefined) && processEpochMs - offsetMs < untilMs;
+  const hasRunBefore = first >= 0 && (index > 0 || gap !== undefined) && processEpochMs < untilMs;
   const wasDead = (first < 0 ? last : all[first - 1])?.isComplete === false;
   const ownGap = hasRunBefore ? (gap ?? 'its flight recorder no longer had them') : undefined;
   const missingBefore = ownGap ?? (wasDead ? lossReasons.dead : undefined);
-  return { host, segments, offsetMs, missingBefore, missingAfter: segments.length > 0 ? missingAfter : undefined };
+  return { host, segments, missingBefore, missingAfter: segments.length > 0 ? missingAfter : undefined };
 }
 
 function holdsNothing(copiers: readonly SegmentCopier[]): TraceError {
@@ -162,7 +154,7 @@ async function merge(
   const trace = new MergedTrace(path, header, () => {});
   const readers = hosts.map((host) => {
     const baseMs = host.segments[0]?.header.segment.processEpochMs ?? header.epochMs;
-    const clock = { host: host.host, baseMs, offsetMs: host.offsetMs };
+    const clock = { host: host.host, baseMs, offsetMs: 0 };
     trace.addRecords(clock, []);
     return { clock, batches: readHost(host, span), reachedMs: 0 };
   });

@@ -73,7 +73,7 @@ export interface RecordingStatus {
   readonly waiting: number;
   /** ms since the Unix epoch on the host's clock. */
   readonly atMs: number;
-  /** Set once the cluster was paused or changed its speed. All hosts then follow one clock, which is not the wall clock. */
+  /** Always true: all hosts follow one clock. Without it, a recorder of 0.8 would shift their times. */
   readonly hasClusterClock?: boolean;
   /** Published bytes. */
   readonly bytes: number;

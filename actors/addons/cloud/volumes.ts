@@ -1,6 +1,5 @@
 /** The files of disks and shared file systems. All nodes see the same ones. */
 
-import { textOf } from '../../../protocol/files/pages.ts';
 import type { FoldersRead, VolumeDamage, VolumesListed, VolumeWrite } from '../../../protocol/messages/container.ts';
 import { cloudVolumesFile, type VolumeFiles } from '../../../protocol/messages/volume-files.ts';
 import { applyWrite, confirmWrite, damageVolume, readVolumes } from '../../../protocol/messages/volume-log.ts';
@@ -14,11 +13,7 @@ function filesOf(self: CloudSelf): VolumeFiles {
 /** Replies with the contents of volumes. */
 export function listVolumes(self: CloudSelf, event: FoldersRead): void {
   const { volumes } = filesOf(self);
-  const { folders, readsPages } = event.body;
-  const contents = folders.map((name) => {
-    const files = Object.entries(volumes[name] ?? {}).map(([path, one]) => [path, readsPages ? one : textOf(one)]);
-    return [name, Object.fromEntries(files)];
-  });
+  const contents = event.body.folders.map((name) => [name, { ...volumes[name] }]);
   self.reply<VolumesListed>(event, 'volumes.listed', Object.fromEntries(contents));
 }
 

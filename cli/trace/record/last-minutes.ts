@@ -8,7 +8,6 @@ import type { NatsConnection } from 'nats';
 import { checkOutput, streamOutput } from '../../../cluster/files/output-file.ts';
 import { outputKinds } from '../../../cluster/files/output-kinds.ts';
 import { readCluster } from '../../../deploy/hosts/cluster-admin.ts';
-import { hasCommonTime } from '../../../deploy/hosts/cluster-clock.ts';
 import { childrenFolderName } from '../../../deploy/live/data-folder.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { trimTrace } from '../../../replay/actor/trim-trace.ts';
@@ -40,7 +39,6 @@ const enable = 'start it with --flight-recorder 10m';
 const absences: Readonly<Record<HostAbsence, string>> = {
   silent: 'the host did not answer, and its folder was not read',
   off: 'the host runs without --flight-recorder',
-  older: 'the host runs an older version, which has no flight recorder',
 };
 
 /** Returns the flight recorders in some folders: data folders, or those that hosts print. @throws InputError */
@@ -101,9 +99,8 @@ export async function findOnHosts(
   cluster: string,
   folders: readonly FlightSource[],
 ): Promise<FoundRecorders> {
-  const document = await readCluster(connection, cluster);
-  const { hosts } = document;
-  const answers = [...(await askHosts(connection, cluster, Object.keys(hosts).sort(), hasCommonTime(document)))];
+  const { hosts } = await readCluster(connection, cluster);
+  const answers = [...(await askHosts(connection, cluster, Object.keys(hosts).sort()))];
   const running = answers.flatMap(([, answer]) => (typeof answer === 'string' ? [] : [answer]));
   const left = answers
     .filter(([, answer]) => answer === 'silent')
@@ -114,10 +111,7 @@ export async function findOnHosts(
   const absent = new Map(
     answers.map(([host, answer]) => {
       const why = typeof answer === 'string' ? absences[answer] : 'its flight recorder could not be read';
-      return [
-        host,
-        { why, leftAt: hosts[host]?.leftAt, isUnrecorded: answer === 'off' || answer === 'older' },
-      ] as const;
+      return [host, { why, leftAt: hosts[host]?.leftAt, isUnrecorded: answer === 'off' }] as const;
     }),
   );
   if (sources.length > 0) return { sources, absent };

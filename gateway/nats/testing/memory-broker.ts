@@ -52,7 +52,6 @@ export class MemoryBroker {
       process: host,
       hasLease: async () => true,
       isValid: () => true,
-      olderHosts: () => [],
       warn: (line: string) => void this.warnings.push(line),
       ...options,
     });

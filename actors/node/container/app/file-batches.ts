@@ -40,8 +40,7 @@ export function sendChanges(
     if (last === 0 && isInCloud(volume)) reportLossless(self, volume);
     const batch = { writer: containerId, number, after: files.unconfirmed.has(last) ? last : 0, changes };
     const flags = isCached && { isCached, ...(changes.some(isSync) && { isSynced: true as const }) };
-    // With `isOnlySync`, the cloud of an older host changes nothing.
-    const body = { volume, path: '', isOnlySync: true as const, batch, ...flags };
+    const body = { volume, path: '', batch, ...flags };
     self.request<VolumeWrite>(pause, 'volume.write', body, { ...systemCall, note: number });
     files.unconfirmed.add(number);
     files.lastBatches.set(volume, number);

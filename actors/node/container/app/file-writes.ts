@@ -180,13 +180,7 @@ export function confirmWrite(
 ): Purpose[] {
   const files = filesOf(self);
   files.unconfirmed?.delete(note);
-  const isIgnored = body.hasFailed === undefined && body.path === '' && files.lastBatches?.has(body.volume);
-  if (isIgnored) {
-    const text =
-      'the cloud runs on an older host, which drops what Go programs write to its volumes; upgrade that host';
-    reportOmission(self, { name: 'disks', subject: body.volume, text });
-  }
-  const failed = body.hasFailed || isIgnored ? files.syncs?.find(({ sendCount }) => sendCount >= note) : undefined;
+  const failed = body.hasFailed ? files.syncs?.find(({ sendCount }) => sendCount >= note) : undefined;
   if (failed?.onFailure !== undefined) failed.purpose = failed.onFailure;
   return continueSyncs(self, files);
 }

@@ -136,8 +136,7 @@ describe.each([
 
   it('a body that is too large is refused and not handled', async () => {
     const refused = ask({ method: 'POST', path: '/', body: Buffer.alloc(maxBodyBytes + 1) });
-    // The server need not read the rest, so a client may see a closed connection instead of the response.
-    await expect(refused.then(({ status }) => status).catch(() => 413)).resolves.toBe(413);
+    expect((await refused).status).toBe(413);
     expect(received).toEqual([]);
   });
 
@@ -166,6 +165,14 @@ describe('over an HTTP/1.1 connection that is kept', () => {
     await new Promise((resolve) => client.socket.write(put('/next', 'y'.repeat(50_000)), resolve));
     client.socket.resume();
     await client.waitFor('got 50000');
+    client.socket.destroy();
+  });
+
+  it('a request after a body that was too large is answered', async () => {
+    const client = await openConnection();
+    client.socket.write(put('/large', 'x'.repeat(2 * maxBodyBytes)) + put('/next', 'body'));
+    await client.waitFor('PUT /next 4');
+    expect(client.text()).toMatch(/^HTTP\/1.1 413/);
     client.socket.destroy();
   });
 

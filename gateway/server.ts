@@ -167,7 +167,10 @@ function expectsContinue({ expect = '' }: IncomingHttpHeaders): boolean {
 function readInSteps(): void {}
 
 /**
- * Reads a body; undefined if it is too large, and then the rest is not read. @throws Error if the request is aborted
+ * Reads a body; undefined as soon as it is too large. The rest is then discarded as it arrives, so that the client gets
+ * the refusal, and can use its connection again.
+ *
+ * @throws Error if the request is aborted
  */
 function readBody(exchange: HttpExchange): Promise<Uint8Array | undefined> {
   const { incoming } = exchange;
@@ -178,7 +181,7 @@ function readBody(exchange: HttpExchange): Promise<Uint8Array | undefined> {
       length += chunk.length;
       if (length <= maxBodyBytes) chunks.push(chunk);
       else {
-        incoming.pause();
+        chunks.length = 0;
         resolve(undefined);
       }
     });

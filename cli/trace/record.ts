@@ -6,7 +6,7 @@ import { specOf } from '../../deploy/hosts/cluster-document.ts';
 import { readReachedTime } from '../../deploy/hosts/nats-pacing.ts';
 import { RecordingSession } from '../../deploy/recording/recording-session.ts';
 import { fetchRecording } from '../../deploy/recording/stored-recording.ts';
-import { defaultStreamLimits, type StreamLimits } from '../../deploy/recording/trace-stream.ts';
+import { defaultStreamLimits, openTraceStream, type StreamLimits } from '../../deploy/recording/trace-stream.ts';
 import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
 import { currentCode } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
@@ -147,6 +147,8 @@ async function recordCluster(
 ): Promise<MergedCounts> {
   const { cluster, path, level, keep, lastMs } = request;
   const header = await headerOf(client, request);
+  // A refusal must leave no file.
+  await openTraceStream(client.nats, cluster, keep);
   const session = new RecordingSession({
     connection: client.nats,
     cluster,

@@ -8,6 +8,7 @@ import { bucketName } from '../nats/cluster-buckets.ts';
 import { jetStreamManager } from '../nats/kv-bucket.ts';
 import { natsStore } from '../nats/nats-store.ts';
 import { expectOneWinner } from '../nats/testing/conformance.ts';
+import { openTraceStream } from '../recording/trace-stream.ts';
 import { readCluster } from './cluster-admin.ts';
 import { Membership } from './membership.ts';
 import { code, initialCluster, joinRequest, refusalOf, silentObserver } from './testing/example.ts';
@@ -44,6 +45,12 @@ describe.skipIf(!hasNatsServer).concurrent('three servers', () => {
     await natsStore(connection).addMissingReplicas('c');
     for (const content of ['placement', 'leases'] as const)
       context.expect((await streams.info(streamOf(content))).config.num_replicas).toBe(3);
+  });
+
+  test('say how a recording fits, if none of them has room for it', async (context) => {
+    const { connection } = await startCluster(context);
+    const opening = openTraceStream(connection, 'c', { bytesMax: 2 ** 50, ageMaxMs: 60_000 });
+    await context.expect(opening).rejects.toMatchObject({ fix: context.expect.stringContaining('--max-bytes') });
   });
 
   test.for(['the document', 'JetStream'])('work on when the leader of %s dies', async (led, context) => {

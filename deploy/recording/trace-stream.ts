@@ -20,8 +20,8 @@ export interface StreamLimits {
 /** Enough for an hour of a busy cluster; discarded after a day. */
 export const defaultStreamLimits: StreamLimits = { bytesMax: 1024 * 1024 * 1024, ageMaxMs: 24 * 3_600_000 };
 
-/** JetStream's error codes for a lack of space. */
-const noRoom = [10023, 10028, 10047];
+/** JetStream's error codes for a lack of space. With 10005, none of several servers has enough. */
+const noRoom = [10002, 10005, 10023, 10028, 10047, 10122];
 
 /** Returns the name of a cluster's stream. */
 export function traceStreamName(cluster: string): string {
@@ -67,19 +67,21 @@ export async function openTraceStream(
       error.message.includes('duplicates window') ? save(0) : Promise.reject(error),
     );
   };
-  return repeatWhileElecting(connection, open).catch((error) => Promise.reject(explainStreamError(error, connection)));
+  return repeatWhileElecting(connection, open).catch((error) =>
+    Promise.reject(explainNoRoom(error, connection, bytesMax) ?? explainStreamError(error, connection)),
+  );
+}
+
+/** JetStream reserves all of a stream's limit on its disk. */
+function explainNoRoom(error: unknown, connection: NatsConnection, bytesMax: number): TraceError | undefined {
+  if (!(error instanceof JetStreamApiError) || !noRoom.includes(error.code)) return undefined;
+  const megabytes = Math.ceil(bytesMax / 2 ** 20);
+  const fix = `lower the limit: troupe trace record --max-bytes ${Math.ceil(megabytes / 20)}MB; or give JetStream more storage`;
+  return new TraceError(serverOf(connection), `has no room to buffer ${megabytes}MB of a recording`, fix);
 }
 
 /** Returns an error that explains JetStream's refusal, and how to fix it. */
 export function explainStreamError(error: unknown, connection: NatsConnection): unknown {
-  const code = error instanceof JetStreamApiError ? error.code : undefined;
-  if (code !== undefined && noRoom.includes(code)) {
-    return new TraceError(
-      serverOf(connection),
-      'has no room for a recording',
-      'lower the limit: --max-bytes 100MB; or give JetStream more storage',
-    );
-  }
   const explained = explainNatsError(error, connection, 'creating the stream for recordings');
   if (explained instanceof HostsError) return new TraceError(explained.subject, explained.what, explained.fix);
   const { message } = error as Error;

@@ -155,6 +155,7 @@ export const command = defineCommand({
             dataDir: args['data-dir'],
             name: args.name,
             isHost,
+            servesNats: (isHost && !isOnNats(args)) || args['serve-nats'] !== undefined,
             acceptsLoss,
           });
     const options: UpOptions = {

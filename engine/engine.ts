@@ -3,6 +3,7 @@
  * run.
  */
 
+import type { Disk } from '../protocol/actor.ts';
 import type { Message, WireMessage } from '../protocol/message.ts';
 import { bounceRemote } from './bus/bounces.ts';
 import { injectMessage } from './bus/bus.ts';
@@ -343,6 +344,11 @@ export class Engine extends FaultInjector {
   /** Whether the whole run has spent most of the last seconds waiting for real disks. */
   get isLimitedByDisk(): boolean {
     return this.wallClock !== undefined && this.core.diskWait.at(this.wallClock.time.now()) > 0.75;
+  }
+
+  /** Returns the disks that actors have used, by their addresses. */
+  usedDisks(): Map<string, Pick<Disk, 'files' | 'read'>> {
+    return new Map([...this.core.slots.values()].flatMap(({ address, disk }) => (disk ? [[address, disk]] : [])));
   }
 
   /** Finishes all syncs that were asked of real disks, and closes them. The run cannot continue after that. */

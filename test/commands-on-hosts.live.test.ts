@@ -17,7 +17,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { rootCommand } from '../cli/commands.ts';
 import { allCommands } from '../cli/dispatch/command-tree.ts';
 import { currentContextOf } from '../cli/live/kubeconfig-contexts.ts';
-import { readBackup } from '../deploy/backup/backup-file.ts';
+import { openBackup } from '../deploy/backup/backup-file.ts';
 import { parseUsers, writeUsers } from '../deploy/nats/users.ts';
 import { hasNatsServer, NatsServer } from '../engine/nats/testing/server.ts';
 import { optionName } from '../faults/fault-definition.ts';
@@ -130,7 +130,7 @@ const trials: Readonly<Record<string, () => Promise<void>>> = {
     const { metadata } = await throughB.create<KubernetesObject>(`${base}/configmaps`, { metadata: { name: 'saved' } });
     const { revision } = JSON.parse(await runAs(undefined, 'cluster backup a.backup --kubeconfig a.yaml --json'));
     expect(revision).toBeGreaterThanOrEqual(Number(metadata.resourceVersion));
-    expect(readBackup(join(folder, 'a.backup')).members).toHaveLength(1);
+    expect(openBackup(join(folder, 'a.backup')).outline.members).toHaveLength(1);
     expect(await runAs(undefined, 'cluster backup b.backup --kubeconfig b.yaml', 1)).toContain('has no member of etcd');
   },
   async 'cluster actors'() {

@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { checkOutput, streamOutput } from '../../cluster/files/output-file.ts';
 import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import type { BackupPiece, BackupRequest, BegunBackup } from '../../deploy/backup/backup-service.ts';
+import { describeMissingVolumes } from '../../deploy/backup/missing-volumes.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
@@ -13,7 +14,7 @@ import { findRun, noRunMessage, runArgs } from '../live/find-runs.ts';
 import { askRun } from '../nats/reach-cluster.ts';
 import { refuseExtra } from '../shared/arguments.ts';
 import { defineCommand, flag, outputFile, positional, under } from '../shared/cli-command.ts';
-import { printJson, printLine, printNote } from '../shared/terminal.ts';
+import { printJson, printLine, printNote, printWarning } from '../shared/terminal.ts';
 
 const name = 'troupe cluster backup';
 /** A snapshot of a very large cluster takes a while. In ms. */
@@ -22,7 +23,7 @@ const timeoutMs = 120_000;
 /** The command. */
 export const command = defineCommand({
   description:
-    'Saves the objects, settings and keys of a running cluster into one file that only you can read. With several machines, run it on one with a member of etcd. Exit code: 0 saved, 1 an error, 2 bad usage.',
+    'Saves the objects, volumes, settings and keys of a running cluster into one file that only you can read. With several machines, run it on one with a member of etcd. Exit code: 0 saved, 1 an error, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe cluster backup monday.backup
@@ -33,8 +34,9 @@ export const command = defineCommand({
       positional('The file to write; an earlier one is replaced once the new one is complete'),
       outputKinds.backup,
     ),
+    'allow-missing-volumes': flag('Saves the rest if a host with volumes does not answer, instead of refusing'),
     ...runArgs,
-    ...under('output', { json: flag('Prints one line of JSON: file, bytes, objects and revision') }),
+    ...under('output', { json: flag('Prints one line of JSON: file, bytes, objects, revision and missingVolumes') }),
   },
   async run({ args }) {
     refuseExtra(args._, 1);
@@ -46,7 +48,15 @@ export const command = defineCommand({
       throw new InputError([{ file: name, what: noRunMessage(args), fix }]);
     }
     const ask = <Answer>(request: BackupRequest) => askRun<Answer>(run, name, request, timeoutMs);
-    const { id, objects, revision } = await ask<BegunBackup>({ do: 'backup.begin' });
+    const allowsMissingVolumes = args['allow-missing-volumes'] === true;
+    const { id, objects, revision, missingVolumes } = await ask<BegunBackup>({
+      do: 'backup.begin',
+      allowsMissingVolumes,
+    });
+    if (missingVolumes === undefined && !allowsMissingVolumes) {
+      const fix = 'restart it with this version, or save the rest with --allow-missing-volumes';
+      throw new InputError([{ file: name, what: 'the cluster runs Troupe 0.8, which cannot save volumes', fix }]);
+    }
     const file = resolve(args.file);
     await streamOutput(
       file,
@@ -56,11 +66,12 @@ export const command = defineCommand({
       throw explainError(error);
     });
     const bytes = statSync(file).size;
-    if (args.json === true) printJson(JSON.stringify({ file, bytes, objects, revision }));
+    if (args.json === true) printJson(JSON.stringify({ file, bytes, objects, revision, missingVolumes }));
     else {
       printLine(`saved ${plural(objects, 'object', 'objects')} at revision ${revision} in ${args.file}`);
-      printNote("It has the cluster's keys and Secrets. The files in volumes are not in it.");
+      printNote("It has the cluster's keys and Secrets.");
     }
+    if (missingVolumes?.length) printWarning(`it lacks the volumes of ${describeMissingVolumes(missingVolumes)}`);
     return 0;
   },
 });

@@ -26,6 +26,7 @@ import {
   needsOf,
 } from '../../deploy/hosts/survival.ts';
 import { upgradeProgress } from '../../deploy/hosts/version-skew.ts';
+import { describeKeepers, heldFilesOf } from '../../deploy/hosts/volume-owners.ts';
 import { readBucketReplicas } from '../../deploy/nats/bucket-replicas.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
@@ -116,6 +117,11 @@ async function listHosts({ nats }: NatsClient, cluster: string, asJson: boolean)
     printNote(describeSurvival(needs));
   }
   for (const warning of reports.flatMap(describeStorage)) printWarning(warning);
+  const held = heldFilesOf(document);
+  if (held.length > 0) {
+    const keepers = describeKeepers(held.map(({ savedAs }) => savedAs));
+    printWarning(`host ${held[0]?.holder} holds the restored volumes of ${keepers} until their hosts have joined`);
+  }
   for (const warning of new Set(reports.flatMap(describeCutLinks))) printWarning(warning);
   for (const [name, clock] of clocks) {
     if (Math.abs(clock.offsetMs) - clock.uncertaintyMs <= clockOffsetMaxMs) continue;

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { defaultHostFolder, hasJoined, readHostName } from '../../deploy/hosts/host-folder.ts';
+import { isBeingRestored } from '../../deploy/live/folder-swap.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { findRuns } from '../live/find-runs.ts';
@@ -38,11 +39,13 @@ export function describeEarlierHosts({ cluster, host, dataDir }: UnnamedHost): s
 /** Returns the stopped hosts of a cluster that have a default folder; none if `host` has one itself. */
 function earlierNames(cluster: string, host: string, servesNats: boolean): string[] {
   const root = defaultHostFolder(cluster, '');
-  // A restore keeps the folder that it replaces under another name.
-  const isOfHost = (name: string) => hasJoined(join(root, name)) && !/\.before-\d+$/.test(name);
+  // A restore of 0.8 has kept the folder that it replaced beside the new one.
+  const hasCluster = (path: string) => hasJoined(path) || isBeingRestored(path);
+  const isOfHost = (name: string) => hasCluster(join(root, name)) && !/\.before-\d+$/.test(name);
   const names = (existsSync(root) ? readdirSync(root) : []).filter(isOfHost);
   if (names.includes(host)) return [];
   const isEarlier = (path: string) =>
-    existsSync(join(path, 'nats')) === servesNats && findRuns({ 'data-dir': path }).length === 0;
+    (existsSync(join(path, 'nats')) === servesNats || isBeingRestored(path)) &&
+    findRuns({ 'data-dir': path }).length === 0;
   return names.filter((name) => isEarlier(join(root, name))).sort();
 }

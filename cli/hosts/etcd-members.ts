@@ -1,19 +1,19 @@
-/** The members of etcd on a host: their disks, how one that starts empty gets into the group, and their backups. */
+/** The members of etcd on a host: their disks, and how one that starts empty gets into the group. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { newcomerFile } from '../../actors/control-plane/etcd/newcomer.ts';
-import { BackupService } from '../../deploy/backup/backup-service.ts';
-import { readKeysOf } from '../../deploy/backup/saved-cluster.ts';
 import { healthOfMembers } from '../../deploy/hosts/etcd-health.ts';
 import type { HostFolder } from '../../deploy/hosts/host-folder.ts';
 import type { Membership } from '../../deploy/hosts/membership.ts';
 import { writeBelow } from '../../deploy/live/data-error.ts';
+import { reportUnexpected } from '../../deploy/nats/unexpected-errors.ts';
 import type { DiskFolder } from '../../engine/disk/folder.ts';
 import { storeFiles } from '../../engine/disk/store-files.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import type { MemberAdd, MemberPromote } from '../../protocol/messages/etcd.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
+import type { CommandOutput } from '../shared/command-log.ts';
 
 /** The pause between two attempts to get into the group, and the timeout of a request, in ms. */
 const attemptEveryMs = 500;
@@ -44,7 +44,7 @@ export function joinGroup(
   membership: Membership,
   engine: Engine,
   client: ClusterClient,
-  print: (line: string) => void,
+  { print, warn }: CommandOutput,
 ) {
   const { cluster, entry } = membership;
   const stopping = new AbortController();
@@ -64,26 +64,7 @@ export function joinGroup(
     }
     print(`etcd ${index} has caught up`);
   };
-  // It fails only when the host ends.
-  for (const index of membership.document.hasNewcomers ? (entry.roles.etcd ?? []) : []) join(index).catch(() => {});
+  const report = reportUnexpected(warn, 'adding a member of etcd');
+  for (const index of membership.document.hasNewcomers ? (entry.roles.etcd ?? []) : []) join(index).catch(report);
   return () => stopping.abort();
-}
-
-/** Returns the service that answers `troupe cluster backup`. */
-export function backupsOfHost(
-  membership: Membership,
-  folder: HostFolder | undefined,
-  engine: Engine,
-  client: ClusterClient,
-) {
-  const { cluster, host, entry } = membership;
-  return new BackupService({
-    engine,
-    client,
-    members: (entry.roles.etcd ?? []).map((index) => ({ index, address: controlPlaneAddress(cluster, 'etcd', index) })),
-    describe: async () => ({
-      shape: { document: membership.document, host },
-      keys: folder ? readKeysOf(folder.keys) : {},
-    }),
-  });
 }

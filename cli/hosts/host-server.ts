@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import type { OwnServer } from '../../deploy/hosts/health.ts';
+import { oldMachineFix } from '../../deploy/hosts/saved-document.ts';
 import { checkNoPeersWait } from '../../deploy/join/founding-check.ts';
 import { provideKeys } from '../../deploy/join/join-server.ts';
 import { parseServerAddress, type ServerAddress } from '../../deploy/join/join-token.ts';
@@ -171,14 +172,14 @@ export class HostServer {
   }
 
   /** Returns whether the folder has this machine's server. One from before the machine was revoked is removed. */
-  #hasServed({ name, folder }: JoinedMachine): boolean {
+  #hasServed({ folder }: JoinedMachine): boolean {
     const stored = this.#folder.readAdmissions();
     if (stored === undefined) return false;
     const { cluster: key } = provideKeys(folder, 'control');
     if (stored.machines.some(({ keys }) => keys.cluster === key)) return true;
     if (!this.#folder.hasAuthorityOf(folder)) {
-      const fix = `if it was restored here, start it with troupe up --serve-nats; otherwise move ${dirname(this.#folder.path)} away, or use another --data-dir, or another --name than ${name}`;
-      throw new HostsError('differs', this.#folder.path, 'has the NATS server of another cluster', fix);
+      const fix = `if it was restored here, start it with troupe up --serve-nats; otherwise ${oldMachineFix}`;
+      throw new HostsError('differs', dirname(this.#folder.path), 'has the NATS server of another cluster', fix);
     }
     rmSync(this.#folder.path, { recursive: true });
     return false;

@@ -36,9 +36,10 @@ import { prepareHeapFor, watchHeap } from '../shared/larger-heap.ts';
 import { answerForCluster } from './answer-for-cluster.ts';
 import { ChildHosts } from './child-hosts.ts';
 import { describeEarlierHosts } from './earlier-name.ts';
-import { backupsOfHost, joinGroup, openDisks } from './etcd-members.ts';
+import { joinGroup, openDisks } from './etcd-members.ts';
 import { handOver } from './hand-over.ts';
 import { openAccess } from './host-access.ts';
+import { HostVolumes } from './host-backups.ts';
 import { openHostBridge } from './host-bridge.ts';
 import { connectHost, leaveInTime } from './host-connection.ts';
 import type { OpenGateway } from './host-gateway.ts';
@@ -93,7 +94,8 @@ export class HostSession extends LiveSession<HostOptions> {
     const served = server?.served;
     const admit = options.admitChild ?? (served && ((name: string) => served.admitChild(name)));
     const children = new ChildHosts({ options, nats, connection: link.nats, folder: folder?.path, admit }, this.output);
-    const membership = await this.#join(link, folder, children);
+    const volumes = new HostVolumes(link.nats, folder, this.output, (end) => this.atEnd(end));
+    const membership = await this.#join(link, folder, children, volumes);
     const joined = {
       foundedAt: membership.document.foundedAt,
       natsServer: this.options.joinedServer ?? served?.host.server ?? link.nats.getServer(),
@@ -116,7 +118,7 @@ export class HostSession extends LiveSession<HostOptions> {
       tracePropagation: tracer,
       flight: this.claimFlightFolder(state, membership.cluster, membership.host),
       ...(disks.size > 0 && folder !== undefined && { disks, fsyncMs: measureSyncMs(folder) }),
-      volumes: folder?.volumes({ acceptsLoss: this.options.acceptsLoss === true }),
+      openVolumes: (lost) => volumes.open(membership, options, AbortSignal.any([lost, this.signal])),
       ...(this.options.record !== undefined && { record: this.options.record }),
     });
     this.atEnd(() => host.stop());
@@ -135,8 +137,9 @@ export class HostSession extends LiveSession<HostOptions> {
     const access = this.#accessTo(host, gateway);
     this.answer = (request) => answerForCluster({ nats: link.nats, membership, host, client: access.link }, request);
     const { engine } = host.liveCluster;
-    this.atEnd(joinGroup(membership, engine, access.link, print));
-    await this.#serveControl(state, membership, host, children, backupsOfHost(membership, folder, engine, access.link));
+    this.atEnd(joinGroup(membership, engine, access.link, this.output));
+    const backups = volumes.serve(membership, host.liveCluster, access.link, () => served?.servers);
+    await this.#serveControl(state, membership, host, children, backups);
     this.#observe(monitor, membership, host, gateway, access.link);
     if ('listen' in options.nats && !options.nats.isPrivate)
       await server?.tokens?.printJoinLines(membership.document, this.output);
@@ -255,10 +258,16 @@ export class HostSession extends LiveSession<HostOptions> {
     );
   }
 
-  async #join(client: NatsClient, folder: HostFolder | undefined, children: ChildHosts): Promise<Membership> {
+  async #join(
+    client: NatsClient,
+    folder: HostFolder | undefined,
+    children: ChildHosts,
+    volumes: HostVolumes,
+  ): Promise<Membership> {
     const { cluster, host, newCluster, roles, nodes, isNodeCountDefault, takeOver, releasesAtEnd } = this.options;
     const { firstNodes, admittedAs, hostCount, parent } = this.options;
     const data = folder?.memberData() ?? {};
+    const heldVolumes = volumes.heldAddresses();
     const saved = folder?.readDocument();
     const asksForNodes = this.server !== undefined || (admittedAs !== undefined && admittedAs !== 'addon');
     const wantsNoNodes = nodes.length === 0 && isNodeCountDefault === false;
@@ -267,7 +276,8 @@ export class HostSession extends LiveSession<HostOptions> {
       host,
       code: currentCode(version()),
       addons: this.options.modules,
-      request: { roles, nodes, firstNodes, isNodeCountDefault, takeOver, hostCount, parent, data },
+      request: { roles, nodes, firstNodes, isNodeCountDefault, takeOver, hostCount, parent, data, heldVolumes },
+      warn: this.output.warn,
       ...(newCluster !== undefined && { initialCluster: newCluster }),
       ...(folder !== undefined && { copy: folder }),
       checkClaim: async (entry, shares) => {
@@ -286,7 +296,7 @@ export class HostSession extends LiveSession<HostOptions> {
       // The first host keeps the control plane, and releases only its children.
       const release = releasesAtEnd && newCluster === undefined;
       const leaving = membership
-        .leave({ release })
+        .leave({ release, news: volumes.lastNews() })
         .then(() => (release && asksForNodes ? requestNodes(client.nats, host, []) : undefined));
       await leaveInTime(leaving, release, this.output);
     });

@@ -1,6 +1,7 @@
 /** What a backup has of a cluster in one process. */
 
 import { BackupService } from '../../deploy/backup/backup-service.ts';
+import { encodeKeptFiles } from '../../deploy/backup/host-volumes.ts';
 import { etcdAddresses, type LiveCluster } from '../../deploy/live/live-cluster.ts';
 import { version } from '../../engine/process/version.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
@@ -10,7 +11,7 @@ import type { ClusterToStart } from './saved-cluster.ts';
 /** Returns the service that answers `troupe cluster backup`. */
 export function backupsOfProcess(
   { spec, requested, seed, firstSeed = seed, starts, dataVersion = version() }: ClusterToStart,
-  { engine }: LiveCluster,
+  { engine, volumes }: LiveCluster,
   client: ClusterClient,
   { authority, serviceAccountKey }: ServerCredentials,
 ): BackupService {
@@ -26,6 +27,7 @@ export function backupsOfProcess(
     engine,
     client,
     members: etcdAddresses(spec).map((address, index) => ({ index, address })),
+    captureVolumes: async () => new Map([['', { pieces: encodeKeptFiles(volumes.keptFiles(engine)) }]]),
     describe: async () => ({ shape: { description, clockMs: engine.now() }, keys }),
   });
 }

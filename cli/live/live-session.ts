@@ -148,7 +148,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
   /**
    * Writes the file by which other commands find this process. `lockData` locks the data folder first, if there is one.
    */
-  protected claim<Folder extends { readonly lock: { release(): void } }>(
+  protected claim<Folder extends { readonly lock: { release(): void }; readonly notice: string | undefined }>(
     more: { readonly dataDir?: string; readonly cluster?: string; readonly parent?: string },
     lockData: (state: InitialRunState) => Folder | undefined,
   ): { state: RunFile; folder: Folder | undefined } {
@@ -157,6 +157,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
     const runState = { since: Date.now(), server: '', control: join(runs, `${process.pid}.sock`), ...more };
     const folder = lockData(runState);
     if (folder !== undefined) this.atEnd(() => folder.lock.release());
+    if (folder?.notice !== undefined) this.output.warn(folder.notice);
     const state = RunFile.create(join(runs, `${process.pid}.json`), runState);
     this.atEnd(() => state.release());
     return { state, folder };

@@ -2,9 +2,10 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type Backup, readBackup } from '../../deploy/backup/backup-file.ts';
+import { openBackup } from '../../deploy/backup/backup-file.ts';
+import { describeMissingVolumes } from '../../deploy/backup/missing-volumes.ts';
 import { restoreFolder } from '../../deploy/backup/restore-folder.ts';
-import type { SavedHosts } from '../../deploy/backup/saved-cluster.ts';
+import type { SavedCluster, SavedHosts } from '../../deploy/backup/saved-cluster.ts';
 import { readSurvivor } from '../../deploy/backup/surviving-folder.ts';
 import { defaultHostFolder } from '../../deploy/hosts/host-folder.ts';
 import { formatTime } from '../../deploy/join/join-token.ts';
@@ -16,6 +17,8 @@ import { UsageError } from '../shared/arguments.ts';
 import type { CommandOutput } from '../shared/command-log.ts';
 import { restoredFile } from './restored-mark.ts';
 
+const ownFolders = 'they are empty unless their hosts join with their old data folders';
+
 /** The options that matter for a restore. */
 export interface RestoreOptions {
   readonly source: string;
@@ -23,6 +26,7 @@ export interface RestoreOptions {
   readonly name: string | undefined;
   /** Whether the command starts a host of several. */
   readonly isHost: boolean;
+  readonly servesNats: boolean;
   readonly acceptsLoss: boolean;
 }
 
@@ -30,14 +34,15 @@ export interface RestoreOptions {
 export class Restore {
   readonly dataDir: string;
   readonly #source: string;
-  readonly #isFolder: boolean;
-  readonly #backup: Backup;
+  readonly #saved: SavedCluster;
+  readonly #servesNats: boolean;
 
   /** Reads and checks the source. @throws DataError, FolderError, InUseError, UsageError */
-  constructor({ source, dataDir, name, isHost, acceptsLoss }: RestoreOptions) {
+  constructor({ source, dataDir, name, isHost, servesNats, acceptsLoss }: RestoreOptions) {
     this.#source = resolve(source);
-    this.#isFolder = existsSync(source) && statSync(source).isDirectory();
-    this.#backup = this.#isFolder ? readSurvivor(this.#source, acceptsLoss) : readBackup(source);
+    this.#servesNats = servesNats;
+    const isFolder = existsSync(source) && statSync(source).isDirectory();
+    this.#saved = isFolder ? readSurvivor(this.#source, acceptsLoss) : openBackup(source);
     const { hosts } = this;
     if (hosts !== undefined && !isHost)
       throw new UsageError(`${source} has a cluster of several hosts`, 'add --serve-nats ADDRESS, or --nats URL');
@@ -45,7 +50,7 @@ export class Restore {
       throw new UsageError(`${source} has a cluster in one process`, 'omit --serve-nats, --nats and --hosts');
     if (hosts !== undefined && name !== undefined && name !== hosts.host)
       throw new UsageError(`${source} goes on as host ${hosts.host}, with its nodes`, 'omit --name');
-    const usual = this.#isFolder ? source : hosts && defaultHostFolder(hosts.document.frame.name, hosts.host);
+    const usual = isFolder ? source : hosts && defaultHostFolder(hosts.document.frame.name, hosts.host);
     const path = dataDir ?? usual;
     if (path === undefined) throw new UsageError('--restore needs a folder for the cluster', 'add --data-dir DIR');
     this.dataDir = resolve(path);
@@ -54,16 +59,17 @@ export class Restore {
 
   /** The cluster, if it has several hosts. */
   get hosts(): SavedHosts | undefined {
-    const { shape } = this.#backup;
+    const { shape } = this.#saved.outline;
     return 'document' in shape ? shape : undefined;
   }
 
   /** Writes the folder, and reports. @throws DataError, InUseError */
   run({ print, warn }: CommandOutput): void {
-    const aside = restoreFolder(this.#backup, this.dataDir, this.#isFolder ? this.#source : undefined);
+    const aside = restoreFolder(this.#saved, this.dataDir, this.#servesNats);
+    this.#saved.close();
     storePrivately(this.dataDir, restoredFile, this.#source);
-    print(`restored ${this.#source}, as of ${formatTime(this.#backup.savedAt)}`);
-    if (aside !== undefined) print(`what was in ${this.dataDir} is now in ${aside}`);
+    print(`restored ${this.#source}, as of ${formatTime(this.#saved.outline.savedAt)}`);
+    if (aside !== undefined) print(`the cluster that was in ${this.dataDir} is now in ${aside}`);
     for (const line of this.#describeLosses()) warn(line);
     print(`from now on, start it without --restore, and with --data-dir ${shellQuote(this.dataDir)}`);
   }
@@ -78,20 +84,34 @@ export class Restore {
 
   #describeLosses(): string[] {
     const { hosts } = this;
-    const others = Object.keys(hosts?.document.hosts ?? {}).filter((name) => name !== hosts?.host);
-    const ofFolder =
-      hosts === undefined ? [] : ['writes that the other members of etcd had and this one lacked are lost'];
-    const ofFile = ['all changes since then are lost, and so are the files in volumes'];
-    const hasKeys = Object.keys(this.#backup.keys).length > 0;
-    const notJoined = others.filter((name) => hosts?.document.hosts[name]?.parent !== hosts?.host);
+    const { keys } = this.#saved.outline;
+    const others = Object.entries(hosts?.document.hosts ?? {})
+      .filter(([name, { parent }]) => name !== hosts?.host && parent !== hosts?.host)
+      .map(([name]) => name);
+    const rejoin = `${listWords(others)} must join again, with a new line: stop them first, and each says what to do with its data folder`;
+    const noKeys = 'that host had no API server, and so no keys: kubeconfigs and tokens must be made again';
     return [
-      ...(this.#isFolder ? ofFolder : ofFile),
-      ...(hasKeys ? [] : ['that host had no API server, and so no keys: kubeconfigs and tokens must be made again']),
-      ...(notJoined.length === 0
-        ? []
-        : [
-            `${listWords(notJoined)} can come back only as new machines: stop them, move their data folders away, and join with a new line`,
-          ]),
+      ...(this.#saved.folder === undefined ? this.#describeLossesOfBackup() : this.#describeLossesOfFolder(others)),
+      ...(Object.keys(keys).length === 0 ? [noKeys] : []),
+      ...(others.length > 0 ? [rejoin] : []),
+    ];
+  }
+
+  #describeLossesOfBackup(): string[] {
+    const { missingVolumes } = this.#saved.outline;
+    const lost = 'all changes since then are lost';
+    if (missingVolumes === undefined) return [`${lost}, and a backup of Troupe 0.8 has no files of volumes`];
+    if (missingVolumes.length === 0) return [lost];
+    return [lost, `the backup lacks the volumes of ${describeMissingVolumes(missingVolumes)}; ${ownFolders}`];
+  }
+
+  #describeLossesOfFolder(others: readonly string[]): string[] {
+    const { hosts } = this;
+    if (hosts === undefined) return [];
+    const withVolumes = others.filter((name) => hosts.document.hosts[name]?.hasVolumes !== false);
+    return [
+      'writes that the other members of etcd had and this one lacked are lost',
+      ...(withVolumes.length > 0 ? [`this folder lacks the volumes of ${listWords(withVolumes)}; ${ownFolders}`] : []),
     ];
   }
 }

@@ -8,17 +8,24 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { snapshotOfMember } from '../../actors/control-plane/etcd/reset.ts';
-import { isAlive } from '../../actors/control-plane/etcd/store/mvcc.ts';
+import type { SnapshotHeader } from '../../actors/control-plane/etcd/store/snapshot.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { every, systemClock } from '../../engine/event-loop/clock.ts';
 import { version } from '../../engine/process/version.ts';
-import type { KvRange } from '../../protocol/messages/etcd.ts';
+import type { KeyValue, KvRange } from '../../protocol/messages/etcd.ts';
+import type { PersistentVolume } from '../../protocol/objects.ts';
 import { stateOfMember } from '../hosts/etcd-health.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { encodeBackup } from './backup-file.ts';
+import type { CapturedVolumes } from './host-volumes.ts';
+import { describeMissingVolumes, findMissingVolumes, type MissingVolumes } from './missing-volumes.ts';
+import { OpenStreams, streamKeptMs } from './open-streams.ts';
 import type { ClusterOutline } from './saved-cluster.ts';
 
 /** A request of `troupe cluster backup`. */
-export type BackupRequest = { readonly do: 'backup.begin' } | { readonly do: 'backup.read'; readonly id: number };
+export type BackupRequest =
+  | { readonly do: 'backup.begin'; readonly allowsMissingVolumes?: boolean }
+  | { readonly do: 'backup.read'; readonly id: number };
 
 /** The answer to `backup.begin`. */
 export interface BegunBackup {
@@ -26,6 +33,8 @@ export interface BegunBackup {
   readonly revision: number;
   /** How many keys etcd has, which is about one for each object. */
   readonly objects: number;
+  /** Absent from the answer of a cluster of 0.8, which saves no volumes. */
+  readonly missingVolumes?: readonly MissingVolumes[];
 }
 
 /** The answer to `backup.read`. */
@@ -38,12 +47,14 @@ export interface BackupSite {
   readonly engine: Engine;
   readonly client: { request(to: string, type: KvRange['type'], body: KvRange['body']): Promise<{ type: string }> };
   readonly members: ClusterOutline['members'];
-  readonly describe: () => Promise<Pick<ClusterOutline, 'shape' | 'keys'>>;
+  /** Fixes the volumes of all hosts at once. Those of a host that does not answer are undefined. */
+  captureVolumes(): Promise<ReadonlyMap<string, CapturedVolumes | undefined>>;
+  describe(): Promise<Pick<ClusterOutline, 'shape' | 'keys' | 'servers'>>;
 }
 
-/** How long a member may take to confirm that it has all writes, and how long a backup waits to be read, in ms. */
+/** How long a member may take to confirm that it has all writes, in ms. */
 const confirmMaxMs = 15_000;
-const keptMs = 60_000;
+const pieceBytesMax = 1 << 20;
 
 /** Returns whether a request is about a backup. */
 export function isBackupRequest(request: unknown): request is BackupRequest {
@@ -53,8 +64,9 @@ export function isBackupRequest(request: unknown): request is BackupRequest {
 /** The backups of one process. */
 export class BackupService {
   readonly #site: BackupSite;
-  readonly #open = new Map<number, { readonly pieces: Iterator<Buffer>; readonly expiry: NodeJS.Timeout }>();
-  #lastId = 0;
+  readonly #streams = new OpenStreams();
+  /** How much of each backup has been read. */
+  readonly #offsets = new Map<number, number>();
 
   constructor(site: BackupSite) {
     this.#site = site;
@@ -62,30 +74,34 @@ export class BackupService {
 
   /** @throws HostsError */
   async answer(request: BackupRequest): Promise<BegunBackup | BackupPiece> {
-    return request.do === 'backup.begin' ? this.#begin() : this.#read(request.id);
+    return request.do === 'backup.begin' ? this.#begin(request.allowsMissingVolumes === true) : this.#read(request.id);
   }
 
-  async #begin(): Promise<BegunBackup> {
-    const { members, describe } = this.#site;
-    const member = await this.#findCurrentMember();
-    const { revision, histories } = member.store.mvcc;
-    const objects = [...histories.values()].filter(({ head }) => isAlive(head)).length;
+  async #begin(allowsMissingVolumes: boolean): Promise<BegunBackup> {
+    const { members } = this.#site;
     // A snapshot shares the values, which never change. So it can be encoded while the cluster goes on.
-    const snapshot = snapshotOfMember(member);
-    const outline = { members, savedAt: Date.now(), ...(await describe()) };
-    const id = ++this.#lastId;
-    const expiry = setTimeout(() => this.#open.delete(id), keptMs).unref();
-    this.#open.set(id, { pieces: encodeBackup(outline, snapshot, version()), expiry });
-    return { id, revision, objects };
+    const snapshot = snapshotOfMember(await this.#findCurrentMember());
+    const savedAt = Date.now();
+    const captured = await this.#site.captureVolumes();
+    const described = await this.#site.describe();
+    const { shape } = described;
+    const silent = [...captured.keys()].filter((host) => captured.get(host) === undefined);
+    const missingVolumes =
+      'document' in shape ? findMissingVolumes(shape.document, silent, persistentVolumesIn(snapshot)) : [];
+    if (missingVolumes.length > 0 && !allowsMissingVolumes) throw missingVolumesError(missingVolumes);
+    const outline = { members, savedAt, missingVolumes, ...described };
+    const volumes = [...captured.values()].filter((one) => one !== undefined);
+    const pieces = encodeBackup({ outline, snapshot, volumes: volumes.map((one) => one.pieces) }, version());
+    const { revision, survivors: objects } = snapshot[0] as SnapshotHeader;
+    return { id: this.#streams.open(whileKeeping(volumes, pieces)), revision, objects, missingVolumes };
   }
 
-  #read(id: number): BackupPiece {
-    const { pieces, expiry } = this.#open.get(id) ?? {};
-    if (pieces === undefined) throw new HostsError('bad-ask', 'the backup', 'was not read in time', 'try again');
-    expiry?.refresh();
-    const piece = pieces.next();
-    if (piece.done) this.#open.delete(id);
-    return piece.done ? {} : { base64: piece.value.toString('base64') };
+  async #read(id: number): Promise<BackupPiece> {
+    const at = this.#offsets.get(id) ?? 0;
+    const { buffer, byteOffset, length } = await this.#streams.read(id, at, pieceBytesMax);
+    if (length === 0) this.#offsets.delete(id);
+    else this.#offsets.set(id, at + length);
+    return length === 0 ? {} : { base64: Buffer.from(buffer, byteOffset, length).toString('base64') };
   }
 
   /** Returns a member that has just answered a linearizable read, and so has every write that was acknowledged before. */
@@ -106,4 +122,28 @@ export class BackupService {
     const fix = 'try another control machine; if no majority is left, stop this one and restore from its data folder';
     throw new HostsError('bad-ask', 'etcd', 'cannot confirm here that it has every write', fix);
   }
+}
+
+/** Passes pieces on, and meanwhile keeps the volumes of the hosts whose turn has not come. */
+async function* whileKeeping(volumes: readonly CapturedVolumes[], pieces: AsyncIterable<Uint8Array>) {
+  const stop = every(systemClock, streamKeptMs / 4, () => {
+    for (const one of volumes) one.keep?.();
+  });
+  try {
+    yield* pieces;
+  } finally {
+    stop();
+  }
+}
+
+function persistentVolumesIn([, ...blocks]: readonly unknown[]): PersistentVolume[] {
+  return (blocks as KeyValue[][])
+    .flatMap((block) => block.filter(({ key }) => key.startsWith('/registry/persistentvolumes/')))
+    .map(({ value }) => value as PersistentVolume);
+}
+
+function missingVolumesError(missing: readonly MissingVolumes[]): HostsError {
+  const what = `would lack the volumes of ${describeMissingVolumes(missing)}, which ${missing.length === 1 ? 'does' : 'do'} not answer`;
+  const fix = 'start or upgrade each such host, or save the rest with --allow-missing-volumes';
+  return new HostsError('bad-ask', 'the backup', what, fix);
 }

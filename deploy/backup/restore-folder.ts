@@ -1,90 +1,111 @@
-/**
- * Writes the data folder from which a restored cluster starts. It is built beside its place and then renamed, and a
- * folder that was there is kept under another name.
- */
+/** Writes the cluster of a backup, or of a surviving folder, into the data folder from which it starts. */
 
-import { cpSync, existsSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { resetGroup } from '../../actors/control-plane/etcd/reset.ts';
-import { renameDurably, syncTree } from '../../engine/disk/durable-files.ts';
-import { storeFiles } from '../../engine/disk/store-files.ts';
+import { beginGroup } from '../../actors/control-plane/etcd/reset.ts';
+import type { SnapshotHeader } from '../../actors/control-plane/etcd/store/snapshot.ts';
+import { snapshotFile } from '../../actors/control-plane/etcd/wal.ts';
+import { makeFolder } from '../../engine/disk/durable-files.ts';
+import { encodeBlob } from '../../engine/disk/journal.ts';
+import { type NamedBlob, storeBlobs } from '../../engine/disk/named-blobs.ts';
+import { addressOfFile } from '../../engine/disk/shared-folder.ts';
 import { version } from '../../engine/process/version.ts';
-import { documentFile, HostFolder } from '../hosts/host-folder.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
+import type { ClusterDocument } from '../hosts/cluster-document.ts';
+import { HostFolder } from '../hosts/host-folder.ts';
+import { ownerOf } from '../hosts/volume-owners.ts';
 import { writeBelow } from '../live/data-error.ts';
-import { childrenFolderName, descriptionFile } from '../live/data-folder.ts';
-import type { Backup } from './backup-file.ts';
+import { childrenFolderName, DataFolder } from '../live/data-folder.ts';
+import { swapCluster } from '../live/folder-swap.ts';
+import { HeldVolumes, heldFolderName, movedTo } from './held-volumes.ts';
 import { documentAfterRestore } from './restored-document.ts';
-import type { SavedHosts, SavedProcess } from './saved-cluster.ts';
+import type { SavedCluster, SavedHosts, SavedProcess } from './saved-cluster.ts';
 import { lockState, whileLocked } from './surviving-folder.ts';
 
 /** What the further hosts of `--hosts` must not keep of the old cluster. */
-const ofOldCluster = [documentFile, 'up.json', 'etcd'];
+const ofOldCluster = /^(placement\.json|up\.json|etcd|flight-recorder)$/;
 
 /**
- * Writes the folder. `volumesFrom` is a data folder whose volumes are copied. Returns where the folder is now that was at
- * `path` before, if any.
+ * Restores a cluster. With `servesNats` the folder shows that from the start, so that a plain start finds it. Returns
+ * where the cluster is now that the folder had before, if any.
  *
  * @throws DataError, InUseError
  */
-export function restoreFolder(backup: Backup, path: string, volumesFrom: string | undefined): string | undefined {
-  const unfinished = `${path}.restoring`;
-  const aside = `${path}.before-${new Date().toISOString().replace(/\D/g, '').slice(0, 14)}`;
-  // This also refuses a folder that is in use, or that has something else than a cluster.
-  const hasCluster = whileLocked(path, () => existsSync(join(path, descriptionFile)));
-  return writeBelow(path, () => {
-    rmSync(unfinished, { recursive: true, force: true });
-    try {
-      const { shape } = backup;
-      if ('document' in shape) writeHost(unfinished, backup, shape);
-      else writeProcess(unfinished, backup, shape);
-      if (volumesFrom !== undefined) copyVolumes(volumesFrom, unfinished);
-      if (hasCluster) renameDurably(path, aside);
-      renameDurably(unfinished, path);
-    } finally {
-      rmSync(unfinished, { recursive: true, force: true });
-    }
-    return hasCluster ? aside : undefined;
-  });
+export function restoreFolder(saved: SavedCluster, path: string, servesNats: boolean): string | undefined {
+  const { lock } = new DataFolder(path, lockState(path), { isRestoring: true });
+  const write = (staging: string) => {
+    const { shape } = saved.outline;
+    if ('document' in shape) writeHost(staging, saved, shape);
+    else writeProcess(staging, saved, shape);
+    if (servesNats) makeFolder(join(staging, 'nats'));
+  };
+  const swap = () => writeBelow(path, () => swapCluster(path, write));
+  try {
+    const { folder = path } = saved;
+    return realpathSync(folder) === realpathSync(path) ? swap() : whileLocked(folder, swap);
+  } finally {
+    lock.release();
+  }
 }
 
-function writeHost(path: string, backup: Backup, saved: SavedHosts): void {
-  const folder = new HostFolder(
-    path,
-    { cluster: saved.document.frame.name, host: saved.host },
-    version(),
-    lockState(path),
-  );
+function writeHost(path: string, saved: SavedCluster, hosts: SavedHosts): void {
+  const { host } = hosts;
+  const folder = new HostFolder(path, { cluster: hosts.document.frame.name, host }, version(), lockState(path));
   try {
-    writeContent(backup, (index) => folder.disk(index), folder.keys);
-    const data = Object.fromEntries(backup.members.map(({ index }) => [index, folder.idOf(index)]));
-    folder.storeDocument(documentAfterRestore(saved, data, Date.now()));
+    writeContent(path, saved, folder.keys);
+    const data = Object.fromEntries(saved.outline.members.map(({ index }) => [index, folder.idOf(index)]));
+    const document = documentAfterRestore(saved, data, Date.now());
+    divideVolumes(path, saved.volumes, document, host);
+    const entry = { ...document.hosts[host], heldVolumes: new HeldVolumes(path).addresses() };
+    folder.storeDocument({ ...document, hosts: { ...document.hosts, [host]: entry } } as ClusterDocument);
   } finally {
     folder.lock.release();
   }
 }
 
-function writeProcess(path: string, backup: Backup, { description, clockMs }: SavedProcess): void {
+function writeProcess(path: string, saved: SavedCluster, { description, clockMs }: SavedProcess): void {
   whileLocked(path, (folder) => {
     folder.storeDescription({ ...description, cluster: Object(description.cluster) });
-    writeContent(backup, (index) => folder.etcd(index), folder);
+    writeContent(path, saved, folder);
+    if (saved.volumes.length > 0) storeBlobs(join(path, 'volumes'), saved.volumes);
     folder.storeClock(clockMs);
   });
 }
 
-function writeContent({ etcd, members, keys }: Backup, diskOf: HostFolder['disk'], store: HostFolder['keys']): void {
-  const files = resetGroup(
-    etcd,
-    members.map(({ address }) => address),
-  );
-  for (const { index } of members) storeFiles(diskOf(index), files);
-  for (const [name, pem] of Object.entries(keys)) store.storeKey(name, pem);
+function writeContent(path: string, { outline, snapshot, folder }: SavedCluster, keys: HostFolder['keys']): void {
+  const voters = outline.members.map(({ address }) => address);
+  function* records() {
+    let isHeader = true;
+    for (const record of snapshot) {
+      yield isHeader ? beginGroup(record as SnapshotHeader, voters) : record;
+      isHeader = false;
+    }
+  }
+  const pieces = () => encodeBlob({ length: snapshot.length, [Symbol.iterator]: records });
+  for (const { index } of outline.members)
+    storeBlobs(join(path, 'etcd', String(index)), [{ name: snapshotFile, pieces }]);
+  for (const [name, pem] of Object.entries(outline.keys)) keys.storeKey(name, pem);
+  if (folder !== undefined) copyVolumes(folder, path);
+}
+
+/** Stores the files of the restoring host among its volumes, and holds the others for their hosts. */
+function divideVolumes(path: string, blobs: readonly NamedBlob[], document: ClusterDocument, host: string): void {
+  const byAddress = new Map<string, NamedBlob[]>();
+  for (const blob of blobs) getOrCreate(byAddress, addressOfFile(blob.name), () => []).push(blob);
+  const own: NamedBlob[] = [];
+  for (const [savedAs, ofActor] of byAddress) {
+    const owner = ownerOf(document, savedAs);
+    if (owner?.host === host) own.push(...ofActor.map((blob) => movedTo(owner.address, blob)));
+    else new HeldVolumes(path).store(savedAs, ofActor);
+  }
+  if (own.length > 0) storeBlobs(join(path, 'volumes'), own);
 }
 
 function copyVolumes(from: string, to: string): void {
-  for (const name of ['volumes', childrenFolderName].filter((one) => existsSync(join(from, one))))
+  for (const name of ['volumes', heldFolderName, childrenFolderName].filter((one) => existsSync(join(from, one))))
     cpSync(join(from, name), join(to, name), {
       recursive: true,
-      filter: (path) => !ofOldCluster.includes(basename(path)),
+      dereference: true,
+      filter: (path) => !ofOldCluster.test(basename(path)),
     });
-  syncTree(to);
 }

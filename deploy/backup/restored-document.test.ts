@@ -5,11 +5,13 @@ import { changesOf, describeNodes, describeRoles } from '../hosts/cluster-docume
 import { addSavedDocument } from '../hosts/saved-document.ts';
 import { emptyDocument, joinRequest, withJoinedHost } from '../hosts/testing/example.ts';
 import { documentAfterRestore } from './restored-document.ts';
+import { processOutline } from './testing/example-backup.ts';
 
 const withNodes = { ...joinRequest('control-plane'), nodes: [{ count: 2 }] };
 const requests = { a: withNodes, b: joinRequest('control-plane'), c: joinRequest('control-plane') };
 const old = Object.entries(requests).reduce((to, [name, request]) => withJoinedHost(to, name, request), emptyDocument);
-const restored = documentAfterRestore({ document: old, host: 'b' }, { 1: 'new' }, old.foundedAt);
+const outline = { ...processOutline, shape: { document: old, host: 'b' } };
+const restored = documentAfterRestore({ outline }, { 1: 'new' }, old.foundedAt);
 
 test('only the restoring host keeps its roles, and another gets its nodes back with any free replicas', () => {
   expect(Object.keys(restored.hosts)).toEqual(['a', 'b']);

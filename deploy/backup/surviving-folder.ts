@@ -2,16 +2,17 @@
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { compareLogs, readMemberFiles } from '../../actors/control-plane/etcd/reset.ts';
+import { compareLogs, readMemberFiles, snapshotOfLog } from '../../actors/control-plane/etcd/reset.ts';
 import type { RecoveredLog } from '../../actors/control-plane/etcd/wal.ts';
 import { defaultClusterName } from '../../cluster/cluster-spec.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import type { ClusterDocument } from '../hosts/cluster-document.ts';
 import { documentFile, type HostName } from '../hosts/host-folder.ts';
+import { ServerFolder } from '../join/server-folder.ts';
 import { DataError, DataFolder, descriptionFile } from '../live/data-folder.ts';
+import { entryPath } from '../live/folder-swap.ts';
 import type { InitialRunState } from '../live/run-file.ts';
-import type { Backup } from './backup-file.ts';
-import { type ClusterOutline, readKeysOf } from './saved-cluster.ts';
+import { type ClusterOutline, readKeysOf, type SavedCluster } from './saved-cluster.ts';
 
 const otherFix = 'use the data folder of another control machine, or a backup';
 
@@ -31,8 +32,8 @@ export function whileLocked<Result>(path: string, task: (folder: DataFolder<obje
 }
 
 /** Reads a folder. With `acceptsLoss`, it takes what is left where data are missing. @throws DataError, FolderError, InUseError */
-export function readSurvivor(path: string, acceptsLoss: boolean): Backup {
-  if (!existsSync(join(path, descriptionFile)))
+export function readSurvivor(path: string, acceptsLoss: boolean): SavedCluster {
+  if (!existsSync(entryPath(path, descriptionFile)))
     throw new DataError(path, 'is not the data folder of a cluster', 'a host names its folder when it starts');
   return whileLocked(path, (folder) => {
     const { shape, cluster, indexes } = readShape(folder);
@@ -42,7 +43,9 @@ export function readSurvivor(path: string, acceptsLoss: boolean): Backup {
     if (etcd === undefined || (etcd.applied === 0 && etcd.log.entries.length === 0))
       throw new DataError(path, 'has no data of etcd', otherFix);
     const members = indexes.map((index) => ({ index, address: controlPlaneAddress(cluster, 'etcd', index) }));
-    return { shape, members, keys: readKeysOf(folder), savedAt, etcd };
+    const servers = new ServerFolder(join(path, 'nats')).readServers();
+    const outline = { shape, members, keys: readKeysOf(folder), savedAt, servers };
+    return { outline, snapshot: snapshotOfLog(etcd), volumes: [], folder: path, close: () => {} };
   });
 }
 

@@ -6,7 +6,6 @@ import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import {
   addonHashesOf,
-  type CloudMachine,
   type ClusterDocument,
   type ClusterSettings,
   changesOf,
@@ -38,6 +37,8 @@ export interface JoinRequest {
   readonly takeOver: readonly string[];
   /** The IDs of the etcd data in its data folder. */
   readonly data: MemberData;
+  /** The restored files that its data folder holds for other hosts. */
+  readonly heldVolumes?: readonly string[];
 }
 
 /**
@@ -76,6 +77,8 @@ export function addHost(
     roles,
     nodes: claimNodes(claimable, host, share?.nodes ?? []),
     ...(request.parent !== undefined && { parent: request.parent }),
+    hasVolumes: before?.hasVolumes ?? false,
+    ...(request.heldVolumes?.length && { heldVolumes: request.heldVolumes }),
   };
   const getsNothing = Object.values(entry.roles).flat().length + entry.nodes.length === 0;
   const refusal = before === undefined && request.roles.length > 0 && getsNothing && findNoFreeReplica(claimable);
@@ -208,15 +211,13 @@ export function hostLostError(document: ClusterDocument, host: string): HostsErr
   return new HostsError('lost', `host ${host}`, what, 'this process is exiting; restart it if it should be this host');
 }
 
-/** Records which machines of node groups run on a process. */
-export function setCloudMachines(
-  document: ClusterDocument,
-  host: string,
-  id: string,
-  cloudMachines: readonly CloudMachine[],
-): ClusterDocument {
+/** What a process tells the other hosts while it runs. */
+export type EntryNews = Pick<HostEntry, 'cloudMachines' | 'hasVolumes' | 'heldVolumes'>;
+
+/** Records news in the entry of a process. */
+export function updateEntry(document: ClusterDocument, host: string, id: string, news: EntryNews): ClusterDocument {
   const entry = document.hosts[host];
-  return entry?.id === id ? withHost(document, host, { ...entry, cloudMachines }) : document;
+  return entry?.id === id ? withHost(document, host, { ...entry, ...news }) : document;
 }
 
 /** Records that a process has left in good order. The host keeps its claim for its return. */

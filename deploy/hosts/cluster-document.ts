@@ -85,6 +85,10 @@ export interface HostEntry extends HostProcess {
   readonly ownAddons?: readonly AddonModule[];
   /** The machines of node groups that run on this process now. */
   readonly cloudMachines?: readonly CloudMachine[];
+  /** Whether pods or add-ons have stored files on this host; absent up to Troupe 0.8. */
+  readonly hasVolumes?: boolean;
+  /** After a restore: the addresses of the actors whose files it holds until their hosts have joined. */
+  readonly heldVolumes?: readonly string[];
 }
 
 /** A machine that the cloud has started. */
@@ -116,6 +120,19 @@ export interface ClusterClock {
   readonly isMax?: true;
 }
 
+/** The servers of a served NATS. */
+export interface ServedServers {
+  /** The fingerprint of their certificate authority. */
+  readonly authority: string;
+  readonly addresses: readonly string[];
+}
+
+/** The cluster from which another one was restored. */
+export interface Predecessor {
+  readonly foundedAt: number;
+  readonly servers?: ServedServers | undefined;
+}
+
 /** The document of a cluster. */
 export interface ClusterDocument {
   readonly format: number;
@@ -126,6 +143,7 @@ export interface ClusterDocument {
   /** When the cluster began, in ms since the Unix epoch. */
   readonly foundedAt: number;
   readonly foundedBy: string;
+  readonly predecessor?: Predecessor;
   readonly hosts: Readonly<Record<string, HostEntry>>;
   /** By the index of the member. */
   readonly members: Readonly<Record<string, StartedMember>>;

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { makeFolder, writeAtomically } from '../../engine/disk/durable-files.ts';
 import type { DiskFolder } from '../../engine/disk/folder.ts';
 import { DataError, DataFolder, descriptionFile } from '../live/data-folder.ts';
+import { entryPath } from '../live/folder-swap.ts';
 import { type InitialRunState, runFolder } from '../live/run-file.ts';
 import type { ClusterDocument } from './cluster-document.ts';
 import type { MemberData } from './role-claims.ts';
@@ -29,13 +30,13 @@ export function defaultHostFolder(cluster: string, host: string): string {
 
 /** Returns whether a folder is that of a host which has joined a cluster. A start that failed before that leaves one too. */
 export function hasJoined(path: string): boolean {
-  return existsSync(join(path, documentFile));
+  return existsSync(entryPath(path, documentFile));
 }
 
 /** Returns the name of a folder's host, without locking it. What is wrong with a folder is reported when it is opened. */
 export function readHostName(path: string): string | undefined {
   try {
-    return (JSON.parse(readFileSync(join(path, descriptionFile), 'utf8')).cluster as Partial<HostName>).host;
+    return (JSON.parse(readFileSync(entryPath(path, descriptionFile), 'utf8')).cluster as Partial<HostName>).host;
   } catch {
     return undefined;
   }
@@ -44,7 +45,7 @@ export function readHostName(path: string): string | undefined {
 /** Returns the document in a host's folder, without locking it; undefined if it has none that can be read. */
 export function peekDocument(path: string): ClusterDocument | undefined {
   try {
-    return JSON.parse(readFileSync(join(path, documentFile), 'utf8'));
+    return JSON.parse(readFileSync(entryPath(path, documentFile), 'utf8'));
   } catch {
     return undefined;
   }
@@ -92,6 +93,10 @@ export class HostFolder {
 
   get lock(): DataFolder<HostName>['lock'] {
     return this.#folder.lock;
+  }
+
+  get notice(): string | undefined {
+    return this.#folder.notice;
   }
 
   /** Returns the last document of the cluster that was stored here; undefined where there is none. @throws DataError */

@@ -36,9 +36,9 @@ export interface LeaseHolder {
   readonly process: HostProcess;
   /** Confirms the host's claim after the lease had expired. @throws HostsError `lost` when another process has it */
   confirm(): Promise<unknown>;
-  /** Creates again what NATS has lost: the leases and the document. @throws HostsError */
+  /** Creates again what NATS has lost: the leases and the document. It reports its own errors. */
   restore(): Promise<void>;
-  /** Called from time to time while NATS answers. */
+  /** Called from time to time while NATS answers. It reports its own errors. */
   maintain?(): Promise<void>;
 }
 
@@ -188,19 +188,16 @@ export class HostLease {
   #restore(): void {
     if (this.#isRestoring) return;
     this.#isRestoring = true;
-    this.#holder
-      .restore()
-      .catch(() => {})
-      .finally(() => {
-        this.#isRestoring = false;
-      });
+    void this.#holder.restore().finally(() => {
+      this.#isRestoring = false;
+    });
   }
 
   #maintain(): void {
     const now = this.#clock.now();
     if (now - this.#maintainedAt < maintainEveryMs) return;
     this.#maintainedAt = now;
-    this.#holder.maintain?.().catch(() => {});
+    void this.#holder.maintain?.();
   }
 
   /**

@@ -5,6 +5,7 @@ import { sleep } from '../../engine/event-loop/clock.ts';
 import type { CodeVersion } from '../../engine/process/code-version.ts';
 import type { ClusterBuckets, KeyCopies } from '../nats/bucket-store.ts';
 import { clusterNotFound } from '../nats/cluster-buckets.ts';
+import { reportUnexpected } from '../nats/unexpected-errors.ts';
 import { areOtherVersions, checkAddons, checkOwnAddons, withAddons } from './addon-versions.ts';
 import {
   addHost,
@@ -27,7 +28,13 @@ import { DocumentStore, type DocumentVersion } from './document-store.ts';
 import { HostLease } from './host-lease.ts';
 import { LeaseStore } from './lease-store.ts';
 import type { HostShare } from './machine-shares.ts';
-import { addSavedDocument, restoreDocument, restoresCluster } from './saved-document.ts';
+import {
+  addSavedDocument,
+  checkNoOldMembers,
+  checkOldVolumes,
+  restoreDocument,
+  restoresCluster,
+} from './saved-document.ts';
 import { hasEnded, thisProcess } from './this-process.ts';
 import { checkVersionSkew, closedToOldReleases, exchangeFormats, hostsThatCannotMix } from './version-skew.ts';
 
@@ -59,6 +66,8 @@ export interface JoinOptions {
   readonly onLoss?: () => Promise<void>;
   /** Called with the host's entry before it is written, and what is left for its children. If it throws, nothing is claimed. */
   readonly checkClaim?: (entry: HostEntry, children: readonly HostShare[]) => Promise<void>;
+  /** Called with the unexpected errors of what it does in the background. */
+  readonly warn?: (line: string) => void;
   /** How long a lease lasts, in ms; by default as the cluster has it, or 20 s. */
   readonly leaseMaxAgeMs?: number;
 }
@@ -84,7 +93,7 @@ export interface JoinResult {
  * @throws HostsError; then nothing is claimed
  */
 export async function joinCluster(buckets: ClusterBuckets, options: JoinOptions): Promise<JoinResult> {
-  const { host, exchange = exchangeFormats } = options;
+  const { host, exchange = exchangeFormats, warn = () => {} } = options;
   const { store, cluster, leaseMaxAgeMs } = buckets;
   const process = {
     ...thisProcess(),
@@ -100,6 +109,8 @@ export async function joinCluster(buckets: ClusterBuckets, options: JoinOptions)
     await restore(placement, known);
     if (options.copy?.keys !== undefined) await store.restoreKeys(cluster, options.copy.keys);
   };
+  const reportRestore = reportUnexpected(warn, "writing the cluster's state back to NATS");
+  const reportReplicas = reportUnexpected(warn, 'adding replicas in NATS');
   let joined: HostEntry;
   const lease = new HostLease(leases, {
     host,
@@ -110,10 +121,10 @@ export async function joinCluster(buckets: ClusterBuckets, options: JoinOptions)
       const lost = findLostClaim((await placement.change(resume)).document, host, joined);
       if (lost !== undefined) throw lost;
     },
-    restore: restoreStore,
+    restore: () => restoreStore().catch(reportRestore),
     // Hosts that only have nodes may not change what is in NATS.
     maintain: async () => {
-      if (restoresCluster(placement.latest, host)) await store.addMissingReplicas(cluster);
+      if (restoresCluster(placement.latest, host)) await store.addMissingReplicas(cluster).catch(reportReplicas);
     },
   });
   // The lease comes before the claim, so that other hosts never see the claim of a live host without a lease.
@@ -174,7 +185,10 @@ async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext):
   return placement.change(async (latest) => {
     // An earlier attempt has written this already, and NATS did not confirm it.
     if (latest.hosts[host]?.id === process.id) return latest;
-    const document = saved === undefined ? latest : addSavedDocument(latest, saved, copy?.path ?? host);
+    const place = copy?.path ?? host;
+    const isOfPredecessor = saved !== undefined && saved.foundedAt === latest.predecessor?.foundedAt;
+    if (isOfPredecessor) checkNoOldMembers(request.data, place);
+    const document = saved === undefined || isOfPredecessor ? latest : addSavedDocument(latest, saved, place);
     // Only `troupe up` changes the versions of add-ons, and only while no other host runs.
     const changesAddons = initialCluster !== undefined && areOtherVersions(document, addons);
     const ownAddons = changesAddons ? [] : checkAddons(document, addons);
@@ -195,9 +209,9 @@ async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext):
     checkVersionSkew(document, host, process.code, new Set(strangers.filter((name) => living.has(name))));
     if (changesAddons && strangers.some((name) => living.has(name))) checkAddons(document, addons);
     const current = closedToOldReleases(changesAddons ? withAddons(document, addons) : document);
-    const joined = await checked(
-      addHost({ ...current, code }, host, process, { ...request, ownAddons }, living, store.clock.wall()),
-    );
+    const joined = addHost({ ...current, code }, host, process, { ...request, ownAddons }, living, store.clock.wall());
+    if (isOfPredecessor) checkOldVolumes(joined, saved, host, place);
+    await checked(joined);
     // Waiting for other hosts may have taken long.
     if (lease.ageMs > leases.maxAgeMs / 4) await lease.acquire();
     return joined;

@@ -27,9 +27,9 @@ import { extractTraces, type TracePropagation, traceTransport } from '../metrics
 import { HostRecorder } from '../recording/host-recorder.ts';
 import { notesOf } from '../recording/network-notes.ts';
 import { localModulesOf } from './addon-versions.ts';
-import { announceCloudMachines, cloudMachinesOf } from './cloud-machines.ts';
 import { type ClusterDocument, nodesOfHost, ownActorsOf, specOf } from './cluster-document.ts';
 import { hostsIn, inventoryOfDocument } from './document-inventory.ts';
+import { announceNews, cloudMachinesOf } from './entry-news.ts';
 import { healthOfMembers } from './etcd-health.ts';
 import { type EnvelopeCounts, type OwnServer, storageHealth } from './health.ts';
 import { HostAgent } from './host-agent.ts';
@@ -44,8 +44,9 @@ import { totalNodes } from './node-claims.ts';
 import { describeSlowdown } from './speed-meter.ts';
 
 /** The options of a live host. */
-export interface LiveHostOptions
-  extends Pick<LiveClusterOptions, 'disks' | 'volumes' | 'fsyncMs' | 'record' | 'version' | 'warn'> {
+export interface LiveHostOptions extends Pick<LiveClusterOptions, 'disks' | 'fsyncMs' | 'record' | 'version' | 'warn'> {
+  /** Opens the folder of its volumes, which may have to wait for other hosts. The signal fires if its part is lost. */
+  readonly openVolumes?: (lost: AbortSignal) => Promise<LiveClusterOptions['volumes']>;
   readonly log: Log;
   /** Called with a sentence about what happens. */
   readonly print: (line: string) => void;
@@ -114,7 +115,8 @@ export class LiveHost {
         if (host !== undefined) host.#handleDocument(document);
       },
     });
-    host = new LiveHost(options, lost.signal, await holdForStart(options.natsClient.nats, membership));
+    const volumes = await options.openVolumes?.(lost.signal);
+    host = new LiveHost({ ...options, volumes }, lost.signal, await holdForStart(options.natsClient.nats, membership));
     if (options.record === undefined) await host.#addNodes();
     host.#servedFaults = serveFaults(
       options.natsClient.nats,
@@ -137,7 +139,7 @@ export class LiveHost {
   }
 
   private constructor(
-    { natsClient, membership, print, warn, ...options }: LiveHostOptions,
+    { natsClient, membership, print, warn, ...options }: LiveHostOptions & Pick<LiveClusterOptions, 'volumes'>,
     lost: AbortSignal,
     time: ReachedTime,
   ) {
@@ -217,7 +219,7 @@ export class LiveHost {
     this.traffic = new HostTraffic(this.liveCluster.cluster, connection, this.transport, membership);
     this.#handleDocument(document);
     if (time.host !== undefined) this.pacer.handleReport({ host: time.host, nowMs: now });
-    this.#stopAnnouncing = announceCloudMachines(this.liveCluster.cluster, membership);
+    this.#stopAnnouncing = announceNews(this.liveCluster, membership, warn);
     this.clientFaults = new ClientFaults(() => newestRevisionOfHost(this.liveCluster.cluster));
     const { request } = natsFaultClient(connection, cluster, hostNames);
     this.counters = new SharedCounters({ engine, host, request, warn });

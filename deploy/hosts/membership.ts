@@ -5,10 +5,18 @@ import type { Clock } from '../../engine/event-loop/clock.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { BucketEntry, BucketStore, ClusterBuckets } from '../nats/bucket-store.ts';
 import { HostsError } from '../nats/hosts-error.ts';
-import { findLostClaim, hostLostError, leaveHost, releaseHost, setCloudMachines, startMember } from './claims.ts';
+import { reportUnexpected } from '../nats/unexpected-errors.ts';
+import {
+  type EntryNews,
+  findLostClaim,
+  hostLostError,
+  leaveHost,
+  releaseHost,
+  startMember,
+  updateEntry,
+} from './claims.ts';
 import { clusterTimeOf } from './cluster-clock.ts';
 import {
-  type CloudMachine,
   type ClusterDocument,
   changesOf,
   type HostEntry,
@@ -49,14 +57,20 @@ export class Membership {
   readonly #copy: DocumentCopy | undefined;
   readonly #onLoss: JoinOptions['onLoss'];
   readonly #joined: HostEntry;
+  readonly #reportRefresh: (error: unknown) => void;
   #version: DocumentVersion;
   #observer: MembershipObserver | undefined;
 
-  private constructor(buckets: ClusterBuckets, { host, copy, onLoss }: JoinOptions, joinResult: JoinResult) {
+  private constructor(
+    buckets: ClusterBuckets,
+    { host, copy, onLoss, warn = () => {} }: JoinOptions,
+    joinResult: JoinResult,
+  ) {
     this.cluster = buckets.cluster;
     this.host = host;
     this.clock = buckets.store.clock;
     this.#copy = copy;
+    this.#reportRefresh = reportUnexpected(warn, "reading or storing the cluster's document");
     this.#onLoss = onLoss;
     this.replicas = buckets.replicas;
     this.process = joinResult.process;
@@ -157,11 +171,9 @@ export class Membership {
     );
   }
 
-  /** Tells the other hosts which machines of node groups run here. @throws HostsError */
-  async setCloudMachines(machines: readonly CloudMachine[]): Promise<void> {
-    this.#handleVersion(
-      await this.#placement.change((to) => setCloudMachines(to, this.host, this.process.id, machines)),
-    );
+  /** Tells the other hosts of what has changed here. @throws HostsError */
+  async updateEntry(news: EntryNews): Promise<void> {
+    this.#handleVersion(await this.#placement.change((to) => updateEntry(to, this.host, this.process.id, news)));
   }
 
   /** Sets the clock of a cluster that runs at speed `max` ahead, so that it shows `atMs` at `wallMs`. @throws HostsError */
@@ -179,13 +191,18 @@ export class Membership {
    *
    * @throws HostsError where NATS does not answer; then the lease expires by itself
    */
-  async leave(options: { readonly release?: boolean } = {}): Promise<void> {
+  async leave(options: { readonly release?: boolean; readonly news?: EntryNews } = {}): Promise<void> {
     const { host, process } = this;
     this.lease.stop();
     const { document } = await this.#placement.change((document) => {
       if (document.hosts[host]?.id !== process.id) return document;
       if (options.release === true) return releaseHost(document, host, new Set());
-      return leaveHost(document, host, process.id, this.clock.wall());
+      return leaveHost(
+        updateEntry(document, host, process.id, options.news ?? {}),
+        host,
+        process.id,
+        this.clock.wall(),
+      );
     });
     this.#copy?.storeDocument(document);
     await this.lease.release();
@@ -195,10 +212,10 @@ export class Membership {
     try {
       await this.refresh();
     } catch (error) {
-      // Otherwise NATS is silent, which the lease notices.
-      if (!(error instanceof HostsError)) return;
-      if (error.code === 'differs') this.lease.handleLostClaim(error);
-      if (error.code === 'no-cluster') await this.#restoreStore().catch(() => {});
+      const code = error instanceof HostsError ? error.code : undefined;
+      if (code === 'differs') this.lease.handleLostClaim(error as HostsError);
+      else if (code === 'no-cluster') await this.#restoreStore().catch(this.#reportRefresh);
+      else this.#reportRefresh(error);
     }
   }
 

@@ -5,6 +5,8 @@
 
 import { HostsError } from '../nats/hosts-error.ts';
 import { type ClusterDocument, changesOf, type HostEntry, hostOfReplica, type NodeRange } from './cluster-document.ts';
+import type { MemberData } from './role-claims.ts';
+import { heldFilesOf } from './volume-owners.ts';
 
 /**
  * How many changes are skipped in the count of a document that is written again. Others may have made some after the
@@ -59,6 +61,24 @@ export function addSavedDocument(document: ClusterDocument, saved: ClusterDocume
   };
 }
 
+/** What the user of a control machine from before a restore can do. */
+export const oldMachineFix =
+  'move the folder away; or, to keep the files of its volumes, only its folders etcd and nats';
+
+/** Checks that a folder from before a restore has no member of etcd, which would undo it. @throws HostsError */
+export function checkNoOldMembers(data: MemberData, place: string): void {
+  if (Object.keys(data).length > 0)
+    throw new HostsError('differs', place, 'has data of etcd from before the cluster was restored', oldMachineFix);
+}
+
+/** Checks that the volumes in such a folder can stay, since the restore has brought none for them. @throws HostsError */
+export function checkOldVolumes(document: ClusterDocument, saved: ClusterDocument, host: string, place: string): void {
+  const isRestored = heldFilesOf(document).some(({ owner }) => owner?.host === host);
+  if (!isRestored || saved.hosts[host]?.hasVolumes === false) return;
+  const what = "has volumes from before the cluster was restored, and the backup's would replace them";
+  throw new HostsError('differs', place, what, 'move the folder away, or use another: --data-dir DIR');
+}
+
 /** Compares when two entries got their claims. It is 0 if one of them, from an earlier release, does not say. */
 function compareClaims({ claimedAtChange: a }: HostEntry, { claimedAtChange: b }: HostEntry): number {
   return a === undefined || b === undefined ? 0 : a - b;
@@ -103,6 +123,6 @@ function otherClusterError(document: ClusterDocument, saved: ClusterDocument, pl
     'differs',
     place,
     `has data of a cluster ${name} that was ${describe(saved)}, and NATS has another one, ${describe(document)}`,
-    `to keep this data, stop the hosts of the other cluster, remove it (troupe cluster hosts --cluster ${name} --remove), and start this host first; to join the other cluster, also if it is this one restored, move the folder away or use another: --data-dir DIR`,
+    `to keep this data, stop the hosts of the other cluster, remove it (troupe cluster hosts --cluster ${name} --remove), and start this host first; to join the other cluster, move the folder away or use another: --data-dir DIR`,
   );
 }

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type NatsConnection, nkeys } from 'nats';
 import { storeKnownServers } from '../../engine/nats/known-servers.ts';
+import type { ServedServers } from '../hosts/cluster-document.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { serverName } from '../nats/leader-election.ts';
 import {
@@ -95,6 +96,11 @@ export class ServedNats {
     return [...new Set([this.addresses[1], ...this.#openServers()])];
   }
 
+  /** By what a restored cluster recognizes these servers. */
+  get servers(): ServedServers {
+    return { authority: fingerprintOf(new X509Certificate(this.#authority.certificate)), addresses: this.allAddresses };
+  }
+
   /** Returns why the store of three servers does not work; undefined if it does. @throws HostsError once this machine is revoked */
   findStoreProblem(): HostsError | undefined {
     return this.admissions.isReplicated ? this.#group?.store.findProblem() : undefined;
@@ -162,7 +168,7 @@ export class ServedNats {
     const expiresAt = Math.ceil((Date.now() + lifetimeMs) / 1000) * 1000;
     const id = tokenIdOf(publicKey);
     await this.#change((before) => ({ admissions: addToken(before, { id, role, publicKey, expiresAt }, Date.now()) }));
-    const authority = fingerprintOf(new X509Certificate(this.#authority.certificate));
+    const { authority } = this.servers;
     return { id, role, expiresAt, authority, seed: Buffer.from(key.getSeed()).toString() };
   }
 

@@ -14,10 +14,11 @@ import { createHash, createPublicKey, generateKeyPairSync, X509Certificate } fro
 import { existsSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { renameDurably, syncTree } from '../../engine/disk/durable-files.ts';
-import { writeBelow } from '../live/data-error.ts';
+import type { ServedServers } from '../hosts/cluster-document.ts';
+import { DataError, writeBelow } from '../live/data-error.ts';
 import type { Admissions } from './admissions.ts';
 import { provideKey } from './join-server.ts';
-import { formatServerAddress } from './join-token.ts';
+import { fingerprintOf, formatServerAddress } from './join-token.ts';
 import { readVersioned, storePrivately, storeVersioned } from './machine-keys.ts';
 import type { UnnamedServer } from './member-servers.ts';
 import type { ServerPlace } from './server-place.ts';
@@ -68,6 +69,18 @@ export class ServerFolder {
     const fingerprint = (pem: string | Buffer) => new X509Certificate(pem).fingerprint256;
     const own = this.readAuthority();
     return own !== undefined && fingerprint(own.certificate) === fingerprint(readFileSync(join(keys, 'ca.pem')));
+  }
+
+  /** Returns by what the servers can be recognized after a restore; undefined without any. Damage must not prevent that. */
+  readServers(): ServedServers | undefined {
+    try {
+      const authority = this.readAuthority();
+      const addresses = this.readAdmissions()?.servers?.map(({ address }) => address) ?? [];
+      return authority && { authority: fingerprintOf(new X509Certificate(authority.certificate)), addresses };
+    } catch (error) {
+      if (error instanceof DataError) return undefined;
+      throw error;
+    }
   }
 
   readPlace(): ServerPlace | undefined {

@@ -92,19 +92,19 @@ async function answerTo(line: string, { status, answer }: ControlHandler): Promi
  */
 export function requestControl(path: string, request: unknown, timeoutMs = answerTimeoutMs): Promise<unknown> {
   return new Promise((resolve) => {
-    let text = '';
+    const parts: string[] = [];
     const socket = createConnection(path);
     socket.setEncoding('utf8');
     socket.setTimeout(timeoutMs, () => socket.destroy());
     socket.on('connect', () => socket.write(`${JSON.stringify(request)}\n`));
     socket.on('data', (part) => {
-      text += String(part);
-      if (text.endsWith('\n')) socket.end();
+      parts.push(String(part));
+      if (parts.at(-1)?.endsWith('\n')) socket.end();
     });
     socket.on('error', () => resolve(undefined));
     socket.on('close', () => {
       try {
-        resolve(JSON.parse(text));
+        resolve(JSON.parse(parts.join('')));
       } catch {
         resolve(undefined);
       }

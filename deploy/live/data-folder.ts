@@ -8,13 +8,26 @@
  *   etcd/<n>/      the disk of each member of etcd (engine/disk/folder.ts)
  *   volumes/       the files in persistent volumes and folders of nodes, and the disks of users' add-ons
  *                  (volume-disks.ts); created where it is missing
+ *   before-TIME/   the cluster that a restore has replaced (folder-swap.ts)
  */
 
-import { closeSync, fdatasyncSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fdatasyncSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { makeFolder, unfinishedEnding, writeAtomically } from '../../engine/disk/durable-files.ts';
 import { DataLossError, DiskFolder, type FolderExpectations } from '../../engine/disk/folder.ts';
 import { DataError, writeBelow } from './data-error.ts';
+import { clusterEntries, discardStaging, entryPath, finishSwap, stagingFolderName } from './folder-swap.ts';
 import { type InitialRunState, RunFile } from './run-file.ts';
 
 export { DataError };
@@ -45,26 +58,28 @@ export interface ClusterDescription<Requested> {
 export class DataFolder<Requested> {
   readonly path: string;
   readonly lock: RunFile;
+  /** What has become of a restore that was cut short, for people. */
+  readonly notice: string | undefined;
 
   /**
-   * Opens a folder, creates it where there is none, and locks it for this process.
+   * Opens a folder, creates it where there is none, and locks it for this process. With `isRestoring`, it may have the
+   * remains of a cluster.
    *
    * @throws DataError when it cannot be written, or has other content; InUseError when another process uses it
    */
-  constructor(path: string, state: InitialRunState) {
+  constructor(path: string, state: InitialRunState, { isRestoring = false } = {}) {
     this.path = path;
     this.lock = writeBelow(path, () => {
-      makeFolder(path);
-      const names = readdirSync(path).filter((name) => !isOfFirstStart(name));
-      if (names.length > 0 && !names.includes(descriptionFile)) {
-        throw new DataError(
-          path,
-          `is not the data folder of a cluster; it contains ${names.slice(0, 3).join(', ')}`,
-          'choose an empty folder, or one that does not exist yet',
-        );
-      }
+      checkLink(path);
+      if (!existsSync(entryPath(path, descriptionFile))) prepareEmptyFolder(path, isRestoring);
       return RunFile.create(join(path, 'up.json'), state);
     });
+    try {
+      this.notice = writeBelow(path, () => settleRestore(path, isRestoring));
+    } catch (error) {
+      this.lock.release();
+      throw error;
+    }
   }
 
   /** Returns the description of the cluster; undefined for a new one. @throws DataError naming the file */
@@ -196,7 +211,38 @@ export class DataFolder<Requested> {
   }
 }
 
-/** Returns whether a file may be left by a first start that was cut short before the folder had its description. */
-function isOfFirstStart(name: string): boolean {
-  return name.startsWith('up.json') || name === `${descriptionFile}${unfinishedEnding}`;
+/** A link to nothing often means that a disk is not mounted. */
+function checkLink(path: string): void {
+  if (existsSync(path) || lstatSync(path, { throwIfNoEntry: false }) === undefined) return;
+  throw new DataError(path, `is a link to ${readlinkSync(path)}, which does not exist`, 'mount its disk, or create it');
+}
+
+/** Creates a folder for a cluster, or checks that it has nothing else. @throws DataError */
+function prepareEmptyFolder(path: string, isRestoring: boolean): void {
+  const names = (existsSync(path) ? readdirSync(path) : []).filter((name) => !isOfEmptyFolder(name));
+  const staging = join(path, stagingFolderName);
+  if (!isRestoring && names.includes(stagingFolderName)) {
+    const fix = `run troupe up --restore again; for an empty cluster, remove ${staging}`;
+    throw new DataError(path, 'has no cluster, since a restore into it has not finished', fix);
+  }
+  const isOfCluster = (name: string) => [stagingFolderName, 'kubeconfig', ...clusterEntries].includes(name);
+  const others = names.filter((name) => !isRestoring || !(isOfCluster(name) || /^before-\d+$/.test(name)));
+  if (others.length > 0) {
+    const what = `is not the data folder of a cluster; it contains ${others.slice(0, 3).join(', ')}`;
+    throw new DataError(path, what, 'choose an empty folder, or one that does not exist yet');
+  }
+  // From its first moment, the folder of a restore cannot be taken for an empty one.
+  makeFolder(isRestoring ? staging : path);
+}
+
+/** Returns whether a new disk has an entry, or a first start that was cut short before it had written the description. */
+function isOfEmptyFolder(name: string): boolean {
+  return name === 'lost+found' || name.startsWith('up.json') || name === `${descriptionFile}${unfinishedEnding}`;
+}
+
+/** Finishes or undoes a restore that was cut short, and says which. */
+function settleRestore(path: string, isRestoring: boolean): string | undefined {
+  if (finishSwap(path) !== undefined) return `a restore into ${path} was cut short, and is finished now`;
+  if (isRestoring || !discardStaging(path)) return undefined;
+  return `a restore into ${path} was cut short and has changed nothing: this is the cluster from before it`;
 }

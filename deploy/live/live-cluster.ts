@@ -24,7 +24,7 @@ import type { Log } from '../log/log.ts';
 import { RunLog } from '../log/run-log.ts';
 import { logSlowRequests } from '../log/slow-requests.ts';
 import { storedAheadMs } from './clock-persistence.ts';
-import { storedVolumes, unstoredVolumes } from './volume-disks.ts';
+import { VolumeDisks } from './volume-disks.ts';
 
 /** One host's part of a cluster. */
 export interface HostPart {
@@ -93,6 +93,7 @@ function replicaAddresses({ name, controlPlane }: ClusterSpec, component: 'etcd'
 export class LiveCluster {
   readonly engine: Engine;
   readonly cluster: Cluster;
+  readonly volumes: VolumeDisks;
   readonly #record: RunRecorder | undefined;
   readonly #folders: readonly DiskFolder[];
   readonly #timers: NodeJS.Timeout[] = [];
@@ -105,7 +106,9 @@ export class LiveCluster {
   constructor(options: LiveClusterOptions) {
     const { spec, seed, epochMs, speed, boots = 0, numbersFrom = 0, disks, time, hostPart, warn } = options;
     this.#warn = warn;
-    const volumes = options.volumes ? storedVolumes(options.volumes, spec.addons) : hostPart && unstoredVolumes(warn);
+    this.volumes = new VolumeDisks(options.volumes, spec.addons, warn);
+    // Without a folder, only a host has to know of writes: the rest of its cluster outlives it.
+    const volumes = (options.volumes ?? hostPart) && this.volumes;
     const diskAt = (address: string) => disks?.get(address) ?? volumes?.diskAt(address);
     this.engine = new Engine({
       seed,

@@ -4,58 +4,92 @@ import { tokenOf } from '../../actors/addons/addon.ts';
 import { componentOf } from '../../cluster/certificates/connections.ts';
 import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { addonsOfModule } from '../../cluster/extensions/typescript/load-addons.ts';
-import type { DiskFolder } from '../../engine/disk/folder.ts';
-import type { DurableDisk } from '../../engine/disk/folder-syncer.ts';
-import { SharedFolder } from '../../engine/disk/shared-folder.ts';
+import type { DesiredFile, DiskFolder } from '../../engine/disk/folder.ts';
+import type { DiskSyncer, DurableDisk } from '../../engine/disk/folder-syncer.ts';
+import { addressOfFile, SharedFolder } from '../../engine/disk/shared-folder.ts';
+import type { Engine } from '../../engine/engine.ts';
 import type { FileName } from '../../protocol/actor.ts';
 import { cloudVolumesFile, nodeFoldersFile } from '../../protocol/messages/volume-files.ts';
 
-/** Where the files of volumes go. */
-export interface VolumeDisks {
+/** A file that outlasts a run, by its name in the folder of volumes. */
+export interface KeptFile {
+  readonly name: FileName;
+  readonly records: readonly unknown[];
+  /** Whether it is the log of a keeper of volumes, and not the file of an add-on. */
+  readonly hasVolumes: boolean;
+}
+
+/** Where the files of volumes go, and the disks of the actors that users' add-ons bring. */
+export class VolumeDisks {
+  /** Whether any has a file, or has had one. */
+  isUsed: boolean;
+  readonly #folder: DiskFolder | undefined;
+  readonly #shared: SharedFolder | undefined;
+  readonly #tokens: readonly string[];
+  #warn: ((message: string) => void) | undefined;
+
+  /** Without a folder they are kept nowhere, which `warn` says at the first write to a volume. */
+  constructor(folder: DiskFolder | undefined, modules: readonly AddonModule[] = [], warn?: (message: string) => void) {
+    this.#folder = folder;
+    this.#shared = folder && new SharedFolder(folder);
+    this.#tokens = modules.flatMap((module) => addonsOfModule(module).map(tokenOf));
+    this.#warn = warn;
+    this.isUsed = this.addresses.length > 0;
+  }
+
   /** The addresses that have stored files at the start. */
-  readonly addresses: readonly string[];
-  diskAt(address: string): DurableDisk | undefined;
+  get addresses(): string[] {
+    return this.#shared?.addresses() ?? [];
+  }
+
+  diskAt(address: string): DurableDisk | undefined {
+    const isAddon = this.#isAddon(address);
+    const file = volumesFileAt(address);
+    if (!isAddon && file === undefined) return undefined;
+    const stored = file === undefined ? this.#shared?.wholeDiskOf(address) : this.#shared?.diskOf(address, file);
+    const isNeededFor = (files: readonly DesiredFile[]) => {
+      if (!files.some(({ name }) => isAddon || name === file)) return false;
+      this.isUsed = true;
+      if (stored === undefined && !isAddon) this.#warnOnce();
+      return stored !== undefined;
+    };
+    return {
+      contents: () => stored?.contents() ?? new Map(),
+      openSyncer: () => ({ ...(stored?.openSyncer() ?? noSyncer), isNeededFor }),
+    };
+  }
+
+  /** Returns the files as they are now in a run, with what is not synced yet. */
+  keptFiles(engine: Pick<Engine, 'usedDisks'>): KeptFile[] {
+    const disks = engine.usedDisks();
+    const untouched = [...(this.#folder?.contents() ?? [])].filter(([name]) => !disks.has(addressOfFile(name)));
+    const used = [...disks].flatMap(([address, disk]) => {
+      if (this.#isAddon(address)) return disk.files().map((file) => [`${address} ${file}`, disk.read(file)] as const);
+      const file = volumesFileAt(address);
+      return file === undefined || disk.read(file).length === 0 ? [] : [[address, disk.read(file)] as const];
+    });
+    return [...untouched, ...used].map(([name, records]) => ({
+      name,
+      records,
+      hasVolumes: name === addressOfFile(name),
+    }));
+  }
+
+  #isAddon(address: string): boolean {
+    return this.#tokens.includes(componentOf(address));
+  }
+
+  #warnOnce(): void {
+    this.#warn?.('a pod writes to a volume whose files are lost when this host restarts; --data-dir keeps them');
+    this.#warn = undefined;
+  }
 }
 
-/** Keeps the files of volumes in a folder, and the disks of the actors that users' add-ons bring. */
-export function storedVolumes(folder: DiskFolder, modules: readonly AddonModule[] = []): VolumeDisks {
-  const shared = new SharedFolder(folder);
-  const tokens = modules.flatMap((module) => addonsOfModule(module).map(tokenOf));
-  return {
-    addresses: shared.addresses(),
-    diskAt(address) {
-      if (tokens.includes(componentOf(address))) return shared.wholeDiskOf(address);
-      const file = volumesFileAt(address);
-      return file === undefined ? undefined : shared.diskOf(address, file);
-    },
-  };
-}
-
-/** Keeps them nowhere, and says so at the first write: the rest of a cluster of several hosts outlives this one. */
-export function unstoredVolumes(warn: (message: string) => void): VolumeDisks {
-  let hasWarned = false;
-  const diskWith = (file: FileName): DurableDisk => ({
-    contents: () => new Map(),
-    openSyncer: () => ({
-      isNeededFor(files) {
-        if (hasWarned || !files.some(({ name }) => name === file)) return false;
-        hasWarned = true;
-        warn('a pod writes to a volume whose files are lost when this host restarts; --data-dir keeps them');
-        return false;
-      },
-      syncNow: () => undefined,
-      begin: (_, onEnd) => onEnd(undefined),
-      close: async () => {},
-    }),
-  });
-  return {
-    addresses: [],
-    diskAt(address) {
-      const file = volumesFileAt(address);
-      return file === undefined ? undefined : diskWith(file);
-    },
-  };
-}
+const noSyncer: DiskSyncer = {
+  syncNow: () => undefined,
+  begin: (_, onEnd) => onEnd(undefined),
+  close: async () => {},
+};
 
 /** Returns the file in which the actor at an address keeps such volumes, if it does. */
 function volumesFileAt(address: string): FileName | undefined {

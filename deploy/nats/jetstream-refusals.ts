@@ -51,5 +51,10 @@ export function explainRefusal({ code, message }: JetStreamApiError): Explanatio
   return [`${what}: ${message} (JetStream error ${code})`, fix];
 }
 
+/** Returns whether a refusal comes of an election, or of a stream that its hosts are about to create again (10059). */
+export function isPassing({ code }: JetStreamApiError): boolean {
+  return explanations[code] === noQuorum || code === 10059;
+}
+
 /** Explains that nobody answers for JetStream. */
 export const noJetStreamExplanation = noJetStream;

@@ -4,7 +4,7 @@ import { JetStreamApiError } from '@nats-io/jetstream';
 import { errors } from 'nats';
 import type { ServerConnection } from './bucket-store.ts';
 import { HostsError } from './hosts-error.ts';
-import { explainRefusal, noJetStreamExplanation } from './jetstream-refusals.ts';
+import { explainRefusal, isPassing, noJetStreamExplanation } from './jetstream-refusals.ts';
 
 /**
  * Turns an error of NATS into one for people; any other error is returned unchanged. `activity` is what was tried.
@@ -32,6 +32,16 @@ export function hasNoResponder(error: unknown): boolean {
   return (
     chain.some((one) => one instanceof errors.NoRespondersError || one.name === 'JetStreamNotEnabled') &&
     !chain.some((one) => one instanceof JetStreamApiError)
+  );
+}
+
+/** Returns whether an error only says that NATS is not there at the moment, elects its leaders, or has lost a stream. */
+export function isNatsOutage(error: Error): boolean {
+  const names = ['TimeoutError', 'ClosedConnectionError', 'DrainingConnectionError', 'ConnectionError', 'RequestError'];
+  const isAway = (one: Error) => (one instanceof JetStreamApiError ? isPassing(one) : names.includes(one.name));
+  const chain = causeChain(error);
+  return (
+    !chain.some(({ name }) => name === 'PermissionViolationError') && (hasNoResponder(error) || chain.some(isAway))
   );
 }
 

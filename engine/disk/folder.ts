@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { damageOf, type FileName } from '../../protocol/actor.ts';
 import { makeFolder } from './durable-files.ts';
 import { type FileOperation, isFullDiskError, removeAllNow, runOperationsNow, syncFolder } from './file-operations.ts';
+import { blobName, journalName, numbersOf } from './folder-names.ts';
 import { FolderSyncer } from './folder-syncer.ts';
 import {
   decodeBlob,
@@ -378,20 +379,8 @@ function readOrThrow<Found>(path: string, read: () => Found): Found {
   }
 }
 
-function journalName(number: number): string {
-  return `journal-${String(number).padStart(8, '0')}`;
-}
-
-function blobName(number: number): string {
-  return `blob-${String(number).padStart(8, '0')}`;
-}
-
 function blobNameOf({ blob }: StoredFile): string {
   return blob === undefined ? '' : blobName(blob.number);
-}
-
-function numbersOf(names: readonly string[], kind: string): number[] {
-  return names.flatMap((name) => (name.startsWith(`${kind}-`) ? [Number(name.slice(kind.length + 1))] : []));
 }
 
 function newId(): string {

@@ -95,13 +95,19 @@ function describeChange(change: JournalChange): BatchHeader['changes'][number] {
 /** The size from which a piece of a file is complete. Encoding one takes some tens of ms. */
 const pieceBytes = 1 << 20;
 
-/** Encodes a blob, a piece at a time. Encoding a large snapshot at once would make this host look frozen. */
-export function encodeBlob(records: readonly unknown[]): Generator<Buffer, void> {
-  return inPieces(blobFrames(records));
+/** Records whose number is known before they are made. */
+export type CountedRecords = Iterable<unknown> & { readonly length: number };
+
+/**
+ * Encodes a blob, a piece at a time. Encoding a large snapshot at once would make this host look frozen. Outside its
+ * folder, a blob needs the `name` of its file.
+ */
+export function encodeBlob(records: CountedRecords, name?: FileName): Generator<Buffer, void> {
+  return inPieces(blobFrames(records, name));
 }
 
-function* blobFrames(records: readonly unknown[]): Generator<Buffer, void> {
-  yield encodeFrame(HEADER, { count: records.length });
+function* blobFrames(records: CountedRecords, name: FileName | undefined): Generator<Buffer, void> {
+  yield encodeFrame(HEADER, { count: records.length, ...(name !== undefined && { name }) });
   for (const record of records) yield encodeFrame(RECORD, record);
 }
 
@@ -125,10 +131,15 @@ function* inPieces(frames: Iterable<Buffer>): Generator<Buffer, void> {
  * @throws JournalDamagedError when the number of records is unreadable
  */
 export function decodeBlob(bytes: FileBytes): unknown[] {
-  const first = frameAt(bytes, 0);
-  if (first?.payload === undefined || first.kind !== HEADER) throw new JournalDamagedError(0);
-  const { count } = decodePayload(first.payload) as { count: number };
-  return readRecords(bytes, first.end, count).records;
+  const { count, end } = blobHeaderAt(bytes, 0);
+  return readRecords(bytes, end, count).records;
+}
+
+/** Reads the header of a blob. Its records begin at `end`. @throws JournalDamagedError */
+export function blobHeaderAt(bytes: FileBytes, at: number): { count: number; name?: FileName; end: number } {
+  const frame = frameAt(bytes, at);
+  if (frame?.payload === undefined || frame.kind !== HEADER) throw new JournalDamagedError(at);
+  return { ...(decodePayload(frame.payload) as { count: number; name?: FileName }), end: frame.end };
 }
 
 /** Reads a journal; undefined when its header was never completed. @throws JournalDamagedError */

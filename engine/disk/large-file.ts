@@ -17,12 +17,17 @@ export function readLargeFile<Result>(
   read: (bytes: FileBytes) => Result,
   pieceBytes = defaultPieceBytes,
 ): Result {
-  const file = openSync(path, 'r');
+  const file = openLargeFile(path, pieceBytes);
   try {
-    return read(new FilePieces(file, pieceBytes));
+    return read(file);
   } finally {
-    closeSync(file);
+    file.close();
   }
+}
+
+/** Opens a file. It stays the same one if another takes its name. @throws the system's error */
+export function openLargeFile(path: string, pieceBytes = defaultPieceBytes): FileBytes & { close(): void } {
+  return new FilePieces(openSync(path, 'r'), pieceBytes);
 }
 
 /** An open file, of which one piece is in memory. */
@@ -39,6 +44,8 @@ class FilePieces implements FileBytes {
     this.#file = file;
     this.#pieceBytes = pieceBytes;
   }
+
+  readonly close = (): void => closeSync(this.#file);
 
   subarray(from: number, to: number): Buffer {
     const end = Math.min(to, this.length);

@@ -4,6 +4,11 @@ import type { FileName } from '../../protocol/actor.ts';
 import type { DesiredFile, DiskFolder } from './folder.ts';
 import type { DurableDisk, FolderSyncer } from './folder-syncer.ts';
 
+/** Returns the address of the actor to which a file of such a folder belongs. */
+export function addressOfFile(name: FileName): string {
+  return name.replace(/ .*/s, '');
+}
+
 /** A folder whose files are named after the addresses of their actors. */
 export class SharedFolder {
   readonly #syncer: FolderSyncer;
@@ -16,7 +21,7 @@ export class SharedFolder {
 
   /** Returns the addresses that had a file when the folder was opened. */
   addresses(): string[] {
-    return [...new Set([...this.#stored.keys()].map((name) => name.replace(/ .*/s, '')))];
+    return [...new Set([...this.#stored.keys()].map(addressOfFile))];
   }
 
   /** Returns the disk of the actor at an address, of which only this file outlasts the run. */

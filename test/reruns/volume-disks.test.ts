@@ -8,7 +8,7 @@ import { externalMachine } from '../../cluster/cluster-part.ts';
 import { type ClusterSpec, nodesOf, singleControlPlane } from '../../cluster/cluster-spec.ts';
 import { DataFolder } from '../../deploy/live/data-folder.ts';
 import { LiveCluster } from '../../deploy/live/live-cluster.ts';
-import { unstoredVolumes } from '../../deploy/live/volume-disks.ts';
+import { VolumeDisks } from '../../deploy/live/volume-disks.ts';
 import type { Message } from '../../protocol/message.ts';
 import { clientAddress, hostAddress, nodeAddress } from '../../protocol/subjects.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
@@ -111,7 +111,7 @@ test('a folder with damaged volumes is refused, unless the loss is accepted', as
 
 test('a host without a data folder says once that it does not keep the files of volumes', () => {
   const warnings: string[] = [];
-  const volumes = unstoredVolumes((line) => warnings.push(line));
+  const volumes = new VolumeDisks(undefined, [], (line) => warnings.push(line));
   const sync = (address: string, name: string) =>
     volumes
       .diskAt(address)

@@ -3,7 +3,8 @@
 import { expect, test } from 'vitest';
 import type { MemberAdd, MemberPromote } from '../../../protocol/messages/etcd.ts';
 import { newcomerFile } from './newcomer.ts';
-import { type MemberFiles, readMemberFiles, resetGroup, revisionBump } from './reset.ts';
+import { beginGroup, type MemberFiles, readMemberFiles, revisionBump, snapshotOfLog } from './reset.ts';
+import type { SnapshotHeader } from './store/snapshot.ts';
 import { Group } from './testing/group.ts';
 import type { RecoveredLog } from './wal.ts';
 
@@ -73,7 +74,9 @@ test('one member goes on alone with all that its log has, and the others join it
   const { disk } = group.engine.selfOf(group.members[leader]!);
   const recovered = readMemberFiles(new Map(disk.files().map((file) => [file, disk.read(file)]))) as RecoveredLog;
   expect(recovered.log.entries.length).toBeGreaterThan(0);
-  replaceDisk(group, leader, resetGroup(recovered, [group.members[leader]!]));
+  const [header, ...blocks] = snapshotOfLog(recovered);
+  const snapshot = [beginGroup(header as SnapshotHeader, [group.members[leader]!]), ...blocks];
+  replaceDisk(group, leader, new Map([['snapshot', snapshot]]));
   for (const other of group.others(leader)) replaceDisk(group, other, ofNewcomer);
 
   group.restart(leader);

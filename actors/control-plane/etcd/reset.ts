@@ -3,10 +3,9 @@
 import type { Disk, FileName } from '../../../protocol/actor.ts';
 import { lastIndex, lastTerm, termAt } from './raft/raft-log.ts';
 import type { EtcdMemberState } from './state.ts';
-import { compact } from './store/compaction.ts';
-import { snapshotOf } from './store/snapshot.ts';
-import { applyCommand, isNewProposal, noMarkedWrites, type StoreCommand } from './store/store.ts';
-import { type RecoveredLog, recoverLog, snapshotFile } from './wal.ts';
+import { compactSnapshotOf, type SnapshotHeader } from './store/snapshot.ts';
+import { applyCommand, isNewProposal, type StoreCommand } from './store/store.ts';
+import { type RecoveredLog, recoverLog } from './wal.ts';
 
 /** The files of a member's disk. */
 export type MemberFiles = ReadonlyMap<FileName, readonly unknown[]>;
@@ -17,9 +16,9 @@ export type MemberFiles = ReadonlyMap<FileName, readonly unknown[]>;
  */
 export const revisionBump = 1_000_000_000;
 
-/** Returns a snapshot of what a running member has applied. */
+/** Returns a snapshot, without history, of what a running member has applied. */
 export function snapshotOfMember({ store, applied, raft }: EtcdMemberState): unknown[] {
-  return snapshotOf(store, applied, termAt(raft.log, applied) ?? 0);
+  return compactSnapshotOf(store, applied, termAt(raft.log, applied) ?? 0);
 }
 
 /** Reads a member's files, without changing them. `corrupt` says what is wrong with them. */
@@ -41,15 +40,28 @@ export function compareLogs({ log: first }: RecoveredLog, { log: second }: Recov
 }
 
 /**
- * Returns the files with which each of these voters begins the new group, and uses up `recovered`. A member does not
- * store which entries are committed, so all are applied: a write that got no answer may have taken effect.
+ * Returns such a snapshot of a stopped member, and uses up `recovered`. A member does not store which entries are
+ * committed, so all are applied: a write that got no answer may have taken effect.
  */
-export function resetGroup({ store, log, state }: RecoveredLog, voters: readonly string[]): MemberFiles {
+export function snapshotOfLog({ store, log, state }: RecoveredLog): unknown[] {
   for (const { command, proposer, number } of log.entries)
     if (command !== undefined && (number === 0 || isNewProposal(store, proposer, number)))
       applyCommand(store, command as StoreCommand);
-  store.mvcc.revision += revisionBump;
-  compact(store.mvcc, store.mvcc.revision);
-  const reset = { ...store, marks: noMarkedWrites(), members: { voters, learners: [] }, proposals: new Map() };
-  return new Map([[snapshotFile, snapshotOf(reset, lastIndex(log) + 1, state.term + 1)]]);
+  return compactSnapshotOf(store, lastIndex(log), state.term);
+}
+
+/** Returns the header with which such a snapshot begins a new group of these voters. */
+export function beginGroup({ marks, ...header }: SnapshotHeader, voters: readonly string[]): SnapshotHeader {
+  const revision = header.revision + revisionBump;
+  return {
+    ...header,
+    index: header.index + 1,
+    term: header.term + 1,
+    revision,
+    compactRevision: revision,
+    // The old members have raised these alarms. A store that is still too large raises a new one.
+    noSpace: [],
+    members: { voters, learners: [] },
+    proposals: [],
+  };
 }

@@ -36,13 +36,38 @@ export interface SnapshotHeader {
 
 type MarkedRevision = readonly [mark: string, revision: number];
 
+/** A block ends with this many versions, or once its large versions have this many bytes. */
 const blockSize = 1_000;
+const blockBytes = 4 * 1024 * 1024;
+const largeBytes = blockBytes / blockSize;
 
 /** Returns a snapshot of a store as of a log entry. Versions are shared, not copied. */
 export function snapshotOf(store: EtcdStore, index: number, term: number): unknown[] {
   const { mvcc } = store;
   const survivors = survivorsOf(mvcc);
+  const header = { ...headerOf(store, index, term), survivors: survivors.length, changes: mvcc.changes.length };
+  const sizes = largeVersionsOf(mvcc);
+  return [header satisfies SnapshotHeader, ...blocksOf(survivors, sizes), ...blocksOf(mvcc.changes, sizes)];
+}
+
+/** Returns a snapshot with only the newest version of each key, as after a compaction and a defragmentation. */
+export function compactSnapshotOf(store: EtcdStore, index: number, term: number): unknown[] {
+  const { mvcc } = store;
+  const alive = [...mvcc.histories.values()].filter(({ head }) => isAlive(head));
   const header: SnapshotHeader = {
+    ...headerOf(store, index, term),
+    compactRevision: mvcc.revision,
+    bytesOnDisk: alive.reduce((sum, { bytes }) => sum + bytes, 0),
+    survivors: alive.length,
+    changes: 0,
+  };
+  const versions = alive.map(({ head }) => head);
+  return [header, ...blocksOf(versions, largeVersionsOf(mvcc))];
+}
+
+function headerOf(store: EtcdStore, index: number, term: number): Omit<SnapshotHeader, 'survivors' | 'changes'> {
+  const { mvcc } = store;
+  return {
     format: 1,
     index,
     term,
@@ -54,10 +79,7 @@ export function snapshotOf(store: EtcdStore, index: number, term: number): unkno
     leases: [...store.leases.values()].map(({ id, ttlSeconds }) => ({ id, ttlSeconds })),
     proposals: [...store.proposals],
     marks: [[...store.marks.before], [...store.marks.latest]],
-    survivors: survivors.length,
-    changes: mvcc.changes.length,
   };
-  return [header, ...blocksOf(survivors), ...blocksOf(mvcc.changes)];
 }
 
 /** Reads a snapshot; undefined when it is incomplete. */
@@ -108,8 +130,22 @@ function bytesOf(kv: KeyValue): number {
   return versionOverheadBytes + kv.key.length + (isAlive(kv) ? valueBytes(kv.value) : 0);
 }
 
-function blocksOf(versions: readonly KeyValue[]): KeyValue[][] {
+/** Returns the sizes of the versions that could fill a block before it has all of its versions. */
+function largeVersionsOf({ histories }: Mvcc): Map<KeyValue, number> {
+  const sizes = new Map<KeyValue, number>();
+  for (const { head, bytes, past } of histories.values()) {
+    if (bytes > largeBytes) sizes.set(head, bytes);
+    for (const version of past) if (version.bytes > largeBytes) sizes.set(version.kv, version.bytes);
+  }
+  return sizes;
+}
+
+function blocksOf(versions: readonly KeyValue[], sizes: ReadonlyMap<KeyValue, number>): KeyValue[][] {
   const blocks: KeyValue[][] = [];
-  for (let at = 0; at < versions.length; at += blockSize) blocks.push(versions.slice(at, at + blockSize));
+  for (let from = 0, to = 0; from < versions.length; from = to) {
+    const end = Math.min(versions.length, from + blockSize);
+    for (let bytes = 0; to < end && bytes < blockBytes; to++) bytes += sizes.get(versions[to] as KeyValue) ?? 0;
+    blocks.push(versions.slice(from, to));
+  }
   return blocks;
 }

@@ -2,6 +2,7 @@
 
 import { compiledChart } from '../engine/statechart/compiled-chart.ts';
 import { xstateChart } from '../engine/statechart/xstate-chart.ts';
+import { measureBackup } from './backup.ts';
 import { measureCheck } from './check.ts';
 import { measureClusterCheck } from './cluster-check.ts';
 import { commitTransactions } from './etcd-group.ts';
@@ -62,6 +63,7 @@ export const benchmarks = {
   wire: measureWire,
   hosts: measureHosts,
   'idle-hosts': measureIdleHosts,
+  backup: measureBackup,
   traces: measureTraces,
   'large-trace': measureLargeTrace,
   'fast-forward': measureFastDay,

@@ -83,6 +83,13 @@ export const furtherLines: readonly TableLine<RowName>[] = [
   ['two hosts with 500 nodes each, from the first process until all are Ready', 'hosts', '{readySeconds} s'],
   ['two idle hosts with 1,000 nodes each', 'hosts', '{cores} cores, of which NATS takes {natsCores}'],
   [
+    'a backup of 100,000 objects and 1 GB of volumes',
+    'backup',
+    '{backupSeconds} s and {backupMiB} MiB, {backupGrowth} × the time of a tenth',
+  ],
+  ['… its restore', 'backup', '{restoreSeconds} s and {restoreMiB} MiB, {restoreGrowth} × the time of a tenth'],
+  ['… and until the restored cluster is ready', 'backup', '{readySeconds} s and {readyMiB} MiB'],
+  [
     "an idle host's messages besides those of its actors: among 4 hosts, and among 32",
     'idle-hosts',
     '{ofFour} and {ofThirtyTwo} a minute',

@@ -31,12 +31,14 @@ import { readBucketReplicas } from '../../deploy/nats/bucket-replicas.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
-import { natsClusterArgs } from '../nats/options.ts';
+import { runArgs } from '../live/find-runs.ts';
+import { isOnNats, natsClusterArgs } from '../nats/options.ts';
 import { withCluster } from '../nats/visit.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, jsonLines, option, under } from '../shared/cli-command.ts';
 import { formatColumns } from '../shared/columns.ts';
 import { printJson, printLine, printNote, printWarning } from '../shared/terminal.ts';
+import { checkOwnServer, keepCluster } from './own-server.ts';
 
 /** The command. */
 export const command = defineCommand({
@@ -54,6 +56,8 @@ STATUS
   silent   holds its lease but does not answer: check its machine
   gone     its lease has expired; when restarted, it gets its nodes and roles back
   left     was stopped on request; when restarted, it gets its nodes and roles back
+
+NATS is the state of the server that a host runs with --serve-nats (docs/reference/nats.md).
 `,
   args: {
     ...under('repair', {
@@ -62,9 +66,11 @@ STATUS
         'N',
         'Lets an etcd member that lost its data start empty, and catch up from a majority of the others. Without a majority, use troupe up --restore',
       ),
+      'keep-cluster': flag('Lets this machine go on with its cluster, although a peer has restored that'),
       remove: flag('Removes the cluster named by --cluster, once no host runs it'),
     }),
     ...natsClusterArgs,
+    'data-dir': runArgs['data-dir'],
     ...under('output', { json: jsonLines }),
   },
   async run({ args }) {
@@ -72,6 +78,8 @@ STATUS
     if (args.remove === true && args.cluster === undefined) {
       throw new UsageError('--remove needs --cluster', 'add --cluster NAME');
     }
+    if (args['keep-cluster'] === true) return await keepCluster(args);
+    if (!isOnNats(args)) await checkOwnServer(args, args.json === true);
     return await withCluster(args, 'troupe hosts', async (link, cluster) => {
       if (args.remove === true) return await removeCluster(link, cluster);
       if (args.release !== undefined) return await releaseHost(link, cluster, args.release);
@@ -111,8 +119,13 @@ async function listHosts({ nats }: NatsClient, cluster: string, asJson: boolean)
   else if (reports.length === 0) printLine(`cluster ${cluster} has no host`);
   else {
     const head = 'NAME STATUS ROLES NODES ACTORS VERSION CPU MEM CLOCK RTT SINCE'.split(' ');
-    for (const line of formatColumns([head, ...reports.map((host) => hostRow(document, host, clocks.get(host.name)))]))
-      printLine(line);
+    const rows = reports.map((host) => hostRow(document, host, clocks.get(host.name)));
+    const states = reports.map(({ health }) => health?.ownServer?.state ?? '-');
+    if (states.some((state) => state !== '-')) {
+      head.push('NATS');
+      for (const [i, row] of rows.entries()) row.push(states[i] ?? '-');
+    }
+    for (const line of formatColumns([head, ...rows])) printLine(line);
     for (const module of specOf(document).addons ?? []) printLine(`add-on ${describeModule(module)}`);
     printNote(describeSurvival(needs));
   }
@@ -123,6 +136,8 @@ async function listHosts({ nats }: NatsClient, cluster: string, asJson: boolean)
     printWarning(`host ${held[0]?.holder} holds the restored volumes of ${keepers} until their hosts have joined`);
   }
   for (const warning of new Set(reports.flatMap(describeCutLinks))) printWarning(warning);
+  for (const warning of new Set(reports.flatMap(({ health }) => health?.ownServer?.warnings ?? [])))
+    printWarning(warning);
   for (const [name, clock] of clocks) {
     if (Math.abs(clock.offsetMs) - clock.uncertaintyMs <= clockOffsetMaxMs) continue;
     printWarning(`the clock of host ${name} is off by ${describeOffset(clock)}: synchronize it with NTP`);

@@ -2,9 +2,12 @@
 
 import type { HostFolder } from '../../deploy/hosts/host-folder.ts';
 import type { LiveHost } from '../../deploy/hosts/live-host.ts';
+import type { HostsError } from '../../deploy/nats/hosts-error.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { openEgress } from '../../gateway/egress/egress.ts';
 import type { LiveGatewayOptions } from '../../gateway/live/live-gateway.ts';
+import { failure } from '../../protocol/kubernetes/status.ts';
+import { encodeStatus } from '../../protocol/rest/responses.ts';
 import type { RequestTracer } from '../../replay/export/otlp/request-tracer.ts';
 import { readGatewayOptions } from '../live/gateway-options.ts';
 import { kubeconfigPath } from '../live/kubeconfig-path.ts';
@@ -17,12 +20,15 @@ export interface AccessContext {
   readonly host: LiveHost;
   readonly folder: HostFolder | undefined;
   readonly tracer: RequestTracer | undefined;
+  /** Returns why the API must refuse all requests now, if it must. */
+  readonly refusal: () => HostsError | undefined;
   readonly warn: (line: string) => void;
   readonly atEnd: (cleanup: () => void | Promise<void>) => void;
 }
 
 /** Opens the egress, and the API gateway if the host has an API server and is not a child. */
-export async function openAccess(options: HostOptions, { link, host, folder, tracer, warn, atEnd }: AccessContext) {
+export async function openAccess(options: HostOptions, context: AccessContext) {
+  const { link, host, folder, tracer, refusal, warn, atEnd } = context;
   const { port, listen, advertise, reachableHosts = [] } = options;
   const { liveCluster, part, clientFaults } = host;
   const servesNats = 'listen' in options.nats || options.serveNats !== undefined;
@@ -41,8 +47,11 @@ export async function openAccess(options: HostOptions, { link, host, folder, tra
   if (reach !== undefined) warn(reach);
   const { close, ...files } = readGatewayOptions(options);
   if (close !== undefined) atEnd(close);
-  const traceRequest: LiveGatewayOptions['traceRequest'] =
-    tracer && ((request, handle) => tracer.traceRequest(request, handle));
+  const traceRequest: LiveGatewayOptions['traceRequest'] = (request, handle) => {
+    const { message, fix } = refusal() ?? {};
+    if (message !== undefined) return Promise.resolve(encodeStatus(failure.serviceUnavailable(`${message}: ${fix}`)));
+    return tracer ? tracer.traceRequest(request, handle) : handle();
+  };
   const kubeconfig = kubeconfigPath(options.kubeconfig, folder?.path);
   const gateway = await openHostGateway(link, liveCluster.cluster, {
     port,

@@ -1,14 +1,16 @@
 /** The NATS server of a control host: the first host always runs one, and two more join it for a cluster of three. */
 
-import { rmSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import type { OwnServer } from '../../deploy/hosts/health.ts';
+import { peekDocument } from '../../deploy/hosts/host-folder.ts';
 import { oldMachineFix } from '../../deploy/hosts/saved-document.ts';
 import { checkNoPeersWait } from '../../deploy/join/founding-check.ts';
 import { provideKeys } from '../../deploy/join/join-server.ts';
-import { parseServerAddress, type ServerAddress } from '../../deploy/join/join-token.ts';
+import { fingerprintOf, parseServerAddress, type ServerAddress } from '../../deploy/join/join-token.ts';
 import type { JoinedMachine } from '../../deploy/join/machine-keys.ts';
 import { serversWanted } from '../../deploy/join/member-servers.ts';
 import { ServedNats } from '../../deploy/join/served-nats.ts';
@@ -25,6 +27,7 @@ import type { RunState } from '../../deploy/live/run-file.ts';
 import { readBucketReplicas } from '../../deploy/nats/bucket-replicas.ts';
 import { HostsError } from '../../deploy/nats/hosts-error.ts';
 import { serverName } from '../../deploy/nats/leader-election.ts';
+import { reportUnexpected } from '../../deploy/nats/unexpected-errors.ts';
 import { issuePeerCertificate, makeAuthority } from '../../gateway/certificates/authority.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { describeNatsReach, listenAddressOf } from '../live/listen-address.ts';
@@ -44,9 +47,21 @@ export interface HostServerOptions extends Pick<HostOptions, 'cluster' | 'host' 
   readonly onOpen?: (access: NonNullable<RunState['servedNats']>) => void;
 }
 
+/** The requests of `troupe cluster hosts` on the control socket. */
+export interface ServerRequest {
+  readonly do: 'server.state' | 'server.keep-cluster';
+}
+
+/** Their answer. */
+export interface ServerAnswer {
+  readonly host: string;
+  readonly state: string;
+  /** Present while NATS cannot work until somebody does something. */
+  readonly problem?: Pick<HostsError, 'subject' | 'what' | 'fix'>;
+}
+
 const dayMs = 86_400_000;
 const pollMs = 500;
-const storePollMs = 100;
 /** After how many ms a host says that it waits for the store, and what to do if that never ends. */
 const waitReportedMs = 2_000;
 const waitAdvisedMs = 25_000;
@@ -73,17 +88,38 @@ export class HostServer {
 
   /** The server, for the host's health. */
   get health(): OwnServer | undefined {
-    const { admissions, cutFrom } = this.served ?? {};
-    const own = admissions?.servers?.find(({ host }) => host === this.#options.host);
-    if (own !== undefined && admissions?.isReplicated) return { name: own.name, ...(cutFrom && { cutFrom }) };
-    return this.#options.machine === undefined ? { name: serverName } : undefined;
+    const { life, admissions } = this.served ?? {};
+    if (life === undefined) return undefined;
+    const { cutFrom, notices } = life.context;
+    const warnings = Object.values(notices).flat();
+    const { host, machine } = this.#options;
+    const isAlone = machine === undefined && !admissions?.isReplicated;
+    const { name = serverName } = (isAlone ? undefined : admissions?.servers?.find((one) => one.host === host)) ?? {};
+    return { name, state: life.state, ...(cutFrom && { cutFrom }), ...(warnings.length > 0 && { warnings }) };
   }
 
-  /** Starts the server of the first host, or of one that has had one. Call `stop` also if it fails. @throws HostsError, DataError */
-  async start(): Promise<void> {
+  /** Why this host must take no request; undefined unless a peer has restored its cluster. */
+  get refusal(): HostsError | undefined {
+    return this.served?.life?.state === 'superseded' ? this.served.findProblem() : undefined;
+  }
+
+  /** Carries out a request of `troupe cluster hosts`; undefined for any other. @throws HostsError, DataError */
+  answer(request: unknown): ServerAnswer | undefined {
+    const { life } = this.served ?? {};
+    const asked = (Object(request) as ServerRequest).do;
+    if (life === undefined || (asked !== 'server.state' && asked !== 'server.keep-cluster')) return undefined;
+    if (asked === 'server.keep-cluster') life.keepCluster();
+    const isBlocked = life.state === 'superseded' || (life.state === 'waiting' && life.context.peers?.length === 0);
+    const error = isBlocked ? this.served?.findProblem() : undefined;
+    const problem = error && { subject: error.subject, what: error.what, fix: error.fix };
+    return { host: this.#options.host, state: life.state, ...(problem && { problem }) };
+  }
+
+  /** Starts the server of the first host, or of one that has had one. Call `stop` also if it fails. @throws HostsError, DataError, the reason of the signal */
+  async start(signal = this.#stopping.signal): Promise<void> {
     const { machine, foundsGroup } = this.#options;
     if (foundsGroup && this.#folder.readAuthority() === undefined) await checkNoPeersWait(await this.#choosePlace());
-    if (machine === undefined || this.#hasServed(machine)) await this.#start(await this.#create());
+    if (machine === undefined || this.#hasServed(machine)) await this.#start(await this.#create(), signal);
   }
 
   async stop(): Promise<void> {
@@ -93,16 +129,24 @@ export class HostServer {
 
   /** Returns when the store works, for which one of three servers needs another. @throws HostsError, the reason of the signal */
   async waitForStore(signal: AbortSignal): Promise<void> {
-    const { servers = [] } = this.served?.admissions ?? {};
-    const others = servers.map(({ host }) => host).filter((host) => host !== this.#options.host);
-    for (let waitedMs = 0; ; waitedMs += storePollMs) {
-      const problem = this.served?.findStoreProblem();
-      if (problem === undefined) return;
-      if (waitedMs === waitReportedMs) this.#output.print(`waiting for ${others.join(' or ')}: ${problem.message}`);
-      if (waitedMs === waitAdvisedMs) this.#output.warn(`still waiting, since ${problem.message}: ${problem.fix}`);
-      await sleep(storePollMs);
-      signal.throwIfAborted();
-    }
+    const { served } = this;
+    const life = served?.life;
+    if (served === undefined || life === undefined) return;
+    const others = (served.admissions.servers ?? [])
+      .map(({ host }) => host)
+      .filter((one) => one !== this.#options.host);
+    const reportAfter = (ms: number, report: (problem: HostsError) => void) =>
+      setTimeout(() => {
+        const problem = served.findProblem();
+        if (problem !== undefined && this.refusal === undefined) report(problem);
+      }, ms);
+    const timers = [
+      reportAfter(waitReportedMs, ({ message }) =>
+        this.#output.print(`waiting for ${others.join(' or ')}: ${message}`),
+      ),
+      reportAfter(waitAdvisedMs, ({ message, fix }) => this.#output.warn(`still waiting, since ${message}: ${fix}`)),
+    ];
+    await life.until(() => life.isUsable, signal).finally(() => timers.forEach(clearTimeout));
   }
 
   /**
@@ -113,7 +157,9 @@ export class HostServer {
     const { admissions } = this.served ?? {};
     const isAlone = this.#options.machine === undefined && !admissions?.isReplicated;
     const isEnrolled = isAlone || (await this.#enrol(nats));
-    const formed = this.#followForming(nats, isEnrolled).catch(() => {});
+    const formed = this.#followForming(nats, isEnrolled).catch(
+      reportUnexpected(this.#output.warn, 'joining the NATS servers'),
+    );
     const isThird = admissions === undefined && this.served?.admissions.servers?.length === serversWanted;
     if (!isThird || (await Promise.race([formed.then(() => true), sleep(formingMaxMs, false, { ref: false })]))) return;
     this.#output.warn('the NATS servers have not formed a cluster yet: check that they reach each other on both ports');
@@ -126,7 +172,7 @@ export class HostServer {
       do await pause(enrolEveryMs);
       while (!(await this.#enrol(nats)));
     const served = this.served as ServedNats;
-    while (!served.admissions.isReplicated) await pause(pollMs);
+    await served.life?.until(() => served.admissions.isReplicated === true, this.#stopping.signal);
     this.#open(served);
     const isComplete = async () => {
       const buckets = await readBucketReplicas(nats, this.#options.cluster);
@@ -149,7 +195,7 @@ export class HostServer {
         return this.#warnOnce(`this host runs no NATS server, since ${listWords(hosts)} do; ${fix}`);
       }
       if (this.served !== undefined) return true;
-      await this.#start(served);
+      await this.#start(served, this.#stopping.signal);
       const own = served.admissions.servers?.find((one) => one.host === host);
       this.#output.print(
         `NATS server ${hosts.length} of ${serversWanted}  for hosts ${own?.address}  for servers ${own?.route}`,
@@ -174,7 +220,10 @@ export class HostServer {
   /** Returns whether the folder has this machine's server. One from before the machine was revoked is removed. */
   #hasServed({ folder }: JoinedMachine): boolean {
     const stored = this.#folder.readAdmissions();
-    if (stored === undefined) return false;
+    if (stored === undefined) {
+      this.#checkIsNotRestored(folder);
+      return false;
+    }
     const { cluster: key } = provideKeys(folder, 'control');
     if (stored.machines.some(({ keys }) => keys.cluster === key)) return true;
     if (!this.#folder.hasAuthorityOf(folder)) {
@@ -185,10 +234,19 @@ export class HostServer {
     return false;
   }
 
-  async #start(served: ServedNats): Promise<void> {
+  /** A machine's usual command must not take a folder that was restored there for one of the old cluster. */
+  #checkIsNotRestored(keys: string): void {
+    const { dataFolder } = this.#options;
+    const earlier = peekDocument(dataFolder)?.predecessor?.servers?.authority;
+    if (earlier !== fingerprintOf(new X509Certificate(readFileSync(join(keys, 'ca.pem'))))) return;
+    const fix = 'if it was restored here, start it with troupe up --serve-nats; otherwise join with a new line';
+    throw new HostsError('differs', dataFolder, 'has a restored cluster, and these keys are those of the old one', fix);
+  }
+
+  async #start(served: ServedNats, signal: AbortSignal): Promise<void> {
     this.served = served;
     try {
-      await served.start();
+      await served.start(signal);
     } catch (error) {
       this.served = undefined;
       await served.stop();
@@ -220,8 +278,7 @@ export class HostServer {
       folder: this.#folder,
       addons: modules.flatMap(({ names }) => names),
       makeAuthority: () => makeAuthority('troupe-nats-ca', lifetime),
-      issueCertificate: (authority, key, name) =>
-        issuePeerCertificate(authority, key, [name, place.advertisedHost], lifetime),
+      issueCertificate: (authority, key, names) => issuePeerCertificate(authority, key, names, lifetime),
     });
   }
 

@@ -92,9 +92,10 @@ export class HostSession extends LiveSession<HostOptions> {
     const { print, warn, log } = this.output;
     const { options, server } = this;
     const served = server?.served;
+    const atEnd = (end: () => void | Promise<void>) => this.atEnd(end);
     const admit = options.admitChild ?? (served && ((name: string) => served.admitChild(name)));
     const children = new ChildHosts({ options, nats, connection: link.nats, folder: folder?.path, admit }, this.output);
-    const volumes = new HostVolumes(link.nats, folder, this.output, (end) => this.atEnd(end));
+    const volumes = new HostVolumes(link.nats, folder, this.output, atEnd);
     const membership = await this.#join(link, folder, children, volumes);
     const joined = {
       foundedAt: membership.document.foundedAt,
@@ -124,7 +125,8 @@ export class HostSession extends LiveSession<HostOptions> {
     this.atEnd(() => host.stop());
     this.atEnd(() => handOver(host, membership));
     tracer?.attach(host.liveCluster.engine);
-    const gateway = await openAccess(options, { link, host, folder, tracer, warn, atEnd: (end) => this.atEnd(end) });
+    const refusal = () => server?.refusal;
+    const gateway = await openAccess(options, { link, host, folder, tracer, refusal, warn, atEnd });
     if (gateway !== undefined)
       for (const file of [state, folder?.lock])
         file?.update({ server: gateway.server, kubeconfig: gateway.kubeconfig });
@@ -231,7 +233,12 @@ export class HostSession extends LiveSession<HostOptions> {
     const server = new HostServer(options, this.output);
     this.atEnd(() => server.stop());
     this.server = server;
-    await server.start();
+    await this.openControl(state.state.control, (request) => {
+      const answer = server.answer(request);
+      if (answer === undefined && server.refusal !== undefined) throw server.refusal;
+      return answer;
+    });
+    await server.start(this.signal);
     return server;
   }
 
@@ -271,6 +278,8 @@ export class HostSession extends LiveSession<HostOptions> {
     const saved = folder?.readDocument();
     const asksForNodes = this.server !== undefined || (admittedAs !== undefined && admittedAs !== 'addon');
     const wantsNoNodes = nodes.length === 0 && isNodeCountDefault === false;
+    // The NATS of a restored cluster is empty at its first start, which is no loss.
+    let isRestoreNew = saved?.predecessor !== undefined && (saved.hosts[host]?.joinedAt ?? 0) < saved.foundedAt;
     const membership = await Membership.join(natsStore(client.nats, client.clock), {
       cluster,
       host,
@@ -287,10 +296,12 @@ export class HostSession extends LiveSession<HostOptions> {
         await checkKeyRights(client.nats, cluster, host, entry);
       },
       onLoss: async () => {
-        this.output.warn(`NATS has lost the state of cluster ${cluster}: its hosts are restoring it`);
+        if (!isRestoreNew)
+          this.output.warn(`NATS has lost the state of cluster ${cluster}: its hosts are restoring it`);
         if (folder !== undefined) await publishCopies(client.nats, cluster, folder.keys);
       },
     });
+    isRestoreNew = false;
     this.atEnd(async () => {
       if (this.#isLost) return membership.lease.stop();
       // The first host keeps the control plane, and releases only its children.

@@ -75,7 +75,9 @@ export abstract class LiveSession<Options extends SessionOptions> {
   readonly #cleanups: (() => void | Promise<void>)[] = [];
   /** The address of the live page, once it is served. */
   protected pageUrl: string | undefined;
-  #status: (() => LiveStatus) | undefined;
+  /** What answers on the control socket; undefined until the cluster runs. */
+  #control: ControlHandler | undefined;
+  #isControlOpen = false;
   #readyNodes = 0;
   protected isReady = false;
   #isEnding = false;
@@ -172,19 +174,35 @@ export abstract class LiveSession<Options extends SessionOptions> {
     return flight;
   }
 
+  /** Opens the control socket. `answerFirst` gets each request but that for the status, also before the cluster runs. */
+  protected async openControl(path: string, answerFirst?: (request: unknown) => unknown): Promise<void> {
+    const control = () => {
+      if (this.#control === undefined) throw new Error('the cluster has not started yet');
+      return this.#control;
+    };
+    const server = await serveControl(path, {
+      status: () => control().status(),
+      answer: (request) => answerFirst?.(request) ?? control().answer?.(request),
+    });
+    this.#isControlOpen = true;
+    this.atEnd(() => {
+      this.#isControlOpen = false;
+      server.close();
+      rmSync(path, { force: true });
+    });
+  }
+
   /** Answers `troupe status` and the requests that `answer` knows. */
   protected async serveControl(
     path: string,
     status: () => Omit<LiveStatus, 'readyNodes' | 'isReady'>,
-    answer: ControlHandler['answer'],
+    answer: (request: unknown) => unknown,
   ): Promise<void> {
-    const wholeStatus = () => ({ ...status(), readyNodes: this.#readyNodes, isReady: this.isReady });
-    this.#status = wholeStatus;
-    const server = await serveControl(path, { status: wholeStatus, ...(answer !== undefined && { answer }) });
+    this.#control = { status: () => ({ ...status(), readyNodes: this.#readyNodes, isReady: this.isReady }), answer };
     this.atEnd(() => {
-      server.close();
-      rmSync(path, { force: true });
+      this.#control = undefined;
     });
+    if (!this.#isControlOpen) await this.openControl(path);
   }
 
   /** Brings the cluster up and serves until the signal fires. @throws the error of `running` if that fails first */
@@ -234,7 +252,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
     this.isReady = true;
     if (api === undefined) this.output.advise(ending);
     else printUsageHint(api.server, api.kubeconfig, ending, this.output);
-    const { seed, nodes, speed, version } = this.#status?.() ?? {};
+    const { seed, nodes, speed, version } = this.#control?.status() ?? {};
     const { servers = [] } = api ?? {};
     const access = api && { url: api.server, ...(servers.length > 0 && { servers }), kubeconfig: api.kubeconfig };
     const ready: ReadyCluster = {

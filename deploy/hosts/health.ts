@@ -51,6 +51,10 @@ export interface HostHealth {
 /** The NATS server that a host runs. */
 export interface OwnServer {
   readonly name: string;
+  /** The name of its state; absent up to Troupe 0.8. */
+  readonly state?: string;
+  /** What it says about the servers of other clusters. */
+  readonly warnings?: readonly string[];
   /** The host to whose server the link is cut, while this one is stopped for that. */
   readonly cutFrom?: string;
 }

@@ -1,11 +1,7 @@
 /** What a machine does with a join line: it checks the server, makes its keys, and asks for admission and for its nodes. */
 
-import { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { createConnection } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect, type DetailedPeerCertificate } from 'node:tls';
 import { type NatsConnection, nkeys } from 'nats';
 import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
 import { storeKnownServers } from '../../engine/nats/known-servers.ts';
@@ -27,6 +23,7 @@ import {
 } from './join-token.ts';
 import { type JoinedMachine, keyFileOf, serversFileOf, storeMachine, storePrivately } from './machine-keys.ts';
 import type { Enrolment } from './member-servers.ts';
+import { readCertificates } from './server-certificates.ts';
 import { requestSubject } from './server-config.ts';
 
 /** The answer to a machine that is admitted. */
@@ -174,8 +171,8 @@ async function ask<Answer>(connection: NatsConnection, subject: string, request:
 }
 
 /**
- * Returns the certificate authority that a token pins, from the chain that the server shows. Nothing is sent over this
- * connection: the next one verifies the server against the result.
+ * Returns the certificate authority that a token pins, from the chain that the server shows. The next connection
+ * verifies the server against the result.
  *
  * @throws HostsError
  */
@@ -183,28 +180,16 @@ async function fetchAuthority(address: ServerAddress, token: JoinToken): Promise
   const server = formatServerAddress(address);
   const refuse = (what: string, fix: string) => new HostsError('nats', `the server at ${server}`, what, fix);
   const signal = AbortSignal.timeout(connectTimeoutMs);
-  const socket = createConnection(address).on('error', () => {});
-  const chain = new Set<DetailedPeerCertificate>();
-  try {
-    const [greeting] = await once(socket, 'data', { signal });
-    if (!/^INFO .*"tls_required": ?true/.test(String(greeting)))
-      throw refuse('is not a NATS server with TLS', 'use the address and port that troupe up --serve-nats has printed');
-    const secure = connect({ socket, rejectUnauthorized: false }).on('error', () => {});
-    await once(secure, 'secureConnect', { signal });
-    for (let one = secure.getPeerCertificate(true); one?.raw && !chain.has(one); one = one.issuerCertificate)
-      chain.add(one);
-    secure.destroy();
-  } catch (error) {
-    if (error instanceof HostsError) throw error;
-    const reason = signal.aborted ? 'no answer' : (error as Error).message || (error as NodeJS.ErrnoException).code;
+  const chain = await readCertificates(address, signal).catch((error: NodeJS.ErrnoException) => {
+    const reason = signal.aborted ? 'no answer' : error.message || error.code;
     const fix =
       'check that a control machine runs there, and that no firewall blocks the port; the address of any will do';
     throw refuse(`cannot be reached (${reason})`, fix);
-  } finally {
-    socket.destroy();
-  }
-  const pinned = [...chain].find((one) => fingerprintOf(one) === token.authority);
-  if (pinned !== undefined) return new X509Certificate(pinned.raw).toString();
+  });
+  if (chain.length === 0)
+    throw refuse('is not a NATS server with TLS', 'use the address and port that troupe up --serve-nats has printed');
+  const pinned = chain.find((one) => fingerprintOf(one) === token.authority);
+  if (pinned !== undefined) return pinned.toString();
   throw refuse(
     'has another certificate authority than the token pins, so the token was not sent',
     'check the address; if the cluster was created anew, use a new token',

@@ -1,6 +1,5 @@
 /** The `nats-server` on this machine, kept in line with the admissions, and the users that serve its clients. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type NatsConnection, nkeys } from 'nats';
 import { readGreeting } from '../../engine/nats/greeting.ts';
 import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
@@ -20,9 +19,9 @@ import {
   serviceInbox,
 } from './server-config.ts';
 import type { ServerFolder } from './server-folder.ts';
+import { findServerProblem, isDiskFull } from './server-health.ts';
 import { localAddressOf } from './server-place.ts';
 import { ServerProcess, type ServerProgram } from './server-process.ts';
-import { checkEveryMs, findDiskProblem, findServerProblem, isDiskFull, StoreWatch } from './store-watch.ts';
 import { takeTurns } from './turn-queue.ts';
 
 /** The options of the server on this machine. */
@@ -31,12 +30,12 @@ export interface LocalServerOptions extends Pick<ServerSettings, 'place' | 'clus
   readonly folder: ServerFolder;
   readonly answers: Record<JoinRequestKind, (sender: string, request: unknown) => Promise<object>>;
   readonly warn: (line: string) => void;
+  /** Called when other admissions have come into force. */
+  readonly onApplied: (admissions: Admissions) => void;
 }
 
 /** The server on this machine. It starts with the first admissions that have a use for it. */
 export class LocalServer {
-  /** Set while the other two servers go on, and its replicas do not catch up. */
-  isLeftOut = false;
   readonly store: LocalStore;
   readonly #options: LocalServerOptions;
   readonly #process: ServerProcess;
@@ -77,15 +76,9 @@ export class LocalServer {
     return this.#inTurn(async () => {
       const before = this.#admissions;
       if (this.#state === 'stopped' || (before && (admissions.changes ?? 0) <= (before.changes ?? 0))) return;
-      if (admissions.servers?.every(({ host }) => host !== this.#options.host)) return this.#retire(admissions);
-      try {
-        this.#store(admissions);
-        await (before && this.#state === 'started' ? this.#reconfigure(before, admissions) : this.#start());
-      } catch (error) {
-        if (before !== undefined) this.#store(before);
-        await this.#process.reload();
-        throw error;
-      }
+      const isRevoked = admissions.servers?.every(({ host }) => host !== this.#options.host);
+      await (isRevoked ? this.#retire(admissions) : this.#enforce(before, admissions));
+      this.#options.onApplied(admissions);
     });
   }
 
@@ -95,8 +88,29 @@ export class LocalServer {
   }
 
   /** Stops the server for a while, or lets it start again. */
-  setSuspended(isSuspended: boolean): Promise<void> {
-    return this.#process.setSuspended(isSuspended);
+  setSuspended(isSuspended: boolean, signal?: NodeJS.Signals): Promise<void> {
+    return this.#process.setSuspended(isSuspended, signal);
+  }
+
+  restart(): Promise<void> {
+    return this.#inTurn(() => this.#process.restart());
+  }
+
+  /** Restarts the server with an empty store, and says why. @throws DataError */
+  replaceStore(reason: string): Promise<void> {
+    return this.#inTurn(() => this.#restartAfter(() => this.#discardStore(reason)));
+  }
+
+  /** Returns what is wrong with the server; undefined while it is down. @throws if that cannot be told now */
+  async checkHealth(): Promise<{ problem: string | undefined } | undefined> {
+    if (!(await this.#isUp())) return undefined;
+    // Never during a reload, in which JetStream misses requests.
+    return { problem: await this.#inTurn(() => this.#findProblem()) };
+  }
+
+  /** Returns whether the server runs on a full disk. */
+  async isDiskFull(): Promise<boolean> {
+    return (await this.#isUp()) && isDiskFull(this.#options.folder.path);
   }
 
   async stop(): Promise<void> {
@@ -119,6 +133,21 @@ export class LocalServer {
     return formatServerAddress(localAddressOf(this.#options.place.listen));
   }
 
+  async #isUp(): Promise<boolean> {
+    return this.#state === 'started' && this.#process.isUp();
+  }
+
+  async #enforce(before: Admissions | undefined, admissions: Admissions): Promise<void> {
+    try {
+      this.#store(admissions);
+      await (before && this.#state === 'started' ? this.#reconfigure(before, admissions) : this.#start());
+    } catch (error) {
+      if (before !== undefined) this.#store(before);
+      await this.#process.reload();
+      throw error;
+    }
+  }
+
   async #closeServices(): Promise<void> {
     await Promise.all([...this.#services.values()].map((client) => client.close()));
   }
@@ -138,7 +167,6 @@ export class LocalServer {
     proxyLeases(leases, cluster, () => (this.admissions.isReplicated ? serversWanted : 1));
     await leases.flush();
     if (this.#isAlone) await this.#connect('health');
-    void this.#watchStore();
     for (const kind of ['admit', 'nodes', 'server'] as const)
       await serveRequests(await this.#connect(kind), kind, answers[kind]);
   }
@@ -192,42 +220,12 @@ export class LocalServer {
     storePrivately(folder.path, 'server.conf', formatServerConfig(settings, admissions));
   }
 
-  async #watchStore(): Promise<void> {
-    const { folder, warn } = this.#options;
-    const watch = new StoreWatch({
-      findProblem: () => this.#findProblem(),
-      findDiskProblem: () => findDiskProblem(folder.path),
-      isAlone: () => this.#isAlone,
-      restart: () => this.#process.restart(),
-      rebuild: (reason) => this.#restartAfter(() => this.#discardStore(reason)),
-      warn,
-    });
-    while (this.#state === 'started') {
-      if (!this.#isAlone && (await this.#process.isUp()) && (await isDiskFull(this.#options.folder.path)))
-        await this.#stopUntilWritable();
-      // Never during a reload, in which JetStream misses requests.
-      if (await this.#process.isUp()) await this.#inTurn(() => watch.check()).catch(() => {});
-      await sleep(checkEveryMs, undefined, { ref: false });
-    }
-  }
-
-  /** On a full disk, NATS 2.9.10 hangs without a word, and remains the leader of its streams. */
-  async #stopUntilWritable(): Promise<void> {
-    const { folder, warn } = this.#options;
-    warn(`the disk of ${folder.path} is full: stopping nats-server until there is space, so the other two are needed`);
-    // A graceful stop would leave empty snapshots behind.
-    await this.#process.setSuspended(true, 'SIGKILL');
-    while (this.#state === 'started' && (await findDiskProblem(folder.path)) !== undefined)
-      await sleep(checkEveryMs, undefined, { ref: false });
-    await this.#process.setSuspended(false);
-  }
-
   /** One of three servers is also unhealthy during an election and while it catches up, so its health says too little. */
   async #findProblem(): Promise<string | undefined> {
     if (this.#isAlone) return findServerProblem((this.#services.get('health') as NatsClient).nats);
     const isHung = !this.#services.get('leases')?.isConnected && (await readGreeting([this.#address]))?.isSilent;
     if (isHung) return 'it does not answer';
-    return this.#process.writeFailure ?? (this.isLeftOut ? 'its replicas do not catch up' : undefined);
+    return this.#process.writeFailure;
   }
 
   async #connect(service: ServerService): Promise<NatsConnection> {

@@ -1,4 +1,4 @@
-/** The store of the NATS server on this machine, and what is known of it. `store-recovery.ts` has the decisions. */
+/** The store of the NATS server on this machine, and what is known of it. `store-recovery.ts` has the rules. */
 
 import { join } from 'node:path';
 import type { ServerFolder } from './server-folder.ts';

@@ -5,34 +5,22 @@
 
 import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
 import { readGreeting } from '../../engine/nats/greeting.ts';
-import { HostsError } from '../nats/hosts-error.ts';
 import { type Admissions, laterOf, type MemberServer } from './admissions.ts';
+import type { PeerNews } from './group/tasks.ts';
 import { askPeer, connectAsServer, type SharedState, withConnection } from './server-peers.ts';
-import type { StoreReport } from './store-recovery.ts';
-
-/** What the peers that answer know. */
-export interface PeerNews {
-  /** The latest that any server has. */
-  readonly admissions: Admissions;
-  readonly stores: readonly StoreReport[];
-}
 
 /**
  * Returns what the other servers know, and gives those that are behind the admissions of this one. So no server lets in
  * a machine that was revoked while it was down, once it has met another one.
- *
- * @throws HostsError if this machine has been revoked
  */
-export async function exchangeWithPeers(folder: string, host: string, own: Admissions): Promise<PeerNews> {
+export async function exchangeWithPeers(folder: string, host: string, own: Admissions): Promise<PeerNews | 'revoked'> {
   const others = own.servers?.filter((one) => one.host !== host) ?? [];
   const answers = await Promise.all(others.map((peer) => exchangeWith(folder, peer, own)));
   const states = answers.filter((one) => typeof one === 'object');
   const admissions = states.map((one) => one.admissions).reduce(laterOf, own);
   const isRefused = states.length === 0 && answers.includes('refused');
-  if (!isRefused && admissions.servers?.some((one) => one.host === host))
-    return { admissions, stores: states.flatMap(({ store }) => store ?? []) };
-  const fix = 'join again with the line that troupe cluster token control prints on a control machine';
-  throw new HostsError('lost', `machine ${host}`, 'has been revoked', fix);
+  if (isRefused || !admissions.servers?.some((one) => one.host === host)) return 'revoked';
+  return { admissions, stores: states.flatMap(({ store }) => store ?? []) };
 }
 
 async function exchangeWith(

@@ -21,27 +21,28 @@ import {
   validToken,
   withNextCount,
 } from './admissions.ts';
+import { ClusterIdentity } from './cluster-identity.ts';
+import { ServerLife } from './group/server-life.ts';
 import { parseAdmission, parseEnrolment, parseNodeNames } from './join-requests.ts';
 import { type Admission, type EnrolmentAnswer, provideKeys, requestServer } from './join-server.ts';
 import { fingerprintOf, formatServerAddress, type JoinToken, type MachineRole, tokenIdOf } from './join-token.ts';
 import { LocalServer, type LocalServerOptions } from './local-server.ts';
 import { type JoinedMachine, serversFileOf, storeMachine, storePrivately } from './machine-keys.ts';
 import { enrolServer, operatorNameOf, type UnnamedServer, withServer } from './member-servers.ts';
-import { exchangeWithPeers } from './peer-exchange.ts';
 import type { CertificateWithKey } from './server-folder.ts';
-import { ServerGroup } from './server-group.ts';
 import { askPeer, connectAsServer, type SharedState, withConnection } from './server-peers.ts';
 import { localAddressOf } from './server-place.ts';
-import { generationFor } from './store-recovery.ts';
+import { LocalSite } from './server-site.ts';
+import { supersededError } from './sightings.ts';
 import { takeTurns } from './turn-queue.ts';
 
 /** The options of a served NATS. */
-export interface ServeOptions extends Omit<LocalServerOptions, 'answers' | 'isFirst'> {
+export interface ServeOptions extends Omit<LocalServerOptions, 'answers' | 'isFirst' | 'onApplied'> {
   /** What this host has joined as; absent for the first host. */
   readonly joined?: JoinedMachine | undefined;
   readonly makeAuthority: () => Promise<CertificateWithKey>;
-  /** Issues the certificate for the server's key, with this name among others. */
-  readonly issueCertificate: (authority: CertificateWithKey, key: string, name: string) => Promise<string>;
+  /** Issues the certificate for the server's key, with these names among others. */
+  readonly issueCertificate: (authority: CertificateWithKey, key: string, names: readonly string[]) => Promise<string>;
   readonly print: (line: string) => void;
 }
 
@@ -54,7 +55,8 @@ export class ServedNats {
   readonly #options: ServeOptions;
   readonly #local: LocalServer;
   readonly #inTurn = takeTurns();
-  #group: ServerGroup | undefined;
+  /** Present from `start` on. */
+  #group: { readonly site: LocalSite; readonly life: ServerLife } | undefined;
   #authority: CertificateWithKey = { certificate: '', key: '' };
 
   constructor(options: ServeOptions) {
@@ -74,6 +76,7 @@ export class ServedNats {
     this.#local = new LocalServer({
       ...options,
       isFirst,
+      onApplied: (admissions) => this.life?.handleAdmissions(admissions),
       answers: {
         admit: (id, request) => this.#admit(id, request),
         nodes: (sender, request) => this.#assignNodes(sender, request),
@@ -86,9 +89,8 @@ export class ServedNats {
     return this.#local.admissions;
   }
 
-  /** The host to whose server the link is cut, while this server is stopped for that. */
-  get cutFrom(): string | undefined {
-    return this.#group?.cutFrom;
+  get life(): ServerLife | undefined {
+    return this.#group?.life;
   }
 
   /** The addresses at which other machines reach any of the servers; that of this one comes first. */
@@ -101,13 +103,19 @@ export class ServedNats {
     return { authority: fingerprintOf(new X509Certificate(this.#authority.certificate)), addresses: this.allAddresses };
   }
 
-  /** Returns why the store of three servers does not work; undefined if it does. @throws HostsError once this machine is revoked */
-  findStoreProblem(): HostsError | undefined {
-    return this.admissions.isReplicated ? this.#group?.store.findProblem() : undefined;
+  /** Returns why a host cannot use this server's cluster; undefined if it can. */
+  findProblem(): HostsError | undefined {
+    if (this.#group === undefined || this.#group.life.isUsable) return undefined;
+    const { site, life } = this.#group;
+    const { successor, admissions, peers } = life.context;
+    if (life.state === 'superseded') return supersededError(successor, admissions);
+    if (peers?.length === 0) return site.noMajorityError();
+    const fix = 'check that the servers reach each other on both ports; a damaged store is rebuilt within a minute';
+    return new HostsError('nats', 'NATS', 'has no leader for its store yet', fix);
   }
 
-  /** Starts the server with what its folder has. Call `stop` also if it fails. @throws HostsError, DataError */
-  async start(): Promise<void> {
+  /** Starts the server with what its folder has. Call `stop` also if it fails. @throws HostsError, DataError, the reason of the signal */
+  async start(signal: AbortSignal): Promise<void> {
     const { folder, joined } = this.#options;
     const stored = folder.readAdmissions() ?? { tokens: [], machines: [] };
     if (!joined && stored.servers && stored.machines.some(({ name, token }) => name === this.host.name && token))
@@ -117,20 +125,20 @@ export class ServedNats {
         'has joined with a token',
         'start it with troupe cluster join',
       );
-    await this.#provideCertificate();
+    const identity = new ClusterIdentity(folder);
+    await this.#provideCertificate(identity);
     for (const machine of joined ? [this.operator] : [this.host, this.operator]) {
       storePrivately(machine.folder, 'ca.pem', this.#authority.certificate);
       storeMachine(machine);
     }
-    await this.#local.apply(
-      stored.isReplicated ? await this.#catchUp(stored) : joined ? stored : this.#withOwnKeys(stored),
-    );
+    this.#group = this.#createGroup(stored.isReplicated || joined ? stored : this.#withOwnKeys(stored), identity);
+    await this.#group.life.start(signal);
     this.storeServers();
-    if (stored.servers !== undefined) await this.#joinGroup();
   }
 
   async stop(): Promise<void> {
-    await this.#group?.stop();
+    this.life?.stop();
+    await this.#group?.site.stop();
     await this.#local.stop();
   }
 
@@ -191,12 +199,13 @@ export class ServedNats {
     return { machine, token };
   }
 
-  async #provideCertificate(): Promise<void> {
-    const { folder, makeAuthority, issueCertificate } = this.#options;
+  async #provideCertificate(identity: ClusterIdentity): Promise<void> {
+    const { folder, place, makeAuthority, issueCertificate } = this.#options;
     const stored = folder.readAuthority();
     this.#authority = stored ?? (await makeAuthority());
     if (stored === undefined) folder.storeAuthority(this.#authority);
-    const certificate = await issueCertificate(this.#authority, folder.provideServerKey(), serverName);
+    const names = [serverName, place.advertisedHost, ...(await identity.prove(place))];
+    const certificate = await issueCertificate(this.#authority, folder.provideServerKey(), names);
     folder.storeCertificate(certificate, this.#authority.certificate);
   }
 
@@ -213,18 +222,6 @@ export class ServedNats {
     return withNextCount(stored, decision, Date.now()).admissions;
   }
 
-  /** Returns the latest admissions that any server has, and discards a store that cannot be trusted. */
-  async #catchUp(stored: Admissions): Promise<Admissions> {
-    const { folder, host } = this.#options;
-    const { admissions, stores } = await exchangeWithPeers(folder.path, host, stored);
-    const { store } = this.#local;
-    const generation = generationFor({ generation: store.record.generation, state: 'waits' }, stores);
-    if (generation > store.record.generation) store.beginGeneration(generation);
-    else if (store.record.isUnsynced)
-      store.discardReplica('nats-server has not ended in good order, and syncs only since 2.10');
-    return admissions;
-  }
-
   #member(): UnnamedServer {
     const { folder, host, place } = this.#options;
     return folder.provideMember(host, place);
@@ -236,19 +233,30 @@ export class ServedNats {
     return isReplicated ? servers.map(({ address }) => address) : [];
   }
 
-  async #joinGroup(): Promise<ServerGroup> {
-    const { folder, joined } = this.#options;
-    this.#group ??= new ServerGroup({
+  #createGroup(admissions: Admissions, identity: ClusterIdentity): { site: LocalSite; life: ServerLife } {
+    const { folder, joined, host } = this.#options;
+    const isFirst = joined === undefined;
+    const site = new LocalSite({
       ...this.#options,
-      isFirst: joined === undefined,
-      folder: folder.path,
+      isFirst,
+      identity,
       addresses: this.addresses,
       local: this.#local,
       authority: this.#authority,
-      replicate: () => this.#change((admissions) => ({ admissions: { ...admissions, isReplicated: true } })),
+      fingerprint: this.servers.authority,
+      report: () => life.report,
+      replicate: () => this.#change((latest) => ({ admissions: { ...latest, isReplicated: true } })),
     });
-    await this.#group.start();
-    return this.#group;
+    const successor = folder.readSuccessor();
+    const life: ServerLife = new ServerLife(site, { host, isFirst, folder: folder.path, admissions, successor });
+    return { site, life };
+  }
+
+  /** Returns its site, once that answers the other servers. */
+  async #openSite(): Promise<LocalSite> {
+    const { site } = this.#group as { site: LocalSite };
+    await site.open();
+    return site;
   }
 
   async #admit(tokenId: string, request: unknown): Promise<Admission | object> {
@@ -278,7 +286,7 @@ export class ServedNats {
     const { admissions } = await this.#change((before) => ({
       admissions: enrolServer(before.servers ? before : withServer(before, this.#member()), enrolment),
     }));
-    await this.#joinGroup();
+    await this.#openSite();
     return { hosts: admissions.servers?.map((one) => one.host) ?? [], answeredBy: this.host.name };
   }
 
@@ -286,7 +294,7 @@ export class ServedNats {
   #change<Result extends Decision>(decide: (admissions: Admissions) => Result): Promise<Result> {
     return this.#inTurn(async () => {
       const before = this.admissions;
-      if (before.isReplicated) return (await this.#joinGroup()).change(decide);
+      if (before.isReplicated) return (await this.#openSite()).change(decide);
       if (this.#options.joined !== undefined)
         throw new HostsError(
           'bad-ask',

@@ -21,9 +21,9 @@ import { formatUser } from '../nats/users.ts';
 import type { Admissions, AdmittedMachine, MemberServer } from './admissions.ts';
 import { formatServerAddress } from './join-token.ts';
 import { leaseProxySubject, relaySubject } from './lease-proxy.ts';
+import { healthSubjects } from './server-health.ts';
 import type { ServerPlace } from './server-place.ts';
 import { clusterNameOf } from './store-recovery.ts';
-import { healthSubjects } from './store-watch.ts';
 
 /** What does not change while a server runs. */
 export interface ServerSettings {

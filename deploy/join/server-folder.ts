@@ -7,6 +7,7 @@
  *   server.conf, server.log  the server's configuration, made from the admissions, and its log
  *   jetstream/, replica/     its store as the only server, and as one of three
  *   store.json, discarded/   the generation and the state of that store, and the last one that was given up
+ *   superseded.json          the restored cluster that was found at a peer's address, and what the operator has decided
  *   host/, operator/         the keys of the first host, and of the commands on this machine
  */
 
@@ -22,6 +23,7 @@ import { fingerprintOf, formatServerAddress } from './join-token.ts';
 import { readVersioned, storePrivately, storeVersioned } from './machine-keys.ts';
 import type { UnnamedServer } from './member-servers.ts';
 import type { ServerPlace } from './server-place.ts';
+import type { Successor } from './sightings.ts';
 import type { StoreRecord } from './store-recovery.ts';
 
 /** A certificate and its private key, in PEM. */
@@ -87,6 +89,14 @@ export class ServerFolder {
     return this.#read('member.json');
   }
 
+  readSuccessor(): Successor | undefined {
+    return this.#read('superseded.json');
+  }
+
+  storeSuccessor(successor: Successor): void {
+    storeVersioned(this.path, 'superseded.json', successor);
+  }
+
   readStoreRecord(): StoreRecord {
     return this.#read('store.json') ?? { generation: 0 };
   }
@@ -125,6 +135,11 @@ export class ServerFolder {
   #pin(): string {
     const publicKey = createPublicKey(this.provideServerKey()).export({ type: 'spki', format: 'der' });
     return createHash('sha256').update(publicKey).digest('hex');
+  }
+
+  /** Returns the server's chain of certificates and its key, in PEM. */
+  readCertificate(): { cert: string; key: string } {
+    return { cert: readFileSync(join(this.path, 'server.pem'), 'utf8'), key: this.provideServerKey() };
   }
 
   storeCertificate(certificate: string, authority: string): void {

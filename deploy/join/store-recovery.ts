@@ -16,12 +16,9 @@ export interface StoreCheck {
   readonly isCurrent: boolean;
 }
 
-/** The store as one server sees it. It is `stuck` when a majority has run for too long without making it work. */
-export interface StoreCondition {
-  readonly state: 'works' | 'waits' | 'stuck';
-  /** Since when it has failed with a majority. */
-  readonly sinceMs?: number;
-  /** Since when it has worked without this server's replicas. */
+/** How the replicas of one server keep up with a store that works. */
+export interface StoreLag {
+  /** Since when it has worked without them. */
   readonly behindSinceMs?: number;
   /** Whether that has lasted so long that they will not catch up. */
   readonly isLeftOut?: boolean;
@@ -38,7 +35,8 @@ export interface StoreRecord {
 
 /** What a server tells the others about its store. */
 export interface StoreReport extends Omit<StoreRecord, 'isUnsynced'> {
-  readonly state: StoreCondition['state'];
+  /** It is `stuck` when a majority has run for too long without making it work. */
+  readonly state: 'works' | 'waits' | 'stuck';
 }
 
 /** Three elections of NATS fit into this many ms. */
@@ -46,17 +44,11 @@ export const stuckAfterMs = 30_000;
 /** The buckets are small, so a sound replica catches up well within this many ms. */
 export const leftOutAfterMs = 20_000;
 
-/** The condition of a store that has not been checked. */
-export const uncheckedStore: StoreCondition = { state: 'waits' };
-
-/** Returns the condition of a store after another check. */
-export function conditionAfter(before: StoreCondition, check: StoreCheck): StoreCondition {
-  const { atMs, hasMajority, works, isCurrent } = check;
-  const { sinceMs = atMs, behindSinceMs = atMs, isLeftOut = false } = before;
-  if (isCurrent) return { state: 'works' };
-  if (works) return { state: 'works', behindSinceMs, isLeftOut: isLeftOut || atMs - behindSinceMs >= leftOutAfterMs };
-  if (!hasMajority) return { state: 'waits', isLeftOut };
-  return { state: atMs - sinceMs >= stuckAfterMs ? 'stuck' : 'waits', sinceMs, isLeftOut };
+/** Returns the lag after another check. A restart of the server must not look like a repair. */
+export function lagAfter(before: StoreLag, { atMs, works, isCurrent }: StoreCheck): StoreLag {
+  const { behindSinceMs = atMs, isLeftOut = false } = before;
+  if (isCurrent) return {};
+  return works ? { behindSinceMs, isLeftOut: isLeftOut || atMs - behindSinceMs >= leftOutAfterMs } : { isLeftOut };
 }
 
 /**

@@ -70,7 +70,7 @@ export async function issueServerCertificate(
   });
 }
 
-/** Issues a certificate for an existing key, to a server that also connects to its peers. `hosts` are names or addresses. */
+/** Issues a certificate for an existing key, to a server that also connects to its peers. `hosts` are names, addresses or URNs. */
 export function issuePeerCertificate(
   authority: KeyedCertificate,
   key: string,
@@ -78,13 +78,14 @@ export function issuePeerCertificate(
   lifetime: CertificateLifetime,
 ): Promise<string> {
   const publicKey = createPublicKey(key).export({ type: 'spki', format: 'pem' });
+  const typeOf = (value: string) => (isIP(value) ? 'ip' : value.startsWith('urn:') ? 'url' : 'dns');
   return sign(authority, new x509.PublicKey(String(publicKey)), {
     subject: distinguishedName(hosts[0] ?? '', []),
     lifetime,
     extensions: [
       ...usageExtensions(['digital signature', 'server auth', 'client auth']),
       new x509.BasicConstraintsExtension(false, undefined, true),
-      new x509.SubjectAlternativeNameExtension(hosts.map((value) => ({ type: isIP(value) ? 'ip' : 'dns', value }))),
+      new x509.SubjectAlternativeNameExtension(hosts.map((value) => ({ type: typeOf(value), value }))),
     ],
   });
 }

@@ -64,5 +64,5 @@ export function loopbackCluster() {
     await untilListed(first, /survives the loss of any one host/);
   }
 
-  return { root, start, run, host, startHost, pidsOf, kill, write, names, untilListed, formCluster };
+  return { root, start, run, host, startHost, apiOf, pidsOf, kill, write, names, untilListed, formCluster };
 }

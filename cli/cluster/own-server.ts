@@ -1,0 +1,47 @@
+/** What `troupe cluster hosts` asks the NATS server of this machine directly, since it concerns a NATS that does not work. */
+
+import { requestControl } from '../../deploy/live/control.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import type { ServerAnswer, ServerRequest } from '../hosts/host-server.ts';
+import { findRun, findRuns, noRunMessage, type RunArgs } from '../live/find-runs.ts';
+import { askRun } from '../nats/reach-cluster.ts';
+import { formatColumns } from '../shared/columns.ts';
+import { printJson, printLine } from '../shared/terminal.ts';
+
+const name = 'troupe cluster hosts';
+const timeoutMs = 2_000;
+
+/** Names the state of this machine's server if it waits for its peers or its operator. @throws InputError with the fix */
+export async function checkOwnServer(args: RunArgs, asJson: boolean): Promise<void> {
+  const ask = async ({ control }: { control: string }) =>
+    (await requestControl(control, { do: 'server.state' } satisfies ServerRequest, timeoutMs)) as
+      | Partial<ServerAnswer>
+      | undefined;
+  const servers = (await Promise.all(findRuns(args).map(ask))).filter((one) => one?.state !== undefined);
+  const [first] = servers as ServerAnswer[];
+  // Several hosts may run on one machine, and any that works can list them all.
+  if (first?.problem === undefined || servers.some((one) => one?.problem === undefined)) return;
+  const { host, state, problem } = first;
+  if (asJson) printJson(JSON.stringify({ name: host, health: { ownServer: { state } } }));
+  else
+    for (const line of formatColumns([
+      ['NAME', 'NATS'],
+      [host, state],
+    ]))
+      printLine(line);
+  throw new InputError([{ file: problem.subject, what: problem.what, fix: problem.fix }]);
+}
+
+/** Lets the host on this machine go on with a cluster that a peer has restored. @throws InputError */
+export async function keepCluster(args: RunArgs): Promise<number> {
+  const run = findRun(args, name);
+  if (run === undefined) {
+    const fix = 'run it on each old control machine; for a systemd service, add --data-dir /var/lib/troupe/NAME/host';
+    throw new InputError([{ file: name, what: noRunMessage(args), fix }]);
+  }
+  const answer = await askRun<Partial<ServerAnswer>>(run, name, { do: 'server.keep-cluster' } satisfies ServerRequest);
+  if (answer.state === undefined)
+    throw new InputError([{ file: name, what: 'this cluster has no NATS server here', fix: 'omit --keep-cluster' }]);
+  printLine(`host ${answer.host} keeps its cluster, which runs again once two of its NATS servers do`);
+  return 0;
+}

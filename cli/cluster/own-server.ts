@@ -6,12 +6,12 @@ import type { ServerAnswer, ServerRequest } from '../hosts/host-server.ts';
 import { findRun, findRuns, noRunMessage, type RunArgs } from '../live/find-runs.ts';
 import { askRun } from '../nats/reach-cluster.ts';
 import { formatColumns } from '../shared/columns.ts';
-import { printJson, printLine } from '../shared/terminal.ts';
+import { printJson, printLine, printNote } from '../shared/terminal.ts';
 
 const name = 'troupe cluster hosts';
 const timeoutMs = 2_000;
 
-/** Names the state of this machine's server if it waits for its peers or its operator. @throws InputError with the fix */
+/** Names the state of this machine's server unless it serves. @throws InputError if it waits for its peers or its operator */
 export async function checkOwnServer(args: RunArgs, asJson: boolean): Promise<void> {
   const ask = async ({ control }: { control: string }) =>
     (await requestControl(control, { do: 'server.state' } satisfies ServerRequest, timeoutMs)) as
@@ -20,8 +20,9 @@ export async function checkOwnServer(args: RunArgs, asJson: boolean): Promise<vo
   const servers = (await Promise.all(findRuns(args).map(ask))).filter((one) => one?.state !== undefined);
   const [first] = servers as ServerAnswer[];
   // Several hosts may run on one machine, and any that works can list them all.
-  if (first?.problem === undefined || servers.some((one) => one?.problem === undefined)) return;
+  if (first === undefined || servers.some((one) => one?.isUsable)) return;
   const { host, state, problem } = first;
+  if (problem === undefined) return printNote(`The NATS server of host ${host} is in the state ${state}.`);
   if (asJson) printJson(JSON.stringify({ name: host, health: { ownServer: { state } } }));
   else
     for (const line of formatColumns([

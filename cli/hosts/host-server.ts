@@ -56,6 +56,7 @@ export interface ServerRequest {
 export interface ServerAnswer {
   readonly host: string;
   readonly state: string;
+  readonly isUsable: boolean;
   /** Present while NATS cannot work until somebody does something. */
   readonly problem?: Pick<HostsError, 'subject' | 'what' | 'fix'>;
 }
@@ -109,10 +110,10 @@ export class HostServer {
     const asked = (Object(request) as ServerRequest).do;
     if (life === undefined || (asked !== 'server.state' && asked !== 'server.keep-cluster')) return undefined;
     if (asked === 'server.keep-cluster') life.keepCluster();
-    const isBlocked = life.state === 'superseded' || (life.state === 'waiting' && life.context.peers?.length === 0);
+    const isBlocked = life.state === 'superseded' || life.context.peers?.length === 0;
     const error = isBlocked ? this.served?.findProblem() : undefined;
     const problem = error && { subject: error.subject, what: error.what, fix: error.fix };
-    return { host: this.#options.host, state: life.state, ...(problem && { problem }) };
+    return { host: this.#options.host, state: life.state, isUsable: life.isUsable, ...(problem && { problem }) };
   }
 
   /** Starts the server of the first host, or of one that has had one. Call `stop` also if it fails. @throws HostsError, DataError, the reason of the signal */
@@ -237,8 +238,8 @@ export class HostServer {
   /** A machine's usual command must not take a folder that was restored there for one of the old cluster. */
   #checkIsNotRestored(keys: string): void {
     const { dataFolder } = this.#options;
-    const earlier = peekDocument(dataFolder)?.predecessor?.servers?.authority;
-    if (earlier !== fingerprintOf(new X509Certificate(readFileSync(join(keys, 'ca.pem'))))) return;
+    const authority = fingerprintOf(new X509Certificate(readFileSync(join(keys, 'ca.pem'))));
+    if (!peekDocument(dataFolder)?.predecessors?.some(({ servers }) => servers?.authority === authority)) return;
     const fix = 'if it was restored here, start it with troupe up --serve-nats; otherwise join with a new line';
     throw new HostsError('differs', dataFolder, 'has a restored cluster, and these keys are those of the old one', fix);
   }

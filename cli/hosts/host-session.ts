@@ -140,7 +140,7 @@ export class HostSession extends LiveSession<HostOptions> {
     this.answer = (request) => answerForCluster({ nats: link.nats, membership, host, client: access.link }, request);
     const { engine } = host.liveCluster;
     this.atEnd(joinGroup(membership, engine, access.link, this.output));
-    const backups = volumes.serve(membership, host.liveCluster, access.link, () => served?.servers);
+    const backups = volumes.serve(membership, host.liveCluster, access.link, () => server?.served?.servers);
     await this.#serveControl(state, membership, host, children, backups);
     this.#observe(monitor, membership, host, gateway, access.link);
     if ('listen' in options.nats && !options.nats.isPrivate)
@@ -279,7 +279,7 @@ export class HostSession extends LiveSession<HostOptions> {
     const asksForNodes = this.server !== undefined || (admittedAs !== undefined && admittedAs !== 'addon');
     const wantsNoNodes = nodes.length === 0 && isNodeCountDefault === false;
     // The NATS of a restored cluster is empty at its first start, which is no loss.
-    let isRestoreNew = saved?.predecessor !== undefined && (saved.hosts[host]?.joinedAt ?? 0) < saved.foundedAt;
+    let isRestoreNew = saved?.predecessors !== undefined && (saved.hosts[host]?.joinedAt ?? 0) < saved.foundedAt;
     const membership = await Membership.join(natsStore(client.nats, client.clock), {
       cluster,
       host,

@@ -5,6 +5,9 @@ import type { MemberData } from '../hosts/role-claims.ts';
 import { restoreDocument } from '../hosts/saved-document.ts';
 import type { SavedCluster, SavedHosts } from './saved-cluster.ts';
 
+/** How many of the clusters before it a document remembers. */
+const predecessorsMax = 10;
+
 /**
  * Returns the document of a new cluster, so that no host of the old one is taken for one of its own. All hosts have left
  * it. They keep their nodes for their return, but only the restoring host keeps its replicas of the control plane.
@@ -27,11 +30,12 @@ export function documentAfterRestore(
     return isKept ? [[name, { ...entry, ...volumes, roles, leftAt: nowMs }]] : [];
   });
   const members = Object.entries(data).map(([index, id]) => [index, { data: id, host, at: nowMs }] as const);
+  const predecessor = { foundedAt: document.foundedAt, servers: outline.servers };
   return {
     ...restoreDocument(document),
     foundedAt: Math.max(nowMs, document.foundedAt + 1),
     foundedBy: host,
-    predecessor: { foundedAt: document.foundedAt, servers: outline.servers },
+    predecessors: [predecessor, ...(document.predecessors ?? [])].slice(0, predecessorsMax),
     hosts: Object.fromEntries(hosts),
     members: Object.fromEntries(members),
     hasNewcomers: true,

@@ -127,7 +127,7 @@ export interface ServedServers {
   readonly addresses: readonly string[];
 }
 
-/** The cluster from which another one was restored. */
+/** A cluster from which another one was restored. */
 export interface Predecessor {
   readonly foundedAt: number;
   readonly servers?: ServedServers | undefined;
@@ -143,7 +143,8 @@ export interface ClusterDocument {
   /** When the cluster began, in ms since the Unix epoch. */
   readonly foundedAt: number;
   readonly foundedBy: string;
-  readonly predecessor?: Predecessor;
+  /** The cluster from which it was restored, then the one from which that was, and so on. */
+  readonly predecessors?: readonly Predecessor[];
   readonly hosts: Readonly<Record<string, HostEntry>>;
   /** By the index of the member. */
   readonly members: Readonly<Record<string, StartedMember>>;

@@ -186,7 +186,8 @@ async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext):
     // An earlier attempt has written this already, and NATS did not confirm it.
     if (latest.hosts[host]?.id === process.id) return latest;
     const place = copy?.path ?? host;
-    const isOfPredecessor = saved !== undefined && saved.foundedAt === latest.predecessor?.foundedAt;
+    const isOfPredecessor =
+      saved !== undefined && latest.predecessors?.some(({ foundedAt }) => foundedAt === saved.foundedAt);
     if (isOfPredecessor) checkNoOldMembers(request.data, place);
     const document = saved === undefined || isOfPredecessor ? latest : addSavedDocument(latest, saved, place);
     // Only `troupe up` changes the versions of add-ons, and only while no other host runs.

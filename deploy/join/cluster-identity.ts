@@ -2,7 +2,6 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Predecessor } from '../hosts/cluster-document.ts';
 import { peekDocument } from '../hosts/host-folder.ts';
 import { judgeServer, makeProof } from './cluster-proof.ts';
 import { formatServerAddress, parseServerAddress, type ServerAddress } from './join-token.ts';
@@ -16,15 +15,18 @@ const timeoutMs = 2_000;
 
 /** The identity of the cluster in one data folder. */
 export class ClusterIdentity {
-  /** The cluster from which it was restored. */
-  readonly predecessor: Predecessor | undefined;
+  /** Where the servers of the clusters were from which it was restored. */
+  readonly earlierAddresses: readonly string[];
+  readonly #earlierAuthorities: readonly string[];
   readonly #folder: ServerFolder;
   readonly #dataFolder: string;
 
   constructor(folder: ServerFolder) {
     this.#folder = folder;
     this.#dataFolder = dirname(folder.path);
-    this.predecessor = peekDocument(this.#dataFolder)?.predecessor;
+    const earlier = peekDocument(this.#dataFolder)?.predecessors?.flatMap(({ servers }) => servers ?? []) ?? [];
+    this.earlierAddresses = [...new Set(earlier.flatMap(({ addresses }) => addresses))];
+    this.#earlierAuthorities = earlier.map(({ authority }) => authority);
   }
 
   /** Returns the proof for the server's certificate; none while the folder lacks the cluster's keys. @throws DataError */
@@ -34,7 +36,7 @@ export class ClusterIdentity {
     if (foundedAt === undefined || key === undefined) return [];
     const addresses = [formatServerAddress({ host: advertisedHost, port })];
     // The old machines may know this one by another name.
-    for (const address of this.predecessor?.servers?.addresses ?? []) {
+    for (const address of this.earlierAddresses) {
       const earlier = parseServerAddress(address);
       if (earlier?.port === port && (await isOwnAddress(earlier.host))) addresses.push(address);
     }
@@ -48,7 +50,7 @@ export class ClusterIdentity {
     if (chain === undefined) return undefined;
     return judgeServer(chain, place, {
       authority,
-      earlierAuthority: this.predecessor?.servers?.authority,
+      earlierAuthorities: this.#earlierAuthorities,
       foundedAt: peekDocument(this.#dataFolder)?.foundedAt,
       clusterCertificate: this.#readKey('ca.crt'),
     });

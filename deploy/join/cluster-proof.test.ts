@@ -18,7 +18,7 @@ const [cluster, otherCluster, ownNats, earlierNats, otherNats] = await Promise.a
 const fingerprint = ({ certificate }: { certificate: string }) => fingerprintOf(new X509Certificate(certificate));
 const known = {
   authority: fingerprint(ownNats),
-  earlierAuthority: fingerprint(earlierNats),
+  earlierAuthorities: [fingerprint(earlierNats)],
   foundedAt: 100,
   clusterCertificate: cluster.certificate,
 };

@@ -18,9 +18,9 @@ export interface ClusterClaim {
 
 /** What a server knows of its own cluster. */
 export interface KnownCluster {
-  /** The fingerprints of the authorities of its NATS, and of the NATS before its restore. */
+  /** The fingerprints of the authorities of its NATS, and of the NATS before each of its restores. */
   readonly authority: string;
-  readonly earlierAuthority?: string | undefined;
+  readonly earlierAuthorities: readonly string[];
   readonly foundedAt?: number | undefined;
   /** The certificate of the authority of Kubernetes, in PEM. */
   readonly clusterCertificate?: string | undefined;
@@ -43,10 +43,10 @@ export function judgeServer(
   known: KnownCluster,
 ): Sighting | undefined {
   const [own] = chain;
-  const isIssuedBy = (authority: string | undefined) =>
+  const isIssuedBy = (authority: string) =>
     chain.some((one) => fingerprintOf(one) === authority && own?.verify(one.publicKey));
   if (isIssuedBy(known.authority)) return undefined;
-  if (isIssuedBy(known.earlierAuthority)) return { ...place, kind: 'predecessor' };
+  if (known.earlierAuthorities.some(isIssuedBy)) return { ...place, kind: 'predecessor' };
   const claim = own && readProof(own, known.clusterCertificate);
   if (claim === undefined) return { ...place, kind: 'stranger' };
   const { foundedAt, addresses } = claim;

@@ -135,7 +135,7 @@ export class LocalSite implements ServerSite {
 
   async sight(at: SightedPlace, { servers = [] }: Admissions): Promise<Sighting[]> {
     const { host, identity, fingerprint } = this.#options;
-    const earlier = identity.predecessor?.servers?.addresses ?? [];
+    const earlier = identity.earlierAddresses;
     const places =
       at === 'peers'
         ? servers.filter((one) => one.host !== host).map(({ address, host: peer }) => ({ address, peer }))

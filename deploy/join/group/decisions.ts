@@ -102,6 +102,7 @@ export const guards = {
   hasThreeServers: guard((context) => serverCountOf(context) >= serversWanted),
   lacksServers: guard((context) => serverCountOf(context) < serversWanted),
 
+  hasMetNoPeer: guard<'peers.met'>((_, { stores }) => stores.length === 0),
   needsGeneration: guard<'peers.met'>((_, event) => generationAfter(event, 'waits') > event.record.generation),
   isStuckWithPeer: guard<'peers.met'>((_, event) => generationAfter(event, 'stuck') > event.record.generation),
   isSettled: guard<'store.checked'>((_, { check, record }) => check.works && !record.isEmptied),

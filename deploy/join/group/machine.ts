@@ -102,7 +102,9 @@ export const serverMachine = setup({ types, actors: {} as ServerTasks, actions, 
                     ],
                   },
                   states: {
-                    checking: {},
+                    checking: {
+                      on: { 'peers.met': { guard: 'hasMetNoPeer', target: 'waiting', actions: 'recordPeers' } },
+                    },
                     waiting: {},
                     electing: {
                       on: { 'store.checked': [{ guard: 'isStuck', target: 'stuck' }, { guard: 'lacksLeader' }] },

@@ -71,7 +71,9 @@ export const command = defineCommand({
       printLine(`saved ${plural(objects, 'object', 'objects')} at revision ${revision} in ${args.file}`);
       printNote("It has the cluster's keys and Secrets.");
     }
-    if (missingVolumes?.length) printWarning(`it lacks the volumes of ${describeMissingVolumes(missingVolumes)}`);
+    if (missingVolumes === undefined) printWarning('it has no volumes');
+    else if (missingVolumes.length > 0)
+      printWarning(`it lacks the volumes of ${describeMissingVolumes(missingVolumes)}`);
     return 0;
   },
 });

@@ -4,14 +4,15 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { checkOutput, streamOutput } from '../../cluster/files/output-file.ts';
 import { outputKinds } from '../../cluster/files/output-kinds.ts';
-import type { BackupPiece, BackupRequest, BegunBackup } from '../../deploy/backup/backup-service.ts';
+import type { BackupRequest, BackupSummary } from '../../deploy/backup/backup-service.ts';
 import { describeMissingVolumes } from '../../deploy/backup/missing-volumes.ts';
+import { requestItems } from '../../deploy/live/control-stream.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { explainError } from '../live/expected-errors.ts';
 import { findRun, noRunMessage, runArgs } from '../live/find-runs.ts';
-import { askRun } from '../nats/reach-cluster.ts';
+import { checkAnswer } from '../nats/reach-cluster.ts';
 import { refuseExtra } from '../shared/arguments.ts';
 import { defineCommand, flag, outputFile, positional, under } from '../shared/cli-command.ts';
 import { printJson, printLine, printNote, printWarning } from '../shared/terminal.ts';
@@ -47,38 +48,36 @@ export const command = defineCommand({
       const fix = 'run it on a control machine; for a systemd service, add --data-dir /var/lib/troupe/NAME/host';
       throw new InputError([{ file: name, what: noRunMessage(args), fix }]);
     }
-    const ask = <Answer>(request: BackupRequest) => askRun<Answer>(run, name, request, timeoutMs);
-    const allowsMissingVolumes = args['allow-missing-volumes'] === true;
-    const { id, objects, revision, missingVolumes } = await ask<BegunBackup>({
-      do: 'backup.begin',
-      allowsMissingVolumes,
-    });
-    if (missingVolumes === undefined && !allowsMissingVolumes) {
-      const fix = 'restart it with this version, or save the rest with --allow-missing-volumes';
-      throw new InputError([{ file: name, what: 'the cluster runs Troupe 0.8, which cannot save volumes', fix }]);
-    }
+    const request: BackupRequest = { do: 'backup', allowsMissingVolumes: args['allow-missing-volumes'] === true };
     const file = resolve(args.file);
-    await streamOutput(
-      file,
-      outputKinds.backup,
-      piecesOf(() => ask({ do: 'backup.read', id })),
-    ).catch((error) => {
-      throw explainError(error);
-    });
+    const { objects, revision, missingVolumes } = await save(requestItems(run.control, request, timeoutMs), file);
     const bytes = statSync(file).size;
     if (args.json === true) printJson(JSON.stringify({ file, bytes, objects, revision, missingVolumes }));
     else {
       printLine(`saved ${plural(objects, 'object', 'objects')} at revision ${revision} in ${args.file}`);
       printNote("It has the cluster's keys and Secrets.");
     }
-    if (missingVolumes === undefined) printWarning('it has no volumes');
-    else if (missingVolumes.length > 0)
-      printWarning(`it lacks the volumes of ${describeMissingVolumes(missingVolumes)}`);
+    if (missingVolumes.length > 0) printWarning(`it lacks the volumes of ${describeMissingVolumes(missingVolumes)}`);
     return 0;
   },
 });
 
-async function* piecesOf(next: () => Promise<BackupPiece>): AsyncIterable<Uint8Array> {
-  for (let piece = await next(); piece.base64 !== undefined; piece = await next())
-    yield Buffer.from(piece.base64, 'base64');
+async function save(items: AsyncGenerator<unknown>, file: string): Promise<BackupSummary> {
+  try {
+    const summary = checkAnswer<BackupSummary>((await items.next()).value, name);
+    if (summary.objects === undefined) {
+      const what = 'the cluster runs another version of Troupe';
+      throw new InputError([{ file: name, what, fix: 'restart it with this one, or use the troupe that it runs' }]);
+    }
+    await streamOutput(file, outputKinds.backup, piecesOf(items));
+    return summary;
+  } catch (error) {
+    throw explainError(error);
+  } finally {
+    await items.return(undefined);
+  }
+}
+
+async function* piecesOf(items: AsyncIterable<unknown>): AsyncIterable<Uint8Array> {
+  for await (const item of items) yield checkAnswer<Uint8Array>(item, name);
 }

@@ -29,14 +29,16 @@ export async function askRun<Answer>(
   request: object,
   timeoutMs?: number,
 ): Promise<Answer> {
-  const answer = (await requestControl(run.control, request, timeoutMs)) as
-    | { error?: string; fix?: string }
-    | undefined;
+  return checkAnswer(await requestControl(run.control, request, timeoutMs), command);
+}
+
+/** Returns the answer of a process. @throws InputError for a refusal, or for none */
+export function checkAnswer<Answer>(answer: unknown, command: string): Answer {
   if (answer === undefined) {
     const fix = 'troupe status lists the running clusters';
     throw new InputError([{ file: command, what: 'the cluster has stopped, or does not answer', fix }]);
   }
-  const { error, fix } = answer;
+  const { error, fix } = answer as { error?: string; fix?: string };
   if (error === undefined) return answer as Answer;
   throw new InputError([{ file: command, what: error, ...(fix !== undefined && { fix }) }]);
 }

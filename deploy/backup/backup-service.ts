@@ -1,9 +1,6 @@
 /**
  * Hands out backups on the control socket, which only the cluster's user can reach. The command writes the file, since
- * a service may not be allowed to.
- *
- *   {"do":"backup.begin"}          takes a backup, and answers with its number and what it has
- *   {"do":"backup.read","id":1}    its next piece in base64; none after the last
+ * a service may not be allowed to. The answer to `{"do":"backup"}` is a stream: what the backup has, and then its bytes.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -19,27 +16,21 @@ import { HostsError } from '../nats/hosts-error.ts';
 import { encodeBackup } from './backup-file.ts';
 import type { CapturedVolumes } from './host-volumes.ts';
 import { describeMissingVolumes, findMissingVolumes, type MissingVolumes } from './missing-volumes.ts';
-import { OpenStreams, streamKeptMs } from './open-streams.ts';
+import { streamKeptMs } from './open-streams.ts';
 import type { ClusterOutline } from './saved-cluster.ts';
 
 /** A request of `troupe cluster backup`. */
-export type BackupRequest =
-  | { readonly do: 'backup.begin'; readonly allowsMissingVolumes?: boolean }
-  | { readonly do: 'backup.read'; readonly id: number };
+export interface BackupRequest {
+  readonly do: 'backup';
+  readonly allowsMissingVolumes: boolean;
+}
 
-/** The answer to `backup.begin`. */
-export interface BegunBackup {
-  readonly id: number;
+/** What a backup has. */
+export interface BackupSummary {
   readonly revision: number;
   /** How many keys etcd has, which is about one for each object. */
   readonly objects: number;
-  /** Absent from the answer of a cluster of 0.8, which saves no volumes. */
-  readonly missingVolumes?: readonly MissingVolumes[];
-}
-
-/** The answer to `backup.read`. */
-export interface BackupPiece {
-  readonly base64?: string;
+  readonly missingVolumes: readonly MissingVolumes[];
 }
 
 /** The process that is asked. */
@@ -54,30 +45,22 @@ export interface BackupSite {
 
 /** How long a member may take to confirm that it has all writes, in ms. */
 const confirmMaxMs = 15_000;
-const pieceBytesMax = 1 << 20;
 
 /** Returns whether a request is about a backup. */
 export function isBackupRequest(request: unknown): request is BackupRequest {
-  return ['backup.begin', 'backup.read'].includes(Object(request).do);
+  return Object(request).do === 'backup';
 }
 
 /** The backups of one process. */
 export class BackupService {
   readonly #site: BackupSite;
-  readonly #streams = new OpenStreams();
-  /** How much of each backup has been read. */
-  readonly #offsets = new Map<number, number>();
 
   constructor(site: BackupSite) {
     this.#site = site;
   }
 
-  /** @throws HostsError */
-  async answer(request: BackupRequest): Promise<BegunBackup | BackupPiece> {
-    return request.do === 'backup.begin' ? this.#begin(request.allowsMissingVolumes === true) : this.#read(request.id);
-  }
-
-  async #begin(allowsMissingVolumes: boolean): Promise<BegunBackup> {
+  /** Takes a backup. @throws HostsError */
+  async *answer({ allowsMissingVolumes }: BackupRequest): AsyncGenerator<BackupSummary | Uint8Array> {
     const { members } = this.#site;
     // A snapshot shares the values, which never change. So it can be encoded while the cluster goes on.
     const snapshot = snapshotOfMember(await this.#findCurrentMember());
@@ -91,17 +74,17 @@ export class BackupService {
     if (missingVolumes.length > 0 && !allowsMissingVolumes) throw missingVolumesError(missingVolumes);
     const outline = { members, savedAt, missingVolumes, ...described };
     const volumes = [...captured.values()].filter((one) => one !== undefined);
-    const pieces = encodeBackup({ outline, snapshot, volumes: volumes.map((one) => one.pieces) }, version());
     const { revision, survivors: objects } = snapshot[0] as SnapshotHeader;
-    return { id: this.#streams.open(whileKeeping(volumes, pieces)), revision, objects, missingVolumes };
-  }
-
-  async #read(id: number): Promise<BackupPiece> {
-    const at = this.#offsets.get(id) ?? 0;
-    const { buffer, byteOffset, length } = await this.#streams.read(id, at, pieceBytesMax);
-    if (length === 0) this.#offsets.delete(id);
-    else this.#offsets.set(id, at + length);
-    return length === 0 ? {} : { base64: Buffer.from(buffer, byteOffset, length).toString('base64') };
+    // The hosts whose turn has not come would give their volumes up.
+    const stopKeeping = every(systemClock, streamKeptMs / 4, () => {
+      for (const one of volumes) one.keep?.();
+    });
+    try {
+      yield { revision, objects, missingVolumes };
+      yield* encodeBackup({ outline, snapshot, volumes: volumes.map(({ pieces }) => pieces) }, version());
+    } finally {
+      stopKeeping();
+    }
   }
 
   /** Returns a member that has just answered a linearizable read, and so has every write that was acknowledged before. */
@@ -121,18 +104,6 @@ export class BackupService {
     if (member !== undefined) return member;
     const fix = 'try another control machine; if no majority is left, stop this one and restore from its data folder';
     throw new HostsError('bad-ask', 'etcd', 'cannot confirm here that it has every write', fix);
-  }
-}
-
-/** Passes pieces on, and meanwhile keeps the volumes of the hosts whose turn has not come. */
-async function* whileKeeping(volumes: readonly CapturedVolumes[], pieces: AsyncIterable<Uint8Array>) {
-  const stop = every(systemClock, streamKeptMs / 4, () => {
-    for (const one of volumes) one.keep?.();
-  });
-  try {
-    yield* pieces;
-  } finally {
-    stop();
   }
 }
 

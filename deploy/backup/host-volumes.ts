@@ -86,9 +86,13 @@ export async function captureVolumesOf(
     throw new HostsError('nats', `host ${host}`, 'stopped answering while its volumes were read', fix);
   };
   async function* pieces() {
-    for (let at = 0, bytes = await read(0); bytes.length > 0; bytes = await read(at)) {
-      yield bytes;
+    for (let at = 0, bytes = await read(0); bytes.length > 0; ) {
       at += bytes.length;
+      // The host encodes its next piece while this one is written. A failure is thrown where that is awaited.
+      const next = read(at);
+      next.catch(() => {});
+      yield bytes;
+      bytes = await next;
     }
   }
   // What has gone wrong shows when the stream is read.

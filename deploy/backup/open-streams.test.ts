@@ -3,18 +3,17 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { OpenStreams, streamKeptMs } from './open-streams.ts';
 
-const textOf = async (reading: Promise<Uint8Array>) => Buffer.from(await reading).toString();
 const piecesOf = (...texts: string[]) => texts.map((text) => Buffer.from(text)).values();
 
-test('a read can be repeated, but none can be left out', async () => {
+test('a read can be repeated, but none can be left out', () => {
   const streams = new OpenStreams();
   const id = streams.open(piecesOf('abc', '', 'de'));
-  const read = (at: number) => textOf(streams.read(id, at, 2));
-  expect(await Promise.all([0, 2, 3, 3, 5, 5].map(read))).toEqual(['ab', 'c', 'de', 'de', '', '']);
-  await expect(read(6)).rejects.toThrow('interrupted');
+  const read = (at: number) => Buffer.from(streams.read(id, at, 2)).toString();
+  expect([0, 2, 3, 3, 5, 5].map(read)).toEqual(['ab', 'c', 'de', 'de', '', '']);
+  expect(() => read(6)).toThrow('interrupted');
 });
 
-test('a source that has failed never looks whole', async () => {
+test('a source that has failed never looks whole', () => {
   const streams = new OpenStreams();
   const id = streams.open(
     (function* () {
@@ -22,8 +21,9 @@ test('a source that has failed never looks whole', async () => {
       throw new Error('the disk is gone');
     })(),
   );
-  const [first, ...others] = await Promise.allSettled([0, 1, 1].map((at) => streams.read(id, at, 9)));
-  expect([first?.status, ...others.map(({ status }) => status)]).toEqual(['fulfilled', 'rejected', 'rejected']);
+  expect(streams.read(id, 0, 9)).toHaveLength(1);
+  expect(() => streams.read(id, 1, 9)).toThrow('the disk is gone');
+  expect(() => streams.read(id, 1, 9)).toThrow('interrupted');
 });
 
 test('one that is neither read nor kept is given up', () => {

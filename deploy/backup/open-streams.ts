@@ -1,15 +1,13 @@
-/** Long streams of bytes that another process fetches, a request for each piece. */
+/** Long streams of bytes that another host fetches, a request for each piece. */
 
 import { randomInt } from 'node:crypto';
-import { takeTurns } from '../join/turn-queue.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 
 /** A stream that is neither read nor kept for this many ms is given up. */
 export const streamKeptMs = 60_000;
 
 interface OpenStream {
-  readonly pieces: Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
-  readonly inTurn: ReturnType<typeof takeTurns>;
+  readonly pieces: Iterator<Uint8Array>;
   readonly expiry: NodeJS.Timeout;
   /** The piece that was made last, and its offset in the stream. */
   piece: Uint8Array;
@@ -25,10 +23,10 @@ export class OpenStreams {
     const id = randomInt(2 ** 47);
     const giveUp = () => {
       this.#streams.delete(id);
-      void pieces.return?.();
+      pieces.return?.();
     };
     const expiry = setTimeout(giveUp, streamKeptMs).unref();
-    this.#streams.set(id, { pieces, inTurn: takeTurns(), expiry, piece: new Uint8Array(), pieceAt: 0 });
+    this.#streams.set(id, { pieces, expiry, piece: new Uint8Array(), pieceAt: 0 });
     return id;
   }
 
@@ -41,25 +39,19 @@ export class OpenStreams {
   }
 
   /** Returns bytes from an offset; none at the end. The last request can be repeated. @throws HostsError */
-  read(id: number, at: number, bytesMax: number): Promise<Uint8Array> {
+  read(id: number, at: number, bytesMax: number): Uint8Array {
     const stream = this.keep(id);
-    return stream.inTurn(async () => {
-      if (!(at >= stream.pieceAt && at <= stream.pieceAt + stream.piece.length)) throw interruptedError();
-      while (at === stream.pieceAt + stream.piece.length) {
-        // A source that has failed is done, too, and must not look whole.
-        const next = await Promise.resolve()
-          .then(() => stream.pieces.next())
-          .catch((error) => {
-            this.#streams.delete(id);
-            throw error;
-          });
-        if (!this.#streams.has(id)) throw interruptedError();
-        if (next.done) break;
-        stream.pieceAt = at;
-        stream.piece = next.value;
-      }
-      return stream.piece.subarray(at - stream.pieceAt, at - stream.pieceAt + bytesMax);
-    });
+    if (!(at >= stream.pieceAt && at <= stream.pieceAt + stream.piece.length)) throw interruptedError();
+    // A source that has thrown is done, and must not look whole to a request that is repeated.
+    this.#streams.delete(id);
+    while (at === stream.pieceAt + stream.piece.length) {
+      const next = stream.pieces.next();
+      if (next.done) break;
+      stream.pieceAt = at;
+      stream.piece = next.value;
+    }
+    this.#streams.set(id, stream);
+    return stream.piece.subarray(at - stream.pieceAt, at - stream.pieceAt + bytesMax);
   }
 }
 

@@ -1,12 +1,14 @@
 /**
- * The control socket of a running cluster. Each request and each answer is one line of JSON.
+ * The control socket of a running cluster. Each request and each answer is one line of JSON, except for the long answers
+ * of `control-stream.ts`.
  *
  *   {"do":"status"}   the status of the cluster (`LiveStatus`)
  *   any other `do`    the requests of the serving session, such as faults: see faults/commands/fault-requests.ts
  */
 
 import { rmSync } from 'node:fs';
-import { createConnection, createServer, type Server } from 'node:net';
+import { createConnection, createServer, type Server, type Socket } from 'node:net';
+import { isItemStream, writeItems } from './control-stream.ts';
 
 /** The status of a cluster. */
 export interface LiveStatus {
@@ -56,7 +58,7 @@ export async function serveControl(path: string, control: ControlHandler): Promi
         if (socket.destroyed) return;
         const answer = answerTo(line, control);
         // Answers leave in the order of their requests.
-        written = written.then(async () => void socket.write(`${await answer}\n`));
+        written = written.then(async () => writeAnswer(socket, await answer));
       }
     });
   });
@@ -69,21 +71,34 @@ export async function serveControl(path: string, control: ControlHandler): Promi
   return server;
 }
 
-async function answerTo(line: string, { status, answer }: ControlHandler): Promise<string> {
+async function answerTo(line: string, { status, answer }: ControlHandler): Promise<unknown> {
   let request: unknown;
   try {
     request = JSON.parse(line);
   } catch {
-    return JSON.stringify({ error: 'invalid JSON' });
+    return { error: 'invalid JSON' };
   }
   const isStatus = (request as { do?: unknown } | null)?.do === 'status';
-  if (!isStatus && answer === undefined) return JSON.stringify({ error: 'only {"do":"status"} is allowed here' });
+  if (!isStatus && answer === undefined) return { error: 'only {"do":"status"} is allowed here' };
   try {
-    return JSON.stringify(isStatus ? status() : await answer?.(request));
+    return isStatus ? status() : await answer?.(request);
   } catch (error) {
-    const { message, fix } = error as Error & { readonly fix?: string };
-    return JSON.stringify({ error: message, fix });
+    return refusalOf(error);
   }
+}
+
+async function writeAnswer(socket: Socket, answer: unknown): Promise<void> {
+  try {
+    if (isItemStream(answer)) await writeItems(socket, answer);
+    else socket.write(`${JSON.stringify(answer)}\n`);
+  } catch (error) {
+    socket.write(`${JSON.stringify(refusalOf(error))}\n`);
+  }
+}
+
+function refusalOf(error: unknown): object {
+  const { message, fix } = error as Error & { readonly fix?: string };
+  return { error: message, fix };
 }
 
 /**

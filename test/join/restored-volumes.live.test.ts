@@ -7,7 +7,7 @@
 
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
 import { hasNatsServer } from '../../engine/nats/testing/server.ts';
 import { eventually } from '../hosts/eventually.ts';
@@ -46,9 +46,12 @@ describe.skipIf(!hasNatsServer)('the volumes of several hosts', () => {
   const read = (machine: string) => inPod(machine, 'cat /claim/a /shared/a; wc -c < /claim/large');
   const saved = 'claimed\nshared\n2688895\n';
 
-  test('are in a backup, also while a host without any is down', async () => {
+  beforeAll(async () => {
     await formCluster('a', 'b', 'c');
     await startHost('n', `${await joinLine('a')} --nodes 1`).until(/Ctrl-C/);
+  });
+
+  test('are in a backup, also while a host without any is down', async () => {
     const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
     await apiOf('a').createNamespacedPersistentVolumeClaim({ namespace, body: { metadata: { name: 'notes' }, spec } });
     await inPod('a', 'echo claimed > /claim/a; echo shared > /shared/a; seq 400000 > /claim/large; sync');

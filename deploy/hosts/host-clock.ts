@@ -135,7 +135,7 @@ export class HostClock {
     // Rounded, so that only the first host writes. Without NATS the next check tries again.
     const stepMs = aheadAtMaxMs / 4;
     const atMs = Math.floor((engine.now() + aheadAtMaxMs) / stepMs) * stepMs;
-    await membership.setClockAhead(atMs, this.#wall()).catch(() => {});
+    await membership.setClockAhead(atMs, this.#wall());
     this.#isSettingAhead = false;
   }
 

@@ -176,13 +176,13 @@ export class Membership {
     this.#handleVersion(await this.#placement.change((to) => updateEntry(to, this.host, this.process.id, news)));
   }
 
-  /** Sets the clock of a cluster that runs at speed `max` ahead, so that it shows `atMs` at `wallMs`. @throws HostsError */
+  /** Sets the clock of a cluster that runs at speed `max` ahead, so that it shows `atMs` at `wallMs`, if NATS answers. */
   async setClockAhead(atMs: number, wallMs: number): Promise<void> {
     const change = (to: ClusterDocument) =>
       to.clock?.isMax && !to.clock.isPaused && clusterTimeOf(to, wallMs) < atMs
         ? { ...to, clock: { ...to.clock, atMs, wallMs } }
         : to;
-    this.#handleVersion(await this.#placement.change(change));
+    await this.#placement.change(change).then((version) => this.#handleVersion(version), this.#reportRefresh);
   }
 
   /**

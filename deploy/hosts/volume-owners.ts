@@ -29,12 +29,14 @@ export function hostOfCloud(document: ClusterDocument): string | undefined {
 
 /** Returns the owner of what an actor has kept; undefined while no host runs it. */
 export function ownerOf(document: ClusterDocument, address: string): VolumeOwner | undefined {
-  const [cluster, place, name = '', last = ''] = address.split('.');
+  const [cluster, place, name = '', last = '', ...ofChild] = address.split('.');
   if (place === 'host') {
     const earlier = document.hosts[unescapeToken(name)];
     const isOwnActor = earlier !== undefined && ownActorsOf(earlier).includes(unescapeToken(last));
     const host = isOwnActor ? unescapeToken(name) : hostOfCloud(document);
-    return host === undefined ? undefined : { host, address: [cluster, place, escapeToken(host), last].join('.') };
+    return host === undefined
+      ? undefined
+      : { host, address: [cluster, place, escapeToken(host), last, ...ofChild].join('.') };
   }
   const host =
     place === 'node' ? hostOfNode(document, nodeOf(address) ?? '') : hostOfReplica(document, name, Number(last));

@@ -2,6 +2,7 @@
 
 import { type Msg, type NatsConnection, nkeys } from 'nats';
 import { isInbox } from '../../engine/nats/inboxes.ts';
+import { tryParseJson } from '../../protocol/json-object.ts';
 import { dns1123Subdomain } from '../../protocol/kubernetes/names.ts';
 import { unescapeToken } from '../../protocol/subjects.ts';
 import { HostsError } from '../nats/hosts-error.ts';
@@ -17,15 +18,20 @@ export async function serveRequests(
   connection: NatsConnection,
   kind: JoinRequestKind,
   answer: (sender: string, request: unknown) => Promise<object>,
+  report: (error: unknown) => void,
 ): Promise<void> {
+  const refuse = (error: Error) => {
+    if (!(error instanceof HostsError)) report(error);
+    return toRefusal(error);
+  };
   const handle = async (message: Msg) => {
     const sender = unescapeToken(message.subject.split('.').at(-1) ?? '');
     if (!isInbox(message.reply) || !message.reply.startsWith(`${inboxOf(sender)}.`)) return;
-    message.respond(JSON.stringify(await answer(sender, message.json()).catch(toRefusal)));
+    const request = tryParseJson(message.string());
+    if (request !== undefined) message.respond(JSON.stringify(await answer(sender, request).catch(refuse)));
   };
   connection.subscribe(requestSubject(kind, undefined), {
-    // A request that is not JSON gets no answer.
-    callback: (error, message) => void (error ?? handle(message).catch(() => {})),
+    callback: (error, message) => void (error ?? handle(message).catch(report)),
   });
   await connection.flush();
 }

@@ -42,7 +42,12 @@ export class LeaseQuota {
 }
 
 /** Serves the diverted writes until the connection closes. Only that host's account can reach a host's subjects. */
-export function proxyLeases(connection: NatsConnection, cluster: string, countServers: () => number): void {
+export function proxyLeases(
+  connection: NatsConnection,
+  cluster: string,
+  countServers: () => number,
+  report: (error: unknown) => void,
+): void {
   const quota = new LeaseQuota();
   const write = async (message: Msg): Promise<Uint8Array | string> => {
     const key = message.subject.slice(leaseProxySubject.length + 1);
@@ -65,19 +70,20 @@ export function proxyLeases(connection: NatsConnection, cluster: string, countSe
         ...(headers && { headers }),
       })
     ).data;
-  serve(connection, `${leaseProxySubject}.*.*`, write);
-  serve(connection, `${relaySubject}.>`, relay);
+  serve(connection, `${leaseProxySubject}.*.*`, write, report);
+  serve(connection, `${relaySubject}.>`, relay, report);
 }
 
 function serve(
   connection: NatsConnection,
   subject: string,
   write: (message: Msg) => Promise<Uint8Array | string>,
+  report: (error: unknown) => void,
 ): void {
   const explain = (error: Error) => (hasNoResponder(error) ? noLeader : Promise.reject(error));
   const handle = async (message: Msg) => message.respond(await write(message).catch(explain));
   // If JetStream does not answer, the host gets no answer either, and retries.
-  connection.subscribe(subject, { callback: (error, message) => void (error ?? handle(message).catch(() => {})) });
+  connection.subscribe(subject, { callback: (error, message) => void (error ?? handle(message).catch(report)) });
 }
 
 /** Returns JetStream's answer to a bad request. */

@@ -4,6 +4,7 @@ import { type NatsConnection, nkeys } from 'nats';
 import { readGreeting } from '../../engine/nats/greeting.ts';
 import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
 import { serverName } from '../nats/leader-election.ts';
+import { reportUnexpected } from '../nats/unexpected-errors.ts';
 import type { Admissions, AdmittedMachine } from './admissions.ts';
 import { serveRequests } from './join-requests.ts';
 import { formatServerAddress } from './join-token.ts';
@@ -153,7 +154,7 @@ export class LocalServer {
   }
 
   async #start(): Promise<void> {
-    const { isFirst, cluster, answers, program } = this.#options;
+    const { isFirst, cluster, answers, program, warn } = this.#options;
     const { servers = [], isReplicated } = this.admissions;
     if (!isFirst && !isReplicated && servers.length < serversWanted) return;
     // What it had while it stood by is a copy of the first server's store, perhaps only in part.
@@ -164,11 +165,12 @@ export class LocalServer {
     if (this.#state === 'stopped') return;
     this.#state = 'started';
     const leases = await this.#connect('leases');
-    proxyLeases(leases, cluster, () => (this.admissions.isReplicated ? serversWanted : 1));
+    const countServers = () => (this.admissions.isReplicated ? serversWanted : 1);
+    proxyLeases(leases, cluster, countServers, reportUnexpected(warn, "storing a host's lease"));
     await leases.flush();
     if (this.#isAlone) await this.#connect('health');
     for (const kind of ['admit', 'nodes', 'server'] as const)
-      await serveRequests(await this.#connect(kind), kind, answers[kind]);
+      await serveRequests(await this.#connect(kind), kind, answers[kind], reportUnexpected(warn, 'admitting a host'));
   }
 
   async #reconfigure(before: Admissions, admissions: Admissions): Promise<void> {

@@ -36,9 +36,10 @@ import { prepareHeapFor, watchHeap } from '../shared/larger-heap.ts';
 import { answerForCluster } from './answer-for-cluster.ts';
 import { ChildHosts } from './child-hosts.ts';
 import { describeEarlierHosts } from './earlier-name.ts';
-import { backupsOfHost, joinGroup, openDisks } from './etcd-members.ts';
+import { joinGroup, openDisks } from './etcd-members.ts';
 import { handOver } from './hand-over.ts';
 import { openAccess } from './host-access.ts';
+import { HostVolumes } from './host-backups.ts';
 import { openHostBridge } from './host-bridge.ts';
 import { connectHost, leaveInTime } from './host-connection.ts';
 import type { OpenGateway } from './host-gateway.ts';
@@ -61,8 +62,6 @@ export class HostSession extends LiveSession<HostOptions> {
   answer: ((request: unknown) => unknown) | undefined;
   /** Of a control host on a served NATS. */
   server: HostServer | undefined;
-  /** Whether that NATS can have several servers. */
-  #takesServers = false;
   /** Another process has taken over the part of this host, or its key is revoked, so it does not leave the cluster at the end. */
   #isLost = false;
   /** Called with the line that says what this host has claimed. */
@@ -93,9 +92,11 @@ export class HostSession extends LiveSession<HostOptions> {
     const { print, warn, log } = this.output;
     const { options, server } = this;
     const served = server?.served;
+    const atEnd = (end: () => void | Promise<void>) => this.atEnd(end);
     const admit = options.admitChild ?? (served && ((name: string) => served.admitChild(name)));
     const children = new ChildHosts({ options, nats, connection: link.nats, folder: folder?.path, admit }, this.output);
-    const membership = await this.#join(link, folder, children);
+    const volumes = new HostVolumes(link.nats, folder, this.output, atEnd);
+    const membership = await this.#join(link, folder, children, volumes);
     const joined = {
       foundedAt: membership.document.foundedAt,
       natsServer: this.options.joinedServer ?? served?.host.server ?? link.nats.getServer(),
@@ -118,13 +119,14 @@ export class HostSession extends LiveSession<HostOptions> {
       tracePropagation: tracer,
       flight: this.claimFlightFolder(state, membership.cluster, membership.host),
       ...(disks.size > 0 && folder !== undefined && { disks, fsyncMs: measureSyncMs(folder) }),
-      volumes: folder?.volumes({ acceptsLoss: this.options.acceptsLoss === true }),
+      openVolumes: (lost) => volumes.open(membership, options, AbortSignal.any([lost, this.signal])),
       ...(this.options.record !== undefined && { record: this.options.record }),
     });
     this.atEnd(() => host.stop());
     this.atEnd(() => handOver(host, membership));
     tracer?.attach(host.liveCluster.engine);
-    const gateway = await openAccess(options, { link, host, folder, tracer, warn, atEnd: (end) => this.atEnd(end) });
+    const refusal = () => server?.refusal;
+    const gateway = await openAccess(options, { link, host, folder, tracer, refusal, warn, atEnd });
     if (gateway !== undefined)
       for (const file of [state, folder?.lock])
         file?.update({ server: gateway.server, kubeconfig: gateway.kubeconfig });
@@ -137,8 +139,9 @@ export class HostSession extends LiveSession<HostOptions> {
     const access = this.#accessTo(host, gateway);
     this.answer = (request) => answerForCluster({ nats: link.nats, membership, host, client: access.link }, request);
     const { engine } = host.liveCluster;
-    this.atEnd(joinGroup(membership, engine, access.link, print));
-    await this.#serveControl(state, membership, host, children, backupsOfHost(membership, folder, engine, access.link));
+    this.atEnd(joinGroup(membership, engine, access.link, this.output));
+    const backups = volumes.serve(membership, host.liveCluster, access.link, () => server?.served?.servers);
+    await this.#serveControl(state, membership, host, children, backups);
     this.#observe(monitor, membership, host, gateway, access.link);
     if ('listen' in options.nats && !options.nats.isPrivate)
       await server?.tokens?.printJoinLines(membership.document, this.output);
@@ -146,7 +149,7 @@ export class HostSession extends LiveSession<HostOptions> {
     const wantsServer = served !== undefined || options.serveNats !== undefined || disks.size > 0;
     const startRest = async () => {
       const names = await this.#startRest(membership, children, access.link);
-      if (wantsServer && this.#takesServers) await server?.joinServers(link.nats);
+      if (wantsServer) await server?.joinServers(link.nats);
       return names;
     };
     const { etcd = [], apiserver = [] } = membership.entry.roles;
@@ -230,7 +233,12 @@ export class HostSession extends LiveSession<HostOptions> {
     const server = new HostServer(options, this.output);
     this.atEnd(() => server.stop());
     this.server = server;
-    await server.start();
+    await this.openControl(state.state.control, (request) => {
+      const answer = server.answer(request);
+      if (answer === undefined && server.refusal !== undefined) throw server.refusal;
+      return answer;
+    });
+    await server.start(this.signal);
     return server;
   }
 
@@ -257,39 +265,50 @@ export class HostSession extends LiveSession<HostOptions> {
     );
   }
 
-  async #join(client: NatsClient, folder: HostFolder | undefined, children: ChildHosts): Promise<Membership> {
+  async #join(
+    client: NatsClient,
+    folder: HostFolder | undefined,
+    children: ChildHosts,
+    volumes: HostVolumes,
+  ): Promise<Membership> {
     const { cluster, host, newCluster, roles, nodes, isNodeCountDefault, takeOver, releasesAtEnd } = this.options;
     const { firstNodes, admittedAs, hostCount, parent } = this.options;
     const data = folder?.memberData() ?? {};
+    const heldVolumes = volumes.heldAddresses();
     const saved = folder?.readDocument();
     const asksForNodes = this.server !== undefined || (admittedAs !== undefined && admittedAs !== 'addon');
     const wantsNoNodes = nodes.length === 0 && isNodeCountDefault === false;
+    // The NATS of a restored cluster is empty at its first start, which is no loss.
+    let isRestoreNew = saved?.predecessors !== undefined && (saved.hosts[host]?.joinedAt ?? 0) < saved.foundedAt;
     const membership = await Membership.join(natsStore(client.nats, client.clock), {
       cluster,
       host,
       code: currentCode(version()),
       addons: this.options.modules,
-      request: { roles, nodes, firstNodes, isNodeCountDefault, takeOver, hostCount, parent, data },
+      request: { roles, nodes, firstNodes, isNodeCountDefault, takeOver, hostCount, parent, data, heldVolumes },
+      warn: this.output.warn,
       ...(newCluster !== undefined && { initialCluster: newCluster }),
       ...(folder !== undefined && { copy: folder }),
       checkClaim: async (entry, shares) => {
         if (wantsNoNodes) checkNoNodes(host, entry.nodes);
         await children.prepare(shares);
-        if (asksForNodes) this.#takesServers = await requestNodes(client.nats, host, entry.nodes);
+        if (asksForNodes) await requestNodes(client.nats, host, entry.nodes);
         await checkKeyRights(client.nats, cluster, host, entry);
       },
       onLoss: async () => {
-        this.output.warn(`NATS has lost the state of cluster ${cluster}: its hosts are restoring it`);
+        if (!isRestoreNew)
+          this.output.warn(`NATS has lost the state of cluster ${cluster}: its hosts are restoring it`);
         if (folder !== undefined) await publishCopies(client.nats, cluster, folder.keys);
       },
     });
+    isRestoreNew = false;
     this.atEnd(async () => {
       if (this.#isLost) return membership.lease.stop();
       // The first host keeps the control plane, and releases only its children.
       const release = releasesAtEnd && newCluster === undefined;
       const leaving = membership
-        .leave({ release })
-        .then(() => release && asksForNodes && requestNodes(client.nats, host, []));
+        .leave({ release, news: volumes.lastNews() })
+        .then(() => (release && asksForNodes ? requestNodes(client.nats, host, []) : undefined));
       await leaveInTime(leaving, release, this.output);
     });
     const line = reportJoin(

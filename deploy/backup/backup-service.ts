@@ -1,36 +1,36 @@
 /**
  * Hands out backups on the control socket, which only the cluster's user can reach. The command writes the file, since
- * a service may not be allowed to.
- *
- *   {"do":"backup.begin"}          takes a backup, and answers with its number and what it has
- *   {"do":"backup.read","id":1}    its next piece in base64; none after the last
+ * a service may not be allowed to. The answer to `{"do":"backup"}` is a stream: what the backup has, and then its bytes.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { snapshotOfMember } from '../../actors/control-plane/etcd/reset.ts';
-import { isAlive } from '../../actors/control-plane/etcd/store/mvcc.ts';
+import type { SnapshotHeader } from '../../actors/control-plane/etcd/store/snapshot.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { every, systemClock } from '../../engine/event-loop/clock.ts';
 import { version } from '../../engine/process/version.ts';
-import type { KvRange } from '../../protocol/messages/etcd.ts';
+import type { KeyValue, KvRange } from '../../protocol/messages/etcd.ts';
+import type { PersistentVolume } from '../../protocol/objects.ts';
 import { stateOfMember } from '../hosts/etcd-health.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { encodeBackup } from './backup-file.ts';
+import type { CapturedVolumes } from './host-volumes.ts';
+import { describeMissingVolumes, findMissingVolumes, type MissingVolumes } from './missing-volumes.ts';
+import { streamKeptMs } from './open-streams.ts';
 import type { ClusterOutline } from './saved-cluster.ts';
 
 /** A request of `troupe cluster backup`. */
-export type BackupRequest = { readonly do: 'backup.begin' } | { readonly do: 'backup.read'; readonly id: number };
+export interface BackupRequest {
+  readonly do: 'backup';
+  readonly allowsMissingVolumes: boolean;
+}
 
-/** The answer to `backup.begin`. */
-export interface BegunBackup {
-  readonly id: number;
+/** What a backup has. */
+export interface BackupSummary {
   readonly revision: number;
   /** How many keys etcd has, which is about one for each object. */
   readonly objects: number;
-}
-
-/** The answer to `backup.read`. */
-export interface BackupPiece {
-  readonly base64?: string;
+  readonly missingVolumes: readonly MissingVolumes[];
 }
 
 /** The process that is asked. */
@@ -38,54 +38,53 @@ export interface BackupSite {
   readonly engine: Engine;
   readonly client: { request(to: string, type: KvRange['type'], body: KvRange['body']): Promise<{ type: string }> };
   readonly members: ClusterOutline['members'];
-  readonly describe: () => Promise<Pick<ClusterOutline, 'shape' | 'keys'>>;
+  /** Fixes the volumes of all hosts at once. Those of a host that does not answer are undefined. */
+  captureVolumes(): Promise<ReadonlyMap<string, CapturedVolumes | undefined>>;
+  describe(): Promise<Pick<ClusterOutline, 'shape' | 'keys' | 'servers'>>;
 }
 
-/** How long a member may take to confirm that it has all writes, and how long a backup waits to be read, in ms. */
+/** How long a member may take to confirm that it has all writes, in ms. */
 const confirmMaxMs = 15_000;
-const keptMs = 60_000;
 
 /** Returns whether a request is about a backup. */
 export function isBackupRequest(request: unknown): request is BackupRequest {
-  return ['backup.begin', 'backup.read'].includes(Object(request).do);
+  return Object(request).do === 'backup';
 }
 
 /** The backups of one process. */
 export class BackupService {
   readonly #site: BackupSite;
-  readonly #open = new Map<number, { readonly pieces: Iterator<Buffer>; readonly expiry: NodeJS.Timeout }>();
-  #lastId = 0;
 
   constructor(site: BackupSite) {
     this.#site = site;
   }
 
-  /** @throws HostsError */
-  async answer(request: BackupRequest): Promise<BegunBackup | BackupPiece> {
-    return request.do === 'backup.begin' ? this.#begin() : this.#read(request.id);
-  }
-
-  async #begin(): Promise<BegunBackup> {
-    const { members, describe } = this.#site;
-    const member = await this.#findCurrentMember();
-    const { revision, histories } = member.store.mvcc;
-    const objects = [...histories.values()].filter(({ head }) => isAlive(head)).length;
+  /** Takes a backup. @throws HostsError */
+  async *answer({ allowsMissingVolumes }: BackupRequest): AsyncGenerator<BackupSummary | Uint8Array> {
+    const { members } = this.#site;
     // A snapshot shares the values, which never change. So it can be encoded while the cluster goes on.
-    const snapshot = snapshotOfMember(member);
-    const outline = { members, savedAt: Date.now(), ...(await describe()) };
-    const id = ++this.#lastId;
-    const expiry = setTimeout(() => this.#open.delete(id), keptMs).unref();
-    this.#open.set(id, { pieces: encodeBackup(outline, snapshot, version()), expiry });
-    return { id, revision, objects };
-  }
-
-  #read(id: number): BackupPiece {
-    const { pieces, expiry } = this.#open.get(id) ?? {};
-    if (pieces === undefined) throw new HostsError('bad-ask', 'the backup', 'was not read in time', 'try again');
-    expiry?.refresh();
-    const piece = pieces.next();
-    if (piece.done) this.#open.delete(id);
-    return piece.done ? {} : { base64: piece.value.toString('base64') };
+    const snapshot = snapshotOfMember(await this.#findCurrentMember());
+    const savedAt = Date.now();
+    const captured = await this.#site.captureVolumes();
+    const described = await this.#site.describe();
+    const { shape } = described;
+    const silent = [...captured.keys()].filter((host) => captured.get(host) === undefined);
+    const missingVolumes =
+      'document' in shape ? findMissingVolumes(shape.document, silent, persistentVolumesIn(snapshot)) : [];
+    if (missingVolumes.length > 0 && !allowsMissingVolumes) throw missingVolumesError(missingVolumes);
+    const outline = { members, savedAt, missingVolumes, ...described };
+    const volumes = [...captured.values()].filter((one) => one !== undefined);
+    const { revision, survivors: objects } = snapshot[0] as SnapshotHeader;
+    // The hosts whose turn has not come would give their volumes up.
+    const stopKeeping = every(systemClock, streamKeptMs / 4, () => {
+      for (const one of volumes) one.keep?.();
+    });
+    try {
+      yield { revision, objects, missingVolumes };
+      yield* encodeBackup({ outline, snapshot, volumes: volumes.map(({ pieces }) => pieces) }, version());
+    } finally {
+      stopKeeping();
+    }
   }
 
   /** Returns a member that has just answered a linearizable read, and so has every write that was acknowledged before. */
@@ -106,4 +105,16 @@ export class BackupService {
     const fix = 'try another control machine; if no majority is left, stop this one and restore from its data folder';
     throw new HostsError('bad-ask', 'etcd', 'cannot confirm here that it has every write', fix);
   }
+}
+
+function persistentVolumesIn([, ...blocks]: readonly unknown[]): PersistentVolume[] {
+  return (blocks as KeyValue[][])
+    .flatMap((block) => block.filter(({ key }) => key.startsWith('/registry/persistentvolumes/')))
+    .map(({ value }) => value as PersistentVolume);
+}
+
+function missingVolumesError(missing: readonly MissingVolumes[]): HostsError {
+  const what = `would lack the volumes of ${describeMissingVolumes(missing)}, which ${missing.length === 1 ? 'does' : 'do'} not answer`;
+  const fix = 'start or upgrade each such host, or save the rest with --allow-missing-volumes';
+  return new HostsError('bad-ask', 'the backup', what, fix);
 }

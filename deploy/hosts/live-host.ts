@@ -27,26 +27,26 @@ import { extractTraces, type TracePropagation, traceTransport } from '../metrics
 import { HostRecorder } from '../recording/host-recorder.ts';
 import { notesOf } from '../recording/network-notes.ts';
 import { localModulesOf } from './addon-versions.ts';
-import { announceCloudMachines, cloudMachinesOf } from './cloud-machines.ts';
-import { hasCommonTime } from './cluster-clock.ts';
 import { type ClusterDocument, nodesOfHost, ownActorsOf, specOf } from './cluster-document.ts';
 import { hostsIn, inventoryOfDocument } from './document-inventory.ts';
+import { announceNews, cloudMachinesOf } from './entry-news.ts';
 import { healthOfMembers } from './etcd-health.ts';
 import { type EnvelopeCounts, type OwnServer, storageHealth } from './health.ts';
 import { HostAgent } from './host-agent.ts';
 import { HostClock } from './host-clock.ts';
 import type { HostPacer } from './host-pacer.ts';
 import { HostTraffic } from './host-traffic.ts';
-import { HostWatch } from './host-watch.ts';
+import { HostWatch, hostsWatchedBy } from './host-watch.ts';
 import type { Membership } from './membership.ts';
 import { natsFaultClient, type ServedFaults, serveFaults } from './nats-faults.ts';
-import { holdForStart, pacedPeersOf, paceOverNats, type ReachedTime, skippableMsOf } from './nats-pacing.ts';
+import { holdForStart, paceOverNats, type ReachedTime, skippableMsOf } from './nats-pacing.ts';
 import { totalNodes } from './node-claims.ts';
 import { describeSlowdown } from './speed-meter.ts';
 
 /** The options of a live host. */
-export interface LiveHostOptions
-  extends Pick<LiveClusterOptions, 'disks' | 'volumes' | 'fsyncMs' | 'record' | 'version' | 'warn'> {
+export interface LiveHostOptions extends Pick<LiveClusterOptions, 'disks' | 'fsyncMs' | 'record' | 'version' | 'warn'> {
+  /** Opens the folder of its volumes, which may have to wait for other hosts. The signal fires if its part is lost. */
+  readonly openVolumes?: (lost: AbortSignal) => Promise<LiveClusterOptions['volumes']>;
   readonly log: Log;
   /** Called with a sentence about what happens. */
   readonly print: (line: string) => void;
@@ -115,7 +115,8 @@ export class LiveHost {
         if (host !== undefined) host.#handleDocument(document);
       },
     });
-    host = new LiveHost(options, lost.signal, await holdForStart(options.natsClient.nats, membership));
+    const volumes = await options.openVolumes?.(lost.signal);
+    host = new LiveHost({ ...options, volumes }, lost.signal, await holdForStart(options.natsClient.nats, membership));
     if (options.record === undefined) await host.#addNodes();
     host.#servedFaults = serveFaults(
       options.natsClient.nats,
@@ -138,7 +139,7 @@ export class LiveHost {
   }
 
   private constructor(
-    { natsClient, membership, print, warn, ...options }: LiveHostOptions,
+    { natsClient, membership, print, warn, ...options }: LiveHostOptions & Pick<LiveClusterOptions, 'volumes'>,
     lost: AbortSignal,
     time: ReachedTime,
   ) {
@@ -218,7 +219,7 @@ export class LiveHost {
     this.traffic = new HostTraffic(this.liveCluster.cluster, connection, this.transport, membership);
     this.#handleDocument(document);
     if (time.host !== undefined) this.pacer.handleReport({ host: time.host, nowMs: now });
-    this.#stopAnnouncing = announceCloudMachines(this.liveCluster.cluster, membership);
+    this.#stopAnnouncing = announceNews(this.liveCluster, membership, warn);
     this.clientFaults = new ClientFaults(() => newestRevisionOfHost(this.liveCluster.cluster));
     const { request } = natsFaultClient(connection, cluster, hostNames);
     this.counters = new SharedCounters({ engine, host, request, warn });
@@ -264,7 +265,6 @@ export class LiveHost {
       answerFlight: flightAnswers(this.liveCluster.engine, connection, this.#flight),
       cluster,
       epochMs: now,
-      hasClusterClock: () => hasCommonTime(membership.document),
     });
     const traffic = () => trafficOf(this.transport);
     this.agent = new HostAgent({
@@ -336,7 +336,7 @@ export class LiveHost {
     this.clock.update();
     this.traffic.update();
     const nodeCount = totalNodes(Object.values(hosts).flatMap(({ nodes }) => nodes));
-    this.pacer.setPeers(pacedPeersOf(document, this.part.host), nodeCount);
+    this.pacer.setPeers(hostsWatchedBy(document, this.part.host), nodeCount);
     for (const [name, process] of this.#processes)
       if (hosts[name]?.id !== process) this.transport.forgetHost(hostAddress(frame.name, name, 'wire'));
     for (const [name, entry] of Object.entries(hosts)) {

@@ -42,14 +42,18 @@ export class LeaseQuota {
 }
 
 /** Serves the diverted writes until the connection closes. Only that host's account can reach a host's subjects. */
-export function proxyLeases(connection: NatsConnection, cluster: string, countServers: () => number): void {
+export function proxyLeases(
+  connection: NatsConnection,
+  cluster: string,
+  countServers: () => number,
+  report: (error: unknown) => void,
+): void {
   const quota = new LeaseQuota();
   const write = async (message: Msg): Promise<Uint8Array | string> => {
     const key = message.subject.slice(leaseProxySubject.length + 1);
     const [host = '', id = ''] = key.split('.');
     const subject = `$KV.${bucketName(cluster, 'leases')}.${key}`;
-    // Troupe 0.4 releases a lease with a rollup of its own key, for which a deletion does as well.
-    if ((message.headers?.get(rollupHeader) || 'sub') !== 'sub' || !/^[\w-]{1,64}$/.test(id))
+    if (message.headers?.has(rollupHeader) || !/^[\w-]{1,64}$/.test(id))
       return refusal('a host may change only its own lease');
     const bytes = Buffer.byteLength(subject) + message.data.length + overheadBytes;
     if (!quota.reserve(host, key, bytes, performance.now(), countServers()))
@@ -66,19 +70,20 @@ export function proxyLeases(connection: NatsConnection, cluster: string, countSe
         ...(headers && { headers }),
       })
     ).data;
-  serve(connection, `${leaseProxySubject}.*.*`, write);
-  serve(connection, `${relaySubject}.>`, relay);
+  serve(connection, `${leaseProxySubject}.*.*`, write, report);
+  serve(connection, `${relaySubject}.>`, relay, report);
 }
 
 function serve(
   connection: NatsConnection,
   subject: string,
   write: (message: Msg) => Promise<Uint8Array | string>,
+  report: (error: unknown) => void,
 ): void {
   const explain = (error: Error) => (hasNoResponder(error) ? noLeader : Promise.reject(error));
   const handle = async (message: Msg) => message.respond(await write(message).catch(explain));
   // If JetStream does not answer, the host gets no answer either, and retries.
-  connection.subscribe(subject, { callback: (error, message) => void (error ?? handle(message).catch(() => {})) });
+  connection.subscribe(subject, { callback: (error, message) => void (error ?? handle(message).catch(report)) });
 }
 
 /** Returns JetStream's answer to a bad request. */

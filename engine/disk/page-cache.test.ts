@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { type FileChange, isSync } from '../../protocol/files/changes.ts';
 import { textOf } from '../../protocol/files/pages.ts';
 import type { VolumeWrite } from '../../protocol/messages/container.ts';
-import { applyWrite, endSync, readVolumes } from '../../protocol/messages/volume-log.ts';
+import { applyWrite, endSync, readVolumes, syncVolumes } from '../../protocol/messages/volume-log.ts';
 import { SimulatedDisk } from './disk.ts';
 
 /** Returns a keeper with a log as 0.4.0 wrote it. */
@@ -13,10 +13,13 @@ function startKeeper() {
   const disk = new SimulatedDisk(() => {}, undefined, new Map([['log', log]]));
   const replies: unknown[] = [];
   const reply = (_event: unknown, _type: string, body: object) => void replies.push(Object(body).hasFailed);
-  const self = { disk, boot: 1, monotonic: () => 0, log() {}, reply } as Parameters<typeof readVolumes>[0];
+  const clock = { ms: 0 };
+  const self = { disk, boot: 1, monotonic: () => clock.ms, log() {}, reply } as Parameters<typeof readVolumes>[0];
   const files = readVolumes(self, 'log');
   return {
     replies,
+    clock,
+    syncAll: () => syncVolumes(self, 'log'),
     send(number: number, after: number, ...changes: FileChange[]) {
       const batch = { writer: 'w', number, after, changes };
       const body = { volume: 'v', path: '', isCached: true, isSynced: changes.some(isSync), batch };
@@ -73,7 +76,9 @@ function keeperAfterFailure() {
 test.each<[string, Parameters<ReturnType<typeof startKeeper>['send']>, boolean, string]>([
   ['a sync of another file', [3, 0, { do: 'sync', path: 'other' }], false, 'éa'],
   ['the same request again', [2, 0, write('b'), sync], true, 'éa'],
-  ['a new sync of the file', [3, 0, sync], false, 'éb'],
+  ['a new sync of the file', [3, 0, sync], false, 'éa'],
+  ['the same write and a new sync', [3, 0, write('b'), sync], false, 'éb'],
+  ['a write to the same page and a new sync', [3, 0, write('\xc3', 0), sync], false, 'éb'],
 ])('after a failed sync and %s, a power cut leaves what was confirmed', (_, batch, hasFailed, content) => {
   const { send, endSync, cutPower, read, replies } = keeperAfterFailure();
   send(...batch);
@@ -87,7 +92,29 @@ test.each([
   [{}, 'éb'],
   [{ isFailing: true }, 'éa'],
 ])('only a disk that works writes old data back: %j', (disk, content) => {
-  const { cutPower, read } = keeperAfterFailure();
+  const { send, endSync, cutPower, read } = startKeeper();
+  send(1, 0, write('a'), sync);
+  endSync();
+  send(2, 0, write('b'));
   cutPower({ at: { boot: 1, ms: 60_000 }, ...disk });
+  expect(read()).toBe(content);
+});
+
+test.each([
+  [[], 'éa'],
+  [[write('c', 3), sync], 'ébc'],
+])('neither time, rewrites of the log nor a shutdown save the page of a failed sync; then %j', (changes, content) => {
+  const { send, endSync, syncAll, cutPower, read, clock } = keeperAfterFailure();
+  for (let number = 3; number < 400; number++) {
+    clock.ms += 1000;
+    send(number, 0, sync);
+    endSync();
+  }
+  expect(read()).toBe('éb');
+  send(400, 0, ...changes);
+  endSync();
+  syncAll();
+  endSync();
+  cutPower({ at: { boot: 1, ms: clock.ms } });
   expect(read()).toBe(content);
 });

@@ -60,13 +60,14 @@ interface SplitWrite {
 
 /**
  * Applies the changes that survive, and returns the losses, the largest first. With `isTearing`, each file is saved up to
- * the middle of its last unsynced write that spans pages.
+ * the middle of its last unsynced write that spans pages. What failed syncs have left `unsaved` is lost for certain.
  */
 export function survivePowerCut(
   files: FileTable,
   changes: readonly CachedChange[],
   random: () => number,
   isTearing = false,
+  unsaved: readonly { readonly path: string; readonly bytes: string }[] = [],
 ): FileLoss[] {
   const isWorst = random() < worstShare;
   const someOf = (count: number) => (isWorst ? 0 : Math.floor(random() * (count + 1)));
@@ -79,6 +80,7 @@ export function survivePowerCut(
     lossOf(path).writes++;
     lossOf(path).bytes += bytes;
   };
+  for (const { path, bytes } of unsaved) lose(path, bytes.length);
   const fates = new Map<ReadonlySet<Piece>, (piece: Piece, size: number) => boolean>();
   for (const { pieces, unsynced } of isTearing ? writes.values() : []) {
     const middle = pieces[pieces.length >> 1] as Piece;

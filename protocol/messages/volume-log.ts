@@ -6,7 +6,8 @@
 import { type CachedRecord, damageOf, type PowerCutRecord, type Self } from '../actor.ts';
 import { ownField } from '../copy-object.ts';
 import { applyChange, type FileChange, type FileTable, isSync } from '../files/changes.ts';
-import { type CachedChange, type FileLoss, survivePowerCut, writeBackMs, writesLost } from '../files/power-cut.ts';
+import { type AttemptedChange, afterFailedSyncs } from '../files/failed-syncs.ts';
+import { type FileLoss, survivePowerCut, writeBackMs, writesLost } from '../files/power-cut.ts';
 import { getOrCreate } from '../memoize.ts';
 import type { StoredVolumes, VolumeDamage, VolumeWrite, VolumeWritten } from './container.ts';
 import { isInCloud, type MutableVolumes, type VolumeFiles } from './volume-files.ts';
@@ -17,6 +18,8 @@ type Keeper = Pick<Self<unknown>, 'disk' | 'boot' | 'monotonic' | 'log' | 'reply
 interface LoggedWrite extends Readonly<VolumeWrite['body']>, Partial<CachedRecord> {
   /** The syncs of this earlier batch have failed. */
   readonly failedBatch?: string;
+  /** Whether they have left its pages clean. A log of 0.8.0 has none that did. */
+  readonly cleansPages?: true;
   /** A fault has done this to a file on the disk. */
   readonly decay?: FileChange;
 }
@@ -88,8 +91,10 @@ export function damageVolume(files: VolumeFiles, self: Keeper, file: string, { b
 }
 
 /** Saves all that is only in the page cache. */
-export function syncVolumes(files: VolumeFiles, { disk }: Keeper, file: string): void {
-  disk.replace(file, [copyVolumes(files.volumes)]);
+export function syncVolumes(self: Keeper, file: string): void {
+  const { disk, boot } = self;
+  const { volumes, writes } = readLog(disk.read(file));
+  disk.replace(file, [volumes, ...writeBack(volumes, writes, writes.length, { boot, ms: self.monotonic() })]);
   disk.sync();
 }
 
@@ -100,8 +105,8 @@ export function confirmWrite(self: Pick<Keeper, 'reply'>, event: VolumeWrite, ha
 }
 
 /**
- * Handles the end of a sync of the disk, for which a write may have waited. After a failure the data stays in the page cache,
- * so a later sync of its file saves it. Only a batch can report the failure: any other write waits until it is repeated.
+ * Handles the end of a sync of the disk, for which a write may have waited. `files/failed-syncs.ts` says what a failure
+ * does. Only a batch can report the failure: any other write waits until it is repeated.
  */
 export function endSync(
   files: VolumeFiles,
@@ -118,7 +123,7 @@ export function endSync(
   if (files.syncs?.get(name) === 'running') {
     if (hasFailed) {
       files.syncs.set(name, 'failed');
-      self.disk.append(file, { volume, path: '', failedBatch: name } satisfies LoggedWrite);
+      self.disk.append(file, { volume, path: '', failedBatch: name, cleansPages: true } satisfies LoggedWrite);
     } else files.syncs.delete(name);
   }
   confirmWrite(self, event, hasFailed || files.syncs?.get(name) === 'failed');
@@ -139,17 +144,36 @@ function logWrite(files: VolumeFiles, self: Keeper, file: string, body: VolumeWr
     const { volumes, writes } = readLog(disk.read(file));
     writes.push(record);
     const young = writes.findIndex((write) => ageOf(write, now) < writeBackMs);
-    for (const write of writes.splice(0, young < 0 ? writes.length : young)) changeVolume(volumes, write);
-    disk.replace(file, [volumes, ...writes]);
+    const left = writeBack(volumes, writes, young < 0 ? writes.length : young, now);
+    disk.replace(file, [volumes, ...left]);
     const contents = Object.values(volumes).flatMap((table) => Object.values(table));
     const size = contents.reduce(
       (sum, one) => sum + (typeof one === 'string' ? 0.5 : one.storedBytes / bytesPerWrite),
       0,
     );
     files.logged = 0;
-    files.loggedMax = Math.max(rewriteAfterMin, Math.ceil(size) + writes.length);
+    files.loggedMax = Math.max(rewriteAfterMin, Math.ceil(size) + left.length);
   }
   if (!body.isSynced) disk.sync();
+}
+
+/** Applies the first writes to the contents. Returns the others, after those that failed syncs have left only in the cache. */
+function writeBack(
+  volumes: MutableVolumes,
+  writes: readonly LoggedWrite[],
+  count: number,
+  now: CachedRecord['cachedAt'],
+): LoggedWrite[] {
+  const cachedAt = { ...now, ms: now.ms - writeBackMs };
+  const kept = [...attemptedChanges(writes, { at: now, unsynced: 0 }, count)].flatMap(([volume, all]) => {
+    const { changes, unsaved } = afterFailedSyncs(all);
+    for (const { change } of changes) applyChange(tableOf(volumes, volume), change);
+    if (unsaved.length === 0) return [];
+    const batch = { writer: 'cache', number: 0, after: 0, changes: [...unsaved, { do: 'syncAll', path: '' } as const] };
+    const write: LoggedWrite = { volume, path: '', batch, cachedAt };
+    return [write, { volume, path: '', failedBatch: batchName(write), cleansPages: true } as const];
+  });
+  return [...kept, ...writes.slice(count)];
 }
 
 /** Returns the contents as of the last power cut or rewrite, the writes since then, and what that cut has lost. */
@@ -162,22 +186,32 @@ function readLog([contents = {}, ...records]: readonly unknown[]) {
     if (damageOf(record) === undefined) writes.push(record as LoggedWrite);
     if (powerCut === undefined) continue;
     const random = randomOf(powerCut.seed);
-    for (const [volume, changes] of cachedChanges(writes.splice(0), powerCut))
-      lost.push([volume, survivePowerCut(tableOf(volumes, volume), changes, random, powerCut.isTearing)]);
+    for (const [volume, all] of attemptedChanges(writes.splice(0), powerCut)) {
+      const { changes, unsaved } = afterFailedSyncs(all);
+      lost.push([volume, survivePowerCut(tableOf(volumes, volume), changes, random, powerCut.isTearing, unsaved)]);
+    }
   }
   return { volumes, writes, lost };
 }
 
-function cachedChanges(writes: readonly LoggedWrite[], { at, unsynced, isFailing }: PowerCutRecord['powerCut']) {
-  const failed = new Set(writes.map(({ failedBatch }) => failedBatch));
-  const byVolume = new Map<string, CachedChange[]>();
-  for (const [i, write] of writes.entries()) {
+/** Returns the changes of the first writes by volume, without the syncs that have not ended. */
+function attemptedChanges(
+  writes: readonly LoggedWrite[],
+  { at, unsynced, isFailing }: Omit<PowerCutRecord['powerCut'], 'seed'>,
+  count = writes.length,
+) {
+  const failed = new Map(writes.map(({ failedBatch, cleansPages }) => [failedBatch, cleansPages]));
+  const byVolume = new Map<string, AttemptedChange[]>();
+  for (const [i, write] of writes.slice(0, count).entries()) {
     const isOnDisk = i < writes.length - unsynced || write.decay !== undefined;
     const hasSynced = isOnDisk && !failed.has(batchName(write));
     const ageMs = isOnDisk || (write.isCached && !isFailing) ? ageOf(write, at) : 0;
     const changes = getOrCreate(byVolume, write.volume, () => []);
-    for (const change of changesOf(write))
-      if (hasSynced || !isSync(change)) changes.push({ change, ageMs, isWhole: write.batch === undefined });
+    const isWhole = write.batch === undefined;
+    for (const change of changesOf(write)) {
+      if (hasSynced || !isSync(change)) changes.push({ change, ageMs, isWhole });
+      else if (failed.get(batchName(write))) changes.push({ change, ageMs, isWhole, hasFailed: true });
+    }
   }
   return byVolume;
 }

@@ -82,7 +82,7 @@ export function endFolderSync(self: RuntimeSelf, written: VolumeWrite | undefine
 
 /** Saves all unsynced writes. */
 export function syncFolders(self: RuntimeSelf): void {
-  if (self.disk.read(nodeFoldersFile).length > 1) syncVolumes(foldersOf(self), self, nodeFoldersFile);
+  if (self.disk.read(nodeFoldersFile).length > 1) syncVolumes(self, nodeFoldersFile);
 }
 
 /** Notes a container's locks, and grants one more unless another container excludes it. Locks end with their container. */

@@ -53,15 +53,14 @@ export interface Omission {
   readonly owner?: string;
   /** A sentence about it, where its name has no wording of its own. */
   readonly text?: string;
+  /** What code may act on. `crash`: a limit of Troupe has ended a program that might have gone on. */
+  readonly code?: 'crash';
   /** Set for a field that most runs leave out in this way. */
   readonly isUsual?: true;
 }
 
 /** The message of the log lines that report omissions. */
 export const omissionMessage = 'not simulated';
-
-/** Part of the text of each omission that has ended a program. */
-export const takenAsCrash = 'is taken as a crash of the container';
 
 /** What a kubelet logs with the address of the container. Only the run knows whether that is because of a pause. */
 export const tcpProbeTimeoutMessage = 'a TCP probe has timed out';

@@ -1,4 +1,4 @@
-/** The clients of `workload.clients`: their settings, how they call an adapter, and the history that they report in their log. */
+/** The clients of `workload.clients`: their settings, how they call an adapter, and their history. */
 
 /** Clients that call a server through an adapter. The run judges what it answers. */
 export interface ClientsProgram {
@@ -18,15 +18,20 @@ export interface ClientsProgram {
   dirtyReads?: boolean;
   /** For how long after its acknowledgement reads may still miss a write. */
   staleForMs?: number;
-  /** Under which faults the system promises to serve. Without it, an outage during a fault is only a warning. */
+  /** Under which faults the system promises to serve. The default is the loss of a minority. */
   tolerates?: Tolerance;
-  /** Within what time it must take writes again. By default the run measures what a clean kill costs. */
+  /** Within what time it must serve again. The default is 20,000 ms. */
   recoveryMs?: number;
 }
 
 /** A system serves only while all its members are healthy, while a majority is, or also with partial partitions. */
 export const tolerances = ['nothing', 'minority', 'partial-partitions'] as const;
 export type Tolerance = (typeof tolerances)[number];
+
+/** Returns what a system promises. */
+export function promiseOf({ tolerates = 'minority', recoveryMs = 20_000 }: ClientsProgram) {
+  return { tolerates, recoveryMs };
+}
 
 /** The settings by which the clients make their calls. */
 export type CallSettings = Required<Omit<ClientsProgram, 'tolerates' | 'recoveryMs'>>;
@@ -67,21 +72,12 @@ export const dataKinds = {
 
 export type DataKind = keyof typeof dataKinds;
 
-/** The messages of the log lines from which a run builds the history of the clients. */
-export const clientLogs = {
-  /** With `target`, which names what they call. */
-  started: 'clients have started',
-  /** With `problem`, which keeps them from making any call. */
-  unserved: 'clients are not served',
-  /** With the fields of a `ClientSetup`, before the first call. */
-  prepared: 'clients know their adapter',
-  /** With the fields of a `NewClaim`, if the adapter can replace members. */
-  newClaim: 'clients see a new claim',
-  /** With the fields of a `CallInvocation`. */
-  invoked: 'a client begins a call',
-  /** With the fields of a `CallCompletion`. */
-  completed: 'a client ends its call',
-} as const;
+const registers = Array.from({ length: 24 }, (_, i) => `k${i}`);
+
+/** Returns the keys that the clients write. All but registers have only the empty one. */
+export function keysOf(kind: DataKind): readonly string[] {
+  return kind === 'register' ? registers : [''];
+}
 
 /** Returns what clients call. Two containers with the same target would see each other's writes. */
 export function targetOf(settings: ClientsProgram): string {
@@ -99,6 +95,8 @@ export interface ClientSetup extends Required<Pick<ClientsProgram, 'servers' | '
   readonly kind: DataKind;
   /** The names of the calls that the clients make in every run. */
   readonly calls: readonly string[];
+  /** Whether the adapter has `replaceMember`. */
+  readonly replacesMembers?: boolean;
 }
 
 /** A claim that was deleted and made anew. */
@@ -130,6 +128,8 @@ export interface CallInvocation extends HistoryEvent {
   readonly revision?: number;
   /** Set for a watch that only looks at old events. */
   readonly isReplay?: boolean;
+  /** The name of the call that this one only prepares. If it fails, that one is not made. */
+  readonly prepares?: string;
 }
 
 /** A change of a register, as a watch has delivered it. */

@@ -307,6 +307,8 @@ export type ProgramPanic = {
   readonly text: string;
   /** The calls that led to it, the innermost first: `main.start (main.go:48)`. */
   readonly stack: readonly string[];
+  /** Set for a failed assertion, after which the program goes on. */
+  readonly isAssertion?: true;
   /** How long the process had run. */
   readonly ageMs: number;
 };

@@ -142,9 +142,9 @@ const clients = object('Clients that call a server through an adapter. Troupe ch
   tolerates: {
     type: 'string',
     enum: tolerances,
-    description: 'Under which faults the system must keep serving; without it, an outage is only a warning.',
+    description: 'Under which faults the system must keep serving; by default the loss of a minority.',
   },
-  recoveryMs: whole('How soon it must take writes again; by default 20,000, or more if it is slow after a kill.', 100),
+  recoveryMs: whole('How soon it must serve again; by default 20,000.', 100),
 } satisfies Fields<ClientsProgram>);
 
 const routing = object('How an ingress controller or a mesh proxy gets its routes, and when it loses them.', {

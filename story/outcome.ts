@@ -222,6 +222,8 @@ export interface ClientEvidence {
   readonly finalServers: number;
   /** How many events watches have delivered; only if the adapter has those. They are not among the calls. */
   readonly events?: number;
+  /** Only if the adapter has `replaceMember`, and the clients cannot call it for some member. */
+  readonly whyIrreplaceable?: string;
   /** Absent if no write was acknowledged. */
   readonly longestGap?: WriteGap;
   /** Only for a run that has failed. */

@@ -19,7 +19,6 @@ const decidingCode = [
   'story/invariants/custom/{selections,unchecked}.ts',
   'actors/programs/clients/{audits,call-results,replacements,stale-registers,values,watchers}.ts',
   'story/play/actions/fault-reach.ts',
-  'lab/runs/trial/clean-kills.ts',
   'protocol/program-assertions.ts',
   'cluster/extensions/go/{build,process}/assertions.ts',
   'faults/volume-faults.ts',

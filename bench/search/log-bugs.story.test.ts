@@ -64,7 +64,7 @@ function runWith(...strikes: Strike[]): ScheduleCandidate {
 }
 
 test('a nemesis hits each leader just after it says that it leads, and its steps repeat the run', () => {
-  const { replay } = load('twin');
+  const { replay } = load('fixed');
   const drawn = runWith(strikeOf(cutOff), strikeOf(cutOff), strikeOf(cutOff), strikeOf(cutOff));
   const trial = replay(drawn);
   const played = asPlayed(drawn, trial);
@@ -80,7 +80,7 @@ test('a nemesis hits each leader just after it says that it leads, and its steps
 });
 
 test('a nemesis does the same from a saved moment, and uses none that comes after its beginning', () => {
-  const { world, player, replay } = load('twin');
+  const { world, player, replay } = load('fixed');
   for (const sharedMs of [6500, 12_000]) player.play(jobOf(world, { schedule: [], seed: 1, sharedMs }), 1);
   const drawn = { ...runWith(strikeOf(cutOff), strikeOf(cutOff)), sharedMs: 6500 };
   expect(player.momentOf(jobOf(world, drawn), 1)?.untilMs).toBe(6500);
@@ -102,7 +102,7 @@ test('a reader sees the stale read of a deposed leader, and a hundred faults shr
 
 test.each([
   ['repeated-datagram', [anomalies.repeated]],
-  ['twin', []],
+  ['fixed', []],
 ])('the search repeats the datagrams of %s', (name, found) => {
   const { violations } = playClassic('repeated datagrams', load(name, 'repeated-datagram'));
   expect(violations.map(({ what }) => what)).toEqual(found);
@@ -110,7 +110,7 @@ test.each([
 
 test.each([
   ['leads-without-disk', 'stalled disk', [serviceKept.name]],
-  ['twin', 'stalled disk', []],
+  ['fixed', 'stalled disk', []],
 ] as const)('%s meets a %s', (name, fault, found) => {
   const { violations, warnings } = playClassic(fault, load(name));
   expect([violations.map(({ invariant }) => invariant), warnings]).toEqual([found, undefined]);
@@ -122,13 +122,13 @@ test.each([
 ])('a lease that allows for a drift of 5 percent meets one of %s', (drift, found) => {
   const { violations } = playClassic(
     'partition while clocks drift',
-    load('lease-twin', 'raft', { explore: { drift } }),
+    load('lease-fixed', 'raft', { explore: { drift } }),
   );
   expect(violations.map(({ invariant }) => invariant)).toEqual(found);
 });
 
 test('a member that returns with an empty disk gets a new volume, and the run passes', () => {
-  const loaded = load('twin', 'raft', { explore: { faults: ['empty-disk'] } });
+  const loaded = load('fixed', 'raft', { explore: { faults: ['empty-disk'] } });
   const lines: string[] = [];
   const reporter = { ...silentReporter, line: ({ text }: { text: string }) => lines.push(text) };
   const { outcome } = runOnce(scriptOf(loaded.world, classicOf('empty disk', loaded)), reporter);
@@ -138,7 +138,7 @@ test('a member that returns with an empty disk gets a new volume, and the run pa
 test('a nemesis restarts the voter right after its vote', () => {
   const restarts = { acts: members.map((pod) => [{ crash: { pod } }]), skips: 0 };
   const drawn = runWith(strikeOf(cutOff, { awaits: 'rare step', restarts, lingerMs: 2000 }));
-  const trial = load('twin').replay(drawn);
+  const trial = load('fixed').replay(drawn);
   const [cut, kill] = asPlayed(drawn, trial).schedule;
   const [elected] = (trial.histories ?? []).flatMap(({ pod, lines }) =>
     lines.filter(({ text }) => text === 'leads in term 2').map(({ atMs }) => ({ pod, atMs })),

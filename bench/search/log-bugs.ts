@@ -31,10 +31,10 @@ export const logBugs: readonly LogBug[] = [
 ];
 
 /** The same programs without a bug. */
-export const logTwins: readonly LogBug[] = [
-  { name: 'raft-twin', program: 'raft', runs: 200 },
-  { name: 'lease-twin', program: 'raft', runs: 200 },
-  { name: 'datagram-twin', program: 'repeated-datagram', runs: 200 },
+export const fixedLogs: readonly LogBug[] = [
+  { name: 'raft-fixed', program: 'raft', runs: 200 },
+  { name: 'lease-fixed', program: 'raft', runs: 200 },
+  { name: 'datagram-fixed', program: 'repeated-datagram', runs: 200 },
 ];
 
 /** Each server has a node to itself, so that a power cut spares the clients. */

@@ -23,7 +23,7 @@ export async function printSearches(args: string[]): Promise<number> {
     guided: own,
     unguided: { ...own, options: [...own.options, '--no-guidance'] },
     ...(against !== undefined && { other: { ...own, dist: against } }),
-    twin: { ...own, hasBug: false, limit: 5 * own.limit },
+    fixed: { ...own, hasBug: false, limit: 5 * own.limit },
   };
   const chosen = Object.entries(all).filter(([name]) => columns?.split(',').includes(name) ?? true);
   const earlier = readResults(results);

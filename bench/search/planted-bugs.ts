@@ -31,7 +31,7 @@ export const plantedBugs: readonly PlantedBug[] = [
 
 export const programs = join(packageFolder, 'bench', 'search', 'programs');
 
-/** Returns the story of a bug, or of its corrected twin. */
+/** Returns the story of a bug, or of its fixed version. */
 export function storyOfBug({ name, language, servers }: PlantedBug, hasBug: boolean): object {
   const apps = [...Object.keys(servers), 'client'];
   const imageOf = (app: string) => `example.com/${language === 'Go' ? 'go' : app}`;

@@ -5,21 +5,21 @@ import { parseArgs } from 'node:util';
 import { packageFolder } from '../../story/shipped-experiments.ts';
 import { describeMachine } from '../shared/measure.ts';
 import { type FirstFinding, findFirst } from './first-finding.ts';
-import { logBugs, logTwins, storyOfLog } from './log-bugs.ts';
+import { fixedLogs, logBugs, storyOfLog } from './log-bugs.ts';
 
-/** Prints the table, and each single search on stderr. Returns 1 if a twin has a finding. */
+/** Prints the table, and each single search on stderr. Returns 1 if a fixed version has a finding. */
 export async function printLogSearches(args: string[]): Promise<number> {
   const text = { type: 'string' } as const;
   const { values } = parseArgs({ args, options: { seeds: text, bugs: text, runs: text, dist: text } });
   const { seeds = '10', bugs = '', dist = join(packageFolder, 'dist') } = values;
   console.log(`${describeMachine()}\n\n| bug | seeds that find it | runs | CPU seconds |\n|---|---|---|---|`);
   let hasFalseFinding = false;
-  for (const bug of [...logBugs, ...logTwins].filter(({ name }) => new RegExp(bugs).test(name))) {
+  for (const bug of [...logBugs, ...fixedLogs].filter(({ name }) => new RegExp(bugs).test(name))) {
     const { runs = String(bug.runs) } = values;
-    const isTwin = logTwins.includes(bug);
+    const isFixed = fixedLogs.includes(bug);
     const search = { dist, options: ['--runs', runs], limit: Number.POSITIVE_INFINITY };
     const results: FirstFinding[] = [];
-    for (let seed = 1; seed <= (isTwin ? 1 : Number(seeds)); seed++) {
+    for (let seed = 1; seed <= (isFixed ? 1 : Number(seeds)); seed++) {
       const result = await findFirst(storyOfLog(bug), seed, search);
       console.error(`${bug.name}, seed ${seed}: ${result.seconds.toFixed(1)} s: ${result.finding ?? 'nothing'}`);
       results.push(result);
@@ -28,7 +28,7 @@ export async function printLogSearches(args: string[]): Promise<number> {
     const counts = results.map(({ finding }) => finding?.match(/\d+/)?.[0] ?? `none in ${runs}`).join(', ');
     const times = results.map(({ seconds }) => seconds.toFixed(0)).join(', ');
     console.log(`| ${bug.name} | ${found} of ${results.length} | ${counts} | ${times} |`);
-    hasFalseFinding ||= isTwin && found > 0;
+    hasFalseFinding ||= isFixed && found > 0;
   }
   return Number(hasFalseFinding);
 }

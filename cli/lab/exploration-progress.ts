@@ -4,11 +4,12 @@ import type { Log } from '../../deploy/log/log.ts';
 import { textOnly } from '../../engine/process/visible-text.ts';
 import { countTransitions } from '../../lab/runs/coverage/component-coverage.ts';
 import type { BaseStory } from '../../lab/runs/explore/base-story.ts';
+import { caveatsAbout } from '../../lab/runs/explore/caveats.ts';
 import type { DistinctFailure } from '../../lab/runs/explore/distinct-failures.ts';
-import { doubtsAbout } from '../../lab/runs/explore/doubts.ts';
 import { describeFaults, linesAround } from '../../lab/runs/explore/evidence.ts';
 import type { Explorer } from '../../lab/runs/explore/explorer.ts';
 import type { StoredFinding } from '../../lab/runs/explore/findings.ts';
+import { SearchWarnings } from '../../lab/runs/explore/search-warnings.ts';
 import type { ProgramHistory } from '../../lab/runs/trial/program-histories.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import type { ProgramPanic } from '../../protocol/container-program.ts';
@@ -16,13 +17,11 @@ import { describeLoss } from '../../protocol/files/power-cut.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
 import { mergeAssertions, type ProgramAssertion } from '../../protocol/program-assertions.ts';
 import { plural } from '../../protocol/text/counts.ts';
-import { listWords } from '../../protocol/text/lists.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatElapsed, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { explainStoryFile } from '../../replay/why/explain-run.ts';
 import { type AssumptionSummary, commonAssumptions, linesOf } from '../../story/assumptions/assumption.ts';
 import { clientsServed, serviceKept } from '../../story/invariants/cluster/clients.ts';
-import type { RunWarning } from '../../story/outcome.ts';
 import { describePanic } from '../../story/play/warnings/panics.ts';
 import { printAssertions } from '../../story/report/assertion-lines.ts';
 import { printAssumptions } from '../../story/report/assumption-lines.ts';
@@ -48,16 +47,11 @@ export class ExplorationProgress {
   virtualMs = 0;
   /** What at least one run has assumed. */
   assumptions: readonly AssumptionSummary[] = [];
-  /** The warnings that every run that passed has had. Others come from the faults that were drawn for a run. */
-  warnings: readonly RunWarning[] | undefined;
+  readonly warnings = new SearchWarnings();
   /** The evidence of the clients in each run. */
   readonly evidence: Pick<Trial, 'clients'>[] = [];
   /** The programs' own assertions, and whether any run has reached them. */
   assertions: readonly ProgramAssertion[] = [];
-  /** The first run that has passed with fewer servers at its end than the run without faults, in words. */
-  lostServers: string | undefined;
-  /** The runs that have passed with an outage: how many, the warning of the first, and its story. */
-  outages: { times: number; readonly text: string; readonly file: string } | undefined;
   readonly #line: StatusLine;
   readonly #colours: StatusOutput['colours'];
   readonly #explorer: Explorer;
@@ -78,15 +72,9 @@ export class ExplorationProgress {
   countTrial(trial: Trial, found: DistinctFailure | undefined): void {
     const { messages, virtualMs } = trial;
     this.assumptions = commonAssumptions([this, trial]);
-    const warnings = (trial.warnings ?? []).filter(({ name }) => name !== 'outage');
-    // Only its text says which claim has checked nothing.
-    const isRepeated = ({ name, text }: RunWarning) =>
-      warnings.some((one) => one.name === name && (name !== 'unchecked' || one.text === text));
-    if (trial.passed) this.warnings = (this.warnings ?? warnings).filter(isRepeated);
     this.runs += 1;
     if (trial.clients !== undefined) this.evidence.push({ clients: trial.clients });
     this.assertions = mergeAssertions([...this.assertions, ...(trial.assertions ?? [])]);
-    this.lostServers ??= describeLostServers(trial, this.evidence[0]?.clients);
     this.messages += messages;
     this.virtualMs += virtualMs;
     if (found?.times === 1) {
@@ -94,18 +82,6 @@ export class ExplorationProgress {
       this.#log.write('warn', `run ${this.runs} failed for a new reason: ${found.reason.what}`, { run: this.runs });
     }
     this.#line.update(this.#inWords());
-  }
-
-  /** Counts the outage of a run that has passed. `keep` stores the story of the first. Returns whether it was that. */
-  countOutage({ passed, warnings }: Trial, keep: () => string): boolean {
-    const warning = warnings?.find(({ name }) => name === 'outage');
-    if (!passed || warning === undefined) return false;
-    this.outages ??= { times: 0, text: warning.text, file: keep() };
-    return ++this.outages.times === 1;
-  }
-
-  get allWarnings(): Pick<RunWarning, 'text'>[] {
-    return [...(this.warnings ?? []), ...(this.outages ? [this.outages] : [])];
   }
 
   /** Prints what lab workers and NATS do. */
@@ -155,7 +131,7 @@ export function printFinding(
       print(`  ${formatElapsed(atMs)}  ${text}`);
   }
   printCalls(output, calls);
-  printDoubts(output, finding);
+  printCaveats(output, finding);
   if (loss !== undefined) print(colours.dim(`  removed: ${loss}`));
   if (isCutShort) print(colours.yellow('  not fully shrunk: the same command resumes, or use troupe lab shrink'));
   print(`  repeat: troupe run ${shellQuote(file)}`);
@@ -170,10 +146,10 @@ export function printFinding(
   printEvidence(output, finding);
 }
 
-function printDoubts(output: TextOutput, finding: DistinctFailure): void {
+function printCaveats(output: TextOutput, { trial }: DistinctFailure): void {
   const { print, width, colours } = textOnly(output);
-  for (const doubt of doubtsAbout(finding))
-    for (const line of wrap(`this may be no bug, but a limit of Troupe: ${doubt}`, Math.max(30, width - 2)))
+  for (const caveat of caveatsAbout(trial))
+    for (const line of wrap(`this may be no bug, but a limit of Troupe: ${caveat}`, Math.max(30, width - 2)))
       print(colours.yellow(`  ${line}`));
 }
 
@@ -226,20 +202,17 @@ function printHistory(output: TextOutput, history: ProgramHistory, faultMs: numb
 /** Prints what the runs have assumed, and how many runs, messages and transitions there were. */
 export function printEffort(
   output: TextOutput,
-  { runs, messages, virtualMs, assumptions, warnings, evidence, assertions, lostServers, outages }: ExplorationProgress,
+  { runs, messages, virtualMs, assumptions, warnings, evidence, assertions }: ExplorationProgress,
   explorer: Explorer,
 ): void {
   const { print, colours } = output;
   const counted = (count: number) => count.toLocaleString('en-US');
   print('');
   printAssumptions(output, linesOf(assumptions));
-  printWarnings(output, warnings);
-  if (lostServers !== undefined) printWarnings(output, [{ text: lostServers }]);
-  if (outages !== undefined) {
-    const others =
-      outages.times === 1 ? '' : ` ${plural(outages.times - 1, 'other run', 'other runs')} had an outage too.`;
-    printWarnings(output, [{ text: outages.text + others }]);
-    print(`  repeat: troupe run ${shellQuote(outages.file)}`);
+  for (const { text, times, file } of warnings.all) {
+    const share = times === runs ? '' : ` (in ${counted(times)} of ${counted(runs)} runs)`;
+    printWarnings(output, [{ text: text + share }]);
+    if (file !== undefined) print(`  repeat: troupe run ${shellQuote(file)}`);
   }
   printCallCounts(output, evidence);
   printAssertions(output, [{ assertions }]);
@@ -253,15 +226,4 @@ export function printEffort(
         `${counted(countTransitions(explorer.coverage))} transitions taken, ${counted(explorer.kept)} stories kept`,
     ),
   );
-}
-
-/** A run whose faults come before its servers have served cannot tell which of them should. The search can. */
-function describeLostServers({ passed, clients, warnings = [], faults }: Trial, first: Trial['clients']) {
-  const warning = warnings.find(({ name }) => name === 'clients-unchecked');
-  if (!passed || warning === undefined || (clients?.finalServers ?? 0) >= (first?.finalServers ?? 0)) return undefined;
-  const what = listWords(
-    faults.map((fault) => `${fault.what} at ${formatElapsed(fault.atMs)}`),
-    3,
-  );
-  return `After ${what}, fewer servers served than in the run without faults. ${warning.text}`;
 }

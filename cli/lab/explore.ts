@@ -181,9 +181,10 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
         firstSeed: clusterSeedOf(options.seed),
         onTrial: (world, draft, trial, { isKept, finding, fresh, transitions }) => {
           const keep = (why: string) => ('file' in draft ? String(draft.file) : folder.keep(world, draft, why));
-          const isFirstOutage = progress.countOutage(trial, () => keep('The clients have an outage.'));
+          const keepWarned = progress.runs === 0 ? undefined : () => keep('It has a new warning.');
+          const isWarned = progress.warnings.add(trial.warnings, keepWarned);
           if (explorer.workloads?.reach.silent?.first === draft) silentFile = keep('A server answers nobody again.');
-          else if (isKept && !isFirstOutage) keep(describeNovelty(transitions, fresh));
+          else if (isKept && !isWarned) keep(describeNovelty(transitions, fresh));
           progress.countTrial(trial, finding);
         },
         onFinding: async (world, finding, replay) => {
@@ -223,7 +224,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
     reasons: found.length,
     isInterrupted,
     hasTargets: explorer.workloads?.hasTargets !== false,
-    suffix: caveatOf(explorer) + verdictSuffix({ ...progress, warnings: progress.allWarnings }, ', '),
+    suffix: caveatOf(explorer) + verdictSuffix({ ...progress, warnings: progress.warnings.all }, ', '),
   };
   print(describeSearch(colours, result));
   return exitCodeOfSearch(result);

@@ -53,6 +53,7 @@ const faults: MessagePhrases = {
   'kill.arm': 'arms a kill during file access',
   'volumes.fill': 'fills the volumes',
   'goroutines.interleave': 'interleaves the goroutines',
+  'calls.request': 'asks the clients for calls',
   'reads.split': 'splits the reads',
   'buffers.shrink': 'shrinks the buffers',
   'volume.damage': 'damages a file in {volume}',

@@ -12,6 +12,8 @@ export interface AssumptionSummary {
   readonly effect?: string;
   /** A few words for one that most runs have, and that has no effect. */
   readonly brief?: string;
+  /** Those of its omissions that have a code. */
+  readonly coded?: readonly { readonly code: NonNullable<Omission['code']>; readonly text: string }[];
 }
 
 /** Something that a run has not simulated. */
@@ -90,6 +92,8 @@ export function assumptionsOf(
     const effect = effectOf?.(name, all);
     const brief = effect === undefined ? briefOf(name, all) : undefined;
     const text = describeOmissions(name, all);
-    return [{ name, text, items, ...(effect !== undefined && { effect }), ...(brief !== undefined && { brief }) }];
+    const coded = all.flatMap(({ code, text = '' }) => (code === undefined ? [] : { code, text }));
+    const notes = { ...(effect !== undefined && { effect }), ...(brief !== undefined && { brief }) };
+    return [{ name, text, items, ...notes, ...(coded.length > 0 && { coded }) }];
   });
 }

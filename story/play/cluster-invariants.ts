@@ -3,14 +3,16 @@
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { keep } from '../../engine/saved-state.ts';
+import { type CallsRequest, clientEventOf } from '../../protocol/client-events.ts';
 import { shiftCalls } from '../../protocol/client-history.ts';
 import { etcdFull } from '../../protocol/exhaustion-logs.ts';
 import type { Message } from '../../protocol/message.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import type { Story } from '../format/story.ts';
-import { ClientRuns, clientImagesOf } from '../invariants/clients/client-runs.ts';
+import { type CalmRun, ClientRuns, clientImagesOf } from '../invariants/clients/client-runs.ts';
+import { findFailedAssertion } from '../invariants/cluster/assertions.ts';
 import { clientInvariants, livenessProperties, safetyInvariants } from '../invariants/cluster/built-in.ts';
-import { clientsTested, serviceKept } from '../invariants/cluster/clients.ts';
+import { clientHistory, clientsServed, clientsTested, serviceKept } from '../invariants/cluster/clients.ts';
 import { EtcdView } from '../invariants/cluster/etcd-view.ts';
 import { FaultFreePeriods } from '../invariants/cluster/fault-free-periods.ts';
 import { ForbiddenWrites } from '../invariants/cluster/forbidden-writes.ts';
@@ -22,10 +24,11 @@ import type {
 } from '../invariants/cluster/invariant.ts';
 import { LeaderLeases } from '../invariants/cluster/leader-leases.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';
-import { type KillMeter, ServiceWatch } from '../invariants/service/service-watch.ts';
+import { findServiceResults } from '../invariants/service/service-results.ts';
 import type { RunOutcome, RunWarning } from '../outcome.ts';
 import type { FaultInjection } from './fault-record.ts';
 import type { RunObserver } from './run-observer.ts';
+import { Panics } from './warnings/panics.ts';
 
 export type { Violation } from '../invariants/cluster/violation.ts';
 
@@ -33,6 +36,9 @@ export type { Violation } from '../invariants/cluster/violation.ts';
  * How long a healed cluster may take to recover. The longest back-offs, of images and unschedulable pods, are 5 min.
  */
 const convergenceTimeoutMs = 600_000;
+
+/** How often the wait for that looks whether the clients have waited too long already. */
+const outageCheckSeconds = 15;
 
 /** Maximum number of violations reported for each invariant. */
 const reportedMax = 10;
@@ -50,6 +56,18 @@ export function withoutInvariants(outcome: RunOutcome, story: Story): RunOutcome
   return outcome;
 }
 
+function warnOfUndecided(reason: string): RunWarning {
+  const text = `The clients' history has no plain contradiction, but was not decided, since ${reason}.`;
+  return { name: 'clients-unchecked', text };
+}
+
+export interface InvariantOptions {
+  /** All safety invariants by default. Those of clients are always checked; the story says which clients have to start. */
+  readonly invariants?: readonly Invariant[];
+  /** Without it, a server owes only what this run has seen it serve. */
+  readonly playCalm?: CalmRun;
+}
+
 /** Checks all invariants during one run. */
 export class ClusterInvariants implements RunObserver {
   readonly violations: Violation[] = [];
@@ -61,22 +79,24 @@ export class ClusterInvariants implements RunObserver {
   private readonly leaderLeases = new LeaderLeases();
   private readonly faultFreePeriods = new FaultFreePeriods();
   private readonly forbiddenWrites = new ForbiddenWrites();
-  private readonly clients: ClientRuns;
-  private readonly service: ServiceWatch;
+  private readonly panics = new Panics();
+  readonly clients: ClientRuns;
+  readonly #story: Story | undefined;
+  #engine: Engine | undefined;
   private hasCheckedRecovery = false;
   /** The faults of the run, when it has ended, and whether a failure has cut it short. */
   private ending: { faults: readonly FaultInjection[]; atMs: number; isCutShort: boolean } | undefined;
 
-  /** By default all safety invariants are checked. Those of clients always are; the story says which have to start. */
-  constructor(story?: Story, invariants: readonly Invariant[] = safetyInvariants) {
-    this.clients = new ClientRuns(story, this.etcd.objects);
-    this.service = new ServiceWatch(story);
+  constructor(story?: Story, { invariants = safetyInvariants, playCalm }: InvariantOptions = {}) {
+    this.#story = story;
+    this.clients = new ClientRuns(story, this.etcd.objects, () => this.#findMoment(), playCalm);
     this.invariants = [...invariants, ...clientInvariants];
   }
 
   /** Starts to observe a run that has not been set up yet. In a run from a saved moment, it observes already. */
   begin(engine: Engine): Recorder {
     if (this.hooks.length > 0) return {};
+    this.#engine = engine;
     const heartbeats = this.leaderLeases;
     const calm = this.faultFreePeriods;
     const { objects, log } = this.etcd;
@@ -88,7 +108,6 @@ export class ClusterInvariants implements RunObserver {
       faultFreePeriods: calm,
       forbiddenWrites: this.forbiddenWrites,
       clients: this.clients,
-      service: this.service,
       now: () => engine.now(),
       elapsed: () => engine.now() - engine.epochMs,
       stateOf: memoryOf,
@@ -98,7 +117,7 @@ export class ClusterInvariants implements RunObserver {
       this.checked.set(invariant.name, 0);
       this.hooks.push(invariant.watch(context, this.#reporterOf(invariant.name, engine)));
     }
-    return this.#recorder();
+    return this.#recorder(engine);
   }
 
   /** Reads all writes since the last call, and lets the invariants check what depends on time. */
@@ -117,17 +136,25 @@ export class ClusterInvariants implements RunObserver {
 
   /** Checks a last time. If the story has healed all its faults, it runs on until the liveness properties hold. */
   end(engine: Engine, hasFailed: boolean, faults: readonly FaultInjection[]): void {
-    if (!hasFailed) this.#awaitRecovery(engine);
+    if (!hasFailed) this.#awaitRecovery(engine, faults);
     this.ending = { faults, atMs: engine.now() - engine.epochMs, isCutShort: hasFailed };
   }
 
-  #awaitRecovery(engine: Engine): void {
+  #awaitRecovery(engine: Engine, faults: readonly FaultInjection[]): void {
     this.afterEvent(engine);
     // A real cluster does not recover either while one of its components lacks permissions.
     if (engine.actors('*.master.apiserver.*').some((server) => engine.read(server, 'restrictsComponents'))) return;
     this.clients.endStory();
     const endMs = engine.now() + convergenceTimeoutMs;
-    while (this.faultFreePeriods.isHealed && this.#missing(engine).length > 0 && engine.now() < endMs) {
+    for (let second = 1; this.faultFreePeriods.isHealed && engine.now() < endMs; second++) {
+      if (this.#missing(engine).length === 0) break;
+      const unserved = second % outageCheckSeconds === 0 ? this.#findLastingOutage(faults) : undefined;
+      if (unserved !== undefined) {
+        this.#reporterOf(clientsServed.name, engine).violated(unserved);
+        return;
+      }
+      for (const [address, targets] of this.clients.nextRequests())
+        engine.inject<CallsRequest>(address, 'calls.request', { targets });
       for (let i = 0; i < 10; i++) {
         engine.runFor(100);
         this.afterEvent(engine);
@@ -140,7 +167,7 @@ export class ClusterInvariants implements RunObserver {
   }
 
   /** Adds the results to the outcome of a story. It passes only where all invariants held. */
-  addResults(outcome: RunOutcome, measureKills?: KillMeter): RunOutcome {
+  addResults(outcome: RunOutcome): RunOutcome {
     const tried = [...this.checked.values()].filter((times) => times > 0).length;
     const violations = [...this.violations];
     // Each kind of call must have succeeded, even if a lasting fault has kept the recovery from being checked.
@@ -148,28 +175,53 @@ export class ClusterInvariants implements RunObserver {
     if (untested !== undefined)
       violations.push({ invariant: clientsTested.name, atMs: outcome.virtualMs, what: untested });
     const { faults = [], atMs = outcome.virtualMs, isCutShort = true } = this.ending ?? {};
-    const { longestGap, recoveryMs, judge } = this.service.findResults(faults, this.etcd.objects, atMs);
-    const outages = outcome.passed && violations.length === 0 && !isCutShort ? judge(measureKills) : [];
+    // A story's own claim about panics has reported it already.
+    const asserted = outcome.passed ? findFailedAssertion(this.panics, faults, this.#story) : undefined;
+    if (asserted !== undefined) violations.unshift(asserted);
+    const histories = outcome.passed && violations.length === 0 ? this.clients.judgeWholeHistories() : [];
+    for (const { anomaly, calls } of histories.flatMap(({ contradiction }) => contradiction ?? [])) {
+      const shownMs = Math.max(...calls.map(({ startMs, endMs = startMs }) => endMs));
+      violations.push({ invariant: clientHistory.name, atMs: shownMs, what: anomaly, calls });
+    }
+    const { longestGap, recoveryMs, judge, findRates } = findServiceResults(this.clients, faults, atMs);
+    const outages = outcome.passed && violations.length === 0 && !isCutShort ? judge() : [];
     for (const { violation } of outages) if (violation) violations.push({ invariant: serviceKept.name, ...violation });
     const passed = outcome.passed && violations.length === 0;
     const { stopped } = this.faultFreePeriods;
     const text = `The run ended with ${joinNames(stopped)} down, so the cluster's recovery was not checked.`;
     const warnings: RunWarning[] = [
+      ...(outcome.warnings ?? []).filter(({ text }) => text !== asserted?.what),
       ...(outcome.passed && stopped.length > 0 ? [{ name: 'component-down', text } as const] : []),
       ...(passed ? this.clients.findWarnings() : []),
-      ...this.clients.findUncalledReplacements(),
+      ...histories.flatMap(({ undecided }) => (undecided === undefined ? [] : warnOfUndecided(undecided))),
       ...outages.flatMap(({ warning }) => warning ?? []),
     ];
     const { evidence } = this.clients;
-    const overTime = { ...(longestGap && { longestGap }), ...(!passed && { rates: this.service.findRates(atMs) }) };
+    const overTime = { ...(longestGap && { longestGap }), ...(!passed && { rates: findRates() }) };
+    const { warnings: _, ...rest } = outcome;
     return {
-      ...outcome,
+      ...rest,
       passed,
       ...(typeof outcome.recoveryMs === 'number' && { recoveryMs: Math.max(outcome.recoveryMs, recoveryMs) }),
       invariants: { tried, violations, ...(passed && !this.hasCheckedRecovery && { isRecoveryUnchecked: true }) },
       ...(evidence !== undefined && { clients: { ...evidence, ...overTime } }),
-      ...(warnings.length > 0 && { warnings: [...(outcome.warnings ?? []), ...warnings] }),
+      ...(warnings.length > 0 && { warnings }),
     };
+  }
+
+  /** Returns why the clients are not served, if healthy servers have failed them for far longer than they may. */
+  #findLastingOutage(faults: readonly FaultInjection[]): string | undefined {
+    const unserved = this.clients.findUnserved();
+    if (unserved === undefined) return undefined;
+    return findServiceResults(this.clients, faults, this.#findMoment().nowMs).hasLastingOutage() ? unserved : undefined;
+  }
+
+  #findMoment() {
+    const { epochMs = 0 } = this.#engine ?? {};
+    const atMs = this.#engine?.now() ?? 0;
+    const { faultFreePeriods } = this;
+    const lastFaultMs = faultFreePeriods.lastFaultMs - epochMs;
+    return { nowMs: atMs - epochMs, lastFaultMs, isFaultFree: faultFreePeriods.isFaultFree(atMs) };
   }
 
   /** Returns the names of the liveness properties that do not hold now, with the reasons. */
@@ -197,7 +249,7 @@ export class ClusterInvariants implements RunObserver {
     };
   }
 
-  #recorder(): Recorder {
+  #recorder(engine: Engine): Recorder {
     const handlers = this.#hearers();
     return {
       spawned: (actor, atMs) => {
@@ -219,8 +271,12 @@ export class ClusterInvariants implements RunObserver {
         this.leaderLeases.handleLog(message, atMs);
         // A full etcd stops all controllers, until somebody ends its alarm.
         if (message === etcdFull) this.faultFreePeriods.recordFault(atMs, { id: 'nospace', is: 'begin' });
-        this.clients.handleLog(address, message, fields, this.faultFreePeriods.isFaultFree(atMs));
+        this.panics.handleLog(address, message, fields, atMs - engine.epochMs);
         for (const one of this.hooks) one.logged?.(address, message, fields);
+        const event = clientEventOf(message, fields);
+        if (event === undefined) return;
+        this.clients.handleEvent(address, event);
+        for (const one of this.hooks) one.clientEvent?.(address, event);
       },
       input: (input) => this.faultFreePeriods.handleInput(input),
       faultReported: (_what, atMs, band) => this.faultFreePeriods.recordFault(atMs, band),

@@ -6,8 +6,8 @@ import { answerLines } from '../../protocol/reasons/answer-lines.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { formatExactly, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { sumEvidence } from '../invariants/clients/client-runs.ts';
-import { describeGap } from '../invariants/service/outages.ts';
-import { longer } from '../invariants/service/write-gaps.ts';
+import { describeGap } from '../invariants/service/outage-words.ts';
+import { longer } from '../invariants/service/periods.ts';
 import type { ClientEvidence, CrashLog, RunOutcome, RunWarning, WriteGap } from '../outcome.ts';
 
 /** Returns the warnings of several runs, each once. Counts differ from seed to seed, and do not make another warning. */

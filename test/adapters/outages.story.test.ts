@@ -70,9 +70,10 @@ const ofMajority = ['db-1', 'db-2'].map((pod) => ({ at: '25s', pause: { pod }, f
 const ofStore = { at: '25s', pause: { pod: { matching: 'app=store' } }, for: '30s' };
 
 test.each<[string, ClientsProgram, object[], string]>([
-  ['without a promise', {}, [partition], 'set clients.tolerates to minority'],
+  ['without a promise', {}, [partition], 'fails'],
   ['without failover', { tolerates: 'nothing' }, [partition], 'passes'],
   ['without failover or a fault', { tolerates: 'nothing' }, [], 'fails'],
+  ['without a promise or a fault', {}, [], 'fails'],
   ['within the bound of the story', { tolerates: 'minority', recoveryMs: 35_000 }, [partition], 'passes'],
   ['in a one-way partition', { tolerates: 'minority' }, [oneWay], 'can stall a sound Raft'],
   ['in a one-way partition that it tolerates', { tolerates: 'partial-partitions' }, [oneWay], 'fails'],
@@ -89,6 +90,27 @@ test('an outage is judged on several hosts too', () => {
   expect(invariants?.violations).toMatchObject([{ what: expect.stringContaining('db-0 and db-1 were healthy') }]);
 });
 
+const earlyRestart = { at: '6s', crash: { pod: 'db-1' } };
+
+test('a server that has not served before its fault owes what it serves in a run without faults, also on several hosts', () => {
+  const story = storyOf({ does: 'refuse', afterRestart: 1e6, at: 'db-1' }, {}, [earlyRestart], '20s');
+  const stuck = [
+    { invariant: clientsServed.name, what: expect.stringMatching(/^db-1.db:8080 served without faults, but no write/) },
+  ];
+  const { violations, virtualMs } = runTrial(story);
+  expect(violations).toMatchObject(stuck);
+  expect((violations[0]?.atMs ?? 0) - virtualMs).toBeLessThan(180_000);
+  expect(new VirtualSite(clusterSpecOf(story.story)).play(story).invariants?.violations).toMatchObject(stuck);
+});
+
+test('a server that never takes a write is a warning', () => {
+  const { passed, warnings } = play({ does: 'refuse', at: 'db-1' }, {}, [earlyRestart], '20s');
+  expect([passed, warnings?.map(({ text }) => text)]).toEqual([
+    true,
+    [expect.stringMatching(/^db-1.db:8080 serves no write, unlike/)],
+  ]);
+});
+
 test('the recovery lasts until the clients can write again', () => {
   const { measures } = play(duringFault, {}, [{ ...partition, for: '10s' }]);
   expect(measures.recoveryMs).toBeCloseTo(20_000, -4);
@@ -99,11 +121,12 @@ test('members that exit because a peer is silent are to blame for the outage', (
   expect(violations.map(({ invariant }) => invariant)).toEqual([serviceKept.name]);
 });
 
-test('a system that is slow after a clean kill gets a wider bound, and a warning', () => {
+test('a system that is slow after a clean kill fails, until its story sets a wider bound', () => {
   const kill = { at: '25s', crash: { pod: 'db-0' } };
   const slow: Mistake = { does: 'refuse', afterRestart: 25, isShared: true };
-  const { passed, warnings } = play(slow, { tolerates: 'minority' }, [kill]);
-  expect([passed, warnings?.[0]?.text]).toEqual([true, expect.stringContaining('where a clean kill costs')]);
+  const [, recoveryMs] = /"recoveryMs: (\d+)"/.exec(play(slow, {}, [kill]).violations[0]?.what ?? '') ?? [];
+  const { passed, warnings } = play(slow, { recoveryMs: Number(recoveryMs) }, [kill]);
+  expect([recoveryMs, passed, warnings]).toEqual(['40000', true, undefined]);
 });
 
 const killAt = (at: string, pod: string) => ({ at, crash: { pod } });
@@ -118,8 +141,8 @@ test.each<[string, object[], string[]]>([
   ],
 ])('an outage after a restart names the right kills if one %s', (_, steps, pods) => {
   const slow: Mistake = { does: 'refuse', afterRestart: 25, isShared: true, at: 'db-0' };
-  const { warnings } = play(slow, {}, steps, '100s');
-  const named = [...(warnings?.[0]?.text ?? '').matchAll(/"crash container app of (db-\d)"/g)];
+  const { violations } = play(slow, { recoveryMs: 8000 }, steps, '100s');
+  const named = [...(violations[0]?.what ?? '').matchAll(/"crash container app of (db-\d)"/g)];
   expect(named.map(([, pod]) => pod)).toEqual(pods);
 });
 

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { checkReplacements } from '../../lab/runs/explore/aim.ts';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
 import { rerunAndCompare } from '../../replay/rerun/compared-rerun.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
@@ -58,7 +59,9 @@ const reasonsOf = (...args: Parameters<typeof storyOf>) => runTrial(storyOf(...a
 test('a member with a new volume serves again only if the adapter replaces it', () => {
   const { reasons, warnings } = runTrial(storyOf('replacing', lostVolume));
   expect([reasons, warnings]).toEqual([[], undefined]);
-  expect(reasonsOf('plain', lostVolume)).toEqual([expect.stringMatching(/db-1.* not at the end: .* not a member$/)]);
+  expect(reasonsOf('plain', lostVolume)).toEqual([
+    expect.stringMatching(/db-1.* served without faults, but .* not a member$/),
+  ]);
 });
 
 test('a member that keeps its volume is not replaced', () => {
@@ -71,14 +74,24 @@ test('a replacement that never succeeds fails the run', () => {
 });
 
 test.each([
-  ['db:8080', 'no entry of servers begins with the name of its pod'],
-  ['db-1.db:8080', 'no client at another server than db-1.db:8080 has had a turn since'],
-])('with only the server %s, the run says why the member was not replaced', (server, reason) => {
-  const { warnings } = runTrial(storyOf('replacing', lostVolume, 0, [server]));
-  expect(warnings).toContainEqual({
-    name: 'clients-unchecked',
-    text: `The claim data-db-1 is new, but replaceMember was not called: ${reason}.`,
-  });
+  ['db:8080', 'no entry of clients.servers begins with db-1'],
+  ['db-1.db:8080', 'clients.servers has no other server than db-1'],
+])('with only the server %s, the run fails, and says why the member was not replaced', (server, reason) => {
+  expect(reasonsOf('replacing', lostVolume, 0, [server])[0]).toContain(
+    `db-1 was not replaced: replaceMember cannot be called, since ${reason}`,
+  );
+});
+
+test('a search refuses empty disks if it cannot call replaceMember', () => {
+  const check = (adapter: string, servers: string[], faults: ('empty-disk' | 'kill')[]) => {
+    const script = storyOf(adapter, [], 0, servers);
+    const story = { ...script.story, end: '15s', explore: { faults } };
+    return () => checkReplacements({ ...script, story }, runTrial({ ...script, story }).clients);
+  };
+  expect(check('replacing', ['db:8080'], ['empty-disk'])).toThrow('no entry of clients.servers begins with db-0');
+  expect(check('replacing', ['db:8080'], ['kill'])).not.toThrow();
+  expect(check('replacing', members, ['empty-disk'])).not.toThrow();
+  expect(check('plain', ['db:8080'], ['empty-disk'])).not.toThrow();
 });
 
 test('a member does not count towards the majority until it is replaced', () => {
@@ -93,8 +106,8 @@ test('a member is replaced on several hosts too', () => {
 
 test('a run on several hosts also says that a member was not replaced', () => {
   const story = storyOf('replacing', lostVolume, 0, ['db:8080']);
-  const { warnings } = new VirtualSite(clusterSpecOf(story.story)).play(story);
-  expect(warnings?.map(({ text }) => text)).toContainEqual(expect.stringContaining('replaceMember was not called'));
+  const { invariants } = new VirtualSite(clusterSpecOf(story.story)).play(story);
+  expect(invariants?.violations[0]?.what).toContain('replaceMember cannot be called');
 });
 
 test('the rerun of a trace replaces the member in the same way', () => {

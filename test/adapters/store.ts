@@ -24,7 +24,7 @@ export default defineProgram<{ isStuck: boolean }, HttpRequest>({
   },
   onSynced: (process, request) => process.respond(request),
   onData(process, socket, key) {
-    if (process.env.MISTAKE === 'hangs-up') process.close(socket);
+    if (process.env.MISTAKE === 'hangs-up' && process.random() < 0.3) process.close(socket);
     else process.send(socket, `${process.readFile(`/data/${key}`) ?? ''}\n`);
   },
 });

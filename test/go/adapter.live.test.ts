@@ -1,5 +1,5 @@
 /**
- * Goal: with only an adapter in Go, the search finds each bug of a store, and nothing in its correct twin.
+ * Goal: with only an adapter in Go, the search finds each bug of a store, and nothing in its fixed version.
  *
  * Method: the story of `troupe init`, and the built program.
  */

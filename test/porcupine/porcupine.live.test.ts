@@ -35,17 +35,15 @@ test.skipIf(!hasGo).each(setups.map((setup) => [describeSetup(setup), setup] as 
 );
 
 test.skipIf(!hasGo).each(callMixes.map((mix) => [describeMix(mix), mix] as const))(
-  'a history with %s is wrong only where Porcupine says so, and few wrong ones pass',
+  'a history with %s is wrong exactly where Porcupine says so',
   (_, mix) => {
     const drawn = Array.from({ length: count }, (_, i) => {
       const history = drawWatchedHistory(mix, i + 1, 10 + (i % 21));
       return { seed: i + 1, found: judge(history), problem: watchedProblemOf(history) };
     });
     const violated = findViolated(drawn.map(({ problem }) => problem));
-    const alarms = drawn.filter(({ found, problem }) => found && !violated.has(problem));
-    expect(alarms.slice(0, 3).map(({ seed, found }) => ({ seed, found }))).toEqual([]);
-    const missed = drawn.filter(({ found, problem }) => !found && violated.has(problem));
-    expect(missed.length).toBeLessThanOrEqual(mix.missedShare * violated.size);
+    const differing = drawn.filter(({ found, problem }) => !!found !== violated.has(problem));
+    expect(differing.slice(0, 3).map(({ seed, found }) => ({ seed, found }))).toEqual([]);
     expect(Math.min(violated.size, count - violated.size)).toBeGreaterThan(0.05 * count);
   },
 );

@@ -1,13 +1,11 @@
 /** Logs the result of a call, and decides which call its client makes next. */
 
-import {
-  type CallCompletion,
-  type CallOutcome,
-  clientLogs,
-  describeFailure,
-} from '../../../protocol/client-history.ts';
+import { reportClientEvent } from '../../../protocol/client-events.ts';
+import { type CallOutcome, describeFailure } from '../../../protocol/client-history.ts';
 import type { CallResult } from '../program.ts';
 import { continueAudit } from './audits.ts';
+import { noteResult, sweepDuringOutage } from './inspections.ts';
+import { continueInspection, isInspector } from './inspectors.ts';
 import { isReader, noteOutcome } from './readers.ts';
 import { endReplacement } from './replacements.ts';
 import { noteAcknowledged, noteRead } from './stale-registers.ts';
@@ -34,19 +32,20 @@ export function endCall(process: ClientsProcess, client: Client, result: CallRes
   const outcome = outcomeOf(state, call, result);
   const { error, isRefused, seen } = outcome;
   client.call = undefined;
-  process.actor.log('debug', clientLogs.completed, {
-    ...nextEvent(process, client),
-    ...outcome,
-  } satisfies CallCompletion);
+  reportClientEvent(process.actor, { is: 'completed', ...nextEvent(process, client), ...outcome });
+  const isAcknowledged = call.is === 'write' && error === undefined && !isRefused;
+  if (isAcknowledged && call.isOnlyDelete) state.deleting?.delete(call.key);
+  if (isAcknowledged) noteAcknowledged(state, call);
+  if (call.is !== 'replaceMember' && !isRefused)
+    noteResult(state, { name: nameOf(state, call), key: call.key, server: call.server }, error !== undefined);
+  if (isInspector(state, client)) return continueInspection(state, client, call, outcome, nowMs);
   noteOutcome(process, call, error !== undefined);
   if (isReader(state, client)) return undefined;
   printProblem(process, call, error);
   if (call.is === 'replaceMember') endReplacement(state, call.key, error !== undefined, nowMs);
-  const isAcknowledged = call.is === 'write' && error === undefined && !isRefused;
   if (isAcknowledged) {
     state.acknowledged++;
-    if (call.isDelete) state.deleting?.delete(call.key);
-    noteAcknowledged(state, call);
+    sweepDuringOutage(state, nowMs);
   }
   // The turn follows its audit. Otherwise clients with long pauses would make nothing but audits.
   if (call.audit !== undefined)
@@ -85,7 +84,7 @@ function printProblem(process: ClientsProcess, call: OpenCall, error: string | u
 
 /** Ends the clients, since they cannot make any call. The run then fails, as they are not served. */
 export function giveUp(process: ClientsProcess, problem: string): void {
-  process.actor.log('debug', clientLogs.unserved, { problem });
+  reportClientEvent(process.actor, { is: 'unserved', problem });
   process.log(problem, 'stderr');
   process.exit(2);
 }

@@ -11,6 +11,11 @@ export function findOptions(names: readonly string[], kind: DataKind): string[] 
   return optionalCalls.filter((call) => names.includes(call) && fits(call));
 }
 
+/** Returns the calls that the clients make in every run. */
+export function callsOf(kind: DataKind, options: readonly string[]): string[] {
+  return [...Object.values(dataKinds[kind]), ...options.filter((one) => one !== 'replaceMember')];
+}
+
 /** Returns the kind of data of an adapter with these calls, or else what is wrong with them. */
 export function findDataKind(names: readonly string[]): { kind: DataKind } | { problem: string } {
   const all = Object.entries(dataKinds) as [DataKind, (typeof dataKinds)[DataKind]][];

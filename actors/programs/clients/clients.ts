@@ -1,20 +1,14 @@
-/** The program behind `workload.clients`: several clients call an adapter, and log each call for the run to judge. */
+/** The program behind `workload.clients`: several clients call an adapter, and report each call for the run to judge. */
 
-import {
-  type AdapterCall,
-  adapterPort,
-  type CallInvocation,
-  type ClientSetup,
-  clientLogs,
-  dataKinds,
-  targetOf,
-  withDefaults,
-} from '../../../protocol/client-history.ts';
+import { type CallsRequest, reportClientEvent } from '../../../protocol/client-events.ts';
+import { type AdapterCall, adapterPort, targetOf, withDefaults } from '../../../protocol/client-history.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
 import { defineBuiltIn } from '../built-in-program.ts';
 import type { CallResult } from '../program.ts';
 import { endCall, errorOf, giveUp } from './call-results.ts';
-import { findDataKind, findOptions } from './calls.ts';
+import { callsOf, findDataKind, findOptions } from './calls.ts';
+import { addTargets } from './inspections.ts';
+import { beginInspection, isInspector, wakeInspectors } from './inspectors.ts';
 import { isReader, pauseReader } from './readers.ts';
 import { beginReplacement, noteClaims } from './replacements.ts';
 import { valuesReplacedBy } from './stale-registers.ts';
@@ -41,20 +35,29 @@ export const checkingClients = defineBuiltIn<ClientsState, number>({
   runsIn: ({ workload }) => workload.clients !== undefined,
   onStart(process) {
     process.takeOverLog();
-    process.actor.log('debug', clientLogs.started, { target: targetOf(settingsOf(process)) });
+    reportClientEvent(process.actor, { is: 'started', target: targetOf(settingsOf(process)) });
     process.setTimer(1, 0);
   },
   onTimer(process, number) {
     if (number === 0) process.call({ url: urlOf(process, '') }, 0);
     else if (isWatcher(process, number)) beginWatchCall(process, watcherOf(process, number));
-    else takeTurn(process, clientOf(process, number));
+    else {
+      takeTurn(process, clientOf(process, number));
+      wakeInspectors(process);
+    }
   },
   onResponse(process, result, number) {
     if (number === 0) startClients(process, result);
     else if (isWatcher(process, number)) readWatchAnswer(process, watcherOf(process, number), result);
-    else continueTurn(process, clientOf(process, number), endCall(process, clientOf(process, number), result));
+    else readAnswer(process, clientOf(process, number), result);
   },
   onObjects: (process, { changes }) => noteClaims(process, changes),
+  on: {
+    'calls.request'(process, { body }: CallsRequest) {
+      addTargets(process.state, body.targets);
+      wakeInspectors(process);
+    },
+  },
 });
 
 function settingsOf({ workload }: ClientsProcess) {
@@ -66,11 +69,11 @@ function urlOf(process: ClientsProcess, name: string): string {
 }
 
 function clientOf({ state }: ClientsProcess, number: number): Client {
-  return state.clients[number - 1] as Client;
+  return state.clients.find((one) => one.number === number) as Client;
 }
 
 function isWatcher({ state }: ClientsProcess, number: number): boolean {
-  return number > state.clients.length;
+  return state.watches?.watchers.some((one) => one.number === number) === true;
 }
 
 function watcherOf({ state }: ClientsProcess, number: number): WatchingClient {
@@ -80,7 +83,7 @@ function watcherOf({ state }: ClientsProcess, number: number): WatchingClient {
 function startClients(process: ClientsProcess, result: CallResult): void {
   if (result.status !== 200) {
     const problem = `no adapter answers at ${urlOf(process, '')}: ${errorOf(result)}`;
-    process.actor.log('debug', clientLogs.unserved, { problem });
+    reportClientEvent(process.actor, { is: 'unserved', problem });
     process.setTimer(askAgainMs, 0);
     return;
   }
@@ -94,16 +97,11 @@ function startClients(process: ClientsProcess, result: CallResult): void {
   const options = findOptions(names, kind);
   process.state = initialClients(settingsOf(process), kind, options);
   const { servers, dirtyReads, staleForMs, count } = process.state.settings;
-  const calls = [...Object.values(dataKinds[kind]), ...options.filter((one) => one !== 'replaceMember')];
-  process.actor.log('debug', clientLogs.prepared, {
-    kind,
-    calls,
-    servers,
-    dirtyReads,
-    staleForMs,
-  } satisfies ClientSetup);
+  const calls = callsOf(kind, options);
+  const replacesMembers = options.includes('replaceMember');
+  reportClientEvent(process.actor, { is: 'prepared', kind, calls, servers, dirtyReads, staleForMs, replacesMembers });
   process.log(`${count} clients call a ${kind} with ${listWords(calls)} (a story judges the answers)`);
-  if (process.state.replacements) process.watch({ resource: 'persistentvolumeclaims' });
+  if (replacesMembers) process.watch({ resource: 'persistentvolumeclaims' });
   for (const client of process.state.clients.slice(0, count)) continueTurn(process, client, undefined);
   for (const watcher of process.state.watches?.watchers ?? []) beginWatchCall(process, watcher);
 }
@@ -112,19 +110,31 @@ function takeTurn(process: ClientsProcess, client: Client): void {
   const { state } = process;
   const random = () => process.random();
   const nowMs = process.monotonic();
-  if (isReader(state, client)) beginCall(process, client, { is: 'read', key: state.readers.key });
+  if (state.settings.count === 1 && state.clients.some(({ call }) => call !== undefined))
+    state.inspections?.queued.push(client.number);
+  else if (isInspector(state, client)) continueTurn(process, client, beginInspection(state, client, nowMs));
+  else if (isReader(state, client)) beginCall(process, client, { is: 'read', key: state.readers.key });
   else continueTurn(process, client, beginReplacement(state, client, nowMs) ?? beginTurn(state, nowMs, random));
+}
+
+function readAnswer(process: ClientsProcess, client: Client, result: CallResult): void {
+  continueTurn(process, client, endCall(process, client, result));
+  const waiting = client.call === undefined ? (process.state.inspections?.queued.splice(0) ?? []) : [];
+  for (const number of waiting) takeTurn(process, clientOf(process, number));
+  wakeInspectors(process);
 }
 
 /** Makes the next call of a turn, or without one waits for the next turn. */
 function continueTurn(process: ClientsProcess, client: Client, task: ClientTask | undefined): void {
   const { state } = process;
   const random = () => process.random();
-  if (isReader(state, client)) pauseReader(process, client);
-  else if (task === undefined) {
+  if (task !== undefined) beginCall(process, client, task);
+  else if (isInspector(state, client)) return;
+  else if (isReader(state, client)) pauseReader(process, client);
+  else {
     client.server = nextServer(state, client, random);
     process.setTimerAt(nextTurnMs(state, client, process.monotonic(), random), client.number);
-  } else beginCall(process, client, task);
+  }
 }
 
 function beginCall(process: ClientsProcess, client: Client, task: ClientTask): void {
@@ -136,17 +146,26 @@ function beginCall(process: ClientsProcess, client: Client, task: ClientTask): v
   const value = task.is === 'write' ? ++state.written : 0;
   const old = task.is === 'write' ? task.old : undefined;
   if (task.is === 'write') state.keys.add(key);
+  const isOnlyDelete = name === 'delete' && state.deleting?.has(key) === false;
   if (name === 'delete') state.deleting?.add(key);
-  client.call = { ...task, server, value, replaces: valuesReplacedBy(state, task) };
-  const invocation = {
+  client.call = {
+    ...task,
+    server,
+    value,
+    replaces: valuesReplacedBy(state, task),
+    ...(isOnlyDelete && { isOnlyDelete }),
+  };
+  const prepares = client.inspection?.name ?? name;
+  reportClientEvent(process.actor, {
+    is: 'invoked',
     ...nextEvent(process, client),
     server,
     name,
     key,
     ...(value > 0 && { value }),
     ...(old !== undefined && { old }),
-  };
-  process.actor.log('debug', clientLogs.invoked, invocation satisfies CallInvocation);
+    ...(prepares !== name && { prepares }),
+  });
   const textOf = (number = 0) => (number === 0 ? '' : formatValue(number, valueBytes));
   const text = name === 'delete' ? '' : textOf(value);
   callAdapter(process, name, { client: client.number, server, key, value: text, old: textOf(old) });
@@ -155,14 +174,15 @@ function beginCall(process: ClientsProcess, client: Client, task: ClientTask): v
 function beginWatchCall(process: ClientsProcess, watcher: WatchingClient): void {
   const { number, home, watch, from } = watcher;
   const server = process.state.settings.servers[watcher.server] ?? '';
-  process.actor.log('debug', clientLogs.invoked, {
+  reportClientEvent(process.actor, {
+    is: 'invoked',
     ...nextEvent(process, watcher),
     server,
     name: 'watch',
     key: '',
     revision: from,
     ...(home === undefined && { isReplay: true }),
-  } satisfies CallInvocation);
+  });
   callAdapter(process, 'watch', { client: number, server, key: `w${watch}`, value: String(from), old: '' });
 }
 

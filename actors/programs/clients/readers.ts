@@ -3,6 +3,7 @@
  * The other clients then wait for their writes or leave, so none would ask a deposed leader, or a new one at once.
  */
 
+import { noteServer } from './inspections.ts';
 import type { Client, ClientsProcess, ClientsState, OpenCall } from './state.ts';
 
 /** For how long the readers read after the last sign of an outage. */
@@ -21,6 +22,7 @@ export function noteOutcome(process: ClientsProcess, { server, is, key }: OpenCa
   const hasStopped = hasFailed && readers.served.delete(`${is} ${server}`);
   const isWritten = !hasFailed && is === 'write';
   if (!hasFailed) readers.served.add(`${is} ${server}`);
+  if (hasStopped || !hasFailed) noteServer(process.state, server, hasStopped);
   if (isWritten) readers.key = key;
   if (!hasStopped && !(isWritten && readers.isOutage)) return;
   readers.isOutage = hasStopped;

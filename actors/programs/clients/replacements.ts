@@ -1,6 +1,7 @@
 /** Has a member replaced that returns with a new volume. The clients see that in its claim, as an operator would. */
 
-import { clientLogs, hostOf, type NewClaim } from '../../../protocol/client-history.ts';
+import { reportClientEvent } from '../../../protocol/client-events.ts';
+import { hostOf } from '../../../protocol/client-history.ts';
 import type { ObjectDelta } from '../../../protocol/messages/informer.ts';
 import type { Client, ClientsProcess, ClientsState, ClientTask, Replacements } from './state.ts';
 
@@ -15,7 +16,7 @@ export function noteClaims(process: ClientsProcess, changes: readonly ObjectDelt
     claims.set(`${namespace}/${name}`, uid);
     if (knownUid === uid) continue;
     const member = process.state.settings.servers.find((server) => name.endsWith(`-${hostOf(server)}`));
-    process.actor.log('debug', clientLogs.newClaim, { claim: name, ...(member && { member }) } satisfies NewClaim);
+    reportClientEvent(process.actor, { is: 'newClaim', claim: name, ...(member && { member }) });
     if (member !== undefined) dueMs.set(member, process.monotonic());
   }
 }

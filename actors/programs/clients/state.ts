@@ -23,6 +23,8 @@ export type OpenCall = ClientTask & {
   readonly value: number;
   /** The values that are stale once this write is acknowledged. */
   readonly replaces: readonly number[];
+  /** Whether it deletes a key of which no other delete is unacknowledged. */
+  readonly isOnlyDelete?: boolean;
 };
 
 export interface Client {
@@ -33,6 +35,43 @@ export interface Client {
   call: OpenCall | undefined;
   /** When its calls began to fail. */
   failingSinceMs: number | undefined;
+  /** What it is at, if it is an inspector. */
+  inspection?: Inspection | undefined;
+}
+
+/** A call of `inspections.ts` that an inspector tries to make. */
+export interface Inspection {
+  readonly name: string;
+  readonly key: string;
+  /** The name of its worklist. */
+  readonly list: string;
+}
+
+/** The keys for which a kind of call has yet to succeed. */
+export interface Worklist {
+  readonly name: string;
+  /** Undefined if any server will do. */
+  readonly server: string | undefined;
+  keys: Set<string>;
+  dueMs: number;
+  triedMs: number;
+  /** When its first key began to fail, and how many inspections have failed since. */
+  failingSinceMs: number | undefined;
+  failures: number;
+  /** Whether another key has succeeded since the first one last failed. */
+  hasServed: boolean;
+  /** Whether it is the turn of the other keys. */
+  triesOthers: boolean;
+}
+
+export interface Inspections {
+  readonly lists: Map<string, Worklist>;
+  /** The timer of each inspector, by its number. */
+  readonly timers: Map<number, Timer | undefined>;
+  /** By each server that has stopped serving: when the others are inspected; undefined until they take a write. */
+  readonly outages: Map<string, number | undefined>;
+  /** With `count: 1` no two calls overlap. These clients wait for their turns. */
+  readonly queued: number[];
 }
 
 /** The values that a register is known to have had, of which 0 stands for none. */
@@ -68,7 +107,7 @@ export interface WatchingClient {
 }
 
 export interface Watches {
-  /** They are numbered after all other clients. */
+  /** They are numbered after the readers. */
   readonly watchers: readonly WatchingClient[];
   /** The oldest revision that the last refusal has named. */
   oldest: number;
@@ -91,12 +130,14 @@ export interface ClientsState {
   readonly kind: DataKind;
   /** The optional calls that the adapter has. */
   readonly options: readonly string[];
-  /** The readers come last. */
+  /** Then come the readers. The inspectors are last, and are numbered after the watchers. */
   readonly clients: readonly Client[];
   readonly readers: Readers;
+  /** Absent in the saved states of 0.8.0. */
+  readonly inspections?: Inspections;
   /** Only if the adapter can watch. */
   readonly watches?: Watches;
-  /** Only if it can delete: the keys with a delete that is not acknowledged. They get no other, so that it stays clear which one a read has seen. */
+  /** Only if it can delete: the keys with a delete that is not acknowledged. Only inspectors repeat it, so that it mostly stays clear which one a read has seen. */
   readonly deleting?: Set<string>;
   /** Only if it can replace a member. */
   readonly replacements?: Replacements;
@@ -127,17 +168,23 @@ const writesPerSlowdown = 2000;
 export function initialClients(settings: CallSettings, kind: DataKind, options: readonly string[]): ClientsState {
   const { count, servers } = settings;
   const hasReaders = kind !== 'queue' && servers.length > 1 && count > 1;
-  const clients = Array.from({ length: count + (hasReaders ? servers.length : 0) }, (_, i) => ({
-    number: i + 1,
-    server: i % servers.length,
-    call: undefined,
-    failingSinceMs: undefined,
-  }));
+  const clients = Array.from({ length: count + (hasReaders ? servers.length : 0) }, (_, i) =>
+    clientOf(i + 1, i % servers.length),
+  );
+  const watches = options.includes('watch') ? initialWatches(servers, clients.length + 1) : undefined;
+  const firstInspector = clients.length + (watches?.watchers.length ?? 0) + 1;
+  const inspectors = servers.map((_, server) => clientOf(firstInspector + server, server));
   return {
     settings,
     kind,
     options,
-    clients,
+    clients: [...clients, ...inspectors],
+    inspections: {
+      lists: new Map(),
+      timers: new Map(inspectors.map(({ number }) => [number, undefined])),
+      outages: new Map(),
+      queued: [],
+    },
     readers: {
       asleep: clients.slice(count).map(({ number }) => number),
       pauses: new Map(),
@@ -146,7 +193,7 @@ export function initialClients(settings: CallSettings, kind: DataKind, options: 
       isOutage: false,
       wokenMs: 0,
     },
-    ...(options.includes('watch') && { watches: initialWatches(servers, clients.length + 1) }),
+    ...(watches && { watches }),
     ...(options.includes('delete') && { deleting: new Set<string>() }),
     ...(options.includes('replaceMember') && { replacements: { claims: new Map(), dueMs: new Map() } }),
     keys: new Set(),
@@ -160,6 +207,10 @@ export function initialClients(settings: CallSettings, kind: DataKind, options: 
     maintenanceDueMs: 0,
     problem: undefined,
   };
+}
+
+function clientOf(number: number, server: number): Client {
+  return { number, server, call: undefined, failingSinceMs: undefined };
 }
 
 function initialWatches(servers: readonly string[], firstNumber: number): Watches {

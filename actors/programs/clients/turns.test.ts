@@ -23,7 +23,7 @@ const clientWith = (fields: Partial<Client>): Client => ({
   ...fields,
 });
 
-test('each client begins with a server of its own, and each server has a reader', () => {
+test('each client begins with a server of its own, and each server has a reader and an inspector', () => {
   const { clients } = clientsOf('set', {}, { servers, count: 4 });
   expect(clients.map(({ number, server }) => `${number} ${server}`)).toEqual([
     '1 0',
@@ -33,6 +33,9 @@ test('each client begins with a server of its own, and each server has a reader'
     '5 1',
     '6 2',
     '7 0',
+    '8 0',
+    '9 1',
+    '10 2',
   ]);
 });
 

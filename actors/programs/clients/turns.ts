@@ -1,10 +1,11 @@
 /** Decides what a client does in its turn, when its next turn is, and which server it calls. */
 
+import { keysOf } from '../../../protocol/client-history.ts';
 import { beginAudit } from './audits.ts';
 import { type Client, type ClientsState, type ClientTask, slowdownOf } from './state.ts';
 
 /** The registers, of which two get all writes at a time. So clients meet at a key, and most keys hold old data. */
-const keyCount = 24;
+const keyCount = keysOf('register').length;
 const writesPerKey = 8;
 /** The share of turns that read a set or a log. */
 const readShare = 0.2;

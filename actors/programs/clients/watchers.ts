@@ -3,7 +3,8 @@
  * more replays old events, since a crash or a compaction may have changed those.
  */
 
-import { type CallCompletion, type CallOutcome, clientLogs } from '../../../protocol/client-history.ts';
+import { reportClientEvent } from '../../../protocol/client-events.ts';
+import type { CallOutcome } from '../../../protocol/client-history.ts';
 import { type ClientsProcess, nextEvent, slowdownOf, type Watches, type WatchingClient } from './state.ts';
 
 /** The share of its answers after which a follower ends its watch, and its longest pause until it resumes. */
@@ -20,10 +21,7 @@ const oldestShare = 0.6;
 export function endWatchCall(process: ClientsProcess, watcher: WatchingClient, outcome: CallOutcome): void {
   const watches = process.state.watches as Watches;
   const { events = [], oldest } = outcome;
-  process.actor.log('debug', clientLogs.completed, {
-    ...nextEvent(process, watcher),
-    ...outcome,
-  } satisfies CallCompletion);
+  reportClientEvent(process.actor, { is: 'completed', ...nextEvent(process, watcher), ...outcome });
   watcher.from = oldest ?? Math.max(watcher.from, ...events.map(({ revision }) => revision + 1));
   watches.oldest = oldest ?? watches.oldest;
   watches.next = Math.max(watches.next, watcher.from);
@@ -33,11 +31,20 @@ export function endWatchCall(process: ClientsProcess, watcher: WatchingClient, o
   process.setTimer(pauseMs * (0.5 + process.random()) * slowdownOf(process.state), watcher.number);
 }
 
-/** A follower never ends a watch that is silent, since that would hide one that is stuck. */
+/**
+ * At its own server, a follower never ends a watch that is silent, since that would hide one that is stuck. It visits another
+ * server for only one call, so that its own is always watched.
+ */
 function pauseFollower(process: ClientsProcess, watcher: WatchingClient, { events = [], error }: CallOutcome): number {
+  const home = watcher.home as number;
+  if (watcher.server !== home) {
+    watcher.watch++;
+    watcher.server = home;
+    return fetchMs;
+  }
   if (error === undefined && (events.length === 0 || process.random() >= breakShare)) return fetchMs;
   watcher.watch++;
-  watcher.server = process.random() < 0.5 ? (watcher.home as number) : anyServer(process);
+  watcher.server = process.random() < 0.5 ? home : anyServer(process);
   return error === undefined ? breakMsMax * process.random() * process.random() : retryMs;
 }
 

@@ -2,7 +2,7 @@
 
 import { defineProgram, type HttpRequest, type Process } from 'troupe/actors';
 
-/** Returns whether the program runs with its bug, and not as its corrected twin. */
+/** Returns whether the program runs with its bug, and not as its fixed version. */
 export function hasBug({ env }: Process): boolean {
   return env.BUG === 'yes';
 }

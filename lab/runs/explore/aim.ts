@@ -1,11 +1,12 @@
 /** What the search may do to each of the user's processes: by the story's `explore`, its claims, and what restarts. */
 
+import { promiseOf } from '../../../protocol/client-history.ts';
 import { addToSet } from '../../../protocol/multimap.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { matchesSelector } from '../../../story/conditions/counts.ts';
 import type { StoryAction } from '../../../story/format/step.ts';
 import type { SearchedFault, Story } from '../../../story/format/story.ts';
-import { usualBoundMs } from '../../../story/invariants/service/outages.ts';
+import type { ClientEvidence } from '../../../story/outcome.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { parseObjectName } from '../../../story/value-formats.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
@@ -44,6 +45,16 @@ export function checkLimits({ file, story, manifests }: PreparedStory, running: 
   if (mistakes.length > 0) throw new InputError(mistakes);
 }
 
+/** Checks that the clients can tell the servers of a member that the search gives an empty disk. @throws InputError */
+export function checkReplacements({ file, story }: PreparedStory, clients: ClientEvidence | undefined): void {
+  const why = clients?.whyIrreplaceable;
+  if (why === undefined || !chosenKinds(story.explore).has('empty-disk')) return;
+  const what = `the fault empty-disk needs the adapter's replaceMember, which cannot be called: ${why}`;
+  const fix =
+    'list each member in clients.servers, as in [db-0.db:8080, db-1.db:8080, db-2.db:8080], or leave out empty-disk';
+  throw new InputError([{ file, what, fix }]);
+}
+
 function workloadOfObject({ object, kind }: PreparedStory['manifests']['first'][number]): string {
   const { namespace = 'default', name } = object.metadata;
   return `${namespace}/${kind.kind.toLowerCase()}/${name}`;
@@ -52,9 +63,9 @@ function workloadOfObject({ object, kind }: PreparedStory['manifests']['first'][
 /** It outlasts the bound on outages, and the time in which the name of a new member may not be known. */
 function heldMsOf({ cluster }: Story): number | undefined {
   const clients = (cluster?.images ?? []).flatMap(({ workload }) => workload?.clients ?? []);
-  const boundsMs = clients.flatMap(({ tolerates, recoveryMs = usualBoundMs }) =>
-    tolerates === 'nothing' ? [] : recoveryMs,
-  );
+  const boundsMs = clients
+    .map(promiseOf)
+    .flatMap(({ tolerates, recoveryMs }) => (tolerates === 'nothing' ? [] : recoveryMs));
   return boundsMs.length === 0 ? undefined : Math.max(...boundsMs) + 40_000;
 }
 

@@ -124,6 +124,7 @@ export function storyOf(world: BaseStory, candidate: ScheduleCandidate): Story {
   const { preparedStory, aim } = world;
   const { workloads } = namePoolOf(preparedStory);
   const { name, date, cluster, traffic, eventually, assume } = preparedStory.story;
+  const { allowPanics } = preparedStory.story.explore ?? {};
   const always = [
     ...(preparedStory.story.always ?? []),
     ...(aim === 'workloads' ? panicClaims(preparedStory.story) : []),
@@ -150,6 +151,7 @@ export function storyOf(world: BaseStory, candidate: ScheduleCandidate): Story {
     ...(eventually && { eventually }),
     ...(expect.length > 0 && { expect }),
     ...(assume && { assume }),
+    ...(allowPanics && { explore: { allowPanics } }),
   };
 }
 

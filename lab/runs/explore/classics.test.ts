@@ -52,7 +52,7 @@ function startSearch(explore = {}, events = ['OK'], receivers = processes) {
 
 test('it begins with the classics, just after a reply', () => {
   const search = startSearch();
-  const drawn = Array.from({ length: 43 }, () => search.next()).filter(({ classic }) => classic !== undefined);
+  const drawn = Array.from({ length: 48 }, () => search.next()).filter(({ classic }) => classic !== undefined);
   expect(drawn).toEqual(search.classics.map(({ candidate }) => candidate));
   const runs = drawn.map(({ schedule }) => describeFaults(schedule, [0, 1, 2].map(historyOf)));
   expect(new Set(runs.map(([first]) => first?.atMs))).toEqual(new Set([9000.001]));
@@ -76,6 +76,7 @@ test('it begins with the classics, just after a reply', () => {
       "cut the power of n1 (db-1), n0 (db-0)",
       "cut the network of db-0; cut the power of n1 (db-1); cut the network of db-2",
       "fill the volumes of db-1, db-0, db-2; cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
+      "fail each sync on n1 (db-1), n0 (db-0), n2 (db-2); cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
       "hold up goroutines by up to 100ms in db-1, db-0, db-2; kill db-1, db-0, db-2",
       "cut the network between db-1 and db-0, db-2, between db-0 and db-1, db-2, between db-2 and db-0, db-1",
       "pause db-1, db-0, db-2",

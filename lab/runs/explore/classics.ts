@@ -18,6 +18,7 @@ const faults = {
   'power cut after a restart': ['power-cut', 'afterRestart'],
   'power cut on a slow disk': ['slow-disk', 'slowSyncs'],
   'power cut after failed syncs': ['failed-sync', 'failedSyncs'],
+  'power cut after a retried sync': ['failed-sync', 'retriedSyncs'],
   'full volume': ['full-volume', 'fullVolume'],
   partition: ['partition', 'partition', 'isolate'],
   'restart while the majority changes': ['partition', 'changeMajority'],
@@ -70,6 +71,7 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
   ...commonFaults.map((fault) => [fault, 'a majority'] as const),
   ['restart while the majority changes', 'one'],
   ['full volume', 'all'],
+  ['power cut after a retried sync', 'all'],
   ['kill while goroutines are held up', 'all'],
   ['partition', 'all'],
   ['pause', 'all'],
@@ -115,6 +117,8 @@ export function classicsOf(
       const [kind, draw] = faults[fault];
       if (draw === 'changeMajority' && !own.some(formsMajority)) return [];
       if (isHeld({ fault }) && (heldMs === undefined || !own.some(formsMajority))) return [];
+      // Only a program in Go is told that a sync has failed.
+      if (draw === 'retriedSyncs' && !own.some(({ runs }) => runs === 'go')) return [];
       if (draw === 'driftAndPartition' && (drift === undefined || count === 1)) return [];
       const isFirst = order.find(([other]) => other === fault)?.[1] === of;
       const isDistinct = isFirst || count >= (of === 'a majority' ? 3 : 2);

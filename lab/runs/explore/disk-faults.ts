@@ -9,9 +9,22 @@ import { type DrawnAction, endOf, type Schedule } from './schedule.ts';
 /** How long syncs are slow or fail, or a volume is full, before the restart, in ms. Several writes begin in that time. */
 export const diskFaultMs = 2500;
 
-/** Returns a fault of a disk with a power cut in its last instant. One good sync would save all that came before. */
+/** Returns a fault of a disk with a power cut in its last instant. A later write and a good sync might save what came before. */
 export function beforePowerCut(fault: StoryAction, lengthMs: number, cut: readonly DrawnAction[]): DrawnAction[] {
   return [{ ...fault, for: formatMs(lengthMs) }, ...cut.map((act) => ({ ...act, afterMs: lengthMs - 1 }))];
+}
+
+/** In this time a server that retries its sync succeeds, and one that has exited does not serve again yet. */
+const afterSyncsMs = 300;
+
+/** Returns failing syncs with a power cut just after their end. */
+export function withRetriedSync(
+  { node = '' }: UserProcess,
+  lengthMs: number,
+  cut: readonly DrawnAction[],
+): DrawnAction[] {
+  const fault = { disk: { node, failure: 'input/output error' }, for: formatMs(lengthMs) };
+  return [fault, ...cut.map((act) => ({ ...act, afterMs: lengthMs + afterSyncsMs }))];
 }
 
 /** Returns a power cut that comes while a write that is about to begin is half on the disk. Its sync must not end before. */

@@ -3,7 +3,7 @@
 import { PoolEnded, TrialPool } from '../trial/pool.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { TrialJob } from '../trial/trial-job.ts';
-import { checkLimits } from './aim.ts';
+import { checkLimits, checkReplacements } from './aim.ts';
 import { type BaseStory, scriptOf, withAwaited } from './base-story.ts';
 import type { DistinctFailure } from './distinct-failures.ts';
 import type { Explorer, TrialNovelty } from './explorer.ts';
@@ -76,6 +76,7 @@ export async function explore(base: BaseStory, explorer: Explorer, options: Expl
     world = withAwaited(world, calm);
     if (explorer.workloads !== undefined) {
       checkLimits(world.preparedStory, [...explorer.workloads.reach.workloads.keys()]);
+      checkReplacements(world.preparedStory, calm.clients);
       // Then every run would fail, or be the same.
       if (!calm.passed || !explorer.workloads.hasTargets) return;
     }

@@ -6,7 +6,7 @@ import { formatMs } from '../../../story/value-formats.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { type Aim, reaches } from './aim.ts';
 import { drawClientFault } from './client-faults.ts';
-import { beforePowerCut, beforeRestart, diskFaultMs, minorityOf } from './disk-faults.ts';
+import { beforePowerCut, beforeRestart, diskFaultMs, minorityOf, withRetriedSync } from './disk-faults.ts';
 import { claimOf } from './fault-kinds.ts';
 import {
   cutAroundBridge,
@@ -303,6 +303,10 @@ const draws = {
   },
   slowSyncs: ofDisk({ fsync: '500ms' }),
   failedSyncs: ofDisk({ failure: 'input/output error' }),
+  retriedSyncs(targets, process) {
+    const cut = writesFiles(targets, process) ? cutPower(targets, process) : undefined;
+    return cut && withRetriedSync(process, targets.diskFaultMs ?? diskFaultMs, cut);
+  },
   fullVolume(targets, process) {
     const { pod } = process.target;
     if (pod === undefined || !writesFiles(targets, process)) return undefined;

@@ -4,7 +4,7 @@
  */
 
 import type { Recorder } from '../../../engine/core/recorder.ts';
-import { type CallCompletion, type CallInvocation, clientLogs } from '../../../protocol/client-history.ts';
+import { clientEventOf } from '../../../protocol/client-events.ts';
 import type { Step, StoryAction } from '../../../story/format/step.ts';
 import { endFault } from '../../../story/play/actions/perform-action.ts';
 import type { FaultInjection } from '../../../story/play/fault-record.ts';
@@ -98,13 +98,14 @@ export class Nemesis implements RunObserver {
   begin(): Recorder {
     return {
       logged: (_address, _level, message, fields) => {
-        const { client = 0, name, value, error } = (fields ?? {}) as Partial<CallInvocation & CallCompletion>;
+        const event = clientEventOf(message, fields);
         // A watch also ends without an error if nothing has answered.
-        if (message === clientLogs.invoked && name !== 'watch')
-          this.#calls.set(client, value === undefined ? 'call' : 'write');
-        const kind = message === clientLogs.completed && error === undefined && this.#calls.get(client);
-        if (message === clientLogs.completed && error !== undefined) this.#failedCalls++;
-        if (kind) this.#served.add(kind);
+        if (event?.is === 'invoked' && event.name !== 'watch')
+          this.#calls.set(event.client, event.value === undefined ? 'call' : 'write');
+        if (event?.is !== 'completed') return;
+        const kind = this.#calls.get(event.client);
+        if (event.error !== undefined) this.#failedCalls++;
+        else if (kind !== undefined) this.#served.add(kind);
       },
     };
   }

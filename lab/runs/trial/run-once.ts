@@ -6,6 +6,7 @@ import type { ActorDefinition } from '../../../protocol/actor.ts';
 import { clientInvariants, livenessProperties } from '../../../story/invariants/cluster/built-in.ts';
 import type { Violation } from '../../../story/invariants/cluster/violation.ts';
 import type { OutcomeOptions, RunOutcome } from '../../../story/outcome.ts';
+import { calmRunOf } from '../../../story/play/calm-run.ts';
 import { ClusterInvariants, withoutInvariants } from '../../../story/play/cluster-invariants.ts';
 import type { FaultInjection } from '../../../story/play/fault-record.ts';
 import { newRun, type StoryRun } from '../../../story/play/play-story.ts';
@@ -13,7 +14,6 @@ import { combineObservers, type RunObserver } from '../../../story/play/run-obse
 import type { RunReporter } from '../../../story/play/run-reporter.ts';
 import { type MomentRequest, momentSaver, type SavedMoment } from '../../../story/play/saved-moment.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
-import { killMeterOf } from './clean-kills.ts';
 import type { SteeredRun } from './nemesis.ts';
 
 /** The result of a run. */
@@ -66,7 +66,9 @@ export function runOnce(
   }: ObserverOptions = {},
 ): RunResult {
   const fingerprintObserver = new FingerprintObserver();
-  const invariants = isWatched ? (moment?.observed.invariants ?? new ClusterInvariants(story.story)) : undefined;
+  const invariants = isWatched
+    ? (moment?.observed.invariants ?? new ClusterInvariants(story.story, { playCalm: calmRunOf(story) }))
+    : undefined;
   const checker =
     invariants && soughtFailure !== undefined ? new FirstViolationObserver(invariants, soughtFailure) : invariants;
   try {
@@ -80,7 +82,7 @@ export function runOnce(
     steer?.(steeredRunOf(run, story, observer, options));
     const saver = saving && !steer ? momentSaver({ run, script: story, invariants }, saving) : undefined;
     const played = run.playToEnd(saver);
-    const outcome = invariants?.addResults(played, killMeterOf(story)) ?? withoutInvariants(played, story.story);
+    const outcome = invariants?.addResults(played) ?? withoutInvariants(played, story.story);
     return { outcome, error: undefined, fingerprint: outcome.fingerprint };
   } catch (error) {
     return { outcome: undefined, error, fingerprint: fingerprintObserver.fingerprint };

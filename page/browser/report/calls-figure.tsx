@@ -2,7 +2,7 @@
 
 import type { ReportedCalls } from '../../../lab/runs/report/served-calls.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
-import { describeGap } from '../../../story/invariants/service/outages.ts';
+import { describeGap } from '../../../story/invariants/service/outage-words.ts';
 
 /** More faults share one row. */
 const rowsMax = 6;

@@ -3,6 +3,7 @@
 import type { Engine } from '../../../engine/engine.ts';
 import { clientImagesOf } from '../../../story/invariants/clients/client-runs.ts';
 import type { RunOutcome } from '../../../story/outcome.ts';
+import { calmRunOf } from '../../../story/play/calm-run.ts';
 import { ClusterInvariants } from '../../../story/play/cluster-invariants.ts';
 import { newRun, type StoryRun } from '../../../story/play/play-story.ts';
 import { elapsed } from '../../../story/play/run-context.ts';
@@ -135,7 +136,8 @@ function snapshotTimesOf(script: PreparedStory, facts: RunFacts): number[] {
 
 function startRun(script: PreparedStory, facts: RunFacts, snapshotCount = 0, input = () => {}): ReadRun {
   const reader = new RerunReader(facts, snapshotCount);
-  const invariants = clientImagesOf(script.story).size > 0 ? new ClusterInvariants(script.story) : undefined;
+  const hasClients = clientImagesOf(script.story).size > 0;
+  const invariants = hasClients ? new ClusterInvariants(script.story, { playCalm: calmRunOf(script) }) : undefined;
   const begin = (engine: Engine) => {
     engine.record({ input });
     return reader.recorder;

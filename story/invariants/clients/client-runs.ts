@@ -1,78 +1,96 @@
 /** All clients of adapters in a run: those that its story has, and those that have started. */
 
-import {
-  type CallCompletion,
-  type CallInvocation,
-  type ClientSetup,
-  clientLogs,
-  hostOf,
-  type NewClaim,
-  targetOf,
-} from '../../../protocol/client-history.ts';
+import type { CallTarget, ClientEvent } from '../../../protocol/client-events.ts';
+import { type ClientsProgram, promiseOf, targetOf } from '../../../protocol/client-history.ts';
 import type { Story } from '../../format/story.ts';
 import type { ClientEvidence, RunWarning } from '../../outcome.ts';
 import type { StoredObjects } from '../cluster/stored-objects.ts';
+import type { FinalContext } from '../service/final-calls.ts';
+import { LatePackets } from '../service/late-packets.ts';
+import { PodLives } from '../service/pod-lives.ts';
+import { Duties, type Roles } from '../service/roles.ts';
 import { ClientRun } from './client-run.ts';
+import { whyIrreplaceable } from './member-replacements.ts';
+import type { WholeVerdict } from './whole-history.ts';
 
-/** Follows the logs of all containers with clients. */
+/** Returns what the servers of some clients do in the same story without its steps. */
+export type CalmRun = (target: string) => Roles | undefined;
+
+/** Where a run stands. Times are in ms since the start. */
+export interface RunMoment {
+  readonly nowMs: number;
+  readonly lastFaultMs: number;
+  readonly isFaultFree: boolean;
+}
+
+/** Follows the events of all containers with clients. */
 export class ClientRuns {
   /** By the address of their container. */
   readonly runs = new Map<string, ClientRun>();
+  readonly pods: PodLives;
+  readonly latePackets = new LatePackets();
   /** Whether two containers have called the same servers. Each then sees writes that it does not know. */
   isShared = false;
   /** The images whose clients have not started, by their targets. */
   private readonly awaited: Map<string, string>;
-  private readonly startedTargets = new Set<string>();
+  /** By the address of their container. */
+  private readonly targets = new Map<string, string>();
+  private readonly settings: readonly ClientsProgram[];
   /** Why the clients of a container have made no call yet. */
   private readonly unprepared = new Map<string, string>();
-  /** The names of all pods that there have been while clients ran. */
-  private readonly knownPods = new Set<string>();
-  private readonly objects: StoredObjects;
   private hasStoryEnded = false;
+  readonly #getMoment: () => RunMoment;
+  readonly #playCalm: CalmRun | undefined;
 
-  constructor(story: Story | undefined, objects: StoredObjects) {
+  constructor(story: Story | undefined, objects: StoredObjects, getMoment: () => RunMoment, playCalm?: CalmRun) {
+    const images = story?.cluster?.images ?? [];
     this.awaited = clientImagesOf(story);
-    this.objects = objects;
+    this.settings = images.flatMap(({ workload }) => workload?.clients ?? []);
+    this.pods = new PodLives(objects, images);
+    this.#getMoment = getMoment;
+    this.#playCalm = playCalm;
   }
 
-  handleLog(
-    address: string,
-    message: string,
-    fields: Readonly<Record<string, unknown>> = {},
-    isFaultFree = true,
-  ): void {
-    switch (message) {
-      case clientLogs.started: {
-        const target = String(fields.target);
-        this.isShared ||= this.startedTargets.has(target);
-        this.startedTargets.add(target);
-        this.awaited.delete(target);
+  /** Whether the story has clients, or any have started. */
+  get hasClients(): boolean {
+    return this.awaited.size + this.targets.size > 0;
+  }
+
+  handleEvent(address: string, event: ClientEvent): void {
+    const { nowMs, isFaultFree } = this.#getMoment();
+    const run = this.runs.get(address);
+    switch (event.is) {
+      case 'started':
+        this.isShared ||= [...this.targets.values()].includes(event.target);
+        this.targets.set(address, event.target);
+        this.awaited.delete(event.target);
         this.unprepared.set(address, 'no adapter has answered');
         break;
-      }
-      case clientLogs.unserved:
-        this.unprepared.set(address, String(fields.problem));
+      case 'unserved':
+        this.unprepared.set(address, event.problem);
         break;
-      case clientLogs.prepared: {
-        const run = new ClientRun(fields as unknown as ClientSetup);
-        if (this.hasStoryEnded) run.endStory();
+      case 'prepared': {
+        const settings = this.settings.find((one) => targetOf(one) === this.targets.get(address));
+        const prepared = new ClientRun(event, settings ?? { servers: event.servers });
+        if (this.hasStoryEnded) prepared.endStory(nowMs);
         this.unprepared.delete(address);
-        this.runs.set(address, run);
+        this.runs.set(address, prepared);
         break;
       }
-      case clientLogs.newClaim:
-        this.runs.get(address)?.replacements.handleNewClaim(fields as unknown as NewClaim);
+      case 'newClaim': {
+        const pod = this.#membersOf(address).find((name) => event.claim.endsWith(`-${name}`));
+        if (pod !== undefined) run?.replacements.handleLoss(pod, run.history.setup.servers);
         break;
-      case clientLogs.invoked:
-        this.runs.get(address)?.handleStart(fields as unknown as CallInvocation);
+      }
+      case 'invoked':
+        if (event.name === 'replaceMember') this.pods.handleReplacing(event.key, nowMs);
+        run?.handleStart(event, nowMs);
         break;
-      case clientLogs.completed:
-        this.runs.get(address)?.handleEnd(fields as unknown as CallCompletion, isFaultFree);
+      case 'completed': {
+        const call = run?.handleEnd(event, nowMs, isFaultFree);
+        if (call?.name === 'replaceMember' && event.error === undefined) this.pods.handleReplaced(call.key, nowMs);
+      }
     }
-  }
-
-  handlePod(name: string): void {
-    if (this.awaited.size + this.startedTargets.size > 0) this.knownPods.add(name);
   }
 
   handleEnded(address: string): void {
@@ -81,14 +99,29 @@ export class ClientRuns {
 
   endStory(): void {
     this.hasStoryEnded = true;
-    for (const run of this.runs.values()) run.endStory();
+    for (const run of this.runs.values()) run.endStory(this.#getMoment().nowMs);
+  }
+
+  /** Returns the calls to ask for after the story, by the address of the clients. */
+  nextRequests(): [string, CallTarget[]][] {
+    const all = [...this.runs].map(([address, run]): [string, CallTarget[]] => [
+      address,
+      run.nextRequests(this.#contextOf(run)),
+    ]);
+    return all.filter(([, targets]) => targets.length > 0);
+  }
+
+  dutiesOf({ table, settings, history }: ClientRun): Duties {
+    return new Duties(table.roles, () =>
+      history.setup.servers.length > 1 ? this.#playCalm?.(targetOf(settings)) : undefined,
+    );
   }
 
   /** Returns why clients that have started are not served after the story. */
   findUnserved(): string | undefined {
     const [problem] = this.unprepared.values();
     if (problem !== undefined) return `they were never served: ${problem}`;
-    return this.#first((run) => run.findUnserved((server) => this.#isGone(server)));
+    return this.#first((run) => run.findUnserved(this.#contextOf(run)));
   }
 
   /** Returns why some kind of call has never succeeded. */
@@ -99,36 +132,56 @@ export class ClientRuns {
     return problem === undefined ? this.#first((run) => run.findUntested()) : `no call was made: ${problem}`;
   }
 
-  findUncalledReplacements(): RunWarning[] {
-    return [...this.runs.values()].flatMap((run) => run.findUncalledReplacements());
+  /** Decides what the checks beside the clients have left open. The times of its calls are those of the run. */
+  judgeWholeHistories(): WholeVerdict[] {
+    return [...this.runs.values()].flatMap((run) => (this.isShared ? [] : run.judgeWholeHistory()));
   }
 
   findWarnings(): RunWarning[] {
-    return [...this.runs.values()].flatMap((run) => run.findWarnings((server) => this.#isGone(server)));
+    return [...this.runs.values()].flatMap((run) => run.findWarnings(this.#contextOf(run)));
   }
 
   /** Undefined in a run without clients. */
   get evidence(): ClientEvidence | undefined {
-    if (this.awaited.size + this.startedTargets.size === 0) return undefined;
-    return sumEvidence([...this.runs.values()].map(({ evidence }) => evidence));
+    if (!this.hasClients) return undefined;
+    const reasons = [...this.runs].flatMap(
+      ([
+        address,
+        {
+          history: { setup },
+        },
+      ]) =>
+        setup.replacesMembers
+          ? this.#membersOf(address).flatMap((pod) => whyIrreplaceable(pod, setup.servers) ?? [])
+          : [],
+    );
+    return {
+      ...sumEvidence([...this.runs.values()].map((run) => run.evidenceOf(this.#contextOf(run)))),
+      ...(reasons[0] !== undefined && { whyIrreplaceable: reasons[0] }),
+    };
+  }
+
+  #membersOf(address: string): string[] {
+    const { servers = [], adapter = [] } = this.runs.get(address)?.settings ?? {};
+    return this.pods.findSystem([servers, adapter].flat(), address).members.map(({ name }) => name);
+  }
+
+  #contextOf(run: ClientRun): FinalContext {
+    const { settings } = run;
+    const { nowMs, lastFaultMs } = this.#getMoment();
+    const startsMs = new Map(run.history.setup.servers.map((one) => [one, this.pods.startOf(settings.adapter ?? one)]));
+    const { recoveryMs } = promiseOf(settings);
+    return { duties: this.dutiesOf(run), nowMs, lastFaultMs, recoveryMs, startOf: (server) => startsMs.get(server) };
   }
 
   #first(find: (run: ClientRun) => string | undefined): string | undefined {
     return [...this.runs.values()].map(find).find((what) => what !== undefined);
   }
-
-  /** A server whose address begins with the name of a pod is gone once that pod is, as when the story scales down. */
-  #isGone(server: string): boolean {
-    const name = hostOf(server);
-    return (
-      this.knownPods.has(name) && ![...this.objects.of('pods').values()].some(({ metadata }) => metadata.name === name)
-    );
-  }
 }
 
 /** Adds up the evidence of several containers or runs. */
 export function sumEvidence(all: readonly ClientEvidence[]): ClientEvidence {
-  const sum = (field: Exclude<keyof ClientEvidence, 'longestGap' | 'rates'>) =>
+  const sum = (field: Exclude<keyof ClientEvidence, 'longestGap' | 'rates' | 'whyIrreplaceable'>) =>
     all.reduce((total, one) => total + (one[field] ?? 0), 0);
   return {
     succeeded: sum('succeeded'),

@@ -206,7 +206,7 @@ test.each(['register', 'set', 'log'] as const)(
     if (kind === 'log') return;
     expect(contradiction?.calls.at(-1)?.outcome).toMatch(/, later than staleForMs allows$/);
     expect(endMs).toBeGreaterThan(60_000);
-    expect(playClients(play).unserved).toMatch(/^they cannot read everything: reads miss the write of \d+$/);
+    expect(playClients(play).unserved).toMatch(/^no .* succeeds at the end: reads miss the write of \d+$/);
   },
 );
 

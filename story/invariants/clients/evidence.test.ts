@@ -1,8 +1,7 @@
 /** The clients pass a server only on evidence: each kind of call has succeeded, and each server is asked at the end. */
 
 import { describe, expect, test } from 'vitest';
-import { type ClientSetup, clientLogs, dataKinds, targetOf } from '../../../protocol/client-history.ts';
-import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { type ClientSetup, dataKinds, targetOf } from '../../../protocol/client-history.ts';
 import type { Story } from '../../format/story.ts';
 import { StoredObjects } from '../cluster/stored-objects.ts';
 import { ClientRuns } from './client-runs.ts';
@@ -13,11 +12,11 @@ const servers = ['db-0.db', 'db-1.db', 'db-2.db'];
 const faultMs = 10_000;
 
 describe.each(['register', 'set', 'log', 'queue'] as const)('three servers of a %s', (kind) => {
-  const { read } = dataKinds[kind];
+  const { read, write } = dataKinds[kind];
   const isWrite = (name: string) => name !== read;
   const leaderAt = (nowMs: number) => servers[nowMs < faultMs ? 0 : 1];
   const playWith = (isRefused: NonNullable<Play['isRefused']>, more: Partial<Play> = {}) =>
-    playClients({ kind, settings: { servers }, forMs: 15_000, waitMs: 12_000, faultMs, isRefused, ...more });
+    playClients({ kind, settings: { servers }, forMs: 15_000, waitMs: 30_000, faultMs, isRefused, ...more });
   const isWedged = (_: string, server: string, nowMs: number) => server !== servers[0] && nowMs > faultMs;
 
   test('pass if all serve', () => {
@@ -27,14 +26,14 @@ describe.each(['register', 'set', 'log', 'queue'] as const)('three servers of a 
 
   test('fail if two never serve again', () => {
     expect(playWith(isWedged).unserved).toMatch(
-      /^db-1.db and db-2.db served earlier, but not at the end: \w+ at db-1.db fails: not now$/,
+      /^db-1.db and db-2.db served without faults, but no \w+ succeeds there at the end: \w+ at db-1.db fails: not now$/,
     );
   });
 
   test('fail if one takes no more writes, or answers no more reads', () => {
     for (const refused of [isWrite, (name: string) => name === read]) {
       const { unserved } = playWith((name, server, nowMs) => refused(name) && server === servers[2] && nowMs > faultMs);
-      expect(unserved).toMatch(/^db-2.db served earlier/);
+      expect(unserved).toMatch(/^db-2.db served without faults/);
     }
   });
 
@@ -55,28 +54,43 @@ describe.each(['register', 'set', 'log', 'queue'] as const)('three servers of a 
     expect([played.unserved, played.contradiction]).toEqual([undefined, undefined]);
   });
 
-  test('get a warning for one that never serves while the others do, or that was never seen without faults', () => {
-    const warning = /^db-2.db did not serve at the end, and was not seen to serve without faults: .* fails: not now$/;
-    expect(playWith((_, server) => server === servers[2]).warnings).toEqual([expect.stringMatching(warning)]);
-    expect(playWith(isWedged, { faultMs: 0 }).warnings).toHaveLength(2);
+  test('get a warning for one that never serves while the others do', () => {
+    const warning = /^db-2.db serves no \w+, unlike the others. .* fails: not now$/;
+    expect(playWith((_, server) => server === servers[2])).toMatchObject({
+      ...plainPass,
+      warnings: [expect.stringMatching(warning)],
+    });
+  });
+
+  test('fail if two never serve after a fault that comes before their first call', () => {
+    expect(playWith(isWedged, { faultMs: 0 }).unserved).toMatch(/^db-1.db and db-2.db served without faults/);
   });
 
   test('pass if the story has removed those that do not serve', () => {
-    const objects = new StoredObjects();
-    const pod = (name: string, exists: boolean) => {
-      const now = exists ? ({ metadata: { name } } as KubernetesObject) : undefined;
-      objects.applyWrite({ resource: 'pods', key: name, revision: 1, now, before: undefined });
+    const faults = [{ is: 'removal', server: 'db-2.db', fromMs: faultMs, untilMs: Number.POSITIVE_INFINITY } as const];
+    expect(playWith(isWedged, { faults }).unserved).toMatch(/^db-1.db served without faults/);
+    expect(playWith(() => false, { faults })).toMatchObject(plainPass);
+  });
+
+  test('fail if a follower refuses calls during its restart, and then drops the writes that it takes', () => {
+    const dropAtFollower = ({ calls }: Store) => {
+      const keep = calls[write];
+      calls[write] = (call) => (call.server === servers[1] ? [] : keep?.(call));
     };
-    for (const name of ['db-0', 'db-1', 'db-2']) pod(name, true);
-    const at = { [faultMs]: () => pod('db-2', false) };
-    expect(playWith(isWedged, { objects, at }).unserved).toMatch(/^db-1.db served earlier/);
+    const faults = [{ is: 'kill', server: 'db-1.db', fromMs: 15_000, untilMs: 16_000 } as const];
+    const isRefused: Play['isRefused'] = (_, server, nowMs) =>
+      server === servers[2] || (server === servers[1] && nowMs < 28_000);
+    const { contradiction, unserved } = playWith(isRefused, { faults, at: { 0: dropAtFollower }, waitMs: 100_000 });
+    expect(contradiction?.anomaly ?? unserved).toMatch(
+      /^an acknowledged write is missing|^the queue has delivered nothing/,
+    );
   });
 
   test('fail if no write, or no read, ever succeeds', () => {
     expect(playWith(isWrite).unserved).toMatch(/^they were never served: \w+ at db-..db fails: not now$/);
     const unread = playWith((name) => name === read);
     expect(unread.untested).toMatch(new RegExp(`${read}.* never succeeded: ${read} at`));
-    expect(unread.unserved).toMatch(/^they (cannot read everything|were never served): /);
+    expect(unread.unserved).toMatch(/^(no \w+ succeeds at the end|they were never served): /);
   });
 });
 
@@ -112,7 +126,10 @@ test('maintenance that always fails is no pass, and the log of the clients has i
     calls.maintain = () => [];
   };
   const played = playClients({ kind: 'log', forMs: 5000, at: { 0: offer }, isRefused: (name) => name === 'maintain' });
-  expect(played).toMatchObject({ unserved: undefined, untested: 'maintain never succeeded: maintain fails: not now' });
+  expect(played).toMatchObject({
+    unserved: 'no maintain succeeds at the end: maintain fails: not now',
+    untested: 'maintain never succeeded: maintain fails: not now',
+  });
   expect(played.printed.slice(1)).toEqual(['maintain fails: not now']);
 });
 
@@ -169,13 +186,22 @@ describe('in a story with clients', () => {
   const story = {
     cluster: { images: [{ image: 'db' }, { image: 'callers', workload: { clients: {} } }] },
   } as unknown as Story;
+  const setup: ClientSetup = {
+    kind: 'set',
+    calls: ['add', 'members'],
+    servers: [''],
+    dirtyReads: false,
+    staleForMs: 0,
+  };
+  const runsOf = (one?: Story) =>
+    new ClientRuns(one, new StoredObjects(), () => ({ nowMs: 0, lastFaultMs: 0, isFaultFree: true }));
 
   test('it is no pass that they have not started, or have found no adapter', () => {
-    const runs = new ClientRuns(story, new StoredObjects());
+    const runs = runsOf(story);
     expect(runs.findUntested()).toBe('no call was made, since no container of callers has started');
     expect(runs.evidence).toMatchObject({ succeeded: 0 });
-    runs.handleLog('a', clientLogs.started, { target: targetOf({}) });
-    runs.handleLog('a', clientLogs.unserved, { problem: 'no adapter' });
+    runs.handleEvent('a', { is: 'started', target: targetOf({}) });
+    runs.handleEvent('a', { is: 'unserved', problem: 'no adapter' });
     expect([runs.findUntested(), runs.findUnserved()]).toEqual([
       'no call was made: no adapter',
       'they were never served: no adapter',
@@ -183,24 +209,23 @@ describe('in a story with clients', () => {
   });
 
   test('clients that start only after its end are served by their first calls', () => {
-    const runs = new ClientRuns(undefined, new StoredObjects());
+    const runs = runsOf();
     const call = { atMs: 0, client: 1, server: '', key: '' };
     runs.endStory();
-    runs.handleLog('a', clientLogs.prepared, { kind: 'set', calls: [], servers: [''], staleForMs: 0 });
-    runs.handleLog('a', clientLogs.invoked, { ...call, order: 0, name: 'add', value: 1 });
-    runs.handleLog('a', clientLogs.completed, { ...call, order: 1 });
-    runs.handleLog('a', clientLogs.invoked, { ...call, order: 2, name: 'members' });
-    runs.handleLog('a', clientLogs.completed, { ...call, order: 3, seen: [1] });
+    runs.handleEvent('a', { is: 'prepared', ...setup });
+    runs.handleEvent('a', { is: 'invoked', ...call, order: 0, name: 'add', value: 1 });
+    runs.handleEvent('a', { is: 'completed', ...call, order: 1 });
+    runs.handleEvent('a', { is: 'invoked', ...call, order: 2, name: 'members' });
+    runs.handleEvent('a', { is: 'completed', ...call, order: 3, seen: [1] });
     expect(runs.findUnserved()).toBeUndefined();
   });
 
   test('a history with a gap is not judged any further, and says so', () => {
-    const runs = new ClientRuns(undefined, new StoredObjects());
-    const setup: ClientSetup = { kind: 'set', calls: [], servers: [''], dirtyReads: false, staleForMs: 0 };
+    const runs = runsOf();
     const call = { atMs: 0, client: 1, server: '', key: '' };
-    runs.handleLog('a', clientLogs.prepared, { ...setup });
-    runs.handleLog('a', clientLogs.invoked, { ...call, order: 2, name: 'members' });
-    runs.handleLog('a', clientLogs.completed, { ...call, order: 3, seen: [1] });
+    runs.handleEvent('a', { is: 'prepared', ...setup });
+    runs.handleEvent('a', { is: 'invoked', ...call, order: 2, name: 'members' });
+    runs.handleEvent('a', { is: 'completed', ...call, order: 3, seen: [1] });
     expect(runs.runs.get('a')?.history.contradiction).toBeUndefined();
     expect(runs.findWarnings()).toMatchObject([{ text: expect.stringContaining('history was lost with a host') }]);
   });

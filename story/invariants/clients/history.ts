@@ -33,6 +33,8 @@ export interface ClientHistory extends RecordedCalls {
   /** By key. */
   readonly registers: Map<string, Register>;
   readonly keptReads: KeptRead[];
+  /** All reads that have succeeded, if the adapter can delete or watch. */
+  readonly reads: Read[] | undefined;
   readonly queue: QueueAccount;
   readonly watched: WatchLog;
   /** The first one. Later calls are not judged. */
@@ -49,6 +51,7 @@ export function emptyHistory(setup: ClientSetup): ClientHistory {
     oldEvents: 0,
     registers: new Map(),
     keptReads: [],
+    reads: setup.calls.some((name) => name === 'delete' || name === 'watch') ? [] : undefined,
     queue: emptyAccount(),
     watched: emptyLog(),
     contradiction: undefined,
@@ -121,6 +124,7 @@ function judgeRead(
   const { setup, writes } = history;
   if (foreign !== undefined) return explainInvented(read, foreign, writes.get(Number.parseInt(foreign.start, 10)));
   read.seen = seen;
+  history.reads?.push(read);
   const values = new Set<number>();
   for (const value of seen) {
     const write = writes.get(value);

@@ -1,27 +1,32 @@
 /** What a run says about members that have lost their volumes. */
 
 import { expect, test } from 'vitest';
-import { clientLogs } from '../../../protocol/client-history.ts';
 import { StoredObjects } from '../cluster/stored-objects.ts';
 import { ClientRuns } from './client-runs.ts';
+import { MadeUpServers } from './testing/made-up-servers.ts';
 
-function startClients() {
-  const runs = new ClientRuns(undefined, new StoredObjects());
-  runs.handleLog('a', clientLogs.prepared, { kind: 'set', calls: [], servers: ['db-0', 'db-1', 'db-2'] });
+const members = ['db-0', 'db-1', 'db-2'];
+
+function startClients(servers = members) {
+  const objects = new StoredObjects();
+  const runs = new ClientRuns(undefined, objects, () => ({ nowMs: 0, lastFaultMs: 0, isFaultFree: true }));
+  const setup = { kind: 'set', calls: [], servers, dirtyReads: false, staleForMs: 0, replacesMembers: true } as const;
+  new MadeUpServers(runs.pods, objects, members);
+  runs.handleEvent('a', { is: 'started', target: '' });
+  runs.handleEvent('a', { is: 'prepared', ...setup });
   let order = 0;
-  const log = (message: string, fields: object) =>
-    runs.handleLog('a', message, { order: order++, atMs: 0, client: 1, ...fields });
-  const begin = (member: string) => log(clientLogs.invoked, { name: 'replaceMember', server: 'db-0', key: member });
+  const next = () => ({ order: order++, atMs: 0, client: 1 });
+  const begin = (key: string) =>
+    runs.handleEvent('a', { is: 'invoked', ...next(), name: 'replaceMember', server: 'db-0', key });
   return {
     runs,
     begin,
     replace(member: string, error?: string) {
       begin(member);
-      log(clientLogs.completed, { error });
+      runs.handleEvent('a', { is: 'completed', ...next(), ...(error && { error }) });
     },
-    seeClaim: (member?: string) => runs.handleLog('a', clientLogs.newClaim, { claim: 'data-db-1', member }),
-    loseEvent: () => order++,
-    warnings: () => runs.findUncalledReplacements().map(({ text }) => text),
+    seeClaim: (claim: string) => runs.handleEvent('a', { is: 'newClaim', claim }),
+    loseEvent: next,
   };
 }
 
@@ -36,22 +41,30 @@ test('the success for one member does not hide the failure for another', () => {
   expect(runs.findUntested()).toBe('db-1 was not replaced: no such call has ended');
 });
 
-test('a new claim is a warning until the adapter is called for its member', () => {
-  const { seeClaim, replace, warnings } = startClients();
-  seeClaim('db-1');
+test('the new claim of a member fails the run until it is replaced, and that of another pod does not', () => {
+  const { runs, seeClaim, replace } = startClients();
+  seeClaim('data-cache-1');
+  expect(runs.findUntested()).toBeUndefined();
+  seeClaim('data-db-1');
   replace('db-2');
-  expect(warnings()).toEqual([expect.stringContaining('no client at another server than db-1')]);
+  expect(runs.findUntested()).toBe('db-1 was not replaced: no such call has ended');
   replace('db-1');
-  expect(warnings()).toEqual([]);
-  seeClaim();
-  expect(warnings()).toEqual([expect.stringContaining('no entry of servers begins with the name of its pod')]);
+  expect(runs.findUntested()).toBeUndefined();
+});
+
+test.each([
+  [members, undefined],
+  [['db-0', 'db-2'], 'no entry of clients.servers begins with db-1'],
+  [['db-0'], 'clients.servers has no other server than db-0'],
+])('with the servers %j, the evidence says why a member cannot be replaced', (servers, why) => {
+  expect(startClients(servers).runs.evidence?.whyIrreplaceable).toBe(why);
 });
 
 test('after a gap in the history, nothing is said about replacements', () => {
-  const { runs, seeClaim, replace, loseEvent, warnings } = startClients();
+  const { runs, seeClaim, replace, loseEvent } = startClients();
   replace('db-1', 'no quorum');
-  seeClaim('db-2');
+  seeClaim('data-db-2');
   loseEvent();
   replace('db-1');
-  expect([runs.findUntested(), warnings()]).toEqual([undefined, []]);
+  expect(runs.findUntested()).toBeUndefined();
 });

@@ -1,42 +1,40 @@
 /** Follows whether the adapter has replaced each member that has lost its volume. */
 
-import { describeFailure, type NewClaim } from '../../../protocol/client-history.ts';
-import type { RunWarning } from '../../outcome.ts';
+import { describeFailure, hostOf } from '../../../protocol/client-history.ts';
 import type { HistoryCall } from './calls.ts';
 
 type ReplaceCall = Pick<HistoryCall, 'key' | 'server'>;
 
+/** Says why `replaceMember` cannot be called for a pod; undefined if it can. */
+export function whyIrreplaceable(pod: string, servers: readonly string[]): string | undefined {
+  if (!servers.some((server) => hostOf(server) === pod)) return `no entry of clients.servers begins with ${pod}`;
+  return servers.every((server) => hostOf(server) === pod)
+    ? `clients.servers has no other server than ${pod}`
+    : undefined;
+}
+
 export class MemberReplacements {
-  /** Why no call has begun, by member, or by the name of a claim that belongs to none. */
-  private readonly uncalled = new Map<string, string>();
-  /** By member, what has kept the calls since its last loss from succeeding. */
+  /** By the name of its pod: what has kept a member from being replaced since its last loss. */
   private readonly unfinished = new Map<string, string>();
 
-  handleNewClaim({ claim, member }: NewClaim): void {
-    const reason =
-      member === undefined
-        ? 'no entry of servers begins with the name of its pod'
-        : `no client at another server than ${member} has had a turn since`;
-    this.uncalled.set(member ?? claim, `The claim ${claim} is new, but replaceMember was not called: ${reason}.`);
+  /** Handles the loss of a member's volume. */
+  handleLoss(pod: string, servers: readonly string[]): void {
+    const why = whyIrreplaceable(pod, servers);
+    this.unfinished.set(pod, why ? `replaceMember cannot be called, since ${why}` : 'no such call has ended');
   }
 
-  handleStart({ key: member }: ReplaceCall): void {
-    this.uncalled.delete(member);
-    if (!this.unfinished.has(member)) this.unfinished.set(member, 'no such call has ended');
+  handleStart({ key }: ReplaceCall): void {
+    if (!this.unfinished.has(hostOf(key))) this.unfinished.set(hostOf(key), 'no such call has ended');
   }
 
-  handleEnd({ key: member, server }: ReplaceCall, error: string | undefined): void {
-    if (error === undefined) this.unfinished.delete(member);
-    else this.unfinished.set(member, describeFailure('replaceMember', server, error));
+  handleEnd({ key, server }: ReplaceCall, error: string | undefined): void {
+    if (error === undefined) this.unfinished.delete(hostOf(key));
+    else this.unfinished.set(hostOf(key), describeFailure('replaceMember', server, error));
   }
 
-  /** Describes a member for which the adapter was called, but has not succeeded. */
+  /** Describes a member that has not been replaced. */
   findFailed(): string | undefined {
     const [first] = this.unfinished;
     return first && `${first[0]} was not replaced: ${first[1]}`;
-  }
-
-  findWarnings(): RunWarning[] {
-    return [...this.uncalled.values()].map((text) => ({ name: 'clients-unchecked', text }));
   }
 }

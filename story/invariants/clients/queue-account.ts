@@ -4,7 +4,7 @@
  */
 
 import type { Contradiction } from '../../../protocol/client-history.ts';
-import type { Read, Write } from './calls.ts';
+import { isAcknowledged, type Read, type RecordedCalls, type Write } from './calls.ts';
 import { explainUndelivered } from './contradictions.ts';
 
 export interface QueueAccount {
@@ -44,7 +44,7 @@ export function addFailedDequeue(account: QueueAccount): void {
 }
 
 /** Returns whether the queue has been found empty after the story. */
-export function isDrained({ lastEmpty, dueBefore }: QueueAccount): boolean {
+function isDrained({ lastEmpty, dueBefore }: QueueAccount): boolean {
   return lastEmpty !== undefined && lastEmpty.start >= dueBefore;
 }
 
@@ -71,8 +71,24 @@ function missingItems({ owed, lastEmpty, dueBefore }: QueueAccount): Write[] {
 }
 
 /** Returns a missing item that no failed dequeue accounts for. */
-export function findUnexcused(account: QueueAccount): Write | undefined {
+function findUnexcused(account: QueueAccount): Write | undefined {
   return missingItems(account)[account.failedDequeues];
+}
+
+/** Says what a queue has yet to deliver after the story: all older items, and one from each server that has taken any since. */
+export function describeUndelivered({
+  setup,
+  writes,
+  queue,
+}: RecordedCalls & { queue: QueueAccount }): string | undefined {
+  if (setup.kind !== 'queue') return undefined;
+  if (!isDrained(queue)) return 'the queue is never empty';
+  const owed = findUnexcused(queue);
+  if (owed !== undefined) return `the queue is empty, but has not delivered ${owed.value}`;
+  const final = [...writes.values()].filter((write) => write.start >= queue.dueBefore && isAcknowledged(write));
+  const delivering = new Set(final.filter(({ value }) => !queue.owed.has(value)).map(({ server }) => server));
+  const dropped = final.find(({ server }) => !delivering.has(server));
+  return dropped && `the queue has delivered nothing that ${dropped.server || 'it'} acknowledged after the story`;
 }
 
 /** Returns how many missing items are put down to failed dequeues. */

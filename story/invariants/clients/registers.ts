@@ -7,6 +7,7 @@
  * that ended before a call of the other began, or two swaps have replaced the same value.
  *
  * A delete is a write with a value of its own. A read of nothing counts as a read of that, if no other explains it.
+ * Otherwise it is left to `whole-history.ts`.
  */
 
 import type { ClientSetup, Contradiction } from '../../../protocol/client-history.ts';

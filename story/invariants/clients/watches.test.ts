@@ -15,9 +15,8 @@ test.each(callMixes.map((mix) => [describeMix(mix), mix] as const))('%s: as brut
     const history = drawWatchedHistory(mix, i + 1, 5 + (i % 6));
     return { seed: i + 1, isRight: isWatchedRight(watchedProblemOf(history)), found: judge(history) };
   });
-  expect(verdicts.filter(({ isRight, found }) => isRight && found).slice(0, 3)).toEqual([]);
+  expect(verdicts.filter(({ isRight, found }) => isRight !== (found === undefined)).slice(0, 3)).toEqual([]);
   const wrong = verdicts.filter(({ isRight }) => !isRight);
-  expect(wrong.filter(({ found }) => !found).length).toBeLessThanOrEqual(mix.missedShare * wrong.length);
   expect(Math.min(wrong.length, count - wrong.length)).toBeGreaterThan(0.02 * count);
 });
 
@@ -29,7 +28,7 @@ describe('a store that deletes, compacts and is watched', () => {
   const unreliable = { delayMs: 100, lossShare: 0.1, waitMs: 600_000 };
   test.each([
     ['quick answers', {}],
-    ['slow calls that overlap', { delayMs: 900, settings: { count: 8, intervalMs: 100 } }],
+    ['slow calls that overlap', { delayMs: 900, waitMs: 600_000, settings: { count: 8, intervalMs: 100 } }],
     ['calls that time out, and take effect later', unreliable],
     ['several servers', { ...unreliable, settings: { servers: ['a', 'b', 'c'] } }],
     ['dirty reads allowed', { ...unreliable, settings: { dirtyReads: true } }],
@@ -72,7 +71,7 @@ describe('a store that deletes, compacts and is watched', () => {
 
   test('fails if a watch falls silent', () => {
     expect(play(11, 'falls silent').unserved).toMatch(
-      /^the watch of client 4 does not catch up: it waits for revision/,
+      /^no watch succeeds at the end: the watch does not catch up: it waits for revision/,
     );
   });
 

@@ -1,5 +1,6 @@
 /** The invariants that are checked in every run by default. */
 
+import { assertionsHold } from './assertions.ts';
 import { boundOnce } from './bound-once.ts';
 import { cacheConsistency } from './cache-consistency.ts';
 import { caughtExceptions } from './caught-exceptions.ts';
@@ -44,6 +45,7 @@ export const safetyInvariants: readonly Invariant[] = [
   replacedVersions,
   namespaces,
   caughtExceptions,
+  assertionsHold,
 ];
 
 /** What every healed cluster must reach at the end of a story, as docs/concepts/invariants.md lists it. */

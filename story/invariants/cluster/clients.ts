@@ -1,7 +1,10 @@
 /** The invariants of `workload.clients`. The checkers of their history are in `story/invariants/clients/`, and of outages in `service/`. */
 
-import { clientLogs, shiftCalls } from '../../../protocol/client-history.ts';
+import { shiftCalls } from '../../../protocol/client-history.ts';
+import type { Message } from '../../../protocol/message.ts';
+import type { NameResolved } from '../../../protocol/messages/network.ts';
 import type { Pod } from '../../../protocol/objects.ts';
+import { isLatePacket } from '../service/late-packets.ts';
 import type { Invariant } from './invariant.ts';
 
 export const clientHistory: Invariant = {
@@ -9,14 +12,13 @@ export const clientHistory: Invariant = {
   checks: "reads, for linearizability; a queue's items, for their delivery; a watch's events, for order and gaps",
   watch({ clients }, { checked, violated }) {
     return {
-      logged(address, message, fields) {
-        if (message === clientLogs.started && clients.isShared)
+      clientEvent(address, event) {
+        if (event.is === 'started' && clients.isShared)
           violated('it cannot be checked, since the clients have started twice: run one pod with restartPolicy: Never');
-        if (message !== clientLogs.completed || clients.isShared) return;
-        if (fields?.seen !== undefined) checked();
+        if (event.is !== 'completed' || clients.isShared) return;
+        if (event.seen !== undefined) checked();
         const contradiction = clients.runs.get(address)?.history.contradiction;
-        if (contradiction !== undefined)
-          violated(contradiction.anomaly, shiftCalls(contradiction.calls, -Number(fields?.atMs)));
+        if (contradiction !== undefined) violated(contradiction.anomaly, shiftCalls(contradiction.calls, -event.atMs));
       },
     };
   },
@@ -25,18 +27,30 @@ export const clientHistory: Invariant = {
 /** It is judged after the run, when it is known how long each outage has lasted. */
 export const serviceKept: Invariant = {
   name: 'healthy servers keep serving',
-  checks: 'during the faults that the system tolerates, a write is acknowledged again within a bound',
-  watch({ service, elapsed }, { checked }) {
-    if (!service.hasClients) return {};
+  checks: 'during the faults that the system tolerates, each kind of call works again within a bound, for each key',
+  watch({ clients, now, elapsed }, { checked }) {
+    if (!clients.hasClients) return {};
+    const { pods, latePackets } = clients;
+    const handleLookup = ({ body }: Message) => {
+      const { name, addresses = [] } = body as NameResolved['body'];
+      pods.handleLookup(name, addresses, elapsed());
+    };
     return {
       wrote({ resource, now, before }) {
-        if (resource === 'pods') service.pods.handlePod((now ?? before) as Pod, now === undefined, elapsed());
+        if (resource === 'pods') pods.handlePod((now ?? before) as Pod, now === undefined, elapsed());
       },
-      spawned: (actor) => service.pods.handleSpawned(actor, elapsed()),
-      ended: (actor) => service.pods.handleEnded(actor, elapsed()),
-      logged(address, message, fields = {}) {
-        service.handleLog(address, message, fields, elapsed());
-        if (message === clientLogs.prepared && service.hasPromise) checked();
+      spawned: (actor) => pods.handleSpawned(actor, elapsed()),
+      ended: (actor) => pods.handleEnded(actor, elapsed()),
+      delivered: {
+        'name.resolved': handleLookup,
+        'name.refused': handleLookup,
+        'packet.forward'(message) {
+          if (!isLatePacket(message, now()) || clients.runs.has(message.from)) return;
+          latePackets.add({ fromMs: elapsed() - (now() - message.sentAt), untilMs: elapsed() });
+        },
+      },
+      clientEvent(_address, { is }) {
+        if (is === 'prepared') checked();
       },
     };
   },
@@ -44,14 +58,11 @@ export const serviceKept: Invariant = {
 
 export const clientsServed: Invariant = {
   name: 'in the end the clients are served',
-  checks: 'after the story, a write is acknowledged, and everything is read at each server that serves without faults',
+  checks: 'after the story, each kind of call succeeds for each key, at each server that serves it without faults',
   watch({ clients }, { checked }) {
     return {
-      wrote({ resource, now }) {
-        if (resource === 'pods' && now !== undefined) clients.handlePod(now.metadata.name);
-      },
       missing() {
-        if (clients.evidence !== undefined) checked();
+        if (clients.hasClients) checked();
         return clients.findUnserved();
       },
     };
@@ -64,7 +75,7 @@ export const clientsTested: Invariant = {
   watch({ clients }, { checked }) {
     return {
       missing() {
-        if (clients.evidence !== undefined) checked();
+        if (clients.hasClients) checked();
         // `clientsServed` already reports clients that are not served.
         return clients.findUnserved() === undefined ? clients.findUntested() : undefined;
       },

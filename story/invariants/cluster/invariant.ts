@@ -1,9 +1,9 @@
 /** The interfaces of an invariant and of what it can use during a run. */
 
 import type { EndedActor, SpawnedActor } from '../../../engine/core/recorder.ts';
+import type { ClientEvent } from '../../../protocol/client-events.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ClientRuns } from '../clients/client-runs.ts';
-import type { ServiceWatch } from '../service/service-watch.ts';
 import type { CommittedLog } from './committed-log.ts';
 import type { FaultFreePeriods } from './fault-free-periods.ts';
 import type { ForbiddenWrites } from './forbidden-writes.ts';
@@ -19,7 +19,6 @@ export interface InvariantContext {
   readonly faultFreePeriods: FaultFreePeriods;
   readonly forbiddenWrites: ForbiddenWrites;
   readonly clients: ClientRuns;
-  readonly service: ServiceWatch;
   /** Returns ms since the Unix epoch, independent of the machines' clocks. */
   now(): number;
   /** Returns ms since the start. */
@@ -51,6 +50,8 @@ export interface InvariantHooks {
   ended?(death: EndedActor): void;
   /** Called for each line in the log of an actor. */
   logged?(address: string, message: string, fields: Readonly<Record<string, unknown>> | undefined): void;
+  /** Called for each event of the clients of an adapter. `clients` includes it already. */
+  clientEvent?(address: string, event: ClientEvent): void;
   /** Handlers for delivered messages, by message type. */
   readonly delivered?: Readonly<Record<string, (message: Message, receiver: string) => void>>;
   /** Called after time has passed, at least every 100 ms in which an actor has run, and after the writes until then. */

@@ -10,7 +10,16 @@ const forever = Number.POSITIVE_INFINITY;
 
 function partyOf(name: string): Party {
   const runs = [{ fromMs: 0, untilMs: forever, hasExited: false }];
-  return { name, podUid: name, machine: `node-${name}`, createdMs: 0, deletedMs: forever, runs, unknownAt: [] };
+  return {
+    name,
+    podUid: name,
+    machine: `node-${name}`,
+    createdMs: 0,
+    deletedMs: forever,
+    runs,
+    delays: [],
+    starts: [],
+  };
 }
 
 function systemOf(names: readonly string[]): ServedSystem {
@@ -75,8 +84,9 @@ test('service is demanded only of a whole majority, and of a plain Raft exactly 
   expect(seen.size).toBe(5);
 });
 
-test('a member that was cut off joins the core only after as long again, since its connections back off', () => {
-  const cutOff = faultOf({ effect: 'cuts', at: ['a'], to: ['b', 'c'] }, 10_000, 40_000);
+test('a member that was cut off joins the core only once its lost packets have arrived', () => {
+  const cut = faultOf({ effect: 'cuts', at: ['a'], to: ['b', 'c'] }, 10_000, 40_000);
+  const cutOff = { ...cut, reach: { ...(cut.reach as FaultReach), lingersMs: 30_000 } };
   const paused = faultOf({ effect: 'stops', at: ['b'] }, 45_000);
   const phases = phasesOf(systemOf(['a', 'b', 'c']), [cutOff, paused], 100_000);
   expect(phases.map(({ fromMs, demand, isNewTrouble }) => [fromMs / 1000, demand, isNewTrouble])).toEqual([
@@ -90,9 +100,27 @@ test('a member that was cut off joins the core only after as long again, since i
 
 test('nobody is blamed while a pod that the servers may need is cut off from the clients', () => {
   const system = { ...systemOf(['a', 'b', 'c']), others: [partyOf('store')] };
-  const { demand, doubt } =
+  const { demand, caveat } =
     phasesOf(system, [faultOf({ effect: 'cuts', at: ['store'], to: ['clients'] })], 2000)[1] ?? {};
-  expect([demand, doubt]).toEqual([undefined, expect.stringMatching(/^store was not healthy or not reachable/)]);
+  expect([demand, caveat]).toEqual([undefined, expect.stringMatching(/^store was not healthy or not reachable/)]);
+});
+
+test('a pause gets no time after its end', () => {
+  const phases = phasesOf(systemOf(['a']), [faultOf({ effect: 'stops', at: ['a'] }, 10_000, 70_000)], 100_000);
+  expect(phases.at(-1)).toMatchObject({ fromMs: 70_000, demand: 'nothing' });
+});
+
+test('without a fault, service is demanded even if no pod is known as a server, or another one exits by itself', () => {
+  const crashing = { ...partyOf('store'), runs: [{ fromMs: 0, untilMs: 1000, hasExited: true }] };
+  const system = { ...systemOf([]), others: [crashing] };
+  expect(phasesOf(system, [], 5000).map(({ demand }) => demand)).toEqual(['nothing', 'nothing']);
+});
+
+test('a member may exit once after its fault, and is to blame for the next exit', () => {
+  const runs = [0, 10, 20].map((at) => ({ fromMs: at * 1000, untilMs: at * 1000 + 5000, hasExited: at > 0 }));
+  const system = { ...systemOf([]), members: [{ ...partyOf('a'), runs }] };
+  const phases = phasesOf(system, [faultOf({ effect: 'kills', at: ['a'] }, 5000, 5000)], 30_000);
+  expect(phases.filter(({ demand }) => demand === undefined).map(({ fromMs }) => fromMs)).toEqual([5000, 15_000]);
 });
 
 const ran = (fromMs: number, untilMs = forever) => ({ fromMs, untilMs, hasExited: false });

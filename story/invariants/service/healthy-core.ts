@@ -5,13 +5,14 @@
 
 import type { Tolerance } from '../../../protocol/client-history.ts';
 import type { FaultEnd, FaultReach } from '../../play/fault-record.ts';
+import { covers, overlaps, type Period } from './periods.ts';
 import type { Party, ServedSystem } from './pod-lives.ts';
-import type { Period } from './write-gaps.ts';
 
 export interface TimedFault extends Period {
   /** As in the timeline. */
   readonly what: string;
   readonly reach: FaultReach | undefined;
+  readonly hasDiskErrors?: boolean;
 }
 
 /** What a system may have to tolerate, from the least to the most. No story can promise the last. */
@@ -21,18 +22,18 @@ export type Demand = Tolerance | 'slow-members';
 export interface HealthPhase extends Period {
   /** The names of the members that are healthy and connected. */
   readonly healthy: readonly string[];
-  /** Those of them that have got over their last fault. */
+  /** Those of them for which nothing has to be waited any more, such as a lost packet or the DNS. */
   readonly core: readonly string[];
+  /** The members that have not been ready since their start. */
+  readonly starting: readonly string[];
   /** What a system must tolerate to serve now; undefined if none can be expected to. */
   readonly demand: Demand | undefined;
   /** Why it is not known whether the system can serve. */
-  readonly doubt: string | undefined;
+  readonly caveat: string | undefined;
   /** Whether it begins with a new fault or the end of a member, after which a system may have to start over. */
   readonly isNewTrouble: boolean;
 }
 
-/** TCP and most clients double their pauses between retries, up to about this. */
-const backOffMsMax = 120_000;
 /** The cluster gets this long to get over a fault of one of its components. */
 const settleMs = 30_000;
 
@@ -54,7 +55,8 @@ export function phasesOf(system: ServedSystem, faults: readonly TimedFault[], en
   const periods = [...members, ...others, ...(clients ? [clients] : [])].flatMap((party) => [
     { fromMs: party.createdMs, untilMs: party.deletedMs },
     ...party.runs,
-    ...party.unknownAt,
+    ...party.delays,
+    ...party.starts,
   ]);
   const edges = [...periods, ...faults, ...faults.map(withAftermath)].flatMap((one) => [one.fromMs, one.untilMs]);
   const times = [...new Set([0, ...edges])].filter((ms) => ms < endMs).sort((a, b) => a - b);
@@ -62,11 +64,15 @@ export function phasesOf(system: ServedSystem, faults: readonly TimedFault[], en
   let core: readonly Party[] = [];
   return times.map((fromMs, i) => {
     const moment = new Moment(system, faults, fromMs, core);
-    const { demand, doubt } = moment.judge(size);
+    const { demand, caveat } = moment.judge(size);
     core = demand === undefined ? [] : moment.core;
     const healthy = namesOf(moment.findHealthy());
     const untilMs = times[i + 1] ?? endMs;
-    return { fromMs, untilMs, healthy, core: namesOf(moment.core), demand, doubt, isNewTrouble: troubles.has(fromMs) };
+    const starting = namesOf(
+      members.filter((one) => exists(one, fromMs) && one.starts.some((start) => covers(start, fromMs))),
+    );
+    const isNewTrouble = troubles.has(fromMs);
+    return { fromMs, untilMs, healthy, core: namesOf(moment.found), starting, demand, caveat, isNewTrouble };
   });
 }
 
@@ -74,12 +80,13 @@ function namesOf(parties: readonly Party[]): string[] {
   return parties.map(({ name }) => name).sort();
 }
 
-/** After a silence, the next retry may take as long again. */
 function withAftermath(fault: TimedFault): TimedFault {
-  const { fromMs, untilMs, reach } = fault;
-  const isSilence = reach?.effect === 'stops' || reach?.to !== undefined;
-  const retryMs = isSilence ? Math.min(untilMs - fromMs, backOffMsMax) : 0;
-  return { ...fault, untilMs: untilMs + (reach === undefined ? settleMs : (reach.lingersMs ?? retryMs)) };
+  const { untilMs, reach } = fault;
+  return { ...fault, untilMs: untilMs + (reach === undefined ? settleMs : (reach.lingersMs ?? 0)) };
+}
+
+export function isHitBy(party: Party, fault: TimedFault): boolean {
+  return effectsOn(party, [fault]).length > 0;
 }
 
 /**
@@ -105,6 +112,8 @@ export function withDowntime(fault: TimedFault, { members, others }: ServedSyste
 class Moment {
   /** It leaves out the members that may still feel a fault which has ended. */
   readonly core: readonly Party[];
+  /** Those of the core that have no delay either, other than after an exit that was their own fault. */
+  readonly found: readonly Party[];
   readonly #atMs: number;
   readonly #clients: Party | undefined;
   readonly #members: readonly Party[];
@@ -127,6 +136,9 @@ class Moment {
     this.#felt = this.#begun.filter((fault) => covers(withAftermath(fault), atMs));
     this.#coreBefore = coreBefore;
     this.core = this.findHealthy(this.#felt);
+    this.found = this.core.filter(
+      (one) => !one.delays.some((period) => covers(period, atMs)) || this.#hasGivenUp(one, 1),
+    );
   }
 
   findHealthy(faults = this.#lasting): Party[] {
@@ -134,18 +146,19 @@ class Moment {
     return connectedOf(this.#members.filter(isFit), faults);
   }
 
-  judge(size: number): { demand?: Demand; doubt?: string } {
-    if (size === 0) return { doubt: 'no pod or Service has the name of a server' };
-    const found = this.core.filter(({ unknownAt }) => !unknownAt.some((period) => covers(period, this.#atMs)));
-    if (found.length <= size / 2 || !(this.#clients && this.#isHealthy(this.#clients, this.#felt))) return {};
-    const doubt = this.#findDoubt();
-    if (doubt !== undefined) return { doubt };
+  judge(size: number): { demand?: Demand; caveat?: string } {
+    const { found } = this;
+    if (size === 0 && this.#felt.length > 0) return { caveat: 'no pod or Service has the name of a server' };
+    if ((size > 0 && found.length <= size / 2) || !(this.#clients && this.#isHealthy(this.#clients, this.#felt)))
+      return {};
+    const caveat = this.#findCaveat();
+    if (caveat !== undefined) return { caveat };
     if (found.length === size) return { demand: 'nothing' };
     const asked = this.#members.filter((one) => !found.includes(one)).map((one) => this.#demandOf(one));
     return { demand: demands.findLast((demand) => asked.includes(demand)) ?? 'minority' };
   }
 
-  #findDoubt(): string | undefined {
+  #findCaveat(): string | undefined {
     const felt = this.#felt;
     const unknown = felt.find(({ reach }) => reach === undefined);
     if (unknown !== undefined) return `"${unknown.what}" is not a fault of certain members`;
@@ -174,10 +187,13 @@ class Moment {
     return runs.some((run) => covers(run, this.#atMs));
   }
 
-  /** A member of the core that exits by itself, and never had a fault, cannot blame the outage on that. */
-  #hasGivenUp(party: Party): boolean {
-    const last = party.runs.findLast(({ fromMs }) => fromMs <= this.#atMs);
-    return last?.hasExited === true && this.#coreBefore.includes(party) && effectsOn(party, this.#begun).length === 0;
+  /** A pod that exits by itself cannot blame the outage on that, unless it has had a fault in this start or the last one. */
+  #hasGivenUp(party: Party, startsAgo = 0): boolean {
+    const i = party.runs.findLastIndex(({ fromMs }) => fromMs <= this.#atMs) - startsAgo;
+    const couldServe = this.#coreBefore.includes(party) || (this.#outside.includes(party) && party !== this.#clients);
+    const lately = { fromMs: party.runs[i - 1]?.fromMs ?? 0, untilMs: Number.POSITIVE_INFINITY };
+    const faults = this.#begun.filter((fault) => overlaps(withAftermath(fault), lately));
+    return party.runs[i]?.hasExited === true && couldServe && effectsOn(party, faults).length === 0;
   }
 }
 
@@ -215,8 +231,4 @@ function isNamed({ podUid, machine }: Party, ends: readonly FaultEnd[]): boolean
 
 function exists({ createdMs, deletedMs }: Party, atMs: number): boolean {
   return createdMs <= atMs && atMs < deletedMs;
-}
-
-function covers({ fromMs, untilMs }: Period, atMs: number): boolean {
-  return fromMs <= atMs && atMs < untilMs;
 }

@@ -1,25 +1,31 @@
-/** Judges the times in which clients have waited for a write, against what their story says that the system tolerates. */
+/**
+ * Judges service during faults, by one rule: what works without faults works during those that are tolerated. It holds for
+ * each kind of call and each key, at each healthy server that owes it, or else at any one.
+ */
 
-import type { ClientsProgram } from '../../../protocol/client-history.ts';
-import { listWords } from '../../../protocol/text/lists.ts';
-import { formatElapsed } from '../../../protocol/text/text-output.ts';
-import type { RunWarning, WriteGap } from '../../outcome.ts';
+import type { Tolerance } from '../../../protocol/client-history.ts';
+import type { RunWarning } from '../../outcome.ts';
+import type { Attempt } from './call-table.ts';
+import { findCallStreaks, isBadLuck, retryMsMax, type Streak } from './failure-streaks.ts';
 import { type Demand, demands, type HealthPhase, type TimedFault } from './healthy-core.ts';
-import { lengthOf, longer, type Period, type Wait } from './write-gaps.ts';
+import { describeAcceptance, describeOutage, describeStreak, formatSeconds } from './outage-words.ts';
+import { lengthOf, longer, overlaps, type Period } from './periods.ts';
+import type { Duties } from './roles.ts';
 
-/** Unless the story sets a bound, it is this, or so many times the outage after a clean kill if that is longer. */
-export const usualBoundMs = 20_000;
-const margin = 5;
-
-/** Clients notice a fault within this time. */
-export const noticedMs = 2000;
-
-export interface ServiceRecord extends Pick<ClientsProgram, 'tolerates' | 'recoveryMs'> {
-  readonly waits: readonly Wait[];
+export interface ServiceRecord {
+  readonly tolerates: Tolerance;
+  readonly recoveryMs: number;
+  /** Whether the story has set `recoveryMs`. */
+  readonly hasOwnBound: boolean;
+  readonly attempts: readonly Attempt[];
+  readonly waits: readonly Streak[];
+  readonly duties: Duties;
   readonly phases: readonly HealthPhase[];
   readonly faults: readonly TimedFault[];
   /** The number of members. */
   readonly size: number;
+  /** The names of the members that each server stands for. */
+  readonly membersOf: ReadonlyMap<string, readonly string[]>;
 }
 
 export interface ServiceVerdict {
@@ -27,69 +33,136 @@ export interface ServiceVerdict {
   readonly warning?: RunWarning;
 }
 
-/** A part of a wait in which the system could have served. */
-interface Outage extends Wait {
-  readonly whole: Wait;
+/** A part of a streak in which the servers could have served. */
+export interface Outage extends Streak {
+  readonly whole: Streak;
   readonly phases: readonly HealthPhase[];
 }
 
-/** `measureKills` returns the longest time without a write when each member is killed in turn, if that can be measured. */
-export function judgeService(record: ServiceRecord, measureKills: () => number | undefined): ServiceVerdict {
-  const { tolerates, recoveryMs } = record;
-  const leastMs = recoveryMs ?? usualBoundMs;
-  const find = (counts: (phase: HealthPhase) => boolean) => findOutage(record, counts, leastMs);
-  const upTo = (most: Demand) => find(({ demand }) => demand !== undefined && rankOf(demand) <= rankOf(most));
-  const warn = (outage: Outage, remark: string): ServiceVerdict => ({
-    warning: { name: 'outage', text: `The clients had ${describeOutage(record, outage)}. ${remark}` },
-  });
-  const promised = tolerates && upTo(tolerates);
-  if (promised !== undefined) {
-    const killMs = recoveryMs === undefined ? measureKills() : undefined;
-    const boundMs = Math.max(leastMs, margin * (killMs ?? 0));
-    const afterKill = killMs === undefined ? '' : `, where a clean kill costs ${formatSeconds(killMs)}`;
-    const bound = `The bound is ${formatSeconds(boundMs)}${afterKill}`;
-    if (lengthOf(promised) <= boundMs) return warn(promised, `${bound}. Set clients.recoveryMs for a tighter one.`);
-    return { violation: { atMs: promised.fromMs + boundMs, what: `${describeOutage(record, promised)}. ${bound}` } };
+export function judgeService(record: ServiceRecord): ServiceVerdict {
+  const { tolerates, recoveryMs, waits, attempts } = record;
+  const streaks = [...waits.filter((one) => lengthOf(one) > recoveryMs), ...findCallStreaks(attempts, recoveryMs)];
+  const find = (counts: (phase: HealthPhase) => boolean) => findOutage(record, streaks, counts);
+  const upTo = (most: Demand) => find((phase) => isUpTo(most, phase));
+  const broken = upTo(tolerates);
+  if (broken !== undefined) {
+    const accepted = describeAcceptance(broken, tolerates !== 'nothing' && upTo('nothing') === undefined);
+    const what = `${describeOutage(record, broken)}. The bound is ${formatSeconds(recoveryMs)}. ${accepted}`;
+    return { violation: { atMs: broken.fromMs + recoveryMs, what } };
   }
-  if (tolerates !== 'nothing')
-    for (const demand of demands) {
-      const outage = upTo(demand);
-      if (outage !== undefined) return warn(outage, remarks[demand]);
-    }
-  const unjudged = tolerates && find(({ demand, doubt }) => (demand ?? doubt) !== undefined);
-  const doubt = unjudged?.phases.find((phase) => phase.doubt !== undefined)?.doubt;
-  if (unjudged === undefined || doubt === undefined) return {};
-  const text = `The clients had ${describeLength(unjudged.whole)}. That was not judged, since ${doubt}.`;
-  return { warning: { name: 'outage', text } };
+  const warn = (text: string): ServiceVerdict => ({ warning: { name: 'outage', text: `The clients had ${text}` } });
+  for (const demand of tolerates === 'nothing' ? [] : (['partial-partitions', 'slow-members'] as const)) {
+    const outage = upTo(demand);
+    if (outage !== undefined) return warn(`${describeOutage(record, outage)}. ${remarks[demand]}`);
+  }
+  const unjudged = find(({ demand, caveat }) => (demand ?? caveat) !== undefined);
+  const caveat = unjudged?.phases.find((phase) => phase.caveat !== undefined)?.caveat;
+  return unjudged && caveat ? warn(`${describeStreak(unjudged.whole)}. That was not judged, since ${caveat}.`) : {};
 }
 
-const remarks: Readonly<Record<Demand, string>> = {
-  nothing: 'The run fails for this once the story sets clients.tolerates.',
-  minority: 'If the system should serve then, set clients.tolerates to minority; if not, to nothing.',
+/** Returns whether an outage that is not tolerated still goes on, far beyond the bound. */
+export function isLastingOutage(record: ServiceRecord, nowMs: number): boolean {
+  const { tolerates, recoveryMs, waits, attempts } = record;
+  const leastMs = Math.max(3 * recoveryMs, 60_000);
+  const lasts = (period: Period) => lengthOf(period) > leastMs && period.untilMs > nowMs - retryMsMax;
+  const streaks = [...waits, ...findCallStreaks(attempts, leastMs)].filter(lasts);
+  const outage = findOutage(record, streaks, (phase) => isUpTo(tolerates, phase));
+  return outage !== undefined && lasts(outage);
+}
+
+const remarks = {
   'partial-partitions':
     'A member had partial, one-way or bad links, which can stall a sound Raft. If the system should serve then, set clients.tolerates to partial-partitions.',
   'slow-members': 'A member was slow or had a wrong clock, which few systems promise to tolerate.',
-};
+} as const;
 
-function rankOf(demand: Demand): number {
-  return demands.indexOf(demand);
+function isUpTo(most: Demand, { demand }: HealthPhase): boolean {
+  return demand !== undefined && demands.indexOf(demand) <= demands.indexOf(most);
 }
 
-/** Returns the longest outage whose phases all count, if it is longer than `leastMs`. */
-function findOutage(record: ServiceRecord, counts: (phase: HealthPhase) => boolean, leastMs: number) {
-  const { waits, phases } = record;
+/** Returns the longest outage beyond the bound whose phases all count, among those of the widest scope that has one. */
+function findOutage(record: ServiceRecord, streaks: readonly Streak[], counts: (phase: HealthPhase) => boolean) {
+  const widthOf = ({ scope: { name, key, server } }: Streak) =>
+    (name === undefined ? 4 : 0) + (server === undefined ? 2 : 0) + (key === undefined ? 1 : 0);
+  const outages = streaks.flatMap((streak) => outagesOf(record, streak, counts));
+  return outages
+    .filter((outage) => lengthOf(outage) > record.recoveryMs)
+    .sort((one, other) => widthOf(other) - widthOf(one) || lengthOf(other) - lengthOf(one))
+    .find((outage) => isOwed(record, outage));
+}
+
+function isOwed({ duties, attempts }: ServiceRecord, outage: Outage): boolean {
+  const { name, server } = outage.scope;
+  if (name === undefined) return true;
+  if (isBadLuck(attempts, outage)) return false;
+  return server === undefined || outage.failures.some((failure) => isOwedBy(duties, failure));
+}
+
+/** A server that accepts a watch owes its events, whatever its role is. */
+export function isOwedBy(duties: Duties, failure: Attempt): boolean {
+  return failure.silentSinceMs !== undefined || duties.isOwed(failure);
+}
+
+/** Returns the longest part of a streak whose phases count, if that may be beyond the bound. */
+function outagesOf(record: ServiceRecord, whole: Streak, counts: (phase: HealthPhase) => boolean): Outage[] {
+  let stretch: HealthPhase[] = [];
   let longest: Outage | undefined;
-  for (const whole of waits.filter((one) => lengthOf(one) > leastMs)) {
-    let stretch: HealthPhase[] = [];
-    for (const phase of phases.filter((one) => overlaps(one, whole))) {
-      stretch = counts(phase) ? [...stillCounting(record, stretch, phase), phase] : [];
-      if (stretch[0] === undefined) continue;
-      const fromMs = Math.max(stretch[0].fromMs, whole.fromMs);
-      const untilMs = Math.min(phase.untilMs, whole.untilMs);
-      longest = longer(longest, { ...whole, fromMs, untilMs, whole, phases: stretch });
-    }
+  for (const phase of record.phases.filter((one) => overlaps(one, whole))) {
+    const isCounted = counts(phase) && canServe(record, whole.scope.server, phase);
+    stretch = isCounted ? [...stillCounting(record, stretch, phase), phase] : [];
+    if (stretch[0] === undefined) continue;
+    const period = {
+      fromMs: Math.max(stretch[0].fromMs, whole.fromMs),
+      untilMs: Math.min(phase.untilMs, whole.untilMs),
+    };
+    if (lengthOf(period) <= record.recoveryMs) continue;
+    longest = longer(longest, { ...whole, ...shownPartOf(record, whole, period, stretch), whole, phases: stretch });
   }
-  return longest !== undefined && lengthOf(longest) > leastMs ? longest : undefined;
+  return longest === undefined ? [] : [longest];
+}
+
+/** Returns whether a server leads to a healthy member; without one, whether any server does. */
+function canServe(record: ServiceRecord, server: string | undefined, phase: HealthPhase): boolean {
+  const { core, starting, demand } = phase;
+  if (server === undefined) return [...record.membersOf.keys()].some((one) => reaches(record, one, core));
+  const members = record.membersOf.get(server) ?? [];
+  if (members.length === 0) return demand === 'nothing';
+  return members.some((name) => core.includes(name) && !starting.includes(name));
+}
+
+function reaches({ membersOf }: ServiceRecord, server: string, core: readonly string[]): boolean {
+  const members = membersOf.get(server) ?? [];
+  return members.length === 0 || members.some((name) => core.includes(name));
+}
+
+/**
+ * Returns the part of a period that the failures prove. One server may be a follower, so a call is out everywhere only for
+ * as long as each healthy server has failed it.
+ */
+function shownPartOf(
+  record: ServiceRecord,
+  { scope, failures }: Streak,
+  period: Period,
+  phases: readonly HealthPhase[],
+) {
+  const isHealthy = (server: string) => phases.every(({ core }) => reaches(record, server, core));
+  const telling = failures.filter((one) => overlaps(one, period) && isHealthy(one.server) && isTelling(record, one));
+  if (scope.name === undefined) return { ...period, failures: telling };
+  let { fromMs, untilMs } = period;
+  for (const server of scope.server === undefined ? [...record.membersOf.keys()].filter(isHealthy) : [scope.server]) {
+    const own = telling.filter((one) => one.server === server);
+    fromMs = Math.max(fromMs, own[0]?.fromMs ?? untilMs);
+    untilMs = Math.min(untilMs, own.at(-1)?.untilMs ?? fromMs);
+  }
+  return { fromMs, untilMs, failures: telling };
+}
+
+/** A watch that has been silent since its server had a fault may only have a dead connection. */
+function isTelling(record: ServiceRecord, { silentSinceMs, server, untilMs }: Attempt): boolean {
+  if (silentSinceMs === undefined) return true;
+  const since = record.phases.filter((phase) => overlaps(phase, { fromMs: silentSinceMs, untilMs }));
+  const members = record.membersOf.get(server) ?? [];
+  return since.every(({ core, demand }) => demand === 'nothing' || members.every((name) => core.includes(name)));
 }
 
 /**
@@ -97,65 +170,15 @@ function findOutage(record: ServiceRecord, counts: (phase: HealthPhase) => boole
  * bound has no margin for a second failover, so it starts again with each fault.
  */
 function stillCounting(
-  { recoveryMs, size }: ServiceRecord,
+  { hasOwnBound, size }: ServiceRecord,
   earlier: readonly HealthPhase[],
   phase: HealthPhase,
 ): HealthPhase[] {
-  if (recoveryMs !== undefined && phase.isNewTrouble) return [];
+  if (hasOwnBound && phase.isNewTrouble) return [];
   let common = phase.core;
   const lastOther = earlier.findLastIndex(({ core }) => {
     common = common.filter((name) => core.includes(name));
     return size > 0 && common.length <= size / 2;
   });
   return earlier.slice(lastOther + 1);
-}
-
-/**
- * Returns a period with its faults, and the members that were healthy throughout. Its faults include those that have
- * ended just before, since a write can still succeed after the fault that stops the next ones.
- */
-export function gapOf({ phases, faults, size }: ServiceRecord, period: Period): WriteGap {
-  const [first, ...later] = phases.filter((phase) => overlaps(phase, period));
-  const healthy = first?.healthy.filter((name) => later.every((phase) => phase.healthy.includes(name))) ?? [];
-  const { fromMs, untilMs } = period;
-  const near = faults.filter((fault) => overlaps(fault, { fromMs: fromMs - noticedMs, untilMs }));
-  return { fromMs, untilMs, faults: [...new Set(near.map(({ what }) => what))], healthy, members: size };
-}
-
-function describeOutage(record: ServiceRecord, outage: Outage): string {
-  const { whole, problem } = outage;
-  const { healthy } = gapOf(record, outage);
-  const { faults } = gapOf(record, whole);
-  const part = lengthOf(whole) - lengthOf(outage) < 1000 ? '' : ` for ${formatSeconds(lengthOf(outage))} of that`;
-  const who = `${listWords(healthy, namesMax)} ${healthy.length === 1 ? 'was healthy' : 'were healthy and connected'}`;
-  const fault = faults.length === 0 ? '' : ` It came with ${listFaults(faults)}.`;
-  return `${describeLength(whole)}, although ${who}${part}.${fault} The last error: ${problem}`;
-}
-
-function describeLength(period: Period): string {
-  return `no write for ${formatSeconds(lengthOf(period))} from ${formatElapsed(period.fromMs)}`;
-}
-
-/** Describes a gap: `12 s from 0:20.0, with the fault "pause db-0"; healthy throughout: db-1 and db-2, of 3 members`. */
-export function describeGap(gap: WriteGap): string {
-  const { fromMs, faults, healthy, members } = gap;
-  const cause = faults.length === 0 ? 'without a fault' : `with ${listFaults(faults)}`;
-  const some = healthy.length === 0 ? 'no member' : `${listWords(healthy, namesMax)}, of ${members} members`;
-  const who = members === 0 ? '' : `; healthy throughout: ${healthy.length === members ? 'all members' : some}`;
-  return `${formatSeconds(lengthOf(gap))} from ${formatElapsed(fromMs)}, ${cause}${who}`;
-}
-
-const namesMax = 4;
-
-function listFaults(faults: readonly string[]): string {
-  const quoted = faults.map((what) => `"${what}"`);
-  return `the ${faults.length === 1 ? 'fault' : 'faults'} ${listWords(quoted, namesMax)}`;
-}
-
-function formatSeconds(ms: number): string {
-  return `${ms < 9950 ? (ms / 1000).toFixed(1) : Math.round(ms / 1000)} s`;
-}
-
-function overlaps(one: Period, other: Period): boolean {
-  return one.fromMs < other.untilMs && other.fromMs < one.untilMs;
 }

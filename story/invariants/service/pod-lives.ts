@@ -1,7 +1,9 @@
-/** Keeps when the containers of each pod have run, and finds the members of the system that clients call. */
+/** Keeps when the containers of each pod have run and what Kubernetes has needed for them, and finds the members of a system. */
 
 import type { EndedActor, SpawnedActor } from '../../../engine/core/recorder.ts';
 import { hostOf } from '../../../protocol/client-history.ts';
+import type { RegistryImage } from '../../../protocol/container-program.ts';
+import { conditionOf, isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import { matchesLabels, selectorFromLabels } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
@@ -9,6 +11,7 @@ import type { Pod, Service } from '../../../protocol/objects.ts';
 import { podOf, unescapeToken } from '../../../protocol/subjects.ts';
 import { podUidOf } from '../cluster/pod-process.ts';
 import type { StoredObjects } from '../cluster/stored-objects.ts';
+import type { Period } from './periods.ts';
 
 /** A member of a system, or something else that its service may depend on. Times are in ms since the start. */
 export interface Party {
@@ -21,8 +24,10 @@ export interface Party {
   deletedMs: number;
   /** When all its containers have run. */
   readonly runs: { readonly fromMs: number; untilMs: number; hasExited: boolean }[];
-  /** When the others may not have known it: it had a new address, or a new volume and was not replaced yet. */
-  readonly unknownAt: { readonly fromMs: number; untilMs: number }[];
+  /** When it could not serve through no fault of its own: the DNS did not know it yet, or its probe had not been made. */
+  readonly delays: Period[];
+  /** From each start until it was ready. */
+  readonly starts: { readonly fromMs: number; untilMs: number }[];
 }
 
 export interface ServedSystem {
@@ -35,10 +40,13 @@ interface PodLife {
   readonly party: Party;
   pod: Pod;
   readonly running: Set<string>;
+  /** When it has last got an address, or become ready. */
+  changedMs: number;
+  unreadySinceMs: number;
 }
 
-/** For how long the cluster's DNS keeps an answer, also one that a name does not exist. */
-const dnsCacheMs = 30_000;
+/** For how long the cluster's DNS may keep an answer, also one that a name does not exist, with time for the change to reach it. */
+const dnsCacheMs = 35_000;
 const never = Number.POSITIVE_INFINITY;
 
 export class PodLives {
@@ -48,16 +56,28 @@ export class PodLives {
   /** By server. */
   private readonly replacingSinceMs = new Map<string, number>();
   private readonly controlMachines = new Set<string>();
+  private readonly objects: StoredObjects;
+  /** By image, if the story sets it. */
+  private readonly startupsMs: ReadonlyMap<string, number>;
+
+  constructor(objects: StoredObjects, images: readonly RegistryImage[] = []) {
+    this.objects = objects;
+    this.startupsMs = new Map(images.map(({ image, workload }) => [image, workload?.startupMs ?? 0]));
+  }
 
   handlePod(pod: Pod, isGone: boolean, nowMs: number): void {
     const { name, uid = '', deletionTimestamp } = pod.metadata;
     const life = getOrCreate(this.byUid, uid, () => {
-      const created = { party: newParty(name, uid, '', nowMs), pod, running: new Set<string>() };
+      const party = newParty(name, uid, '', nowMs);
+      const created = { party, pod, running: new Set<string>(), changedMs: -never, unreadySinceMs: nowMs };
       this.byName.set(name, created);
       return created;
     });
+    const before = life.pod;
     life.pod = pod;
     life.party.machine = pod.spec.nodeName ?? '';
+    if (isReady(before) && !isReady(pod)) this.#handleUnready(life, nowMs);
+    else if (!isReady(before) && isReady(pod)) this.#handleReady(life, before, nowMs);
     const hasEnded = pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
     if (isGone || hasEnded || deletionTimestamp !== undefined)
       life.party.deletedMs = Math.min(life.party.deletedMs, nowMs);
@@ -68,11 +88,15 @@ export class PodLives {
     const life = this.#lifeAt(address);
     if (life === undefined) return;
     const { party, pod, running } = life;
-    if (kind === 'pause') party.unknownAt.push({ fromMs: nowMs, untilMs: nowMs + dnsCacheMs });
-    if (kind !== 'container' || !pod.spec.containers.some(({ name }) => name === containerAt(address))) return;
+    const { containers } = pod.spec;
+    if (kind === 'pause') life.changedMs = nowMs;
+    if (kind !== 'container' || !containers.some(({ name }) => name === containerAt(address))) return;
     running.add(address);
-    if (running.size === pod.spec.containers.length)
-      party.runs.push({ fromMs: nowMs, untilMs: never, hasExited: false });
+    if (running.size < containers.length) return;
+    party.runs.push({ fromMs: nowMs, untilMs: never, hasExited: false });
+    if (!isReady(pod)) beginStart(party, nowMs);
+    const startupMs = Math.max(...containers.map(({ image = '' }) => this.#startupOf(image)));
+    if (startupMs > 0) party.delays.push({ fromMs: nowMs, untilMs: nowMs + startupMs });
   }
 
   handleEnded({ address, reason }: EndedActor, nowMs: number): void {
@@ -83,10 +107,17 @@ export class PodLives {
     run.hasExited = reason !== 'crashed';
   }
 
-  /** A server that has answered under its name can be found. */
-  handleServed(server: string, nowMs: number): void {
-    const last = this.byName.get(hostOf(server))?.party.unknownAt.at(-1);
-    if (last !== undefined && last.untilMs > nowMs) last.untilMs = nowMs;
+  /** Handles an answer of the DNS. One that lacks a pod which it should have is from before the pod's last change. */
+  handleLookup(name: string, addresses: readonly string[], nowMs: number): void {
+    const host = hostOf(name);
+    for (const { party, pod, changedMs } of this.byName.values()) {
+      if (nowMs > changedMs + dnsCacheMs || addresses.includes(pod.status?.podIP ?? '')) continue;
+      const isHeadless = ({ metadata, spec }: Service) => metadata.name === host && spec.clusterIP === 'None';
+      const isNamed = host === party.name || this.#servicesOf(pod).some(isHeadless);
+      if (!isNamed || (!isReady(pod) && this.#needsReadiness(pod))) continue;
+      if (party.delays.at(-1)?.fromMs === changedMs) party.delays.pop();
+      party.delays.push({ fromMs: changedMs, untilMs: nowMs });
+    }
   }
 
   /** A member with a new volume takes part only once the adapter has replaced it. */
@@ -97,24 +128,33 @@ export class PodLives {
   handleReplaced(server: string, untilMs: number): void {
     const fromMs = this.replacingSinceMs.get(server) ?? untilMs;
     this.replacingSinceMs.delete(server);
-    this.byName.get(hostOf(server))?.party.unknownAt.unshift({ fromMs, untilMs });
+    this.byName.get(hostOf(server))?.party.delays.unshift({ fromMs, untilMs });
   }
 
-  /** The members are the pods that the servers name, or that their Services select, and the other replicas of those. */
-  findSystem(servers: readonly string[], clientsAddress: string, objects: StoredObjects): ServedSystem {
-    const hosts = new Set(servers.map(hostOf));
-    const selectors = [...objects.of<Service>('services').values()]
-      .filter(({ metadata, spec }) => hosts.has(metadata.name) && spec.selector !== undefined)
-      .map(({ spec }) => selectorFromLabels(spec.selector));
-    const isCalled = ({ metadata }: Pod) =>
-      hosts.has(metadata.name) || selectors.some((selector) => matchesLabels(selector, metadata.labels));
-    const ownerOf = (pod: Pod) => controllerOf(pod)?.uid ?? pod.metadata.uid;
+  /** Returns when the pods behind a server have last started. One that is named after a pod is gone once that pod is. */
+  startOf(server: string): number | undefined {
+    const named = this.byName.get(hostOf(server));
+    const exists = ({ metadata }: Pod) => metadata.name === named?.party.name;
+    if (named !== undefined && ![...this.objects.of<Pod>('pods').values()].some(exists)) return undefined;
+    return Math.max(0, ...this.#livesBehind(server).map(({ party }) => party.runs.at(-1)?.fromMs ?? 0));
+  }
+
+  /** Returns the names of the pods that a server names, or that its Service selects. */
+  namesBehind(server: string): string[] {
+    return [...new Set(this.#livesBehind(server).map(({ party }) => party.name))];
+  }
+
+  /** The members are the pods behind the servers, and the other replicas of those. */
+  findSystem(servers: readonly string[], clientsAddress: string): ServedSystem {
+    const ownerOf = ({ pod }: PodLife) => controllerOf(pod)?.uid ?? pod.metadata.uid;
     const clients = this.#lifeAt(clientsAddress);
     const lives = [...this.byUid.values()].filter((life) => life !== clients);
-    const owners = new Set(lives.flatMap(({ pod }) => (isCalled(pod) ? [ownerOf(pod)] : [])));
-    const members = lives.filter(({ pod }) => owners.has(ownerOf(pod)));
-    const isBystander = ({ pod }: PodLife) => ['DaemonSet', 'Job'].includes(controllerOf(pod)?.kind ?? '');
-    const others = lives.filter((life) => !owners.has(ownerOf(life.pod)) && !isBystander(life));
+    const called = servers.flatMap((server) => this.#livesBehind(server));
+    const owners = new Set(called.filter((life) => life !== clients).map(ownerOf));
+    const members = lives.filter((life) => owners.has(ownerOf(life)));
+    const isBystander = ({ pod, party }: PodLife) =>
+      party.runs.length === 0 || ['DaemonSet', 'Job'].includes(controllerOf(pod)?.kind ?? '');
+    const others = lives.filter((life) => !owners.has(ownerOf(life)) && !isBystander(life));
     const machines = [...this.controlMachines].map((machine) => ({
       ...newParty(machine, '', machine, 0),
       runs: [{ fromMs: 0, untilMs: never, hasExited: false }],
@@ -126,13 +166,71 @@ export class PodLives {
     };
   }
 
+  /** The status of a pod tells of a restart a moment later. */
+  #handleUnready(life: PodLife, nowMs: number): void {
+    const startMs = life.party.runs.at(-1)?.fromMs ?? -never;
+    life.unreadySinceMs = nowMs;
+    if (nowMs - startMs < 5000) beginStart(life.party, startMs);
+  }
+
+  /** If clients reach only ready pods, they have waited for the probe: for its first time, and for the last one. */
+  #handleReady(life: PodLife, before: Pod, nowMs: number): void {
+    const { party, pod, unreadySinceMs } = life;
+    const start = party.starts.at(-1);
+    const startMs = start?.untilMs === never ? start.fromMs : undefined;
+    if (start !== undefined) start.untilMs = Math.min(start.untilMs, nowMs);
+    if (!this.#needsReadiness(pod)) return;
+    life.changedMs = nowMs;
+    // The pods of a silent node are marked unready, whatever their probes say.
+    const isMarked = conditionOf(before.status?.conditions, 'ContainersReady')?.status === 'True';
+    const probes = pod.spec.containers.flatMap(({ startupProbe, readinessProbe }) =>
+      [startupProbe ?? [], readinessProbe ?? []].flat(),
+    );
+    const mostMs = (seconds: readonly number[]) => 1000 * Math.max(0, ...seconds);
+    const firstMs = mostMs(probes.map(({ initialDelaySeconds = 0 }) => initialDelaySeconds));
+    const lastMs = mostMs(
+      probes.map(({ periodSeconds = 10, successThreshold = 1 }) => periodSeconds * successThreshold),
+    );
+    if (startMs !== undefined) party.delays.push({ fromMs: startMs, untilMs: Math.min(nowMs, startMs + firstMs) });
+    party.delays.push({ fromMs: isMarked ? unreadySinceMs : Math.max(unreadySinceMs, nowMs - lastMs), untilMs: nowMs });
+  }
+
+  #needsReadiness(pod: Pod): boolean {
+    return this.#servicesOf(pod).some(({ spec }) => !spec.publishNotReadyAddresses);
+  }
+
+  #servicesOf({ metadata }: Pod): Service[] {
+    return [...this.objects.of<Service>('services').values()].filter(
+      ({ spec }) => spec.selector !== undefined && matchesLabels(selectorFromLabels(spec.selector), metadata.labels),
+    );
+  }
+
+  #livesBehind(server: string): PodLife[] {
+    const host = hostOf(server);
+    const isService = ({ metadata }: Service) => metadata.name === host;
+    return [...this.byUid.values()].filter(
+      ({ pod }) => pod.metadata.name === host || this.#servicesOf(pod).some(isService),
+    );
+  }
+
+  /** A story may describe an image without its tag. */
+  #startupOf(image: string): number {
+    return this.startupsMs.get(image) ?? this.startupsMs.get(image.replace(/[:@][^/]*$/, '')) ?? 0;
+  }
+
   #lifeAt(address: string): PodLife | undefined {
     return podOf(address) === undefined ? undefined : this.byUid.get(podUidOf(address));
   }
 }
 
+function beginStart({ starts }: Party, fromMs: number): void {
+  const last = starts.at(-1);
+  if (last !== undefined) last.untilMs = Math.min(last.untilMs, fromMs);
+  starts.push({ fromMs, untilMs: never });
+}
+
 function newParty(name: string, podUid: string, machine: string, createdMs: number): Party {
-  return { name, podUid, machine, createdMs, deletedMs: never, runs: [], unknownAt: [] };
+  return { name, podUid, machine, createdMs, deletedMs: never, runs: [], delays: [], starts: [] };
 }
 
 function containerAt(address: string): string {

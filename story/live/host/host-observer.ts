@@ -11,6 +11,7 @@ import type { Message } from '../../../protocol/message.ts';
 import type { ProcessExited } from '../../../protocol/messages/container.ts';
 import { StarPattern } from '../../../protocol/star-pattern.ts';
 import { isRequestNote } from '../../../protocol/trace/request-notes.ts';
+import { isLatePacket } from '../../invariants/service/late-packets.ts';
 import { FailureCauses } from '../../play/causes/failure-causes.ts';
 import { lastLinesOf } from '../../play/warnings/crash-logs.ts';
 import { type HostEvent, plainMessage, realNow, type StoryPlan, type TimedEvent } from '../story-protocol.ts';
@@ -39,6 +40,8 @@ export class HostObserver {
   readonly #engine: Engine;
   readonly #plan: StoryPlan;
   readonly #countedTypes: readonly { test(text: string): boolean }[];
+  /** Whether the story has clients, whose servers may have to wait for the DNS or for TCP. */
+  readonly #judgesService: boolean;
   /** The chain of a failed request can be followed only within one process. */
   readonly #causes: FailureCauses | undefined;
   readonly #stops: (() => void)[] = [];
@@ -58,6 +61,7 @@ export class HostObserver {
     this.#engine = engine;
     this.#plan = plan;
     this.#countedTypes = plan.countedTypes.map((pattern) => new StarPattern(pattern));
+    this.#judgesService = plan.checksInvariants && plan.images.some(({ workload }) => workload?.clients !== undefined);
     this.#causes = plan.isOnlyHost ? new FailureCauses(engine) : undefined;
     for (const address of engine.actors()) {
       const { kind = '', machine = '', incarnation = 0 } = engine.summarizeActor(address) ?? {};
@@ -161,6 +165,8 @@ export class HostObserver {
     const { type, body } = message;
     if (type === 'object.watch') return false;
     if (this.#countedTypes.some((pattern) => pattern.test(type))) return true;
+    if (this.#judgesService && (type === 'name.resolved' || type === 'name.refused')) return true;
+    if (this.#judgesService && isLatePacket(message, this.#engine.now())) return true;
     if (type === 'name.resolved') {
       const key = `${receiver} ${JSON.stringify(body)}`;
       return !this.#resolved.has(key) && Boolean(this.#resolved.add(key));

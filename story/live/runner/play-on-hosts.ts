@@ -8,6 +8,7 @@ import type { PublishedBlock } from '../../../trace/hosts/received-blocks.ts';
 import { safetyInvariants } from '../../invariants/cluster/built-in.ts';
 import { cacheConsistency } from '../../invariants/cluster/cache-consistency.ts';
 import type { RunOutcome } from '../../outcome.ts';
+import { calmRunOf } from '../../play/calm-run.ts';
 import { ClusterInvariants, withoutInvariants } from '../../play/cluster-invariants.ts';
 import { StoryRun } from '../../play/play-story.ts';
 import { addToTimeline, type RunContext } from '../../play/run-context.ts';
@@ -118,10 +119,10 @@ function play(
   const site = new LiveSite(found, feed, story.seed);
   const { engine } = site;
   const invariants = options.isWatched
-    ? new ClusterInvariants(
-        story.story,
-        safetyInvariants.filter((one) => one !== cacheConsistency),
-      )
+    ? new ClusterInvariants(story.story, {
+        invariants: safetyInvariants.filter((one) => one !== cacheConsistency),
+        playCalm: calmRunOf(story),
+      })
     : undefined;
   let isOver = false;
   const lines: RunReporter = { ...reporter, begin: () => {}, line: (line) => isOver || reporter.line(line) };

@@ -1,5 +1,6 @@
 /** The events that the kernel of a living container handles without a change of state, and the handler of each. */
 
+import type { CallsRequest } from '../../../../protocol/client-events.ts';
 import type { Message, WithNote } from '../../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type * as container from '../../../../protocol/messages/container.ts';
@@ -71,7 +72,8 @@ export type KernelEvent =
   | WithNote<container.LocksChecked, MessageNote>
   | egress.ContentRead
   | ExecRun
-  | InputOpen;
+  | InputOpen
+  | CallsRequest;
 
 type KernelHandler<Event> = (kernel: Kernel, event: Event) => void;
 
@@ -142,6 +144,7 @@ const handlers: { readonly [Type in KernelEvent['type']]: KernelHandler<Extract<
   'log.written': passMessage,
   'output.written': passMessage,
   'command.ended': passMessage,
+  'calls.request': passMessage,
 };
 
 /** The part of the chart that takes each of these events to the action `handleInKernel`. */

@@ -100,7 +100,7 @@ export function handleAppended(
 }
 
 function holdsLease(member: RaftProcess): boolean {
-  const lastsMs = has(member, 'lease-twin') ? leaseMs * (1 - (2 * driftPpm) / 1e6) : leaseMs;
+  const lastsMs = has(member, 'lease-fixed') ? leaseMs * (1 - (2 * driftPpm) / 1e6) : leaseMs;
   const isRecent = ({ confirmedMs }: { confirmedMs: number }) => member.monotonic() < confirmedMs + lastsMs;
   return hasLeases(member) && Object.values(member.state.followers).some(isRecent);
 }

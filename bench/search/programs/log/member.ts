@@ -29,7 +29,7 @@ export type RaftBug =
   /** The leader answers reads from a lease that makes no allowance for drifting clocks (§6.4.1 of the thesis). */
   | 'lease-ignores-drift'
   /** No mistake: its lease is short enough. */
-  | 'lease-twin';
+  | 'lease-fixed';
 
 /** With leases, a member that has heard from a leader neither votes nor campaigns for this long. */
 export const leaseMs = 5000;
@@ -114,7 +114,7 @@ export function has({ env }: RaftProcess, bug: RaftBug): boolean {
 }
 
 export function hasLeases(member: RaftProcess): boolean {
-  return has(member, 'lease-ignores-drift') || has(member, 'lease-twin');
+  return has(member, 'lease-ignores-drift') || has(member, 'lease-fixed');
 }
 
 export function peersOf({ hostname }: RaftProcess): string[] {

@@ -25,7 +25,7 @@ export function reportAssertions(process: GoProcess, reports: readonly Assertion
     if (is !== 'failed') continue;
     const text = `assertion failed: ${kind} ${JSON.stringify(message)}`;
     process.print(`${`${text} ${details}`.trim()}\n`, 'stderr');
-    logPanic(process, { text, stack: describeFrames(frames) });
+    logPanic(process, { text, stack: describeFrames(frames), isAssertion: true });
   }
   if (assertions.length > 0) process.actor.log('debug', programAsserted, { assertions });
 }

@@ -1,7 +1,7 @@
 /** The end of a Go process: its exit, or a loop, a recursion or a heap that the host has stopped, with the place. */
 
-import { reportOmission, takenAsCrash } from '../../../../protocol/assumptions.ts';
 import { initialFiles } from '../../kernel/files/file-state.ts';
+import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { ProgramEnd } from '../wasm/instance.ts';
 import type { InstancePool } from '../wasm/process-memory.ts';
 import { recursionStarts, type StackTop } from '../wasm/runaway.ts';
@@ -52,8 +52,8 @@ function logFatal(process: GoProcess, what: string, all: readonly StackFrame[], 
   // The standard library has no dot in the first part of its paths.
   const own = frames.find(({ name }) => /^(main\.|[^/.]+\.[^/]+\/)/.test(name)) ?? frames[0];
   const place = own?.place ?? process.argv0;
-  const text = `"${what}" at ${place} ${takenAsCrash} ${process.input.config.name}`;
-  reportOmission(process.actor, { name: 'programs', subject: place, text });
+  const text = `"${what}" at ${place} is taken as a crash of the container ${process.input.config.name}`;
+  reportOmission(process.actor, { name: 'programs', subject: place, text, code: 'crash' });
 }
 
 /** Lets a new instance name the frames of a stack. */

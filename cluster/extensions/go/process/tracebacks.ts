@@ -60,7 +60,7 @@ export function reportPanic(process: GoProcess, output: readonly { text: string 
   if (panic !== undefined) logPanic(process, panic);
 }
 
-export function logPanic(process: GoProcess, panic: Pick<ProgramPanic, 'text' | 'stack'>): void {
+export function logPanic(process: GoProcess, panic: Omit<ProgramPanic, 'pod' | 'ageMs'>): void {
   const ageMs = process.monotonic() - process.state.startedMs;
   process.actor.log('warn', programPanicked, { ...panic, pod: process.input.pod, ageMs } satisfies ProgramPanic);
 }

@@ -3,7 +3,7 @@
 import { dirname, sep } from 'node:path';
 import type { BuiltInProcess, BuiltInProgram } from '../../../../actors/programs/built-in-program.ts';
 import type { Handlers, Process, Program, Socket } from '../../../../actors/programs/program.ts';
-import { reportOmission, takenAsCrash } from '../../../../protocol/assumptions.ts';
+import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { type ProgramPanic, programPanicked } from '../../../../protocol/container-program.ts';
 import { checkedProcess, logLines, type ProcessAccount, type WrappedNote } from './checked-process.ts';
 import { programFixOf } from './impure-names.ts';
@@ -162,8 +162,8 @@ class ProgramGuard {
     logLines(process, [what, ...trace, ...advice].join('\n'), 'stderr');
     const place = trace[0]?.split(/[ (]/).at(-1)?.replace(/\)$/, '') ?? this.#name;
     const error = `${what.split('\n')[0]}${advice.map((line) => `; ${line}`).join('')}`;
-    const text = `an exception at ${place} ${takenAsCrash} ${process.input.config.name}: ${error}`;
-    reportOmission(process.actor, { name: 'programs', subject: place, text });
+    const text = `an exception at ${place} is taken as a crash of the container ${process.input.config.name}: ${error}`;
+    reportOmission(process.actor, { name: 'programs', subject: place, text, code: 'crash' });
     process.actor.log('warn', programPanicked, {
       pod: process.input.pod,
       text: `exception: ${what.split('\n')[0]}`,

@@ -9,6 +9,7 @@ import {
   dataKinds,
 } from '../../../../protocol/client-history.ts';
 import { complete, emptyHistory, invoke } from '../history.ts';
+import { judgeWholeHistory } from '../whole-history.ts';
 
 export interface DrawnHistory {
   readonly setup: ClientSetup;
@@ -35,14 +36,21 @@ export function randomFrom(seed: number): () => number {
   };
 }
 
-/** Returns the contradiction that Troupe finds in a history. */
-export function judge({ setup, events }: DrawnHistory) {
+/** Returns the contradiction that Troupe finds in a history. @throws if it cannot decide */
+export function judge(drawn: DrawnHistory) {
+  const history = historyOf(drawn);
+  const { contradiction = history.contradiction, undecided } = judgeWholeHistory(history);
+  if (undecided !== undefined) throw new Error(undecided);
+  return contradiction;
+}
+
+export function historyOf({ setup, events }: DrawnHistory) {
   const history = emptyHistory(setup);
   for (const event of events) {
     if ('name' in event) invoke(history, event);
     else complete(history, event);
   }
-  return history.contradiction;
+  return history;
 }
 
 interface DrawnCall {

@@ -12,21 +12,15 @@ import { type DrawnHistory, randomFrom } from './drawn-histories.ts';
 export interface CallMix {
   readonly names: readonly ('write' | 'delete' | 'read' | 'watch')[];
   readonly staleForMs: number;
-  /** The share of the wrong histories that the checker may accept. */
-  readonly missedShare: number;
 }
 
-/**
- * The checker is exact for writes and watches. It does not search for the delete that a read or an event stands for if
- * several fit, and it compares reads with events key by key.
- */
 export const callMixes: readonly CallMix[] = [
-  { names: ['write', 'watch'], staleForMs: 0, missedShare: 0 },
-  { names: ['write', 'delete', 'read', 'read'], staleForMs: 0, missedShare: 0.03 },
-  { names: ['write', 'delete', 'read', 'read'], staleForMs: 2, missedShare: 0.03 },
-  { names: ['write', 'write', 'delete', 'watch', 'watch'], staleForMs: 0, missedShare: 0.03 },
-  { names: ['write', 'write', 'delete', 'read', 'watch', 'watch'], staleForMs: 0, missedShare: 0.03 },
-  { names: ['write', 'write', 'delete', 'read', 'watch', 'watch'], staleForMs: 2, missedShare: 0.03 },
+  { names: ['write', 'watch'], staleForMs: 0 },
+  { names: ['write', 'delete', 'read', 'read'], staleForMs: 0 },
+  { names: ['write', 'delete', 'read', 'read'], staleForMs: 2 },
+  { names: ['write', 'write', 'delete', 'watch', 'watch'], staleForMs: 0 },
+  { names: ['write', 'write', 'delete', 'read', 'watch', 'watch'], staleForMs: 0 },
+  { names: ['write', 'write', 'delete', 'read', 'watch', 'watch'], staleForMs: 2 },
 ];
 
 export function describeMix({ names, staleForMs }: CallMix): string {

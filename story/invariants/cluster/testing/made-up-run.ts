@@ -2,11 +2,11 @@
 
 import { emptyMvcc, putTombstone, putVersion } from '../../../../actors/control-plane/etcd/store/mvcc.ts';
 import type { EndedActor, SpawnedActor } from '../../../../engine/core/recorder.ts';
+import type { ClientEvent } from '../../../../protocol/client-events.ts';
 import { storageKey } from '../../../../protocol/kubernetes/storage/storage-keys.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { ClientRuns } from '../../clients/client-runs.ts';
-import { ServiceWatch } from '../../service/service-watch.ts';
 import { CommittedLog } from '../committed-log.ts';
 import { FaultFreePeriods } from '../fault-free-periods.ts';
 import { ForbiddenWrites } from '../forbidden-writes.ts';
@@ -23,7 +23,7 @@ export class MadeUpRun {
   readonly leaderLeases = new LeaderLeases();
   readonly faultFreePeriods = new FaultFreePeriods();
   readonly forbiddenWrites = new ForbiddenWrites();
-  readonly clients = new ClientRuns(undefined, this.objects);
+  readonly clients = new ClientRuns(undefined, this.objects, () => ({ nowMs: 0, lastFaultMs: 0, isFaultFree: true }));
   /** The states of actors, by address. */
   readonly states = new Map<string, unknown>();
   readonly violations: string[] = [];
@@ -42,7 +42,6 @@ export class MadeUpRun {
       forbiddenWrites,
       clients,
       now: () => this.nowMs,
-      service: new ServiceWatch(undefined),
       elapsed: () => 0,
       stateOf: (address) => this.states.get(address),
       keep: (state) => state,
@@ -85,10 +84,10 @@ export class MadeUpRun {
     this.hooks.delivered?.[type]?.(message, receiver);
   }
 
-  /** Logs a line in the name of a container with clients. */
-  logOfClients(message: string, fields: Record<string, unknown>, address = 'clients'): void {
-    this.clients.handleLog(address, message, fields, this.faultFreePeriods.isFaultFree(this.nowMs));
-    this.hooks.logged?.(address, message, fields);
+  /** Reports an event in the name of a container with clients. */
+  tellOfClients(event: ClientEvent, address = 'clients'): void {
+    this.clients.handleEvent(address, event);
+    this.hooks.clientEvent?.(address, event);
   }
 
   pass(ms = 100): void {

@@ -1,0 +1,33 @@
+/** Which failed assertions fail a run. */
+
+import { expect, test } from 'vitest';
+import { programPanicked } from '../../../protocol/container-program.ts';
+import type { Story } from '../../format/story.ts';
+import type { FaultInjection } from '../../play/fault-record.ts';
+import { Panics } from '../../play/warnings/panics.ts';
+import { findFailedAssertion } from './assertions.ts';
+
+const full = { atMs: 1000, effects: [{ diskHarm: 'errors', target: 'pod db-0' }] } as unknown as FaultInjection;
+
+test.each<[string, boolean, Partial<Story>, FaultInjection[], boolean]>([
+  ['an assertion', true, {}, [], true],
+  ['a panic', false, {}, [], false],
+  ['an assertion after a disk error', true, {}, [full], false],
+  ['one that the story allows', true, { explore: { allowPanics: ['balance'] } }, [], false],
+  ['one besides that', true, { explore: { allowPanics: ['other'] } }, [], true],
+  ['one where all are allowed', true, { explore: { allowPanics: true } }, [], false],
+  ['one that a claim excepts', true, { always: [{ panics: { count: 0, except: 'balance' } }] }, [], false],
+  ['one after the last check of a claim', true, { always: [{ panics: { count: 0 } }] }, [], true],
+  ['one that the story expects', true, { expect: [{ panics: {} }] }, [], false],
+])('%s', (_, isAssertion, story, faults, fails) => {
+  const panics = new Panics();
+  const panic = {
+    pod: 'db-0',
+    text: 'Always "the balance is positive"',
+    stack: [],
+    ageMs: 5000,
+    ...(isAssertion && { isAssertion }),
+  };
+  panics.handleLog('c.node.n1', programPanicked, panic, 5000);
+  expect(findFailedAssertion(panics, faults, story as Story)?.atMs).toBe(fails ? 5000 : undefined);
+});

@@ -1,0 +1,41 @@
+/** The invariant that the assertions of users' programs hold. For the Antithesis SDK, one false `Always` breaks its property. */
+
+import { programAsserted } from '../../../protocol/program-assertions.ts';
+import type { Story } from '../../format/story.ts';
+import type { FaultInjection } from '../../play/fault-record.ts';
+import { describePanic, type Panics } from '../../play/warnings/panics.ts';
+import { allConditions } from '../../story-conditions.ts';
+import { parseComparison, satisfies } from '../../value-formats.ts';
+import type { Invariant } from './invariant.ts';
+import type { Violation } from './violation.ts';
+
+/** It is judged after the run, when its faults are known. */
+export const assertionsHold: Invariant = {
+  name: "the programs' assertions hold",
+  checks:
+    'no `Always` of the Antithesis SDK is false, and no `Unreachable` is reached, unless a disk error explains it',
+  watch: (_context, { checked }) => ({
+    logged(_address, message) {
+      if (message === programAsserted) checked();
+    },
+  }),
+};
+
+/** Returns the first failed assertion that the story neither allows nor expects. */
+export function findFailedAssertion(
+  panics: Panics,
+  faults: readonly FaultInjection[],
+  story?: Story,
+): Violation | undefined {
+  const { allowPanics = false } = story?.explore ?? {};
+  const conditions = (story ? allConditions(story) : []).flatMap(({ panics }) => panics ?? []);
+  const isExpected = conditions
+    .map(({ count = '>= 1' }) => parseComparison(count))
+    .some((count) => satisfies(count, 1) || !satisfies(count, 0));
+  if (allowPanics === true || isExpected) return undefined;
+  const allowed = [allowPanics || [], ...conditions.map(({ except = [] }) => except)].flat();
+  const failed = panics
+    .findUnexplained(faults)
+    .find(({ text, isAssertion }) => isAssertion && !allowed.some((part) => text.includes(part)));
+  return failed && { invariant: assertionsHold.name, atMs: failed.atMs, what: describePanic(failed) };
+}

@@ -1,0 +1,48 @@
+/**
+ * Plays a story without its steps, to learn which calls each server serves without faults. A run needs that if its faults
+ * come before it has seen those calls, and a server then fails them.
+ */
+
+import type { CallsRequest } from '../../protocol/client-events.ts';
+import { targetOf } from '../../protocol/client-history.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
+import type { Story } from '../format/story.ts';
+import type { CalmRun } from '../invariants/clients/client-runs.ts';
+import { CalmSurvey } from '../invariants/service/calm-survey.ts';
+import type { Roles } from '../invariants/service/roles.ts';
+import type { PreparedStory } from '../prepared-story.ts';
+import { ClusterInvariants } from './cluster-invariants.ts';
+import { newRun } from './play-story.ts';
+import { silentReporter } from './run-reporter.ts';
+
+/** By the objects of a story: its last calm run, with all else that it depends on. The runs of a search share their objects. */
+const played = new WeakMap<object, { key?: string; roles?: ReadonlyMap<string, Roles> }>();
+
+/** Returns a function that plays the calm run of a story when it is first called. */
+export function calmRunOf(script: PreparedStory): CalmRun {
+  const { name, date, cluster, manifests } = script.story;
+  let roles: ReadonlyMap<string, Roles> | undefined;
+  return (target) => {
+    if (roles !== undefined) return roles.get(target);
+    const key = JSON.stringify([script.seed, date, { ...cluster, addons: cluster?.addons?.map(({ hash }) => hash) }]);
+    const last = getOrCreate(played, script.manifests.first, () => ({}));
+    if (last.key !== key)
+      Object.assign(last, { key, roles: play({ ...script, story: { name, date, cluster, manifests } as Story }) });
+    roles = last.roles;
+    return roles?.get(target);
+  };
+}
+
+function play(script: PreparedStory): Map<string, Roles> {
+  const invariants = new ClusterInvariants(script.story, { invariants: [] });
+  const run = newRun(script, silentReporter, invariants);
+  const { runs } = invariants.clients;
+  const survey = new CalmSurvey();
+  run.begin();
+  while (!survey.isOver(runs.values())) {
+    run.passUntil(() => false, 1000);
+    for (const [address, targets] of survey.nextRequests(runs))
+      run.context.engine.inject<CallsRequest>(address, 'calls.request', { targets });
+  }
+  return new Map([...runs.values()].map(({ settings, table }) => [targetOf(settings), table.roles]));
+}

@@ -144,7 +144,7 @@ export class ClusterInvariants implements RunObserver {
     this.afterEvent(engine);
     // A real cluster does not recover either while one of its components lacks permissions.
     if (engine.actors('*.master.apiserver.*').some((server) => engine.read(server, 'restrictsComponents'))) return;
-    this.clients.endStory();
+    this.clients.endStory(faults);
     const endMs = engine.now() + convergenceTimeoutMs;
     for (let second = 1; this.faultFreePeriods.isHealed && engine.now() < endMs; second++) {
       if (this.#missing(engine).length === 0) break;

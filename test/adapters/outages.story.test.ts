@@ -111,6 +111,20 @@ test('a server that never takes a write is a warning', () => {
   ]);
 });
 
+test('a server whose files were damaged may stay down', () => {
+  const damage = { at: '15s', decay: { pod: 'db-1', file: 'started' } };
+  const { passed, warnings } = play(
+    { does: 'refuse', afterRestart: 1e6, at: 'db-1' },
+    {},
+    [damage, { crash: { pod: 'db-1' } }],
+    '20s',
+  );
+  expect([passed, warnings?.map(({ text }) => text)]).toEqual([
+    true,
+    [expect.stringContaining('Its files were damaged')],
+  ]);
+});
+
 test('the recovery lasts until the clients can write again', () => {
   const { measures } = play(duringFault, {}, [{ ...partition, for: '10s' }]);
   expect(measures.recoveryMs).toBeCloseTo(20_000, -4);

@@ -25,7 +25,7 @@ export const server = defineProgram<{ restartedMs: number }, HttpRequest | null>
   initialState: () => ({ restartedMs: Number.NEGATIVE_INFINITY }),
   onStart(process) {
     const isRestarted = process.readFile('/data/started') !== undefined;
-    process.writeFile('/data/started', '');
+    process.writeFile('/data/started', 'yes');
     if (!isRestarted) return;
     process.state.restartedMs = process.now();
     const { isShared, afterRestart = 0, at = process.hostname } = mistakeOf(process);

@@ -114,11 +114,12 @@ function chooseKey({ clients, kind, inspections }: ClientsState, list: Worklist)
 /** A list without a server goes from one inspector to the next. */
 function listsOf({ inspections, settings, clients }: ClientsState, { server }: Client): Worklist[] {
   const { servers } = settings;
-  return [...(inspections?.lists ?? [])].flatMap(([name, list]) => {
-    const isOwn =
-      list.server === undefined ? list.failures % servers.length === server : list.server === servers[server];
-    return isOwn && list.keys.size > 0 && !clients.some(({ inspection }) => inspection?.list === name) ? [list] : [];
-  });
+  const own: Worklist[] = [];
+  for (const [name, list] of inspections?.lists ?? []) {
+    if (list.keys.size === 0 || (list.server ?? servers[list.failures % servers.length]) !== servers[server]) continue;
+    if (list.server !== undefined || !clients.some(({ inspection }) => inspection?.list === name)) own.push(list);
+  }
+  return own;
 }
 
 function addKey({ lists }: Inspections, name: string, server: string | undefined, key: string): void {

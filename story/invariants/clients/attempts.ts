@@ -49,7 +49,7 @@ export class AttemptReader {
       for (const follower of this.followers.values()) if (start > follower.movedAt) follower.behindSinceMs ??= untilMs;
     // A read that may be stale is final only once it has all that was acknowledged before.
     const isFinalRead = final !== undefined && isRead(call) && this.history.setup.kind !== 'queue';
-    const missed = isFinalRead ? findMissed(this.history, call, final.dueFrom(key)) : undefined;
+    const missed = isFinalRead ? findMissed(this.history, call, Math.min(start, final.dueFrom(key))) : undefined;
     return [{ ...attempt, lag: missed && `reads${server && ` at ${server}`} miss the write of ${missed.value}` }];
   }
 

@@ -4,6 +4,7 @@ import type { CallTarget, ClientEvent } from '../../../protocol/client-events.ts
 import { type ClientsProgram, promiseOf, targetOf } from '../../../protocol/client-history.ts';
 import type { Story } from '../../format/story.ts';
 import type { ClientEvidence, RunWarning } from '../../outcome.ts';
+import type { FaultInjection } from '../../play/fault-record.ts';
 import type { StoredObjects } from '../cluster/stored-objects.ts';
 import type { FinalContext } from '../service/final-calls.ts';
 import { LatePackets } from '../service/late-packets.ts';
@@ -97,7 +98,9 @@ export class ClientRuns {
     this.runs.get(address)?.handleContainerEnd();
   }
 
-  endStory(): void {
+  endStory(faults: readonly FaultInjection[] = []): void {
+    for (const { diskHarm, reach } of faults.flatMap(({ effects }) => effects))
+      if (diskHarm === 'damage') this.pods.handleDamage(reach?.at ?? []);
     this.hasStoryEnded = true;
     for (const run of this.runs.values()) run.endStory(this.#getMoment().nowMs);
   }
@@ -171,7 +174,14 @@ export class ClientRuns {
     const { nowMs, lastFaultMs } = this.#getMoment();
     const startsMs = new Map(run.history.setup.servers.map((one) => [one, this.pods.startOf(settings.adapter ?? one)]));
     const { recoveryMs } = promiseOf(settings);
-    return { duties: this.dutiesOf(run), nowMs, lastFaultMs, recoveryMs, startOf: (server) => startsMs.get(server) };
+    return {
+      duties: this.dutiesOf(run),
+      nowMs,
+      lastFaultMs,
+      recoveryMs,
+      startOf: (server) => startsMs.get(server),
+      isDamaged: (server) => this.pods.isDamaged(server),
+    };
   }
 
   #first(find: (run: ClientRun) => string | undefined): string | undefined {

@@ -2,7 +2,8 @@
 
 import { groupBy } from '../../../protocol/multimap.ts';
 import { type Attempt, isDataCall } from './call-table.ts';
-import { lengthOf, type Period } from './periods.ts';
+import { startMsMax } from './healthy-core.ts';
+import { lengthOf, longer, type Period } from './periods.ts';
 
 /** Some calls. What it leaves open can be anything. Without a name, it is the writes of any kind. */
 export interface Scope {
@@ -15,12 +16,12 @@ export interface Scope {
 export interface Streak extends Period {
   readonly scope: Scope;
   readonly failures: readonly Attempt[];
+  /** The write that has ended a wait. It may have taken long itself. */
+  readonly last?: Attempt;
 }
 
 /** A client or an inspector tries again within this time. Failures that are further apart may have two causes. */
 export const retryMsMax = 10_000;
-/** Calls that have never served get this long for the first start of their servers. */
-const firstStartMs = 60_000;
 /** A streak is taken for bad luck if it is more likely than this. */
 const chanceMax = 1e-6;
 
@@ -35,7 +36,7 @@ export function findWriteWaits(attempts: readonly Attempt[]): Streak[] {
  * Returns the streaks of all other scopes that are longer than some time. Maintenance may rightly be refused during any
  * fault, so it only has to work in the end.
  */
-export function findCallStreaks(attempts: readonly Attempt[], leastMs: number): Streak[] {
+export function findCallStreaks(attempts: readonly Attempt[], firstFaultMs: number, leastMs: number): Streak[] {
   const byName = groupBy(attempts, ({ name }) => name);
   byName.delete('maintain');
   return [...byName].flatMap(([name, all]) => {
@@ -43,7 +44,12 @@ export function findCallStreaks(attempts: readonly Attempt[], leastMs: number): 
     const places: [Scope, Attempt[]][] = [[{ name }, all]];
     if (byServer.size > 1) for (const [server, some] of byServer) places.push([{ name, server }, some]);
     return places.flatMap(([scope, some]) => {
-      const startMs = startOf(some);
+      // A rare kind of call may not have been made before the first fault, although the start is long over.
+      const served = attempts.find(
+        ({ server, problem }) => problem === undefined && (scope.server ?? server) === server,
+      );
+      const startMs =
+        served !== undefined && served.untilMs < firstFaultMs ? Math.min(startOf(some), firstFaultMs) : startOf(some);
       const ofKeys = [...groupBy(some, ({ key }) => key)].flatMap(([key, few]) =>
         key === '' ? [] : streaksOf({ ...scope, key }, few, startMs),
       );
@@ -52,16 +58,16 @@ export function findCallStreaks(attempts: readonly Attempt[], leastMs: number): 
   });
 }
 
-/** Returns from when on some calls have to work. */
+/** Returns from when on some calls have to work: once they have, or after the time for a first start. */
 function startOf(attempts: readonly Attempt[]): number {
   const servedMs = attempts.find(({ problem }) => problem === undefined)?.untilMs ?? Number.POSITIVE_INFINITY;
-  return Math.min(servedMs, (attempts[0]?.fromMs ?? 0) + firstStartMs);
+  return Math.min(servedMs, (attempts[0]?.fromMs ?? 0) + startMsMax);
 }
 
 function streaksOf(scope: Scope, attempts: readonly Attempt[], startMs: number): Streak[] {
   const streaks: Streak[] = [];
   let servedMs = startMs;
-  let open: { scope: Scope; fromMs: number; untilMs: number; failures: Attempt[] } | undefined;
+  let open: { scope: Scope; fromMs: number; untilMs: number; failures: Attempt[]; last?: Attempt } | undefined;
   for (const attempt of attempts) {
     const { fromMs, untilMs, problem } = attempt;
     if (untilMs < startMs) continue;
@@ -74,11 +80,24 @@ function streaksOf(scope: Scope, attempts: readonly Attempt[], startMs: number):
     if (problem !== undefined || scope.name === undefined) open.untilMs = untilMs;
     if (problem !== undefined) open.failures.push(attempt);
     else {
+      if (scope.name === undefined) open.last = attempt;
       servedMs = untilMs;
       open = undefined;
     }
   }
   return streaks;
+}
+
+/** Returns the longest period in which some calls have followed each other closely. */
+export function longestChainOf(attempts: readonly Attempt[]): Period | undefined {
+  let chain: Period | undefined;
+  let longest: Period | undefined;
+  for (const { fromMs, untilMs } of attempts) {
+    const isJoined = chain !== undefined && fromMs <= chain.untilMs + retryMsMax;
+    chain = { fromMs: isJoined ? Math.min(fromMs, chain?.fromMs ?? fromMs) : fromMs, untilMs };
+    longest = longer(longest, chain);
+  }
+  return longest;
 }
 
 /**

@@ -22,6 +22,8 @@ export interface FinalContext {
   readonly lastFaultMs: number;
   /** Returns when the pod of a server has last started; undefined if the story has removed it. */
   startOf(server: string): number | undefined;
+  /** A server whose files a fault has damaged is right to stay down. */
+  isDamaged(server: string): boolean;
 }
 
 /** A call that has not served since the end of the story. */
@@ -131,7 +133,8 @@ export class FinalCalls {
     const caveats = [...groupBy(refused, ({ server }) => server)].map(([server, all]) => {
       const { name, last } = all[0] as Missing;
       const call = this.#describeCalls(unserved.filter((one) => one.server === server && one.name === name));
-      return `${server} serves no ${call}, unlike the others. It does not without faults either, so that is no finding: ${last?.problem ?? last?.lag}`;
+      const why = context.isDamaged(server) ? 'Its files were damaged' : 'It does not without faults either';
+      return `${server} serves no ${call}, unlike the others. ${why}, so that is no finding: ${last?.problem ?? last?.lag}`;
     });
     const isAnyLeftOut = this.#findMissing(context).length > 0;
     return isAnyLeftOut
@@ -174,11 +177,12 @@ export class FinalCalls {
   }
 
   /** A server need not serve what it does not owe. But its refusal counts only once it has had the time to recover. */
-  #isExcused(target: Missing, { duties, startOf, lastFaultMs, recoveryMs }: FinalContext): boolean {
+  #isExcused(target: Missing, { duties, startOf, isDamaged, lastFaultMs, recoveryMs }: FinalContext): boolean {
     const { failed } = this.table.rowOf(target) ?? {};
     const settledMs = Math.max(startOf(target.server) ?? 0, lastFaultMs) + recoveryMs;
     if (failed === undefined || failed.start < this.endedAt || failed.fromMs < settledMs) return false;
-    return target.last?.lag === undefined && !isOwedBy(duties, { ...failed, key: target.key });
+    if (target.last?.lag !== undefined) return false;
+    return isDamaged(target.server) || !isOwedBy(duties, { ...failed, key: target.key });
   }
 
   #isLeftOut({ name, server, last }: Missing, { nowMs }: FinalContext): boolean {

@@ -4,6 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import { optionalCalls } from '../../../actors/programs/clients/calls.ts';
 import { type ClientsProgram, dataKinds, keysOf } from '../../../protocol/client-history.ts';
 import { randomFrom } from '../clients/testing/drawn-histories.ts';
 import type { MadeUpFault } from '../clients/testing/made-up-servers.ts';
@@ -58,7 +59,13 @@ const stores = [
   ...(['set', 'log', 'queue'] as const).map((kind) => ({ kind, calls: Object.values(dataKinds[kind]) as string[] })),
   { kind: 'register', calls: ['write', 'read', 'compareAndSwap', 'delete', 'watch', 'maintain'] } as const,
 ];
-const storeOf = (kind: Play['kind']) => (kind === 'register' ? { store: new WatchedStore() } : {});
+
+/** Returns a store that has only some of the optional calls, since each of them makes a run longer. */
+function storeOf(kind: Play['kind'], names: readonly string[]) {
+  const store = new WatchedStore();
+  for (const name of optionalCalls) if (!names.includes(name)) delete store.calls[name];
+  return kind === 'register' ? { store } : {};
+}
 
 describe.each(stores)('a broken $kind', ({ kind, calls }) => {
   test.each(Object.entries(times))('never passes if calls fail %s', (_, { period, faults = [], forMs }) => {
@@ -80,13 +87,13 @@ describe.each(stores)('a broken $kind', ({ kind, calls }) => {
         const isRefused: Play['isRefused'] = (name, server, nowMs, key) =>
           covers(period, nowMs) && (names as string[]).includes(name) && at.includes(server) && keys.includes(key);
         const isRefusedWithoutFaults = faults.length > 0 ? () => false : isRefused;
-        const play = { kind, seed, settings, faults, forMs, waitMs: 30_000, isRefused, isRefusedWithoutFaults };
-        const { unserved, outage } = playClients({ ...play, ...storeOf(kind) });
+        const play = { kind, seed, settings, faults, forMs, waitMs: 25_000, isRefused, isRefusedWithoutFaults };
+        const { unserved, outage } = playClients({ ...play, ...storeOf(kind, names) });
         // A defect that ends with its fault has to show as an outage, and any other as a call that fails to the end.
         return Number.isFinite(period.untilMs) ? outage === undefined : !unserved?.includes('not now');
       });
     });
-    expect(passed).toEqual([]);
+    expect(passed.map((one) => JSON.stringify(one))).toEqual([]);
   });
 });
 
@@ -160,7 +167,7 @@ test.each(Object.entries(designs))('sound servers pass if %s', (_, refuses) => {
         };
         const verdict = playClients({
           ...play,
-          ...storeOf(kind),
+          ...storeOf(kind, (seed + i) % 5 === 2 ? optionalCalls : []),
           isRefused: refusalWith(faults) as never,
           isRefusedWithoutFaults: refusalWith([]),
         });

@@ -123,6 +123,14 @@ test('a member may exit once after its fault, and is to blame for the next exit'
   expect(phases.filter(({ demand }) => demand === undefined).map(({ fromMs }) => fromMs)).toEqual([5000, 15_000]);
 });
 
+test('a member that stays unready counts as starting for only a minute', () => {
+  const system = { ...systemOf([]), members: [{ ...partyOf('a'), starts: [{ fromMs: 0, untilMs: 90_000 }] }] };
+  expect(phasesOf(system, [], 100_000).map(({ fromMs, starting }) => [fromMs, starting])).toEqual([
+    [0, ['a']],
+    [60_000, []],
+  ]);
+});
+
 const ran = (fromMs: number, untilMs = forever) => ({ fromMs, untilMs, hasExited: false });
 
 test.each<[string, Party['runs'], number[]]>([

@@ -34,6 +34,8 @@ export interface HealthPhase extends Period {
   readonly isNewTrouble: boolean;
 }
 
+/** A server that is still starting owes nothing, for up to this long. */
+export const startMsMax = 60_000;
 /** The cluster gets this long to get over a fault of one of its components. */
 const settleMs = 30_000;
 
@@ -56,7 +58,7 @@ export function phasesOf(system: ServedSystem, faults: readonly TimedFault[], en
     { fromMs: party.createdMs, untilMs: party.deletedMs },
     ...party.runs,
     ...party.delays,
-    ...party.starts,
+    ...startsOf(party),
   ]);
   const edges = [...periods, ...faults, ...faults.map(withAftermath)].flatMap((one) => [one.fromMs, one.untilMs]);
   const times = [...new Set([0, ...edges])].filter((ms) => ms < endMs).sort((a, b) => a - b);
@@ -69,11 +71,15 @@ export function phasesOf(system: ServedSystem, faults: readonly TimedFault[], en
     const healthy = namesOf(moment.findHealthy());
     const untilMs = times[i + 1] ?? endMs;
     const starting = namesOf(
-      members.filter((one) => exists(one, fromMs) && one.starts.some((start) => covers(start, fromMs))),
+      members.filter((one) => exists(one, fromMs) && startsOf(one).some((start) => covers(start, fromMs))),
     );
     const isNewTrouble = troubles.has(fromMs);
     return { fromMs, untilMs, healthy, core: namesOf(moment.found), starting, demand, caveat, isNewTrouble };
   });
+}
+
+function startsOf({ starts }: Party): Period[] {
+  return starts.map(({ fromMs, untilMs }) => ({ fromMs, untilMs: Math.min(untilMs, fromMs + startMsMax) }));
 }
 
 function namesOf(parties: readonly Party[]): string[] {

@@ -10,7 +10,7 @@ import { Duties, Roles } from './roles.ts';
 const core = ['db-0', 'db-1'];
 
 function attemptOf(name: string, atMs: number, problem?: string, more: Partial<Attempt> = {}): Attempt {
-  const times = { fromMs: atMs, untilMs: atMs, start: atMs, end: atMs };
+  const times = { fromMs: atMs, untilMs: atMs + 0.001, start: atMs, end: atMs };
   return { name, key: 'k0', server: 'db-0', isWrite: name === 'write', problem, ...times, ...more };
 }
 
@@ -61,7 +61,7 @@ const noWrite = (ms: number) => [
 ];
 
 test.each<[number, Demand, Partial<ServiceRecord>, string]>([
-  [20_000, 'minority', {}, 'passes'],
+  [19_000, 'minority', {}, 'passes'],
   [21_000, 'minority', {}, 'fails at 21000: no write for 21 s from 0:01.0'],
   [21_000, 'minority', {}, 'write "tolerates: nothing" under clients; if it is this slow, "recoveryMs: 30000"'],
   [6000, 'minority', { recoveryMs: 5000 }, 'fails at 6000'],
@@ -85,11 +85,11 @@ test('reads that succeed do not end the wait for a write', () => {
     attemptOf('read', atMs + 500),
   ]);
   const waits = findWriteWaits([attemptOf('write', 0), ...calls, attemptOf('write', 30_000)]);
-  expect(waits.at(-1)).toMatchObject({ fromMs: 1000, untilMs: 30_000 });
+  expect(waits.at(-1)).toMatchObject({ fromMs: 1000, untilMs: 30_000.001 });
 });
 
 test.each([
-  [80_000, 'passes'],
+  [79_000, 'passes'],
   [81_000, 'fails at 80000'],
 ])('servers that serve nothing until %d ms get a minute more for their first start', (untilMs, verdict) => {
   const calls = everySecond(0, untilMs, (atMs) => attemptOf('read', atMs, 'starting'));
@@ -115,6 +115,15 @@ test('a server that serves side by side with another owes each key itself, once 
   expect(verdictOf(calls, 'minority', { ...record, phases })).toBe('passes');
   roles.noteRefused(attemptOf('write', 0));
   expect(verdictOf(calls, 'minority', record)).toBe('passes');
+});
+
+test('with a long timeout, neither a call to a sick server nor one lost call is an outage, but a write that takes that long is', () => {
+  const hanging = (server: string, problem?: string) => attemptOf('write', 1000, problem, { server, untilMs: 31_000 });
+  const atFollower = attemptOf('write', 900, 'not the leader', { server: 'db-1' });
+  const around = (...calls: Attempt[]) => verdictOf([attemptOf('write', 0), ...calls, attemptOf('write', 31_001)]);
+  expect(around(atFollower, hanging('db-2', 'timeout'))).toBe('passes');
+  expect(around(...otherWrites, ...core.map((server) => hanging(server, 'timeout')))).toBe('passes');
+  expect(around(hanging('db-0'))).toContain('a write took that long');
 });
 
 test('failures that are far apart, or that chance explains, are no outage', () => {

@@ -6,9 +6,9 @@
 import type { Tolerance } from '../../../protocol/client-history.ts';
 import type { RunWarning } from '../../outcome.ts';
 import type { Attempt } from './call-table.ts';
-import { findCallStreaks, isBadLuck, retryMsMax, type Streak } from './failure-streaks.ts';
+import { findCallStreaks, isBadLuck, longestChainOf, retryMsMax, type Streak } from './failure-streaks.ts';
 import { type Demand, demands, type HealthPhase, type TimedFault } from './healthy-core.ts';
-import { describeAcceptance, describeOutage, describeStreak, formatSeconds } from './outage-words.ts';
+import { describeAcceptance, describeOutage, describeStreak, formatSeconds, noticedMs } from './outage-words.ts';
 import { lengthOf, longer, overlaps, type Period } from './periods.ts';
 import type { Duties } from './roles.ts';
 
@@ -40,8 +40,8 @@ export interface Outage extends Streak {
 }
 
 export function judgeService(record: ServiceRecord): ServiceVerdict {
-  const { tolerates, recoveryMs, waits, attempts } = record;
-  const streaks = [...waits.filter((one) => lengthOf(one) > recoveryMs), ...findCallStreaks(attempts, recoveryMs)];
+  const { tolerates, recoveryMs, waits } = record;
+  const streaks = [...waits.filter((one) => lengthOf(one) > recoveryMs), ...streaksOfCalls(record, recoveryMs)];
   const find = (counts: (phase: HealthPhase) => boolean) => findOutage(record, streaks, counts);
   const upTo = (most: Demand) => find((phase) => isUpTo(most, phase));
   const broken = upTo(tolerates);
@@ -62,10 +62,10 @@ export function judgeService(record: ServiceRecord): ServiceVerdict {
 
 /** Returns whether an outage that is not tolerated still goes on, far beyond the bound. */
 export function isLastingOutage(record: ServiceRecord, nowMs: number): boolean {
-  const { tolerates, recoveryMs, waits, attempts } = record;
+  const { tolerates, recoveryMs, waits } = record;
   const leastMs = Math.max(3 * recoveryMs, 60_000);
   const lasts = (period: Period) => lengthOf(period) > leastMs && period.untilMs > nowMs - retryMsMax;
-  const streaks = [...waits, ...findCallStreaks(attempts, leastMs)].filter(lasts);
+  const streaks = [...waits, ...streaksOfCalls(record, leastMs)].filter(lasts);
   const outage = findOutage(record, streaks, (phase) => isUpTo(tolerates, phase));
   return outage !== undefined && lasts(outage);
 }
@@ -75,6 +75,10 @@ const remarks = {
     'A member had partial, one-way or bad links, which can stall a sound Raft. If the system should serve then, set clients.tolerates to partial-partitions.',
   'slow-members': 'A member was slow or had a wrong clock, which few systems promise to tolerate.',
 } as const;
+
+function streaksOfCalls({ attempts, faults }: ServiceRecord, leastMs: number): Streak[] {
+  return findCallStreaks(attempts, Math.min(...faults.map(({ fromMs }) => fromMs)), leastMs);
+}
 
 function isUpTo(most: Demand, { demand }: HealthPhase): boolean {
   return demand !== undefined && demands.indexOf(demand) <= demands.indexOf(most);
@@ -136,25 +140,29 @@ function reaches({ membersOf }: ServiceRecord, server: string, core: readonly st
 }
 
 /**
- * Returns the part of a period that the failures prove. One server may be a follower, so a call is out everywhere only for
- * as long as each healthy server has failed it.
+ * Returns the part of a period that the calls to healthy servers prove. One server may be a follower, so a kind of call is out
+ * everywhere only for as long as each of them has failed it. One call that is lost proves no more than a short timeout does.
  */
-function shownPartOf(
-  record: ServiceRecord,
-  { scope, failures }: Streak,
-  period: Period,
-  phases: readonly HealthPhase[],
-) {
+function shownPartOf(record: ServiceRecord, streak: Streak, period: Period, phases: readonly HealthPhase[]) {
+  const { scope, last } = streak;
   const isHealthy = (server: string) => phases.every(({ core }) => reaches(record, server, core));
-  const telling = failures.filter((one) => overlaps(one, period) && isHealthy(one.server) && isTelling(record, one));
-  if (scope.name === undefined) return { ...period, failures: telling };
-  let { fromMs, untilMs } = period;
-  for (const server of scope.server === undefined ? [...record.membersOf.keys()].filter(isHealthy) : [scope.server]) {
-    const own = telling.filter((one) => one.server === server);
-    fromMs = Math.max(fromMs, own[0]?.fromMs ?? untilMs);
-    untilMs = Math.min(untilMs, own.at(-1)?.untilMs ?? fromMs);
-  }
-  return { fromMs, untilMs, failures: telling };
+  const isShown = (one: Attempt) => overlaps(one, period) && isHealthy(one.server) && isTelling(record, one);
+  const failures = streak.failures.filter(isShown);
+  const servers = scope.server === undefined ? [...record.membersOf.keys()].filter(isHealthy) : [scope.server];
+  const periodAt = (server: string) => {
+    const own = failures.filter((one) => one.server === server);
+    const { fromMs = 0, untilMs = 0 } = own[0] ?? {};
+    return { fromMs: Math.max(fromMs, untilMs - noticedMs), untilMs: own.at(-1)?.untilMs ?? 0 };
+  };
+  const parts =
+    scope.name === undefined
+      ? [longestChainOf([...failures, ...(last && isShown(last) ? [last] : [])])]
+      : servers.map(periodAt);
+  return {
+    fromMs: Math.max(period.fromMs, ...parts.map((part) => part?.fromMs ?? 0)),
+    untilMs: Math.min(period.untilMs, ...parts.map((part) => part?.untilMs ?? 0)),
+    failures,
+  };
 }
 
 /** A watch that has been silent since its server had a fault may only have a dead connection. */

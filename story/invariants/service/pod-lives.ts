@@ -9,6 +9,7 @@ import { matchesLabels, selectorFromLabels } from '../../../protocol/kubernetes/
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Pod, Service } from '../../../protocol/objects.ts';
 import { podOf, unescapeToken } from '../../../protocol/subjects.ts';
+import type { FaultEnd } from '../../play/fault-record.ts';
 import { podUidOf } from '../cluster/pod-process.ts';
 import type { StoredObjects } from '../cluster/stored-objects.ts';
 import type { Period } from './periods.ts';
@@ -56,6 +57,8 @@ export class PodLives {
   /** By server. */
   private readonly replacingSinceMs = new Map<string, number>();
   private readonly controlMachines = new Set<string>();
+  /** The names of the pods whose files a fault has damaged. */
+  private readonly damaged = new Set<string>();
   private readonly objects: StoredObjects;
   /** By image, if the story sets it. */
   private readonly startupsMs: ReadonlyMap<string, number>;
@@ -129,6 +132,15 @@ export class PodLives {
     const fromMs = this.replacingSinceMs.get(server) ?? untilMs;
     this.replacingSinceMs.delete(server);
     this.byName.get(hostOf(server))?.party.delays.unshift({ fromMs, untilMs });
+  }
+
+  handleDamage(ends: readonly FaultEnd[]): void {
+    for (const end of ends)
+      if (end !== '*' && 'podUid' in end) this.damaged.add(this.byUid.get(end.podUid)?.party.name ?? '');
+  }
+
+  isDamaged(server: string): boolean {
+    return this.damaged.size > 0 && this.namesBehind(server).some((name) => this.damaged.has(name));
   }
 
   /** Returns when the pods behind a server have last started. One that is named after a pod is gone once that pod is. */

@@ -97,11 +97,13 @@ function firstFaultMsOf({ faults = [], faultMs = Number.POSITIVE_INFINITY }: Pla
 
 function playWithoutFaults(play: Play): Roles | undefined {
   const { kind, seed = 1, settings = {}, store = new Store(), isRefused, isRefusedWithoutFaults } = play;
+  const empty = new (store.constructor as typeof Store)();
+  for (const name of optionalCalls) if (!(name in store.calls)) delete empty.calls[name];
   const { runs, request, runUntil, getNowMs } = startClients({
     kind,
     seed,
     settings,
-    store: new (store.constructor as typeof Store)(),
+    store: empty,
     isRefused:
       isRefusedWithoutFaults ??
       ((name, server, nowMs, key) =>

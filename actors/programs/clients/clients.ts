@@ -111,7 +111,7 @@ function takeTurn(process: ClientsProcess, client: Client): void {
   const random = () => process.random();
   const nowMs = process.monotonic();
   if (state.settings.count === 1 && state.clients.some(({ call }) => call !== undefined))
-    state.inspections?.queued.push(client.number);
+    state.inspections.queued.push(client.number);
   else if (isInspector(state, client)) continueTurn(process, client, beginInspection(state, client, nowMs));
   else if (isReader(state, client)) beginCall(process, client, { is: 'read', key: state.readers.key });
   else continueTurn(process, client, beginReplacement(state, client, nowMs) ?? beginTurn(state, nowMs, random));
@@ -119,7 +119,7 @@ function takeTurn(process: ClientsProcess, client: Client): void {
 
 function readAnswer(process: ClientsProcess, client: Client, result: CallResult): void {
   continueTurn(process, client, endCall(process, client, result));
-  const waiting = client.call === undefined ? (process.state.inspections?.queued.splice(0) ?? []) : [];
+  const waiting = client.call === undefined ? process.state.inspections.queued.splice(0) : [];
   for (const number of waiting) takeTurn(process, clientOf(process, number));
   wakeInspectors(process);
 }

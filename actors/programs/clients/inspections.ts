@@ -18,13 +18,12 @@ const sweepAfterMs = 10_000;
 
 /** Adds calls that the run asks for. */
 export function addTargets({ inspections }: ClientsState, targets: readonly CallTarget[]): void {
-  for (const { name, key, server } of targets) if (inspections) addKey(inspections, name, server, key);
+  for (const { name, key, server } of targets) addKey(inspections, name, server, key);
 }
 
 /** Notes the result of any client's call. Maintenance is not retried, since its timing belongs to the test. */
 export function noteResult(state: ClientsState, target: CallTarget, hasFailed: boolean): void {
   const { inspections, settings } = state;
-  if (inspections === undefined) return;
   const { name, key, server } = target;
   for (const place of settings.servers.length > 1 ? [server, undefined] : [server]) {
     if (hasFailed && name !== 'maintain') {
@@ -42,17 +41,17 @@ export function noteResult(state: ClientsState, target: CallTarget, hasFailed: b
 
 /** Notes that a server has served a call, or that it fails a kind of call which it has served. */
 export function noteServer({ inspections }: ClientsState, server: string, isOut: boolean): void {
-  if (isOut && !inspections?.outages.has(server)) inspections?.outages.set(server, undefined);
-  else if (!isOut) inspections?.outages.delete(server);
+  if (isOut && !inspections.outages.has(server)) inspections.outages.set(server, undefined);
+  else if (!isOut) inspections.outages.delete(server);
 }
 
 /** Notes an acknowledged write. A defect that shows only while a member is out may be in any call, of any key. */
 export function sweepDuringOutage(state: ClientsState, nowMs: number): void {
   const { inspections, settings, kind, options } = state;
-  for (const [out, dueMs] of inspections?.outages ?? []) {
-    if (dueMs === undefined) inspections?.outages.set(out, nowMs + sweepAfterMs);
+  for (const [out, dueMs] of inspections.outages) {
+    if (dueMs === undefined) inspections.outages.set(out, nowMs + sweepAfterMs);
     if (dueMs === undefined || nowMs < dueMs) continue;
-    inspections?.outages.set(out, Number.POSITIVE_INFINITY);
+    inspections.outages.set(out, Number.POSITIVE_INFINITY);
     const names = callsOf(kind, options).filter((name) => name !== 'watch' && name !== 'maintain');
     for (const server of settings.servers.filter((one) => one !== out))
       addTargets(
@@ -84,7 +83,7 @@ export function chooseInspection(state: ClientsState, inspector: Client, nowMs: 
  * that fails. As long as the server serves other keys, those get their turn between two retries.
  */
 export function endInspection(state: ClientsState, { key, list: name }: Inspection, nowMs: number): void {
-  const list = state.inspections?.lists.get(name);
+  const list = state.inspections.lists.get(name);
   if (!list?.keys.has(key)) return;
   const isFirst = firstOf(list) === key;
   if (!isFirst) list.keys.delete(key);
@@ -102,7 +101,7 @@ export function endInspection(state: ClientsState, { key, list: name }: Inspecti
 function chooseKey({ clients, kind, inspections }: ClientsState, list: Worklist): string | undefined {
   const isFailing = list.failingSinceMs !== undefined;
   if (isFailing && !(list.triesOthers && list.keys.size > 1)) return firstOf(list);
-  const isFirstTry = ({ list }: Inspection) => inspections?.lists.get(list)?.failingSinceMs === undefined;
+  const isFirstTry = ({ list }: Inspection) => inspections.lists.get(list)?.failingSinceMs === undefined;
   const isBusy = (key: string) =>
     kind === 'register' && clients.some(({ inspection }) => inspection?.key === key && isFirstTry(inspection));
   const keys = [...list.keys].slice(isFailing ? 1 : 0);
@@ -115,7 +114,7 @@ function chooseKey({ clients, kind, inspections }: ClientsState, list: Worklist)
 function listsOf({ inspections, settings, clients }: ClientsState, { server }: Client): Worklist[] {
   const { servers } = settings;
   const own: Worklist[] = [];
-  for (const [name, list] of inspections?.lists ?? []) {
+  for (const [name, list] of inspections.lists) {
     if (list.keys.size === 0 || (list.server ?? servers[list.failures % servers.length]) !== servers[server]) continue;
     if (list.server !== undefined || !clients.some(({ inspection }) => inspection?.list === name)) own.push(list);
   }

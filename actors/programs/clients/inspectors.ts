@@ -16,20 +16,20 @@ import {
 const busyMs = 10;
 
 export function isInspector({ inspections }: ClientsState, { number }: Client): boolean {
-  return inspections?.timers.has(number) === true;
+  return inspections.timers.has(number);
 }
 
 /** Sets the timer of each inspector that has something to do sooner than it would wake up. */
 export function wakeInspectors(process: ClientsProcess): void {
   const { state } = process;
-  for (const [number, timer] of state.inspections?.timers ?? []) {
+  for (const [number, timer] of state.inspections.timers) {
     const inspector = state.clients.find((one) => one.number === number) as Client;
-    if (inspector.inspection !== undefined || state.inspections?.queued.includes(number)) continue;
+    if (inspector.inspection !== undefined || state.inspections.queued.includes(number)) continue;
     const dueMs = nextInspectionMs(state, inspector);
     const atMs = Math.max(dueMs, process.monotonic() + busyMs);
     if (atMs >= (timer?.at ?? Number.POSITIVE_INFINITY)) continue;
     if (timer !== undefined) process.clearTimer(timer);
-    state.inspections?.timers.set(number, process.setTimerAt(atMs, number));
+    state.inspections.timers.set(number, process.setTimerAt(atMs, number));
   }
 }
 
@@ -38,7 +38,7 @@ export function wakeInspectors(process: ClientsProcess): void {
  * register, and an item is added before one is taken from a queue.
  */
 export function beginInspection(state: ClientsState, inspector: Client, nowMs: number): ClientTask | undefined {
-  state.inspections?.timers.set(inspector.number, undefined);
+  state.inspections.timers.set(inspector.number, undefined);
   inspector.inspection = chooseInspection(state, inspector, nowMs);
   if (inspector.inspection === undefined) return undefined;
   const { name, key } = inspector.inspection;

@@ -133,8 +133,7 @@ export interface ClientsState {
   /** Then come the readers. The inspectors are last, and are numbered after the watchers. */
   readonly clients: readonly Client[];
   readonly readers: Readers;
-  /** Absent in the saved states of 0.8.0. */
-  readonly inspections?: Inspections;
+  readonly inspections: Inspections;
   /** Only if the adapter can watch. */
   readonly watches?: Watches;
   /** Only if it can delete: the keys with a delete that is not acknowledged. Only inspectors repeat it, so that it mostly stays clear which one a read has seen. */
@@ -179,12 +178,7 @@ export function initialClients(settings: CallSettings, kind: DataKind, options: 
     kind,
     options,
     clients: [...clients, ...inspectors],
-    inspections: {
-      lists: new Map(),
-      timers: new Map(inspectors.map(({ number }) => [number, undefined])),
-      outages: new Map(),
-      queued: [],
-    },
+    inspections: initialInspections(inspectors),
     readers: {
       asleep: clients.slice(count).map(({ number }) => number),
       pauses: new Map(),
@@ -207,6 +201,11 @@ export function initialClients(settings: CallSettings, kind: DataKind, options: 
     maintenanceDueMs: 0,
     problem: undefined,
   };
+}
+
+export function initialInspections(inspectors: readonly Client[]): Inspections {
+  const timers = new Map(inspectors.map(({ number }) => [number, undefined]));
+  return { lists: new Map(), timers, outages: new Map(), queued: [] };
 }
 
 function clientOf(number: number, server: number): Client {

@@ -9,6 +9,7 @@ import { noMarkedWrites } from '../../../actors/control-plane/etcd/store/store.t
 import type { PauseContainerState } from '../../../actors/node/container/pause/connections.ts';
 import { admitPod, podsOf } from '../../../actors/node/hollow/pod-admission.ts';
 import type { HollowSelf } from '../../../actors/node/hollow/state.ts';
+import { type ClientsState, initialInspections } from '../../../actors/programs/clients/state.ts';
 import type { Self } from '../../../protocol/actor.ts';
 import { hollowNodeKind } from '../../../protocol/hollow-nodes.ts';
 import { canonicalReference } from '../../../protocol/image-reference.ts';
@@ -47,6 +48,11 @@ const migrations: Readonly<Record<string, (self: never, stages: object) => void>
     const { readings } = self.state;
     const arrival = { nowMs: self.now(), monotonicMs: self.monotonic() };
     for (const [node, samples] of readings) readings.set(node, { arrival, skippedMs: 0, ...samples });
+  },
+  // The clients of an adapter had no inspectors.
+  container({ state }: Self<{ programs?: { clients?: Partial<ClientsState> } }>) {
+    const { clients } = state.programs ?? {};
+    if (clients !== undefined) Object.assign(clients, { inspections: clients.inspections ?? initialInspections([]) });
   },
   // A port of the pod had one port of the node, and no list.
   pause({ state: { hostPorts } }: Self<PauseContainerState>) {

@@ -1,7 +1,7 @@
 /** The clients pass a server only on evidence: each kind of call has succeeded, and each server is asked at the end. */
 
 import { describe, expect, test } from 'vitest';
-import { type ClientSetup, dataKinds, targetOf } from '../../../protocol/client-history.ts';
+import { type ClientSetup, dataKinds, keysOf, targetOf } from '../../../protocol/client-history.ts';
 import type { Story } from '../../format/story.ts';
 import { StoredObjects } from '../cluster/stored-objects.ts';
 import { ClientRuns } from './client-runs.ts';
@@ -114,6 +114,26 @@ test.each(['register', 'set'] as const)(
     ).toMatchObject(plainPass);
   },
 );
+
+test('with one client, no two calls overlap, not even those of the inspectors', () => {
+  const startsMs: number[] = [];
+  const isUnanswered = (_: string, nowMs: number) => startsMs.push(nowMs) > 0 && nowMs > 3000;
+  playClients({ kind: 'register', settings: { servers, count: 1 }, forMs: 30_000, waitMs: 0, isUnanswered });
+  const late = startsMs.filter((ms) => ms > 3000);
+  expect(late.length).toBeGreaterThan(10);
+  expect(Math.min(...late.slice(1).map((ms, i) => ms - (late[i] as number)))).toBeGreaterThanOrEqual(2000);
+});
+
+test('a server that drops the writes of one key after the story is found', () => {
+  const passing = keysOf('register').filter((key) => {
+    const drop = ({ calls }: Store) => {
+      const { write } = calls;
+      calls.write = (call) => (call.server === servers[1] && call.key === key ? [] : write?.(call));
+    };
+    return !playClients({ kind: 'register', settings: { servers }, forMs: 2000, at: { 2000: drop } }).contradiction;
+  });
+  expect(passing).toEqual([]);
+});
 
 test('a run that ends without final reads says so', () => {
   expect(playClients({ kind: 'set', forMs: 5000, waitMs: 0 }).warnings).toEqual([

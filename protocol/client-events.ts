@@ -1,11 +1,10 @@
 /**
- * What the clients of `workload.clients` tell the run that judges them, and what it asks of them. Their events travel in the
+ * What the clients of `workload.clients` tell the run that judges them. Their events travel in the
  * actor's log, which live hosts pass on and traces keep. Only this file knows that form.
  */
 
 import type { Self } from './actor.ts';
 import type { CallCompletion, CallInvocation, ClientSetup, NewClaim } from './client-history.ts';
-import type { Message } from './message.ts';
 
 export type ClientEvent =
   /** `target` names what they call. */
@@ -47,6 +46,3 @@ export interface CallTarget {
   readonly key: string;
   readonly server: string;
 }
-
-/** The run asks the clients to make these calls, and to retry them until they succeed. */
-export type CallsRequest = Message<'calls.request', { targets: readonly CallTarget[] }>;

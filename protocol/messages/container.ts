@@ -4,6 +4,7 @@
  */
 
 import type { ProcessorUsage } from '../actor.ts';
+import type { CallTarget } from '../client-events.ts';
 import type { ContainerProgram } from '../container-program.ts';
 import type { FileChange } from '../files/changes.ts';
 import type { FileContent } from '../files/file-content.ts';
@@ -247,6 +248,8 @@ export type ClockSkew = Message<'clock.skew', { offsetMs: number }>;
 export type ProbeFail = Message<'probe.fail', { match: string; forMs?: number }>;
 /** Ends the fault `probe.fail`. */
 export type ProbeRecover = Message<'probe.recover', undefined>;
+/** A run asks the clients of an adapter to make these calls, and to retry them until they succeed. */
+export type CallsRequest = Message<'calls.request', { targets: readonly CallTarget[] }>;
 /** A fault: the container is killed right after so many more calls that change a file of a volume. */
 export type KillArm = Message<'kill.arm', { afterFileCalls: number }>;
 /** The message of the log line that reports this kill. It has `pod`, `container`, and a `call` such as `rename /data/new`. */

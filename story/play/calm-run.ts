@@ -3,9 +3,9 @@
  * come before it has seen those calls, and a server then fails them.
  */
 
-import type { CallsRequest } from '../../protocol/client-events.ts';
 import { targetOf } from '../../protocol/client-history.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import type { CallsRequest } from '../../protocol/messages/container.ts';
 import type { Story } from '../format/story.ts';
 import type { CalmRun } from '../invariants/clients/client-runs.ts';
 import { CalmSurvey } from '../invariants/service/calm-survey.ts';

@@ -3,10 +3,11 @@
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { keep } from '../../engine/saved-state.ts';
-import { type CallsRequest, clientEventOf } from '../../protocol/client-events.ts';
+import { clientEventOf } from '../../protocol/client-events.ts';
 import { shiftCalls } from '../../protocol/client-history.ts';
 import { etcdFull } from '../../protocol/exhaustion-logs.ts';
 import type { Message } from '../../protocol/message.ts';
+import type { CallsRequest } from '../../protocol/messages/container.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import type { Story } from '../format/story.ts';
 import { type CalmRun, ClientRuns, clientImagesOf } from '../invariants/clients/client-runs.ts';

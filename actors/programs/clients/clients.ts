@@ -1,7 +1,8 @@
 /** The program behind `workload.clients`: several clients call an adapter, and report each call for the run to judge. */
 
-import { type CallsRequest, reportClientEvent } from '../../../protocol/client-events.ts';
+import { reportClientEvent } from '../../../protocol/client-events.ts';
 import { type AdapterCall, adapterPort, targetOf, withDefaults } from '../../../protocol/client-history.ts';
+import type { CallsRequest } from '../../../protocol/messages/container.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
 import { defineBuiltIn } from '../built-in-program.ts';
 import type { CallResult } from '../program.ts';

@@ -1,5 +1,6 @@
 /** Keeps when the containers of each pod have run and what Kubernetes has needed for them, and finds the members of a system. */
 
+import { findDescription } from '../../../actors/outside/registry/catalogue.ts';
 import type { EndedActor, SpawnedActor } from '../../../engine/core/recorder.ts';
 import { hostOf } from '../../../protocol/client-history.ts';
 import type { RegistryImage } from '../../../protocol/container-program.ts';
@@ -60,12 +61,11 @@ export class PodLives {
   /** The names of the pods whose files a fault has damaged. */
   private readonly damaged = new Set<string>();
   private readonly objects: StoredObjects;
-  /** By image, if the story sets it. */
-  private readonly startupsMs: ReadonlyMap<string, number>;
+  readonly #images: readonly RegistryImage[];
 
   constructor(objects: StoredObjects, images: readonly RegistryImage[] = []) {
     this.objects = objects;
-    this.startupsMs = new Map(images.map(({ image, workload }) => [image, workload?.startupMs ?? 0]));
+    this.#images = images;
   }
 
   handlePod(pod: Pod, isGone: boolean, nowMs: number): void {
@@ -98,7 +98,9 @@ export class PodLives {
     if (running.size < containers.length) return;
     party.runs.push({ fromMs: nowMs, untilMs: never, hasExited: false });
     if (!isReady(pod)) beginStart(party, nowMs);
-    const startupMs = Math.max(...containers.map(({ image = '' }) => this.#startupOf(image)));
+    const startupMs = Math.max(
+      ...containers.map(({ image = '' }) => findDescription(this.#images, image)?.workload?.startupMs ?? 0),
+    );
     if (startupMs > 0) party.delays.push({ fromMs: nowMs, untilMs: nowMs + startupMs });
   }
 
@@ -223,11 +225,6 @@ export class PodLives {
     return [...this.byUid.values()].filter(
       ({ pod }) => pod.metadata.name === host || this.#servicesOf(pod).some(isService),
     );
-  }
-
-  /** A story may describe an image without its tag. */
-  #startupOf(image: string): number {
-    return this.startupsMs.get(image) ?? this.startupsMs.get(image.replace(/[:@][^/]*$/, '')) ?? 0;
   }
 
   #lifeAt(address: string): PodLife | undefined {

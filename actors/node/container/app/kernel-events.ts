@@ -1,6 +1,5 @@
 /** The events that the kernel of a living container handles without a change of state, and the handler of each. */
 
-import type { CallsRequest } from '../../../../protocol/client-events.ts';
 import type { Message, WithNote } from '../../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type * as container from '../../../../protocol/messages/container.ts';
@@ -73,7 +72,7 @@ export type KernelEvent =
   | egress.ContentRead
   | ExecRun
   | InputOpen
-  | CallsRequest;
+  | container.CallsRequest;
 
 type KernelHandler<Event> = (kernel: Kernel, event: Event) => void;
 

@@ -72,6 +72,19 @@ describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, (
     );
   });
 
+  test('loses the pages of a failed sync that it only retries, unlike the fixed version', () => {
+    const steps =
+      '[{ at: 15s, disk: { node: { most: app=db }, failure: broken }, for: 1s }, { at: 20s, crash: { node: { most: app=db } }, for: 1s }]';
+    const run = (mistake: string) =>
+      troupe(
+        init(mistake),
+        'run story.yaml --set cluster.images.1.workload.clients.valueBytes=30000 --set',
+        `story=${steps}`,
+      );
+    expect(run('retries-sync')).toContain('a read has returned a value that nobody wrote');
+    expect(run('none')).toMatch(/^PASSED/m);
+  });
+
   test('panics in its recovery, which is a finding with its stack unless the story allows it', () => {
     const cwd = init('panics');
     const output = explore(cwd, '--runs 2 --faults kill');
@@ -101,7 +114,7 @@ describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, (
   test.each([
     ['none', /[1-9][\d,]+ events watched\n.*\nPASSED/s],
     ['skips', /a watch has skipped an event/],
-    ['stalls', /the watch of client 4 does not catch up: it waits for revision \d+/],
+    ['stalls', /the watch does not catch up: it waits for revision \d+/],
   ])('that deletes, compacts and is watched, with the mistake %s', (mistake, expected) => {
     expect(troupe(init(mistake, join(import.meta.dirname, 'watched')), 'run story.yaml')).toMatch(expected);
   });

@@ -45,6 +45,14 @@ describe.skipIf(!hasGo)('a program with assertions', { timeout: 600_000 }, () =>
     expect(output).toMatch(/^FAILED/m);
   });
 
+  test('fails a run and a lab too', () => {
+    const troupe = troupeWith('v0.9.0');
+    const kill = '--set story=[{"at":"15s","crash":{"pod":"db"}}]';
+    const failed = /the programs' assertions hold: pod\/db: assertion failed: Always "it starts once".*^FAILED/ms;
+    expect(troupe(`run story.yaml ${kill}`)).toMatch(failed);
+    expect(troupe(`lab run story.yaml --seeds 1..2 --no-shrink ${kill}`)).toMatch(failed);
+  });
+
   test('passes if the story allows the failure, and the run names the file that a tag leaves out', () => {
     const output = troupeWith('v0.9.0')(`${search} --set explore.allowPanics=[once]`);
     expect(output).toContain('the assertions in example.com/asserting/debug.go are not checked');

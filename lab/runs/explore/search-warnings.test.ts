@@ -16,7 +16,7 @@ test('each warning is kept once, with the story of its first run, also if the ru
     [outage('a cut', 'A member was slow'), outage('a cut', 'A member had bad links')],
     [outage('a pause', 'A member was slow')],
   ];
-  warnings.add([unchecked(1)]);
+  warnings.add([unchecked(1), { name: 'late-end', text: 'The steps ran past the end that the search has set.' }]);
   expect(runs.map((some, i) => warnings.add(some, () => `${i}.yaml`))).toEqual([true, false, true, false]);
   expect(warnings.all).toEqual([
     { ...unchecked(1), times: 2, file: undefined },

@@ -20,7 +20,9 @@ export class SearchWarnings {
   /** Adds the warnings of a run. If one is new, `keep` stores its story. Returns whether it did. */
   add(warnings: readonly RunWarning[] = [], keep?: () => string): boolean {
     let file: string | undefined;
-    for (const [key, warning] of new Map(warnings.map((one) => [keyOf(one), one]))) {
+    // The `end` of these stories is the search's own, and only says how long they last at least.
+    const telling = warnings.filter(({ name }) => name !== 'late-end');
+    for (const [key, warning] of new Map(telling.map((one) => [keyOf(one), one]))) {
       const known = this.#byKey.get(key);
       if (known === undefined) file ??= keep?.();
       if (known === undefined) this.#byKey.set(key, { ...warning, times: 1, file });

@@ -47,7 +47,7 @@ func isRecovering(folder string) bool {
 func (l *Log) Append(_ context.Context, value string) error {
 	l.Lock()
 	defer l.Unlock()
-	if l.mistake == "no-checksum" {
+	if l.mistake == "no-checksum" || l.mistake == "retries-sync" {
 		return l.appendLine(value)
 	}
 	old, _ := os.ReadFile(l.file)
@@ -81,6 +81,9 @@ func (l *Log) appendLine(value string) error {
 }
 
 func (l *Log) sync(f *os.File) error {
+	for l.mistake == "retries-sync" && f.Sync() != nil {
+		time.Sleep(50 * time.Millisecond)
+	}
 	if err := f.Sync(); l.mistake != "ignores-errors" {
 		return err
 	}

@@ -89,7 +89,7 @@ test('a nemesis does the same from a saved moment, and uses none that comes afte
 
 test('a reader sees the stale read of a deposed leader, and a hundred faults shrink to that one', async () => {
   const { replay } = load('stale-read');
-  const harmless = strikeOf((pod) => ({ pause: { pod }, for: '5ms' }), { timeoutMs: 0, lingerMs: 20 });
+  const harmless = strikeOf((pod) => ({ pause: { pod }, for: '5ms' }), { timeoutMs: 0, lingerMs: 18 });
   const drawn = runWith(...Array(99).fill(harmless), strikeOf(cutOff, { awaits: 'write', lingerMs: 2000 }));
   const trial = replay(drawn);
   const candidate = asPlayed(drawn, trial);

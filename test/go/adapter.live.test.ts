@@ -114,7 +114,7 @@ describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, (
   test.each([
     ['none', /[1-9][\d,]+ events watched\n.*\nPASSED/s],
     ['skips', /a watch has skipped an event/],
-    ['stalls', /the watch does not catch up: it waits for revision \d+/],
+    ['stalls', /the watch does not catch up: it waits for\s+revision \d+/],
   ])('that deletes, compacts and is watched, with the mistake %s', (mistake, expected) => {
     expect(troupe(init(mistake, join(import.meta.dirname, 'watched')), 'run story.yaml')).toMatch(expected);
   });

@@ -115,6 +115,11 @@ test.each(['register', 'set'] as const)(
   },
 );
 
+test('servers of which only one serves pass also if they may take longer to recover than the run waits', () => {
+  const play = { kind: 'set', settings: { servers, recoveryMs: 900_000, intervalMs: 5000 }, waitMs: 600_000 } as const;
+  expect(playClients({ ...play, isRefused: (_, server) => server !== servers[0] })).toMatchObject(plainPass);
+});
+
 test('with one client, no two calls overlap, not even those of the inspectors', () => {
   const startsMs: number[] = [];
   const isUnanswered = (_: string, nowMs: number) => startsMs.push(nowMs) > 0 && nowMs > 3000;

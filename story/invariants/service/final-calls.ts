@@ -34,8 +34,8 @@ interface Missing extends CallTarget {
   readonly isEverywhere: boolean;
 }
 
-/** Writes that stale reads have held up for this long are left out. */
-const staleWaitMs = 300_000;
+/** Half of the time that a run waits for the end. Neither stale reads nor a long `recoveryMs` may use up more. */
+const patienceMs = 300_000;
 
 /** Returns each kind of call for each key at each server. */
 export function allTargets({ kind, calls, servers }: ClientSetup): CallTarget[] {
@@ -96,7 +96,7 @@ export class FinalCalls {
     const isReadElsewhere = (one: Missing) =>
       this.#isExcused(one, context) && this.setup.servers.some((server) => isRead({ ...one, server }));
     this.hasRead ||=
-      reads.every((one) => isRead(one) || isReadElsewhere(one)) || context.nowMs > this.endedMs + staleWaitMs;
+      reads.every((one) => isRead(one) || isReadElsewhere(one)) || context.nowMs > this.endedMs + patienceMs;
     const requests = requestsAmong(this.hasRead ? missing : reads, this.rounds++);
     for (const one of requests) if (!this.#isRead(one.name)) this.awaited.add(describeScope(one));
     return requests;
@@ -133,7 +133,7 @@ export class FinalCalls {
     const caveats = [...groupBy(refused, ({ server }) => server)].map(([server, all]) => {
       const { name, last } = all[0] as Missing;
       const call = this.#describeCalls(unserved.filter((one) => one.server === server && one.name === name));
-      const why = context.isDamaged(server) ? 'Its files were damaged' : 'It does not without faults either';
+      const why = context.isDamaged(server) ? 'Its files were damaged' : 'It was not seen to serve that without faults';
       return `${server} serves no ${call}, unlike the others. ${why}, so that is no finding: ${last?.problem ?? last?.lag}`;
     });
     const isAnyLeftOut = this.#findMissing(context).length > 0;
@@ -179,14 +179,14 @@ export class FinalCalls {
   /** A server need not serve what it does not owe. But its refusal counts only once it has had the time to recover. */
   #isExcused(target: Missing, { duties, startOf, isDamaged, lastFaultMs, recoveryMs }: FinalContext): boolean {
     const { failed } = this.table.rowOf(target) ?? {};
-    const settledMs = Math.max(startOf(target.server) ?? 0, lastFaultMs) + recoveryMs;
+    const settledMs = Math.max(startOf(target.server) ?? 0, lastFaultMs) + Math.min(recoveryMs, patienceMs);
     if (failed === undefined || failed.start < this.endedAt || failed.fromMs < settledMs) return false;
     if (target.last?.lag !== undefined) return false;
     return isDamaged(target.server) || !isOwedBy(duties, { ...failed, key: target.key });
   }
 
   #isLeftOut({ name, server, last }: Missing, { nowMs }: FinalContext): boolean {
-    if (this.setup.staleForMs === 0 || nowMs < this.endedMs + staleWaitMs || this.#isRead(name)) return false;
+    if (this.setup.staleForMs === 0 || nowMs < this.endedMs + patienceMs || this.#isRead(name)) return false;
     const cells = [...(this.table.rowOf({ name, server })?.cells.values() ?? [])];
     return last === undefined && cells.some(({ served }) => (served?.start ?? -1) >= this.endedAt);
   }

@@ -1,6 +1,6 @@
 /** What a process leaves for people: its output, its panics, and the crashes that may be Troupe's doing. */
 
-import { reportOmission, takenAsCrash } from '../../../protocol/assumptions.ts';
+import { reportOmission } from '../../../protocol/assumptions.ts';
 import { type ProgramPanic, programPanicked } from '../../../protocol/container-program.ts';
 import type { KernelProcess } from './process-state.ts';
 
@@ -35,13 +35,14 @@ export class StepOutput {
   }
 }
 
-export function logPanic(process: KernelProcess, panic: Pick<ProgramPanic, 'text' | 'stack'>): void {
+export function logPanic(process: KernelProcess, panic: Omit<ProgramPanic, 'pod' | 'ageMs'>): void {
   const ageMs = process.monotonic() - process.state.startedMs;
   process.actor.log('warn', programPanicked, { ...panic, pod: process.input.pod, ageMs } satisfies ProgramPanic);
 }
 
 /** A real process might have gone on, so the run names the crash among its assumptions. */
 export function reportAssumedCrash(process: KernelProcess, what: string, place?: string): void {
-  const text = `"${what}"${place === undefined ? '' : ` at ${place}`} ${takenAsCrash} ${process.input.config.name}`;
-  reportOmission(process.actor, { name: 'programs', subject: place ?? what, text });
+  const where = place === undefined ? '' : ` at ${place}`;
+  const text = `"${what}"${where} is taken as a crash of the container ${process.input.config.name}`;
+  reportOmission(process.actor, { name: 'programs', subject: place ?? what, text, code: 'crash' });
 }

@@ -71,7 +71,8 @@ export type KernelEvent =
   | WithNote<container.LocksChecked, MessageNote>
   | egress.ContentRead
   | ExecRun
-  | InputOpen;
+  | InputOpen
+  | container.CallsRequest;
 
 type KernelHandler<Event> = (kernel: Kernel, event: Event) => void;
 
@@ -142,6 +143,7 @@ const handlers: { readonly [Type in KernelEvent['type']]: KernelHandler<Extract<
   'log.written': passMessage,
   'output.written': passMessage,
   'command.ended': passMessage,
+  'calls.request': passMessage,
 };
 
 /** The part of the chart that takes each of these events to the action `handleInKernel`. */

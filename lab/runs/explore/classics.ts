@@ -118,7 +118,7 @@ export function classicsOf(
       if (draw === 'changeMajority' && !own.some(formsMajority)) return [];
       if (isHeld({ fault }) && (heldMs === undefined || !own.some(formsMajority))) return [];
       // Only a program in Go is told that a sync has failed.
-      if (draw === 'retriedSyncs' && !own.some(({ runs }) => runs === 'go')) return [];
+      if (draw === 'retriedSyncs' && !own.some(({ runs }) => runs === 'unchanged')) return [];
       if (draw === 'driftAndPartition' && (drift === undefined || count === 1)) return [];
       const isFirst = order.find(([other]) => other === fault)?.[1] === of;
       const isDistinct = isFirst || count >= (of === 'a majority' ? 3 : 2);

@@ -1,6 +1,6 @@
 /** The processor of a machine in the run: it tells actors when their work is done. */
 
-import type { ProcessorGroup, ProcessorWork } from '../../protocol/actor.ts';
+import type { ProcessorGroup, ProcessorWork } from '../../protocol/processor.ts';
 import { type ControlGroup, ProcessorJob } from '../processor/control-group.ts';
 import { SimulatedProcessor } from '../processor/processor.ts';
 import { type ProcessorReading, readTotals, takeDelay } from '../processor/reading.ts';

@@ -4,9 +4,6 @@ import type {
   AnyEvent,
   Disk,
   LogLevel,
-  Processor,
-  ProcessorGroup,
-  ProcessorWork,
   RequestOptions,
   Resource,
   Self,
@@ -15,6 +12,7 @@ import type {
 } from '../../protocol/actor.ts';
 import { deepFreeze } from '../../protocol/freeze.ts';
 import type { Message, SendOptions } from '../../protocol/message.ts';
+import type { Processor, ProcessorGroup, ProcessorWork } from '../../protocol/processor.ts';
 import { publishMessage, sendMessage } from '../bus/bus.ts';
 import { closeStream, openStream } from '../bus/client-stream.ts';
 import { forgetRequest, forwardRequest, sendReply, sendRequest } from '../bus/requests.ts';

@@ -22,7 +22,7 @@ import { streamCancel, streamEnd } from '../bus/stream-control.ts';
 import type { ActorOutput } from '../core/actor-output.ts';
 import {
   CONTROL,
-  Envelope,
+  type Envelope,
   type EnvelopeRole,
   PUBLISHED,
   REPLY,
@@ -41,6 +41,7 @@ import { type Random, restoreRandom, type Seed, splitRandom } from '../hash/rand
 import type { Chart, ChartInstance } from '../statechart/chart.ts';
 import { IsolatedProcessor } from './isolated-processor.ts';
 import { OpenExchanges } from './open-exchanges.ts';
+import { envelopeOf } from './recorded-envelope.ts';
 
 /** The options of an isolated actor. */
 export interface IsolatedActorOptions {
@@ -284,8 +285,6 @@ export class IsolatedActor implements ChartInstance, Self<unknown, unknown> {
   /** Does nothing: no message will come, but the notification that the stream has broken may be on its way. */
   closeStream(): void {}
 
-  /** Does nothing: no message goes anywhere. */
-
   sendToStream<M extends Message>(opening: StreamKey, type: M['type'], body: M['body']): void {
     if (this.#exchanges.isServing(opening))
       this.#recordSent(STREAM_MESSAGE, opening.from, type, body, 0, opening.stream);
@@ -381,23 +380,4 @@ export class IsolatedActor implements ChartInstance, Self<unknown, unknown> {
     this.#exchanges.restore(saved);
     for (const address of saved.children) this.#children.add(address);
   }
-}
-
-/** Makes an envelope, the class that all messages have in a run, so that the actor's code sees no other. */
-function envelopeOf(message: RecordedMessage): Envelope {
-  const { type, body, from, to, seq, causeFrom, causeSeq, sentAt, request, stream, place, role } = message;
-  return new Envelope(
-    type,
-    body,
-    from,
-    to,
-    seq,
-    causeFrom,
-    causeSeq,
-    sentAt,
-    request,
-    stream,
-    place,
-    role as EnvelopeRole,
-  );
 }

@@ -1,6 +1,6 @@
 /** The processor of an isolated actor. It has no time: work is done only when the replay says so. */
 
-import type { Processor, ProcessorWork } from '../../protocol/actor.ts';
+import type { Processor, ProcessorWork } from '../../protocol/processor.ts';
 import type { SyncNotes } from '../core/isolated-actor-disk.ts';
 
 /** A processor that only keeps the notes of the work that it was given. */

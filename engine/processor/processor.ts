@@ -2,8 +2,8 @@
  * A simulated processor: its cores are shared by weight among the control groups that want them, event by event.
  */
 
-import type { ProcessorGroup, ProcessorUsage } from '../../protocol/actor.ts';
 import { popHeap } from '../../protocol/heap.ts';
+import type { ProcessorGroup, ProcessorUsage } from '../../protocol/processor.ts';
 import {
   ControlGroup,
   endsBefore,

@@ -2,8 +2,8 @@
 
 import type { MetricLabels, NumberFamily } from '../../deploy/metrics/metric-family.ts';
 import { formatMetrics } from '../../deploy/metrics/prometheus-text.ts';
-import type { ProcessorUsage } from '../../protocol/actor.ts';
 import type { ContainerStats, NodeStatsGiven } from '../../protocol/messages/streaming.ts';
+import type { ProcessorUsage } from '../../protocol/processor.ts';
 
 type NodeStatistics = NodeStatsGiven['body'];
 

@@ -3,13 +3,13 @@
  * of runc and its shim), and faults for containers.
  */
 
-import type { ProcessorUsage } from '../actor.ts';
 import type { CallTarget } from '../client-events.ts';
 import type { ContainerProgram } from '../container-program.ts';
 import type { FileChange } from '../files/changes.ts';
 import type { FileContent } from '../files/file-content.ts';
 import type { NamedLock } from '../files/locks.ts';
 import type { Message } from '../message.ts';
+import type { ProcessorUsage } from '../processor.ts';
 import type { ContainerConfig, PodNames, RuntimeContainerState } from './cri.ts';
 import type { DnsResponse } from './dns-records.ts';
 import type { LogLine } from './streaming.ts';

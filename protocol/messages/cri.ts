@@ -1,9 +1,9 @@
 /** Messages between kubelet and container runtime: the Container Runtime Interface. */
 
-import type { ProcessorUsage } from '../actor.ts';
 import type { ContainerProgram } from '../container-program.ts';
 import type { Message } from '../message.ts';
 import type { ContainerPort } from '../objects.ts';
+import type { ProcessorUsage } from '../processor.ts';
 
 /** The DNS settings of a pod, which the runtime writes into its `/etc/resolv.conf`. */
 export interface DnsSettings {

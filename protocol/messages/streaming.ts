@@ -1,8 +1,8 @@
 /** Messages for logs, commands and attached clients of containers (CRI's streaming role). */
 
-import type { ProcessorUsage } from '../actor.ts';
 import type { Message } from '../message.ts';
 import type { Pod } from '../objects.ts';
+import type { ProcessorUsage } from '../processor.ts';
 
 /** A line of a container's log, without its end. */
 export interface LogLine {

@@ -1,8 +1,9 @@
 /** Messages from the engine to an actor about its requests, streams, children, disk and processor. */
 
-import type { ProcessorUsage, StopReason } from '../actor.ts';
+import type { StopReason } from '../actor.ts';
 import type { HeartbeatAges } from '../fast-forward.ts';
 import type { Message } from '../message.ts';
+import type { ProcessorUsage } from '../processor.ts';
 
 /**
  * A request got no reply. `deadline`: none came in time, so the request may or may not have been executed. `refused`:

@@ -26,7 +26,7 @@ test('all that a program can find out follows from the seed', () => {
     year: [2026, 2026, '2026'],
     context: [2026, expect.any(Number), expect.any(Number)],
     ownDate: 'mine',
-    variables: ['TZ', 'HOME', 'HOSTNAME'],
+    variables: ['TZ', 'HOME', 'PATH', 'HOSTNAME'],
     collected: 0,
     waitAsync: 'timed-out',
   });

@@ -23,7 +23,7 @@ const env = [
 ];
 
 function withServer(readinessProbe: object = { tcpSocket: { port: 80 } }): NodePods {
-  const pods = new NodePods(mainScript);
+  const pods = new NodePods(mainScript, { fingerprint: true });
   onTestFinished(() => pods.release());
   pods.create('Service', 'web', { spec: { clusterIP: 'None', selector: { app: 'web' } } });
   pods.start(

@@ -25,6 +25,28 @@ export const writer = define({
   },
   onSynced(p) { if (p.env.SYNC === 'aloud') say(p, 'synced') },
 });
+// It rewrites a large file ten times a second, and a small one after it.
+export const ledger = define({
+  onStart(p) { say(p, p.readFile('/data/large')?.trim() === p.readFile('/data/small')); p.setTimer(100, 1) },
+  onTimer(p, count) {
+    p.writeFile('/data/large', String(count).padEnd(300000));
+    p.writeFile('/data/small', String(count));
+    p.setTimer(100, count + 1);
+  },
+});
+export const reader = define({
+  onStart: (p) => p.listen(7000, 'tcp'),
+  onData(p, socket, text) { if (text !== '.') say(p, text) },
+});
+export const ticker = define({
+  onStart: (p) => p.setTimer(3000, null),
+  onConnection: (p, socket) => p.setTimer(1000, socket),
+  onTimer(p, socket) {
+    if (socket === null) return void p.connect({ host: 'reader', port: 7000 }, null);
+    p.send(socket, '.');
+    p.setTimer(1000, socket);
+  },
+});
 export const racer = define({
   onStart: (p) => p.setTimer(100, null),
   onTimer(p) {
@@ -51,7 +73,7 @@ export const checker = define({
 });`,
 );
 
-const images = ['writer', 'racer', 'caller', 'watch', 'checker'].map((image) => ({
+const images = ['writer', 'ledger', 'reader', 'ticker', 'racer', 'caller', 'watch', 'checker'].map((image) => ({
   image,
   workload: { program: `${module}#${image}` },
 }));
@@ -65,18 +87,44 @@ function linesOf(world: World, pod: string): string[] {
   return world.timeline.flatMap(({ text }) => (text.startsWith(`${pod}: `) ? text.slice(pod.length + 2) : []));
 }
 
+const syncing = { env: [{ name: 'SYNC', value: 'yes' }] };
+const hostPath = { hostPath: { path: '/mnt' } };
+
 test.each([
-  ['loses an unsynced write', {}, '10s', 'nothing'],
-  ['keeps a synced write', { env: [{ name: 'SYNC', value: 'yes' }] }, '10s', 'x'],
-  ['keeps a write that is older than 30 s', {}, '45s', 'x'],
-])('a power cut %s', (_, container, after, found) => {
+  ['loses an unsynced write', {}, hostPath, '10s', 'nothing'],
+  ['loses an unsynced write to an emptyDir', {}, { emptyDir: {} }, '10s', 'nothing'],
+  ['keeps a synced write', syncing, hostPath, '10s', 'x'],
+  ['keeps a synced write to an emptyDir', syncing, { emptyDir: {} }, '10s', 'x'],
+  ['keeps a write that is older than 30 s', {}, hostPath, '45s', 'x'],
+])('a power cut %s', (_, container, volume, after, found) => {
   const world = cluster({ nodes: 1, images });
   const mounted = { ...container, volumeMounts: [{ name: 'data', mountPath: '/data' }] };
-  world.apply([podOf('writer', 'writer', mounted, { volumes: [{ name: 'data', hostPath: { path: '/mnt' } }] })]);
+  world.apply([podOf('writer', 'writer', mounted, { volumes: [{ name: 'data', ...volume }] })]);
   world.runFor(after);
   world.do({ crash: { node: 'node-1' }, for: '1s' });
   world.runFor('25s');
   expect(linesOf(world, 'writer').filter((line) => !line.startsWith('container'))).toEqual(['nothing', found]);
+});
+
+test('a kill loses no write of a large file', () => {
+  const world = cluster({ nodes: 1, images });
+  const mounted = { volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+  world.apply(podOf('ledger', 'ledger', mounted, { volumes: [{ name: 'data', emptyDir: {} }] }));
+  world.runFor('10s');
+  world.do({ crash: { pod: 'ledger', container: 'main' } });
+  world.runFor('5s');
+  expect(linesOf(world, 'ledger').filter((line) => !line.startsWith('container'))).toEqual(['true', 'true']);
+});
+
+test('what is sent during a pause comes in one read', () => {
+  const world = cluster({ nodes: 1, images });
+  const spec = { clusterIP: 'None', selector: { app: 'reader' } };
+  world.apply({ apiVersion: 'v1', kind: 'Service', metadata: { name: 'reader' }, spec });
+  world.apply([podOf('reader', 'reader'), podOf('ticker', 'ticker')]);
+  world.runFor('20s');
+  world.do({ pause: { pod: 'reader', container: 'main' }, for: '3s' });
+  world.runFor('10s');
+  expect(linesOf(world, 'reader')).toEqual(['...']);
 });
 
 test('a sync ends only when the disk works again', () => {

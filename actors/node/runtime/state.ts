@@ -1,6 +1,6 @@
 /** The state of a container runtime. */
 
-import type { ProcessorUsage, Self, StreamKey } from '../../../protocol/actor.ts';
+import type { Self, StreamKey } from '../../../protocol/actor.ts';
 import type { ContainerProgram } from '../../../protocol/container-program.ts';
 import type { NamedLock } from '../../../protocol/files/locks.ts';
 import type { FlagValues } from '../../../protocol/flags.ts';
@@ -27,6 +27,7 @@ import type {
 } from '../../../protocol/messages/cri.ts';
 import type { ImageLayer } from '../../../protocol/messages/registry.ts';
 import type { VolumeFiles } from '../../../protocol/messages/volume-files.ts';
+import type { ProcessorUsage } from '../../../protocol/processor.ts';
 import { type DeadlineHeap, makeDeadlineHeap } from '../../client-go/deadline-heap.ts';
 import type { flags } from './flags.ts';
 

@@ -119,7 +119,8 @@ export function describeDifferences(module: AddonModule): string[] {
   const script = scriptOf(module);
   const present = script === undefined ? undefined : attempt(() => readNodeModule(script).node);
   const changed = present === undefined ? [] : changedFiles(node, present);
-  const [code, others] = [changed.filter(isCode), changed.filter((name) => !isCode(name) && name in node.files)];
+  const code = changed.filter(isCode);
+  const others = changed.filter((name) => !isCode(name) && name in node.files);
   const given = shellQuote(`${nodePrefix}${relative('.', script ?? '.')}`);
   if (isCached && code.length > 0)
     lines.push(

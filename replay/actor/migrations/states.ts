@@ -6,6 +6,7 @@ import { readKey } from '../../../actors/control-plane/controller-manager/node-l
 import type { StatefulSetPlan } from '../../../actors/control-plane/controller-manager/statefulset/plan.ts';
 import type { EtcdMemberState } from '../../../actors/control-plane/etcd/state.ts';
 import { noMarkedWrites } from '../../../actors/control-plane/etcd/store/store.ts';
+import type { AppContainerState } from '../../../actors/node/container/app/state.ts';
 import type { PauseContainerState } from '../../../actors/node/container/pause/connections.ts';
 import { admitPod, podsOf } from '../../../actors/node/hollow/pod-admission.ts';
 import type { HollowSelf } from '../../../actors/node/hollow/state.ts';
@@ -49,10 +50,16 @@ const migrations: Readonly<Record<string, (self: never, stages: object) => void>
     const arrival = { nowMs: self.now(), monotonicMs: self.monotonic() };
     for (const [node, samples] of readings) readings.set(node, { arrival, skippedMs: 0, ...samples });
   },
-  // The clients of an adapter had no inspectors.
-  container({ state }: Self<{ programs?: { clients?: Partial<ClientsState> } }>) {
+  container({ state }: Self<Pick<AppContainerState, 'sockets'> & { programs?: { clients?: Partial<ClientsState> } }>) {
+    // The clients of an adapter had no inspectors.
     const { clients } = state.programs ?? {};
     if (clients !== undefined) Object.assign(clients, { inspections: clients.inspections ?? initialInspections([]) });
+    // Only a stream joined what had arrived.
+    for (const socket of state.sockets?.values() ?? []) {
+      if (socket.stream === undefined || !('arrived' in socket.stream)) continue;
+      socket.arrived = socket.stream.arrived as string;
+      delete socket.stream.arrived;
+    }
   },
   // A port of the pod had one port of the node, and no list.
   pause({ state: { hostPorts } }: Self<PauseContainerState>) {

@@ -4,7 +4,7 @@ import { containerWith } from '../../../actors/node/container/app/actor.ts';
 import type { BuiltInProcess, BuiltInProgram } from '../../../actors/programs/built-in-program.ts';
 import { actorDefinitions } from '../../../cluster/components.ts';
 import {
-  ApiClient,
+  PodApiClient,
   type ApiClientState,
   type ApiOutput,
   apiHandlers,
@@ -52,7 +52,7 @@ export interface SentRequest {
 export class ClientPod {
   readonly world: World;
   readonly #received: Received[] = [];
-  readonly #work: ((client: ApiClient) => void)[] = [];
+  readonly #work: ((client: PodApiClient) => void)[] = [];
 
   constructor(nodes = 1) {
     const container = containerWith([this.#program()]);
@@ -89,7 +89,7 @@ export class ClientPod {
   }
 
   /** Lets the program do something, and waits for a moment. */
-  do(work: (client: ApiClient) => void): void {
+  do(work: (client: PodApiClient) => void): void {
     this.#work.push(work);
     this.world.runFor('500ms');
   }
@@ -106,8 +106,8 @@ export class ClientPod {
       },
     };
     const runsIn = ({ input }: BuiltInProcess) => input.config.name === 'client';
-    const run = (process: BuiltInProcess, work: (client: ApiClient) => void) => {
-      if (runsIn(process)) work(new ApiClient(process, process.state as ApiClientState, output));
+    const run = (process: BuiltInProcess, work: (client: PodApiClient) => void) => {
+      if (runsIn(process)) work(new PodApiClient(process, process.state as ApiClientState, output));
     };
     const handlers = apiHandlers(run);
     const poll = (process: BuiltInProcess) => {

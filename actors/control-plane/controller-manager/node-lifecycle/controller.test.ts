@@ -6,7 +6,6 @@ import { withMeta } from '../../../../protocol/kubernetes/meta.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { Node, Taint } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
-import { migrateState } from '../../../../replay/actor/migrations/states.ts';
 import { lease, node, pod, ready } from '../testing/objects.ts';
 import { type ControllerTest, describeCalls, testController } from '../testing/stage.ts';
 import { nodeLifecycleReconciler as rule } from './controller.ts';
@@ -190,22 +189,6 @@ describe('a pod', () => {
     c.serve();
     expect(c.calls).toEqual(['replace pods/on-n1 status']);
   });
-});
-
-test('syncs go on from states that were saved when all kinds of keys had stages of the same names', () => {
-  const p = testController(rule, [node('n0'), node('n1', 'False')]);
-  p.add(podOn('n1'));
-  const { syncs } = p.stage.memory;
-  const stages = ['tainting node', 'tainting evictions', 'marking pod'];
-  expect([...syncs.values()].map(({ stage }) => stage)).toEqual(stages);
-  for (const sync of syncs.values()) sync.stage = sync.stage.slice(0, sync.stage.indexOf(' '));
-  migrateState(
-    'node-lifecycle-controller',
-    { state: p.stage.memory } as never,
-    Object.fromEntries(stages.map((name) => [name, {}])),
-  );
-  for (const call of p.takeRequests()) p.ok(call, call.body.object);
-  expect([...syncs.keys()]).toEqual([]);
 });
 
 describe('when many nodes fall silent at once', () => {

@@ -1,14 +1,11 @@
 /** The changes of a program that has system calls for files. Those of one step go to each volume as one batch. */
 
-import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { type FileChange, isSync } from '../../../../protocol/files/changes.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { VolumeWrite } from '../../../../protocol/messages/container.ts';
-import { folderPath, isInCloud } from '../../../../protocol/messages/volume-files.ts';
-import { isInMemory } from '../../../programs/files/mounts.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { systemCall } from '../system-call.ts';
-import { filesOf } from './file-writes.ts';
+import { filesOf, isOnNodeDisk, reportIfLossless } from './file-writes.ts';
 import type { AppContainerSelf, AwaitedSync } from './state.ts';
 import { countFile } from './written-files.ts';
 
@@ -29,7 +26,7 @@ export function sendChanges(
       change.do === 'rename'
         ? { ...change, path, to: volumePathOf(config, change.to)?.path ?? '' }
         : { ...change, path };
-    const start = () => ({ changes: [], isCached: !isInCloud(volume) && !isInMemory(config, change.path) });
+    const start = () => ({ changes: [], isCached: isOnNodeDisk(config, change.path, volume) });
     getOrCreate(batches, volume, start).changes.push(inVolume);
   }
   files.unconfirmed ??= new Set();
@@ -37,7 +34,7 @@ export function sendChanges(
   for (const [volume, { changes, isCached }] of batches) {
     const last = files.lastBatches.get(volume) ?? 0;
     const number = ++files.sendCount;
-    if (last === 0 && isInCloud(volume)) reportLossless(self, volume);
+    reportIfLossless(self, volume);
     const batch = { writer: containerId, number, after: files.unconfirmed.has(last) ? last : 0, changes };
     const flags = isCached && { isCached, ...(changes.some(isSync) && { isSynced: true as const }) };
     const body = { volume, path: '', batch, ...flags };
@@ -51,10 +48,4 @@ export function sendChanges(
   }
   files.batched?.clear();
   if (waiter !== undefined) files.syncs = [...(files.syncs ?? []), { ...waiter, sendCount: files.sendCount }];
-}
-
-function reportLossless(self: AppContainerSelf, volume: string): void {
-  const { name } = self.state.input.config;
-  const text = `the container ${name} writes to a CSI disk or a shared file system, where a power cut loses no unsynced write`;
-  reportOmission(self, { name: 'disks', subject: folderPath(volume) ?? volume, text });
 }

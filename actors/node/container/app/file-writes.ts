@@ -18,7 +18,9 @@ import type {
   VolumeWrite,
   VolumeWritten,
 } from '../../../../protocol/messages/container.ts';
-import { foldersOf, isFolder, isInCloud } from '../../../../protocol/messages/volume-files.ts';
+import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
+import { folderPath, foldersOf, isInCloud } from '../../../../protocol/messages/volume-files.ts';
+import { isInMemory } from '../../../programs/files/mounts.ts';
 import { checkCount, filesMax, keptBytesMax } from '../../../programs/shell/script-limits.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { systemCall } from '../system-call.ts';
@@ -35,16 +37,14 @@ import {
 import { countFile } from './written-files.ts';
 
 /**
- * The file of a script or of a program in TypeScript is sent whole. So that a growing log costs no more than the time that passes, much text is
- * sent, and fetched, no faster than this.
+ * The file of a script is sent whole. So that a growing log costs no more than the time that passes, much text is sent,
+ * and fetched, no faster than this. The writes of a user's program never wait, since a kill must not lose them.
  */
 const exchangedBytesPerMs = 64;
 const smallBytes = 16_384;
-/** A kill loses a write that waits, which Linux would keep. So the files of users' programs wait only above this size. */
-const smallProgramBytes = 256 * 1024;
 
-function pauseAfter(bytes: number, freeBytes = smallBytes): number {
-  return bytes <= freeBytes ? 0 : bytes / exchangedBytesPerMs;
+function pauseAfter(bytes: number): number {
+  return bytes <= smallBytes ? 0 : bytes / exchangedBytesPerMs;
 }
 
 /** Returns the accounts of the container's written files. */
@@ -112,7 +112,6 @@ export function saveFiles(self: AppContainerSelf, isFinal = false, isSynced = fa
     const { againAtMs = 0 } = scriptFiles.sent.get(path) ?? {};
     if (!isFinal && againAtMs > now + timerToleranceMs) {
       nextMs = Math.min(nextMs, againAtMs);
-      if (isProgram) reportLateWrites(self, path);
       continue;
     }
     scriptFiles.changed.delete(path);
@@ -128,12 +127,13 @@ export function saveFiles(self: AppContainerSelf, isFinal = false, isSynced = fa
     scriptFiles.unconfirmed?.add(number);
     if (scriptFiles.unconfirmed === undefined) self.request<VolumeWrite>(input.pause, 'volume.write', body, systemCall);
     else {
-      const isCached = !isSynced && isFolder(body.volume) && !isInCloud(body.volume);
+      reportIfLossless(self, body.volume);
+      const isCached = !isSynced && isOnNodeDisk(input.config, path, body.volume);
       if (isCached) scriptFiles.unsynced = (scriptFiles.unsynced ?? new Set<string>()).add(body.volume);
       const write: VolumeWrite['body'] = isCached ? { ...body, isCached } : { ...body, isSynced: true };
       self.request<VolumeWrite>(input.pause, 'volume.write', write, { ...systemCall, note: number });
     }
-    const pauseMs = pauseAfter(content?.length ?? 0, isProgram ? smallProgramBytes : smallBytes);
+    const pauseMs = isProgram ? 0 : pauseAfter(content?.length ?? 0);
     scriptFiles.sent.set(path, { number, againAtMs: now + pauseMs });
   }
   const waiting = self.state.due.find(({ kind }) => kind === 'save-files');
@@ -141,9 +141,19 @@ export function saveFiles(self: AppContainerSelf, isFinal = false, isSynced = fa
   if (Number.isFinite(nextMs)) addTask(self, { at: nextMs, kind: 'save-files' });
 }
 
-function reportLateWrites(self: AppContainerSelf, path: string): void {
-  const text = `writes to the large file ${path} reach its volume late, so a kill can lose those that were not synced`;
-  reportOmission(self, { name: 'programs', subject: path, text });
+/** Returns whether a write to a path of a volume goes through the page cache, so that a power cut can lose it. */
+export function isOnNodeDisk(config: ContainerConfig, path: string, volume: string): boolean {
+  return !isInCloud(volume) && !isInMemory(config, path);
+}
+
+/** Names a volume of the cloud among the assumptions of the run, at the first write to it. */
+export function reportIfLossless(self: AppContainerSelf, volume: string): void {
+  const files = filesOf(self);
+  if (!isInCloud(volume) || files.lossless?.has(volume)) return;
+  files.lossless = (files.lossless ?? new Set<string>()).add(volume);
+  const { name } = self.state.input.config;
+  const text = `the container ${name} writes to a CSI disk or a shared file system, where a power cut loses no unsynced write`;
+  reportOmission(self, { name: 'disks', subject: folderPath(volume) ?? volume, text });
 }
 
 /** Returns up to which write the volumes have all of them, as far as the container knows. */
@@ -159,7 +169,10 @@ export function syncFiles(self: AppContainerSelf, purpose: Purpose): void {
   const { input, plan } = self.state;
   if (files.sendCount === 0 && plan?.workload.program !== undefined) {
     // It may have read what an earlier container had not synced.
-    files.unsynced = new Set(foldersOf(input.config)?.folders.filter((volume) => !isInCloud(volume)));
+    const mounts = Object.entries(input.config.volumes ?? {});
+    files.unsynced = new Set(
+      mounts.flatMap(([path, volume]) => (isOnNodeDisk(input.config, path, volume) ? volume : [])),
+    );
     files.unconfirmed = new Set();
   }
   for (const volume of files.unsynced ?? []) {

@@ -98,8 +98,10 @@ export interface ScriptFiles {
   listsAtMs: number;
   /** For a user's program: the writes that no volume has confirmed yet, the oldest first, and who waits for them. */
   unconfirmed?: Set<number>;
-  /** The folders of the node that have writes of a user's program which no sync has followed. */
+  /** The volumes on the node's disk that have writes of a user's program which no sync has followed. */
   unsynced?: Set<string>;
+  /** The volumes of the cloud to which it has written. */
+  lossless?: Set<string>;
   syncs?: AwaitedSync[];
   /** The files that the next batch changes, and the number of the last batch to each volume. */
   batched?: Set<string>;

@@ -36,7 +36,7 @@ export function initialApiClient(): ApiClientState {
 }
 
 /** The client during one step. */
-export class ApiClient implements ClientStep {
+export class PodApiClient implements ClientStep {
   readonly process: BuiltInProcess;
   readonly state: ApiClientState;
   readonly output: ApiOutput;
@@ -138,7 +138,7 @@ export function isApiNote(note: unknown): boolean {
  * The handlers in `on` are called in every container, so `run` must do nothing where the program does not run.
  */
 export function apiHandlers(
-  run: (process: BuiltInProcess, work: (client: ApiClient) => void) => void,
+  run: (process: BuiltInProcess, work: (client: PodApiClient) => void) => void,
 ): Pick<BuiltInProgram, 'onConnection' | 'onClose' | 'onTimer' | 'on'> {
   const onMessage = (process: BuiltInProcess, event: Message) => {
     const { exchange, ping } = (event.note ?? {}) as { exchange?: number; ping?: string };
@@ -152,7 +152,7 @@ export function apiHandlers(
   const onConnection = (
     process: BuiltInProcess,
     note: unknown,
-    work: (client: ApiClient, one: ApiConnection) => void,
+    work: (client: PodApiClient, one: ApiConnection) => void,
   ) =>
     run(process, (client) => {
       const connection = client.state.connections.get((note as ConnectionNote).api);

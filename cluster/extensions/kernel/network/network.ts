@@ -3,7 +3,7 @@
 import type { CallAddress, ServedRequest, WholeCallResult } from '../../../../actors/programs/built-in-program.ts';
 import type { Socket } from '../../../../actors/programs/program.ts';
 import { decodeBytes, encodeBytes } from '../../../../protocol/byte-text.ts';
-import { ApiClient, type ApiOutput } from '../api/api-client.ts';
+import { type ApiOutput, PodApiClient } from '../api/api-client.ts';
 import type { KernelNote, KernelProcess, KernelState } from '../process-state.ts';
 import { closeUdpPort, sendDatagram } from './datagrams.ts';
 import { type Frame, formatHead, parseHead, type RequestHead } from './frames.ts';
@@ -13,7 +13,7 @@ const healthCheckPath = '/grpc.health.v1.Health/Check';
 const connectionHeaders = ['connection', 'content-length', 'transfer-encoding'];
 
 /** Returns the client that makes the program's requests to the API. */
-export function apiClientOf(process: KernelProcess): ApiClient {
+export function apiClientOf(process: KernelProcess): PodApiClient {
   const { state } = process;
   const output: ApiOutput = {
     respond: (id, status, headers) =>
@@ -21,7 +21,7 @@ export function apiClientOf(process: KernelProcess): ApiClient {
     write: (id, body) => state.inbox.push({ kind: 'data', id, body }),
     end: (id, error) => state.inbox.push({ kind: 'end', id, head: error }),
   };
-  return new ApiClient(process as never, state.api, output);
+  return new PodApiClient(process as never, state.api, output);
 }
 
 /** Does what a frame of the program asks for. A stream without a socket is a request to the API, or a look-up. */

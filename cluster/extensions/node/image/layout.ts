@@ -75,7 +75,8 @@ function followImports(entry: string, resolver: ImportResolver): Map<string, str
   const found = new Map<string, string[]>([[entry, []]]);
   for (const [file, packages] of found)
     for (const specifier of codePattern.test(file) || file === entry ? specifiersIn(readFileSync(file, 'utf8')) : []) {
-      const [own, name] = [resolver.resolve(specifier, file), packageOf(specifier)];
+      const own = resolver.resolve(specifier, file);
+      const name = packageOf(specifier);
       if (own !== undefined && !found.has(own)) found.set(own, []);
       else if (own === undefined && name !== undefined) packages.push(name);
     }
@@ -100,7 +101,8 @@ class LayoutMaker {
     const isOwn = !folder.split(sep).includes('node_modules') || isWithin(folder, this.#entry);
     const byName = (a: Dirent, b: Dirent) => (a.name < b.name ? -1 : 1);
     for (const one of readdirSync(folder, { withFileTypes: true }).sort(byName)) {
-      const [path, at] = [join(folder, one.name), `${place}/${one.name}`];
+      const path = join(folder, one.name);
+      const at = `${place}/${one.name}`;
       if (one.name === 'node_modules' || (!isOwn && one.isFile() && unreadPattern.test(one.name))) continue;
       if (isOwn && /^\.|\.troupe$/.test(one.name) && !isWithin(path, this.#entry)) this.leftOut.push(at);
       else if (one.isDirectory()) this.addFolder(path, at);

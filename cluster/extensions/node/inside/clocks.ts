@@ -25,12 +25,14 @@ export function prepareClocks(): void {
 }
 
 /** Replaces the binding `performance`. Computing takes no time, so the loop is always idle and never late. */
-export function performanceCalls({ milestones, constants, createELDHistogram, Histogram }: Internal): object {
-  milestones.fill(0);
+export function performanceCalls({ constants, createELDHistogram, Histogram, ...native }: Internal): object {
+  // Native code goes on writing real times into its own.
+  const milestones = new Float64Array(native.milestones.length);
   milestones[constants.NODE_PERFORMANCE_MILESTONE_LOOP_EXIT] = -1;
   milestones[constants.NODE_PERFORMANCE_MILESTONE_TIME_ORIGIN_TIMESTAMP] = Math.round(clock.originMs * 1000);
   const nothing = () => {};
   return {
+    milestones,
     now: clock.read,
     loopIdleTime: clock.read,
     uvMetricsInfo: () => [0, 0, 0],

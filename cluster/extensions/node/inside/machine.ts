@@ -58,7 +58,7 @@ export function v8Calls(native: Internal): object {
   heap[native.kTotalHeapSizeIndex] = fixedMemory.heapTotal;
   heap[native.kUsedHeapSizeIndex] = fixedMemory.heapUsed;
   heap[native.kHeapSizeLimitIndex] = 2048 * mib;
-  heap[native.kTotalAvailableSizeIndex] = 2048 * mib - fixedMemory.heapUsed;
+  heap[native.kTotalAvailableSize] = 2048 * mib - fixedMemory.heapUsed;
   native.heapSpaceStatisticsBuffer.fill(0);
   native.heapCodeStatisticsBuffer.fill(0);
   const nothing = () => {};

@@ -132,8 +132,9 @@ export function contextCalls({ makeContext, ContextifyScript }: Internal): objec
       const own = hidden.filter((name) => name in given);
       for (const name of own) Reflect.deleteProperty(sandbox, name);
       const made = makeContext(sandbox, ...args);
-      const realm = new ContextifyScript('this', 'realm').runInContext(made ?? sandbox, -1, false, false, false);
-      prepareRealm(realm);
+      const script = new (builtin('vm').Script)('this');
+      // The method of `vm` would refuse, since the context is not marked as one yet.
+      prepareRealm(ContextifyScript.prototype.runInContext.call(script, made ?? sandbox, -1, false, false, false));
       for (const name of own) Object.defineProperty(sandbox, name, given[name] as PropertyDescriptor);
       return made;
     },

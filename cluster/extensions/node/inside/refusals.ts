@@ -1,14 +1,14 @@
 /** What would reach the real machine is refused where it is used. The run names it even if the program goes on. */
 
 import { omit } from './kernel.ts';
-import { type Call, presentCalls } from './stacks.ts';
+import { presentCalls, type StackCall } from './stacks.ts';
 
 export const refusalCode = 'ERR_NOT_SIMULATED';
 
 /** What a program uses, and what to do instead. */
 export type Refusal = readonly [what: string, wayOut?: string];
 
-function placeOf({ path, line }: Call): string {
+function placeOf({ path, line }: StackCall): string {
   return `${path}:${line}`;
 }
 

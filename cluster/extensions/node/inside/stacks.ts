@@ -17,14 +17,14 @@ export function prepareStacks(): void {
 }
 
 /** A call in a file of the program. The path is relative to the image's folder. */
-export interface Call {
+export interface StackCall {
   readonly name: string;
   readonly path: string;
   readonly line: string;
 }
 
 /** Returns the calls in a stack trace that are not Node's own, the innermost first. */
-export function callsIn(stack: unknown): Call[] {
+export function callsIn(stack: unknown): StackCall[] {
   const lines = String(stack).matchAll(/^ +at (?:async )?(?:(.+?) \()?(?:file:\/\/)?(\/[^:\n]+):(\d+):\d+/gm);
   return [...lines].slice(0, framesMax).map(([, name = '<anonymous>', path = '', line = '']) => {
     return { name, path: path.replace(`${imageFolder}/`, ''), line };
@@ -32,7 +32,7 @@ export function callsIn(stack: unknown): Call[] {
 }
 
 /** Returns the calls that have led here. */
-export function presentCalls(): Call[] {
+export function presentCalls(): StackCall[] {
   const { stackTraceLimit, prepareStackTrace } = Error;
   Object.assign(Error, { stackTraceLimit: 100, prepareStackTrace: undefined });
   const { stack } = new Error();

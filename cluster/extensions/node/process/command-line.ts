@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { type Image, isImageFile } from '../image/image-format.ts';
 
-export interface CommandLine {
+export interface NodeCommandLine {
   readonly script: string;
   readonly args: readonly string[];
   /** All options for Node in the command. */
@@ -57,7 +57,7 @@ export function parseCommandLine(
   command: readonly string[] | undefined,
   args: readonly string[],
   { directory, nodeOptions }: { directory: string; nodeOptions: string },
-): CommandLine {
+): NodeCommandLine {
   // The entry point of the official images runs arguments that are a command.
   const isCommand = (word = '') =>
     [initPattern, packageManagerPattern, runnerPattern].some((one) => one.test(posix.basename(word)));
@@ -89,7 +89,8 @@ export function parseCommandLine(
 
   const lists = { flags: [] as string[], required: [] as string[], imported: [] as string[] };
   for (const option of [...takeOptions(nodeOptions.split(/\s+/).filter(Boolean)), ...execArgv]) {
-    const [, key = '', value = ''] = /^([^=]*)=?(.*)$/.exec(option) ?? [];
+    const [key = ''] = option.split('=', 1);
+    const value = option.slice(key.length + 1);
     if (needlessPattern.test(option) || loaderPattern.test(value)) continue;
     if (key === '-r' || key === '--require') lists.required.push(value);
     else if (key === '--import') lists.imported.push(value);

@@ -8,7 +8,7 @@ import { initialState } from '../../kernel/process-state.ts';
 import { type Runtime, step } from '../../kernel/steps.ts';
 import type { ProcessSetup } from '../channel.ts';
 import { imageFolder } from '../image/image-format.ts';
-import { type CommandLine, parseCommandLine } from './command-line.ts';
+import { type NodeCommandLine, parseCommandLine } from './command-line.ts';
 import type { OpenImage } from './open-image.ts';
 import { ffiPath, RealProcess } from './real-process.ts';
 import type { NodeProcess, NodeState } from './state.ts';
@@ -55,15 +55,27 @@ export class NodeRuntime implements Runtime<NodeState> {
   }
 }
 
-function setupOf(process: NodeProcess, line: CommandLine, directory: string): ProcessSetup {
+function setupOf(process: NodeProcess, line: NodeCommandLine, directory: string): ProcessSetup {
   const { input, env, hostname, ip, user } = process;
   const { cores, memoryBytes } = input.machine ?? usualMachine;
   const { cpuLimitMilli = Number.POSITIVE_INFINITY, memoryLimitBytes = 0 } = input.config.resources;
   const mounts = mountPointsOf(input.config).map(({ path }) => path);
   const { script, args, execArgv, required, imported, isInit } = line;
   return {
-    ...{ argv: [script, ...args], execArgv, required, imported, isInit, directory, env },
-    ...{ hostname, ip, user, kernelRelease, uptimeMs: process.monotonic(), memoryBytes, memoryLimitBytes },
+    argv: [script, ...args],
+    execArgv,
+    required,
+    imported,
+    isInit,
+    directory,
+    env,
+    hostname,
+    ip,
+    user,
+    kernelRelease,
+    uptimeMs: process.monotonic(),
+    memoryBytes,
+    memoryLimitBytes,
     isAdapter: process.workload.clients !== undefined && process.workload.clients.adapter === undefined,
     cores: Math.ceil(cores),
     coresMax: Math.max(1, Math.min(Math.ceil(cores), Math.floor(cpuLimitMilli / 1000))),

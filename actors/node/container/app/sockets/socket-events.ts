@@ -6,7 +6,6 @@ import { type Kernel, ownerOf } from '../kernel.ts';
 import { type AppContainerSelf, addTask, dropTask } from '../state.ts';
 import { noteClosed, noteReceived } from './socket-notes.ts';
 import type { OpenSocket, SocketEvent, SocketTask } from './socket-state.ts';
-import type { TcpStream } from './stream-state.ts';
 
 /** The time that a program needs to notice an event. So no exchange within one process stops the clock. */
 export const eventDelayMs = 0.01;
@@ -36,28 +35,27 @@ const pieceMsMax = 0.5;
 /** Half of the cuts are within this many bytes, where messages have their length. */
 const headerBytes = 8;
 
-/** Hands data to a program. On a stream it joins what has arrived since the program last ran. */
+/** Hands data to a program. TCP joins what has arrived since the program last ran. */
 export function notifyData(self: AppContainerSelf, socket: OpenSocket, text: string): void {
-  const { stream } = socket;
-  if (stream === undefined) {
+  if (socket.protocol === 'udp') {
     notify(self, socket, { is: 'data', text });
     return;
   }
   noteReceived(self, socket, text);
   const waitMs = self.state.splitsReads ? joinMsMax * self.random() * self.random() : 0;
-  if (stream.arrived === '') notify(self, socket, { is: 'arrival' }, eventDelayMs + waitMs);
-  stream.arrived += text;
+  if (!socket.arrived) notify(self, socket, { is: 'arrival' }, eventDelayMs + waitMs);
+  socket.arrived = (socket.arrived ?? '') + text;
 }
 
-/** Takes what has arrived on a stream. A fault may leave a part of it for later, unless `isWhole`. */
-function takeArrived(self: AppContainerSelf, socket: OpenSocket, stream: TcpStream, isWhole: boolean): string {
-  const { arrived } = stream;
-  stream.arrived = '';
+/** Takes what has arrived. A fault may leave a part of it for later, unless `isWhole`. */
+function takeArrived(self: AppContainerSelf, socket: OpenSocket, isWhole: boolean): string {
+  const { arrived = '' } = socket;
+  socket.arrived = '';
   if (isWhole || !self.state.splitsReads || self.random() < 0.5) return arrived;
   const bytes = encodeBytes(arrived);
   const at = 1 + Math.floor(self.random() * (self.random() < 0.5 ? headerBytes : bytes.length));
   if (at >= bytes.length) return arrived;
-  stream.arrived = decodeBytes(bytes.subarray(at));
+  socket.arrived = decodeBytes(bytes.subarray(at));
   notify(self, socket, { is: 'arrival' }, eventDelayMs + pieceMsMax * self.random());
   return decodeBytes(bytes.subarray(0, at));
 }
@@ -75,9 +73,8 @@ export function stopTimer(self: AppContainerSelf, { timer }: OpenSocket): void {
 
 /** Hands an event to the program of a socket, unless that has closed it since. */
 export function deliver(kernel: Kernel, socket: OpenSocket, event: SocketEvent): void {
-  const { stream } = socket;
-  if (stream?.arrived && (event.is === 'arrival' || event.is === 'close'))
-    deliver(kernel, socket, { is: 'data', text: takeArrived(kernel.self, socket, stream, event.is === 'close') });
+  if (socket.arrived && (event.is === 'arrival' || event.is === 'close'))
+    deliver(kernel, socket, { is: 'data', text: takeArrived(kernel.self, socket, event.is === 'close') });
   const { owner } = socket;
   if (owner === undefined || event.is === 'arrival') return;
   const program = ownerOf(kernel, owner);

@@ -36,6 +36,8 @@ export interface OpenSocket {
   packet?: Packet;
   /** What a client has sent before it was connected. */
   unsent?: string[];
+  /** What has arrived over TCP since the program last ran. */
+  arrived?: string;
   timer?: SocketTask | undefined;
   /** A client's socket becomes a stream when it is connected. */
   readonly wantsStream?: true;
@@ -55,7 +57,7 @@ export interface OpenSocket {
   http?: { text: string; request?: Packet | undefined; isLast?: boolean };
 }
 
-/** What happens to a socket. `timeout` is for the kernel. With `arrival`, the data is in the stream. */
+/** What happens to a socket. `timeout` is for the kernel. With `arrival`, the data is in the socket. */
 export type SocketEvent =
   | { readonly is: 'open' | 'timeout' | 'writable' | 'arrival' }
   | { readonly is: 'data'; readonly text: string }

@@ -1,6 +1,6 @@
 /**
- * A stream is a TCP socket with the buffers and timers of Linux, as Go programs have them. The sockets of other programs
- * are kinder. All sizes count the bytes of the program, without the kernel's overhead.
+ * A stream is a TCP socket with the buffers and timers of Linux, as unchanged programs have them. Other sockets take any
+ * amount of data. All sizes count the bytes of the program, without the kernel's overhead.
  */
 
 /** What a fault allows the buffers of a container. */
@@ -55,8 +55,6 @@ export interface TcpStream {
   hasLimitedPeer: boolean;
   /** Whether the peer has set a linger of 0, so that its kernel resets the connection if it is killed. */
   isResetAtEnd?: boolean;
-  /** What has arrived since the program last ran. */
-  arrived: string;
 
   /** When the peer was last heard, and since when written data has made no progress, on the monotonic clock. */
   heardMs: number;
@@ -98,7 +96,6 @@ export function makeStream(peer: TcpStream['peer'], isLoopback: boolean, nowMs: 
     windowEnd: firstWindowBytes,
     receiveBufferBytes: firstReceiveBufferBytes,
     hasLimitedPeer: false,
-    arrived: '',
     heardMs: nowMs,
     stuckMs: nowMs,
     probedMs: nowMs,

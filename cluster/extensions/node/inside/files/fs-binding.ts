@@ -4,7 +4,7 @@ import { builtin, type Internal, nativeBinding } from '../internals.ts';
 import { afterSync, blockForSync, defer, inContext, inPool } from '../loop.ts';
 import { calls, isDirectory, isLocal, present } from './file-calls.ts';
 import { errorOf, Failure, isFailure, unlessFails } from './file-errors.ts';
-import { bytesOf, copyOptions, encoded, type Operation, operations } from './fs-operations.ts';
+import { bytesOf, copyOptions, encoded, type FsOperation, operations } from './fs-operations.ts';
 import { loaderCalls } from './packages.ts';
 import { entryTypeOf } from './stats.ts';
 import { checkWatchers, StatWatcher } from './watchers.ts';
@@ -22,7 +22,7 @@ function checkedMode(mode: unknown): number {
 }
 
 /** Checks the arguments that Node leaves to its native code. */
-function checkArguments({ takes }: Operation, args: Internal[]): string[] {
+function checkArguments({ takes }: FsOperation, args: Internal[]): string[] {
   const paths: string[] = [];
   for (const [i, kind] of [...takes].entries()) {
     if (kind === 'm') args[i] = checkedMode(args[i]);
@@ -37,7 +37,7 @@ function checkArguments({ takes }: Operation, args: Internal[]): string[] {
 }
 
 /** Does an operation. Returns its result or its failure, and the caller whose sync has to end first. */
-function perform(operation: Operation, args: readonly unknown[]): [unknown, number | undefined] {
+function perform(operation: FsOperation, args: readonly unknown[]): [unknown, number | undefined] {
   Object.assign(present, { caller: undefined, hasChanged: false });
   let result: unknown;
   try {
@@ -51,7 +51,7 @@ function perform(operation: Operation, args: readonly unknown[]): [unknown, numb
   return [result, caller];
 }
 
-function functionOf(name: string, operation: Operation): (...args: Internal[]) => unknown {
+function functionOf(name: string, operation: FsOperation): (...args: Internal[]) => unknown {
   return (...args) => {
     const paths = checkArguments(operation, args);
     const errorFor = (failure: Failure) => errorOf(failure, operation.syscall ?? name, paths);
@@ -78,7 +78,7 @@ function functionOf(name: string, operation: Operation): (...args: Internal[]) =
   };
 }
 
-function functionsOf(all: Readonly<Record<string, Operation>>): Record<string, Internal> {
+function functionsOf(all: Readonly<Record<string, FsOperation>>): Record<string, Internal> {
   return Object.fromEntries(Object.entries(all).map(([name, operation]) => [name, functionOf(name, operation)]));
 }
 

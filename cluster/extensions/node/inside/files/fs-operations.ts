@@ -16,7 +16,7 @@ import {
 } from './whole-files.ts';
 
 /** A function of the binding. It gets its paths as texts. */
-export interface Operation {
+export interface FsOperation {
   /** What its first arguments are: `p` for a path, `d` for a descriptor, `f` for either, and `m` for a mode. */
   readonly takes: string;
   /** The name of the system call in errors, if it is not that of the function. */
@@ -34,7 +34,7 @@ export const encoded = (name: string, encoding: BufferEncoding | 'buffer' | unde
 const timeOf = (seconds: number) => ({ modifiedMs: seconds * 1000 });
 const ownerOf = (uid: number, gid: number) => ({ ...(uid >= 0 && { uid }), ...(gid >= 0 && { gid }) });
 
-function stat(isLink: boolean): Operation {
+function stat(isLink: boolean): FsOperation {
   const run = (path: string, isBig: boolean, _: unknown, mustExist = true) => {
     const look = () => statsOf(calls.stat(path, isLink), isBig);
     return mustExist ? look() : unlessFails(look, 'ENOENT', 'ENOTDIR');
@@ -100,7 +100,7 @@ function fileHandle(fd: number): object {
   return { fd, getAsyncId: () => -1, close: () => binding.close(fd, kUsePromises), closeSync: () => binding.close(fd) };
 }
 
-export const operations: Readonly<Record<string, Operation>> = {
+export const operations: Readonly<Record<string, FsOperation>> = {
   open: { takes: 'p', run: calls.open },
   openFileHandle: {
     takes: 'p',

@@ -58,7 +58,8 @@ class FileWatcher extends Handle {
   }
 
   check(): void {
-    const [before, after] = [this.#seen, look(this.#path)];
+    const before = this.#seen;
+    const after = look(this.#path);
     this.#seen = after;
     for (const name of new Set([...before.keys(), ...after.keys()])) {
       if (before.has(name) !== after.has(name)) defer(() => this.#report('rename', name));
@@ -96,7 +97,8 @@ export class StatWatcher extends Handle {
 
   start(given: string, intervalMs: number): number {
     const read = () => unlessFails(() => calls.stat(String(given)));
-    let [last, lastFound] = [read(), noFile];
+    let last = read();
+    let lastFound = noFile;
     const report = (status: InodeStatus | undefined, before: InodeStatus) => {
       const both = [status ?? noFile, before].flatMap((one) => [...statsOf(one, this.#isBig)]);
       const stats = this.#isBig ? BigInt64Array.from(both as bigint[]) : Float64Array.from(both as number[]);
@@ -104,7 +106,8 @@ export class StatWatcher extends Handle {
     };
     if (last === undefined) defer(() => report(undefined, noFile));
     const poll = () => {
-      const [status, before] = [read(), last];
+      const status = read();
+      const before = last;
       lastFound = before ?? lastFound;
       last = status;
       if (!isSame(status, before)) report(status, lastFound);

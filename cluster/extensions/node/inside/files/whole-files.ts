@@ -57,8 +57,9 @@ export function makeDirectories(path: string, mode: number): string | undefined 
     calls.mkdir(path, mode);
     return path;
   } catch (error) {
-    if (isFailure(error, 'EEXIST', 'EROFS', 'EACCES') && isDirectory(unlessFails(() => calls.stat(path))))
-      return undefined;
+    // For a link that leads nowhere, Node returns the error of this second call.
+    if (isFailure(error, 'EEXIST') && isDirectory(calls.stat(path))) return undefined;
+    if (isFailure(error, 'EROFS', 'EACCES') && isDirectory(unlessFails(() => calls.stat(path)))) return undefined;
     if (!isFailure(error, 'ENOENT') || dirname(path) === path) throw error;
     const first = makeDirectories(dirname(path), mode);
     if (unlessFails(() => calls.stat(path)) === undefined) calls.mkdir(path, mode);

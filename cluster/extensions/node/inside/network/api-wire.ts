@@ -7,7 +7,7 @@ import { send, setup } from '../kernel.ts';
 import { defer } from '../loop.ts';
 import { refuse } from '../refusals.ts';
 import { freePort } from './addresses.ts';
-import { type Arrival, openStream, type Receiver, receivers, type Wire } from './wires.ts';
+import { openStream, type Receiver, receivers, type Wire, type WireArrival } from './wires.ts';
 
 const { KUBERNETES_SERVICE_HOST: serviceIp, KUBERNETES_SERVICE_PORT: servicePort } = setup.env;
 
@@ -51,7 +51,7 @@ export class ApiWire implements Wire, Receiver {
     this.#exchange = { id, isLast, body: first[0] === 'HEAD' ? 'none' : 'chunks' };
   }
 
-  receive({ kind, head = '', body = '' }: Arrival): void {
+  receive({ kind, head = '', body = '' }: WireArrival): void {
     const exchange = this.#exchange;
     if (exchange === undefined) return;
     const pass = (text: string) => this.receiver.receive({ kind: 'data', body: text });

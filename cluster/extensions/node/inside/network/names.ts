@@ -4,12 +4,12 @@ import type { DnsRecord, DnsResponse } from '../../../../../protocol/messages/dn
 import { builtin, errnoOf, type Internal } from '../internals.ts';
 import { defer, type Holder, holders, inContext } from '../loop.ts';
 import { refuse, refusing } from '../refusals.ts';
-import { type Arrival, openStream, receivers } from './wires.ts';
+import { openStream, receivers, type WireArrival } from './wires.ts';
 
 /** Asks for the addresses of a name, or for records of a type. Returns a function that cancels the wait. */
-function lookUp(name: string, type: string | undefined, onEnd: (arrival: Arrival) => void): () => void {
+function lookUp(name: string, type: string | undefined, onEnd: (arrival: WireArrival) => void): () => void {
   const holder: Holder = { isActive: () => true };
-  const receive = inContext((arrival: Arrival) => {
+  const receive = inContext((arrival: WireArrival) => {
     receivers.delete(id);
     holders.delete(holder);
     onEnd(arrival);

@@ -5,7 +5,7 @@ import { handleOver } from '../handle.ts';
 import { builtin, errnoOf, type Internal, nativeBinding } from '../internals.ts';
 import { afterClose, defer, inContext } from '../loop.ts';
 import { deliverRead } from '../native-callbacks.ts';
-import type { Arrival, Receiver, Wire } from './wires.ts';
+import type { Receiver, Wire, WireArrival } from './wires.ts';
 
 const { streamBaseState, kBytesWritten, kLastWriteErr, kLastWriteWasAsync } = nativeBinding('stream_wrap');
 const { JSStream } = nativeBinding('js_stream');
@@ -59,7 +59,7 @@ export class Stream extends handleOver(JSStream) implements Receiver {
     return this.onOpen !== undefined || this.#writes.length > 0 || (this.isReferenced && this.#isReading);
   }
 
-  receive({ kind, head, body = '' }: Arrival): void {
+  receive({ kind, head, body = '' }: WireArrival): void {
     if (this.isClosed) return;
     const failure = errnoOf(failures[head ?? ''] ?? 'ECONNRESET');
     if (this.onOpen !== undefined) this.onOpen(kind === 'open' ? 0 : failure, head);

@@ -126,7 +126,8 @@ export class TCP extends Socket {
     if (ip !== loopback6 && ip !== '::') return errnoOf('ENETUNREACH');
     const listener = listeners.get(port) as TCP | undefined;
     if (listener === undefined) omit('IPv6 between the containers of a pod');
-    const [local, remote] = [addressOf(loopback6, this.local?.port ?? freePort()), addressOf(loopback6, port)];
+    const local = addressOf(loopback6, this.local?.port ?? freePort());
+    const remote = addressOf(loopback6, port);
     this.beginConnect(request, () => Object.assign(this, { local, remote }));
     const server = () => Object.assign(new TCP(), { local: remote, remote: local });
     this.connectLocally(listener?.local?.family === 'IPv6' ? listener : undefined, server);

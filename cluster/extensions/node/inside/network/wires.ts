@@ -6,10 +6,10 @@ import { ask, send, tell } from '../kernel.ts';
 import { defer } from '../loop.ts';
 
 /** A frame whose data may be bytes already. */
-export type Arrival = Pick<TextFrame, 'kind' | 'head'> & { readonly body?: string | Uint8Array | undefined };
+export type WireArrival = Pick<TextFrame, 'kind' | 'head'> & { readonly body?: string | Uint8Array | undefined };
 
 export interface Receiver {
-  receive(arrival: Arrival): void;
+  receive(arrival: WireArrival): void;
 }
 
 export interface Wire {
@@ -47,7 +47,7 @@ export class KernelWire implements Wire, Receiver {
     receivers.set(this.#id, this);
   }
 
-  receive(arrival: Arrival): void {
+  receive(arrival: WireArrival): void {
     if (arrival.kind === 'open') this.isPlain = arrival.head?.endsWith(' http') === true;
     this.receiver.receive(arrival);
   }
@@ -99,7 +99,8 @@ class LocalWire implements Wire {
 
 /** Returns the wires of two sockets that are connected within the process. */
 export function localWires(a: Receiver, b: Receiver): [Wire, Wire] {
-  const [near, far] = [new LocalWire(a), new LocalWire(b)];
+  const near = new LocalWire(a);
+  const far = new LocalWire(b);
   near.back = far;
   far.back = near;
   return [near, far];

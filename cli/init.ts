@@ -1,7 +1,7 @@
 /** `troupe init`: writes a first story and its manifests, or the story of an outage. */
 
 import { existsSync } from 'node:fs';
-import { dirname, isAbsolute, join, relative } from 'node:path';
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { filesInMemory } from '../cluster/files/files.ts';
 import { writeOutput } from '../cluster/files/output-file.ts';
@@ -13,8 +13,10 @@ import { packageFolder, pathFromHere } from '../story/shipped-experiments.ts';
 import { firstFiles, sampleFile, storyFile } from './init/first-files.ts';
 import { askForFacts, type OutageAnswers, withQuestions } from './init/outage-questions.ts';
 import { triggerNames } from './init/outage-triggers.ts';
+import { findStartScript } from './init/start-script.ts';
 import { type AdapterOptions, filesForAdapter } from './init/story-for-adapter.ts';
 import { storyForManifests } from './init/story-for-manifests.ts';
+import { filesForNode } from './init/story-for-node.ts';
 import { storyForOutage } from './init/story-for-outage.ts';
 import { visitedServices } from './init/visited-services.ts';
 import { conflictOf, refuseExtra, UsageError } from './shared/arguments.ts';
@@ -32,7 +34,9 @@ const outageArgs = {
 
 /** What is tested through an adapter. */
 const serverArgs = {
-  server: input(option('PATH', 'With --adapter: the server, in Go or TypeScript; omit it for an embedded store')),
+  server: input(
+    option('PATH', 'With --adapter: the server, a script or a folder with Go; omit it for an embedded store'),
+  ),
   replicas: option('N', "The number of the server's replicas (default: 1)"),
   port: option('PORT', 'The port that the server listens on (default: 8080)'),
   'peer-port': option('PORT', 'The port on which its replicas call each other (default: the same)'),
@@ -42,10 +46,11 @@ const serverArgs = {
 /** The command. */
 export const command = defineCommand({
   description:
-    'Writes a first story with its manifests; comments in it explain the format. With outage as its first argument, it asks about an outage of your own and writes its story. It never overwrites a file. Exit code: 0 done, 1 the files cannot be written, 2 bad usage, or a file exists.',
+    'Writes a first story with its manifests; comments in it explain the format. In a folder whose package.json starts a script, the story runs that program. With outage as its first argument, it asks about an outage of your own and writes its story. It never overwrites a file. Exit code: 0 done, 1 the files cannot be written, 2 bad usage, or a file exists.',
   examples: `EXAMPLES
 
   troupe init shop                            writes shop/story.yaml and shop/manifests/web.yaml
+  troupe init --node src/server.ts            writes a story for your Node.js program
   troupe init shop --manifests shop/rendered  writes a story for your own manifests
   troupe init --adapter ./adapter --server ./server --replicas 3
                                               writes a story that checks your server's history
@@ -61,6 +66,9 @@ export const command = defineCommand({
     }),
     manifests: input(
       option('PATH', 'Writes a story for these manifests: a file, a folder, a chart or a kustomization'),
+    ),
+    node: input(
+      option('PATH', "Writes a story for this Node.js script (default: the one in the folder's package.json)"),
     ),
     ...under('server', {
       adapter: input(option('PATH', 'Writes a story in which clients call a server through this adapter')),
@@ -82,8 +90,13 @@ export const command = defineCommand({
       throw new UsageError(`--${ofServer} needs an adapter`, 'add --adapter PATH (docs/guides/servers.md)');
     if (adapter !== undefined && (isOutage || args.manifests !== undefined))
       throw conflictOf('adapter', isOutage ? (answered ?? 'trigger') : 'manifests');
+    const other = isOutage
+      ? (answered ?? 'trigger')
+      : ['adapter', 'manifests'].find((name) => args[name] !== undefined);
+    if (args.node !== undefined && other !== undefined) throw conflictOf('node', other);
     checkIsNew(join(folder, storyFile));
-    const written = await (isOutage ? outageFiles(args, folder) : storyFiles(args, folder));
+    const node = args.node ?? (other === undefined ? findStartScript(resolve(folder)) : undefined);
+    const written = await (isOutage ? outageFiles(args, folder) : storyFiles({ ...args, node }, folder));
     const files = Object.entries(written).map(([name, text]) => ({
       path: join(folder, name),
       text: name === storyFile ? schemaLine(folder) + text : text,
@@ -92,7 +105,10 @@ export const command = defineCommand({
     for (const { path, text } of files) writeOutput(path, outputKinds.newFile, text);
     printLine(`wrote ${files.map(({ path }) => path).join(' and ')}`);
     printLine(`run it: troupe run ${shellQuote(join(folder, storyFile))}`);
-    if (adapter !== undefined) printLine(`search it: troupe lab explore ${shellQuote(join(folder, storyFile))}`);
+    if ((adapter ?? node) !== undefined)
+      printLine(`search it: troupe lab explore ${shellQuote(join(folder, storyFile))}`);
+    if (written === firstFiles && existsSync(join(folder, 'package.json')))
+      printLine('this is an example, since package.json starts no script; for your program, add --node PATH');
     if (isOutage) printLine('then fill in the parts marked "To do"; troupe lab outages FILE shows it in a browser');
     return 0;
   },
@@ -108,12 +124,13 @@ function schemaLine(folder: string): string {
 /** The texts of files by their paths in the folder. */
 type WrittenFiles = Readonly<Record<string, string>>;
 
-/** Returns a first story, one about manifests anywhere, or one for an adapter. @throws InputError, ManifestError */
+/** Returns a first story, one about manifests anywhere, or one for an adapter or a program. @throws InputError, ManifestError */
 function storyFiles(
-  options: Omit<AdapterOptions, 'adapter'> & Record<'adapter' | 'manifests', string | undefined>,
+  options: Omit<AdapterOptions, 'adapter'> & Record<'adapter' | 'manifests' | 'node', string | undefined>,
   folder: string,
 ): WrittenFiles {
-  const { manifests, adapter } = options;
+  const { manifests, adapter, node } = options;
+  if (node !== undefined) return filesForNode(node, folder);
   if (adapter !== undefined) return filesForAdapter({ ...options, adapter }, folder);
   if (manifests === undefined) return firstFiles;
   const story = storyForManifests(relative(folder, manifests) || '.', loadManifests([manifests], { isForStory: true }));

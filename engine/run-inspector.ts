@@ -16,6 +16,7 @@ import type { MachineSummary } from './core/machines.ts';
 import type { FiredTimer } from './core/recorder.ts';
 import type { SavedActor } from './core/saved-actor.ts';
 import type { ProcessorReading } from './processor/reading.ts';
+import type { StateValue } from './statechart/chart.ts';
 
 /** Reads the machines and actors of a run. */
 export abstract class RunInspector {
@@ -50,6 +51,13 @@ export abstract class RunInspector {
   /** Returns a short summary of a living actor; undefined when none lives there. */
   summarizeActor(address: string): ActorSummary | undefined {
     return summarizeActor(this.core, address);
+  }
+
+  /** Returns the state value and the context of a living actor; undefined before its first step. */
+  snapshotOf(address: string): { readonly value: StateValue; readonly context: unknown } | undefined {
+    const instance = this.core.slots.get(address)?.instance;
+    if (instance?.chartState === undefined) return undefined;
+    return { value: instance.chart.value(instance), context: instance.context };
   }
 
   /** Returns an actor's whole state. A recorder passes the message or the timer that the actor is about to handle. */

@@ -6,6 +6,7 @@ import type { CloudNodeGroup } from '../../protocol/messages/cloud.ts';
 import type { DeclareScope } from '../../protocol/model-scope.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
+import type { ReadActors } from '../../protocol/observed-actor.ts';
 import type { Reconciler } from '../control-plane/controller-manager/controller/reconciler.ts';
 import type { SchedulerPlugin } from '../control-plane/scheduler/added-plugins.ts';
 import type { BuiltInProgram } from '../programs/built-in-program.ts';
@@ -53,6 +54,8 @@ export interface ClusterObservation<Config = unknown> {
   objects(resource: 'pods'): readonly Pod[];
   objects(resource: 'nodes'): readonly Node[];
   objects<Kind extends KubernetesObject = KubernetesObject>(resource: string): readonly Kind[];
+  /** Returns the running actors of a statechart, with their state values and contexts. */
+  readonly actors: ReadActors;
   /** Returns a reading of each of the add-on's running actors that has it, in the order of their addresses. */
   read<Value>(reading: string): Value[];
   /** Returns ms since the Unix epoch, whatever the clocks of the machines say. */
@@ -125,6 +128,11 @@ export function defineAddon<Own extends Flags = Record<never, never>, Input = un
   addon: Addon<Own, Input> & NoInfer<ComponentInput<FlagValues<Own>> extends Input ? unknown : { input: unknown }>,
 ): Addon<Own, Input> {
   return addon;
+}
+
+/** Returns the definitions of an add-on's actor and its children. */
+export function actorsOf({ actor, children = [] }: Addon): ActorDefinition[] {
+  return [actor ?? [], children].flat();
 }
 
 /** Returns the token that stands for an add-on's component in addresses. */

@@ -1,7 +1,8 @@
 /** Writes the story and the manifests that test a server, or an embedded store, through an adapter. */
 
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { basename, relative, resolve } from 'node:path';
+import { specifiersIn } from '../../cluster/extensions/node/image/imports.ts';
 import { adapterPort } from '../../protocol/client-history.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
@@ -35,8 +36,8 @@ export function filesForAdapter(options: AdapterOptions, folder: string): Record
     const needsServer = (['replicas', 'port', 'peer-port', 'first-id'] as const).find(
       (option) => options[option] !== undefined,
     );
-    if (needsServer !== undefined || !adapter.startsWith('go:')) {
-      const what = needsServer === undefined ? 'an adapter in TypeScript' : `--${needsServer}`;
+    if (needsServer !== undefined || adapter.startsWith('program:')) {
+      const what = needsServer === undefined ? 'an adapter made with defineAdapter' : `--${needsServer}`;
       throw new UsageError(`${what} needs a server`, 'add --server PATH, with its main package or its module');
     }
     const images = embeddedImages(adapter);
@@ -62,14 +63,17 @@ function parseUpTo(name: string, text: string | undefined, max: number, min = 1)
   throw new UsageError(`--${name} ${text} is too large`, `write at most ${max}`);
 }
 
-/** Returns the field of a workload that runs a folder with Go, or a module. */
+/** Returns the field of a workload that runs a folder with Go, a module for `troupe/actors`, or a Node.js script. */
 function programAt(path: string, folder: string): string {
-  const stats = statSync(path.split('#')[0] ?? '', { throwIfNoEntry: false });
+  const [file = ''] = path.split('#');
+  const stats = statSync(file, { throwIfNoEntry: false });
   if (stats === undefined) {
-    const fix = 'name a folder with Go files, or a module in TypeScript (docs/guides/servers.md)';
+    const fix = 'name a folder with Go files, or a script (docs/guides/servers.md)';
     throw new InputError([{ file: path, what: 'there is no such folder or file', fix }]);
   }
-  const field = stats.isDirectory() || path.endsWith('.wasm') ? 'go' : 'program';
+  const isGo = stats.isDirectory() || path.endsWith('.wasm');
+  const isModule = () => file !== path || specifiersIn(readFileSync(file, 'utf8')).includes('troupe/actors');
+  const field = isGo ? 'go' : isModule() ? 'program' : 'node';
   const fromStory = relative(folder, path) || '.';
   return `${field}: ${/^[\w./][\w./-]*$/.test(fromStory) ? fromStory.replace(/^(?!\.)/, './') : JSON.stringify(fromStory)}`;
 }
@@ -117,7 +121,7 @@ expect:
 `;
 }
 
-const embeddedArgs = `# The adapter's Open gets this.
+const embeddedArgs = `# The adapter opens its store here.
           args: [/data]`;
 const serverArgs = `# The server's arguments. They can use the variables below, as in ["--id=$(ID)", "--peers=$(PEERS)"].
           args: []`;

@@ -3,6 +3,7 @@
  * expressions.
  */
 
+import type { ReadActors } from '../../protocol/observed-actor.ts';
 import type { Aggregation, Claim, Condition, Expectation, Measure } from '../format/condition.ts';
 import type { WrittenStep } from '../format/step.ts';
 import type { Story, WrittenCluster } from '../format/story.ts';
@@ -27,6 +28,7 @@ export interface TrafficStats {
 export type ClusterState = { readonly [Kind in keyof Kinds]: readonly Kinds[Kind][] } & {
   readonly traffic: Readonly<Record<string, TrafficStats>>;
   readonly now: number;
+  readonly actors: ReadActors;
 };
 
 /** Checks a condition: returns `true`, `false`, or a text that says what is the case instead. */

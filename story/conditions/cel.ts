@@ -49,9 +49,10 @@ export function expressionOf(
 
 /** Returns the current values for the names in expressions. */
 export function expressionInputs(context: ConditionContext, requests: RequestWindow): Activation {
-  const { etcd, engine, meter, cluster } = context;
+  const { etcd, engine, meter, cluster, actors } = context;
   return {
     objects: etcd.objects,
+    actors,
     now: () => engine.now(),
     cost: () => Number(cluster.read('cloud', 'cost') ?? 0),
     flow: (name) => {
@@ -66,6 +67,7 @@ export function expressionInputs(context: ConditionContext, requests: RequestWin
 export function dependenciesOf(expression: Expression | CheckCode): ConditionDependencies {
   return {
     concerns: (resource) => expression.resources.has(resource),
+    follows: (machine) => 'machines' in expression && expression.machines.has(machine),
     get everyMs() {
       return expression.isTimed ? 1000 : Number.POSITIVE_INFINITY;
     },

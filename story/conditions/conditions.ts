@@ -136,6 +136,7 @@ export function conditionDependencies(context: ConditionContext, condition: Cond
   const parts = conditionParts(condition).map(({ definition, value }) => definition.dependencies(value, context));
   return {
     concerns: (resource) => parts.some((part) => part.concerns(resource)),
+    follows: (machine) => parts.some((part) => part.follows?.(machine)),
     get everyMs() {
       return Math.min(...parts.map(({ everyMs }) => everyMs));
     },

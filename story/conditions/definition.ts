@@ -52,6 +52,8 @@ export interface EvaluationStart {
 export interface ConditionDependencies {
   /** Returns whether a write to a resource, named with its group, can change it. */
   concerns(resource: string): boolean;
+  /** Returns whether a step of an actor of a user's machine can change it. */
+  follows?(machine: string): boolean;
   /** ms after which the result can change without a write; Infinity for never. */
   readonly everyMs: number;
 }

@@ -9,6 +9,7 @@ import type { Story } from '../format/story.ts';
 import type { TargetChoice } from '../format/target.ts';
 import type { CheckCode } from '../invariants/custom/check-code.ts';
 import type { CelEnvironment } from '../invariants/custom/environment.ts';
+import type { ObservedActors } from '../invariants/custom/observed-actors.ts';
 import type { LineCategory, TimelineSink } from '../timeline/timeline-event.ts';
 import type { ChangePeriods } from './change-periods.ts';
 import type { ChangePlayback } from './change-playback.ts';
@@ -117,6 +118,7 @@ export interface RunContext extends ActionContext, RunState {
   areManifestsReady?: boolean;
   /** Whether it is, and traffic waits for the routes to it. */
   awaitsRoutes?: boolean;
+  readonly actors: ObservedActors;
   readonly messageCounter: MessageCounter;
   readonly logs: LogSearches;
   /** Returns the names that expressions can use. */

@@ -1,6 +1,8 @@
 /** Sets up the run of a story: engine, cluster, and everything that observes it. */
 
+import { actorsOf } from '../../actors/addons/addon.ts';
 import { componentsOf } from '../../cluster/components.ts';
+import { userAddonsOf } from '../../cluster/extensions/typescript/addon-parts.ts';
 import { Kubectl } from '../../cluster/kubectl/kubectl.ts';
 import { passTimeOf } from '../../cluster/kubectl/pass-time.ts';
 import { setUpCluster } from '../../cluster/set-up.ts';
@@ -20,6 +22,7 @@ import { fastForwardEventOf } from '../fast-forward.ts';
 import { EtcdView } from '../invariants/cluster/etcd-view.ts';
 import { type CheckCode, makeCheckCode } from '../invariants/custom/check-code.ts';
 import type { CelEnvironment } from '../invariants/custom/environment.ts';
+import { ObservedActors } from '../invariants/custom/observed-actors.ts';
 import type { OutcomeOptions } from '../outcome.ts';
 import type { PreparedStory } from '../prepared-story.ts';
 import { clusterSpecOf, nodeGroupsOf } from '../story-cluster.ts';
@@ -179,6 +182,10 @@ export function setUpRun(
     probes: new HttpProbes(cluster),
     random: storyRandom(seed, engine),
     changes: new ChangePlayback(cluster, applied, tell, kinds),
+    actors: new ObservedActors(
+      engine,
+      userAddonsOf(addons).flatMap(({ addon }) => actorsOf(addon).map(({ kind }) => kind)),
+    ),
     messageCounter: new MessageCounter(),
     logs: new LogSearches(),
     names: new Map(),

@@ -15,14 +15,14 @@ test('the steps of the machines inside a program are seen, also those of their c
     'order#2 open active',
     'order open active',
     'order#2 open stopped',
-    'order/pay charging active',
     'order paying active',
-    'order done done',
+    'order/pay charging active',
     'order/pay paid done',
+    'order done done',
   ]);
   expect(steps[2]).toMatchObject({
     event: { type: 'add', item: 'tea' },
     context: { items: ['tea'], socket: '[AbortController]' },
   });
-  expect(steps[5]).not.toHaveProperty('context');
+  expect(steps[4]).not.toHaveProperty('context');
 });

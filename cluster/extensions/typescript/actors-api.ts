@@ -67,6 +67,7 @@ export type {
 } from '../../../protocol/messages/informer.ts';
 export type { RequestExpired } from '../../../protocol/messages/system.ts';
 export type { KubernetesObject, Node, Pod } from '../../../protocol/objects.ts';
+export type { ObservedActor } from '../../../protocol/observed-actor.ts';
 export { setup } from '../../../protocol/setup.ts';
 
 /** Starts one actor for a test, among passive others. As in a cluster, it fails if it breaks a rule for actors. */

@@ -8,6 +8,7 @@ import type { StoredObjects } from '../cluster/stored-objects.ts';
 import { apiValue } from './api-value.ts';
 import type { CelEnvironment, NamedKind } from './environment.ts';
 import type { Expression } from './expression.ts';
+import type { ObservedActors } from './observed-actors.ts';
 
 /** Results of the requests of a flow. Latencies are in ms, and NaN where no request succeeded. */
 export interface FlowFigures {
@@ -27,6 +28,8 @@ export interface Activation {
   flow(name: string): FlowFigures;
   /** Returns what the machines of node groups have cost. */
   cost(): number;
+  /** Absent where no actor can be seen. */
+  readonly actors?: Pick<ObservedActors, 'of' | 'whyUnseen'>;
 }
 
 /** Returns the variables that an expression uses. */

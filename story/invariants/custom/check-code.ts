@@ -17,9 +17,11 @@ export interface CheckCode {
   readonly resources: Set<string>;
   /** The flows of traffic that it has read. */
   readonly flows: Set<string>;
+  /** The machines whose actors it has read. */
+  readonly machines: Set<string>;
   /** Whether it has read `now`. */
   readsTime: boolean;
-  /** Whether its result can change without a write, since it has read the time or the traffic. */
+  /** Whether its result can change without a write, since it has read the time, the traffic or actors. */
   isTimed: boolean;
 }
 
@@ -30,6 +32,7 @@ export function makeCheckCode(checkFunction: CheckFunction, vocabulary: CelEnvir
     vocabulary,
     resources: new Set(),
     flows: new Set(),
+    machines: new Set(),
     readsTime: false,
     isTimed: false,
   };
@@ -70,7 +73,12 @@ function lookUp(code: CheckCode, activation: Activation, name: string): unknown 
   code.readsTime ||= name === 'now';
   if (name === 'now') return activation.now();
   if (name === 'traffic') return trafficProxy(code, activation);
-  const suggestion = closestWord(name, types.keys());
+  if (name === 'actors')
+    return (machine: string) => {
+      code.machines.add(machine);
+      return activation.actors?.of(machine) ?? [];
+    };
+  const suggestion = closestWord(name, [...types.keys(), 'actors']);
   throw new Error(`there is no "${name}" to read${suggestion === undefined ? '' : `: did you mean "${suggestion}"?`}`);
 }
 

@@ -40,9 +40,10 @@ function firstIfAll(gaps: Gaps): string | undefined {
 
 /**
  * Only what a function has read is known, not what it has selected. One that reads the time always has something to
- * check. That includes the invariants of add-ons, which read the time with each reading of their actors.
+ * check, unless it is about actors.
  */
-function gapsOfCode({ resources, flows, readsTime }: CheckCode, evidence: Evidence): Gaps {
+function gapsOfCode({ resources, flows, machines, readsTime }: CheckCode, evidence: Evidence): Gaps {
+  if (machines.size > 0) return [...machines].map((machine) => evidence.actors?.whyUnseen(machine));
   if (readsTime) return [];
   return [
     ...[...resources].map((resource) => (evidence.identitiesOf(resource).length > 0 ? undefined : noneOf(resource))),

@@ -1,11 +1,12 @@
 /** Turns the invariants and measures of users' add-ons into claims and measures of the story. */
 
-import type { Addon, ClusterObservation } from '../../../actors/addons/addon.ts';
+import { type Addon, actorsOf, type ClusterObservation } from '../../../actors/addons/addon.ts';
 import { userAddonsOf } from '../../../cluster/extensions/typescript/addon-parts.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { keep } from '../../../engine/saved-state.ts';
 import type { Flags, FlagValues } from '../../../protocol/flags.ts';
 import { deepFreeze } from '../../../protocol/freeze.ts';
+import type { ReadActors } from '../../../protocol/observed-actor.ts';
 import type { Claim, Measure } from '../../format/condition.ts';
 import { type CheckCode, makeCheckCode } from '../../invariants/custom/check-code.ts';
 import type { RunContext } from '../run-context.ts';
@@ -69,28 +70,20 @@ function observerOf(
   addon: Addon,
   config: FlagValues<Flags>,
 ): (seen: Seen) => ClusterObservation<FlagValues<Flags>> {
-  const definitions = [addon.actor ?? [], addon.children ?? []].flat();
-  const names = definitions.flatMap(({ readings = {} }) => Object.keys(readings));
-  const isOwn = (kind: string | undefined) => definitions.some((one) => one.kind === kind);
-  const addresses = new Set(engine.actors().filter((address) => isOwn(engine.summarizeActor(address)?.kind)));
-  keep(engine, addresses);
-  if (names.length > 0 && (addon.invariants ?? addon.measures) !== undefined) {
-    engine.record({
-      spawned: ({ address, kind }) => isOwn(kind) && addresses.add(address),
-      ended: ({ address }) => addresses.delete(address),
-    });
-  }
-  return (seen) => ({
-    config,
-    objects: (resource: string) => deepFreeze(seen[resource] as never),
-    now: () => Number(seen.now),
-    read<Value>(reading: string) {
-      if (!names.includes(reading))
-        throw new Error(`no actor of ${addon.name} has a reading "${reading}"; add it to "readings" in defineActor`);
-      // A function that has read the time is called again every second, also without a write.
-      Number(seen.now);
-      const values = [...addresses].sort().map((address) => engine.read(address, reading) as Value);
-      return values.filter((value) => value !== undefined);
-    },
-  });
+  return (seen) => {
+    const actors: ReadActors = (machine) => (seen.actors as unknown as ReadActors)(machine);
+    return {
+      config,
+      actors,
+      objects: (resource: string) => deepFreeze(seen[resource] as never),
+      now: () => Number(seen.now),
+      read<Value>(reading: string) {
+        const owners = actorsOf(addon).filter(({ readings = {} }) => reading in readings);
+        if (owners.length === 0)
+          throw new Error(`no actor of ${addon.name} has a reading "${reading}"; add it to "readings" in defineActor`);
+        const addresses = owners.flatMap(({ kind }) => actors(kind).map(({ address }) => address)).sort();
+        return addresses.map((address) => engine.read(address, reading) as Value).filter((one) => one !== undefined);
+      },
+    };
+  };
 }

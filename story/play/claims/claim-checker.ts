@@ -54,6 +54,7 @@ export class ClaimChecker {
     this.measured = [...measure, ...(added?.measure ?? [])].map((one) => new WatchedMeasure(conditionContext, one));
     const claims = [...this.always, ...this.sometimes, ...this.eventually.map(([, claim]) => claim)];
     this.watchers = [...claims, ...this.measured].map(({ watcher }) => watcher);
+    if (added !== undefined) context.actors.follow((machine) => this.#handleStep(machine));
   }
 
   /** Replaces the measures by ones that have followed the run until now. */
@@ -69,8 +70,22 @@ export class ClaimChecker {
    * @throws StoryError the first time that the measure of an add-on fails
    */
   update(): void {
+    this.#catchUp();
+    for (const one of this.watchers) one.update();
+    const failure = this.ofAddons?.takeFailure();
+    if (failure !== undefined) throw new StoryError(failure);
+  }
+
+  /** An overlap of a millisecond between two replicas is a violation too. */
+  #handleStep(machine: string): void {
+    const following = this.watchers.filter((one) => one.follows(machine));
+    if (following.length > 0) this.#catchUp();
+    for (const one of following) one.handleStep();
+  }
+
+  /** Reads the writes since the last time, and lets the measures count the time since then. */
+  #catchUp(): void {
     const stage = this.context;
-    const lookouts = this.watchers;
     const writes: ObjectWrite[] | undefined = this.history && [];
     if (writes !== undefined) this.history?.push({ atMs: stage.engine.now(), writes });
     stage.etcd.read(stage.engine, (write) => {
@@ -79,12 +94,9 @@ export class ClaimChecker {
       stage.census.handleWrite(write);
       stage.assumptions.handleWrite(write);
       stage.warnings.clients.handleWrite(write, stage.engine.now());
-      for (const one of lookouts) one.handleWrite(write);
+      for (const one of this.watchers) one.handleWrite(write);
     });
     for (const one of this.measured) one.addElapsedTime();
-    for (const one of lookouts) one.update();
-    const failure = this.ofAddons?.takeFailure();
-    if (failure !== undefined) throw new StoryError(failure);
   }
 
   /** Whether an `always` claim has been violated. */

@@ -38,6 +38,15 @@ export class ConditionWatcher {
     if (this.dependencies.concerns(resource)) this.evaluate();
   }
 
+  follows(machine: string): boolean {
+    return this.dependencies.follows?.(machine) === true;
+  }
+
+  /** Evaluates the condition again after a step of an actor that it follows. */
+  handleStep(): void {
+    this.evaluate();
+  }
+
   /** Evaluates the condition again if enough time has passed, or a phase has begun in which nothing may be written. */
   update(): void {
     const now = this.context.engine.now();

@@ -23,6 +23,8 @@ export interface Layout {
 interface Manifest {
   readonly name?: string;
   readonly type?: string;
+  readonly main?: string;
+  readonly scripts?: Readonly<Record<string, string>>;
   readonly dependencies?: object;
   readonly optionalDependencies?: object;
   readonly peerDependencies?: object;

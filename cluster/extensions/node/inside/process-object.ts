@@ -65,7 +65,7 @@ function reportUncaught(error: Internal): void {
   const isError = typeof error?.stack === 'string';
   const isMissing = /MODULE_NOT_FOUND$/.test(error?.code) && /^Cannot find \w+ '[^./]/.test(error.message);
   const hint = isMissing
-    ? '\nThe image has the packages that the program imports or lists in its "dependencies".\n'
+    ? '\nThe image has the installed packages that the program imports or lists in its "dependencies": run npm install.\n'
     : '';
   tell('print', 'stderr', `${isError ? '' : 'Uncaught '}${inspect(error)}\n${hint}\nNode.js ${process.version}\n`);
   const [line = ''] = (isError ? `${error.name}: ${error.message || error.code}` : inspect(error)).split('\n', 1);

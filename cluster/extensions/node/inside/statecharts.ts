@@ -1,4 +1,4 @@
-/** Reports the steps of the program's XState actors. It joins their inspection when the program loads its own XState. */
+/** Reports the steps of the program's XState actors. It wraps their updates when the program loads its own XState. */
 
 import type { StatechartStep } from '../../../../protocol/program-statecharts.ts';
 import { builtin, type Internal } from './internals.ts';
@@ -12,7 +12,7 @@ const textLengthMax = 2000;
 const names = new WeakMap<object, string>();
 const rootCounts = new Map<string, number>();
 const contexts = new WeakMap<object, unknown>();
-const inspected = new WeakSet<object>();
+const wrapped = new WeakSet<object>();
 
 /** An ID that XState makes up counts all actors so far. */
 function isMadeUp(id: string): boolean {
@@ -55,8 +55,8 @@ function copyOf(root: unknown): unknown {
   return copy(root, 0);
 }
 
-function report({ type, actorRef: actor, event, snapshot }: Internal): void {
-  if (type !== '@xstate.snapshot' || snapshot.machine === undefined) return;
+function report(actor: Internal, snapshot: Internal, event: unknown): void {
+  if (snapshot.machine === undefined) return;
   const { value, context, status } = snapshot;
   const step: StatechartStep = {
     actor: nameOf(actor),
@@ -77,13 +77,13 @@ export function watchStatecharts(): void {
   prototype.load = function (this: Internal, file: string) {
     load.call(this, file);
     const actors = file.includes('/xstate/dist/') ? this.exports?.Actor?.prototype : undefined;
-    if (actors === undefined || inspected.has(actors)) return;
-    inspected.add(actors);
-    const { start } = actors;
-    actors.start = function (this: Internal) {
-      if (!inspected.has(this.system)) this.system.inspect(report);
-      inspected.add(this.system);
-      return start.call(this);
+    if (actors === undefined || wrapped.has(actors)) return;
+    wrapped.add(actors);
+    const { update } = actors;
+    // XState's inspection reports a step only after those that it causes, so two actors could seem to hold one lock.
+    actors.update = function (this: Internal, snapshot: unknown, event: unknown) {
+      report(this, snapshot, event);
+      return update.call(this, snapshot, event);
     };
   };
 }

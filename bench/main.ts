@@ -10,6 +10,7 @@ import { printFullSize } from './https/full-size.ts';
 import { printManyHosts } from './nats/many-hosts.ts';
 import { printManyNodes } from './nats/many-nodes.ts';
 import { printScaleOut } from './nats/scale-out.ts';
+import { printNodePrograms } from './node-programs/main.ts';
 import { printComparison, printCost } from './other-version.ts';
 import { printPeer } from './peer/main.ts';
 import { judgePullRequests } from './pull-requests/main.ts';
@@ -127,6 +128,8 @@ if (requestedRow === 'growth') {
   console.log(JSON.stringify(measureQuietDay(Number(requestedSize || 24))));
 } else if (requestedRow === 'go-controller') {
   console.log(JSON.stringify(measureGoController()));
+} else if (requestedRow === 'node') {
+  await printNodePrograms(process.argv.slice(3));
 } else if (requestedRow === 'against') {
   process.exitCode = await printComparison(process.argv.slice(3));
 } else if (requestedRow === 'cost') {
@@ -147,7 +150,7 @@ if (requestedRow === 'growth') {
   process.stdout.write(JSON.stringify(await benchmarks[requestedRow as RowName]()));
 } else if (requestedRow !== undefined) {
   process.stderr.write(
-    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'many-nodes', 'full-size', 'flight', 'quiet-day', 'go-controller', 'against DIST', 'peer', 'pull-requests', 'search', 'replication', 'servers', 'soak'].join(', ')}\n`,
+    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'many-nodes', 'full-size', 'flight', 'quiet-day', 'go-controller', 'node', 'against DIST', 'peer', 'pull-requests', 'search', 'replication', 'servers', 'soak'].join(', ')}\n`,
   );
   process.exitCode = 2;
 } else {

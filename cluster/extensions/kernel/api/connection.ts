@@ -66,5 +66,7 @@ export function retire({ process, state }: ClientStep, connection: ApiConnection
 /** Ends a connection with all its requests. */
 export function lose(step: ClientStep, connection: ApiConnection, error: SocketError | 'lost'): void {
   retire(step, connection);
+  if (error === 'lost' && exchangesOn(step, connection).some(({ stage }) => stage.is === 'watching'))
+    step.output.onSilence?.();
   for (const exchange of exchangesOn(step, connection)) end(step, exchange, error);
 }

@@ -26,6 +26,8 @@ export interface ApiOutput {
   write(id: number, bytes: Uint8Array | string): void;
   /** Without an error the body is complete. `lost` is "http2: client connection lost". */
   end(id: number, error?: SocketError | 'lost'): void;
+  /** Called before a watch ends because its server has gone silent. */
+  onSilence?(): void;
 }
 
 /** The connections and requests of a process. It is plain data, kept in the program's state. */

@@ -137,6 +137,7 @@ function handleBrokenWatch(step: ClientStep, exchange: Exchange, stage: StageOf<
   const isOpen = stage.sent !== 'nothing';
   if (reason === 'closed' || reason === 'refused') retire(step, connection);
   const isCurrent = step.state.connections.get(connection.key) === connection;
+  if (isOpen && reason === 'silent') step.output.onSilence?.();
   if (isOpen) end(step, exchange, reason === 'silent' && !isCurrent ? 'lost' : undefined);
   else if (isCurrent && (reason === 'silent' || reason === 'gap')) read(step, exchange, connection.server, stage.call);
   else end(step, exchange, 'reset');

@@ -20,6 +20,9 @@ export function apiClientOf(process: KernelProcess): PodApiClient {
       state.inbox.push({ kind: 'response', id, head: formatHead(`${status}`, headers) }),
     write: (id, body) => state.inbox.push({ kind: 'data', id, body }),
     end: (id, error) => state.inbox.push({ kind: 'end', id, head: error }),
+    onSilence() {
+      if (state.lacksPings) process.notSimulated('a watch that hangs because its API server has gone silent');
+    },
   };
   return new PodApiClient(process as never, state.api, output);
 }

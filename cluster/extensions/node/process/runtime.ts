@@ -42,7 +42,7 @@ export class NodeRuntime implements Runtime<NodeState> {
     const env = { TZ: 'UTC', LANG: 'C', ...Object.fromEntries(early) };
     const memory = new RealProcess({ flags: [heapFlag, ...line.flags], env, image: image.descriptor });
     process.actor.own(memory);
-    process.state = { memory, statecharts: new Map(), ...initialState(process) };
+    process.state = { memory, statecharts: new Map(), lacksPings: true, ...initialState(process) };
     process.takeOverLog();
     reportOmission(process.actor, { name: 'node', subject: image.name });
     for (const what of line.omissions) process.notSimulated(what);

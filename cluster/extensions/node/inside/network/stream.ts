@@ -18,6 +18,7 @@ const failures: Readonly<Record<string, string>> = {
   refused: 'ECONNREFUSED',
   unreachable: 'EHOSTUNREACH',
   timeout: 'ETIMEDOUT',
+  lost: 'ETIMEDOUT',
   'no-port': 'EADDRNOTAVAIL',
 };
 

@@ -192,13 +192,15 @@ async function runSoak() {
   count(`nothing is lost while hosts, NATS servers, links and clocks fail for ${minutes} minutes`, passed);
 }
 
-/** Runs the first tier on the Node that `OTHER_NODE` names. */
+/** Runs the first tier on the Node that `OTHER_NODE` names, and the tests of bindings on each of `OTHER_NODES`. */
 async function runOnNewestNode() {
   if (!process.env.OTHER_NODE) return count('OTHER_NODE has the path of the newest Node', false);
   const shard = `--shard=${(draw('newest Node') % shardsOfNewestNode) + 1}/${shardsOfNewestNode}`;
   await runTests(['--project=unit', ...(sampleSeed === undefined ? [] : [shard])], {
     node: process.env.OTHER_NODE,
   });
+  for (const node of process.env.OTHER_NODES?.split(':') ?? [])
+    await runTests(['--project=unit', 'test/node/machine', 'test/node/network'], { node });
 }
 
 /** Returns the files of the change, and says which change that is. */

@@ -1,5 +1,6 @@
 /** Finds the script that starts the program of a folder with a `package.json`. */
 
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { codePattern, ImportResolver } from '../../cluster/extensions/node/image/imports.ts';
 import { manifestOf } from '../../cluster/extensions/node/image/layout.ts';
@@ -18,6 +19,7 @@ function scriptWordsOf(command = ''): string[] {
 
 /** Returns the path of that script, or undefined if the package names none. @throws InputError */
 export function findStartScript(folder: string): string | undefined {
+  if (!existsSync(join(folder, 'package.json'))) return undefined;
   const { scripts = {}, main = 'index.js' } = manifestOf(folder);
   const words = startNames.flatMap((name) => scriptWordsOf(scripts[name]));
   const resolver = new ImportResolver();

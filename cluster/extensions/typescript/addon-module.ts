@@ -74,5 +74,5 @@ export function programNameOf(file: string, exported = 'default'): string {
 /** The defaults of an image with such a program: it opens its own ports, and a container's `args` are its arguments. */
 export const languageDefaults = {
   go: { ports: [], entrypoint: ['/main'] },
-  node: { ports: [], entrypoint: ['node'] },
+  node: { ports: [], entrypoint: ['docker-entrypoint.sh'] },
 } as const;

@@ -1,5 +1,5 @@
 // Machines that know nothing of Troupe.
-import { assign, createActor, createMachine, fromPromise, toPromise } from 'xstate';
+import { assign, createActor, createMachine, fromPromise, sendTo, toPromise } from 'xstate';
 
 const payment = createMachine({
   id: 'payment',
@@ -29,4 +29,24 @@ export async function orders() {
   first.send({ type: 'add', item: 'tea' });
   second.stop();
   await toPromise(first);
+}
+
+const holder = createMachine({
+  id: 'holder',
+  initial: 'waiting',
+  states: {
+    waiting: { on: { take: 'holding' } },
+    holding: { on: { give: { target: 'waiting', actions: sendTo(({ event }) => event.to, { type: 'take' }) } } },
+  },
+});
+
+/** One actor hands a lock to another. If it is careless, both have it within one callback. */
+export function locks(isCareless) {
+  const [first, second] = [createActor(holder).start(), createActor(holder).start()];
+  first.send({ type: 'take' });
+  setTimeout(() => {
+    if (isCareless) second.send({ type: 'take' });
+    first.send({ type: 'give', to: second });
+  }, 1500);
+  setInterval(() => {}, 1000);
 }

@@ -8,22 +8,19 @@ const image = {
   entryAt: (path: string) => (scripts.includes(path) ? [0, 1, 0] : undefined),
 } as unknown as Image;
 
-const wordsOf = (text: string) => text.split(' ').filter(Boolean);
-const parse = (command: string | undefined, args = '', nodeOptions = '') =>
-  parseCommandLine(image, command === undefined ? undefined : wordsOf(command), wordsOf(args), {
-    directory: '/app',
-    nodeOptions,
-  });
+const parse = (command: string, nodeOptions = '') =>
+  parseCommandLine(image, command.split(' '), { directory: '/app', nodeOptions });
 
 test.each([
-  [undefined, '--port 80', '/app/server.js --port 80', true, 0],
-  [undefined, 'node worker x', '/app/worker.js x', true, 0],
-  ['node dist/server.js -v', '', '/app/server.js -v', true, 0],
-  ['node dist/migrate.js', '', '/app/server.js', true, 1],
-  ['dumb-init -- /usr/bin/node . a', '', '/app/server.js a', false, 0],
-  ['npm start -- -v', '', '/app/server.js -v', false, 1],
-])('the command %s with the arguments "%s" runs %s', (command, args, line, isInit, omitted) => {
-  const parsed = parse(command, args);
+  ['docker-entrypoint.sh /data --port 80', '/app/server.js /data --port 80', true, 0],
+  ['docker-entrypoint.sh worker.js x', '/app/worker.js x', true, 0],
+  ['docker-entrypoint.sh node worker x', '/app/worker.js x', true, 0],
+  ['node dist/server.js -v', '/app/server.js -v', true, 0],
+  ['node dist/migrate.js', '/app/server.js', true, 1],
+  ['dumb-init -- /usr/bin/node . a', '/app/server.js a', false, 0],
+  ['npm start -- -v', '/app/server.js -v', false, 1],
+])('the command %s runs %s', (command, line, isInit, omitted) => {
+  const parsed = parse(command);
   expect([[parsed.script, ...parsed.args].join(' '), parsed.isInit, parsed.omissions.length]).toEqual([
     line,
     isInit,
@@ -33,7 +30,7 @@ test.each([
 
 test('only options that stay within the process are passed on', () => {
   expect(
-    parse('node -r dotenv/config --import tsx --inspect server.js', '', '--max-old-space-size=64 --import=./otel.js'),
+    parse('node -r dotenv/config --import tsx --inspect server.js', '--max-old-space-size=64 --import=./otel.js'),
   ).toMatchObject({
     flags: ['--max-old-space-size=64'],
     required: ['dotenv/config'],

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { type Image, isImageFile } from '../image/image-format.ts';
+import { codePattern } from '../image/imports.ts';
 
 export interface NodeCommandLine {
   readonly script: string;
@@ -51,17 +52,22 @@ function findScript(image: Image, directory: string, word: string): string | und
   return found;
 }
 
-/** `command` is the container's, with its arguments, or undefined if it has only `args`. */
+/** As in the official images, the arguments of the entry point can be a command or a script. Others are for the program. */
+function withoutEntryPoint(image: Image, command: readonly string[]): string[] {
+  const [first = '', ...args] = command;
+  if (posix.basename(first) !== 'docker-entrypoint.sh') return [...command];
+  const [word = ''] = args;
+  if ([initPattern, packageManagerPattern, runnerPattern].some((one) => one.test(posix.basename(word)))) return args;
+  return codePattern.test(word) ? ['node', ...args] : ['node', image.index.entry, ...args];
+}
+
+/** `command` is the container's, with its arguments. */
 export function parseCommandLine(
   image: Image,
-  command: readonly string[] | undefined,
-  args: readonly string[],
+  command: readonly string[],
   { directory, nodeOptions }: { directory: string; nodeOptions: string },
 ): NodeCommandLine {
-  // The entry point of the official images runs arguments that are a command.
-  const isCommand = (word = '') =>
-    [initPattern, packageManagerPattern, runnerPattern].some((one) => one.test(posix.basename(word)));
-  const words = [...(command ?? (isCommand(args[0]) ? args : ['node', image.index.entry, ...args]))];
+  const words = withoutEntryPoint(image, command);
   const nameOf = () => posix.basename(words[0] ?? '');
   const hasInit = initPattern.test(nameOf());
   if (hasInit)

@@ -32,9 +32,7 @@ export class NodeRuntime implements Runtime<NodeState> {
     const image = this.#image();
     const { config } = process.input;
     const directory = config.workingDir ?? image.index.directory;
-    const hasCommand = process.plan.invocation !== undefined || (config.command?.length ?? 0) > 0;
-    const command = hasCommand ? [process.argv0, ...process.args] : undefined;
-    const line = parseCommandLine(image, command, process.args, {
+    const line = parseCommandLine(image, [process.argv0, ...process.args], {
       directory,
       nodeOptions: process.env.NODE_OPTIONS ?? '',
     });

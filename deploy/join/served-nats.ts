@@ -29,10 +29,12 @@ import { fingerprintOf, formatServerAddress, type JoinToken, type MachineRole, t
 import { LocalServer, type LocalServerOptions } from './local-server.ts';
 import { type JoinedMachine, serversFileOf, storeMachine, storePrivately } from './machine-keys.ts';
 import { enrolServer, operatorNameOf, type UnnamedServer, withServer } from './member-servers.ts';
+import { ServerConnections } from './server-connections.ts';
 import type { CertificateWithKey } from './server-folder.ts';
 import { askPeer, connectAsServer, type SharedState, withConnection } from './server-peers.ts';
 import { localAddressOf } from './server-place.ts';
 import { LocalSite } from './server-site.ts';
+import { SharedAdmissions } from './shared-admissions.ts';
 import { supersededError } from './sightings.ts';
 import { takeTurns } from './turn-queue.ts';
 
@@ -46,6 +48,13 @@ export interface ServeOptions extends Omit<LocalServerOptions, 'answers' | 'isFi
   readonly print: (line: string) => void;
 }
 
+/** A server's part in its group. */
+interface GroupMember {
+  readonly connections: ServerConnections;
+  readonly shared: SharedAdmissions;
+  readonly life: ServerLife;
+}
+
 /** A server, from `start` to `stop`. */
 export class ServedNats {
   /** The host that runs it, and the operator for the commands on its machine. */
@@ -56,7 +65,7 @@ export class ServedNats {
   readonly #local: LocalServer;
   readonly #inTurn = takeTurns();
   /** Present from `start` on. */
-  #group: { readonly site: LocalSite; readonly life: ServerLife } | undefined;
+  #group: GroupMember | undefined;
   #authority: CertificateWithKey = { certificate: '', key: '' };
 
   constructor(options: ServeOptions) {
@@ -106,10 +115,10 @@ export class ServedNats {
   /** Returns why a host cannot use this server's cluster; undefined if it can. */
   findProblem(): HostsError | undefined {
     if (this.#group === undefined || this.#group.life.isUsable) return undefined;
-    const { site, life } = this.#group;
+    const { shared, life } = this.#group;
     const { successor, admissions, peers } = life.context;
     if (life.state === 'superseded') return supersededError(successor, admissions);
-    if (peers?.length === 0) return site.noMajorityError();
+    if (peers?.length === 0) return shared.noMajorityError();
     const fix = 'check that the servers reach each other on both ports; a damaged store is rebuilt within a minute';
     return new HostsError('nats', 'NATS', 'has no leader for its store yet', fix);
   }
@@ -138,7 +147,7 @@ export class ServedNats {
 
   async stop(): Promise<void> {
     this.life?.stop();
-    await this.#group?.site.stop();
+    await this.#group?.connections.close();
     await this.#local.stop();
   }
 
@@ -233,30 +242,35 @@ export class ServedNats {
     return isReplicated ? servers.map(({ address }) => address) : [];
   }
 
-  #createGroup(admissions: Admissions, identity: ClusterIdentity): { site: LocalSite; life: ServerLife } {
+  #createGroup(admissions: Admissions, identity: ClusterIdentity): GroupMember {
     const { folder, joined, host } = this.#options;
     const isFirst = joined === undefined;
+    const { addresses } = this;
+    const local = this.#local;
+    const report = () => life.report;
+    const connections = new ServerConnections({
+      host,
+      isFirst,
+      folder,
+      addresses,
+      local,
+      authority: this.#authority,
+      report,
+    });
+    const shared = new SharedAdmissions({ folder, address: addresses[1], local, connections });
     const site = new LocalSite({
       ...this.#options,
-      isFirst,
       identity,
-      addresses: this.addresses,
-      local: this.#local,
-      authority: this.#authority,
+      addresses,
+      local,
+      connections,
+      shared,
       fingerprint: this.servers.authority,
-      report: () => life.report,
       replicate: () => this.#change((latest) => ({ admissions: { ...latest, isReplicated: true } })),
     });
     const successor = folder.readSuccessor();
     const life: ServerLife = new ServerLife(site, { host, isFirst, folder: folder.path, admissions, successor });
-    return { site, life };
-  }
-
-  /** Returns its site, once that answers the other servers. */
-  async #openSite(): Promise<LocalSite> {
-    const { site } = this.#group as { site: LocalSite };
-    await site.open();
-    return site;
+    return { connections, shared, life };
   }
 
   async #admit(tokenId: string, request: unknown): Promise<Admission | object> {
@@ -286,7 +300,7 @@ export class ServedNats {
     const { admissions } = await this.#change((before) => ({
       admissions: enrolServer(before.servers ? before : withServer(before, this.#member()), enrolment),
     }));
-    await this.#openSite();
+    await this.#group?.connections.open();
     return { hosts: admissions.servers?.map((one) => one.host) ?? [], answeredBy: this.host.name };
   }
 
@@ -294,7 +308,7 @@ export class ServedNats {
   #change<Result extends Decision>(decide: (admissions: Admissions) => Result): Promise<Result> {
     return this.#inTurn(async () => {
       const before = this.admissions;
-      if (before.isReplicated) return (await this.#openSite()).change(decide);
+      if (before.isReplicated) return (this.#group as GroupMember).shared.change(decide);
       if (this.#options.joined !== undefined)
         throw new HostsError(
           'bad-ask',

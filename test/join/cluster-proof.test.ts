@@ -2,9 +2,9 @@
 
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { expect, test } from 'vitest';
+import { judgeServer, makeProof } from '../../deploy/join/cluster-proof.ts';
+import { fingerprintOf } from '../../deploy/join/join-token.ts';
 import { issuePeerCertificate, makeAuthority } from '../../gateway/certificates/authority.ts';
-import { judgeServer, makeProof } from './cluster-proof.ts';
-import { fingerprintOf } from './join-token.ts';
 
 const lifetime = { notBeforeMs: 0, notAfterMs: 4e12 };
 const authority = () => makeAuthority('ca', lifetime);

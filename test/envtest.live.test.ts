@@ -55,7 +55,7 @@ async function until(isSo: () => boolean): Promise<void> {
   while (!isSo()) await new Promise((resolve) => setTimeout(resolve, 10));
 }
 
-/** Returns what `troupe walk` prints at the end of a trace. */
+/** Returns what `troupe trace walk` prints at the end of a trace. */
 function walk(trace: string, command: string): string {
   const words = [join(builtProgram(), 'cli/main.js'), 'trace', 'walk', trace, 'until 1h', command];
   const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });

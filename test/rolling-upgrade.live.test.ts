@@ -110,7 +110,7 @@ test.skipIf(!hasNatsServer)(
       const port = String(await reservePort());
       control.push(new Host(name, 'up', '--nats', nats.url, '--control-plane', '3', '--nodes', '0', '--port', port));
     }
-    const nodes = new Host('d', 'host', '--nats', nats.url, '--nodes', '1', '--no-wait');
+    const nodes = new Host('d', 'cluster', 'join', '--nats', nats.url, '--nodes', '1', '--no-wait');
     await Promise.all(control.map((host) => host.start(old)));
     await nodes.start(old);
     const client = new WritingClient(control.map(({ kubeconfig }) => readFileSync(kubeconfig, 'utf8')));
@@ -126,7 +126,7 @@ test.skipIf(!hasNatsServer)(
     }
     // A host without members of etcd can also be replaced by another one.
     await nodes.stop();
-    await new Host('e', 'host', '--nats', nats.url, '--take-over', 'd').start(next);
+    await new Host('e', 'cluster', 'join', '--nats', nats.url, '--take-over', 'd').start(next);
     expect(await client.stop()).toEqual([]);
     // The leader of etcd drops what others forward to it while the leadership moves. Only one request is under way.
     expect(client.failures.filter((failure) => !failure.includes('etcdserver: request timed out'))).toEqual([]);

@@ -34,7 +34,7 @@ that is waiting, and how many more there are. The JSON lists them as "activities
     ...under('output', { json: jsonLines }),
   },
   async run({ args }) {
-    return await withCluster(args, 'troupe actors', (link, cluster) =>
+    return await withCluster(args, 'troupe cluster actors', (link, cluster) =>
       listActors(link, cluster, args.subject, args.json === true),
     );
   },

@@ -135,7 +135,7 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
     expect(await runTroupe(['cluster', 'hosts'])).toBe(2);
     vi.unstubAllEnvs();
     expect(output.err).toMatch(/^no NATS server is given/);
-    for (const command of ['hosts', 'actors']) expect(await runTroupe([command, '--help'])).toBe(0);
+    for (const command of ['hosts', 'actors']) expect(await runTroupe(['cluster', command, '--help'])).toBe(0);
     expect(output.out).toContain('troupe cluster actors node.node-7');
   });
 });

@@ -80,7 +80,7 @@ NATS is the state of the server that a host runs with --serve-nats (docs/referen
     }
     if (args['keep-cluster'] === true) return await keepCluster(args);
     if (!isOnNats(args)) await checkOwnServer(args, args.json === true);
-    return await withCluster(args, 'troupe hosts', async (link, cluster) => {
+    return await withCluster(args, 'troupe cluster hosts', async (link, cluster) => {
       if (args.remove === true) return await removeCluster(link, cluster);
       if (args.release !== undefined) return await releaseHost(link, cluster, args.release);
       if (member !== undefined) return await forgetMember(link, cluster, member);

@@ -87,7 +87,7 @@ export const command = defineCommand({
     const sinceMs = args.since === undefined ? undefined : parseSince(args.since);
     if (sinceMs !== undefined && (args['max-bytes'] ?? args['max-age']) !== undefined)
       throw new UsageError('--since only reads the buffer in NATS', 'omit --max-bytes and --max-age');
-    const nats = operatorNatsOptions(args, 'troupe record');
+    const nats = operatorNatsOptions(args, 'troupe trace record');
     let isAllThere = true;
     const record = async (signal: AbortSignal, output: CommandOutput) => {
       const cluster = await chooseCluster(args, nats, signal);

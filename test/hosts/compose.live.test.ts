@@ -1,5 +1,5 @@
 /**
- * Goal: `troupe image` builds an image with which `deploy/compose/compose.yaml` starts a cluster that clients outside
+ * Goal: `troupe generate image` builds an image with which `deploy/compose/compose.yaml` starts a cluster that clients outside
  * can use. A host that dies comes back by its restart policy, and nothing acknowledged is missing then.
  */
 

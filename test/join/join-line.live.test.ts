@@ -57,7 +57,7 @@ describeOnEachServer('a join line', () => {
     const file = join(root, 'service', 'etc', 'troupe', 's.env');
     expect(statSync(file).mode & 0o777).toBe(0o600);
     expect(readFileSync(file, 'utf8')).toContain(
-      `TROUPE_TOKEN=${line.split(' ').at(-1)}\nTROUPE=host ${address} --nodes 5\n`,
+      `TROUPE_TOKEN=${line.split(' ').at(-1)}\nTROUPE=cluster join ${address} --nodes 5\n`,
     );
   });
 

@@ -1,4 +1,4 @@
-/** The page that `troupe outages` serves, in a real browser. */
+/** The page that `troupe lab outages` serves, in a real browser. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,7 +9,7 @@ import { lowContrast } from '../../page/site/testing/low-contrast.ts';
 import { Browser, hasChromium } from '../../replay/export/testing/browser.ts';
 import { builtProgram } from '../built.ts';
 
-describe.skipIf(!hasChromium)('troupe outages priorities', () => {
+describe.skipIf(!hasChromium)('troupe lab outages priorities', () => {
   let troupe: ChildProcess;
   let printed = '';
   let browser: Browser;

@@ -1,4 +1,4 @@
-/** Tests of the certificate that `troupe forward --certs` writes. */
+/** Tests of the certificate that `troupe cluster forward --certs` writes. */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -10,7 +10,7 @@ source "$(dirname "$0")/split-words.sh"
 if [[ $TESTS == *[\"\']* ]]; then split_words tests "$TESTS" || exit; else words=($TESTS); fi
 mkdir -p "$1/tests"
 report="$(cd "$1" && pwd)"
-KUBEBUILDER_ASSETS="$(node "$troupe" envtest)" || exit
+KUBEBUILDER_ASSETS="$(node "$troupe" test envtest)" || exit
 export KUBEBUILDER_ASSETS TROUPE_TRACES="$report/tests"
 
 events="$(mktemp)"
@@ -22,7 +22,7 @@ for trace in "$report"/tests/*.troupe; do
   [ -e "$trace" ] || continue
   # A trace has the name of its package's folder, and the id of its process.
   package="$(basename "${trace%-*}")"
-  if grep -qxF -- "$package" <<<"$failed"; then node "$troupe" export "$trace" -o "${trace%.troupe}.html" || status=1
+  if grep -qxF -- "$package" <<<"$failed"; then node "$troupe" trace export "$trace" -o "${trace%.troupe}.html" || status=1
   else rm "$trace"; fi
 done
 exit "$status"

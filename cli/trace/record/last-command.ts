@@ -45,7 +45,7 @@ export async function runLastMinutes(args: LastArgs, rawArgs: readonly string[])
     const usesNats = isNatsGiven || localCluster !== undefined;
     const sources = await findInFolders(from.length > 0 || usesNats ? from : findLocalFolders(args));
     if (!usesNats) return takeLastMinutes({ sources, absent: new Map() }, request, signal, output);
-    const nats = operatorNatsOptions({ ...args, cluster: localCluster ?? args.cluster }, 'troupe record');
+    const nats = operatorNatsOptions({ ...args, cluster: localCluster ?? args.cluster }, 'troupe trace record');
     const cluster = localCluster ?? (await chooseCluster(args, nats, signal));
     const link = await connectNats({ ...nats, signal, connectTimeoutMs: natsTimeoutMs });
     try {

@@ -180,3 +180,12 @@ test('no script of the action or a workflow is made from an expression', () => {
   expect(scripts.length).toBeGreaterThan(3);
   expect(scripts.filter((script) => /\$\{\{|\beval\b/.test(script))).toEqual([]);
 });
+
+test('the scripts of the action run only commands that the reference has', () => {
+  const read = (path: string) => readFileSync(join(root, path), 'utf8');
+  const scripts = ['action.yml', 'cli/testing/github/check.sh', 'cli/testing/github/go-tests.sh'].map(read).join('\n');
+  const commands = [...scripts.matchAll(/node "[^"]*"((?: [a-z][a-z-]*)+)/g)].map(([, words]) => `troupe${words}`);
+  const known = [...read('docs/reference/commands.md').matchAll(/^#+ (troupe .*)$/gm)].map(([, name]) => name);
+  expect(commands).toHaveLength(4);
+  expect(known).toEqual(expect.arrayContaining(commands));
+});

@@ -28,17 +28,18 @@ import {
 import { upgradeProgress } from '../../deploy/hosts/version-skew.ts';
 import { describeKeepers, heldFilesOf } from '../../deploy/hosts/volume-owners.ts';
 import { readBucketReplicas } from '../../deploy/nats/bucket-replicas.ts';
+import { HostsError } from '../../deploy/nats/hosts-error.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
-import { runArgs } from '../live/find-runs.ts';
+import { findRuns, runArgs } from '../live/find-runs.ts';
 import { isOnNats, natsClusterArgs } from '../nats/options.ts';
 import { withCluster } from '../nats/visit.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, jsonLines, option, under } from '../shared/cli-command.ts';
 import { formatColumns } from '../shared/columns.ts';
 import { printJson, printLine, printNote, printWarning } from '../shared/terminal.ts';
-import { checkOwnServer, keepCluster } from './own-server.ts';
+import { askOwnServers, checkOwnServers, keepCluster } from './own-server.ts';
 
 /** The command. */
 export const command = defineCommand({
@@ -79,12 +80,21 @@ NATS is the state of the server that a host runs with --serve-nats (docs/referen
       throw new UsageError('--remove needs --cluster', 'add --cluster NAME');
     }
     if (args['keep-cluster'] === true) return await keepCluster(args);
-    if (!isOnNats(args)) await checkOwnServer(args, args.json === true);
+    const ownServers = isOnNats(args) ? [] : await askOwnServers(findRuns(args));
+    checkOwnServers(ownServers, args.json === true);
     return await withCluster(args, 'troupe cluster hosts', async (link, cluster) => {
       if (args.remove === true) return await removeCluster(link, cluster);
       if (args.release !== undefined) return await releaseHost(link, cluster, args.release);
       if (member !== undefined) return await forgetMember(link, cluster, member);
-      return await listHosts(link, cluster, args.json === true);
+      return await listHosts(link, cluster, args.json === true).catch((error) => {
+        if (ownServers.length === 0 || !(error instanceof HostsError) || error.code !== 'no-cluster') throw error;
+        throw new HostsError(
+          'nats',
+          `cluster ${cluster}`,
+          'is still being written to NATS by its hosts',
+          'try again in a minute',
+        );
+      });
     });
   },
 });

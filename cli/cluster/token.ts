@@ -5,13 +5,14 @@ import type { Admissions, Revocation } from '../../deploy/join/admissions.ts';
 import { formatTime, machineRoles } from '../../deploy/join/join-token.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { MadeToken, TokenRequest } from '../hosts/server-tokens.ts';
-import { type ClusterRun, findServingHosts, type RunArgs, runArgs } from '../live/find-runs.ts';
+import { type ClusterRun, findRuns, findServingHosts, type RunArgs, runArgs } from '../live/find-runs.ts';
 import { askRun } from '../nats/reach-cluster.ts';
 import { badValue, conflictOf, refuseExtra, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, jsonLines, option, under } from '../shared/cli-command.ts';
 import { formatColumns } from '../shared/columns.ts';
 import { printJson, printLine, printWarning } from '../shared/terminal.ts';
 import { parseDurationOption } from '../trace/units.ts';
+import { askOwnServers, blockedServerError } from './own-server.ts';
 
 const name = 'troupe cluster token';
 /** The timeout for an answer, which includes a reload of the server. */
@@ -65,7 +66,7 @@ ROLES
     const lifetimeMs = parseDurationOption('ttl', args.ttl ?? '24h');
     if (lifetimeMs < 1000 || lifetimeMs > lifetimeMaxMs)
       throw badValue('ttl', 'from 1s to 3650d', String(args.ttl), 'write, for example, 1h');
-    const run = findServingHost(args);
+    const run = await findServingHost(args);
     const ask = <Answer>(request: TokenRequest) => askRun<Answer>(run, name, request, timeoutMs);
     const asJson = args.json === true;
     if (args.list === true) printList(await ask({ do: 'token.list' }), asJson);
@@ -80,9 +81,11 @@ ROLES
   },
 });
 
-function findServingHost(args: RunArgs): ClusterRun {
+async function findServingHost(args: RunArgs): Promise<ClusterRun> {
   const [run, another] = findServingHosts(args);
   if (run !== undefined && another === undefined) return run;
+  const [server] = run === undefined ? await askOwnServers(findRuns(args)) : [];
+  if (server?.problem !== undefined) throw blockedServerError(server.problem);
   const mistake =
     run === undefined
       ? {

@@ -66,6 +66,7 @@ describeOnEachServer('a cluster whose third machine is gone', () => {
         code: 1,
         text: expect.stringMatching(/ superseded\n[\s\S]*--keep-cluster on a and b/),
       });
+    expect((await start('b', 'cluster token').ended).text).toContain('--keep-cluster on a and b');
     for (const name of ['a', 'b']) await run(name, 'cluster hosts --keep-cluster');
     await host('b').until(/Ctrl-C/);
     await write('a');

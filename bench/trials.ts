@@ -64,7 +64,7 @@ export function lateVariants(): object {
   };
 }
 
-/** Measures a lab of five variants, each from the start and from a saved moment. @throws Error if the trials differ */
+/** Measures a lab of five variants, each from the start and from a checkpoint. @throws Error if the trials differ */
 export function measureVariants(): Figures {
   const jobs = lateStories.map((story): TrialJob => {
     const set = [`story=${JSON.stringify(story)}`, 'end=12m', 'expect=[{ ready: all }]'];
@@ -76,13 +76,13 @@ export function measureVariants(): Figures {
   };
   play(withBeginnings(jobs), 0);
   let fromStartSeconds = 0;
-  let fromMomentSeconds = 0;
+  let fromCheckpointSeconds = 0;
   for (const seed of [1, 2]) {
     const whole = play(jobs, seed);
     const shared = play(withBeginnings(jobs), seed);
     strictEqual(JSON.stringify(shared.result), JSON.stringify(whole.result));
     fromStartSeconds += whole.processorSeconds / 2;
-    fromMomentSeconds += shared.processorSeconds / 2;
+    fromCheckpointSeconds += shared.processorSeconds / 2;
   }
-  return { fromStartSeconds, fromMomentSeconds, speedup: fromStartSeconds / fromMomentSeconds };
+  return { fromStartSeconds, fromCheckpointSeconds, speedup: fromStartSeconds / fromCheckpointSeconds };
 }

@@ -39,7 +39,7 @@ export interface PreparedStory {
   readonly isDefault?: boolean;
   /** Whether its runs have an empty fingerprint, which saves a tenth of their time. */
   readonly skipsFingerprint?: boolean;
-  /** Whether its runs start from saved moments although a program or add-on in TypeScript could keep a state outside of them. */
+  /** Whether its runs start from checkpoints although a program or add-on in TypeScript could keep a state outside of them. */
   readonly trustsPrograms?: boolean;
 }
 

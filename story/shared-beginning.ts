@@ -12,7 +12,7 @@ import { parseMs } from './value-formats.ts';
 
 /**
  * Returns a time before which two stories do and observe the same with the same seed, in ms since the start. It is 0
- * where one of them cannot start from a saved moment. With `ignoresMeasures`, their measures may differ.
+ * where one of them cannot start from a checkpoint. With `ignoresMeasures`, their measures may differ.
  */
 export function sharedMs(a: PreparedStory, b: PreparedStory, ignoresMeasures = false): number {
   if (!isSame(setUpOf(a), setUpOf(b)) || !canStartLate(a) || !canStartLate(b)) return 0;

@@ -91,7 +91,7 @@ const running = "p.status.phase == 'Running'";
 const notFailed = "p.status.phase != 'Failed'";
 const noSuchPods = 'warns: none of the pods ever had the name, namespace or labels that it selects';
 
-/** The first row of a condition sees nothing. Those that pass are its healthy twins, often about something that is gone. */
+/** The first row of a condition sees nothing. Those that pass are its healthy counterparts, often about something that is gone. */
 const conditions: {
   [Name in keyof ConditionFields]-?: [
     readonly [keyof typeof stories, NonNullable<ConditionFields[Name]>, Exclude<Result, 'passes'>],
@@ -150,7 +150,7 @@ const conditions: {
     ['shop', { line: 'ERROR', pod: 'wbe-*', count: 0 }, 'warns: no such container has run'],
     ['shop', { line: 'ERROR', pod: 'old-*', count: 0 }, 'passes'],
   ],
-  panics: [['shop', { count: 0 }, 'warns: the story has no program in Go or TypeScript']],
+  panics: [['shop', { count: 0 }, 'warns: the story has no program of yours']],
   messages: [
     ['shop', { type: 'object.delete', about: 'pod/wbe-*', count: 0 }, 'warns: there never was a pod/wbe-*'],
     ['shop', { type: 'object.delete', about: 'pod/web-*', count: 0 }, 'passes'],

@@ -79,11 +79,11 @@ test('a nemesis hits each leader just after it says that it leads, and its steps
   expect(replay(played)).toMatchObject({ passed: true, fingerprint: trial.fingerprint });
 });
 
-test('a nemesis does the same from a saved moment, and uses none that comes after its beginning', () => {
+test('a nemesis does the same from a checkpoint, and uses none that comes after its beginning', () => {
   const { world, player, replay } = load('fixed');
   for (const sharedMs of [6500, 12_000]) player.play(jobOf(world, { schedule: [], seed: 1, sharedMs }), 1);
   const drawn = { ...runWith(strikeOf(cutOff), strikeOf(cutOff)), sharedMs: 6500 };
-  expect(player.momentOf(jobOf(world, drawn), 1)?.untilMs).toBe(6500);
+  expect(player.checkpointOf(jobOf(world, drawn), 1)?.untilMs).toBe(6500);
   expect(player.play(jobOf(world, drawn), 1).nemesis).toEqual(replay(drawn).nemesis);
 });
 

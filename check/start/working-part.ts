@@ -3,11 +3,11 @@
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import {
   chainOf,
+  distinctFlows,
   type Flow,
   isAssumed,
   isNeeded,
   isOptional,
-  withoutTwins,
 } from '../../story/application/play/flows.ts';
 import type { WiringMistake, WrittenApplication } from '../mistakes/mistake.ts';
 import type { ScenarioPlayer } from '../scenarios/scenario-player.ts';
@@ -70,7 +70,7 @@ export async function findWorkingPart(
     isNeeded: isMissed(flow, one),
   }));
   if (broken.some(isObstacle)) return { broken };
-  const working = withoutTwins(avoiding((flow) => failing.has(flow)));
+  const working = distinctFlows(avoiding((flow) => failing.has(flow)));
   return { playable: { bed: new TestBed({ ...checked, readyMs, flows: working }, 'harsh'), trial }, broken };
 }
 

@@ -216,8 +216,12 @@ export function printEffort(
   }
   printCallCounts(output, evidence);
   printAssertions(output, [{ assertions }]);
+  if (explorer.invalidTrials > 0) {
+    const what = `${counted(explorer.invalidTrials)} of ${counted(runs)} runs had no verdict`;
+    print(colours.yellow(`${what}: a step could not be played, or a disk error lasted to the end`));
+  }
   if (explorer.unrepeated > 0) {
-    const what = `${counted(explorer.unrepeated)} runs failed from a snapshot, but not from the start, and do not count`;
+    const what = `${plural(explorer.unrepeated, 'failure', 'failures')} from a checkpoint did not repeat from the start`;
     print(colours.yellow(`${what}: a program may keep data outside of its state`));
   }
   print(

@@ -14,7 +14,10 @@ import { searchedFaults } from '../../story/format/story.ts';
 import { printWarnings } from '../../story/report/warning-lines.ts';
 import { formatMs } from '../../story/value-formats.ts';
 
-/** Prints a row for each workload. Its messages and writes are those of the first run, which has no faults. */
+/**
+ * Prints a row for each workload. Its messages and writes are those of the first run, which has no faults. Its distinct
+ * steps are the kinds of messages, writes and states, and the pairs of them, in all runs.
+ */
 export function printReach({ print, colours, width }: TextOutput, search: WorkloadSchedules): void {
   const { corpus } = search;
   const { workloads } = search.reach;
@@ -27,7 +30,7 @@ export function printReach({ print, colours, width }: TextOutput, search: Worklo
       return [shortName(workload), ...numbers.map(String), noteOf(one)];
     });
   const [head = '', ...lines] = padColumns([
-    ['WORKLOAD', 'ANSWERS', 'CALLS', 'WRITES', 'FAULTS', 'BEHAVIOURS', 'NOT TESTED'],
+    ['WORKLOAD', 'ANSWERS', 'CALLS', 'WRITES', 'FAULTS', 'DISTINCT STEPS', 'NOT TESTED'],
     ...rows,
   ]);
   print('');
@@ -93,7 +96,6 @@ export function shortName(workload: string): string {
 function noteOf({ reach, counts, canLosePower }: WorkloadReach): string {
   if (reach === reaches.spared) return 'spared';
   if (reach === reaches.peer) return 'only its links had faults';
-  if (counts.answer + counts.call + counts.api + counts.write === 0) return 'it never served';
   if (reach === reaches.disturbed) return 'never crashed';
   return counts.write > 0 && !canLosePower ? 'no power cut: its node has a pod that must not crash' : '';
 }

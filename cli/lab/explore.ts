@@ -232,7 +232,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
 
 /** Returns what a search that has passed could not check. */
 function caveatOf({ workloads }: Explorer): string {
-  if (workloads?.hasServed === false) return ', but no workload ever served';
+  if (workloads?.hasUnansweredClients) return ', but no workload answered a call';
   return workloads?.reach.checksProgress === false
     ? ', but nothing checks that clients are served after the faults'
     : '';

@@ -10,7 +10,7 @@ import { type ConditionDefinition, timePassing } from './definition.ts';
 
 export const panics: ConditionDefinition<PanicsCondition> = {
   schema: objectSchema(
-    'Your programs have had this many panics or failed assertions in Go, or exceptions in TypeScript, other than after an injected disk error.',
+    'Your programs have had this many panics, failed assertions or uncaught exceptions, other than after an injected disk error.',
     {
       count: count('How many; at least one by default.'),
       except: textListSchema('Panics whose message contains one of these texts do not count.', 'checksum mismatch'),
@@ -31,7 +31,7 @@ export const panics: ConditionDefinition<PanicsCondition> = {
   whyUnchecked: ({ cluster }) =>
     cluster.spec.addons?.some(({ programs = [] }) => programs.length > 0)
       ? undefined
-      : 'the story has no program in Go or TypeScript',
+      : 'the story has no program of yours',
 
   dependencies: () => timePassing(1000),
 };

@@ -94,7 +94,7 @@ export class ClusterInvariants implements RunObserver {
     this.invariants = [...invariants, ...clientInvariants];
   }
 
-  /** Starts to observe a run that has not been set up yet. In a run from a saved moment, it observes already. */
+  /** Starts to observe a run that has not been set up yet. In a run from a checkpoint, it observes already. */
   begin(engine: Engine): Recorder {
     if (this.hooks.length > 0) return {};
     this.#engine = engine;

@@ -1,4 +1,4 @@
-/** Tests of `fastForward`: when it is on, what a run says about it, and that traces and saved moments repeat the run. */
+/** Tests of `fastForward`: when it is on, what a run says about it, and that traces and checkpoints repeat the run. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -167,6 +167,6 @@ test('trials from a moment that was saved while it was on equal those from the s
   const player = new TrialPlayer();
   for (const job of withBeginnings(scripts.map((script) => ({ script, isWatched: true })))) {
     expect(player.play(job, 1)).toEqual(runTrial({ ...job.script, seed: 1 }, job));
-    expect(player.momentOf(job, 1)?.untilMs).toBe(1_200_000);
+    expect(player.checkpointOf(job, 1)?.untilMs).toBe(1_200_000);
   }
 });

@@ -85,7 +85,7 @@ describe.skipIf(!hasGo)('a Go controller', { timeout: 300_000 }, () => {
     execFileSync(process.execPath, [main, ...words], { stdio: 'pipe' });
   }, 900_000);
 
-  test('gives the same trials from a saved moment as from the start', () => {
+  test('gives the same trials from a checkpoint as from the start', () => {
     const jobs = ['2m', '3m'].map((at) => {
       const set = [`story=[{ at: ${at}, cut: node-1, for: 15s }]`, 'end=4m'];
       return { script: loadStory([join(guide, 'story.yaml')], { set }), isWatched: true };
@@ -93,7 +93,7 @@ describe.skipIf(!hasGo)('a Go controller', { timeout: 300_000 }, () => {
     const player = new TrialPlayer();
     const shared = withBeginnings(jobs);
     const fingerprints = shared.map((job) => player.play(job, 1).fingerprint);
-    expect(shared.map((job) => player.momentOf(job, 1)?.untilMs)).toEqual([120_000, 120_000]);
+    expect(shared.map((job) => player.checkpointOf(job, 1)?.untilMs)).toEqual([120_000, 120_000]);
     expect(fingerprints).toEqual(jobs.map((job) => runTrial(job.script, job).fingerprint));
   });
 

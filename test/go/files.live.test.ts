@@ -118,7 +118,7 @@ describe.skipIf(!hasGo)('the files of a Go program', { timeout: 300_000 }, () =>
     expect(run(cluster, ['relock'], mounted, claimed)).toEqual(['ok', 'ok']);
   });
 
-  test('are mapped in a saved moment too, and the run names what is not simulated', () => {
+  test('are mapped in a checkpoint too, and the run names what is not simulated', () => {
     const cluster = clusterWithClaim();
     const named = notSimulatedIn(cluster);
     start(cluster, ['outgrow'], mounted, claimed);

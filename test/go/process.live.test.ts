@@ -302,7 +302,7 @@ describe.skipIf(!hasGo)('a Go program', { timeout: 300_000 }, () => {
     expect(cluster.logs('serve')).toEqual([]);
   });
 
-  test('goes back to a saved moment, also after it has ended', () => {
+  test('goes back to a checkpoint, also after it has ended', () => {
     const cluster = startCluster({ fingerprint: true });
     serve(cluster, 'serve');
     const count = () => run(cluster, ['get', 'http://serve/count'])[0];

@@ -24,7 +24,7 @@ export function defaultJobs(
 
 /** In virtual time, a process needs about as long to start as to play so many plans. */
 export const plansForEachJob = 20;
-/** With a large operator, a process and its saved moments have room in this. */
+/** With a large operator, a process and its checkpoints have room in this. */
 const bytesForEachJob = 2 ** 30;
 
 /** Returns how many processes play some plans in virtual time. They never wait, so each needs a core. */

@@ -1,4 +1,4 @@
-/** Plays trials in virtual time: the undisturbed one first, and each plan from a saved moment of it. */
+/** Plays trials in virtual time: the undisturbed one first, and each plan from a checkpoint of it. */
 
 import { externalMachine } from '../../../cluster/cluster-part.ts';
 import type { ClusterSpec } from '../../../cluster/cluster-spec.ts';
@@ -66,7 +66,7 @@ const dayMs = 86_400_000;
 export type RecorderMaker = (engine: Engine, cluster: ClusterSpec) => Recorder;
 
 /** A moment of the undisturbed run, to which the runs of plans go back. */
-interface SavedMoment {
+interface Checkpoint {
   /** The stage that comes next. */
   readonly stage: number;
   /** How many requests the controller has sent to write something. */
@@ -82,14 +82,14 @@ interface DrivenTrial {
 }
 
 /**
- * All runs with one seed. They share a cluster: the undisturbed run comes first, and each plan goes on from a moment of it
+ * All runs with one seed. They share a cluster: the undisturbed run comes first, and each plan goes on from a checkpoint of it
  * before its fault.
  */
 export class VirtualTrial {
   readonly test: VirtualTest;
   /** All state of a run can be reached from here. */
   readonly #parts: VirtualParts & { readonly engine: Engine };
-  readonly #moments: SavedMoment[] = [];
+  readonly #checkpoints: Checkpoint[] = [];
   readonly #constants: readonly object[];
   readonly #seed: number;
   #undisturbed: VirtualRun | undefined;
@@ -128,7 +128,7 @@ export class VirtualTrial {
   /** Plays the run with the fault of a plan. */
   play(plan: TestPlan, reference: Reference): VirtualRun {
     const request = this.#requestOf(plan, reference);
-    const { state, stage } = this.#momentBefore(plan, request);
+    const { state, stage } = this.#checkpointBefore(plan, request);
     state.restore();
     return this.#playFrom(stage, plan, reference, request);
   }
@@ -136,7 +136,7 @@ export class VirtualTrial {
   /** Plays the same run as `play`, but from its very beginning and on a new cluster, so that it can be recorded. Returns its end. */
   playAnew(plan: TestPlan, reference: Reference, makeRecorder: RecorderMaker): RunCheckpoint {
     const request = this.#requestOf(plan, reference);
-    const { stage } = this.#momentBefore(plan, request);
+    const { stage } = this.#checkpointBefore(plan, request);
     const anew = new VirtualTrial(this.test, this.#seed, makeRecorder);
     const run = anew.#withoutFault();
     anew.#bringUp(run.driver);
@@ -159,8 +159,8 @@ export class VirtualTrial {
     return requests[numberWrites(writes).findIndex((write) => formatNumbered(write) === formatNumbered(plan))];
   }
 
-  #momentBefore(plan: TestPlan, request: number | undefined): SavedMoment {
-    return this.#moments.findLast((one) => beginsAfter(plan, one, request)) as SavedMoment;
+  #checkpointBefore(plan: TestPlan, request: number | undefined): Checkpoint {
+    return this.#checkpoints.findLast((one) => beginsAfter(plan, one, request)) as Checkpoint;
   }
 
   #playFrom(first: number, plan: TestPlan, reference: Reference, request: number | undefined): VirtualRun {
@@ -180,7 +180,7 @@ export class VirtualTrial {
     // The plans of a program need no confirming runs with other seeds.
     if (!controller.canBeSaved || ('program' in this.test.controller && this.#seed > 1)) return;
     const state = new SavedState([this.#parts], this.#constants);
-    this.#moments.push({ stage, requests: controller.requestCount, state });
+    this.#checkpoints.push({ stage, requests: controller.requestCount, state });
   }
 
   #record(run: DrivenTrial, play: (run: DrivenTrial) => void): VirtualRun {
@@ -271,8 +271,8 @@ function playStage({ driver, trial }: DrivenTrial, stage: number): void {
   playVirtual(trial.playStage(stage));
 }
 
-/** Returns whether the fault of a plan begins after a moment, so that the run is undisturbed until then. */
-function beginsAfter(plan: TestPlan, { stage, requests }: SavedMoment, request: number | undefined): boolean {
+/** Returns whether the fault of a plan begins after a checkpoint, so that the run is undisturbed until then. */
+function beginsAfter(plan: TestPlan, { stage, requests }: Checkpoint, request: number | undefined): boolean {
   const steps = Math.max(0, stage - 1);
   switch (plan.pattern) {
     case 'replicas':

@@ -66,7 +66,7 @@ interface ContainerState {
 interface Observed extends FileCaller {
   /** Its latest message to a volume. The pause container passes that on in its name. */
   written?: unknown;
-  /** What it did last; undefined where that was before the saved moment. */
+  /** What it did last; undefined where that was before the checkpoint. */
   last: string | undefined;
   /** The write after which it has crashed, until it receives something: its recovery depends on that. */
   interrupted: string | undefined;
@@ -78,7 +78,7 @@ interface Observed extends FileCaller {
   isKept?: boolean;
 }
 
-/** Records the activity of one run, or of its part after a saved moment. */
+/** Records the activity of one run, or of its part after a checkpoint. */
 export class ActivityObserver implements RunObserver {
   readonly leaders = new LeaderWatch();
   readonly rareSteps = new RareSteps();

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import type { Claim, Expectation } from '../../../story/format/condition.ts';
+import type { Claim, Condition, Expectation } from '../../../story/format/condition.ts';
 import type { Story } from '../../../story/format/story.ts';
 import { loadStory } from '../../../story/load-story.ts';
 import { silentReporter } from '../../../story/play/run-reporter.ts';
@@ -131,7 +131,7 @@ export function storyOf(world: BaseStory, candidate: ScheduleCandidate): Story {
   ];
   // A replica that finds its files damaged is right to stay down. The others must serve.
   const isDamaged = damagedPods(schedule).length > 0;
-  const awaited = isDamaged ? [] : (world.awaited ?? []);
+  const recovered = isDamaged ? {} : recoveryOf(world);
   const expect = world.expect
     .filter(({ ready }) => !isDamaged || ready === undefined)
     .map((one) =>
@@ -145,7 +145,7 @@ export function storyOf(world: BaseStory, candidate: ScheduleCandidate): Story {
     ...(preparedStory.manifests.first.length > 0 && { manifests: manifestsPath }),
     ...(traffic && { traffic }),
     ...(aim === 'workloads'
-      ? workloadStepsOf(candidate, workloads, awaited, isWhole ? horizonOf(preparedStory.story) : undefined)
+      ? workloadStepsOf(candidate, workloads, recovered, isWhole ? horizonOf(preparedStory.story) : undefined)
       : stepsOf(schedule, preparedStory.manifests.first.length > 0 ? workloads : undefined)),
     ...(always.length > 0 && { always }),
     ...(eventually && { eventually }),
@@ -153,6 +153,17 @@ export function storyOf(world: BaseStory, candidate: ScheduleCandidate): Story {
     ...(assume && { assume }),
     ...(allowPanics && { explore: { allowPanics } }),
   };
+}
+
+/** Holds when each container that has crashed has run for a while since. Without a probe, it is ready between crashes. */
+const noCrashLoop =
+  "pods.all(p, p.status.phase != 'Running' || p.status.containerStatuses.all(c, c.lastState.terminated.exitCode == 0 || " +
+  "has(c.state.running) && now - timestamp(c.state.running.startedAt) > duration('5s')))";
+
+/** Returns what has to hold again after the faults. A Node.js program may give up at its start, but not at every start. */
+function recoveryOf({ awaited = [], preparedStory: { story } }: BaseStory): Condition {
+  const hasNodePrograms = story.cluster?.addons?.some(({ node }) => node !== undefined);
+  return { ...(awaited.length > 0 && { ready: awaited }), ...(hasNodePrograms && { cel: noCrashLoop }) };
 }
 
 /** A kill that waits for a file call may come after the recovery. After several kills, the back-off is then long. */

@@ -56,7 +56,7 @@ export async function explore(base: BaseStory, explorer: Explorer, options: Expl
     let trial = await player.play(jobOf(world, drawn), drawn.seed);
     const { activity, nemesis } = trial;
     const candidate = asPlayed(drawn, trial);
-    // Only what fails from the start counts: a program may keep a state that no saved moment has.
+    // Only what fails from the start counts: a program may keep a state that no checkpoint has.
     if (activity !== undefined && explorer.wouldBeFinding(candidate, trial)) {
       trial = { ...(await replay(candidate)), activity, ...(nemesis && { nemesis }) };
       if (trial.passed) explorer.unrepeated++;

@@ -40,7 +40,7 @@ export class Explorer {
   readonly findings: DistinctFailures;
   /** Number of trials whose story could not continue, for example without a target. */
   invalidTrials = 0;
-  /** Number of trials that failed from a saved moment, but not from the start. */
+  /** Number of trials that failed from a checkpoint, but not from the start. */
   unrepeated = 0;
   /** The coverage of all trials. */
   coverage: Coverage = {};

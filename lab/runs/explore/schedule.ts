@@ -2,6 +2,7 @@
  * A schedule: actions with their times. Explorations generate, change and keep schedules, and convert them to stories.
  */
 
+import type { Condition } from '../../../story/format/condition.ts';
 import type { Step, StoryAction, TriggerPoint } from '../../../story/format/step.ts';
 import type { Story } from '../../../story/format/story.ts';
 import { formatMs, parseMs } from '../../../story/value-formats.ts';
@@ -30,7 +31,7 @@ export interface ScheduleCandidate {
   readonly seed: number;
   /** Its place among the classics, if it is one. */
   readonly classic?: number;
-  /** Until when it is the same as other runs of its seed, in ms since the start. That moment is saved. */
+  /** Until when it is the same as other runs of its seed, in ms since the start. A checkpoint is saved there. */
   readonly sharedMs?: number;
   /** Whether a search in workloads goes on until the story's own end. Otherwise it ends soon after its faults. */
   readonly isWhole?: boolean;
@@ -64,7 +65,7 @@ const cleanupStep: Step = { say: 'No fault is left. What users changed is taken 
  * objects.
  */
 export function stepsOf(schedule: Schedule, workloads?: readonly WorkloadRef[]): Pick<Story, 'story' | 'end'> {
-  // Never earlier: a run that continues from a moment must find the same state, before changes are taken back.
+  // Never earlier: a run that continues from a checkpoint must find the same state, before changes are taken back.
   const overMs = Math.ceil(Math.max(lastMs, ...schedule.map(endOf)) / 1000) * 1000;
   const steps = schedule.map(({ atMs, point, act }): Step => {
     return point === undefined ? { at: formatMs(atMs), ...act } : { at: point, within: triggerTimeout, ...act };
@@ -87,11 +88,11 @@ export function horizonOf({ end = '1m' }: Story): number {
   return Math.min(Math.max(parseMs(end), 30_000), 300_000);
 }
 
-/** Returns the steps of a search in workloads. After the faults it waits until the `awaited` workloads are ready. */
+/** Returns the steps of a search in workloads. After the faults it waits until `recovered` holds. */
 export function workloadStepsOf(
   { schedule, nemesis }: ScheduleCandidate,
   workloads: readonly WorkloadRef[],
-  awaited: readonly string[],
+  recovered: Condition,
   wholeMs: number | undefined,
 ): Pick<Story, 'story' | 'end'> {
   const earliestMs = nemesis?.untilMs ?? (schedule.length === 0 ? 10_000 : 0);
@@ -100,7 +101,7 @@ export function workloadStepsOf(
   const { story = [] } = stepsOf(schedule, workloads);
   const steps = story.slice(0, hasChanges ? undefined : schedule.length);
   if (hasChanges) steps[schedule.length] = { at: formatMs(overMs), ...cleanupStep };
-  const recovery = { at: formatMs(overMs + noticeMs), ...(awaited.length > 0 && { when: { ready: awaited } }) };
+  const recovery = { at: formatMs(overMs + noticeMs), ...(Object.keys(recovered).length > 0 && { when: recovered }) };
   return {
     story: [...steps, recovery, { after: formatMs(afterRecoveryMs) }],
     ...(wholeMs !== undefined && { end: formatMs(Math.max(wholeMs, overMs + noticeMs + afterRecoveryMs)) }),

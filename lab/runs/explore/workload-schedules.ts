@@ -35,7 +35,7 @@ import { drawLongMs, drawNamedFault, type FaultTargets, linkOf, mayPowerOff } fr
 interface CalmRun {
   readonly seed: number;
   readonly processes: readonly UserProcess[];
-  /** When all have started. The runs of its seed begin from this saved moment. */
+  /** When all have started. The runs of its seed begin from this checkpoint. */
   readonly startedMs: number;
   /** Whether a client ends late, or has a new state or line late. It may check its results only then. */
   readonly hasLateCheck: boolean;
@@ -115,9 +115,10 @@ export class WorkloadSchedules {
     return [...this.reach.workloads.values()].some(({ reach }) => reach >= reaches.disturbed);
   }
 
-  /** Whether any workload has answered a client, called the API or written a file in the run without faults. */
-  get hasServed(): boolean {
-    return [...this.reach.workloads.values()].some(({ counts }) => counts.answer + counts.api + counts.write > 0);
+  /** Whether workloads have made calls in the run without faults, and none has answered, used the API or written a file. */
+  get hasUnansweredClients(): boolean {
+    const all = [...this.reach.workloads.values()].map(({ counts }) => counts);
+    return all.some(({ call }) => call > 0) && all.every(({ answer, api, write }) => answer + api + write === 0);
   }
 
   /** Whether a nemesis has something to hit. */

@@ -135,14 +135,14 @@ test('a story can spare a workload, and limit how many pods fail at once', () =>
   expect(() => checkLimits({ ...base.preparedStory, story }, [])).toThrow('there is no workload or add-on "sts/stor"');
 });
 
-test('a run from a saved moment has the moments of one from the start, and skips what cannot be done', () => {
+test('a run from a checkpoint has the moments of one from the start, and skips what cannot be done', () => {
   const schedule = [
     { atMs: 11_000, act: { crash: { pod: 'nobody' } } },
     { atMs: 12_000, act: { crash: { pod: 'store-0' } } },
   ];
   const job = jobOf(world, { schedule, seed: 1, sharedMs: 10_000 });
   const whole = player.play(job, 1);
-  expect(player.momentOf(job, 1)).toBeDefined();
+  expect(player.checkpointOf(job, 1)).toBeDefined();
   const late = player.play(job, 1);
   expect([late.skippedSteps, late.passed, late.messages]).toEqual([[0], true, whole.messages]);
   const restartOf = (activity?: Activity) =>
@@ -150,13 +150,13 @@ test('a run from a saved moment has the moments of one from the start, and skips
   expect(restartOf(late.activity)?.atMs).toBe(restartOf(whole.activity)?.atMs ?? 'none');
 });
 
-test('a run with an add-on is the same from a saved moment', () => {
+test('a run with an add-on is the same from a checkpoint', () => {
   const scheduled = loadBaseStory([join(packageFolder, 'examples', 'scheduler', 'story.yaml')]);
   const playWith = (length: string, sharedMs: number) => {
     const schedule = [{ atMs: 12_000, act: { crash: { component: 'bin-packer' }, for: length } }];
     const job = jobOf(scheduled, { schedule, seed: 1, sharedMs });
     const watched = { ...job, script: { ...job.script, skipsFingerprint: false } };
-    const isLate = sharedMs > 0 && player.momentOf(watched, 1) !== undefined;
+    const isLate = sharedMs > 0 && player.checkpointOf(watched, 1) !== undefined;
     const { activity, ...trial } = player.play(watched, 1);
     return { trial, isLate };
   };

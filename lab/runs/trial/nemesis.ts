@@ -72,7 +72,7 @@ export interface SteeredRun {
 /** A new leader has had its votes, and has announced itself. */
 const electionRoundTrips = 2;
 
-/** Returns when a nemesis begins to look for the leader. Its run must not start from a later moment. */
+/** Returns when a nemesis begins to look for the leader. Its run must not start from a later checkpoint. */
 export function watchesFromMs({ fromMs }: NemesisPlan): number {
   return fromMs - 3000;
 }

@@ -1,5 +1,6 @@
 /** The reasons of failed runs, with the rule that decides whether two runs failed for the same one. */
 
+import { findCrashReason } from '../../../protocol/crash-reason.ts';
 import type { Violation } from '../../../story/invariants/cluster/violation.ts';
 import type { CrashLog, RunOutcome, TimedOutWait } from '../../../story/outcome.ts';
 import { InvariantViolated, type RunResult } from './run-once.ts';
@@ -46,9 +47,9 @@ function reasonsOfOutcome({ verdicts, stop, invariants, crashLogs = [] }: RunOut
   return [...violated, ...stopped, ...broken].sort((a, b) => a.atMs - b.atMs).map(({ atMs, ...reason }) => reason);
 }
 
-/** Describes a crash by the line in which its program says why it ends. Go prints that above its stacks. */
+/** Describes a crash by the line in which its program says why it ends. Go and Node.js print that above their stacks. */
 export function describeCrash({ pod, exitCode, lines }: CrashLog): string {
-  const sentence = lines.find((line) => /^(panic|fatal error): /.test(line)) ?? lines.at(-1) ?? '';
+  const sentence = lines.at(findCrashReason(lines.map((text) => ({ text })))) ?? '';
   return `pod/${pod} exited with ${exitCode}: ${sentence}`;
 }
 

@@ -7,12 +7,12 @@ import { clientInvariants, livenessProperties } from '../../../story/invariants/
 import type { Violation } from '../../../story/invariants/cluster/violation.ts';
 import type { OutcomeOptions, RunOutcome } from '../../../story/outcome.ts';
 import { calmRunOf } from '../../../story/play/calm-run.ts';
+import { type Checkpoint, type CheckpointRequest, checkpointSaver } from '../../../story/play/checkpoint.ts';
 import { ClusterInvariants, withoutInvariants } from '../../../story/play/cluster-invariants.ts';
 import type { FaultInjection } from '../../../story/play/fault-record.ts';
 import { newRun, type StoryRun } from '../../../story/play/play-story.ts';
 import { combineObservers, type RunObserver } from '../../../story/play/run-observer.ts';
 import type { RunReporter } from '../../../story/play/run-reporter.ts';
-import { type MomentRequest, momentSaver, type SavedMoment } from '../../../story/play/saved-moment.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import type { SteeredRun } from './nemesis.ts';
 
@@ -38,12 +38,12 @@ export interface ObserverOptions extends OutcomeOptions {
    */
   readonly soughtFailure?: string | undefined;
   /** Where the run starts, instead of at the start. Only the invariants have seen what came before. */
-  readonly moment?: SavedMoment | undefined;
-  /** A moment to save on the way. */
-  readonly saving?: MomentRequest | undefined;
+  readonly checkpoint?: Checkpoint | undefined;
+  /** A checkpoint to save on the way. */
+  readonly saving?: CheckpointRequest | undefined;
   /** As in `RunContext`. */
   readonly skipsStep?: ((name: string) => boolean) | undefined;
-  /** Plays the beginning of the run, with steps of its own. No moment is saved then. */
+  /** Plays the beginning of the run, with steps of its own. No checkpoint is saved then. */
   readonly steer?: ((steered: SteeredRun) => void) | undefined;
   /** Actors for the cluster in place of the real ones. */
   readonly definitions?: readonly ActorDefinition[];
@@ -57,7 +57,7 @@ export function runOnce(
     observers = [],
     isWatched = true,
     soughtFailure,
-    moment,
+    checkpoint,
     saving,
     skipsStep,
     steer,
@@ -67,7 +67,7 @@ export function runOnce(
 ): RunResult {
   const fingerprintObserver = new FingerprintObserver();
   const invariants = isWatched
-    ? (moment?.observed.invariants ?? new ClusterInvariants(story.story, { playCalm: calmRunOf(story) }))
+    ? (checkpoint?.observed.invariants ?? new ClusterInvariants(story.story, { playCalm: calmRunOf(story) }))
     : undefined;
   const checker =
     invariants && soughtFailure !== undefined ? new FirstViolationObserver(invariants, soughtFailure) : invariants;
@@ -75,12 +75,12 @@ export function runOnce(
     const fingerprints = story.skipsFingerprint ? [] : [fingerprintObserver];
     const observer = combineObservers([...observers, ...fingerprints, ...(checker ? [checker] : [])]);
     const run =
-      moment?.continueWith(story, observer, options) ?? newRun(story, reporter, observer, definitions, options);
+      checkpoint?.continueWith(story, observer, options) ?? newRun(story, reporter, observer, definitions, options);
     if (skipsStep !== undefined) run.context.skipsStep = skipsStep;
     else delete run.context.skipsStep;
-    if (steer !== undefined && moment === undefined) run.begin();
+    if (steer !== undefined && checkpoint === undefined) run.begin();
     steer?.(steeredRunOf(run, story, observer, options));
-    const saver = saving && !steer ? momentSaver({ run, script: story, invariants }, saving) : undefined;
+    const saver = saving && !steer ? checkpointSaver({ run, script: story, invariants }, saving) : undefined;
     const played = run.playToEnd(saver);
     const outcome = invariants?.addResults(played) ?? withoutInvariants(played, story.story);
     return { outcome, error: undefined, fingerprint: outcome.fingerprint };

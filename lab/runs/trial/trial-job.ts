@@ -17,7 +17,7 @@ export interface TrialJob
   readonly soughtFailure?: string | undefined;
   /** As in `TrialOptions`. */
   readonly hasCoverage?: boolean;
-  /** Lets the job start from a saved moment, and save one. The trial is the same without it, even if it is wrong. */
+  /** Lets the job start from a checkpoint, and save one. The trial is the same without it, even if it is wrong. */
   readonly beginning?: SharedBeginning | undefined;
   /** Makes each seed of the job the index of one of these runs, so that a lab can play many stories. */
   readonly runs?: readonly JobRun[];
@@ -39,7 +39,7 @@ export interface SharedBeginning {
   readonly untilMs: number;
 }
 
-/** Returns a name that is the same for all trials that can start from the same saved moment. */
+/** Returns a name that is the same for all trials that can start from the same checkpoint. */
 export function beginningName({ beginning, script }: TrialJob, seed: Trial['seed']): string | undefined {
   return beginning && JSON.stringify([beginning.key, beginning.untilMs, seed, script.story.traffic !== undefined]);
 }

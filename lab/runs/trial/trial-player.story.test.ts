@@ -1,12 +1,12 @@
 /**
- * Goal: a trial that starts from a saved moment equals the one that is played from the start.
+ * Goal: a trial that starts from a checkpoint equals the one that is played from the start.
  *
  * Method: one player plays different stories in a random order. Two more tests look for state that is not restored,
  * whether or not it changes these trials.
  */
 
 import { expect, test } from 'vitest';
-import type { SavedMoment } from '../../../story/play/saved-moment.ts';
+import type { Checkpoint } from '../../../story/play/checkpoint.ts';
 import { storyRandom } from '../../../story/play/story-random.ts';
 import { ActionGenerator } from '../explore/action-generator.ts';
 import { defaultBaseStory, loadBaseStory, scriptOf } from '../explore/base-story.ts';
@@ -22,10 +22,10 @@ import { TrialPlayer } from './trial-player.ts';
 const jobs = Object.entries(shopStories).map(([name, fields]) => shopJob({ name, ...fields }));
 const fromStart = (job: TrialJob, seed: number) => runTrial({ ...job.script, seed }, job);
 
-/** Plays a job, and returns the moment that it has saved. */
-function momentOf(player: TrialPlayer, job: TrialJob): SavedMoment {
+/** Plays a job, and returns the checkpoint that it has saved. */
+function checkpointOf(player: TrialPlayer, job: TrialJob): Checkpoint {
   player.play(job, 1);
-  return player.momentOf(job, 1) as SavedMoment;
+  return player.checkpointOf(job, 1) as Checkpoint;
 }
 
 test('each trial is the same as from the start, in any order', () => {
@@ -36,7 +36,7 @@ test('each trial is the same as from the start, in any order', () => {
   const order = [...jobs, ...jobs].map((job) => ({ job, place: random() })).sort((a, b) => a.place - b.place);
   for (const { job } of order) {
     expect(player.play(job, seed), job.script.story.name).toEqual(expected.get(job));
-    expect(player.momentOf(job, seed)).toBeDefined();
+    expect(player.checkpointOf(job, seed)).toBeDefined();
   }
   const failed = jobs.filter((job) => !expected.get(job)?.passed).map(({ script }) => script.story.name);
   expect(failed).toEqual(['early stop']);
@@ -46,21 +46,21 @@ test('so is a trial from the middle of a story, with its faults, traffic, claims
   const player = new TrialPlayer();
   const late = lateJobs();
   const trials = late.map((job, i) => {
-    expect(player.momentOf(job, 1)?.untilMs).toBe(i === 0 ? undefined : 60_000);
+    expect(player.checkpointOf(job, 1)?.untilMs).toBe(i === 0 ? undefined : 60_000);
     return player.play(job, 1);
   });
   expect(trials).toEqual(late.map((job) => fromStart(job, 1)));
   expect(new Set(trials.map(({ fingerprint }) => fingerprint)).size).toBe(late.length);
 });
 
-test('a job starts from the latest moment that fits, and the three that were used last are kept', () => {
+test('a job starts from the latest checkpoint that fits, and the three that were used last are kept', () => {
   const player = new TrialPlayer();
   const jobAt = (second: number) => ({
     ...shopJob({ story: [{ at: `${second}s`, crash: 'node-1' }], end: '40s' }),
     beginning: { key: '', untilMs: second * 1000 },
   });
   const starts = [31, 33, 35, 33, 37, 34, 31].map((second) => {
-    const start = player.momentOf(jobAt(second), 1)?.untilMs;
+    const start = player.checkpointOf(jobAt(second), 1)?.untilMs;
     expect(player.play(jobAt(second), 1)).toEqual(fromStart(jobAt(second), 1));
     return start;
   });
@@ -76,7 +76,7 @@ test('an error in the middle of an event does not change the next trial', () => 
   };
   const broken = runTrial(job.script, {
     ...job,
-    moment: momentOf(player, job),
+    checkpoint: checkpointOf(player, job),
     observers: [{ begin: () => ({ sent }) }],
   });
   expect(JSON.stringify(broken.reasons)).toContain('a bug');
@@ -108,7 +108,7 @@ test.each([
 ])('a job with %s is played from the start', (_, job) => {
   const player = new TrialPlayer();
   expect(player.play(job, 1)).toEqual(fromStart(job, 1));
-  expect(player.momentOf(job, 1)).toBeUndefined();
+  expect(player.checkpointOf(job, 1)).toBeUndefined();
 });
 
 const earlier = new TrialPlayer();
@@ -120,24 +120,24 @@ test.each([
   {},
   { end: '31s', cluster: { nodes: 2 } },
   { end: '31s', always: [{ ready: 'all' }] },
-])('a job with %j does not start from the moment of others, although it has their key', (fields) => {
+])('a job with %j does not start from the checkpoint of others, although it has their key', (fields) => {
   const other = shopJob({ end: '31s' });
-  expect(momentOf(earlier, other)).toBeDefined();
-  expect(earlier.momentOf(shopJob(fields), 1)).toBeUndefined();
-  expect(earlier.momentOf(other, 2)).toBeUndefined();
-  expect(earlier.momentOf({ ...other, isWatched: true }, 1)).toBeUndefined();
+  expect(checkpointOf(earlier, other)).toBeDefined();
+  expect(earlier.checkpointOf(shopJob(fields), 1)).toBeUndefined();
+  expect(earlier.checkpointOf(other, 2)).toBeUndefined();
+  expect(earlier.checkpointOf({ ...other, isWatched: true }, 1)).toBeUndefined();
 });
 
 test.each([
   ['before the first step', jobs],
   ['in the middle', lateJobs()],
-])('after all stories, everything holds again what it held at a moment %s', (_, all) => {
+])('after all stories, everything holds again what it held at a checkpoint %s', (_, all) => {
   const player = new TrialPlayer();
-  const moment = momentOf(player, all[0] as TrialJob);
-  moment.restore();
-  const before = contentsOf(moment);
+  const checkpoint = checkpointOf(player, all[0] as TrialJob);
+  checkpoint.restore();
+  const before = contentsOf(checkpoint);
   for (const job of all) player.play(job, 1);
-  moment.restore();
+  checkpoint.restore();
   // Make a `#private` field `private`, and `keep` the variables of a function.
   expect(findChanges(before)).toEqual([]);
 });
@@ -155,13 +155,13 @@ test('random stories are the same from their middle, and are restored whole', ()
     const job = { script: scriptOf(world, { schedule, seed }), isWatched: true, beginning };
     const player = new TrialPlayer();
     const trial = player.play(job, seed);
-    const moment = player.momentOf(job, seed);
+    const checkpoint = player.checkpointOf(job, seed);
     // A drain may be in progress then.
-    if (moment === undefined) continue;
-    moment.restore();
-    const before = contentsOf(moment);
+    if (checkpoint === undefined) continue;
+    checkpoint.restore();
+    const before = contentsOf(checkpoint);
     expect(player.play(job, seed)).toEqual(trial);
-    moment.restore();
+    checkpoint.restore();
     expect(findChanges(before)).toEqual([]);
   }
 });
@@ -196,7 +196,7 @@ const hiddenFields = {
 };
 
 test('a run keeps no state in fields that cannot be saved', () => {
-  const objects = contentsOf(momentOf(new TrialPlayer(), lateJobs()[0] as TrialJob));
+  const objects = contentsOf(checkpointOf(new TrialPlayer(), lateJobs()[0] as TrialJob));
   const found: Record<string, string> = {};
   for (const [object, { path }] of objects)
     if (object instanceof WeakMap || object instanceof WeakSet) found[path] = 'weak';

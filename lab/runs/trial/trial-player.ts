@@ -1,15 +1,16 @@
-/** Plays jobs one after the other, in this process or browser tab, each from a saved moment where it can. */
+/** Plays jobs one after the other, in this process or browser tab, each from a checkpoint where it can. */
 
 import type { Story } from '../../../story/format/story.ts';
-import type { SavedMoment } from '../../../story/play/saved-moment.ts';
+import type { Checkpoint } from '../../../story/play/checkpoint.ts';
+import { canStartLate } from '../../../story/shared-beginning.ts';
 import { watchesFromMs } from './nemesis.ts';
 import { runTrial, type Trial } from './run-trial.ts';
 import { keptBeginnings, type TrialJob } from './trial-job.ts';
 
-/** Plays jobs, and keeps the moments that were used last. */
+/** Plays jobs, and keeps the checkpoints that were used last. */
 export class TrialPlayer {
   /** The one that was used last comes first. */
-  #moments: readonly SavedMoment[] = [];
+  #checkpoints: readonly Checkpoint[] = [];
 
   /** Plays a job with a seed, and saves the end of its beginning on the way. */
   play(job: TrialJob, seed: Trial['seed']): Trial {
@@ -20,26 +21,26 @@ export class TrialPlayer {
       return { ...this.play({ ...run.options, script: { ...job.script, story, manifests } }, run.seed), seed };
     }
     const script = { ...job.script, seed };
-    if (job.beginning === undefined) return runTrial(script, job);
+    if (job.beginning === undefined || !canStartLate(script)) return runTrial(script, job);
     const { untilMs } = job.beginning;
-    const moment = this.momentOf(job, seed);
-    if (moment !== undefined) this.#use(moment);
-    const isNew = untilMs > (moment?.untilMs ?? 0);
-    const saving = isNew ? { untilMs, onSaved: (saved: SavedMoment) => this.#use(saved) } : undefined;
-    // Parts of a trial belong to its run, which will go back to the moment.
-    return structuredClone(runTrial(script, { ...job, moment, saving }));
+    const checkpoint = this.checkpointOf(job, seed);
+    if (checkpoint !== undefined) this.#use(checkpoint);
+    const isNew = untilMs > (checkpoint?.untilMs ?? 0);
+    const saving = isNew ? { untilMs, onSaved: (saved: Checkpoint) => this.#use(saved) } : undefined;
+    // Parts of a trial belong to its run, which will go back to the checkpoint.
+    return structuredClone(runTrial(script, { ...job, checkpoint, saving }));
   }
 
-  /** Returns the latest saved moment that a job can start from. */
-  momentOf({ script, isWatched, nemesis }: TrialJob, seed: Trial['seed']): SavedMoment | undefined {
-    return this.#moments
+  /** Returns the latest checkpoint that a job can start from. */
+  checkpointOf({ script, isWatched, nemesis }: TrialJob, seed: Trial['seed']): Checkpoint | undefined {
+    return this.#checkpoints
       .filter(({ observed }) => observed.script.seed === seed && (observed.invariants !== undefined) === isWatched)
       .filter(({ untilMs }) => nemesis === undefined || untilMs <= watchesFromMs(nemesis))
       .sort((a, b) => b.untilMs - a.untilMs)
-      .find((moment) => moment.isBeginningOf(script));
+      .find((checkpoint) => checkpoint.isBeginningOf(script));
   }
 
-  #use(moment: SavedMoment): void {
-    this.#moments = [moment, ...this.#moments.filter((one) => one !== moment)].slice(0, keptBeginnings);
+  #use(checkpoint: Checkpoint): void {
+    this.#checkpoints = [checkpoint, ...this.#checkpoints.filter((one) => one !== checkpoint)].slice(0, keptBeginnings);
   }
 }

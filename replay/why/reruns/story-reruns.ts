@@ -4,12 +4,12 @@ import type { Engine } from '../../../engine/engine.ts';
 import { clientImagesOf } from '../../../story/invariants/clients/client-runs.ts';
 import type { RunOutcome } from '../../../story/outcome.ts';
 import { calmRunOf } from '../../../story/play/calm-run.ts';
+import { type Checkpoint, checkpointSaver } from '../../../story/play/checkpoint.ts';
 import { ClusterInvariants } from '../../../story/play/cluster-invariants.ts';
 import { newRun, type StoryRun } from '../../../story/play/play-story.ts';
 import { elapsed } from '../../../story/play/run-context.ts';
 import { combineObservers } from '../../../story/play/run-observer.ts';
 import { silentReporter } from '../../../story/play/run-reporter.ts';
-import { momentSaver, type SavedMoment } from '../../../story/play/saved-moment.ts';
 import { storyRandom } from '../../../story/play/story-random.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { canStartLate } from '../../../story/shared-beginning.ts';
@@ -40,7 +40,7 @@ export class StoryReruns implements Reruns {
   readonly #steps = new StepLog();
   readonly #repairs: readonly number[];
   readonly #first: ReadRun;
-  readonly #snapshots: { readonly moment: SavedMoment; readonly beginReading: () => void }[] = [];
+  readonly #snapshots: { readonly checkpoint: Checkpoint; readonly beginReading: () => void }[] = [];
 
   /** Plays the story as it was recorded, for its verdict and for snapshots. `facts` are those of its trace. */
   constructor(script: PreparedStory, facts: RunFacts) {
@@ -52,9 +52,9 @@ export class StoryReruns implements Reruns {
     });
     const { run, reader } = this.#first;
     this.#steps.watch(run.context);
-    const onSaved = (moment: SavedMoment) => this.#snapshots.push({ moment, beginReading: reader.mark() });
+    const onSaved = (checkpoint: Checkpoint) => this.#snapshots.push({ checkpoint, beginReading: reader.mark() });
     const savers = snapshotTimes.map((untilMs) =>
-      momentSaver({ run, script, invariants: undefined }, { untilMs, onSaved }),
+      checkpointSaver({ run, script, invariants: undefined }, { untilMs, onSaved }),
     );
     const outcome = outcomeOf(
       this.#first,
@@ -118,10 +118,10 @@ export class StoryReruns implements Reruns {
   /** Returns the run at the last snapshot before a plan changes anything. */
   #resume(script: PreparedStory, { without, change }: RerunPlan): ReadRun | undefined {
     const times = without.map(({ step, events }) => this.#steps.begunMs.get(step ?? 0) ?? events[0].atMs);
-    const snapshot = this.#snapshots.findLast(({ moment }) => moment.untilMs <= Math.min(...times));
+    const snapshot = this.#snapshots.findLast(({ checkpoint }) => checkpoint.untilMs <= Math.min(...times));
     if (snapshot === undefined || change !== undefined) return undefined;
     snapshot.beginReading();
-    snapshot.moment.continueWith(script, { begin: () => ({}) }, options);
+    snapshot.checkpoint.continueWith(script, { begin: () => ({}) }, options);
     return this.#first;
   }
 }

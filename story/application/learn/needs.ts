@@ -121,7 +121,7 @@ export function callsClosingCycles(
   starts: readonly string[],
   workloadsOf: (service: string) => readonly string[],
 ): Set<ServiceCall> {
-  // Surer calls are followed first, so that a cycle is more likely cut at a doubtful one.
+  // Surer calls are followed first, so that a cycle is more likely cut at an uncertain one.
   const sorted = calls.filter(isOnWay).sort((a, b) => Number(a.need !== 'required') - Number(b.need !== 'required'));
   const byCaller = groupBy(sorted, ({ from }) => from);
   const closing = new Set<ServiceCall>();

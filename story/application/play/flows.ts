@@ -63,7 +63,7 @@ export function flowsOf({ entries, services, calls }: Application): Flow[] {
 }
 
 /** Returns one of the flows whose last calls differ only in their callers. A fault of the callee costs them all the same. */
-export function withoutTwins(flows: readonly Flow[]): Flow[] {
+export function distinctFlows(flows: readonly Flow[]): Flow[] {
   const parents = new Set(flows.map(({ parent }) => parent));
   const kinds = new Set<string>();
   return flows.filter((flow) => {

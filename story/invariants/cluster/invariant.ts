@@ -25,7 +25,7 @@ export interface InvariantContext {
   elapsed(): number;
   /** Returns the state of a living actor. It is read-only. */
   stateOf(address: string): unknown;
-  /** Returns an object, which a saved moment then includes. All that an invariant remembers must be in such objects. */
+  /** Returns an object, which a checkpoint then includes. All that an invariant remembers must be in such objects. */
   keep<State extends object>(state: State): State;
 }
 

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../protocol/flags.ts';
 import type { CheckedExpression } from '../../../protocol/kubernetes/cel/checker.ts';
-import type { CostTracker } from '../../../protocol/kubernetes/cel/evaluation-error.ts';
+import { type CostTracker, EvaluationError } from '../../../protocol/kubernetes/cel/evaluation-error.ts';
 import { evaluate } from '../../../protocol/kubernetes/cel/evaluator.ts';
 import type { Call, Comprehension, Expression } from '../../../protocol/kubernetes/cel/syntax.ts';
 import { formatTimestamp } from '../../../protocol/kubernetes/cel/timestamps.ts';
@@ -48,7 +48,7 @@ class Explanation {
     if (one.name === '!_' && first !== undefined) return this.why(first, scope, !holds);
     if (one.name === '_&&_' || one.name === '_||_') {
       // Only the sides with the same result as the whole expression explain it.
-      const sides = one.args.filter((side) => this.#valueOf(side, scope) === holds);
+      const sides = one.args.filter((side) => this.#gives(side, scope, holds));
       return sides.map((side) => this.why(side, scope, holds)).join(' and ');
     }
     if (/^_[<>=!]=?_$/.test(one.name) && first !== undefined && second !== undefined)
@@ -73,6 +73,16 @@ class Explanation {
     return evaluate({ ...this.#program, root }, scope, this.#meter);
   }
 
+  /** A part that fails decides nothing: CEL ignores it where another part decides, as after `has()`. */
+  #gives(part: Expression, scope: Variables, result: boolean): boolean {
+    try {
+      return this.#valueOf(part, scope) === result;
+    } catch (error) {
+      if (error instanceof EvaluationError) return false;
+      throw error;
+    }
+  }
+
   #whyCompared({ name }: Call, first: Expression, second: Expression, scope: Variables, holds: boolean): string {
     const words = `${this.#side(first, scope)} ${name.slice(1, -1)} ${this.#side(second, scope)}`;
     const counted = [first, second].flatMap((side) => this.#countedIn(side, scope));
@@ -93,9 +103,7 @@ class Explanation {
     const range = this.#valueOf(one.range, scope);
     const items = range instanceof List ? range.items() : range instanceof CelMap ? [...range.keys()] : [];
     const decidingValue = one.macro !== 'all';
-    const deciding = items.filter(
-      (item) => this.#valueOf(one.body, { ...scope, [one.variable]: item }) === decidingValue,
-    );
+    const deciding = items.filter((item) => this.#gives(one.body, { ...scope, [one.variable]: item }, decidingValue));
     const [first] = deciding;
     if (first === undefined) return decidingValue ? `true for none of ${items.length}` : `true for all ${items.length}`;
     if (deciding.length > 1) return `${decidingValue ? 'true' : 'not true'} for ${listTitles(deciding)}`;

@@ -51,6 +51,7 @@ describe('an expression', () => {
     ['pods[0].spec.hostNetwork', 'it is true'],
     ['pods.all(p, p.spec.hostPID)', 'web: p.spec.hostPID is false'],
     ['pods.all(p, has(p.spec.nodeName))', 'web: p.spec.nodeName is not set'],
+    ['pods.all(p, has(p.status.startTime) && p.status.startTime < now)', 'web: p.status.startTime is not set'],
     ["pods[0].metadata.name.startsWith('w')", 'it is true'],
     ["pods[0].metadata.name.startsWith('x')", 'it is false'],
     ['pods[0].metadata.name.size() == 1', '3 == 1 is false'],

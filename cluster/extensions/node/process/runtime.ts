@@ -11,6 +11,7 @@ import { imageFolder } from '../image/image-format.ts';
 import { type CommandLine, parseCommandLine } from './command-line.ts';
 import type { OpenImage } from './open-image.ts';
 import { ffiPath, RealProcess } from './real-process.ts';
+import { initialStartUp } from './start-up.ts';
 import type { NodeProcess, NodeState } from './state.ts';
 import { NodeStep } from './step.ts';
 
@@ -42,7 +43,7 @@ export class NodeRuntime implements Runtime<NodeState> {
     const env = { TZ: 'UTC', LANG: 'C', ...Object.fromEntries(early) };
     const memory = new RealProcess({ flags: [heapFlag, ...line.flags], env, image: image.descriptor });
     process.actor.own(memory);
-    process.state = { memory, statecharts: new Map(), ...initialState(process) };
+    process.state = { memory, statecharts: new Map(), startUp: initialStartUp(), ...initialState(process) };
     process.takeOverLog();
     reportOmission(process.actor, { name: 'node', subject: image.name });
     for (const what of line.omissions) process.notSimulated(what);

@@ -3,10 +3,12 @@
 import type { ProgramStatecharts } from '../../../../protocol/program-statecharts.ts';
 import type { KernelProcess, KernelState } from '../../kernel/process-state.ts';
 import type { RealProcess } from './real-process.ts';
+import type { StartUp } from './start-up.ts';
 
 export interface NodeState extends KernelState {
   readonly memory: RealProcess;
   readonly statecharts: ProgramStatecharts;
+  readonly startUp: StartUp;
 }
 
 export type NodeProcess = KernelProcess<NodeState>;

@@ -10,6 +10,7 @@ import type { Notices, ProcessSetup, Questions, StepInput, TextFrame } from '../
 import { endSilently } from './endings.ts';
 import { callFiles } from './file-calls.ts';
 import type { OpenImage } from './open-image.ts';
+import { isWaitingForServer, noteReceived, noteSent } from './start-up.ts';
 import type { NodeProcess } from './state.ts';
 
 /** After so many calls, a step checks whether the process has been busy for too long. */
@@ -35,13 +36,18 @@ export class NodeStep implements Notices, Questions {
     this.#output = new StepOutput((what) => this.omit(what));
   }
 
+  get #ageMs(): number {
+    return this.#process.monotonic() - this.#process.state.startedMs;
+  }
+
   run(frames: readonly Frame[], setup?: ProcessSetup): void {
     const process = this.#process;
     const { state } = process;
     const woken = state.woken.splice(0).map((caller) => [caller, state.results.get(caller) ?? 0] as const);
     state.results.clear();
+    for (const frame of frames) noteReceived(state.startUp, frame, this.#ageMs);
     const input: StepInput = {
-      ms: process.monotonic() - state.startedMs,
+      ms: this.#ageMs,
       wallMs: process.now(),
       frames: frames.map(withText),
       woken,
@@ -79,6 +85,7 @@ export class NodeStep implements Notices, Questions {
   }
 
   send(frame: TextFrame): void {
+    noteSent(this.#process.state.startUp, frame, this.#ageMs);
     this.#sentBytes += 1000 + (frame.bytes ?? 0);
     if (this.#sentBytes <= sentBytesMax) this.#frames.push(frame);
     else this.omit('sending more than 256 MiB at one moment');
@@ -124,6 +131,6 @@ export class NodeStep implements Notices, Questions {
 
   panic(panic: Parameters<Notices['panic']>[0], isRefusal: boolean): void {
     if (isRefusal) reportAssumedCrash(this.#process, panic.text.replace(/^uncaught Error: /, ''));
-    else logPanic(this.#process, panic);
+    else if (!isWaitingForServer(this.#process.state.startUp, this.#ageMs)) logPanic(this.#process, panic);
   }
 }

@@ -70,7 +70,7 @@ function guardChart(chart: Chart, files: AddonFiles, failed: WeakMap<object, unk
     value: (instance) => chart.value(instance),
     restore: (instance, value) => chart.restore(instance, value),
   };
-  // The counts belong to the chart. A saved moment must not take their list back.
+  // The counts belong to the chart. A checkpoint must not take their list back.
   return Object.defineProperty(guardedChart, 'transitionCounts', { enumerable: false });
 }
 

@@ -2,7 +2,7 @@
 
 import { Session } from 'node:inspector';
 import { componentsOf } from '../../../../cluster/components.ts';
-import type { SavedMoment } from '../../../../story/play/saved-moment.ts';
+import type { Checkpoint } from '../../../../story/play/checkpoint.ts';
 
 /** Objects, each with its path and what it holds. */
 type Contents = Map<object, { path: string; held: unknown[] }>;
@@ -77,8 +77,8 @@ function heldBy(object: object): unknown[] {
 /** The fields that hold only statecharts and what is compiled from them, or that restore themselves. */
 const skippedFields: readonly unknown[] = ['chartState', '#configurations', '#lastStates', '#layer'];
 
-/** Returns all objects and functions that the run of a moment can reach. */
-export function contentsOf({ observed }: SavedMoment): Contents {
+/** Returns all objects and functions that the run of a checkpoint can reach. */
+export function contentsOf({ observed }: Checkpoint): Contents {
   const definitions = new Set<unknown>(componentsOf(undefined).definitions);
   const found: Contents = new Map([[observed, { path: '', held: heldBy(observed) }]]);
   for (const [, { path, held }] of found) {

@@ -82,7 +82,7 @@ export const shopStories = {
   'no traffic': { traffic: undefined, story: [{ at: '45s', scale: { 'deployment/cart': 3 } }], end: '50s' },
 } as const;
 
-/** Returns a job that may start from the moment at 30 s. */
+/** Returns a job that may start from the checkpoint at 30 s. */
 export function shopJob(fields: object): TrialJob {
   const script = smallStory({ cluster, manifests, traffic, ...fields });
   return {

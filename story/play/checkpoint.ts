@@ -1,4 +1,4 @@
-/** A moment of a run, saved in memory. Each story that is the same until then can start from it. */
+/** A checkpoint: the state of a run, saved in memory. Each story that is the same until then can start from it. */
 
 import { componentsOf } from '../../cluster/components.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -22,19 +22,19 @@ export interface ObservedRun {
   readonly invariants: ClusterInvariants | undefined;
 }
 
-/** Asks a run for a saved moment. */
-export interface MomentRequest {
-  /** The moment is the last one before this time, in ms since the start. */
+/** Asks a run for a checkpoint. */
+export interface CheckpointRequest {
+  /** The checkpoint is at the last moment before this time, in ms since the start. */
   readonly untilMs: number;
   /** Not called if the run has ended by then, has violated an invariant, or is in the middle of a step. */
-  onSaved(moment: SavedMoment): void;
+  onSaved(moment: Checkpoint): void;
 }
 
 /** The longest beginning whose writes are kept for the measures of other stories, in ms. */
 const historyMaxMs = 3_600_000;
 
-/** Returns the `beforePass` of `StoryRun.play` that saves a moment. */
-export function momentSaver(observed: ObservedRun, { untilMs, onSaved }: MomentRequest): (ms: number) => void {
+/** Returns the `beforePass` of `StoryRun.play` that saves a checkpoint. */
+export function checkpointSaver(observed: ObservedRun, { untilMs, onSaved }: CheckpointRequest): (ms: number) => void {
   const { run, script, invariants } = observed;
   // The history has no traffic and faults, and not the cost of node groups.
   const isPlain = untilMs <= firstActionMs(script.story) && script.story.cluster?.nodeGroups === undefined;
@@ -49,12 +49,12 @@ export function momentSaver(observed: ObservedRun, { untilMs, onSaved }: MomentR
     isOver = true;
     run.claims.history = undefined;
     if (leftMs >= resolutionMs && run.canBeSaved && invariants?.violations[0] === undefined)
-      onSaved(new SavedMoment(observed, untilMs, history));
+      onSaved(new Checkpoint(observed, untilMs, history));
   };
 }
 
-/** A run that can go back to one of its moments. Several moments can be of the same run. */
-export class SavedMoment {
+/** A moment to which a run can go back. One run can have several. */
+export class Checkpoint {
   /** Its state is that of the last story until `restore`. */
   readonly observed: ObservedRun;
   readonly untilMs: number;
@@ -76,20 +76,20 @@ export class SavedMoment {
     this.#transitionCounts = new Map(transitionsOf(engine).map((one) => [one, one.count]));
   }
 
-  /** Returns whether a story would have had this moment, too. */
+  /** Returns whether a story would have had this checkpoint, too. */
   isBeginningOf(script: PreparedStory): boolean {
     const own = this.observed.script;
     const withOwnMeasures = this.#history !== undefined && this.untilMs <= firstActionMs(script.story);
     return sharedMs(own, script, withOwnMeasures) >= this.untilMs;
   }
 
-  /** Takes the run back to the moment. */
+  /** Takes the run back to the checkpoint. */
   restore(): void {
     this.#state.restore();
     for (const one of transitionsOf(this.observed.run.context.engine)) one.count = this.#transitionCounts.get(one) ?? 0;
   }
 
-  /** Returns the run at the moment, ready to play the rest of a story. `observer` sees only that part. */
+  /** Returns the run at the checkpoint, ready to play the rest of a story. `observer` sees only that part. */
   continueWith(script: PreparedStory, observer: RunObserver, options: OutcomeOptions): StoryRun {
     const { run } = this.observed;
     const { context } = run;

@@ -26,7 +26,7 @@ setTimeout(() => createServer(serve).listen(5432), process.env.HABIT === 'retrie
 writeFileSync(
   join(folder, 'api.js'),
   `import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 const { HABIT } = process.env;
@@ -35,9 +35,9 @@ async function open() {
   socket.write('hello');
   const answer = String(await once(socket, 'data'));
   if (answer === 'LOADING') throw new Error(answer);
-  if (HABIT === 'never recovers' && existsSync('/data/db') && readFileSync('/data/db', 'utf8') !== answer)
+  if (HABIT === 'never recovers' && (await readFile('/data/db', 'utf8').catch(() => answer)) !== answer)
     throw new RangeError('another database');
-  writeFileSync('/data/db', answer);
+  await writeFile('/data/db', answer);
   return socket;
 }
 const retry = () => sleep(2000).then(open).catch(() => sleep(2000).then(() => Promise.reject(new Error('no database'))));

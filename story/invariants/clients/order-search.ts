@@ -7,7 +7,7 @@
 import { getOrCreate } from '../../../protocol/memoize.ts';
 
 /** Something that happens at one moment between two places of the history. */
-export interface Operation {
+export interface OrderedOperation {
   /** A `delivery` shows that the event with the index `value` has happened. */
   readonly is: 'write' | 'read' | 'delivery';
   readonly start: number;
@@ -19,7 +19,7 @@ export interface Operation {
   readonly old?: number | undefined;
 }
 
-export interface OrderProblem<Op extends Operation> {
+export interface OrderProblem<Op extends OrderedOperation> {
   readonly operations: readonly Op[];
   /** By key: the starts of the deletes that may take effect at any later time, or never. The earliest comes first. */
   readonly unknownDeletes: ReadonlyMap<string, readonly number[]>;
@@ -46,7 +46,7 @@ interface Point {
 /** The search gives up after so many states, and so many more for each operation. That takes about a second. */
 const statesMax = { base: 100_000, each: 20 };
 
-export function searchOrder<Op extends Operation>(problem: OrderProblem<Op>, most = statesMax): OrderResult<Op> {
+export function searchOrder<Op extends OrderedOperation>(problem: OrderProblem<Op>, most = statesMax): OrderResult<Op> {
   const search = new OrderSearch(problem);
   const { operations } = search;
   const first = search.settle({ next: 0, open: [], values: {}, logged: 0, spent: {} });
@@ -70,7 +70,7 @@ export function searchOrder<Op extends Operation>(problem: OrderProblem<Op>, mos
   return { is: 'undecided' };
 }
 
-class OrderSearch<Op extends Operation> {
+class OrderSearch<Op extends OrderedOperation> {
   /** By their starts. */
   readonly operations: readonly Op[];
   readonly #problem: OrderProblem<Op>;
@@ -160,6 +160,6 @@ class OrderSearch<Op extends Operation> {
 }
 
 /** Returns the value that a register must have for an operation; 0 if no written one. */
-function neededBy({ is, value, old = 0 }: Operation): number {
+function neededBy({ is, value, old = 0 }: OrderedOperation): number {
   return is === 'read' ? value : old;
 }

@@ -8,12 +8,12 @@ import { groupBy } from '../../../protocol/multimap.ts';
 import { type Delivery, isAcknowledged, isDelete, type Read, type Write } from './calls.ts';
 import { anomalies, explainWatch } from './contradictions.ts';
 import type { ClientHistory } from './history.ts';
-import { type Operation, type OrderProblem, searchOrder } from './order-search.ts';
+import { type OrderedOperation, type OrderProblem, searchOrder } from './order-search.ts';
 
 /** `undecided` has the reason. */
 export type WholeVerdict = { readonly contradiction?: Contradiction; readonly undecided?: string };
 
-interface ShownOperation extends Operation {
+interface ShownOperation extends OrderedOperation {
   readonly shown: Write | Read | Delivery;
 }
 

@@ -7,6 +7,7 @@ import { parseStory } from '../../parse-story.ts';
 import { ClusterInvariants } from '../../play/cluster-invariants.ts';
 import { playStory } from '../../play/play-story.ts';
 import { consoleReporter } from '../../report/console-reporter.ts';
+import { assertionsHold } from './assertions.ts';
 import { livenessProperties, safetyInvariants } from './built-in.ts';
 import { clusterMutants } from './testing/wrong-clusters.ts';
 
@@ -44,7 +45,8 @@ test('a violation with its time makes a story fail that passed otherwise', () =>
 });
 
 test('each invariant has a mutant', () => {
-  const seen = new Set(clusterMutants.map(({ says: [invariant] }) => invariant));
+  // No component can break a program's assertion. The program that does is in test/go/assertions.live.test.ts.
+  const seen = new Set([...clusterMutants.map(({ says: [invariant] }) => invariant), assertionsHold.name]);
   expect(
     [...safetyInvariants, ...livenessProperties].map(({ name }) => name).filter((name) => !seen.has(name)),
   ).toEqual([]);

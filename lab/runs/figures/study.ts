@@ -11,6 +11,7 @@ export interface StudyField {
 
 /** A study. */
 export interface Study {
+  /** A lab for each combination of the settings: its trials, one for each seed. */
   readonly labs: readonly ComparedLab[];
   readonly comparison: Comparison;
   /** The name of the measure that decides. */

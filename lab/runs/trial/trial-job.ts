@@ -1,4 +1,7 @@
-/** A job: a story to play, how to observe it, and the beginning that it shares with other jobs. */
+/**
+ * A job is a story to play, and how to observe it. Played with one seed, it gives a trial. Jobs whose stories begin alike
+ * start from a checkpoint at the end of that beginning.
+ */
 
 import type { Story } from '../../../story/format/story.ts';
 import type { OutcomeOptions } from '../../../story/outcome.ts';

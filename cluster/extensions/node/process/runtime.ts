@@ -33,9 +33,7 @@ export class NodeRuntime implements Runtime<NodeState> {
     const image = this.#image();
     const { config } = process.input;
     const directory = config.workingDir ?? image.index.directory;
-    const hasCommand = process.plan.invocation !== undefined || (config.command?.length ?? 0) > 0;
-    const command = hasCommand ? [process.argv0, ...process.args] : undefined;
-    const line = parseCommandLine(image, command, process.args, {
+    const line = parseCommandLine(image, [process.argv0, ...process.args], {
       directory,
       nodeOptions: process.env.NODE_OPTIONS ?? '',
     });
@@ -43,7 +41,13 @@ export class NodeRuntime implements Runtime<NodeState> {
     const env = { TZ: 'UTC', LANG: 'C', ...Object.fromEntries(early) };
     const memory = new RealProcess({ flags: [heapFlag, ...line.flags], env, image: image.descriptor });
     process.actor.own(memory);
-    process.state = { memory, statecharts: new Map(), startUp: initialStartUp(), ...initialState(process) };
+    process.state = {
+      memory,
+      statecharts: new Map(),
+      startUp: initialStartUp(),
+      lacksPings: true,
+      ...initialState(process),
+    };
     process.takeOverLog();
     reportOmission(process.actor, { name: 'node', subject: image.name });
     for (const what of line.omissions) process.notSimulated(what);

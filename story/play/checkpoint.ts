@@ -27,7 +27,7 @@ export interface CheckpointRequest {
   /** The checkpoint is at the last moment before this time, in ms since the start. */
   readonly untilMs: number;
   /** Not called if the run has ended by then, has violated an invariant, or is in the middle of a step. */
-  onSaved(moment: Checkpoint): void;
+  onSaved(checkpoint: Checkpoint): void;
 }
 
 /** The longest beginning whose writes are kept for the measures of other stories, in ms. */

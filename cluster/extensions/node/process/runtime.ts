@@ -11,6 +11,7 @@ import { imageFolder } from '../image/image-format.ts';
 import { type NodeCommandLine, parseCommandLine } from './command-line.ts';
 import type { OpenImage } from './open-image.ts';
 import { ffiPath, RealProcess } from './real-process.ts';
+import { initialStartUp } from './start-up.ts';
 import type { NodeProcess, NodeState } from './state.ts';
 import { NodeStep } from './step.ts';
 
@@ -40,7 +41,13 @@ export class NodeRuntime implements Runtime<NodeState> {
     const env = { TZ: 'UTC', LANG: 'C', ...Object.fromEntries(early) };
     const memory = new RealProcess({ flags: [heapFlag, ...line.flags], env, image: image.descriptor });
     process.actor.own(memory);
-    process.state = { memory, statecharts: new Map(), lacksPings: true, ...initialState(process) };
+    process.state = {
+      memory,
+      statecharts: new Map(),
+      startUp: initialStartUp(),
+      lacksPings: true,
+      ...initialState(process),
+    };
     process.takeOverLog();
     reportOmission(process.actor, { name: 'node', subject: image.name });
     for (const what of line.omissions) process.notSimulated(what);

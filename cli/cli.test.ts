@@ -177,7 +177,7 @@ test.each([
   ['operator', 'no such file', 'build it, or correct the path'],
   ['story.yaml', 'is not executable', 'chmod +x FOLDER/story.yaml'],
   ['.', 'is a folder', 'give the path of the executable in it, or add --virtual for a Go package'],
-])('troupe test-controller refuses the program %s before it runs anything', async (name, what, fix) => {
+])('troupe test controller refuses the program %s before it runs anything', async (name, what, fix) => {
   writeFileSync(join(folder, 'manager'), '', { mode: 0o755 });
   const program = `${folder}/${name}`;
   expect(await runTroupe(['test', 'controller', program, '--workload', 'nowhere.yaml'])).toBe(1);

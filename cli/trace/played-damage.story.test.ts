@@ -78,7 +78,7 @@ describe('a recorded run', () => {
     }
   });
 
-  test('is played up to the damaged part by troupe rerun, and is the same until there', async () => {
+  test('is played up to the damaged part by troupe trace rerun, and is the same until there', async () => {
     const { bytes, blocks } = messages;
     const middle = blocks[Math.floor(blocks.length / 2)] as BlockPlace;
     for (const damaged of [

@@ -1,5 +1,5 @@
 /**
- * Goal: whatever fault a run had, `troupe trace replay` says SAME for the code that recorded it, and `troupe whatif
+ * Goal: whatever fault a run had, `troupe trace replay` says SAME for the code that recorded it, and `troupe trace whatif
  * --without-fault` leaves nothing of it.
  */
 

@@ -20,7 +20,7 @@ test('a header of the right form is read', () => {
   expect(decodeHeader(encodeHeader(header as unknown as TraceHeader))).toEqual(header);
 });
 
-// Regression: the last ones ended troupe rerun and troupe trace info with a stack.
+// Regression: the last ones ended troupe trace rerun and troupe trace info with a stack.
 test.each([null, 5, 'a', {}, { ...header, cluster: {} }, { ...header, story: {} }, { ...header, changes: 5 }])(
   '%j is no header',
   (value) => {

@@ -73,7 +73,7 @@ describe('troupe trace walk until', () => {
   });
 });
 
-describe('the steps of troupe walk', () => {
+describe('the steps of troupe trace walk', () => {
   test('lead back to the same position as forward', async () => {
     const there = await walk('until 5s', 'step');
     expect((await walk('until 5s', 'next 7', 'back 7')).endsWith(there.slice(there.length / 2))).toBe(true);
@@ -87,7 +87,7 @@ describe('the steps of troupe walk', () => {
   });
 });
 
-describe('at any position, troupe walk', () => {
+describe('at any position, troupe trace walk', () => {
   test('prints objects as kubectl would have printed them', async () => {
     expect(await walk('until 8s', 'get pods')).toContain('No resources found in default namespace.');
     expect(await walk('until 17s', 'get pods')).toMatch(/^web +1\/1 +Running +0 +\d+s$/m);

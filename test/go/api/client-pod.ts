@@ -4,12 +4,12 @@ import { containerWith } from '../../../actors/node/container/app/actor.ts';
 import type { BuiltInProcess, BuiltInProgram } from '../../../actors/programs/built-in-program.ts';
 import { actorDefinitions } from '../../../cluster/components.ts';
 import {
-  PodApiClient,
   type ApiClientState,
   type ApiOutput,
   apiHandlers,
   initialApiClient,
   isApiNote,
+  PodApiClient,
 } from '../../../cluster/extensions/kernel/api/api-client.ts';
 import { World } from '../../../lab/controller/harness/world/world.ts';
 import { joinBytes } from '../../../protocol/byte-text.ts';

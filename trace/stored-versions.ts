@@ -12,8 +12,9 @@ const none: readonly StoredVersion[] = [];
 
 /** Returns the versions in a change, a reply to a write or a list; none for other messages. Several can have the same. */
 export function storedVersionsIn({ type, body }: { type: string; body?: unknown }): readonly StoredVersion[] {
+  // An exported page has only a part of each body.
   if (type === 'key.changed') return (body as Partial<KeyChanged['body']>).events ?? none;
-  if (type === 'kv.ranged') return (body as KvRanged['body']).kvs.map((kv) => ({ kv }));
-  if (type === 'kv.committed') return (body as KvCommitted['body']).results.filter((result) => result.op === 'put');
-  return none;
+  if (type === 'kv.ranged') return (body as Partial<KvRanged['body']>).kvs?.map((kv) => ({ kv })) ?? none;
+  if (type !== 'kv.committed') return none;
+  return (body as Partial<KvCommitted['body']>).results?.filter((result) => result.op === 'put') ?? none;
 }

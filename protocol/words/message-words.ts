@@ -52,7 +52,7 @@ const faults: MessagePhrases = {
   'probe.fail': 'makes probes fail',
   'kill.arm': 'arms a kill during file access',
   'volumes.fill': 'fills the volumes',
-  'goroutines.interleave': 'interleaves the goroutines',
+  'goroutines.interleave': 'holds up goroutines or jobs',
   'calls.request': 'asks the clients for calls',
   'reads.split': 'splits the reads',
   'buffers.shrink': 'shrinks the buffers',

@@ -37,7 +37,7 @@ export function explainUnknownState(cursor: TraceCursor, address: string): WalkE
   const saved = nextSaved(cursor, address);
   if (saved !== undefined && !isResumable(saved))
     return unknown(
-      'a trace does not save the memory of a Go program, and this one does not have all its inputs',
+      'a trace does not save the memory of a Go or Node.js program, and this one does not have all its inputs',
       steps,
     );
   const savedMs = saved && saved.clockMs - cursor.beginMs;

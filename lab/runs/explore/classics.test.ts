@@ -77,7 +77,7 @@ test('it begins with the classics, just after a reply', () => {
       "cut the network of db-0; cut the power of n1 (db-1); cut the network of db-2",
       "fill the volumes of db-1, db-0, db-2; cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
       "fail each sync on n1 (db-1), n0 (db-0), n2 (db-2); cut the power of n1 (db-1), n0 (db-0), n2 (db-2)",
-      "hold up goroutines by up to 100ms in db-1, db-0, db-2; kill db-1, db-0, db-2",
+      "hold up work by up to 100ms in db-1, db-0, db-2; kill db-1, db-0, db-2",
       "cut the network between db-1 and db-0, db-2, between db-0 and db-1, db-2, between db-2 and db-0, db-1",
       "pause db-1, db-0, db-2",
     ]

@@ -25,7 +25,7 @@ const faults = {
   'repeated datagrams': ['duplicate', 'duplicate'],
   'reordered datagrams': ['reorder', 'reorder'],
   pause: ['pause', 'pause'],
-  'kill while goroutines are held up': ['interleave', 'interleave'],
+  'kill while work is held up': ['interleave', 'interleave'],
   'split reads': ['split-reads', 'splitReads'],
   'pause with small buffers': ['small-buffers', 'smallBuffers'],
   'held partition': ['partition', 'partition', 'isolate'],
@@ -72,7 +72,7 @@ const order: readonly (readonly [Classic['fault'], Classic['of']])[] = [
   ['restart while the majority changes', 'one'],
   ['full volume', 'all'],
   ['power cut after a retried sync', 'all'],
-  ['kill while goroutines are held up', 'all'],
+  ['kill while work is held up', 'all'],
   ['partition', 'all'],
   ['pause', 'all'],
 ];
@@ -117,7 +117,7 @@ export function classicsOf(
       const [kind, draw] = faults[fault];
       if (draw === 'changeMajority' && !own.some(formsMajority)) return [];
       if (isHeld({ fault }) && (heldMs === undefined || !own.some(formsMajority))) return [];
-      // Only a program in Go is told that a sync has failed.
+      // Only an unchanged program is told that a sync has failed.
       if (draw === 'retriedSyncs' && !own.some(({ runs }) => runs === 'unchanged')) return [];
       if (draw === 'driftAndPartition' && (drift === undefined || count === 1)) return [];
       const isFirst = order.find(([other]) => other === fault)?.[1] === of;

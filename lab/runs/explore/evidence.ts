@@ -77,7 +77,7 @@ function describeAction(act: StoryAction, name: (target: Target) => string): [wh
   if (disk?.failure) return ['fail each sync on', names(disk)];
   if (fill?.pod) return ['fill the volumes of', names(fill)];
   if (decay?.pod) return ['damage a file of', names(decay)];
-  if (interleave) return [`hold up goroutines by up to ${interleave.by} in`, names(interleave)];
+  if (interleave) return [`hold up work by up to ${interleave.by} in`, names(interleave)];
   if (act.splitReads) return ['split the reads of', names(act.splitReads)];
   if (act.shrinkBuffers) return ['shrink the socket buffers of', names(act.shrinkBuffers)];
   if (skew?.ahead ?? skew?.behind)

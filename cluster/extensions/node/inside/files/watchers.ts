@@ -44,7 +44,7 @@ class FileWatcher extends Handle {
   start(given: string | Buffer, isPersistent: boolean, _isRecursive: boolean, encoding: string): number {
     this.#path = builtin('path').resolve(String(given));
     if (unlessFails(() => calls.stat(this.#path)) === undefined) return errnoOf('ENOENT');
-    omit("fs.watch for the changes that other containers make, and each of its events for the kubelet's");
+    omit('what fs.watch sees of changes by other containers or the kubelet');
     this.#seen = look(this.#path);
     this.#report = inContext((event, name) => {
       const bytes = Buffer.from(name);

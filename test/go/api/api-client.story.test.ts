@@ -166,6 +166,6 @@ test('a fault of a single client is refused if it names a Go program, by its use
   cluster.advance(10_000);
   const check = (client: string) => () => new ClientFaults(() => 0).checkIsOutside(client, cluster.engine);
   expect(check('manager')).toThrow('matches the program in the pod a');
-  expect(check('system:serviceaccount:default:*')).toThrow('matches the Go program');
+  expect(check('system:serviceaccount:default:*')).toThrow('matches the program in the pod a');
   expect(check('kubectl')).not.toThrow();
 });

@@ -31,13 +31,14 @@ test.each([{ crash: { node: 'node-3' } }, { cut: { node: 'node-4' } }, { crash: 
   async (fault) => {
     const story = join(folder, 'story.yaml');
     const trace = join(folder, 'run.troupe');
+    const imported = join(folder, 'imported.yaml');
     const cluster = { nodes: [{ count: 1 }, { count: 5, hollow: true }] };
     const steps = [{ at: '1m', ...fault, for: '70s' }];
     writeFileSync(story, JSON.stringify({ name: 'mixed', cluster, manifests: [web], story: steps, end: '3m' }));
     expect(await troupe('run', story, '--quiet', '--record', trace, '--level', 'full')).toMatch(/^PASSED/m);
     expect(await troupe('trace', 'rerun', trace)).toMatch(/^SAME/m);
     expect(await troupe('trace', 'replay', trace)).toMatch(/^SAME/m);
-    expect(await troupe('trace', 'import', trace, '-o', story)).toContain('The story agrees with the recording');
-    expect(readFileSync(story, 'utf8')).toContain('{ count: 5, hollow: true }');
+    expect(await troupe('import', trace, '-o', imported)).toContain('The story agrees with the recording');
+    expect(readFileSync(imported, 'utf8')).toContain('{ count: 5, hollow: true }');
   },
 );

@@ -6,11 +6,12 @@
 import { allowedFunctions, refusals, wholeBindings } from './allowed-bindings.ts';
 import { BuiltinModule, builtin, type Internal, nativeBinding, override, primordials } from './internals.ts';
 import { failRun } from './kernel.ts';
-import { refusing } from './refusals.ts';
+import { type Refusal, refusing } from './refusals.ts';
 
 /** Returns the functions that take the place of native ones. It gets the binding while that still has those. */
 export type Replace = (native: Internal) => object;
 
+const { Worker: NativeWorker } = nativeBinding('worker');
 const guarded = new Map<string, Internal>();
 let replacers: Readonly<Record<string, Replace>> = {};
 
@@ -50,6 +51,9 @@ export function guardBindings(all: Readonly<Record<string, Replace>>, globals: o
   // Modules that are loaded already ask for these later, on their own.
   guardedBinding('signal_wrap');
 
+  // Since Node 22, the module of threads has taken its native class by now.
+  override(NativeWorker.prototype, { startThread: refusing(...(refusals.worker as Refusal)) });
+
   const ownPrimordials = Object.create(primordials);
   override(ownPrimordials, globals);
   const { compileFunction } = nativeBinding('builtins');
@@ -80,5 +84,8 @@ export function guardBindings(all: Readonly<Record<string, Replace>>, globals: o
     if (module.loaded && loadedAgain.test(id))
       Object.assign(module, { loaded: false, exports: {}, exportKeys: undefined });
   const isPublic = (id: string) => BuiltinModule.canBeRequiredByUsers(id) && !id.startsWith('internal/');
-  BuiltinModule.setRealmAllowRequireByUsers([...BuiltinModule.map.keys()].filter(isPublic));
+  const publicIds = [...BuiltinModule.map.keys()].filter(isPublic);
+  BuiltinModule.setRealmAllowRequireByUsers(publicIds);
+  // That has left out the experimental ones.
+  for (const id of publicIds) BuiltinModule.allowRequireByUsers(id);
 }

@@ -54,7 +54,9 @@ function connect({
   if (scheme === '') omit('whether a simulated client uses TLS, and its check of the certificate');
   const checks = { ca: authorities, rejectUnauthorized: scheme !== '' && !isUnchecked };
   const ALPNProtocols = [isGrpc ? 'h2' : 'http/1.1'];
-  return builtin('tls').connect({ socket, servername: serverName, ALPNProtocols, ...checks });
+  // An address is checked against the certificate, but TLS does not send it as a name.
+  const target = builtin('net').isIP(serverName ?? '') ? { host: serverName } : { servername: serverName };
+  return builtin('tls').connect({ socket, ALPNProtocols, ...target, ...checks });
 }
 
 function exchange(id: number, asked: RequestHead, body: string, socket: Socket, onIdle: () => void): void {

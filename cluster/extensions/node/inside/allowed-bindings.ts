@@ -47,6 +47,7 @@ export const refusals: Readonly<Record<string, Refusal>> = {
   spawn_sync: childProcess,
   'process_methods.execve': childProcess,
   'process_methods.dlopen': ['a native add-on', 'use a version of the package in JavaScript or WebAssembly'],
+  ffi: ['node:ffi'],
   sqlite: ['node:sqlite', 'use SQLite in WebAssembly, such as sql.js'],
   inspector: ['the inspector', 'debug the program as a real process'],
   tty_wrap: ['a terminal'],

@@ -23,6 +23,17 @@ function replacementsFor(name: string, binding: Internal): object {
   }
 }
 
+/** A refused class keeps the names of its members, since Node's modules look at them when they load. */
+function refusingLike(native: Internal, refusal: Refusal): Internal {
+  const refused: Internal = refusing(...refusal);
+  for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(native.prototype ?? {})))
+    Object.defineProperty(refused.prototype, name, {
+      configurable: true,
+      ...(get === undefined ? { value: refused, writable: true } : { get: refused }),
+    });
+  return refused;
+}
+
 /** Returns a binding that has only allowed, replaced and refusing functions. */
 export function guardedBinding(name: string): Internal {
   if (guarded.has(name)) return guarded.get(name);
@@ -33,7 +44,7 @@ export function guardedBinding(name: string): Internal {
   for (const key of wholeBindings.has(name) ? [] : Object.getOwnPropertyNames(binding)) {
     if (typeof binding[key] !== 'function' || key in replaced || allowedFunctions[name]?.includes(key)) continue;
     const refusal = refusals[`${name}.${key}`] ?? refusals[name] ?? [`Node's internal call ${name}.${key}`];
-    override(binding, { [key]: refusing(...refusal) });
+    override(binding, { [key]: refusingLike(binding[key], refusal) });
   }
   override(binding, replaced);
   return binding;

@@ -60,7 +60,9 @@ writeFileSync(
   join(folder, 'checks.ts'),
   `const holders = (actors, id) => actors(id).filter((one) => one.matches('holding')).map((one) => one.address);
   export const alone = ({ actors }) => holders(actors, 'holder').length <= 1 || holders(actors, 'holder').join(' and ');
-  export const misspelt = ({ actors }) => holders(actors, 'holdr').length <= 1;`,
+  export const misspelt = ({ actors }) => holders(actors, 'holdr').length <= 1;
+  export const noState = ({ actors }) => !actors('holder').some((one) => one.matches('holdin'));
+  export const absent = ({ actors }) => actors('refund').length === 0;`,
 );
 
 function playLocks(check: string, args: string[], story: object[] = []) {
@@ -91,8 +93,17 @@ test('a handover does not, and the actors of a killed process are gone', () => {
 });
 
 test('a claim about a machine that was never seen is unchecked', () => {
-  expect(playLocks('misspelt', ['careless']).warnings).toContainEqual({
+  expect(playLocks('absent', []).warnings).toContainEqual({
     name: 'unchecked',
-    text: expect.stringContaining('no actor of "holdr" was ever seen: did you mean "holder"?'),
+    text: expect.stringContaining('no actor of "refund" was ever seen'),
   });
+});
+
+test.each([
+  ['misspelt', 'no actor of "holdr" was ever seen: did you mean "holder"?'],
+  ['noState', '"holder" has no state "holdin"; its states are'],
+])('a claim with a misspelled name fails: %s', (check, text) => {
+  const { passed, stop } = playLocks(check, []);
+  expect(passed).toBe(false);
+  expect(JSON.stringify(stop)).toContain(text.replaceAll('"', '\\"'));
 });

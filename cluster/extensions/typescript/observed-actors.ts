@@ -6,6 +6,7 @@ import { describeState } from '../../../engine/statechart/state-name.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Message } from '../../../protocol/message.ts';
+import { addToSet } from '../../../protocol/multimap.ts';
 import type { ActorCourse, ObservedActor, ObservedStep } from '../../../protocol/observed-actor.ts';
 import { type StatechartStep, statechartStepped } from '../../../protocol/program-statecharts.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
@@ -43,6 +44,12 @@ function pathsIn(value: StateValue | undefined): string[] {
   return Object.entries(value).flatMap(([key, inner]) => [key, ...pathsIn(inner).map((path) => `${key}.${path}`)]);
 }
 
+/** A misspelled state never matches, so a claim about it would hold. */
+function findUnknownState(machine: string, paths: readonly string[], known: readonly string[]): string | undefined {
+  const unknown = paths.find((path) => !known.includes(path));
+  return unknown && `"${machine}" has no state "${unknown}"; its states are ${known.join(', ')}`;
+}
+
 /** Its fields are a part of the run's state, so that a checkpoint has them. */
 export class ObservedActors {
   private readonly engine: Engine;
@@ -50,6 +57,10 @@ export class ObservedActors {
   private readonly names: ReadonlyMap<string, readonly string[]>;
   /** The paths of the states of the add-ons' actors, by their names. */
   private readonly paths = new Map<string, readonly string[]>();
+  /** The same for machines inside programs. A later version of a program may bring more. */
+  private readonly innerPaths = new Map<string, Set<string>>();
+  /** The paths that claims have named, by the machines that they have asked for. */
+  private readonly asked = new Map<string, Set<string>>();
   /** The running actors, by the address of their actor in the engine and by their own name in it. */
   private readonly running = new Map<string, Map<string, Followed>>();
   /** The names of which an actor has run. */
@@ -123,6 +134,7 @@ export class ObservedActors {
     const { type, ...body } = step.event;
     const snapshot = { value, context: step.context === undefined ? known.snapshot?.context : step.context };
     this.seen.add(machine);
+    for (const path of step.chart?.states ?? []) addToSet(this.innerPaths, machine, path);
     actors.set(name, { ...afterStep(known, { atMs, type, body }, value), snapshot });
     onStep(machine);
     if (status === 'active') return;
@@ -132,21 +144,18 @@ export class ObservedActors {
 
   /** Returns the actors of a machine, in the order of their addresses. */
   of(machine: string): ObservedActor[] {
+    const asked = getOrCreate(this.asked, machine, () => new Set<string>());
+    const known = this.paths.get(machine);
     return this.coursesOf(machine).map(({ address, value, context }) => {
       const matches = (state: StateValue) => {
-        this.#checkState(machine, state);
+        const paths = pathsIn(state);
+        for (const path of paths) asked.add(path);
+        const mistake = known && findUnknownState(machine, paths, known);
+        if (mistake !== undefined) throw new Error(mistake);
         return matchesState(state, value);
       };
       return { address, value, context, matches };
     });
-  }
-
-  /** A misspelled state never matches, so a claim about it would hold. @throws Error if the machine lacks the state */
-  #checkState(machine: string, state: StateValue): void {
-    const known = this.paths.get(machine);
-    const unknown = known && pathsIn(state).find((path) => !known.includes(path));
-    if (known === undefined || unknown === undefined) return;
-    throw new Error(`"${machine}" has no state "${unknown}"; its states are ${known.join(', ')}`);
   }
 
   /** Does the same, with the steps that have led each to its state. */
@@ -161,13 +170,28 @@ export class ObservedActors {
     return found.sort((a, b) => (a.address < b.address ? -1 : 1));
   }
 
+  /** Returns what a claim has misspelled. The machines inside programs are known only at the end of a run. */
+  findMisspelling(): string | undefined {
+    for (const [machine, paths] of this.asked) {
+      if (this.paths.has(machine)) continue;
+      const known = this.innerPaths.get(machine);
+      const mistake = known ? findUnknownState(machine, [...paths], [...known]) : this.#findMeantMachine(machine);
+      if (mistake !== undefined) return mistake;
+    }
+    return undefined;
+  }
+
+  /** A claim may be about a machine that does not run in every story, but hardly beside one of nearly its name. */
+  #findMeantMachine(machine: string): string | undefined {
+    const names = [...this.paths.keys(), ...this.innerPaths.keys()];
+    const meant = this.seen.has(machine) ? undefined : closestWord(machine, names);
+    return meant && `no actor of "${machine}" was ever seen: did you mean "${meant}"?`;
+  }
+
   /** Returns why a claim about a machine has had nothing to check; undefined if it has. */
   whyUnseen(machine: string): string | undefined {
     if (this.seen.has(machine)) return undefined;
-    const unseen = `no actor of "${machine}" was ever seen`;
-    const suggestion = closestWord(machine, this.seen);
-    if (suggestion !== undefined) return `${unseen}: did you mean "${suggestion}"?`;
     const where = 'only in virtual time, and in a Node.js program only with XState 5 from node_modules';
-    return `${unseen}; a story sees actors ${where}`;
+    return `no actor of "${machine}" was ever seen; a story sees actors ${where}`;
   }
 }

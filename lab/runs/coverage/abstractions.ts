@@ -5,12 +5,11 @@ import type { Message } from '../../../protocol/message.ts';
 import type { VolumeWrite } from '../../../protocol/messages/container.ts';
 import type { Packet } from '../../../protocol/messages/network.ts';
 import { nodeOf, podOf } from '../../../protocol/subjects.ts';
+import type { Phrase } from './phrase.ts';
 
 /** Replaces each word that has a digit, or capitals in places where camel case has none. */
 export function withoutValues(text: string): string {
-  return text.replace(/\w+/g, (word) =>
-    /\d|[a-z][A-Z]{2,3}[a-z]|[a-z][A-Z][a-z][A-Z]|[a-z][A-Z]$/.test(word) ? '#' : word,
-  );
+  return text.replace(/\b(?=\w*(?:\d|[a-z][A-Z](?:[A-Z]{1,2}[a-z]|[a-z][A-Z]|\b)))\w+/g, '#');
 }
 
 /** Returns the kind of a message that a program sends or receives; undefined for those of Kubernetes, such as probes. */
@@ -53,15 +52,27 @@ function describePacket({ origin, payload }: Packet): string | undefined {
 /** The most fields that a record has. An object with more is a table. */
 const fieldsMax = 16;
 
-/** Returns the shape of a program's state: its flags and words, which numbers are 0, and which collections are empty. */
-export function shapeOf(value: unknown, depth = 2): string {
-  if (typeof value === 'number') return String(Math.sign(value));
-  if (typeof value === 'string') return /^[a-z_-]{0,20}$/i.test(value) ? value : '#';
-  if (typeof value !== 'object' || value === null) return String(value);
-  if (Array.isArray(value)) return `[${Math.min(value.length, 2)}]`;
-  if (value instanceof Map || value instanceof Set) return `[${Math.min(value.size, 2)}]`;
-  const fields = Object.entries(value);
-  const isTable = fields.length > fieldsMax || fields.some(([name]) => /\d/.test(name));
-  if (depth === 0 || isTable) return `[${Math.min(fields.length, 2)}]`;
-  return `{${fields.map(([name, one]) => `${name}:${shapeOf(one, depth - 1)}`).join()}}`;
+/** Adds the shape of a program's state to a phrase: its flags and words, which numbers are 0, and which collections are empty. */
+export function plusShape(start: Phrase, value: unknown, depth = 2): Phrase {
+  if (typeof value === 'number') return start.plus(String(Math.sign(value)));
+  if (typeof value === 'string') return start.plus(/^[a-z_-]{0,20}$/i.test(value) ? value : '#');
+  if (typeof value !== 'object' || value === null) return start.plus(String(value));
+  if (Array.isArray(value) || value instanceof Uint8Array) return plusSize(start, value.length);
+  if (value instanceof Map || value instanceof Set) return plusSize(start, value.size);
+  const names = Object.keys(value);
+  if (depth === 0 || names.length > fieldsMax || names.some(hasDigit)) return plusSize(start, names.length);
+  let shape = start.plus('{');
+  for (const name of names) {
+    if (name !== names[0]) shape = shape.plus(',');
+    shape = plusShape(shape.plus(name).plus(':'), (value as Record<string, unknown>)[name], depth - 1);
+  }
+  return shape.plus('}');
+}
+
+function plusSize(start: Phrase, size: number): Phrase {
+  return start.plus(size === 0 ? '[0]' : size === 1 ? '[1]' : '[2]');
+}
+
+function hasDigit(name: string): boolean {
+  return /\d/.test(name);
 }

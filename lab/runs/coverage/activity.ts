@@ -14,10 +14,11 @@ import type { Packet } from '../../../protocol/messages/network.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import { type StatechartStep, statechartStepped } from '../../../protocol/program-statecharts.ts';
 import type { RunObserver } from '../../../story/play/run-observer.ts';
-import { describeEvent, describeRequest, shapeOf, withoutValues } from './abstractions.ts';
+import { describeEvent, describeRequest, plusShape, withoutValues } from './abstractions.ts';
 import { type FileCall, type FileCaller, FileCalls } from './file-calls.ts';
 import { type Handshake, Handshakes } from './handshakes.ts';
 import { LeaderWatch } from './leader-watch.ts';
+import { Phrase } from './phrase.ts';
 import { containerAt, replicaAt } from './process-facts.ts';
 import { RandomNameFilter } from './random-names.ts';
 import { RareSteps } from './rare-steps.ts';
@@ -61,6 +62,8 @@ interface ContainerState {
   readonly log?: readonly { readonly text?: string }[];
 }
 
+type Phrases = Readonly<Record<MomentKind, Phrase>>;
+
 /** A process while it is observed. */
 interface Observed extends FileCaller {
   /** Its latest message to a volume. The pause container passes that on in its name. */
@@ -69,7 +72,9 @@ interface Observed extends FileCaller {
   last: string | undefined;
   /** The write after which it has crashed, until it receives something: its recovery depends on that. */
   interrupted: string | undefined;
-  state: string | undefined;
+  state: Phrase | undefined;
+  /** The beginnings of the behaviours of its workload, by their kinds. */
+  readonly phrases: Phrases;
   logged: number;
   isKilledAfterCall?: boolean;
   /** Its latest moment, and whether that is in the activity. */
@@ -90,7 +95,7 @@ export class ActivityObserver implements RunObserver {
   readonly #components: readonly AddonComponent[];
   readonly #observed = new Map<string, Observed>();
   readonly #processOfChild = new Map<string, string>();
-  readonly #occurrences = new Map<string, { count: number }>();
+  readonly #phrasesOfWorkload = new Map<string, Phrases>();
   /** It lets more names pass than that of the search, which so learns where they are. */
   readonly #names = new RandomNameFilter(16);
   #engine!: Engine;
@@ -125,8 +130,10 @@ export class ActivityObserver implements RunObserver {
         if (observed === undefined || observed.process.untilMs <= this.#nowMs) return;
         const self = engine.selfOf(address);
         if (observed.process.pod !== undefined) this.#readContainer(observed, self.state as ContainerState);
-        else
-          this.#readActor(observed, address, `${describeState(state)} ${shapeOf(self.state)} ${shapeOf(self.context)}`);
+        else {
+          const named = observed.phrases.state.plus(describeState(state)).plus(' ');
+          this.#readActor(observed, address, plusShape(plusShape(named, self.state).plus(' '), self.context));
+        }
       },
     };
   }
@@ -162,7 +169,8 @@ export class ActivityObserver implements RunObserver {
     const { last } = this.#observed.get(address) ?? {};
     const interrupted = last?.startsWith('write ') ? last : undefined;
     const start = isNew ? { last: 'start' } : { last: undefined, firstCallMs: 0 };
-    this.#observed.set(address, { process, isRestarted, ...start, interrupted, state: undefined, logged });
+    const phrases = getOrCreate(this.#phrasesOfWorkload, process.workload, newPhrases);
+    this.#observed.set(address, { process, isRestarted, ...start, interrupted, state: undefined, logged, phrases });
   }
 
   /** A machine that an add-on's actor invokes or spawns counts as a part of it. Its kind has a dot. */
@@ -239,16 +247,16 @@ export class ActivityObserver implements RunObserver {
 
   /** Reads the new lines of a container's log, and the state of a program in TypeScript. */
   #readContainer(observed: Observed, { programs = {}, log = [] }: ContainerState): void {
-    for (const { text } of log.length > observed.logged ? log.slice(observed.logged) : [])
-      if (text !== undefined)
-        this.#count(
-          observed,
-          'state',
-          this.#names.reduce(observed.process.workload, withoutValues(text.slice(0, 100))),
-        );
+    const { process, phrases } = observed;
+    for (; observed.logged < log.length; observed.logged++) {
+      const text = log[observed.logged]?.text;
+      if (text === undefined) continue;
+      const line = this.#names.reduce(process.workload, withoutValues(text.slice(0, 100)));
+      this.#count(observed, 'state', phrases.state.plus(line));
+    }
     observed.logged = log.length;
     for (const program of Object.values(programs)) {
-      if (program?.own !== undefined) this.#noteState(observed, shapeOf(program.own));
+      if (program?.own !== undefined) this.#noteState(observed, plusShape(phrases.state, program.own));
       const { timersMs = [] } = program ?? {};
       if (timersMs.length > (observed.process.timersMs?.length ?? 0)) observed.process.timersMs = timersMs;
     }
@@ -256,22 +264,22 @@ export class ActivityObserver implements RunObserver {
 
   /** A machine inside a program shows in which state it is, and which event has brought it there. */
   #addTransition(observed: Observed, { machine, event, value }: StatechartStep): void {
-    const state = `${machine} ${describeState(value as never)}`;
+    const state = observed.phrases.state.plus(`${machine} ${describeState(value as never)}`);
     this.#count(observed, 'state', state);
-    this.#count(observed, 'state', `${state}\n${withoutValues(event.type)}`, true);
+    this.#count(observed, 'state', state.plus('\n').plus(withoutValues(event.type)), true);
   }
 
   /** Notes the state of an add-on's actor, and in a new state the lengths of its timers. */
-  #readActor(observed: Observed, address: string, state: string): void {
-    const known = this.#occurrences.size;
+  #readActor(observed: Observed, address: string, state: Phrase): void {
+    const isKnown = state.occurrences > 0;
     this.#noteState(observed, state);
-    if (this.#occurrences.size === known) return;
+    if (isKnown) return;
     const { timers = [] } = this.#engine.inspectActor(address) ?? {};
     const lengthsMs = timers.map(({ dueMs }) => Math.round((dueMs - this.#engine.now()) / 1000) * 1000);
     observed.process.timersMs = [...new Set([...(observed.process.timersMs ?? []), ...lengthsMs.filter(Boolean)])];
   }
 
-  #noteState(observed: Observed, state: string): void {
+  #noteState(observed: Observed, state: Phrase): void {
     if (state !== observed.state) this.#count(observed, 'state', state);
     observed.state = state;
   }
@@ -281,8 +289,12 @@ export class ActivityObserver implements RunObserver {
     const event = this.#names.reduce(observed.process.workload, `${kind} ${what}`);
     observed.last = event;
     if (kind === 'receive') observed.interrupted = undefined;
-    this.#count(observed, kind, event);
-    if (last !== undefined) this.#count(observed, kind, `${event}\n${last}\n${observed.interrupted ?? ''}`, true);
+    const phrase = observed.phrases[kind].plus(event);
+    this.#count(observed, kind, phrase);
+    if (last !== undefined) {
+      const order = phrase.plus('\n').plus(last).plus('\n');
+      this.#count(observed, kind, order.plus(observed.interrupted ?? ''), true);
+    }
     const moment = this.#momentOf(observed);
     if (peer === undefined) return;
     this.rareSteps.add(observed.process, peer, event, kind === 'receive');
@@ -290,13 +302,11 @@ export class ActivityObserver implements RunObserver {
     else if (!moment.receivers.includes(peer)) moment.receivers.push(peer);
   }
 
-  #count(observed: Observed, kind: MomentKind, what: string, isOrder = false): void {
-    const name = `${observed.process.workload} ${kind} ${what}`;
-    const known = getOrCreate(this.#occurrences, name, () => ({ count: 0 }));
+  #count(observed: Observed, kind: MomentKind, what: Phrase, isOrder = false): void {
     const moment = this.#momentOf(observed);
-    moment.behaviours[isOrder ? 'order' : kind === 'state' ? kind : 'event'].push(what);
+    moment.behaviours[isOrder ? 'order' : kind === 'state' ? kind : 'event'].push(what.text);
     if (!moment.kinds.includes(kind)) moment.kinds.push(kind);
-    if (!keptOccurrences.includes(++known.count) || observed.isKept) return;
+    if (!keptOccurrences.includes(++what.occurrences) || observed.isKept) return;
     observed.isKept = true;
     this.#moments.push(moment);
   }
@@ -309,4 +319,9 @@ export class ActivityObserver implements RunObserver {
     observed.isKept = false;
     return observed.moment;
   }
+}
+
+function newPhrases(): Phrases {
+  const kinds: readonly MomentKind[] = ['answer', 'call', 'api', 'write', 'receive', 'state'];
+  return Object.fromEntries(kinds.map((kind) => [kind, new Phrase()])) as Phrases;
 }

@@ -7,7 +7,8 @@ export class RandomNameFilter {
   readonly #wordsMax: number;
   /** The words by their length and what is before them. */
   readonly #words = new Map<string, Set<string>>();
-  readonly #reduced = new Map<string, string>();
+  /** By their owners, and then by the texts. */
+  readonly #reduced = new Map<string, Map<string, string>>();
 
   constructor(wordsMax: number) {
     this.#wordsMax = wordsMax;
@@ -15,11 +16,13 @@ export class RandomNameFilter {
 
   /** Learns a text, and returns it without the names. Texts of different owners have nothing to do with each other. */
   reduce(owner: string, text: string): string {
-    return getOrCreate(this.#reduced, `${owner} ${text}`, () =>
-      text
-        .split(/(\w+)/)
-        .reduce((start, part, i) => start + (i % 2 === 1 && this.#isName(`${owner} ${start}`, part) ? '#' : part)),
-    );
+    const known = this.#reduced.get(owner)?.get(text);
+    if (known !== undefined) return known;
+    const reduced = text
+      .split(/(\w+)/)
+      .reduce((start, part, i) => start + (i % 2 === 1 && this.#isName(`${owner} ${start}`, part) ? '#' : part));
+    getOrCreate(this.#reduced, owner, () => new Map()).set(text, reduced);
+    return reduced;
   }
 
   #isName(start: string, word: string): boolean {

@@ -4,7 +4,7 @@ import type { SearchedFault } from '../../../story/format/story.ts';
 import type { Moment } from '../coverage/activity.ts';
 import { replicaOf, type UserProcess } from '../coverage/user-process.ts';
 import type { Aim } from './aim.ts';
-import { diskFaultMs } from './disk-faults.ts';
+import { diskFaultMs, minorityOf } from './disk-faults.ts';
 import { restartMs } from './fault-limit.ts';
 import type { RandomChoice } from './random-choice.ts';
 import { type DrawnAction, endOf, type ScheduledAction, startAt } from './schedule.ts';
@@ -110,10 +110,11 @@ const longTimerMs = 30_000;
 export function classicsOf(
   processes: readonly UserProcess[],
   fits: (kind: SearchedFault, process: UserProcess) => boolean,
-  formsMajority: (process: UserProcess) => boolean,
+  hasPeers: (process: UserProcess) => boolean,
   { heldMs, drift }: Partial<Pick<Aim, 'heldMs' | 'drift'>> = {},
 ): Classic[] {
   const workloads = [...new Set(processes.map(({ workload }) => workload))];
+  const formsMajority = (one: UserProcess) => minorityOf(one, processes) > 0 && hasPeers(one);
   return order.flatMap(([fault, of]) =>
     workloads.flatMap((workload): Classic[] => {
       const own = processes.filter((one) => one.workload === workload);
@@ -122,7 +123,7 @@ export function classicsOf(
       if (draw === 'changeMajority' && !own.some(formsMajority)) return [];
       if (isHeld({ fault }) && (heldMs === undefined || !own.some(formsMajority))) return [];
       // Pods get these from a nemesis.
-      if (draw === 'late' && (count === 1 || own.some(({ pod }) => pod))) return [];
+      if (draw === 'late' && (count === 1 || own.some(({ pod }) => pod) || !own.some(hasPeers))) return [];
       // Only an unchanged program is told that a sync has failed.
       if (draw === 'retriedSyncs' && !own.some(({ runs }) => runs === 'unchanged')) return [];
       if (draw === 'driftAndPartition' && (drift === undefined || count === 1)) return [];

@@ -217,8 +217,8 @@ export class WorkloadSchedules {
         return chooseBusyMoment(this.#random, own, startedMs) ?? { atMs: startedMs + 5000, process };
       });
     const fits = (kind: SearchedFault, one: UserProcess) => this.aim.kinds.has(kind) && this.fits(kind, one);
-    const formsMajority = (one: UserProcess) => minorityOf(one, running) > 0 && this.#links.has(linkOf(one, one));
-    return classicsOf(running, fits, formsMajority, this.aim).map((one, classic) => {
+    const hasPeers = (one: UserProcess) => this.#links.has(linkOf(one, one));
+    return classicsOf(running, fits, hasPeers, this.aim).map((one, classic) => {
       const { atMs, process } = busy.get(one.workload) as Moment;
       const actions = drawClassic(this.#targetsOf(processes, atMs), one, process, atMs + instantMs);
       const schedule = this.#limit(actions ?? [], processes);

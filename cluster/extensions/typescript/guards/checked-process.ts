@@ -18,6 +18,7 @@ import { AddonError } from '../../../../protocol/addon-error.ts';
 import { encodeBytes } from '../../../../protocol/byte-text.ts';
 import { programLogged } from '../../../../protocol/container-program.ts';
 import { anonymous, unauthenticated } from '../../../../protocol/kubernetes/authorization/users.ts';
+import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { assertPlain } from './plain-values.ts';
 import { parseCertificates } from './server-certificate.ts';
 import { runOwnCode } from './user-code.ts';
@@ -63,15 +64,25 @@ const apiFields: readonly (keyof ApiRequest)[] = [
   'patchType',
 ];
 
+type Unchecked = BuiltInProcess<ProcessAccount, WrappedNote>;
+
+const viewers = new WeakMap<ProcessAccount, (process: Unchecked) => Process>();
+
 /** Returns the process for one call of a handler. After `exit` its methods do nothing. */
-export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNote>, program: Program): Process {
+export function checkedProcess(process: Unchecked, program: Program): Process {
+  return getOrCreate(viewers, process.state, () => makeViewer(process, program))(process);
+}
+
+/** Makes the methods once for a process. The function that it returns points them at the process of the present step. */
+function makeViewer(first: Unchecked, program: Program): (process: Unchecked) => Process {
+  let process = first;
   const account = process.state;
   const perform = (act: () => void) => {
     if (!account.hasExited) runOwnCode(act);
   };
   const change = (act: (files: FileSystem) => FileError | undefined) =>
     account.hasExited ? undefined : runOwnCode(() => act(process.fileSystem()));
-  return {
+  const view = {
     get state() {
       return account.own;
     },
@@ -255,6 +266,12 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
       account.hasExited = true;
     },
   } as Process;
+  // A field that a program adds would be a state that no trace has.
+  Object.freeze(view);
+  return (present) => {
+    process = present;
+    return view;
+  };
 }
 
 /** Writes to the container's log, and to the actor's, where traces and the timeline find it. */

@@ -10,36 +10,64 @@ const fix = 'use only texts, numbers, booleans, arrays, plain objects, Maps, Set
  * @throws AddonError with the path of the first part that is not plain data
  */
 export function assertPlain(value: unknown, name: string): number {
-  const open = new Set<unknown>();
-  const checked = new Set<unknown>();
-  const path: unknown[] = [];
-  const refuse = (what: string) => {
-    const steps = path.map((key) =>
+  const check = new PlainCheck(name);
+  check.visit(value);
+  return check.count;
+}
+
+class PlainCheck {
+  count = 0;
+  readonly #name: string;
+  /** The objects around the present part, and its key in each. */
+  readonly #open: object[] = [];
+  readonly #path: unknown[] = [];
+  /** The inner objects, which others may share. Most notes have none. */
+  #checked: Set<object> | undefined;
+
+  constructor(name: string) {
+    this.#name = name;
+  }
+
+  visit(part: unknown): void {
+    this.count++;
+    if (typeof part === 'function' || typeof part === 'symbol') throw this.#refuse(`a ${typeof part}`);
+    if (typeof part !== 'object' || part === null || part instanceof Uint8Array || this.#checked?.has(part)) return;
+    if (this.#open.includes(part)) throw this.#refuse('a circular reference');
+    this.#open.push(part);
+    this.#visitParts(part);
+    this.#open.pop();
+    if (this.#open.length > 0) this.#checked = (this.#checked ?? new Set<object>()).add(part);
+  }
+
+  #visitParts(value: object): void {
+    const prototype = Object.getPrototypeOf(value);
+    if (prototype === Object.prototype || prototype === null) {
+      if (Object.isFrozen(value)) return;
+      for (const key of Object.keys(value)) this.#visitAt(key, (value as Record<string, unknown>)[key]);
+    } else if (prototype === Array.prototype || prototype === Set.prototype) {
+      if (Array.isArray(value) && Object.isFrozen(value)) return;
+      let index = 0;
+      for (const item of value as Iterable<unknown>) this.#visitAt(index++, item);
+    } else if (prototype === Map.prototype) {
+      for (const [key, inner] of value as Map<unknown, unknown>) {
+        if (typeof key === 'object') this.visit(key);
+        this.#visitAt(key, inner);
+      }
+    } else throw this.#refuse(`an instance of ${value.constructor?.name || 'a class'}`);
+  }
+
+  #visitAt(key: unknown, part: unknown): void {
+    this.#path.push(key);
+    this.visit(part);
+    this.#path.pop();
+  }
+
+  #refuse(what: string): AddonError {
+    const steps = this.#path.map((key) =>
       /^[a-z_]\w*$/i.test(String(key)) ? `.${String(key)}` : `[${JSON.stringify(key)}]`,
     );
-    return new AddonError(`${name}${steps.join('')} is ${what}, which is not plain data`, fix);
-  };
-  let count = 0;
-  const visit = (part: unknown): void => {
-    count++;
-    if (typeof part === 'function' || typeof part === 'symbol') throw refuse(`a ${typeof part}`);
-    if (typeof part !== 'object' || part === null || part instanceof Uint8Array || checked.has(part)) return;
-    if (open.has(part)) throw refuse('a circular reference');
-    const entries = entriesOf(part);
-    if (entries === undefined) throw refuse(`an instance of ${part.constructor?.name || 'a class'}`);
-    if (Object.isFrozen(part) && isRecordOrList(part)) return;
-    open.add(part);
-    for (const [key, inner] of entries()) {
-      if (typeof key === 'object') visit(key);
-      path.push(key);
-      visit(inner);
-      path.pop();
-    }
-    open.delete(part);
-    checked.add(part);
-  };
-  visit(value);
-  return count;
+    return new AddonError(`${this.#name}${steps.join('')} is ${what}, which is not plain data`, fix);
+  }
 }
 
 /**
@@ -67,24 +95,4 @@ function copyOf(value: unknown, copiesFrozen: boolean): unknown {
   if (!copiesFrozen && Object.isFrozen(value)) return value;
   if (Array.isArray(value)) return value.map(copy);
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, copy(part)]));
-}
-
-function isRecordOrList(value: object): boolean {
-  return !(value instanceof Map || value instanceof Set);
-}
-
-/** Returns a function that lists the parts of a plain object or collection; undefined for an instance of another class. */
-function entriesOf(value: object): (() => Iterable<readonly [unknown, unknown]>) | undefined {
-  switch (Object.getPrototypeOf(value)) {
-    case Array.prototype:
-    case Map.prototype:
-      return () => (value as unknown[]).entries();
-    case Set.prototype:
-      return () => [...(value as Set<unknown>)].entries();
-    case Object.prototype:
-    case null:
-      return () => Object.entries(value);
-    default:
-      return undefined;
-  }
 }

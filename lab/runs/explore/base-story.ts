@@ -138,6 +138,8 @@ export function storyOf(world: BaseStory, candidate: ScheduleCandidate): Story {
   // A replica that finds its files damaged is right to stay down. The others must serve.
   const isDamaged = damagedPods(schedule).length > 0;
   const recovered = isDamaged ? {} : recoveryOf(world);
+  const wholeMs = isWhole ? horizonOf(preparedStory.story) : undefined;
+  const hasAdapter = cluster?.images?.some(({ workload }) => workload?.clients !== undefined);
   const expect = world.expect
     .filter(({ ready }) => !isDamaged || ready === undefined)
     .map((one) =>
@@ -151,7 +153,7 @@ export function storyOf(world: BaseStory, candidate: ScheduleCandidate): Story {
     ...(preparedStory.manifests.first.length > 0 && { manifests: manifestsPath }),
     ...(traffic && { traffic }),
     ...(aim === 'workloads'
-      ? workloadStepsOf(candidate, workloads, recovered, isWhole ? horizonOf(preparedStory.story) : undefined)
+      ? workloadStepsOf(candidate, workloads, recovered, wholeMs, hasAdapter ? 'adapter' : 'anyClients')
       : stepsOf(schedule, preparedStory.manifests.first.length > 0 ? workloads : undefined)),
     ...(always.length > 0 && { always }),
     ...(eventually && { eventually }),

@@ -140,6 +140,11 @@ export function isHeld({ fault }: Pick<Classic, 'fault'>): boolean {
   return heldFaults.includes(fault);
 }
 
+/** Returns whether the majority changes after it, so that the member that it has hit last must remember alone. */
+export function isExposed({ fault, of }: Classic): boolean {
+  return of === 'one' && (fault === 'kill' || fault === 'power cut');
+}
+
 /** Chooses a moment of a workload's steady work, if possible one in which it writes and answers a client. */
 export function chooseBusyMoment(
   random: RandomChoice,

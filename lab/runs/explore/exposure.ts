@@ -3,6 +3,7 @@
  * followed by a change of the majority, after which that member alone must remember what was acknowledged.
  */
 
+import type { FileCall } from '../coverage/file-calls.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { faultKinds, kindOf } from './fault-kinds.ts';
 import { hitBy } from './fault-limit.ts';
@@ -32,4 +33,24 @@ export function exposureOf(targets: FaultTargets, actions: readonly ScheduledAct
   const change = member && drawNamedFault(targets, 'changeMajority', member);
   if (change === undefined) return [];
   return startAt(Math.ceil(Math.max(...actions.map(endOf))) + random.ms(restartMs.least, restartMs.most), change);
+}
+
+/**
+ * Returns faults that hit the members in turn, with the exposure of the last. If that one is killed, it dies in the middle
+ * of the commonest step of its work that has several file calls.
+ */
+export function withLastExposed(
+  targets: FaultTargets,
+  turns: readonly ScheduledAction[],
+  calls: readonly FileCall[],
+): readonly ScheduledAction[] {
+  const last = turns.at(-1);
+  const exposure = last === undefined ? [] : exposureOf(targets, [last]);
+  if (last === undefined || exposure.length === 0) return turns;
+  const [member] = hitBy(last.act, targets.processes);
+  const [commonest] = calls
+    .filter(({ process, phase, isLast }) => process.workload === member?.workload && phase === 'work' && !isLast)
+    .sort((a, b) => b.times - a.times);
+  const act = last.act.crash?.pod && commonest && { crash: { ...last.act.crash, afterFileCalls: commonest.number } };
+  return [...turns.slice(0, -1), act && targets.aim.allows(act) ? { ...last, act } : last, ...exposure];
 }

@@ -4,7 +4,8 @@ import type { StoryAction } from '../../../story/format/step.ts';
 import type { LinkSelector, Target } from '../../../story/format/target.ts';
 import { actionNamesIn } from '../../../story/story-actions.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
-import { endOf, type Schedule, type ScheduledAction } from './schedule.ts';
+import { withinMinority } from './disk-faults.ts';
+import { endOf, inOrder, type Schedule, type ScheduledAction } from './schedule.ts';
 
 /** Returns the processes that an action hits. The fault of a link counts for its first end, unless that is the API. */
 export function hitBy(act: StoryAction, processes: readonly UserProcess[]): UserProcess[] {
@@ -46,4 +47,9 @@ export function withinLimit(schedule: Schedule, processes: readonly UserProcess[
     return true;
   };
   return schedule.filter(isAllowed);
+}
+
+/** Returns the actions in order, without those that damage a majority or exceed the limit. */
+export function allowedOf(actions: Schedule, processes: readonly UserProcess[], atOnce: number): Schedule {
+  return withinLimit(withinMinority(inOrder(actions), processes), processes, atOnce);
 }

@@ -45,6 +45,8 @@ export function asPlayed(drawn: ScheduleCandidate, { nemesis, skippedSteps = [] 
   return { ...drawn, schedule: schedule.filter((_, i) => !skippedSteps.includes(i)) };
 }
 
+/** The engine counts µs. */
+export const instantMs = 0.001;
 /** The last time at which actions begin, in ms since the start. */
 export const lastMs = 120_000;
 /** Time between the end of all actions and the expectations, in ms. */
@@ -80,8 +82,8 @@ export function stepsOf(schedule: Schedule, workloads?: readonly WorkloadRef[]):
 
 /** How long the API takes to show what a fault has done. */
 const noticeMs = 5000;
-/** How long clients get to reach workloads that are back. */
-const afterRecoveryMs = 8000;
+/** How long clients get to reach workloads that are back. Those of an adapter are then waited for, in their final calls. */
+const afterRecoveryMs = { anyClients: 8000, adapter: 3000 };
 
 /** Returns how long the runs of a search in workloads last at least if they are whole, in ms. */
 export function horizonOf({ end = '1m' }: Story): number {
@@ -94,7 +96,9 @@ export function workloadStepsOf(
   workloads: readonly WorkloadRef[],
   recovered: Condition,
   wholeMs: number | undefined,
+  clients: keyof typeof afterRecoveryMs,
 ): Pick<Story, 'story' | 'end'> {
+  const afterMs = afterRecoveryMs[clients];
   const earliestMs = nemesis?.untilMs ?? (schedule.length === 0 ? 10_000 : 0);
   const overMs = Math.ceil(Math.max(earliestMs, ...schedule.map(endOf)) / 1000) * 1000;
   const hasChanges = schedule.some(({ act }) => (act.scale ?? act.patch ?? act.drain ?? act.cordon) !== undefined);
@@ -103,8 +107,8 @@ export function workloadStepsOf(
   if (hasChanges) steps[schedule.length] = { at: formatMs(overMs), ...cleanupStep };
   const recovery = { at: formatMs(overMs + noticeMs), ...(Object.keys(recovered).length > 0 && { when: recovered }) };
   return {
-    story: [...steps, recovery, { after: formatMs(afterRecoveryMs) }],
-    ...(wholeMs !== undefined && { end: formatMs(Math.max(wholeMs, overMs + noticeMs + afterRecoveryMs)) }),
+    story: [...steps, recovery, { after: formatMs(afterMs) }],
+    ...(wholeMs !== undefined && { end: formatMs(Math.max(wholeMs, overMs + noticeMs + afterMs)) }),
   };
 }
 

@@ -1,6 +1,5 @@
 /** Generates the schedules that aim at the user's workloads, and learns from their runs. */
 
-import { getOrCreate } from '../../../protocol/memoize.ts';
 import { addToSet } from '../../../protocol/multimap.ts';
 import type { StoryAction } from '../../../story/format/step.ts';
 import type { SearchedFault, StoryCluster } from '../../../story/format/story.ts';
@@ -9,13 +8,14 @@ import type { Activity, Moment } from '../coverage/activity.ts';
 import { actsLate } from '../coverage/late-activity.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { Aim, reaches } from './aim.ts';
-import { type Classic, chooseBusyMoment, classicsOf, drawClassic, isHeld } from './classics.ts';
+import { type CalmRun, type PlannedClassic, planClassics, worthSavingMs } from './classic-runs.ts';
+import { isHeld } from './classics.ts';
 import { ConnectionSweep } from './connection-sweep.ts';
 import { DamageSweep } from './damage-sweep.ts';
-import { minorityOf, withinMinority, withTornWrite } from './disk-faults.ts';
+import { minorityOf, withTornWrite } from './disk-faults.ts';
 import { exposureOf } from './exposure.ts';
 import { faultKinds } from './fault-kinds.ts';
-import { withinLimit } from './fault-limit.ts';
+import { allowedOf } from './fault-limit.ts';
 import { FileCallSweep, type SweepPoint } from './file-call-sweep.ts';
 import { drawHint, hintsOf } from './hints.ts';
 import { type FaultAttempt, type KnownMoment, type KnownPlace, MomentCorpus } from './moment-corpus.ts';
@@ -26,7 +26,8 @@ import {
   type DrawnAction,
   endOf,
   horizonOf,
-  inOrder,
+  instantMs,
+  type Schedule,
   type ScheduleCandidate,
   type ScheduledAction,
   startAt,
@@ -34,30 +35,12 @@ import {
 import { SearchReach } from './search-reach.ts';
 import { drawLongMs, drawNamedFault, type FaultTargets, linkOf, mayPowerOff } from './workload-faults.ts';
 
-/** A run without faults. */
-interface CalmRun {
-  readonly seed: number;
-  readonly processes: readonly UserProcess[];
-  /** When all have started. The runs of its seed begin from this checkpoint. */
-  readonly startedMs: number;
-  /** Whether a client ends late, or has a new state or line late. It may check its results only then. */
-  readonly hasLateCheck: boolean;
-}
-
-/** A classic with its run, which it lacks if it is not allowed. */
-export interface PlannedClassic extends Classic {
-  readonly candidate: ScheduleCandidate | undefined;
-  state: 'planned' | 'drawn' | 'tried';
-}
-
 /** After so many runs, which are enough for one workload, classics take turns with other runs. */
 const classicsInRow = 14;
 /** No fault outlasts a longer timer, in ms. */
 const timerMsMax = 300_000;
 /** After so many runs the cluster gets another seed, and with it another placement and another leader. */
 const runsPerSeed = 30;
-/** A beginning that is longer than the saved one by this many ms is saved too. */
-const worthSavingMs = 15_000;
 /** What happens this long after all have started is late, in ms: a short run may end before it. */
 const lateMs = 15_000;
 /** The share of faults at random times that are the story's own. */
@@ -73,8 +56,6 @@ const damageShare = 0.5;
 const nemesisEvery = { early: 3, later: 2, withoutMajority: 10 };
 /** Other runs continue that of a nemesis only within its first faults. */
 const continuedFaults = 3;
-/** The engine counts µs. */
-const instantMs = 0.001;
 
 /** Generates schedules for one base story. It needs the run without faults first. */
 export class WorkloadSchedules {
@@ -192,7 +173,7 @@ export class WorkloadSchedules {
       const calm = { seed, processes, startedMs, hasLateCheck };
       const isFirst = this.#calmRuns.size === 0;
       this.#calmRuns.set(seed, calm);
-      if (this.#isGuided && isFirst) this.classics = this.#planClassics(calm, activity.moments);
+      if (this.#isGuided && isFirst) this.classics = this.#planClassics(calm, activity);
     }
     const planned = this.classics[candidate.classic ?? -1];
     if (planned?.candidate?.schedule.length === schedule.length) planned.state = 'tried';
@@ -208,23 +189,11 @@ export class WorkloadSchedules {
     return this.corpus.add(candidate, activity, (moment) => moment.atMs < endMs && isUseful(moment));
   }
 
-  #planClassics({ seed, processes, startedMs, hasLateCheck }: CalmRun, moments: readonly Moment[]): PlannedClassic[] {
-    const running = this.#targetsOf(processes, startedMs).processes.filter((one) => this.#isTarget(one));
-    const busy = new Map<string, Pick<Moment, 'atMs' | 'process'>>();
-    for (const process of running)
-      getOrCreate(busy, process.workload, () => {
-        const own = moments.filter((one) => one.process.workload === process.workload);
-        return chooseBusyMoment(this.#random, own, startedMs) ?? { atMs: startedMs + 5000, process };
-      });
-    const fits = (kind: SearchedFault, one: UserProcess) => this.aim.kinds.has(kind) && this.fits(kind, one);
-    const hasPeers = (one: UserProcess) => this.#links.has(linkOf(one, one));
-    return classicsOf(running, fits, hasPeers, this.aim).map((one, classic) => {
-      const { atMs, process } = busy.get(one.workload) as Moment;
-      const actions = drawClassic(this.#targetsOf(processes, atMs), one, process, atMs + instantMs);
-      const schedule = this.#limit(actions ?? [], processes);
-      const sharedMs = atMs > startedMs + worthSavingMs ? Math.floor(atMs) - 1 : startedMs;
-      const candidate = { schedule, seed, classic, sharedMs, ...(hasLateCheck && { isWhole: true }) };
-      return { ...one, state: 'planned', candidate: schedule.length === actions?.length ? candidate : undefined };
+  #planClassics(calm: CalmRun, activity: Activity): PlannedClassic[] {
+    return planClassics(calm, activity, {
+      targetsAt: (atMs) => this.#targetsOf(calm.processes, atMs),
+      isTarget: (one) => this.#isTarget(one),
+      fits: (kind, one) => this.aim.kinds.has(kind) && this.fits(kind, one),
     });
   }
 
@@ -389,7 +358,7 @@ export class WorkloadSchedules {
     return hint && drawHint(targets, hint);
   }
 
-  #limit(actions: readonly ScheduledAction[], processes: readonly UserProcess[]): ScheduleCandidate['schedule'] {
-    return withinLimit(withinMinority(inOrder(actions), processes), processes, this.aim.atOnce);
+  #limit(actions: readonly ScheduledAction[], processes: readonly UserProcess[]): Schedule {
+    return allowedOf(actions, processes, this.aim.atOnce);
   }
 }

@@ -107,7 +107,7 @@ test.each([
   ],
   ['deployment/web', /^creates Deployment.*binds pod.*sets the image.*deletes pod/s, /stubborn/],
   ['job/failing', /exited with 1.*a back-off that doubles from 10 s.*creates pod/s, /web/],
-  ['pod/picky', /cannot place pod picky: no node fits: .* node affinity\/selector$/, /binds/],
+  ['pod/picky', /cannot place pod picky: no node fits: .* node affinity\/selector \(disk=ssd\)$/, /binds/],
   ['episode/28000 etcd-0 leads', /^crashes.*pre-vote in term 2.*grants its vote in term 2.*became leader/s, /term 1/],
   ['vote', /a vote in term 1.*a vote in term 2/s, /pod/],
 ])('%s is told in the words of Kubernetes', (subject, told, foreign) => {

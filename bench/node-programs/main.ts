@@ -28,7 +28,7 @@ function mibOf(pid: number | string): number {
 }
 
 /** Two of five processes are servers. */
-function storyOf(processes: number, seconds: number): object {
+export function storyOfShop(processes: number, seconds: number): object {
   const deployment = (name: string, replicas: number, env: object) => ({
     apiVersion: 'apps/v1',
     kind: 'Deployment',
@@ -39,7 +39,7 @@ function storyOf(processes: number, seconds: number): object {
       template: { metadata: { labels: { app: name } }, spec: { containers: [{ name, image: name, env: [env] }] } },
     },
   });
-  const images = ['server', 'client'].map((image) => ({ image, workload: { node: `./${image}.mjs` } }));
+  const images = ['server', 'client'].map((image) => ({ image, workload: { node: `${folder}/${image}.mjs` } }));
   const spec = { selector: { app: 'server' }, ports: [{ port: 80 }] };
   const manifests = [
     { apiVersion: 'v1', kind: 'Service', metadata: { name: 'server' }, spec },
@@ -52,7 +52,7 @@ function storyOf(processes: number, seconds: number): object {
 
 /** Plays the story in this process, which must be new. */
 function measureRun(processes: number, seconds: number): Cost {
-  const story = parseStory(JSON.stringify(storyOf(processes, seconds)), { file: 'story.yaml', folder });
+  const story = parseStory(JSON.stringify(storyOfShop(processes, seconds)), { file: 'story.yaml', folder });
   const before = { cpuSeconds: cpuSecondsOf(process.pid), ms: performance.now() };
   let cost: Cost | undefined;
   playStory(story, silentReporter, {

@@ -16,10 +16,11 @@ export async function printPeer(folders: readonly string[]): Promise<number> {
     const programs = folders.length === 0 ? undefined : findPrograms(folders);
     const theirs = programs && (await measureOn('KWOK', () => startKwokCluster(programs, true)));
     const unsynced = programs && (await measureOn('KWOK without syncs', () => startKwokCluster(programs, false)));
-    printTable('full nodes', await measureLikeKwok(false), theirs);
-    const hollow = await measureLikeKwok(true);
-    printTable('hollow nodes', hollow, theirs);
-    if (unsynced !== undefined) printTable('hollow nodes, and an etcd that does not sync', hollow, unsynced);
+    for (const kind of ['full', 'hollow']) {
+      const ours = await measureLikeKwok(kind === 'hollow');
+      printTable(`${kind} nodes`, ours, theirs);
+      if (unsynced !== undefined) printTable(`${kind} nodes, and an etcd that does not sync`, ours, unsynced);
+    }
     return 0;
   } catch (error) {
     process.stderr.write(`${error instanceof Error ? error.message : error}\n`);

@@ -24,17 +24,18 @@ export interface FirstFinding {
   readonly finding?: string;
 }
 
-/** Searches until the first finding, the limit, or the last run. */
+/** Searches a story, or the file of one, until the first finding, the limit, or the last run. */
 export async function findFirst(
-  story: object,
+  story: object | string,
   seed: number,
   { dist, options, limit, buildsFirst }: SearchOptions,
 ): Promise<FirstFinding> {
   const cwd = mkdtempSync(join(tmpdir(), 'troupe-bench-'));
-  writeFileSync(join(cwd, 'story.yaml'), JSON.stringify(story));
+  const file = typeof story === 'string' ? story : join(cwd, 'story.yaml');
+  if (typeof story !== 'string') writeFileSync(file, JSON.stringify(story));
   const cli = join(dist, 'cli/main.js');
-  if (buildsFirst) spawnSync(process.execPath, [cli, 'run', '--check', 'story.yaml'], { cwd });
-  const words = ['lab', 'explore', 'story.yaml', '--jobs', '1', '--no-shrink', '--seed', String(seed)];
+  if (buildsFirst) spawnSync(process.execPath, [cli, 'run', '--check', file], { cwd });
+  const words = ['lab', 'explore', file, '--jobs', '1', '--no-shrink', '--seed', String(seed)];
   const child = spawn(process.execPath, [cli, ...words, ...options], { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
   let result: FirstFinding | undefined;
   let printed = '';

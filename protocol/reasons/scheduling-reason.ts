@@ -45,7 +45,8 @@ export function explainScheduling(pod: Pod, message: string, facts: ClusterFacts
   if (isOnlyRoom) return { code, inputs, text: describeRoom(pod, resource, Number(nodes), facts), message };
   const lack = (_: string, count: string, name: string) =>
     `${plural(Number(count), 'node has', 'nodes have')} less than ${formatAmount(name, podRequests(pod)[name] ?? 0, 'free ')}`;
-  const text = `No node fits: ${list.replace('. not found', '').replace(/\b(\d+) Insufficient ([^,]+)/g, lack)}`;
+  const reasons = list.replace('. not found', '').replace(/\b(\d+) Insufficient ([^,]+)/g, lack);
+  const text = `No node fits: ${reasons.replace('node affinity/selector', (words) => withSelector(words, pod))}`;
   if (!/Insufficient|Too many pods/.test(list) || !message.includes('No preemption victims'))
     return { code, inputs, text, message };
   return {
@@ -54,6 +55,13 @@ export function explainScheduling(pod: Pod, message: string, facts: ClusterFacts
     text: `${text}; preemption finds no victims`,
     message,
   };
+}
+
+/** Adds the labels that a pod asks for. With a node affinity beside them, they may not be what is missing. */
+function withSelector(words: string, { spec: { nodeSelector = {}, affinity } }: Pod): string {
+  const labels = Object.entries(nodeSelector).map(([key, value]) => `${key}=${value}`);
+  const hasAffinity = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution !== undefined;
+  return labels.length === 0 || hasAffinity ? words : `${words} (${labels.join(', ')})`;
 }
 
 function volumeInputs(pod: Pod, facts: ClusterFacts): ReasonInput[] {

@@ -76,8 +76,13 @@ ${port === undefined ? '' : traffic}
 # troupe lab explore adds the faults. An uncaught exception is a finding.
 end: 40s
 expect:
-  - pods: { matching: app=${name}, ready: true, restarts: 0, count: 1 }
-    say: it runs, and has not crashed
+  # With restarts: 0, a search would never kill the program.
+  - pods: { matching: app=${name}, ready: true, count: 1 }
+    say: it runs
+  - panics: { count: 0 }
+    say: it has thrown no uncaught exception
+  - event: { reason: BackOff, count: 0 }
+    say: no container keeps exiting
 ${port === undefined ? '' : `  - answers: http://${name}\n`}`;
 }
 

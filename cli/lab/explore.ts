@@ -7,6 +7,7 @@ import { type BaseStory, defaultBaseStory, loadBaseStory } from '../../lab/runs/
 import { Search } from '../../lab/runs/explore/search.ts';
 import type { LabWorkers } from '../../lab/runs/workers/run-on-workers.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import { plural } from '../../protocol/text/counts.ts';
 import { verdictSuffix } from '../../story/assumptions/wording.ts';
 import { searchedFaults } from '../../story/format/story.ts';
 import { untilSignal } from '../live/until-signal.ts';
@@ -137,8 +138,8 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
   print(
     `${colours.bold(world.preparedStory.story.name)}  ${colours.dim(`${world.file}  seed ${options.seed}  ${out}`)}`,
   );
-  if (world.leftOut > 0)
-    print(colours.dim(`${world.leftOut} expectations are about the story's own steps, and are ignored`));
+  const leftOut = plural(world.leftOut, 'expectation', 'expectations');
+  if (world.leftOut > 0) print(colours.dim(`ignoring ${leftOut} on the course of the run, which faults change`));
   if (stored.length > 0) print(colours.dim(`resuming from ${stored.length} stories`));
   const progress = new ExplorationProgress(stderrStatus, search, options, options.log);
   let isInterrupted = false;

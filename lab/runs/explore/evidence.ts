@@ -2,6 +2,7 @@
 
 import { stringify } from 'yaml';
 import { getOrCreate } from '../../../protocol/memoize.ts';
+import { plural } from '../../../protocol/text/counts.ts';
 import type { StoryAction } from '../../../story/format/step.ts';
 import type { LinkSelector, Target } from '../../../story/format/target.ts';
 import type { InjectedFault } from '../../../story/outcome.ts';
@@ -49,7 +50,7 @@ function describePlace(
   );
   const untilMs = next?.atMs ?? Number.POSITIVE_INFINITY;
   const call = own.flatMap(({ lastCalls = [] }) => lastCalls).find((one) => one.atMs >= atMs - 1 && one.atMs < untilMs);
-  return ` right after ${call?.text ?? `${crash.afterFileCalls} more file calls`}`;
+  return ` right after ${call?.text ?? plural(crash.afterFileCalls, 'more file call', 'more file calls')}`;
 }
 
 function describeAction(act: StoryAction, name: (target: Target) => string): [what: string, whom: string] {

@@ -48,9 +48,10 @@ export function withLastExposed(
   const exposure = last === undefined ? [] : exposureOf(targets, [last]);
   if (last === undefined || exposure.length === 0) return turns;
   const [member] = hitBy(last.act, targets.processes);
-  const [commonest] = calls
-    .filter(({ process, phase, isLast }) => process.workload === member?.workload && phase === 'work' && !isLast)
-    .sort((a, b) => b.times - a.times);
-  const act = last.act.crash?.pod && commonest && { crash: { ...last.act.crash, afterFileCalls: commonest.number } };
+  const [unreached] = calls
+    .filter(({ process, phase, number }) => process.workload === member?.workload && phase === 'work' && number > 1)
+    .sort((a, b) => b.times - a.times || a.number - b.number);
+  const { crash } = last.act;
+  const act = crash?.pod && unreached && { crash: { ...crash, afterFileCalls: unreached.number - 1 } };
   return [...turns.slice(0, -1), act && targets.aim.allows(act) ? { ...last, act } : last, ...exposure];
 }

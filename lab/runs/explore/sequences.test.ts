@@ -2,11 +2,12 @@
 
 import { describe, expect, test } from 'vitest';
 import { parseStory } from '../../../story/parse-story.ts';
+import type { FileCall } from '../coverage/file-calls.ts';
 import { Handshakes } from '../coverage/handshakes.ts';
 import type { UserProcess } from '../coverage/user-process.ts';
 import { Aim } from './aim.ts';
 import { ConnectionSweep } from './connection-sweep.ts';
-import { exposureOf } from './exposure.ts';
+import { exposureOf, withLastExposed } from './exposure.ts';
 import { RandomChoice } from './random-choice.ts';
 import { type FaultTargets, linkOf } from './workload-faults.ts';
 
@@ -57,6 +58,21 @@ describe('an exposure', () => {
     ['the loss of a disk', [kill, { atMs: 10_000, act: { delete: 'default/persistentvolumeclaim/data-db-0' } }]],
   ])('does not follow %s', (_what, actions) => {
     expect(exposureOf(targets, actions)).toEqual([]);
+  });
+
+  test('follows the last of several kills, which lands between the commonest calls of its work', () => {
+    const callOf = (number: number, times: number, phase: FileCall['phase'] = 'work'): FileCall => {
+      return { process: server, what: '', file: undefined, phase, atMs: 0, number, isLast: true, times };
+    };
+    const calls = [callOf(1, 90), callOf(2, 3), callOf(4, 20), callOf(3, 20), callOf(6, 50, 'start')];
+    const turns = ['db-1', 'db-0'].map((pod, i) => ({ atMs: 10_000 * i, act: { crash: { pod } } }));
+    expect(withLastExposed(targets, turns, calls).map(({ act }) => act.crash ?? act.cut)).toEqual([
+      { pod: 'db-1' },
+      { pod: 'db-0', afterFileCalls: 2 },
+      { pod: 'db-1' },
+      { node: 'db-node-0' },
+      { pod: 'db-2' },
+    ]);
   });
 });
 

@@ -47,8 +47,6 @@ const lateMs = 15_000;
 const usualHintShare = 0.4;
 /** The share of runs after the classics that sweep the file calls, while there are any left. */
 const sweepShare = 0.6;
-/** The share of those runs that damage a file, if the story asks for that. They come before the sweep's share. */
-const damageShare = 0.5;
 /**
  * One in so many runs has a nemesis. With three members or more, `early` applies while classics are left, and then
  * `later`. Smaller systems get a nemesis only after their classics.
@@ -146,7 +144,7 @@ export class WorkloadSchedules {
     const atConnection = this.#isGuided && this.#drawn % 3 > 0 ? this.#hitConnection() : undefined;
     if (atConnection !== undefined) return atConnection;
     const mayDamage = this.#isGuided && (this.aim.kinds.has('bit-flip') || this.aim.kinds.has('truncation'));
-    const damaged = mayDamage && random.chance(damageShare) ? this.#damage(calm) : undefined;
+    const damaged = mayDamage && this.#drawn % 2 === 1 ? this.#damage(calm) : undefined;
     if (damaged !== undefined) return damaged;
     const swept = this.#isGuided && random.chance(sweepShare) ? this.#sweep() : undefined;
     if (swept !== undefined) return swept;

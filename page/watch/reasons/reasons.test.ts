@@ -120,7 +120,7 @@ describe('a pod says why it is not ready', () => {
       unplaced(`0/2 nodes are available: 2 node(s) didn't match Pod's node affinity/selector.${noPreemption}`, {
         nodeSelector: { disk: 'ssd' },
       }),
-      "No node fits: 2 node(s) didn't match Pod's node affinity/selector",
+      "No node fits: 2 node(s) didn't match Pod's node affinity/selector (disk=ssd)",
     ],
     [
       unplaced('0/5 nodes are available: 1 node(s) were unschedulable, 4 node(s) had untolerated taint(s).'),

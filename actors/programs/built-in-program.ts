@@ -101,7 +101,8 @@ export type MessageNote =
   | { readonly forwarded: ServedRequest }
   | { readonly exchange: number }
   | { readonly locker: number }
-  | { readonly ping: string };
+  | { readonly ping: string }
+  | { readonly watch: number };
 
 /** The replies and streams of a program that is a client of the API itself, besides those of `callApi`. */
 export type ApiClientMessage =

@@ -160,6 +160,8 @@ export type RequestSucceeded = Message<
     authorization?: Authorization;
     /** The claims of a requested token. The API server decides them, and the owner of the key signs them. @internal */
     claims?: Readonly<Record<string, unknown>>;
+    /** How often the server has started, for a `path.check` with `wantsIncarnation`. @internal */
+    incarnation?: number;
   }
 >;
 /** A request failed. `status` has the HTTP `code`, the `reason` and the `message`. */
@@ -230,7 +232,7 @@ export type AggregatedGet = Message<
  *
  * @internal
  */
-export type PathCheck = Message<'path.check', Requester & { verb: string; path: string }>;
+export type PathCheck = Message<'path.check', Requester & { verb: string; path: string; wantsIncarnation?: true }>;
 
 /**
  * Asks whether a user may do `verb` on objects that this API server does not serve itself. Reply: `request.succeeded`

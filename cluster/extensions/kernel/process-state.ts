@@ -18,8 +18,6 @@ export interface UdpPeer {
 }
 
 export interface KernelState {
-  /** Set if its client for the API sends no pings, so that a real watch could wait for ever on a dead connection. */
-  readonly lacksPings?: true;
   /** The container's monotonic time at which the program's is 0, in ms. */
   readonly startedMs: number;
   /** When its next timer is due on its own monotonic clock, in ns, or 0. */

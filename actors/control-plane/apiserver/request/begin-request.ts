@@ -14,7 +14,7 @@
 
 import { failure, success } from '../../../../protocol/kubernetes/status.ts';
 import type { Message } from '../../../../protocol/message.ts';
-import type { Authorization } from '../../../../protocol/messages/api.ts';
+import type { Authorization, PathCheck } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
 import { logRefusal } from '../../../../protocol/rest/logged-refusal.ts';
 import { requestAsShown } from '../client-faults/frozen-views.ts';
@@ -84,9 +84,10 @@ function enterRequest(self: ApiServerSelf, request: Message): RequestEntry {
 export function checkAccess(self: ApiServerSelf, request: Message): void {
   const user = authorizeRequest(self.state, request);
   if (isForbidden(user)) logRefusal(self, request, user.status);
+  const incarnation = (request as PathCheck).body.wantsIncarnation && { incarnation: self.incarnation };
   const reply = isForbidden(user)
     ? refusalReply(user.status)
-    : ({ type: 'request.succeeded', body: { code: 200, object: accessStatus } } as const);
+    : ({ type: 'request.succeeded', body: { code: 200, object: accessStatus, ...incarnation } } as const);
   sendReply(self, request, reply, user);
 }
 

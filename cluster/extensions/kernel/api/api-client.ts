@@ -1,5 +1,9 @@
 /** The requests of a program to the API server: whole HTTP requests in, messages of its container out, and back. */
 
+import {
+  defaultStreamOptions,
+  type StreamOptions,
+} from '../../../../actors/node/container/app/sockets/stream-state.ts';
 import type { BuiltInProcess, BuiltInProgram } from '../../../../actors/programs/built-in-program.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { InputOpen } from '../../../../protocol/messages/streaming.ts';
@@ -28,6 +32,7 @@ import {
   handleLogged,
   openInput,
 } from './pod-streams.ts';
+import { checkSilence, handleIncarnation, type WatchNote } from './silent-watches.ts';
 
 export type { ApiClientState, ApiOutput };
 
@@ -51,7 +56,8 @@ export class PodApiClient implements ClientStep {
   request(id: number, host: string, port: number, request: HttpRequest): void {
     const connection = connectionTo(this, host, port);
     const stage = { is: 'dialing' } as const;
-    const exchange = { id, request, connection, stage, awaited: undefined, stream: undefined };
+    const options = { ...defaultStreamOptions };
+    const exchange = { id, request, connection, stage, options, awaited: undefined, stream: undefined };
     this.state.exchanges.set(id, exchange);
     if (connection.server !== '') attempt(this, exchange, beginExchange);
   }
@@ -62,6 +68,12 @@ export class PodApiClient implements ClientStep {
     const stage = exchange?.stage;
     if (exchange && stage?.is === 'executing')
       attempt(this, exchange, () => handleClientBytes(this, exchange, stage, bytes));
+  }
+
+  /** Sets an option of the socket that a request is on. */
+  setOption(id: number, name: string, value: number): void {
+    const exchange = this.state.exchanges.get(id);
+    if (exchange !== undefined) exchange.options[name as keyof StreamOptions] = value;
   }
 
   /** Abandons a request. The output hears no more of it. */
@@ -129,7 +141,7 @@ const messageTypes = [
 
 /** Returns whether a socket or timer of the program belongs to its API client. */
 export function isApiNote(note: unknown): boolean {
-  return typeof note === 'object' && note !== null && 'api' in note;
+  return typeof note === 'object' && note !== null && ('api' in note || 'watch' in note);
 }
 
 /**
@@ -140,14 +152,16 @@ export function isApiNote(note: unknown): boolean {
 export function apiHandlers(
   run: (process: BuiltInProcess, work: (client: PodApiClient) => void) => void,
 ): Pick<BuiltInProgram, 'onConnection' | 'onClose' | 'onTimer' | 'on'> {
-  const onMessage = (process: BuiltInProcess, event: Message) => {
-    const { exchange, ping } = (event.note ?? {}) as { exchange?: number; ping?: string };
-    if (ping !== undefined) run(process, (client) => handlePong(client, ping, event));
-    if (exchange === undefined) return;
+  const onExchange = (process: BuiltInProcess, id: number, work: (step: ClientStep, exchange: Exchange) => void) =>
     run(process, (client) => {
-      const waiting = client.state.exchanges.get(exchange);
-      if (waiting !== undefined) attempt(client, waiting, () => resume(client, waiting, event));
+      const waiting = client.state.exchanges.get(id);
+      if (waiting !== undefined) attempt(client, waiting, work);
     });
+  const onMessage = (process: BuiltInProcess, event: Message) => {
+    const { exchange, ping, watch } = (event.note ?? {}) as { exchange?: number; ping?: string; watch?: number };
+    if (ping !== undefined) run(process, (client) => handlePong(client, ping, event));
+    if (watch !== undefined) onExchange(process, watch, (step, one) => handleIncarnation(step, one, event));
+    if (exchange !== undefined) onExchange(process, exchange, (step, one) => resume(step, one, event));
   };
   const onConnection = (
     process: BuiltInProcess,
@@ -165,7 +179,11 @@ export function apiHandlers(
       }),
     onClose: (process, _socket, error, note) =>
       onConnection(process, note, (client, connection) => lose(client, connection, error ?? 'reset')),
-    onTimer: (process, note) => onConnection(process, note, checkHealth),
+    onTimer(process, note) {
+      const { watch } = note as Partial<WatchNote>;
+      if (watch === undefined) onConnection(process, note, checkHealth);
+      else onExchange(process, watch, checkSilence);
+    },
     on: {
       ...Object.fromEntries(messageTypes.map((type) => [type, onMessage])),
       'input.open': (process, event: InputOpen) => run(process, (client) => openInput(client, event)),

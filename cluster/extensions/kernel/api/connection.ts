@@ -63,10 +63,13 @@ export function retire({ process, state }: ClientStep, connection: ApiConnection
   if (connection.timer !== undefined) process.clearTimer(connection.timer);
 }
 
-/** Ends a connection with all its requests. */
+/** Ends a connection with its requests. Without HTTP/2, an open watch has a connection of its own, and so goes on. */
 export function lose(step: ClientStep, connection: ApiConnection, error: SocketError | 'lost'): void {
   retire(step, connection);
-  if (error === 'lost' && exchangesOn(step, connection).some(({ stage }) => stage.is === 'watching'))
-    step.output.onSilence?.();
-  for (const exchange of exchangesOn(step, connection)) end(step, exchange, error);
+  for (const exchange of exchangesOn(step, connection))
+    if (!(step.state.lacksPings && isOpenWatch(exchange))) end(step, exchange, error);
+}
+
+function isOpenWatch({ stage }: Exchange): boolean {
+  return stage.is === 'silent' || (stage.is === 'watching' && stage.sent !== 'nothing');
 }

@@ -2,11 +2,12 @@
  * An exchange: one request to the API server with its response, and the stages at which it waits.
  *
  *   dialing ─► routing ─┬─► calling ─► (signing)
- *                       ├─► watching
+ *                       ├─► watching ─► (silent)
  *                       └─► connecting ─► finding ─┬─► logging
  *                                                  └─► executing
  */
 
+import type { StreamOptions } from '../../../../actors/node/container/app/sockets/stream-state.ts';
 import type { BuiltInProcess } from '../../../../actors/programs/built-in-program.ts';
 import type { Socket, SocketError, Timer } from '../../../../actors/programs/program.ts';
 import type { StreamKey } from '../../../../protocol/actor.ts';
@@ -26,12 +27,12 @@ export interface ApiOutput {
   write(id: number, bytes: Uint8Array | string): void;
   /** Without an error the body is complete. `lost` is "http2: client connection lost". */
   end(id: number, error?: SocketError | 'lost'): void;
-  /** Called before a watch ends because its server has gone silent. */
-  onSilence?(): void;
 }
 
 /** The connections and requests of a process. It is plain data, kept in the program's state. */
 export interface ApiClientState {
+  /** Set if the program speaks HTTP/1.1, so that no ping tells it of a dead connection. */
+  readonly lacksPings?: true;
   /** Those that new requests use, by `host:port`. */
   readonly connections: Map<string, ApiConnection>;
   readonly exchanges: Map<number, Exchange>;
@@ -55,6 +56,8 @@ export interface Exchange {
   readonly request: HttpRequest;
   readonly connection: ApiConnection;
   stage: ExchangeStage;
+  /** Those of the program's socket. */
+  readonly options: StreamOptions;
   /** The numbers of the request whose reply it waits for, and of the stream that it reads. */
   awaited: number | undefined;
   stream: number | undefined;
@@ -70,11 +73,16 @@ export type ExchangeStage =
       readonly form: ResponseForm;
       readonly call: ApiCall;
       sent: 'nothing' | 'head' | 'events';
+      /** That of the server, if the client lacks pings. */
+      incarnation?: number | undefined;
     }
+  | { readonly is: 'silent'; readonly incarnation: number | undefined; readonly heardMs: number; isForgotten: boolean }
   | { readonly is: 'connecting' }
   | { readonly is: 'finding'; readonly route: PodRoute }
   | { readonly is: 'logging'; readonly containerId: string; readonly hasTimestamps: boolean; bytesLeft: number }
   | ExecutingStage;
+
+export type StageOf<Name> = Extract<ExchangeStage, { is: Name }>;
 
 /** A command in a container, or an attached client. */
 export interface ExecutingStage {

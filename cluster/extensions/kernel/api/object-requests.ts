@@ -22,9 +22,8 @@ import type { ResourceRequest } from '../../../../protocol/rest/request-attribut
 import { errorStatusOf, StatusError } from '../../../../protocol/rest/status-error.ts';
 import { eventEncoder, watchHead } from '../../../../protocol/rest/watch-events.ts';
 import { retire } from './connection.ts';
-import { ask, type ClientStep, type Exchange, type ExchangeStage, end, finish, read } from './exchange.ts';
-
-type StageOf<Name> = Extract<ExchangeStage, { is: Name }>;
+import { ask, type ClientStep, type Exchange, end, finish, read, type StageOf } from './exchange.ts';
+import { askForIncarnation, fallSilent } from './silent-watches.ts';
 
 /** How long kube-apiserver remembers that a token is valid, in ms. */
 const cacheMs = 10_000;
@@ -121,6 +120,7 @@ export function handleWatched(step: ClientStep, exchange: Exchange, stage: Stage
     const { status, headers } = watchHead(event, form);
     output.respond(exchange.id, status, headers);
     stage.sent = 'head';
+    if (step.state.lacksPings) askForIncarnation(step, exchange);
   }
   if (event.type !== 'object.changed') return;
   const encode = eventEncoder(form.representation, form.format, () => process.now(), stage.sent === 'head');
@@ -137,8 +137,8 @@ function handleBrokenWatch(step: ClientStep, exchange: Exchange, stage: StageOf<
   const isOpen = stage.sent !== 'nothing';
   if (reason === 'closed' || reason === 'refused') retire(step, connection);
   const isCurrent = step.state.connections.get(connection.key) === connection;
-  if (isOpen && reason === 'silent') step.output.onSilence?.();
-  if (isOpen) end(step, exchange, reason === 'silent' && !isCurrent ? 'lost' : undefined);
+  if (isOpen && reason === 'silent' && step.state.lacksPings) fallSilent(step, exchange, stage);
+  else if (isOpen) end(step, exchange, reason === 'silent' && !isCurrent ? 'lost' : undefined);
   else if (isCurrent && (reason === 'silent' || reason === 'gap')) read(step, exchange, connection.server, stage.call);
   else end(step, exchange, 'reset');
 }

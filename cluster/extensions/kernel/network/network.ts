@@ -20,9 +20,6 @@ export function apiClientOf(process: KernelProcess): PodApiClient {
       state.inbox.push({ kind: 'response', id, head: formatHead(`${status}`, headers) }),
     write: (id, body) => state.inbox.push({ kind: 'data', id, body }),
     end: (id, error) => state.inbox.push({ kind: 'end', id, head: error }),
-    onSilence() {
-      if (state.lacksPings) process.notSimulated('a watch that hangs because its API server has gone silent');
-    },
   };
   return new PodApiClient(process as never, state.api, output);
 }
@@ -37,7 +34,8 @@ export function carryOut(process: KernelProcess, { kind, id, head = '', body = '
   }
   if (kind === 'option') {
     const [name = '', value] = head.split(' ');
-    if (socket !== undefined) process.streams.setOption(socket, name, Number(value));
+    if (socket === undefined) apiClientOf(process).setOption(id, name, Number(value));
+    else process.streams.setOption(socket, name, Number(value));
     return;
   }
   const bytes = typeof body === 'string' ? encodeBytes(body) : body;

@@ -3,6 +3,7 @@
 import { kernelRelease, usualMachine } from '../../../../actors/node/container/app/proc-files.ts';
 import { mountPointsOf } from '../../../../actors/programs/files/mounts.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
+import { initialApiClient } from '../../kernel/api/api-client.ts';
 import type { Frame } from '../../kernel/network/frames.ts';
 import { initialState } from '../../kernel/process-state.ts';
 import { type Runtime, step } from '../../kernel/steps.ts';
@@ -45,8 +46,8 @@ export class NodeRuntime implements Runtime<NodeState> {
       memory,
       statecharts: new Map(),
       startUp: initialStartUp(),
-      lacksPings: true,
       ...initialState(process),
+      api: { ...initialApiClient(), lacksPings: true },
     };
     process.takeOverLog();
     reportOmission(process.actor, { name: 'node', subject: image.name });

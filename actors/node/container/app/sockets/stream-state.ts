@@ -21,6 +21,15 @@ export interface StreamOptions {
   receiveBuffer?: number;
 }
 
+export const defaultStreamOptions: Readonly<StreamOptions> = {
+  keepAlive: 0,
+  keepIdle: 7200,
+  keepInterval: 75,
+  keepCount: 9,
+  userTimeout: 0,
+  linger: -1,
+};
+
 /** Some bytes, as the text of `byte-text.ts`. */
 export interface Piece {
   readonly text: string;
@@ -83,7 +92,7 @@ const optionBytesMin = 2304;
 export function makeStream(peer: TcpStream['peer'], isLoopback: boolean, nowMs: number): TcpStream {
   return {
     peer,
-    options: { keepAlive: 0, keepIdle: 7200, keepInterval: 75, keepCount: 9, userTimeout: 0, linger: -1 },
+    options: { ...defaultStreamOptions },
     writtenBytes: 0,
     sentBytes: 0,
     ackedBytes: 0,

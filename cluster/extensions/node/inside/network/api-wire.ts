@@ -22,6 +22,8 @@ export class ApiWire implements Wire, Receiver {
   readonly #server: string;
   /** What the program has written since its last whole request. */
   #unread = '';
+  /** The options of the socket, by their names. They apply to each request. */
+  readonly #options = new Map<string | undefined, string>();
   /** The request in progress. After an upgrade, bytes pass as they are. */
   #exchange: { readonly id: number; readonly isLast: boolean; body: 'chunks' | 'none' | 'bytes' } | undefined;
 
@@ -48,6 +50,7 @@ export class ApiWire implements Wire, Receiver {
     this.#unread = rest;
     const head = formatHead(`${first.join(' ')} ${this.#server}`, headers);
     const id = openStream(this, { kind: 'request', head, body: content });
+    for (const option of this.#options.values()) send({ kind: 'option', id, head: option });
     this.#exchange = { id, isLast, body: first[0] === 'HEAD' ? 'none' : 'chunks' };
   }
 
@@ -77,8 +80,12 @@ export class ApiWire implements Wire, Receiver {
 
   consume(): void {}
 
-  send(kind: 'end' | 'close' | 'option'): void {
-    if (kind === 'option') return;
+  send(kind: 'end' | 'close' | 'option', head = ''): void {
+    if (kind === 'option') {
+      this.#options.set(head.split(' ')[0], head);
+      if (this.#exchange !== undefined) send({ kind, id: this.#exchange.id, head });
+      return;
+    }
     if (this.#exchange !== undefined) {
       receivers.delete(this.#exchange.id);
       send({ kind: 'close', id: this.#exchange.id });

@@ -20,6 +20,9 @@ function endTls(tls: Internal, client: Stream, wire: Wire): void {
   standInContext ??= createSecureContext({ key: serverKey(), cert: serverCertificate });
   const [near, far] = localWires(client, client);
   client.attach(near);
+  // The options of the client's socket, such as its keep-alives, are meant for the network.
+  const sendLocally = near.send.bind(near);
+  near.send = (kind, head) => (kind === 'option' ? wire.send(kind, head) : sendLocally(kind, head));
   const options = { isServer: true, secureContext: standInContext, ALPNProtocols: ['http/1.1'] };
   const secured = new TLSSocket(socketOn(far), options);
   const plain = socketOn(wire);

@@ -218,6 +218,7 @@ export class ActivityObserver implements RunObserver {
     const client = this.#observed.get(origin)?.process;
     if (client?.runs !== 'unchanged') return;
     this.#handshakes.add(client, flow, payload.kind === 'open', this.#observed.get(receiver)?.process, this.#nowMs);
+    if (payload.kind === 'accepted') this.#handshakes.addServer(flow, payload.connection.server);
   }
 
   #addArrival({ flow, payload }: Packet, peer: UserProcess | undefined, receiver: UserProcess): void {

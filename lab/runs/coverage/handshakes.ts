@@ -1,11 +1,16 @@
-/** The first steps of the connections that users' programs open to servers of other workloads. */
+/** The first steps of the connections that users' programs open to servers of other workloads, or to the API. */
 
 import type { UserProcess } from './user-process.ts';
+
+export interface ApiServer {
+  readonly workload: 'kube-apiserver';
+  readonly replica: number;
+}
 
 export interface Handshake {
   readonly client: UserProcess;
   /** Unknown until a packet has reached a program. */
-  server?: UserProcess;
+  server?: UserProcess | ApiServer;
   /** When each of its first packets arrived anywhere, in ms since the start. */
   readonly stepsMs: number[];
 }
@@ -37,5 +42,13 @@ export class Handshakes {
     if (receiver !== client) handshake.server ??= receiver;
     const { stepsMs } = handshake;
     if (stepsMs.length < stepsMax && stepsMs.at(-1) !== atMs) stepsMs.push(atMs);
+  }
+
+  /** Notes the address that has accepted a connection. That of an API server counts if no pings look after it. */
+  addServer(flow: string, address: string): void {
+    const handshake = this.#byFlow.get(flow);
+    const [, place, component, replica] = address.split('.');
+    if (handshake?.client.lacksPings && place === 'master' && component === 'apiserver')
+      handshake.server = { workload: 'kube-apiserver', replica: Number(replica) };
   }
 }

@@ -13,7 +13,7 @@ import type { UserProcess } from './user-process.ts';
 export function containerAt(
   engine: Engine,
   address: string,
-): Pick<UserProcess, 'target' | 'workload' | 'node' | 'pod' | 'runs' | 'claims'> | undefined {
+): Pick<UserProcess, 'target' | 'workload' | 'node' | 'pod' | 'runs' | 'claims' | 'lacksPings'> | undefined {
   const worker = podOf(address);
   const [, , , , , kind, token = '', ...below] = address.split('.');
   if (worker === undefined || kind !== 'container' || below.length > 0) return undefined;
@@ -32,6 +32,7 @@ export function containerAt(
     node: nodeOf(address),
     pod: { labels, isRestarted: pod.spec.restartPolicy !== 'Never', hasReadinessProbe: 'readinessProbe' in spec },
     claims: ownClaimsOf(pod),
+    ...(workload.node !== undefined && { lacksPings: true }),
     runs: clients
       ? 'clients'
       : unchangedProgramOf(workload)

@@ -16,6 +16,8 @@ export interface UserProcess {
   readonly claims?: readonly string[];
   /** What runs in its container, unless that is only described. Programs for Go and Node.js run unchanged. */
   readonly runs?: 'unchanged' | 'typescript' | 'clients' | undefined;
+  /** Whether its clients of the API send no pings, as those for Node.js. */
+  readonly lacksPings?: boolean;
   /** When it first started and last ended, in ms since the start. */
   readonly fromMs: number;
   untilMs: number;

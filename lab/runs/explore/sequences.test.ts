@@ -8,6 +8,7 @@ import { Aim } from './aim.ts';
 import { ConnectionSweep } from './connection-sweep.ts';
 import { exposureOf } from './exposure.ts';
 import { RandomChoice } from './random-choice.ts';
+import type { DrawnAction } from './schedule.ts';
 import { type FaultTargets, linkOf } from './workload-faults.ts';
 
 function processOf(name: string, i: number, timersMs: number[] = []): UserProcess {
@@ -60,21 +61,80 @@ describe('an exposure', () => {
   });
 });
 
-test("a client's server dies at each step of the handshake, forgets it, and outlasts its long timer", () => {
-  const handshakes = new Handshakes();
-  handshakes.add(client, 'old', false, server, 4000);
-  handshakes.add(client, 'flow', true, undefined, 5000);
-  for (const [i, receiver] of [server, client, server].entries())
-    handshakes.add(client, 'flow', i === 0, receiver, 5001 + i);
-  handshakes.add(client, 'flow', false, server, 20_000);
-  const sweep = new ConnectionSweep();
-  sweep.add({ schedule: [], seed: 1 }, { processes, moments: [], handshakes: handshakes.all });
-  const drawn = Array.from({ length: 6 }, () => sweep.draw(() => targets));
-  expect(drawn.map((one) => one && [one.point.atMs, ...one.acts])).toEqual([
-    ...[5001, 5002, 5003].map((atMs) => [atMs, { crash: { pod: 'db-0' } }]),
-    [8001, { crash: { node: 'db-node-0' }, for: '100ms' }],
-    [8001, { cut: { pod: 'db-0' }, for: '1m8s' }],
-    undefined,
-  ]);
-  expect(sweep.counts).toEqual({ all: 5, untried: 0 });
+describe('the sweep of connections', () => {
+  /** Returns the handshakes of connections that begin at these times, each with three packets. */
+  function handshakesAt(...startsMs: number[]): Handshakes {
+    const handshakes = new Handshakes();
+    for (const startMs of startsMs)
+      for (const [i, receiver] of [server, client, server].entries())
+        handshakes.add(client, `flow ${startMs}`, i === 0, receiver, startMs + i);
+    return handshakes;
+  }
+
+  function sweepOf(handshakes: Handshakes): ConnectionSweep {
+    const sweep = new ConnectionSweep();
+    sweep.add({ schedule: [], seed: 1 }, { processes, moments: [], handshakes: handshakes.all });
+    return sweep;
+  }
+
+  function drawAll(sweep: ConnectionSweep): [number, ...DrawnAction[]][] {
+    const drawn = sweep.draw(() => targets);
+    return drawn === undefined ? [] : [[drawn.point.atMs, ...drawn.acts], ...drawAll(sweep)];
+  }
+
+  const kill = { crash: { pod: 'db-0' } };
+  const silentLoss = [
+    { pause: { pod: 'db-0' }, for: '2.001s' },
+    { crash: { node: 'db-node-0' }, for: '100ms', afterMs: 2000 },
+  ];
+  const outage = (length: string) => ({
+    cut: { between: [client.target, [{ pod: 'db-0' }, { pod: 'db-1' }, { pod: 'db-2' }]] },
+    for: length,
+  });
+
+  test("a client's server forgets it, dies at each step of the handshake, and outlasts its long timer", () => {
+    const handshakes = handshakesAt(5001);
+    handshakes.add(client, 'old', false, server, 4000);
+    handshakes.add(client, 'flow 5001', false, server, 20_000);
+    const sweep = sweepOf(handshakes);
+    expect(drawAll(sweep)).toEqual([
+      [8001, ...silentLoss],
+      ...[5001, 5002, 5003].map((atMs) => [atMs, kill]),
+      [5000.998, ...silentLoss],
+      [8001, outage('1m8s')],
+      [8001, outage('5m32s')],
+    ]);
+    expect(sweep.counts).toEqual({ all: 7, untried: 0 });
+  });
+
+  test('a second connection that is opened with the first has its own steps, and a later one has none', () => {
+    const kills = drawAll(sweepOf(handshakesAt(5001, 5101, 9001))).filter(([, act]) => act?.crash !== undefined);
+    expect(kills).toEqual([5001, 5002, 5003, 5101, 5102, 5103].map((atMs) => [atMs, kill]));
+  });
+
+  test('timers that are only set after a fault get outages too, but not each length of a back-off', () => {
+    const sweep = sweepOf(handshakesAt(5001));
+    drawAll(sweep);
+    const later = [processOf('web', 0, [11_000, 12_000, 20_000, 45_000, 60_000])];
+    sweep.add({ schedule: [{ atMs: 9000, act: kill }], seed: 1 }, { processes: later, moments: [] });
+    expect(drawAll(sweep)).toEqual([[8001, outage('24s')]]);
+  });
+
+  test.each([
+    ['without pings meets a silent crash of its server, and outages', true, 3],
+    ['with pings needs neither', false, 0],
+  ])('a client of the API %s', (_what, lacksPings, count) => {
+    const handshakes = new Handshakes();
+    const informer = { ...client, lacksPings };
+    handshakes.add(informer, 'flow', true, undefined, 5000);
+    handshakes.add(informer, 'flow', false, informer, 5001);
+    handshakes.addServer('flow', 'c.master.apiserver.2');
+    const cut = { between: [client.target, { component: 'kube-apiserver', replica: 'all' }] };
+    const all = [
+      { crash: { component: 'kube-apiserver', replica: 2, silent: true }, for: '100ms' },
+      { cut, for: '1m8s' },
+      { cut, for: '5m32s' },
+    ];
+    expect(drawAll(sweepOf(handshakes))).toEqual(all.slice(0, count).map((act) => [8001, act]));
+  });
 });

@@ -64,6 +64,7 @@ function describeAction(act: StoryAction, name: (target: Target) => string): [wh
     return (from ?? to) === undefined ? `of ${names(selector)}` : `from ${names(from)} to ${names(to)}`;
   };
   const { crash, pause, cut, hold, slow, disk, skew, fill, decay, interleave, lose, duplicate, reorder } = act;
+  if (crash?.silent) return ['silently kill', names(crash)];
   if (crash) return [(crash.pod ?? crash.component) === undefined ? 'cut the power of' : 'kill', names(crash)];
   if (pause) return ['pause', names(pause)];
   if (cut) return ['cut the network', link(cut)];

@@ -17,6 +17,8 @@ export interface ConnectionPoint extends KnownPlace {
   readonly server: UserProcess | ApiServer;
   readonly fault: 'kill' | 'silent loss' | 'outage';
   readonly atMs: number;
+  /** How many connections its client has opened just before. The points of the first come first. */
+  readonly place: number;
   /** For an outage: the timer that it outlasts. */
   readonly timerMs?: number;
   isTried: boolean;
@@ -58,14 +60,14 @@ export class ConnectionSweep {
       const depth = new Set(before.map(({ atMs }) => atMs)).size;
       if (server === undefined || depth > depthMax || (depth === 0 && schedule.length > 0)) continue;
       const link = `${client.workload} ${server.workload}`;
-      const at = (atMs: number): Connection => ({ client, server, atMs, before, seed, processes });
+      const place = placeOf(handshake, handshakes);
+      const at = (atMs: number): Connection => ({ client, server, atMs, place, before, seed, processes });
       const mayVanish = !('target' in server) || server.node !== client.node;
       if (depth === 0) {
         const connection = at(Math.ceil(firstMs) + settledMs);
         if (!this.#links.has(link)) this.#links.set(link, { connection, timersMs: [] });
         if (mayVanish) this.#add(`${link} established`, connection, 'silent loss');
       }
-      const place = placeOf(handshake, handshakes);
       if (!('target' in server) || place >= togetherMax) continue;
       // After the handshake come the requests, at the program's own pace.
       for (const [step, atMs] of stepsMs.entries())
@@ -79,7 +81,7 @@ export class ConnectionSweep {
   draw(
     targetsAt: (point: ConnectionPoint) => FaultTargets,
   ): { point: ConnectionPoint; acts: DrawnAction[] } | undefined {
-    for (const [key, point] of this.#points) {
+    for (const [key, point] of [...this.#points].sort(([, a], [, b]) => a.place - b.place)) {
       if (point.isTried) continue;
       const { server } = point;
       const targets = targetsAt(point);

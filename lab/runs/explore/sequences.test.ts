@@ -107,9 +107,12 @@ describe('the sweep of connections', () => {
     expect(sweep.counts).toEqual({ all: 7, untried: 0 });
   });
 
-  test('a second connection that is opened with the first has its own steps, and a later one has none', () => {
-    const kills = drawAll(sweepOf(handshakesAt(5001, 5101, 9001))).filter(([, act]) => act?.crash !== undefined);
-    expect(kills).toEqual([5001, 5002, 5003, 5101, 5102, 5103].map((atMs) => [atMs, kill]));
+  test('a second connection that is opened with the first has its own steps at the end, and a later one has none', () => {
+    const kills = [5101, 5102, 5103].map((atMs) => [atMs, kill]);
+    expect(drawAll(sweepOf(handshakesAt(5001, 5101, 9001)))).toEqual([
+      ...drawAll(sweepOf(handshakesAt(5001))),
+      ...kills,
+    ]);
   });
 
   test('timers that are only set after a fault get outages too, but not each length of a back-off', () => {
@@ -136,5 +139,8 @@ describe('the sweep of connections', () => {
       { cut, for: '5m32s' },
     ];
     expect(drawAll(sweepOf(handshakes))).toEqual(all.slice(0, count).map((act) => [8001, act]));
+    // The search does not validate what it draws, but its findings must be valid stories.
+    const story = { name: 'api', cluster: { controlPlane: { 'kube-apiserver': 3 } }, story: [{ at: '8s', ...all[0] }] };
+    expect(() => parseStory(JSON.stringify(story), { file: 'api.yaml', folder: '' })).not.toThrow();
   });
 });

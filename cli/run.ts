@@ -1,6 +1,6 @@
 /** `troupe run`: runs a story, or applies manifests to a cluster. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Log } from '../deploy/log/log.ts';
@@ -10,7 +10,7 @@ import { type RunResult, runOnce } from '../lab/runs/trial/run-once.ts';
 import type { PageRecording } from '../page/snapshot/recording-requests.ts';
 import { sentencesOf } from '../protocol/reasons/answer-lines.ts';
 import { shellQuote } from '../protocol/text/shell-quote.ts';
-import { explainStory, repeatedMessagesMax } from '../replay/why/explain-run.ts';
+import { explainRecorded, explainStory, repeatedMessagesMax } from '../replay/why/explain-run.ts';
 import { hasSymptoms } from '../replay/why/symptoms/story-symptoms.ts';
 import { loadStory } from '../story/load-story.ts';
 import type { RunOutcome } from '../story/outcome.ts';
@@ -176,7 +176,7 @@ async function playOnCluster(
     if (asJson) printStoryWarnings(script, { asJson });
   };
   const report = (outcome: RunOutcome) =>
-    reportResult(script, printed, { outcome, error: undefined, fingerprint: '' }, log, options.recording?.path);
+    reportResult(script, printed, { outcome, error: undefined, fingerprint: '' }, log, options.recording);
   const { runLive } = await import('./run/run-live.ts');
   return runLive(script, args, { ...options, reporter: { ...printed, begin }, report }, log);
 }
@@ -196,7 +196,7 @@ async function play(script: PreparedStory, options: PlayOptions, log: Log): Prom
   if (log.isOn('error')) observers.push(storyLog);
   if (inspector) observers.push({ begin: () => inspector.recorderFor(clusterSpecOf(script.story).name) });
   const playFor = (to: RunReporter, all: readonly RunObserver[]) =>
-    reportResult(script, to, runOnce(script, to, { observers: all, isWatched }), log, recording?.path);
+    reportResult(script, to, runOnce(script, to, { observers: all, isWatched }), log, recording);
   if (access === undefined) return playFor(reporter, observers);
   const { showStory } = await import('./live/show-story.ts');
   const inputs = new PageInputs(script, recording?.path);
@@ -215,7 +215,7 @@ function reportResult(
   reporter: RunReporter,
   result: RunResult,
   log: Log,
-  trace: string | undefined,
+  recording: RecordingOptions | undefined,
 ): number {
   const { outcome, error, fingerprint } = result;
   const reasons = reasonsOf(result).map(({ what }) => what);
@@ -229,7 +229,7 @@ function reportResult(
     printNote(`${describeError(error)}\nfingerprint ${fingerprint}\nrepeat: ${replayCommand(script)}`);
     return 1;
   }
-  reporter.end({ ...outcome, ...playFix(script, outcome), ...explainFailure(script, outcome, trace) });
+  reporter.end({ ...outcome, ...playFix(script, outcome), ...explainFailure(script, outcome, recording) });
   return outcome.passed ? 0 : 1;
 }
 
@@ -237,15 +237,18 @@ function reportResult(
 function explainFailure(
   script: PreparedStory,
   outcome: RunOutcome,
-  trace: string | undefined,
+  recording: RecordingOptions | undefined,
 ): Pick<RunOutcome, 'why' | 'causes' | 'whyHint'> {
   if (!hasSymptoms(outcome)) return {};
+  const trace = recording?.path;
   const asking = `${trace === undefined ? `Record the run with --record ${exampleFile}, and ` : ''}troupe trace why ${shellQuote(trace ?? exampleFile)}`;
   if (outcome.live || outcome.messages > repeatedMessagesMax) {
     const lost = outcome.verdicts.find(({ asks }) => asks?.some(({ about }) => about === 'failures'))?.lost;
     return lost === undefined ? {} : { why: [`Most failed requests ${lost.cause}.`, `${asking} tells why.`] };
   }
-  const causes = explainStory(script);
+  const hasMessages =
+    trace !== undefined && recording?.level !== 'inputs' && statSync(trace, { throwIfNoEntry: false })?.isFile();
+  const causes = hasMessages ? explainRecorded(trace, outcome) : explainStory(script);
   const [first] = causes;
   const isOpen = !first?.trigger.length && Boolean(script.story.story?.length);
   return {

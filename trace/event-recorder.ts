@@ -89,15 +89,15 @@ export class EventRecorder implements Recorder {
 
   #messageHooks(): Recorder {
     const blocks = this.#blocks;
-    const { bytesMax, fullBytes = bytesMax, limitsAllStates } = this.#limits;
-    const keyframes = new Keyframes(fullBytes, limitsAllStates);
+    const { bytesMax, fullBytes = bytesMax, limitsAllStates, savesStates = true } = this.#limits;
+    const keyframes = savesStates ? new Keyframes(fullBytes, limitsAllStates) : undefined;
     return {
       sent: (message, atMs) => {
         blocks.sent(message as unknown as RecordedMessage, atMs);
         this.#flushIfFull();
       },
       delivered: (message, receiver, atMs, stateOf) => {
-        if (keyframes.isDue(receiver, this.#finishedBlocks, atMs)) {
+        if (keyframes?.isDue(receiver, this.#finishedBlocks, atMs)) {
           const state = stateOf(receiver, message);
           const { approximateBytes } = blocks;
           if (state !== undefined) blocks.writeChangeable('actor.saved', state, atMs, receiver);
@@ -116,11 +116,11 @@ export class EventRecorder implements Recorder {
       },
       spawned: ({ address, kind, incarnation, machine, parent, isDetached, input, clocks }, atMs) => {
         // The disk of a later incarnation is only known if the trace has the one before; so it may need a keyframe.
-        if (incarnation === 1) keyframes.begin(address, this.#finishedBlocks);
+        if (incarnation === 1) keyframes?.begin(address, this.#finishedBlocks);
         this.#rare('actor.spawned', [kind, incarnation, machine, isDetached, input, clocks], atMs, address, parent);
       },
       ended: ({ address, kind, parent, reason, error }, atMs) => {
-        keyframes.end(address);
+        keyframes?.end(address);
         this.#rare('actor.ended', [kind, reason, error], atMs, address, parent);
       },
       diskFound: (address, files, atMs) => this.#rare('disk.found', [files], atMs, address),

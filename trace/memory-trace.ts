@@ -22,7 +22,7 @@ export class MemoryTrace implements TraceRecords, RunRecording {
 
   constructor(header: RecordedSetUp) {
     this.header = { ...header, level: 'full', source: 'run', code: '' };
-    this.recorder = streamRecords('full', header.epochMs, (records, block) => this.#add(block, records));
+    this.recorder = streamRecords(header.epochMs, (records, block) => this.#add(block, records));
   }
 
   get index(): TraceIndex {

@@ -1,9 +1,9 @@
-/** Records a run as objects, block by block, for readers that need no file. */
+/** Records a run as objects, one by one or in blocks, for readers that need no file. */
 
-import type { FiredTimer } from '../engine/core/recorder.ts';
+import type { FiredTimer, Recorder } from '../engine/core/recorder.ts';
 import { type RecordedMessage, recordKinds, type TraceRecord } from '../protocol/trace/records.ts';
-import { EventRecorder } from './event-recorder.ts';
-import type { BlockContent, BlockLimits, BlockTables, BlockWriter, RareKind } from './format/block-writer.ts';
+import { EventRecorder, type RecordWriter } from './event-recorder.ts';
+import type { BlockContent, BlockLimits, BlockTables, RareKind } from './format/block-writer.ts';
 
 /** The fields of the rare records: first those with addresses of actors, then the others. */
 const rareFields: Readonly<Record<RareKind, readonly [addresses: readonly string[], values: readonly string[]]>> = {
@@ -32,64 +32,98 @@ const blockLimits: BlockLimits = { bytesMax: Number.POSITIVE_INFINITY, recordsMa
 /** What a record counts for in the distance of saved states, in bytes. */
 const bytesPerRecord = 64;
 
-/** Returns a recorder that hands over each full block, and the last one at its `flush`. */
+/**
+ * Returns a recorder that hands over each record of the level `messages` at once. It saves no states of actors: a reader
+ * that sees a run from its start needs none.
+ */
+export function followRecords(epochMs: number, handle: (record: TraceRecord) => void): Recorder {
+  const clock = { host: '', baseMs: epochMs, offsetMs: 0 };
+  const limits = { ...blockLimits, savesStates: false };
+  return new EventRecorder('messages', clock, () => {}, limits, new RecordMaker(handle));
+}
+
+/** Returns a recorder of the level `full` that hands over each full block, and the last one at its `flush`. */
 export function streamRecords(
-  level: 'messages' | 'full',
   epochMs: number,
   handle: (records: readonly TraceRecord[], block: BlockContent) => void,
 ): EventRecorder {
   const records = new RecordList();
   const clock = { host: '', baseMs: epochMs, offsetMs: 0 };
-  return new EventRecorder(level, clock, (block) => handle(records.take(), block), blockLimits, records);
+  return new EventRecorder('full', clock, (block) => handle(records.take(), block), blockLimits, records);
 }
 
-/** Collects the records of a block as objects. */
-class RecordList implements Pick<BlockWriter, keyof BlockWriter> {
-  #records: TraceRecord[] = [];
-  #finished: readonly TraceRecord[] = [];
+/** Makes an object of each record, and keeps none. The frequent kinds are plain literals, which is much faster. */
+class RecordMaker implements RecordWriter {
+  readonly #handle: (record: TraceRecord) => void;
+
+  constructor(handle: (record: TraceRecord) => void) {
+    this.#handle = handle;
+  }
 
   get records(): number {
-    return this.#records.length;
+    return 0;
   }
 
   get approximateBytes(): number {
-    return this.#records.length * bytesPerRecord;
+    return this.records * bytesPerRecord;
   }
 
   isFull({ recordsMax }: BlockLimits): boolean {
-    return this.#records.length >= recordsMax;
+    return this.records >= recordsMax;
   }
 
   setClock(): void {}
 
   sent(message: RecordedMessage, atMs: number): void {
-    this.#add(atMs, { what: 'message.sent', message });
+    this.#handle({ atMs, clockMs: atMs, host: '', what: 'message.sent', message });
   }
 
   delivered(message: RecordedMessage, receiver: string, atMs: number, isUnordered = false): void {
-    this.#add(atMs, { what: 'message.delivered', message, receiver, isUnordered });
+    this.#handle({ atMs, clockMs: atMs, host: '', what: 'message.delivered', message, receiver, isUnordered });
   }
 
   dropped(message: RecordedMessage, receiver: string, why: string, atMs: number): void {
-    this.#add(atMs, { what: 'message.dropped', message, receiver, why });
+    this.#handle({ atMs, clockMs: atMs, host: '', what: 'message.dropped', message, receiver, why });
   }
 
-  timerFired(address: string, { name, causeFrom, causeSeq }: FiredTimer, seq: number, atMs: number): void {
-    this.#add(atMs, { what: 'timer.fired', address, timer: name, seq, causeFrom, causeSeq });
+  timerFired(address: string, { name: timer, causeFrom, causeSeq }: FiredTimer, seq: number, atMs: number): void {
+    this.#handle({ atMs, clockMs: atMs, host: '', what: 'timer.fired', address, timer, seq, causeFrom, causeSeq });
   }
 
   stepped(address: string, event: string, isAnswered: boolean, state: unknown, atMs: number): void {
-    this.#add(atMs, { what: 'actor.stepped', address, event, isAnswered, state });
+    this.#handle({ atMs, clockMs: atMs, host: '', what: 'actor.stepped', address, event, isAnswered, state });
   }
 
   writeRare(what: RareKind, values: readonly unknown[], atMs: number, ...addresses: readonly string[]): void {
     const [addressFields, valueFields] = rareFields[what];
-    const fields = [...addressFields, ...valueFields].map((name, i) => [name, [...addresses, ...values][i]]);
-    this.#add(atMs, { what, ...Object.fromEntries(fields) });
+    const record: Record<string, unknown> = { atMs, clockMs: atMs, host: '', what };
+    for (const [i, name] of addressFields.entries()) record[name] = addresses[i];
+    for (const [i, name] of valueFields.entries()) record[name] = values[i];
+    this.#handle(record as unknown as TraceRecord);
   }
 
   writeChangeable(what: RareKind, value: unknown, atMs: number, address?: string): void {
     this.writeRare(what, [structuredClone(value)], atMs, ...(address === undefined ? [] : [address]));
+  }
+
+  finishBlock(): BlockContent | undefined {
+    return undefined;
+  }
+}
+
+/** Collects the records of a block. */
+class RecordList extends RecordMaker {
+  readonly #records: TraceRecord[];
+  #finished: readonly TraceRecord[] = [];
+
+  constructor() {
+    const records: TraceRecord[] = [];
+    super((record) => records.push(record));
+    this.#records = records;
+  }
+
+  override get records(): number {
+    return this.#records.length;
   }
 
   /** Returns the records of the block that was finished last. */
@@ -97,18 +131,13 @@ class RecordList implements Pick<BlockWriter, keyof BlockWriter> {
     return this.#finished;
   }
 
-  finishBlock(): BlockContent | undefined {
-    const records = this.#records;
+  override finishBlock(): BlockContent | undefined {
+    const records = this.#records.splice(0);
     if (records.length === 0) return undefined;
     this.#finished = records;
-    this.#records = [];
     const times = records.map(({ clockMs }) => clockMs);
     const span = { fromMs: Math.min(...times), toMs: Math.max(...times) };
     return { bytes: new Uint8Array(), records: records.length, ...span, ...tablesOf(records) };
-  }
-
-  #add(atMs: number, fields: object): void {
-    this.#records.push({ atMs, clockMs: atMs, host: '', ...fields } as TraceRecord);
   }
 }
 

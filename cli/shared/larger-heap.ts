@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
+import { setFlagsFromString } from 'node:v8';
 import { fitsIntoHeap, heapOptions, isHeapSizeGiven, tuneV8 } from '../../engine/process/heap-limit.ts';
 
 /** The command is to be started again with these options of Node. It has not begun anything yet. */
@@ -20,6 +21,15 @@ export function prepareHeapFor(nodes: number): void {
   if (needsLargerHeap(nodes)) throw new LargerHeapNeeded(heapOptions());
   if (process.env[startedAgainBy] === String(process.ppid)) dieWithParent();
   tuneV8();
+}
+
+/**
+ * Prepares the heap for a command that plays a run many times, and keeps a little of each. V8 would let it grow to four
+ * times of what is in use before it collects the earlier runs.
+ */
+export function prepareHeapForReruns(): void {
+  tuneV8();
+  setFlagsFromString('--heap-growing-percent=25');
 }
 
 /** The variable with the ID of the process that has started its command again. */

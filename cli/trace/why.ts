@@ -21,6 +21,7 @@ import { outlineOf } from '../../trace/outline/trace-outline.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { badValue, conflictOf, isTurnedOff, refuseExtra, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, option, positional } from '../shared/cli-command.ts';
+import { prepareHeapForReruns } from '../shared/larger-heap.ts';
 import { traceArg } from '../shared/recording.ts';
 import { printJson, printLine, printNote } from '../shared/terminal.ts';
 import { addonArgs, supplyAddons } from './addons.ts';
@@ -72,6 +73,7 @@ export const command = defineCommand({
     if (args.mermaid && args.json) throw conflictOf('mermaid', 'json');
     if (args.mermaid && args.request === undefined)
       throw new UsageError('--mermaid draws one request', 'add --request N');
+    prepareHeapForReruns();
     const given = new TraceReader(path);
     let played: PlayedTrace | undefined;
     try {

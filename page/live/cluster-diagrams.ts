@@ -24,7 +24,7 @@ export class ClusterDiagrams {
       this.#diagrams.places.addActor(address, machine);
       this.#diagrams.states.begin(address, stateValue);
     }
-    this.#recorder = streamRecords('full', engine.epochMs, (records) => live.add(records));
+    this.#recorder = streamRecords(engine.epochMs, (records) => live.add(records));
     const { sent, delivered, dropped, timerFired, spawned, ended, logged, stepped } = this
       .#recorder as Required<EventRecorder>;
     this.stop = engine.record({

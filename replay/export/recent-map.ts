@@ -18,6 +18,11 @@ export class RecentMap<K, V> {
     if (!this.#young.delete(key)) this.#old.delete(key);
   }
 
+  clear(): void {
+    this.#young.clear();
+    this.#old.clear();
+  }
+
   set(key: K, value: V): void {
     this.#young.set(key, value);
     if (this.#young.size < this.#entriesMin) return;

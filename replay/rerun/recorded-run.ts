@@ -5,7 +5,7 @@ import type { RunCheckpoint } from '../../engine/input-replay.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import type { RunHeader, TraceHeader } from '../../trace/format/header.ts';
 import { TraceError } from '../../trace/format/trace-error.ts';
-import type { BlockPlace } from '../../trace/format/trace-index.ts';
+import { type BlockPlace, bitsOf } from '../../trace/format/trace-index.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 
 /** A recorded run as read from its file. */
@@ -32,7 +32,8 @@ export function readRecordedRun(path: string): RecordedRun {
     let lostFrom = Number.POSITIVE_INFINITY;
     for (const { block } of reader.verify()) lostFrom = Math.min(lostFrom, block);
     const blocks = reader.index.blocks.filter(({ number }) => number < lostFrom);
-    for (const record of reader.recordsIn(blocks)) {
+    const bits = bitsOf(['input.entered', 'run.marked']);
+    for (const record of reader.recordsIn(blocks.filter(({ kinds }) => (kinds & bits) !== 0))) {
       if (record.what === 'input.entered') entries.push(record.input as RecordedInput);
       if (record.what === 'run.marked') entries.push(record.mark as RunCheckpoint);
     }

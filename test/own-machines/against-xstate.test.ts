@@ -105,7 +105,7 @@ describe('generated machines do what they do in XState, in the same order', () =
 
 test.each(seeds)('each actor of seed %i does the same when it is replayed alone', (seed) => {
   const records: TraceRecord[] = [];
-  const recorder = streamRecords('full', epochMs, (some) => records.push(...some));
+  const recorder = streamRecords(epochMs, (some) => records.push(...some));
   let definitions: ActorDefinition[] = [];
   const recorderOf = (all: ActorDefinition[]) => {
     definitions = all;

@@ -49,6 +49,8 @@ export interface BlockLimits {
   readonly fullBytes?: number;
   /** False to save the states of actors as often as releases up to 0.5 did. */
   readonly limitsAllStates?: boolean;
+  /** False to save none. */
+  readonly savesStates?: boolean;
 }
 
 /**

@@ -61,6 +61,11 @@ export class Origins {
     else if (record.what === 'fault.told' || record.what === 'actor.ended') this.#events.handleRecord(record);
   }
 
+  /** Forgets the origins of single messages. */
+  finish(): void {
+    for (const open of [this.#ofMessages, this.#ofRequests, this.#ofKeys]) open.clear();
+  }
+
   /** Returns the write that has made a revision. It is known a moment after the revision itself. */
   writeOf(revision: number): ApiWrite | undefined {
     return this.#ofRevisions.get(revision);
@@ -105,8 +110,8 @@ export class Origins {
         .map((one) => this.#originOfObject(one))
         .reduce(later, undefined);
     if (this.current === undefined || type === 'packet.forward') return;
-    const reached = getOrCreate(this.#reached, receiver, () => []);
-    if (this.current.atMs > (reached.at(-1)?.event.atMs ?? -1)) reached.push({ event: this.current, atMs });
+    if (this.current.atMs > (this.#reached.get(receiver)?.at(-1)?.event.atMs ?? -1))
+      getOrCreate(this.#reached, receiver, () => []).push({ event: this.current, atMs });
   }
 
   #originOfObject(holder: unknown): OutsideEvent | undefined {

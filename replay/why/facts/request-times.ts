@@ -47,8 +47,8 @@ export interface ClientSecond {
 
 interface Exchange {
   readonly witness: Witness;
-  readonly root: string;
-  readonly parent: Exchange | undefined;
+  root: string;
+  parent: Exchange | undefined;
   readonly way: readonly string[];
   /** When it began to connect, or else was sent. */
   readonly atMs: number;
@@ -106,6 +106,7 @@ export class RequestTimes {
   /** Adds the retries of the requests that have not failed in the end. */
   finish(): void {
     for (const span of this.#retried.values()) this.#add(span.way[0] as string, span.atMs, [span]);
+    for (const open of [this.#exchanges, this.#begunMs, this.#parents, this.#givenUp]) open.clear();
   }
 
   #handleSent({ type, from, seq, body, request }: RecordedMessage, atMs: number): void {
@@ -116,9 +117,11 @@ export class RequestTimes {
     if (payload.kind === 'open' && from === origin) this.#begunMs.set(flow, atMs);
     else if (payload.kind === 'request' && from === origin && connection !== undefined && !payload.ping) {
       const way = [origin, ...connection.way, connection.server];
-      const own = { root: origin, parent: undefined, way, atMs: this.#begunMs.get(flow) ?? atMs, callsMs: 0 };
+      const { witness } = sightingOf({ from, seq }, atMs);
+      const begunMs = this.#begunMs.get(flow) ?? atMs;
+      const own = { witness, root: origin, parent: undefined, way, atMs: begunMs, spans: [], callsMs: 0 };
       this.#begunMs.delete(flow);
-      this.#exchanges.set(requestKey(packet), { ...sightingOf({ from, seq }, atMs), ...own, spans: [] });
+      this.#exchanges.set(requestKey(packet), own);
     } else if (payload.kind === 'response' && exchange) {
       const own = this.#exchanges.get(requestKey(packet));
       const run = this.#serverAt(from);
@@ -153,14 +156,23 @@ export class RequestTimes {
       const second = secondOf(run.seconds, atMs);
       second.arrived.set(root, (second.arrived.get(root) ?? 0) + 1);
       second.count++;
-      second.first ??= own;
+      second.first ??= { atMs: own.atMs, witness: own.witness };
       second.openMax = Math.max(second.openMax, ++run.open);
       const [oldest] = run.calls.values();
       if (oldest !== undefined && atMs - oldest.atMs > Math.max(1000, second.slowestCall?.ms ?? 0))
-        second.slowestCall = { ...oldest, place: 'server', ms: atMs - oldest.atMs };
+        second.slowestCall = {
+          place: 'server',
+          way: oldest.way,
+          atMs: oldest.atMs,
+          ms: atMs - oldest.atMs,
+          witness: oldest.witness,
+        };
       if (parent !== undefined && !this.#givenUp.get(name))
         this.#serverAt(packet.origin)?.calls.set(packet.exchange, own);
-      this.#exchanges.set(key, { ...own, root, parent, second, arrivedMs: atMs });
+      own.root = root;
+      own.parent = parent;
+      own.second = second;
+      own.arrivedMs = atMs;
     } else if (packet.payload.kind === 'response' && receiver === packet.origin) {
       this.#exchanges.delete(key);
       this.#parents.delete(name);
@@ -233,7 +245,14 @@ export class RequestTimes {
 }
 
 function secondOf(seconds: Map<number, ServerSecond>, atMs: number): ServerSecond {
-  const zeros = { count: 0, answered: 0, errors: 0, sumMs: 0, openMax: 0 };
-  const empty = () => ({ atMs: atMs - (atMs % 1000), arrived: new Map(), ...zeros });
+  const empty = () => ({
+    atMs: atMs - (atMs % 1000),
+    arrived: new Map(),
+    count: 0,
+    answered: 0,
+    errors: 0,
+    sumMs: 0,
+    openMax: 0,
+  });
   return getOrCreate(seconds, Math.floor(atMs / 1000), empty);
 }

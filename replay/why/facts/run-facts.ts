@@ -69,10 +69,12 @@ export class RunFacts {
     return Number.isFinite(this.#setUpEndMs) ? this.#setUpEndMs : 0;
   }
 
-  /** Ends the reading. Only then are the faults known. */
+  /** Ends the reading. Only then are the faults known. Each part drops what it needed only to read: `why` keeps many runs. */
   finish(): this {
     this.events.finish();
     this.times.finish();
+    this.tries.finish();
+    this.origins.finish();
     this.#setUpEndMs = this.tries.firstServedMs;
     if (!Number.isFinite(this.#setUpEndMs))
       for (const { versions } of this.objects.pods.values())

@@ -113,19 +113,24 @@ export class TryLog {
     }
   }
 
+  /** Forgets the requests that have not failed. */
+  finish(): void {
+    for (const open of [this.#ways, this.#keys, this.#work, this.#retried]) open.clear();
+  }
+
   #handleSent(message: RecordedMessage, atMs: number): void {
-    const { type, from, to, seq, body } = message;
+    const { type, from, body } = message;
     if (type === 'event.occurred' && (body as EventOccurred['body']).reason === 'Unhealthy')
       this.#handleProbe(message, atMs);
     const key = wayOf(message);
     if (key === undefined) return;
     const packet = type === 'packet.forward' ? (body as Packet) : undefined;
-    const hop = { atMs, from, seq, to, via: message.options?.via ?? [], ...describeMessage(message, packet) };
+    const hop = packet === undefined ? lookupHopOf(message, atMs) : packetHopOf(message, packet, atMs);
     const isFirst =
       from === packet?.origin
         ? hop.kind === 'open' || (hop.kind === 'request' && !isSocket(packet))
         : type === 'name.resolve';
-    const hops = this.#ways.get(key);
+    const hops = isFirst ? undefined : this.#ways.get(key);
     if (isFirst) this.#ways.set(key, [hop]);
     else if (hops?.push(hop) === hopsMax) hops.splice(hopsMax / 3, hopsMax / 3);
     if (hop.kind === 'request' && packet !== undefined) this.#keys.set(key, requestKey(packet));
@@ -278,25 +283,19 @@ function isSocket({ flow }: Packet): boolean {
   return flow[flow.lastIndexOf('.') + 1] === 's';
 }
 
-function describeMessage(
-  { type, body }: RecordedMessage,
-  packet: Packet | undefined,
-): Pick<Hop, 'kind' | 'detail' | 'isToServer' | 'ip' | 'port'> {
-  if (packet === undefined) {
-    const { code, addresses } = body as Partial<NameRefused['body']> & { addresses?: readonly string[] };
-    const detail = code ?? (addresses?.length === 0 ? 'NOERROR' : '');
-    return {
-      kind: type === 'name.resolve' ? 'lookup' : 'answer',
-      detail,
-      isToServer: type === 'name.resolve',
-      ip: '',
-      port: 53,
-    };
-  }
+function lookupHopOf({ type, from, seq, to, options, body }: RecordedMessage, atMs: number): SentHop {
+  const { code, addresses } = body as Partial<NameRefused['body']> & { addresses?: readonly string[] };
+  const detail = code ?? (addresses?.length === 0 ? 'NOERROR' : '');
+  const isToServer = type === 'name.resolve';
+  const kind = isToServer ? 'lookup' : 'answer';
+  return { atMs, from, seq, to, via: options?.via ?? [], kind, detail, isToServer, ip: '', port: 53 };
+}
+
+function packetHopOf({ from, seq, to, options }: RecordedMessage, packet: Packet, atMs: number): SentHop {
   const { payload, dst, connection } = packet;
   const kind = payload.kind === 'open' && payload.lookup !== undefined ? 'lookup' : payload.kind;
   const detail = payload.kind === 'response' ? String(payload.status) : payload.kind === 'reset' ? payload.reason : '';
   const isToServer =
     payload.kind === 'open' || payload.kind === 'request' || (payload.kind === 'data' && connection !== undefined);
-  return { kind, detail, isToServer, ip: dst.ip, port: dst.port };
+  return { atMs, from, seq, to, via: options?.via ?? [], kind, detail, isToServer, ip: dst.ip, port: dst.port };
 }

@@ -3,12 +3,11 @@
 import { LivelockError, RunFailure } from '../../../engine/core/actor-failure.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { TraceRecord } from '../../../protocol/trace/records.ts';
-import type { EventRecorder } from '../../../trace/event-recorder.ts';
-import { streamRecords } from '../../../trace/record-stream.ts';
+import { followRecords } from '../../../trace/record-stream.ts';
 import { RunFacts } from '../facts/run-facts.ts';
 
 export class RerunReader {
-  readonly #recorder: EventRecorder;
+  readonly recorder: Recorder;
   #facts: RunFacts;
   /** All records up to the last snapshot. A run that starts from one reads them again, so it has the facts of a whole run. */
   readonly #history: TraceRecord[] = [];
@@ -19,25 +18,17 @@ export class RerunReader {
   constructor(facts: RunFacts, snapshotCount = 0) {
     this.#snapshotsLeft = snapshotCount;
     this.#facts = facts;
-    this.#recorder = streamRecords('messages', facts.beginMs, (records) => {
-      for (const record of records) {
-        this.#facts.handleRecord(record);
-        if (this.#snapshotsLeft > 0) this.#history.push(record);
-      }
+    this.recorder = followRecords(facts.beginMs, (record) => {
+      this.#facts.handleRecord(record);
+      if (this.#snapshotsLeft > 0) this.#history.push(record);
     });
-  }
-
-  get recorder(): Recorder {
-    return this.#recorder;
   }
 
   /** Notes a snapshot of the first run. Returns a function that begins to read a run from there. */
   mark(): () => void {
-    this.#recorder.flush();
     this.#snapshotsLeft--;
     const { length } = this.#history;
     return () => {
-      this.#recorder.flush();
       this.#snapshotsLeft = 0;
       this.#facts = new RunFacts(undefined, this.#facts.beginMs);
       for (const record of this.#history.slice(0, length)) this.#facts.handleRecord(record);
@@ -47,7 +38,6 @@ export class RerunReader {
 
   /** Ends the reading of a run. Its cost is the number of messages since its snapshot. */
   finish(): { facts: RunFacts; cost: number } {
-    this.#recorder.flush();
     return { facts: this.#facts.finish(), cost: this.#facts.messageCount - this.#historyCount };
   }
 }

@@ -1,7 +1,7 @@
 /** Imports a trace: writes its story, plays it, and reports where it agrees with the recording. */
 
-import { rmSync } from 'node:fs';
 import { parse } from 'node:path';
+import { tuneV8 } from '../../engine/process/heap-limit.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
@@ -9,10 +9,10 @@ import { type Comparison, tolerances } from '../../replay/incident/agreement.ts'
 import type { IncidentFault } from '../../replay/incident/fault-steps.ts';
 import type { StoryTarget } from '../../replay/incident/incident-story.ts';
 import {
-  compareWithPlay,
   type ImportedTrace,
   importTrace,
   type PlayedStory,
+  playAndCompare,
   playImported,
 } from '../../replay/incident/trace-import.ts';
 import { headerOf } from '../../replay/rerun/recorded-run.ts';
@@ -24,7 +24,7 @@ import { countByKind } from '../import/report.ts';
 import { writeImport } from '../import/write-import.ts';
 import { supplyAddons } from './addons.ts';
 import { formatSeconds, missingLinesUntil } from './damage.ts';
-import { playOtherRun, playSameRun, temporaryTracePath } from './played-trace.ts';
+import { playOtherRun, playSameRun } from './played-trace.ts';
 
 /** A trace that was imported, with what is missing from its file. */
 export interface ImportedFile extends ImportedTrace {
@@ -66,32 +66,27 @@ export function describeCaveats({ missing, story }: ImportedFile): string[] {
 
 /** Writes the story of a trace and plays it. Returns the lines of the report. @throws TraceError, InputError */
 export async function writeTraceStory(trace: string, file: string, rawArgs: readonly string[]): Promise<string[]> {
+  tuneV8();
   const imported = importTraceFile(trace, file, rawArgs);
   const { script, lines, faults } = imported.story;
   const { changes } = await writeImport({ story: script.text, ...(lines && { lines }) }, file);
-  const path = temporaryTracePath();
-  try {
-    const played = playImported(script, { path, level: 'messages' });
-    const comparisons = compareWithPlay(imported, path);
-    const { passed } = played.outcome;
-    const calm = faults.length > 0 ? imported.story.without(faults) : undefined;
-    const control = passed || calm === undefined ? undefined : playImported(calm).outcome.passed;
-    const story = shellQuote(file);
-    return [
-      ...contentRows(imported).map(([heading, text]) => `${heading.padEnd(10)}${text}`),
-      '',
-      ...comparisonTable(['RECORDED', 'STORY'], comparisons, [imported.story.omitsFaults ? '' : 'agrees', 'DIFFERS']),
-      describeAgreement(imported, comparisons, played),
-      ...describeTrouble(played),
-      '',
-      ...describeVerdict(played, control),
-      `wrote ${file}${lines === undefined ? '' : ` and ${changes}`}`,
-      `run it: troupe run ${story}`,
-      ...(passed ? [] : [`find what mattered: troupe lab shrink ${story}`]),
-    ];
-  } finally {
-    rmSync(path, { force: true });
-  }
+  const { played, comparisons } = playAndCompare(imported);
+  const { passed } = played.outcome;
+  const calm = faults.length > 0 ? imported.story.without(faults) : undefined;
+  const control = passed || calm === undefined ? undefined : playImported(calm).outcome.passed;
+  const story = shellQuote(file);
+  return [
+    ...contentRows(imported).map(([heading, text]) => `${heading.padEnd(10)}${text}`),
+    '',
+    ...comparisonTable(['RECORDED', 'STORY'], comparisons, [imported.story.omitsFaults ? '' : 'agrees', 'DIFFERS']),
+    describeAgreement(imported, comparisons, played),
+    ...describeTrouble(played),
+    '',
+    ...describeVerdict(played, control),
+    `wrote ${file}${lines === undefined ? '' : ` and ${changes}`}`,
+    `run it: troupe run ${story}`,
+    ...(passed ? [] : [`find what mattered: troupe lab shrink ${story}`]),
+  ];
 }
 
 function contentRows({ incident, story, missing }: ImportedFile): [string, string][] {

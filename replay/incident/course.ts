@@ -4,7 +4,8 @@ import { conditionStatus, isReady } from '../../protocol/kubernetes/conditions.t
 import { workloadOf } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
-import type { Incident, RecordedFlow } from './incident.ts';
+import type { CourseSource } from './course-reader.ts';
+import type { RecordedFlow } from './flow-log.ts';
 import { isPresent } from './object-log.ts';
 
 /** A number over time: its value from each time on, in ms since the beginning of the trace. It is 0 before the first. */
@@ -36,7 +37,7 @@ export interface RunCourse {
 }
 
 /** Returns the course of a run up to a time. */
-export function courseOf({ changes, flows, objects }: Incident, endMs: number): RunCourse {
+export function courseOf({ changes, flows, objects }: CourseSource, endMs: number): RunCourse {
   const nodes = new Map<string, [number, number][]>();
   const workloads = new Map<string, { ready: [number, number][]; restarts: number }>();
   // Without the control plane, a story has the pods without their owners.

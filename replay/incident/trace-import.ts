@@ -4,6 +4,7 @@ import { version } from '../../engine/process/version.ts';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import type { RunOutcome } from '../../story/outcome.ts';
+import type { RunObserver } from '../../story/play/run-observer.ts';
 import { silentReporter } from '../../story/play/run-reporter.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { StoryRecorder } from '../../story/record.ts';
@@ -11,9 +12,11 @@ import type { RunHeader } from '../../trace/format/header.ts';
 import { TraceError } from '../../trace/format/trace-error.ts';
 import type { RecordingOptions } from '../../trace/run-recorder.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
+import { followStory } from '../follow-story.ts';
 import { headerOf } from '../rerun/recorded-run.ts';
 import { type Comparison, compareCourses } from './agreement.ts';
 import { courseOf, type RunCourse } from './course.ts';
+import { CourseReader } from './course-reader.ts';
 import { type Incident, readIncident } from './incident.ts';
 import { type IncidentStory, type StoryTarget, storyOfIncident } from './incident-story.ts';
 import { recordedStoryOf } from './recorded-story.ts';
@@ -52,29 +55,44 @@ export function importTrace(reader: TraceReader, target: StoryTarget): ImportedT
 }
 
 /** Plays a story as `troupe run` does, and records it if asked to. @throws RunFailure where an actor fails */
-export function playImported(script: PreparedStory, recording?: RecordingOptions): PlayedStory {
+export function playImported(
+  script: PreparedStory,
+  recording?: RecordingOptions,
+  observers: readonly RunObserver[] = [],
+): PlayedStory {
   const refusals: string[] = [];
+  const recorders = recording === undefined ? [] : [new StoryRecorder(script, recording, version())];
   const { outcome, error } = runOnce(
-    script,
+    { ...script, skipsFingerprint: recording === undefined },
     { ...silentReporter, line: ({ who, weight, text }) => who === 'user' && weight === 'bad' && refusals.push(text) },
-    { observers: recording === undefined ? [] : [new StoryRecorder(script, recording, version())] },
+    { observers: [...recorders, ...observers] },
   );
   if (outcome === undefined) throw error;
   return { outcome, refusals };
 }
 
-/** Returns the course of a recorded run of an imported story, in the times of the original trace. */
-export function courseOfPlay(path: string, { story }: ImportedTrace, endMs: number): RunCourse {
-  const reader = new TraceReader(path);
-  try {
-    return courseOf(readIncident(reader, headerOf(reader) as RunHeader, reader.beginMs + story.leadMs), endMs);
-  } finally {
-    reader.close();
-  }
+/** Plays the story of a trace in the same way, and compares the two runs. */
+export function playAndCompare(
+  { incident: { endMs }, course, story }: ImportedTrace,
+  recording?: RecordingOptions,
+): { played: PlayedStory; comparisons: Comparison[] } {
+  let reader!: CourseReader;
+  const observer = followStory(story.script, (header) => {
+    reader = new CourseReader(header, header.epochMs + story.leadMs);
+    return reader;
+  });
+  const played = playImported(story.script, recording, [observer]);
+  return { played, comparisons: compareCourses(course, courseOf(reader.finish(), endMs), endMs) };
 }
 
-/** Compares the original trace with a recorded run of its story. */
-export function compareWithPlay(imported: ImportedTrace, path: string): Comparison[] {
-  const { course, incident } = imported;
-  return compareCourses(course, courseOfPlay(path, imported, incident.endMs), incident.endMs);
+/** Returns the course of a recorded run of an imported story, in the times of the original trace. */
+export function courseOfPlay(path: string, { story }: ImportedTrace, endMs: number): RunCourse {
+  const trace = new TraceReader(path);
+  try {
+    const reader = new CourseReader(headerOf(trace) as RunHeader, trace.beginMs + story.leadMs);
+    for (const record of trace.records()) reader.handleRecord(record);
+    return courseOf(reader.finish(), endMs);
+  } finally {
+    trace.close();
+  }
 }

@@ -7,7 +7,7 @@ import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { compareCourses } from '../../../replay/incident/agreement.ts';
 import type { IncidentFault } from '../../../replay/incident/fault-steps.ts';
-import { compareWithPlay, courseOfPlay, playImported } from '../../../replay/incident/trace-import.ts';
+import { courseOfPlay, playAndCompare, playImported } from '../../../replay/incident/trace-import.ts';
 import { readRecordedRun } from '../../../replay/rerun/recorded-run.ts';
 import { runWithChange } from '../../../replay/whatif/what-if.ts';
 import { formatMs } from '../../../story/value-formats.ts';
@@ -65,8 +65,7 @@ export function whatIfOfStory(
       : Math.min(incident.endMs, atMs + parseDurationOption('for', options.for));
   const path = temporaryTracePath();
   try {
-    const played = playImported(story.script, { path, level: 'messages' });
-    const comparisons = compareWithPlay(imported, path);
+    const { played, comparisons } = playAndCompare(imported, { path, level: 'messages' });
     const { title, troubles } =
       omitted === undefined
         ? changeRun(options, path, { atMs: leadMs + atMs, untilMs: leadMs + untilMs }, changedRun)

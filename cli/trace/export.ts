@@ -13,6 +13,7 @@ import { notesOnAddons } from '../../replay/rerun/recorded-addons.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { badValue, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, option, outputFile } from '../shared/cli-command.ts';
+import { prepareHeapForReruns } from '../shared/larger-heap.ts';
 import { traceArg } from '../shared/recording.ts';
 import { printFileText, printNote } from '../shared/terminal.ts';
 import { addonArgs, supplyAddons } from './addons.ts';
@@ -61,6 +62,7 @@ ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('
     const path = args.trace;
     const output = args.output === '-' ? undefined : args.output;
     const format = resolveFormat(args.format, output);
+    if (format === 'html') prepareHeapForReruns();
     const reader = new TraceReader(path);
     let played: PlayedTrace | undefined;
     try {

@@ -12,6 +12,8 @@ import { runOnce } from '../../lab/runs/trial/run-once.ts';
 import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
+import { StoryReading } from '../../replay/why/explain-run.ts';
+import type { RunFacts } from '../../replay/why/facts/run-facts.ts';
 import type { RunOutcome } from '../../story/outcome.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { clusterSpecOf } from '../../story/story-cluster.ts';
@@ -33,6 +35,8 @@ export interface CompleteTrace {
     readonly lines: readonly TrackLine[];
     readonly outcome: RunOutcome | undefined;
   };
+  /** The facts of the whole run, if they were read while it was recorded for this. */
+  readonly facts?: RunFacts | undefined;
   /** What was used on the nodes; absent where the run was not played again. */
   readonly uses?: readonly ClusterChange[];
   /** Removes what was recorded for this. The given reader stays open. */
@@ -79,10 +83,14 @@ function playStory(reader: TraceReader, story: PreparedStory, toMs: number): Com
     table: () => {},
     end: () => {},
   };
-  const { outcome } = runOnce(story, reporter, { observers: [observer], isWatched: !Number.isFinite(toMs) });
+  const reading = new StoryReading(story);
+  const observers = [observer, reading.observer];
+  const { outcome } = runOnce(story, reporter, { observers, isWatched: !Number.isFinite(toMs) });
+  const facts = outcome && reading.finish();
   return {
     reader: archive?.reader ?? reader,
-    story: { name: story.story.name, lines, outcome: outcome && withAnswers(story, outcome) },
+    story: { name: story.story.name, lines, outcome: outcome && withAnswers(story, outcome, facts) },
+    facts: archive && facts,
     ...(uses !== undefined && { uses: uses.changes }),
     close: () => archive?.remove(),
   };

@@ -54,7 +54,7 @@ export function* exportPage(reader: TraceReader, request: PageExportRequest): Ge
 }
 
 function* writePage(
-  { reader, story, uses }: CompleteTrace,
+  { reader, story, uses, facts: wholeFacts }: CompleteTrace,
   given: TraceReader,
   request: PageExportRequest,
 ): Generator<string> {
@@ -85,13 +85,14 @@ function* writePage(
   const packed = new PackedRecords({ zeroMs: startMs, fromMs });
   // The header of the complete trace, which may have more than the given one.
   const activities = reader.header && new ReplayedActivities(reader.header, startMs);
+  const knownFacts = toMs === reader.span?.toMs ? wholeFacts : undefined;
   const facts = new RunFacts(reader.header && { ...header, ...reader.header }, startMs, outline);
   facts.hasCpuNotes = reader.header !== undefined && !lacksCpuNotes(reader.header);
   const places = new ActorPlaces();
   places.addObjects(outline.openingObjects);
   const watchers = [
     { handle: (record: TraceRecord) => watched.handle(hide(record)) },
-    { handle: facts.handleRecord.bind(facts) },
+    ...(knownFacts ? [] : [{ handle: facts.handleRecord.bind(facts) }]),
     { handle: places.handleRecord.bind(places) },
     ...(activities ? [activities] : []),
   ];
@@ -114,7 +115,7 @@ function* writePage(
   };
   yield embedJson({ records: '' }, packed.index(header?.cluster?.name ?? 'c', pods, places.stored));
   yield* embedRun(0, run, history, shown?.outcome);
-  yield* embedFailures(new FailedRequests(facts.finish()), hideInPage);
+  yield* embedFailures(new FailedRequests(knownFacts ?? facts.finish()), hideInPage);
   yield after;
 }
 

@@ -2,6 +2,7 @@
 
 import type { CauseChain } from '../../protocol/reasons/cause.ts';
 import { explainByReruns, readStory, repeatedMessagesMax } from '../../replay/why/explain-run.ts';
+import type { RunFacts } from '../../replay/why/facts/run-facts.ts';
 import { hasSymptoms } from '../../replay/why/symptoms/story-symptoms.ts';
 import type { RunOutcome } from '../../story/outcome.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
@@ -17,7 +18,8 @@ export function findAnswers(story: PreparedStory): CauseChain[] {
   return run !== undefined && isWorthReruns(run.outcome) ? explainByReruns(story, run.facts) : [];
 }
 
-/** Adds the answers to the outcome of a story, if it is worth the reruns. */
-export function withAnswers(story: PreparedStory, outcome: RunOutcome): RunOutcome {
-  return isWorthReruns(outcome) ? { ...outcome, causes: findAnswers(story) } : outcome;
+/** Adds the answers to the outcome of a story, if it is worth the reruns. The facts of its run save one of them. */
+export function withAnswers(story: PreparedStory, outcome: RunOutcome, facts?: RunFacts): RunOutcome {
+  if (!isWorthReruns(outcome)) return outcome;
+  return { ...outcome, causes: facts === undefined ? findAnswers(story) : explainByReruns(story, facts) };
 }

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { heapOptions, tuneV8 } from '../engine/process/heap-limit.ts';
 import { benchmarks } from './benchmarks.ts';
+import { printEntrances } from './entrances/main.ts';
 import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
 import { measureGoController } from './go-controller.ts';
 import { printFullSize } from './https/full-size.ts';
@@ -130,6 +131,8 @@ if (requestedRow === 'growth') {
   console.log(JSON.stringify(measureGoController()));
 } else if (requestedRow === 'node') {
   await printNodePrograms(process.argv.slice(3));
+} else if (requestedRow === 'entrances') {
+  process.exitCode = printEntrances(process.argv.slice(3));
 } else if (requestedRow === 'against') {
   process.exitCode = await printComparison(process.argv.slice(3));
 } else if (requestedRow === 'cost') {
@@ -150,7 +153,7 @@ if (requestedRow === 'growth') {
   process.stdout.write(JSON.stringify(await benchmarks[requestedRow as RowName]()));
 } else if (requestedRow !== undefined) {
   process.stderr.write(
-    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'many-nodes', 'full-size', 'flight', 'quiet-day', 'go-controller', 'node', 'against DIST', 'peer', 'pull-requests', 'search', 'replication', 'servers', 'soak'].join(', ')}\n`,
+    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'many-nodes', 'full-size', 'flight', 'quiet-day', 'go-controller', 'node', 'entrances', 'against DIST', 'peer', 'pull-requests', 'search', 'replication', 'servers', 'soak'].join(', ')}\n`,
   );
   process.exitCode = 2;
 } else {

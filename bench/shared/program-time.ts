@@ -1,6 +1,6 @@
 /** Measures whole runs of a program. */
 
-import { type StdioOptions, spawnSync } from 'node:child_process';
+import { type SpawnOptions, type StdioOptions, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,10 +11,19 @@ export function runProgram(...args: readonly string[]): { output: string; second
 }
 
 /** The same for a program that is meant to end with this code. */
-export function runWithExitCode(code: number, args: readonly string[]): { output: string; seconds: number } {
+export function runWithExitCode(
+  code: number,
+  args: readonly string[],
+  place: Pick<SpawnOptions, 'cwd' | 'env'> = {},
+): { output: string; seconds: number } {
   const script = ['-c', `"$@"; [ $? = ${code} ] && times >&3`, 'sh', process.execPath, ...args];
   const stdio = ['ignore', 'pipe', 'pipe', 'pipe'] satisfies StdioOptions;
-  const { status, stdout, stderr, output } = spawnSync('sh', script, { encoding: 'utf8', stdio, maxBuffer: 2 ** 28 });
+  const { status, stdout, stderr, output } = spawnSync('sh', script, {
+    ...place,
+    encoding: 'utf8',
+    stdio,
+    maxBuffer: 2 ** 28,
+  });
   if (status !== 0) throw new Error(`${args.join(' ')} failed: ${stdout}${stderr}`);
   const times = String(output[3]).trim().split(/\s+/);
   const secondsOf = (time: string) => 60 * Number.parseInt(time, 10) + Number.parseFloat(time.split('m')[1] ?? '');

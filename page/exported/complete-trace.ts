@@ -63,10 +63,12 @@ function playStory(reader: TraceReader, story: PreparedStory, toMs: number): Com
   const lines: TrackLine[] = [];
   const cluster = clusterSpecOf(story.story);
   let archive: ActorArchive | undefined;
-  let uses: RecordedUses | undefined;
+  // Only the changes are kept: their collector would keep the whole engine in memory during the reruns.
+  let changes: readonly ClusterChange[] | undefined;
   const observer = {
     begin: (engine: Engine) => {
-      uses = new RecordedUses(engine.epochMs, cluster);
+      const uses = new RecordedUses(engine.epochMs, cluster);
+      changes = uses.changes;
       uses.read(engine);
       if (reader.header?.level === 'full') return uses.recorder;
       archive = new ActorArchive(engine, cluster, version());
@@ -91,7 +93,7 @@ function playStory(reader: TraceReader, story: PreparedStory, toMs: number): Com
     reader: archive?.reader ?? reader,
     story: { name: story.story.name, lines, outcome: outcome && withAnswers(story, outcome, facts) },
     facts: archive && facts,
-    ...(uses !== undefined && { uses: uses.changes }),
+    ...(changes !== undefined && { uses: changes }),
     close: () => archive?.remove(),
   };
 }

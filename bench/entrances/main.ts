@@ -15,10 +15,14 @@ const sizeFactor = 10;
 /** The most memory of an entrance that has a bound on its time, in MiB. */
 const peakMiBMax = 1024;
 
-/** Each thread and each child process that is started with Node's options adds a line. */
-const peakReporter = `process.on('exit', () => require('node:fs').appendFileSync(__dirname + '/peaks', process.resourceUsage().maxRSS + '\\n'));`;
+/** Lets each process note its peak memory. The workers of a lab are killed, so they do it before each message. */
+const peakReporter = `const note = () => require('node:fs').appendFileSync(__dirname + '/peaks', process.resourceUsage().maxRSS + '\\n');
+process.on('exit', note);
+const send = process.send?.bind(process);
+if (send) process.send = (...message) => (note(), send(...message));
+`;
 
-/** The CPU time and the peak memory of one command. */
+/** The CPU time of one command with its children, and the peak memory of its largest process. */
 export interface Cost {
   readonly seconds: number;
   readonly peakMiB: number;
@@ -53,7 +57,7 @@ class Workplace {
     writeFileSync(join(cwd, 'peaks'), '');
     const { seconds } = runWithExitCode(exitCode, ['--require', join(cwd, 'peak.cjs'), ...program], { cwd, env });
     const peaks = readFileSync(join(cwd, 'peaks'), 'utf8').split('\n').map(Number);
-    return { seconds, peakMiB: Math.max(...peaks) / 1024 };
+    return { seconds, peakMiB: peaks.reduce((a, b) => Math.max(a, b)) / 1024 };
   }
 }
 

@@ -83,6 +83,8 @@ export class MessageMatcher {
   private readonly salt: number;
   private readonly types: StarPattern | undefined;
   private readonly direction: DirectionMatcher;
+  /** The connections that have opened since the fault began, if it spares those. */
+  private readonly newFlows = new Set<string>();
   private seen = 0;
   private touched = 0;
 
@@ -135,10 +137,19 @@ export class MessageMatcher {
     if (!this.#matchesHead(message, path)) return false;
     if (seq !== undefined && seq !== message.seq) return false;
     if (body !== undefined && !hasFields(message.body, body)) return false;
-    if (openedBeforeMs !== undefined && this.run.connectedSinceMs(message.from, path.receiver) >= openedBeforeMs)
-      return false;
+    if (openedBeforeMs !== undefined && this.#isOnNewConnection(message, path, openedBeforeMs)) return false;
     const { nowMs } = this.run;
     return nowMs >= (fromMs ?? Number.NEGATIVE_INFINITY) && nowMs < (untilMs ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Two processes have one connection for their messages, and one for each flow of packets. */
+  #isOnNewConnection({ type, from, body }: Message, { receiver }: MessagePath, sinceMs: number): boolean {
+    if (type === 'packet.forward' || type === 'packet.ack') {
+      const { flow, payload } = body as Pick<Packet, 'flow'> & Partial<Packet>;
+      if (payload?.kind === 'open') this.newFlows.add(flow);
+      if (this.newFlows.has(flow)) return true;
+    }
+    return this.run.connectedSinceMs(from, receiver) >= sinceMs;
   }
 
   #isByChance(probability: number, message: Message): boolean {

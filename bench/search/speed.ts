@@ -10,7 +10,7 @@ import { storyOfLog } from './log-bugs.ts';
 
 /** Programs in which the search finds nothing. */
 const stories: Readonly<Record<string, () => object | string>> = {
-  TypeScript: () => storyOfLog({ name: 'raft-fixed', program: 'raft', runs: 0 }),
+  TypeScript: () => storyOfLog({ name: 'raft-fixed', program: 'raft' }),
   Go: () => join(packageFolder, 'examples/dragonboat/story.yaml'),
   'Node.js': () => storyOfShop(5, 24),
 };

@@ -1,22 +1,25 @@
 /** Texts that are put together word by word, at each step of a run. The same words give the same object, and no new string. */
 
+import { getOrCreate } from '../../../protocol/memoize.ts';
+
 export class Phrase {
   readonly text: string;
   /** How often it has occurred. Its user counts that. */
   occurrences = 0;
   #longer: Map<string, Phrase> | undefined;
+  /** Most phrases go on as they did last time, and to compare one word costs less than a look-up. */
+  #lastWord: string | undefined;
+  #last: Phrase = this;
 
   constructor(text = '') {
     this.text = text;
   }
 
   plus(word: string): Phrase {
+    if (word === this.#lastWord) return this.#last;
     this.#longer ??= new Map();
-    let longer = this.#longer.get(word);
-    if (longer === undefined) {
-      longer = new Phrase(this.text + word);
-      this.#longer.set(word, longer);
-    }
-    return longer;
+    this.#lastWord = word;
+    this.#last = getOrCreate(this.#longer, word, () => new Phrase(this.text + word));
+    return this.#last;
   }
 }

@@ -15,13 +15,16 @@ export function assertPlain(value: unknown, name: string): number {
   return check.count;
 }
 
+/** To look at so few parts again costs less than to remember their object. */
+const fewParts = 32;
+
 class PlainCheck {
   count = 0;
   readonly #name: string;
   /** The objects around the present part, and its key in each. */
   readonly #open: object[] = [];
   readonly #path: unknown[] = [];
-  /** The inner objects, which others may share. Most notes have none. */
+  /** The large inner objects, which others may share. Most values have none. */
   #checked: Set<object> | undefined;
 
   constructor(name: string) {
@@ -29,43 +32,44 @@ class PlainCheck {
   }
 
   visit(part: unknown): void {
-    this.count++;
+    const before = this.count++;
     if (typeof part === 'function' || typeof part === 'symbol') throw this.#refuse(`a ${typeof part}`);
     if (typeof part !== 'object' || part === null || part instanceof Uint8Array || this.#checked?.has(part)) return;
     if (this.#open.includes(part)) throw this.#refuse('a circular reference');
     this.#open.push(part);
     this.#visitParts(part);
     this.#open.pop();
-    if (this.#open.length > 0) this.#checked = (this.#checked ?? new Set<object>()).add(part);
+    if (this.count - before > fewParts) this.#checked = (this.#checked ?? new Set<object>()).add(part);
   }
 
   #visitParts(value: object): void {
     const prototype = Object.getPrototypeOf(value);
     if (prototype === Object.prototype || prototype === null) {
       if (Object.isFrozen(value)) return;
-      for (const key of Object.keys(value)) this.#visitAt(key, (value as Record<string, unknown>)[key]);
-    } else if (prototype === Array.prototype || prototype === Set.prototype) {
-      if (Array.isArray(value) && Object.isFrozen(value)) return;
+      for (const key in value) this.#visitAt(key, (value as Record<string, unknown>)[key]);
+    } else if (prototype === Array.prototype && Array.isArray(value)) {
+      if (Object.isFrozen(value)) return;
+      for (let index = 0; index < value.length; index++) this.#visitAt(index, value[index]);
+    } else if (prototype === Set.prototype) {
       let index = 0;
-      for (const item of value as Iterable<unknown>) this.#visitAt(index++, item);
+      for (const item of value as Set<unknown>) this.#visitAt(index++, item);
     } else if (prototype === Map.prototype) {
       for (const [key, inner] of value as Map<unknown, unknown>) {
-        if (typeof key === 'object') this.visit(key);
+        if (typeof key === 'object') this.#visitAt('keys', key);
         this.#visitAt(key, inner);
       }
     } else throw this.#refuse(`an instance of ${value.constructor?.name || 'a class'}`);
   }
 
   #visitAt(key: unknown, part: unknown): void {
-    this.#path.push(key);
+    this.#path[this.#open.length - 1] = key;
     this.visit(part);
-    this.#path.pop();
   }
 
   #refuse(what: string): AddonError {
-    const steps = this.#path.map((key) =>
-      /^[a-z_]\w*$/i.test(String(key)) ? `.${String(key)}` : `[${JSON.stringify(key)}]`,
-    );
+    const steps = this.#path
+      .slice(0, this.#open.length)
+      .map((key) => (/^[a-z_]\w*$/i.test(String(key)) ? `.${String(key)}` : `[${JSON.stringify(key)}]`));
     return new AddonError(`${this.#name}${steps.join('')} is ${what}, which is not plain data`, fix);
   }
 }

@@ -15,8 +15,10 @@ import { ClusterInvariants } from './cluster-invariants.ts';
 import { newRun } from './play-story.ts';
 import { silentReporter } from './run-reporter.ts';
 
-/** By the objects of a story: its last calm run, with all else that it depends on. The runs of a search share their objects. */
-const played = new WeakMap<object, { key?: string; roles?: ReadonlyMap<string, Roles> }>();
+/** By the objects of a story: its last calm runs, by all else that they depend on. The runs of a search share their objects. */
+const played = new WeakMap<object, Map<string, ReadonlyMap<string, Roles>>>();
+/** A search goes back and forth between its seeds. */
+const keptRuns = 16;
 
 /** Returns a function that plays the calm run of a story when it is first called. */
 export function calmRunOf(script: PreparedStory): CalmRun {
@@ -25,11 +27,10 @@ export function calmRunOf(script: PreparedStory): CalmRun {
   return (target) => {
     if (roles !== undefined) return roles.get(target);
     const key = JSON.stringify([script.seed, date, { ...cluster, addons: cluster?.addons?.map(({ hash }) => hash) }]);
-    const last = getOrCreate(played, script.manifests.first, () => ({}));
-    if (last.key !== key)
-      Object.assign(last, { key, roles: play({ ...script, story: { name, date, cluster, manifests } as Story }) });
-    roles = last.roles;
-    return roles?.get(target);
+    const known = getOrCreate(played, script.manifests.first, () => new Map());
+    if (!known.has(key) && known.size >= keptRuns) known.clear();
+    roles = getOrCreate(known, key, () => play({ ...script, story: { name, date, cluster, manifests } as Story }));
+    return roles.get(target);
   };
 }
 

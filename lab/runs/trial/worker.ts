@@ -3,6 +3,7 @@
  * trial.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { tuneV8 } from '../../../engine/process/heap-limit.ts';
 import type { Trial } from './run-trial.ts';
 import type { TrialJob } from './trial-job.ts';
@@ -16,9 +17,18 @@ export type WorkerMessage = TrialJob | { readonly seed: Trial['seed'] };
 const player = new TrialPlayer();
 let job: TrialJob | undefined;
 
+/** Each job arrives as a copy. What is remembered for the objects of a story, such as its calm run, needs the same ones. */
+function withKnownObjects(next: TrialJob): TrialJob {
+  const { script } = next;
+  const first = job?.script.manifests.first;
+  if (first === undefined || !isDeepStrictEqual(first, script.manifests.first)) return next;
+  return { ...next, script: { ...script, manifests: { ...script.manifests, first } } };
+}
+
 tuneV8();
 process.on('message', (message: WorkerMessage) => {
-  if ('script' in message) job = { ...message, onRotated: (history) => process.send?.(history, () => {}) };
+  if ('script' in message)
+    job = { ...withKnownObjects(message), onRotated: (history) => process.send?.(history, () => {}) };
   // Sending fails if the parent was killed during the trial. The disconnect then ends this process.
   else if (job !== undefined) process.send?.(player.play(job, message.seed), () => {});
 });

@@ -1,6 +1,7 @@
 /** Puts the problems of a cluster into words. */
 
 import type { Pod } from '../../protocol/objects.ts';
+import { withoutPreemption } from '../../protocol/reasons/scheduling-reason.ts';
 import { doNotDisrupt } from '../../story/play/actions/tolerant-drain.ts';
 import type { DrainBlocker } from '../../story/play/pod-history.ts';
 import { zoneOfNode } from '../dump/copied-nodes.ts';
@@ -74,7 +75,7 @@ function describeLength({ run, pending }: ClusterProblem, { ms, isLasting, need 
 /** Shortens the scheduler's message, which the explanation has in full. */
 function describeLack({ run, workload, pending, places }: ClusterProblem): string {
   const { copy } = run.rehearsal;
-  const message = pending?.unschedulable?.split('preemption:')[0] ?? '';
+  const message = withoutPreemption(pending?.unschedulable ?? '');
   const reaches = disksOf(copy, workload).map(({ reach }) => reach);
   const lacking = /Insufficient ([\w./-]*\w)/.exec(message)?.[1];
   const zone = zoneOfNode(copy.nodes.get(places[0] ?? ''));
@@ -116,7 +117,7 @@ export function describeProblem(problem: ClusterProblem): { headline: string; ex
       run.loss &&
       workload.kind === 'StatefulSet' &&
       'A StatefulSet replaces a pod of a dead node only once that Node is deleted.',
-    pending?.unschedulable && `The scheduler says: ${pending.unschedulable.split(/ (?:preemption:|no new claims)/)[0]}`,
+    pending?.unschedulable && `The scheduler says: ${withoutPreemption(pending.unschedulable)}`,
   ];
   return {
     headline: `${event} ${verbs[code][problem.caveat ? 1 : 0]} ${titleOf(workload)}: ${causeOf(problem)}.`,

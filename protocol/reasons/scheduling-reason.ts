@@ -9,8 +9,13 @@ import { plural } from '../text/counts.ts';
 import { claimsOf, explainUnboundClaim } from './claim-reason.ts';
 import { type ClusterFacts, type FreeRoom, formatAmount, type Reason, type ReasonInput, specInputs } from './reason.ts';
 
-/** Matches `0/5 nodes are available: REASONS.`, and what preemption adds. */
-const refusalPattern = /^0\/(\d+) nodes are available: (.*?)\.?(?: (?:no new claims to deallocate|preemption: ).*)?$/s;
+/** Matches `0/5 nodes are available: REASONS.` */
+const refusalPattern = /^0\/(\d+) nodes are available: (.*?)\.?$/s;
+
+/** Returns a message of the scheduler without what it has tried after the filters: freeing claims, and preemption. */
+export function withoutPreemption(message: string): string {
+  return message.split(/ (?:no new claims to deallocate|preemption: )/)[0] as string;
+}
 
 /** The fields that each filter reads, by what it says of a node. */
 const filters: readonly (readonly [pattern: RegExp, inputs: (pod: Pod, facts: ClusterFacts) => ReasonInput[]])[] = [
@@ -27,7 +32,7 @@ const filters: readonly (readonly [pattern: RegExp, inputs: (pod: Pod, facts: Cl
 /** Explains the message of the condition `PodScheduled`. */
 export function explainScheduling(pod: Pod, message: string, facts: ClusterFacts): Reason {
   const code = 'unschedulable';
-  const [, nodes, list] = refusalPattern.exec(message) ?? [];
+  const [, nodes, list] = refusalPattern.exec(withoutPreemption(message)) ?? [];
   if (list === undefined) return { code, text: `The scheduler reports: ${message}` };
   const claim = list.includes('unbound immediate') ? explainUnboundClaim(pod, facts) : undefined;
   if (claim !== undefined) return { ...claim, message };

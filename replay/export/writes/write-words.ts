@@ -3,7 +3,7 @@
 import { memoizeByObject } from '../../../protocol/memoize.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import type { ClusterFacts } from '../../../protocol/reasons/reason.ts';
-import { explainScheduling } from '../../../protocol/reasons/scheduling-reason.ts';
+import { explainScheduling, withoutPreemption } from '../../../protocol/reasons/scheduling-reason.ts';
 import { isWrite } from '../../../protocol/text/api-writes.ts';
 import { listWords } from '../../../protocol/text/lists.ts';
 import type { RecordedMessage } from '../../../protocol/trace/records.ts';
@@ -150,7 +150,7 @@ function schedulingOf(object: unknown): string[] {
   const { message } = listAt(object, 'status.conditions').find(({ reason }) => reason === 'Unschedulable') ?? {};
   if (fieldAt(object, 'kind') !== 'Pod' || typeof message !== 'string') return [];
   // Other messages are about claims, which are explained from their objects.
-  if (!/^0\/\d+ nodes are available: \d+ /.test(message)) return [message.replace(/ preemption: .*/s, '')];
+  if (!/^0\/\d+ nodes are available: \d+ /.test(message)) return [withoutPreemption(message)];
   return [explainScheduling(object as Pod, message, noFacts).text.replace(/^No/, 'no')];
 }
 

@@ -5,6 +5,7 @@ import { summarizePod } from '../../../protocol/kubernetes/kinds/core/pod/pod-st
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { DaemonSet, Deployment, KubernetesObject, Pod } from '../../../protocol/objects.ts';
+import { withoutPreemption } from '../../../protocol/reasons/scheduling-reason.ts';
 import { plural } from '../../../protocol/text/counts.ts';
 import type { Story } from '../../format/story.ts';
 import type { RunWarning } from '../../outcome.ts';
@@ -70,9 +71,8 @@ function reasonOf(pod: Pod, { crashes }: WorkloadHistory): string {
   const { status } = summarizePod(pod);
   const { conditions = [], initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
   if (pod.spec.nodeName === undefined) {
-    const scheduled = conditions.find(({ type }) => type === 'PodScheduled');
-    const message = scheduled?.message?.split(/ (?:preemption:|no new claims)/)[0];
-    return `not scheduled${message === undefined ? '' : ` (${message.replace(/\.$/, '')})`}`;
+    const { message } = conditions.find(({ type }) => type === 'PodScheduled') ?? {};
+    return `not scheduled${message === undefined ? '' : ` (${withoutPreemption(message).replace(/\.$/, '')})`}`;
   }
   for (const { name, state, lastState } of crashes === 0 ? [] : [...initContainerStatuses, ...containerStatuses]) {
     const end = state?.terminated ?? lastState?.terminated;

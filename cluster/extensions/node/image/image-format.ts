@@ -29,6 +29,11 @@ export interface ImageIndex {
 export const indexLengthBytes = 4;
 const placePattern = /(\/app\/[^:\n]{1,500}):(\d+):(\d+)/g;
 
+/** Returns whether a path of a container is the image's folder, or below it. */
+export function isBelowImage(path: string): boolean {
+  return `${path}/`.startsWith(`${imageFolder}/`);
+}
+
 export function isImageFile(entry: ImageEntry | undefined): entry is ImageFile {
   return Array.isArray(entry);
 }
@@ -63,7 +68,7 @@ export class Image {
 
   /** Returns what is at a path that leads through no link. */
   entryAt(path: string): ImageEntry | undefined {
-    if (!`${path}/`.startsWith(`${imageFolder}/`)) return undefined;
+    if (!isBelowImage(path)) return undefined;
     return path.split('/').slice(2).reduce(entryIn, this.index.root);
   }
 

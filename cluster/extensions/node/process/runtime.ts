@@ -8,7 +8,7 @@ import type { Frame } from '../../kernel/network/frames.ts';
 import { initialState } from '../../kernel/process-state.ts';
 import { type Runtime, step } from '../../kernel/steps.ts';
 import type { ProcessSetup } from '../channel.ts';
-import { imageFolder } from '../image/image-format.ts';
+import { isBelowImage } from '../image/image-format.ts';
 import { type NodeCommandLine, parseCommandLine } from './command-line.ts';
 import type { OpenImage } from './open-image.ts';
 import { ffiPath, RealProcess } from './real-process.ts';
@@ -85,7 +85,7 @@ function setupOf(process: NodeProcess, line: NodeCommandLine, directory: string)
     isAdapter: process.workload.clients !== undefined && process.workload.clients.adapter === undefined,
     cores: Math.ceil(cores),
     coresMax: Math.max(1, Math.min(Math.ceil(cores), Math.floor(cpuLimitMilli / 1000))),
-    ownPaths: [...mounts, ...process.listFiles()].filter((path) => `${path}/`.startsWith(`${imageFolder}/`)),
+    ownPaths: [...mounts, ...process.listFiles()].filter(isBelowImage),
     seed: Array.from({ length: 4 }, () => Math.floor(process.random() * 2 ** 32)),
     ffiPath: ffiPath(),
   };

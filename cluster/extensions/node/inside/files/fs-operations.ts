@@ -69,10 +69,8 @@ function listAll(root: string, encoding: BufferEncoding, hasTypes: boolean): unk
     all.push(entries);
   }
   if (!hasTypes) return all.flat().map(({ path }) => encoded(path, encoding));
-  const [names, types] = [
-    all.flat().map(({ name }) => encoded(name, encoding)),
-    all.flat().map(({ mode }) => entryTypeOf(mode)),
-  ];
+  const names = all.flat().map(({ name }) => encoded(name, encoding));
+  const types = all.flat().map(({ mode }) => entryTypeOf(mode));
   return [names, types, all.map(({ length }) => length), directories.map((one) => one.slice(0, -1))];
 }
 

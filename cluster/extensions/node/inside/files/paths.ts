@@ -1,6 +1,6 @@
 /** Where a path leads: into the image, or to the files that the kernel has, which lie over it. */
 
-import { entryIn, type ImageEntry, imageFolder, isImageDirectory } from '../../image/image-format.ts';
+import { entryIn, type ImageEntry, imageFolder, isBelowImage, isImageDirectory } from '../../image/image-format.ts';
 import { builtin } from '../internals.ts';
 import { ask, image, omit, setup } from '../kernel.ts';
 import { fail } from './file-errors.ts';
@@ -31,10 +31,6 @@ export function cover(path: string): void {
 /** From now on, a path among the kernel's files may lead into the image. */
 export function noteLink(): void {
   hasMadeLinks = true;
-}
-
-function isBelowImage(path: string): boolean {
-  return `${path}/`.startsWith(`${imageFolder}/`);
 }
 
 export function isCovered(path: string): boolean {

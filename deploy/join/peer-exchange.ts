@@ -20,7 +20,7 @@ export async function exchangeWithPeers(folder: string, host: string, own: Admis
   const admissions = states.map((one) => one.admissions).reduce(laterOf, own);
   const isRefused = states.length === 0 && answers.includes('refused');
   if (isRefused || !admissions.servers?.some((one) => one.host === host)) return 'revoked';
-  return { admissions, stores: states.flatMap(({ store }) => store ?? []) };
+  return { admissions, stores: states.map(({ store }) => store) };
 }
 
 async function exchangeWith(

@@ -24,8 +24,7 @@ import type { StoreReport } from './store-recovery.ts';
 export interface SharedState {
   readonly admissions: Admissions;
   readonly authority: CertificateWithKey;
-  /** Absent up to Troupe 0.7. */
-  readonly store?: StoreReport;
+  readonly store: StoreReport;
 }
 
 /** The timeout of each request, in ms. A cut must be found before JetStream's next election, after four seconds. */

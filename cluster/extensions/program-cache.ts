@@ -21,7 +21,7 @@ export function hashOfContent(content: string | Uint8Array): string {
   return createHash('sha256').update(content).digest('hex').slice(0, 12);
 }
 
-export class ProgramCache {
+class ProgramCache {
   readonly #folder: string;
   readonly ending: string;
 

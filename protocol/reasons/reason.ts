@@ -93,7 +93,7 @@ export function formatAmount(resource: string, amount: number, free: 'free ' | '
 }
 
 /** Writes bytes as Kubernetes does: `64Mi`. */
-export function formatBytes(bytes: number): string {
+function formatBytes(bytes: number): string {
   let value = bytes;
   let unit = '';
   for (const next of unitNames) {

@@ -12,7 +12,7 @@ import { type AddonModule, describeModule, type NodeImage, nodePrefix } from './
 import { isOwnFile, recordedPathsOf } from './recorded-modules.ts';
 
 /** The major releases whose internals Troupe knows. */
-export const supportedReleases = [20, 22, 24, 26];
+const supportedReleases = [20, 22, 24, 26];
 
 /** By image and name. */
 const loaded = new Map<string, Addon>();
@@ -70,7 +70,7 @@ export function nodeAddonOf(module: AddonModule): Addon {
 }
 
 /** Returns the script of a module on this machine. A trace can name only files of the reader's own project. */
-export function scriptOf(module: AddonModule): string | undefined {
+function scriptOf(module: AddonModule): string | undefined {
   const paths = module.isRecorded ? recordedPathsOf(module) : [module.file];
   const found = paths.filter((path) => existsSync(path) && statSync(path).isFile()).map((path) => realpathSync(path));
   return module.isRecorded ? found.find(isOwnFile) : found[0];

@@ -121,7 +121,7 @@ export async function textOf({ body }: HttpResponse): Promise<string> {
 }
 
 /** Returns the lines of a streamed response as they arrive. */
-export async function* linesOf(response: HttpResponse): AsyncGenerator<string, undefined> {
+async function* linesOf(response: HttpResponse): AsyncGenerator<string, undefined> {
   const { body } = response;
   if (typeof body === 'string' || body instanceof Uint8Array) {
     yield* (await textOf(response)).split('\n');

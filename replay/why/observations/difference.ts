@@ -26,7 +26,7 @@ const leastProblemMs = 500;
 type Amount = Pick<ObservationTotal, 'count' | 'lastedMs' | 'lastMs' | 'toMs' | 'weight'>;
 
 /** Returns whether one run has clearly more of something than another. */
-export function exceeds(own: Amount | undefined, other: Amount | undefined): boolean {
+function exceeds(own: Amount | undefined, other: Amount | undefined): boolean {
   if (own === undefined) return false;
   if (own.toMs === undefined) return own.count > leastFactor * (other?.count ?? 0);
   if (other === undefined)

@@ -33,7 +33,7 @@ function podOfActor(facts: RunFacts, address: string): KubernetesObject | undefi
 }
 
 /** Returns what an actor belongs to: a workload, a node, or the control plane. */
-export function subjectOfActor(facts: RunFacts, address: string): string {
+function subjectOfActor(facts: RunFacts, address: string): string {
   const pod = podOfActor(facts, address);
   if (pod !== undefined) return subjectOf(facts, pod);
   const node = nodeOf(address);

@@ -35,7 +35,7 @@ export class Panics {
 }
 
 /** Returns whether a fault has failed calls of the process, or has damaged its files at any time before. */
-export function explains({ atMs, effects }: FaultInjection, panic: SeenPanic): boolean {
+function explains({ atMs, effects }: FaultInjection, panic: SeenPanic): boolean {
   return effects.some(({ diskHarm, target, untilMs = Number.POSITIVE_INFINITY }) => {
     if (diskHarm === undefined || atMs > panic.atMs) return false;
     const isThere = target.split(/[ :]/).some((word) => word === panic.node || word.split('/').at(-1) === panic.pod);

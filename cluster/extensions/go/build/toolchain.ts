@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { isInside } from '../../../files/repository-disk.ts';
 
 /** The releases of Go that the overlay is tested with. */
-export const supportedReleases: readonly string[] = ['1.26', '1.27'];
+const supportedReleases: readonly string[] = ['1.26', '1.27'];
 
 /** The variables of `go env` that decide what a build reads and writes. */
 const settingNames = [

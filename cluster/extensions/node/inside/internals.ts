@@ -21,7 +21,7 @@ export function builtin(id: string): Internal {
 }
 
 /** The negated numbers of errors, such as `UV_ENOENT`. */
-export const uv: Readonly<Record<string, number>> = nativeBinding('uv');
+const uv: Readonly<Record<string, number>> = nativeBinding('uv');
 
 export function errnoOf(code: string): number {
   return uv[`UV_${code}`] as number;

@@ -12,7 +12,7 @@ export function freeMemory(): number {
 }
 
 /** The official images of Node have a user `node`. */
-export function userName(): string {
+function userName(): string {
   return setup.user.uid === 0 ? 'root' : 'node';
 }
 

@@ -59,13 +59,13 @@ function commonFolder(paths: readonly string[]): string {
 function byEnvironment(files: readonly SeenFile[], index: RepositoryIndex): FileGroup[] {
   const withoutEnvironment = (path: string) =>
     `${dirname(path)}/${wordsOf(basename(path)).filter((word) => !environmentOfWord(word))}`;
-  const twins = new Map<string, Set<string>>();
+  const namesakes = new Map<string, Set<string>>();
   const stepsOf = (path: string) => [...index.foldersAbove(path).slice(0, -1).reverse(), path];
-  for (const { path } of files) for (const step of stepsOf(path)) addToSet(twins, withoutEnvironment(step), step);
+  for (const { path } of files) for (const step of stepsOf(path)) addToSet(namesakes, withoutEnvironment(step), step);
   // `local-storage.yaml` is of no environment, unless there is also a `storage.yaml` or a `prod-storage.yaml`.
   const isVariant = (step: string, isFolder: boolean) =>
     environmentOf(basename(step)) !== undefined &&
-    ((twins.get(withoutEnvironment(step))?.size ?? 0) > 1 || (isFolder && wordsOf(basename(step)).length === 1));
+    ((namesakes.get(withoutEnvironment(step))?.size ?? 0) > 1 || (isFolder && wordsOf(basename(step)).length === 1));
   const variantOf = ({ path }: SeenFile) => {
     const step = stepsOf(path).find((one) => isVariant(one, one !== path) || sampleFolder.test(basename(one)));
     if (step === undefined) return '';

@@ -53,8 +53,8 @@ export function textReporter({ print, colours }: TextOutput, again: CommandForPl
       if (verdict === 'failed' && shown.size === shown.add(errorSignature(result.errors)).size) return;
       const [title = '', ...lines] = describeResult(reference, result, again);
       const mark = verdict === 'failed' ? colours.red('✗') : colours.yellow('?');
-      const doubt = result.isNatural === true ? 'also happens without a fault' : 'intermittent';
-      const note = verdict === 'failed' ? '' : `   ${doubt}`;
+      const caveat = result.isNatural === true ? 'also happens without a fault' : 'intermittent';
+      const note = verdict === 'failed' ? '' : `   ${caveat}`;
       if (page !== undefined) lines.push(`    page:     ${page}`);
       print(['', `${mark} ${colours.bold(title)}${note}`, ...lines].join('\n'));
     },

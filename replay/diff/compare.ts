@@ -49,8 +49,8 @@ export interface TraceDifference {
 /** Compares two traces that contain messages, up to `toMs` after their beginning. */
 export function compareTraces(a: TraceReader, b: TraceReader, { toMs }: { toMs?: number } = {}): TraceDifference {
   const runs = [new RunReader(a, toMs), new RunReader(b, toMs)] as const;
-  const areTwins = a.header?.seed === b.header?.seed && runs[0].beginMs === runs[1].beginMs;
-  const { divergence, sameUntilMs } = findDivergence(...runs, areTwins ? strictRules : lenientRules);
+  const haveSameStart = a.header?.seed === b.header?.seed && runs[0].beginMs === runs[1].beginMs;
+  const { divergence, sameUntilMs } = findDivergence(...runs, haveSameStart ? strictRules : lenientRules);
   for (const run of runs) while (run.next !== undefined) run.read();
   const [first, second] = runs;
   const objects = pairObjects(first.objects.lifetimes, second.objects.lifetimes);

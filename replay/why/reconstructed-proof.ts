@@ -67,9 +67,10 @@ export function reconstructionTester(recorded: FailedRequests, { run, failed, le
     const linesOf = (texts: readonly string[]) =>
       [...texts, describeReconstruction(reconstruction)].map((text) => ({ code: 'rerun' as const, text }));
     const sharedBy = ({ requests }: RequestIncident) => requests.filter((number) => alike.has(number)).length;
-    const [twin] = failed.incidents().sort((a, b) => sharedBy(b) - sharedBy(a));
-    if (twin === undefined || !reconstruction.hasFailure) return { ...incident, reconstruction, reruns: linesOf([]) };
-    const symptom = incidentSymptom(failed, twin);
+    const [counterpart] = failed.incidents().sort((a, b) => sharedBy(b) - sharedBy(a));
+    if (counterpart === undefined || !reconstruction.hasFailure)
+      return { ...incident, reconstruction, reruns: linesOf([]) };
+    const symptom = incidentSymptom(failed, counterpart);
     const trials = runTrials(symptom, budget);
     const causes = trials.fixes.flatMap(({ without }) => without.flatMap(({ events }) => originalOf(events)));
     const explained = causes.map((event) => explainEvent(recorded.facts, event));

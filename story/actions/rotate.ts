@@ -180,7 +180,7 @@ class Rotation {
     if (this.#blocked.size > 0) throw new StoryError(`the rotation was blocked at ${listNames([...this.#blocked])}`);
   }
 
-  /** Providers choose the order of the nodes. It would be luck if an unready pod were replaced, and cured, first. */
+  /** Providers choose the order of the nodes. It would be luck if an unready pod were replaced, and so fixed, first. */
   #findHeld(nodes: readonly string[]): void {
     const context = this.#context;
     const sick = new Set(context.view.pods.filter(staysUnready).flatMap((pod) => budgetsOf(context, pod)));

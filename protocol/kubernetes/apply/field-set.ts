@@ -247,9 +247,9 @@ export function parseFieldSet(value: unknown): FieldSet {
     if (element === undefined) continue;
     const node = shareNode(parseNode((value as Record<string, unknown>)[text]), last);
     last = node;
-    const twin = set.get(element);
+    const duplicate = set.get(element);
     // Texts that differ may be the same element.
-    set.set(element, twin === undefined ? node : unionOfNodes(twin, node));
+    set.set(element, duplicate === undefined ? node : unionOfNodes(duplicate, node));
   }
   return set.size === 0 ? noFields : set;
 }

@@ -49,10 +49,10 @@ function mergeLists(live: unknown, applied: unknown, node: SchemaNode): unknown 
   const order = inMergedOrder(old, updates, oldItems, appliedItems);
   for (const [element, item] of order) {
     const own = appliedItems.items.get(element)?.[0];
-    const twins = oldItems.items.get(element);
+    const sameItems = oldItems.items.get(element);
     if (own === undefined) merged.push(item);
     // Duplicates are not merged: the applied item replaces them all.
-    else merged.push(merge(twins?.length === 1 ? twins[0] : undefined, own, node.items));
+    else merged.push(merge(sameItems?.length === 1 ? sameItems[0] : undefined, own, node.items));
   }
   if (merged.length === old.length && merged.every((item, i) => item === old[i])) return live;
   rememberElements(

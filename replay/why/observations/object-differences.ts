@@ -45,10 +45,10 @@ export function compareObjects(
       return isInAllHealthy && alike.length === 0 ? describeAbsence(facts, healthy[0]!, theirs[0]!, atMs) : [];
     if (theirs.length === 0) return alike.length === failing.length ? describePresence(facts, mine) : [];
     // Objects with generated names are only alike if they have one controller.
-    const hasTwin =
+    const hasCounterpart =
       [own, ...ofHealthy].every((objects) => objects.get(key)?.length === 1) ||
       rootObjectOf(facts, mine.object) !== mine.object;
-    return isInAllHealthy && hasTwin && mine.object.kind !== 'Secret'
+    return isInAllHealthy && hasCounterpart && mine.object.kind !== 'Secret'
       ? compareFields(facts, mine, theirs, alike, atMs)
       : [];
   });

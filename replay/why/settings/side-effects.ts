@@ -20,8 +20,8 @@ export function asksLess({ facts }: PlayedRerun, rerun: PlayedRerun, leftOut: st
   );
   const replicasOf = (object: unknown) => (object as Deployment | undefined)?.spec?.replicas ?? 0;
   const wantsFewer = workloadsOf(facts).some(({ last }) => {
-    const twin = rerun.facts.objects.versions.find(last.kind, last.metadata.namespace, last.metadata.name);
-    return troublesOf(facts).has(subjectOf(facts, last)) && replicasOf(twin?.last) < replicasOf(last);
+    const counterpart = rerun.facts.objects.versions.find(last.kind, last.metadata.namespace, last.metadata.name);
+    return troublesOf(facts).has(subjectOf(facts, last)) && replicasOf(counterpart?.last) < replicasOf(last);
   });
   return lacksPods || wantsFewer;
 }

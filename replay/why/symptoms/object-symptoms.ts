@@ -52,9 +52,9 @@ export function chainSymptom(facts: RunFacts, answer: WhyAnswer, list: VersionLi
   return {
     ...objectPartsOf(facts, answer, list, atMs),
     judge(rerun) {
-      const twin = twinOf(rerun.facts, last);
-      if (twin && isStuck && isUnready(twin, atMs)) return verdictOf(false);
-      return verdictOf(twin && !explainObject(rerun.facts, twin, atMs, !isPresent).some(isSame));
+      const counterpart = counterpartOf(rerun.facts, last);
+      if (counterpart && isStuck && isUnready(counterpart, atMs)) return verdictOf(false);
+      return verdictOf(counterpart && !explainObject(rerun.facts, counterpart, atMs, !isPresent).some(isSame));
     },
   };
 }
@@ -73,7 +73,9 @@ export function problemSymptoms(facts: RunFacts, list: VersionList, atMs: number
     onsetMs: worst.fromMs,
     isBare: true,
     judge: (rerun) =>
-      verdictOf(twinOf(rerun.facts, root) && !problemsIn(rerun.facts).some((one) => keyOf(one) === keyOf(worst))),
+      verdictOf(
+        counterpartOf(rerun.facts, root) && !problemsIn(rerun.facts).some((one) => keyOf(one) === keyOf(worst)),
+      ),
   };
   return [symptom];
 }
@@ -112,7 +114,7 @@ function problemsBySubject(facts: RunFacts, atMs: number): ReadonlyMap<string, r
   });
 }
 
-function twinOf(facts: RunFacts, { kind, metadata }: KubernetesObject): VersionList | undefined {
+function counterpartOf(facts: RunFacts, { kind, metadata }: KubernetesObject): VersionList | undefined {
   return facts.objects.versions.find(kind, metadata.namespace, metadata.name);
 }
 

@@ -27,20 +27,3 @@ export interface ProgramChart {
   readonly initial: readonly string[];
   readonly transitions: readonly { readonly from: string; readonly event: string; readonly to: readonly string[] }[];
 }
-
-/** What is known of an actor inside a program after its last step. */
-export type StatechartSnapshot = Pick<StatechartStep, 'machine' | 'value' | 'context' | 'status'>;
-
-/** The actors of a process by their names. */
-export type ProgramStatecharts = Map<string, StatechartSnapshot>;
-
-/** Of the actors that have ended, so many are kept. */
-const endedMax = 1000;
-
-export function noteStep(all: ProgramStatecharts, step: StatechartStep): void {
-  const { actor, machine, value, status, context = all.get(actor)?.context } = step;
-  all.set(actor, { machine, value, context, status });
-  if (status === 'active' || all.size % endedMax !== 0) return;
-  const ended = [...all].filter(([, one]) => one.status !== 'active');
-  for (const [name] of ended.slice(0, -endedMax)) all.delete(name);
-}

@@ -44,7 +44,6 @@ export class NodeRuntime implements Runtime<NodeState> {
     process.actor.own(memory);
     process.state = {
       memory,
-      statecharts: new Map(),
       startUp: initialStartUp(),
       ...initialState(process),
       api: { ...initialApiClient(), lacksPings: true },

@@ -1,13 +1,11 @@
 /** A Node.js process: what the kernel knows of it, and the real process that has its memory. */
 
-import type { ProgramStatecharts } from '../../../../protocol/program-statecharts.ts';
 import type { KernelProcess, KernelState } from '../../kernel/process-state.ts';
 import type { RealProcess } from './real-process.ts';
 import type { StartUp } from './start-up.ts';
 
 export interface NodeState extends KernelState {
   readonly memory: RealProcess;
-  readonly statecharts: ProgramStatecharts;
   readonly startUp: StartUp;
 }
 

@@ -1,7 +1,7 @@
 /** One step of a Node.js process: its calls are answered until it is idle, and then its frames are carried out. */
 
 import { decodeBytes } from '../../../../protocol/byte-text.ts';
-import { noteStep, type StatechartStep, statechartStepped } from '../../../../protocol/program-statecharts.ts';
+import { type StatechartStep, statechartStepped } from '../../../../protocol/program-statecharts.ts';
 import { FileCalls, killedCode } from '../../kernel/files/file-calls.ts';
 import type { Frame } from '../../kernel/network/frames.ts';
 import { carryOut } from '../../kernel/network/network.ts';
@@ -124,8 +124,7 @@ export class NodeStep implements Notices, Questions {
   }
 
   statechart(step: StatechartStep): void {
-    const { state, actor, input } = this.#process;
-    noteStep(state.statecharts, step);
+    const { actor, input } = this.#process;
     actor.log('debug', statechartStepped, { pod: input.pod, ...step });
   }
 

@@ -2,7 +2,7 @@
 
 import { type Addon, type Placement, placeOf, tokenOf } from '../actors/addons/addon.ts';
 import { controlPlaneAddress, controlPlaneGroup } from '../protocol/subjects.ts';
-import type { ClusterSpec } from './cluster-spec.ts';
+import { type ClusterSpec, replicaCountOf } from './cluster-spec.ts';
 import type { ComponentConfigs } from './components.ts';
 
 /** Where an add-on's actor is about to start. */
@@ -19,8 +19,7 @@ export function addonInput(
   const apiserver = controlPlaneGroup(name, 'apiserver');
   const usual = { apiserver, config: { ...configs[addon.name] }, ...(site.node && { node: site.node.name }) };
   const token = tokenOf(addon);
-  const counts: Partial<Record<string, number>> = { ...controlPlane };
-  const length = placeOf(addon) === 'control-plane' ? (counts[token] ?? addon.replicas ?? 1) : 0;
+  const length = placeOf(addon) === 'control-plane' ? replicaCountOf(controlPlane, token, addon.replicas) : 0;
   const peers = Array.from({ length }, (_, i) => controlPlaneAddress(name, token, i)).filter((one) => one !== address);
   const input = { ...usual, address, peers };
   const place: Placement = {

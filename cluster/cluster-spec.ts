@@ -155,3 +155,9 @@ export function nodeAddressOf(index: number): string {
   const host = (index % firstAddresses) + 2; // .0 is the network address, .1 the gateway
   return `${index < firstAddresses ? '172.18' : '100.64'}.${host >> 8}.${host & 0xff}`;
 }
+
+/** Returns how many replicas a component of the control plane has. An add-on that replaces none has its `own` number. */
+export function replicaCountOf(controlPlane: ControlPlane, token: string, own = 1): number {
+  const counts: Partial<Record<string, number>> = { ...controlPlane };
+  return counts[token] ?? own;
+}

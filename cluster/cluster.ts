@@ -30,6 +30,7 @@ import {
   runsOutsideAddons,
 } from './cluster-part.ts';
 import type { ClusterSpec, ControlPlane } from './cluster-spec.ts';
+import { replicaCountOf } from './cluster-spec.ts';
 import { type ComponentConfigs, type Components, componentsOf, parseSettings } from './components.ts';
 import { markControlPlane } from './control-plane-marks.ts';
 import { findDisturbance } from './fast-forward.ts';
@@ -308,8 +309,7 @@ export class Cluster {
   /** Returns the indices of a component's replicas that run here. */
   #replicas(component: string, count = 1): readonly number[] {
     if (this.#part !== undefined) return this.#part.masters[component] ?? [];
-    const counts: Partial<Record<string, number>> = { ...this.spec.controlPlane };
-    return Array.from({ length: counts[component] ?? count }, (_, i) => i);
+    return Array.from({ length: replicaCountOf(this.spec.controlPlane, component, count) }, (_, i) => i);
   }
 
   #placeMachine(machine: string, zone: string | undefined, cores: number): void {

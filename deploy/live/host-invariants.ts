@@ -3,6 +3,7 @@
 import { type Addon, placeOf, tokenOf } from '../../actors/addons/addon.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterPart, runsOutsideAddons } from '../../cluster/cluster-part.ts';
+import { replicaCountOf } from '../../cluster/cluster-spec.ts';
 import { userAddonsOf } from '../../cluster/extensions/typescript/addon-parts.ts';
 import { LiveInvariants } from '../../cluster/extensions/typescript/live-invariants.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -20,8 +21,8 @@ export function invariantsOnHost(
   const isWhole = (addon: Addon) => {
     if (part === undefined) return true;
     if (placeOf(addon) !== 'control-plane') return placeOf(addon) === 'outside' && runsOutsideAddons(part);
-    const counts: Partial<Record<string, number>> = { ...spec.controlPlane };
-    return part.masters[tokenOf(addon)]?.length === (counts[tokenOf(addon)] ?? addon.replicas ?? 1);
+    const token = tokenOf(addon);
+    return part.masters[token]?.length === replicaCountOf(spec.controlPlane, token, addon.replicas);
   };
   const configOf = ({ name }: Addon) => ({ ...cluster.configsOf(spec.version)[name] });
   return new LiveInvariants({ engine, addons, configOf, isWhole, warn });

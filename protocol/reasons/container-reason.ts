@@ -1,6 +1,7 @@
 /** Why a container does not run, or is not ready. */
 
 import type { ContainerStatus, KubernetesEvent, Pod } from '../objects.ts';
+import { formatTimes } from '../text/counts.ts';
 import { fromRfc3339 } from '../time.ts';
 import { explainImage } from './image-reason.ts';
 import { explainProbe } from './probe-reason.ts';
@@ -53,8 +54,7 @@ function explainContainer(pod: Pod, status: ContainerStatus, facts: ClusterFacts
   }
   const ended = terminated ?? lastState?.terminated;
   if (terminated !== undefined || waiting?.reason === 'CrashLoopBackOff') {
-    const restarts =
-      restartCount === 0 ? '' : `, and was restarted ${restartCount === 1 ? 'once' : `${restartCount} times`}`;
+    const restarts = restartCount === 0 ? '' : `, and was restarted ${formatTimes(restartCount)}`;
     const after = terminated && !isStartedAgain(pod, terminated) ? ', and will not be restarted' : restarts;
     return ended
       ? describeEnd(own, pod, name, ended, events, after)

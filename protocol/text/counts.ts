@@ -11,3 +11,8 @@ export function formatPercent(share: number): string {
   const text = (share * 100).toFixed(2);
   return `${text === '100.00' && share < 1 ? '99.99' : Number(text)}%`;
 }
+
+/** Formats how often something has happened: `once`, `3 times`. */
+export function formatTimes(count: number): string {
+  return count === 1 ? 'once' : `${count} times`;
+}

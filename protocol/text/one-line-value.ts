@@ -6,6 +6,11 @@ export function describeData(value: unknown, length: number): string {
   return text.length > length ? `${text.slice(0, length - 1)}…` : text;
 }
 
+/** Returns a message or an event of a user's actor: its type, and the beginning of its body. */
+export function describeOwnMessage(type: string, body: unknown): string {
+  return `${type} ${describeData(body, 80)}`.trim();
+}
+
 /** More parts of one object or list would not fit in a line. */
 const partsMax = 12;
 

@@ -5,7 +5,7 @@ import { ownField } from '../copy-object.ts';
 import type { MemoryLeak, ProcessExited, SignalSend } from '../messages/container.ts';
 import type { RaftVote, RaftVoted } from '../messages/raft.ts';
 import { formatAmount } from '../reasons/reason.ts';
-import { describeData } from '../text/one-line-value.ts';
+import { describeOwnMessage } from '../text/one-line-value.ts';
 import { controlMessages } from './control-messages.ts';
 import { nodeMessages } from './node-messages.ts';
 import { fieldAt, fillPhrase, type MessagePhrases } from './phrase.ts';
@@ -87,6 +87,6 @@ export function phraseOfMessage(type: string, body: unknown, topic: string, own:
 /** Returns the words for a message between users' actors: their own, or else its type and the beginning of its body. */
 export function phraseOfOwnMessage(type: string, body: unknown, own: ActorWords = {}): string {
   const phrase = ownField(own.messages ?? {}, type);
-  if (phrase !== undefined) return `${fillPhrase(phrase, (path) => fieldAt(body, path))} [${type}]`;
-  return `${type} ${describeData(body, 80)}`.trim();
+  if (phrase === undefined) return describeOwnMessage(type, body);
+  return `${fillPhrase(phrase, (path) => fieldAt(body, path))} [${type}]`;
 }

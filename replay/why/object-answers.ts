@@ -6,7 +6,7 @@ import { isDeleting } from '../../protocol/kubernetes/meta.ts';
 import { findKind, groupResource } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, Pod, Service } from '../../protocol/objects.ts';
 import { specInputs } from '../../protocol/reasons/reason.ts';
-import { plural } from '../../protocol/text/counts.ts';
+import { formatTimes, plural } from '../../protocol/text/counts.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { answer, describePeriod, explainRecovery, type WhyAnswer } from './answers.ts';
 import { explainExit, explainRemoval } from './explain/containers.ts';
@@ -157,7 +157,7 @@ function answerRecoveredPod(facts: RunFacts, course: PodCourse, atMs: number): W
   const ends = endedRuns(facts, course, atMs);
   const restarts = restartsOf(pod);
   if (ends.length > 0 && restarts > 0) {
-    const headline = `${titleOf(pod)} was restarted ${restarts === 1 ? 'once' : `${restarts} times`}.`;
+    const headline = `${titleOf(pod)} was restarted ${formatTimes(restarts)}.`;
     return ends.slice(-3).map((run) => answer(facts, atMs, headline, explainExit(facts, course, run)));
   }
   const downMs = lastUnreadyMs(course, atMs);

@@ -4,7 +4,7 @@ import { addonActorName } from '../../../cluster/extensions/typescript/addon-at.
 import { describeState } from '../../../engine/statechart/state-name.ts';
 import { messageId } from '../../../protocol/message.ts';
 import type { ActorCourse, ObservedStep } from '../../../protocol/observed-actor.ts';
-import { describeData } from '../../../protocol/text/one-line-value.ts';
+import { describeData, describeOwnMessage } from '../../../protocol/text/one-line-value.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import type { NamedCause, WhyAnswer } from '../answers.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
@@ -51,7 +51,7 @@ function describeCause(facts: RunFacts, step: ObservedStep, nameOf: (address: st
   if (type === 'xstate.init') return 'started';
   const [, delay] = /^xstate\.after\.([^.]+)/.exec(type) ?? [];
   if (delay !== undefined) return `had waited for ${/^\d+$/.test(delay) ? `${delay} ms` : `its delay "${delay}"`}`;
-  const got = `got ${type} ${describeData(body, 80)}`.trim();
+  const got = `got ${describeOwnMessage(type, body)}`;
   if (message === undefined) return got;
   const isLate = atMs - message.sentAtMs >= lateMs;
   return `${got} from ${nameOf(message.from)}${isLate ? `, sent at ${formatElapsed(message.sentAtMs - facts.beginMs)}` : ''}`;

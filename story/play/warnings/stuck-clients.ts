@@ -7,6 +7,7 @@ import { findResource, groupResource, resourceKinds } from '../../../protocol/ku
 import { groupBy } from '../../../protocol/multimap.ts';
 import { type LoggedRefusal, refusalMessage, toleratedMessage } from '../../../protocol/rest/logged-refusal.ts';
 import { isComponent, podOf } from '../../../protocol/subjects.ts';
+import { formatTimes } from '../../../protocol/text/counts.ts';
 import type { ObjectWrite } from '../../invariants/cluster/stored-objects.ts';
 import type { RunWarning } from '../../outcome.ts';
 
@@ -102,7 +103,7 @@ function describeRefusals(all: readonly Refusals[]): RunWarning {
   const { client, isForbidden } = all[0] as Refusals;
   const requests = all.map(({ verb, resource, count }) => {
     const meant = isForbidden ? undefined : fullNameOf(resource);
-    const notes = [count === 1 ? 'once' : `${count} times`, ...(meant ? [`did you mean ${meant}?`] : [])];
+    const notes = [formatTimes(count), ...(meant ? [`did you mean ${meant}?`] : [])];
     return `${verb} ${resource} (${notes.join('; ')})`;
   });
   const why = isForbidden ? 'RBAC does not allow it to' : 'the API server has no such resource to';

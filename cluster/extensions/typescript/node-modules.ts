@@ -1,6 +1,6 @@
 /** Node.js programs as modules of a cluster: plain data with the hash of an image, by which the cache finds it. */
 
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { realpathSync, statSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { Addon } from '../../../actors/addons/addon.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
@@ -9,7 +9,7 @@ import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { buildImage, isCode, nodeProgram } from '../node/program.ts';
 import { nodeCache } from '../program-cache.ts';
 import { type AddonModule, describeModule, type NodeImage, nodePrefix } from './addon-module.ts';
-import { isOwnFile, recordedPathsOf } from './recorded-modules.ts';
+import { isFile, isOwnFile, recordedPathsOf } from './recorded-modules.ts';
 
 /** The major releases whose internals Troupe knows. */
 const supportedReleases = [20, 22, 24, 26];
@@ -72,7 +72,7 @@ export function nodeAddonOf(module: AddonModule): Addon {
 /** Returns the script of a module on this machine. A trace can name only files of the reader's own project. */
 function scriptOf(module: AddonModule): string | undefined {
   const paths = module.isRecorded ? recordedPathsOf(module) : [module.file];
-  const found = paths.filter((path) => existsSync(path) && statSync(path).isFile()).map((path) => realpathSync(path));
+  const found = paths.filter(isFile).map((path) => realpathSync(path));
   return module.isRecorded ? found.find(isOwnFile) : found[0];
 }
 

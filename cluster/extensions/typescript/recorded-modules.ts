@@ -51,7 +51,7 @@ export function recordedPathsOf({ file }: AddonModule): string[] {
   return [file, ...parts.map((_, i) => join('.', ...parts.slice(i)))];
 }
 
-function isFile(path: string): boolean {
+export function isFile(path: string): boolean {
   return existsSync(path) && statSync(path).isFile();
 }
 

@@ -3,6 +3,7 @@
 import { type Dirent, existsSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { InputError } from '../../../../protocol/text/input-error.ts';
+import { isInside } from '../../../files/repository-disk.ts';
 import { imageFolder } from './image-format.ts';
 import { codePattern, type ImportResolver, isFile, packageOf, specifiersIn } from './imports.ts';
 
@@ -68,10 +69,6 @@ function findPackage(name: string, from: string): string | undefined {
   return dirname(from) === from ? undefined : findPackage(name, dirname(from));
 }
 
-function isWithin(folder: string, path: string): boolean {
-  return `${path}${sep}`.startsWith(folder.endsWith(sep) ? folder : `${folder}${sep}`);
-}
-
 /** Follows the imports of a script. Returns each of its own files with the packages that it imports. */
 function followImports(entry: string, resolver: ImportResolver): Map<string, string[]> {
   const found = new Map<string, string[]>([[entry, []]]);
@@ -100,13 +97,13 @@ class LayoutMaker {
 
   /** Adds a folder without its packages. Of the user's own folders, hidden files and traces are left out. */
   addFolder(folder: string, place: string): void {
-    const isOwn = !folder.split(sep).includes('node_modules') || isWithin(folder, this.#entry);
+    const isOwn = !folder.split(sep).includes('node_modules') || isInside(folder, this.#entry);
     const byName = (a: Dirent, b: Dirent) => (a.name < b.name ? -1 : 1);
     for (const one of readdirSync(folder, { withFileTypes: true }).sort(byName)) {
       const path = join(folder, one.name);
       const at = `${place}/${one.name}`;
       if (one.name === 'node_modules' || (!isOwn && one.isFile() && unreadPattern.test(one.name))) continue;
-      if (isOwn && /^\.|\.troupe$/.test(one.name) && !isWithin(path, this.#entry)) this.leftOut.push(at);
+      if (isOwn && /^\.|\.troupe$/.test(one.name) && !isInside(path, this.#entry)) this.leftOut.push(at);
       else if (one.isDirectory()) this.addFolder(path, at);
       else if (one.isSymbolicLink()) this.links.set(at, readlinkSync(path));
       else if (one.isFile()) this.files.set(at, path);
@@ -151,14 +148,14 @@ export function layOut(entry: string, resolver: ImportResolver): Layout {
   const folder = packageFolderOf(entry) ?? dirname(entry);
   const imported = followImports(entry, resolver);
   let root = folder;
-  for (const file of imported.keys()) while (!isWithin(root, file)) root = dirname(root);
+  for (const file of imported.keys()) while (!isInside(root, file)) root = dirname(root);
   const placeOf = (path: string) => join(imageFolder, relative(root, path));
 
   const maker = new LayoutMaker(entry);
   maker.addFolder(folder, placeOf(folder));
   for (const file of imported.keys()) {
     const manifest = join(packageFolderOf(file) ?? folder, 'package.json');
-    for (const one of [file, manifest]) if (isWithin(root, one) && isFile(one)) maker.files.set(placeOf(one), one);
+    for (const one of [file, manifest]) if (isInside(root, one) && isFile(one)) maker.files.set(placeOf(one), one);
   }
   const importers = [...imported].map(([file, names]) => ({
     folder: dirname(file),

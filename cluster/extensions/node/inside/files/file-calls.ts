@@ -202,7 +202,7 @@ export const calls = {
 };
 
 /** Makes a call that never waits, and throws an `Error` if it fails. */
-export function fileCall(name: 'umask' | 'chdir', argument: never | unknown): unknown {
+export function fileCall(name: 'umask' | 'chdir', argument: unknown): unknown {
   try {
     return calls[name](argument as never);
   } catch (error) {

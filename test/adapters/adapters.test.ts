@@ -100,7 +100,7 @@ test('an exception counts as a panic, unless the story excepts it or a disk erro
 
 test('clients that cannot check anything never pass', () => {
   expect(reasonsOf('none', '', 'halfAdapter')[0]).toContain(
-    'never served: the adapter has maintain, but needs write and read',
+    'has succeeded: the adapter has maintain, but needs write and read',
   );
   const file = writeStoreStory(folder);
   const second = '{ name: second }, spec: { containers: [{ name: a, image: example.com/clients }] }';

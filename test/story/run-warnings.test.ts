@@ -1,4 +1,4 @@
-/** What a verdict alone would hide: workloads that never served, clients that stay refused, and the logs of crashes. */
+/** What a verdict alone would hide: workloads that never came up, clients that stay refused, and the logs of crashes. */
 
 import { createColors } from 'picocolors';
 import { describe, expect, test } from 'vitest';
@@ -23,7 +23,7 @@ function print(outcome: RunOutcome): string[] {
   return lines;
 }
 
-describe('a workload that never served', () => {
+describe('a workload that never came up', () => {
   const images = [{ image: 'example.com/gone', failure: 'not-found' }];
   const pending = deployment('web', {}, { nodeSelector: { a: 'b' } });
   const waiting = { initContainers: [{ name: 'wait', ...script('sleep 999') }] };
@@ -43,7 +43,7 @@ describe('a workload that never served', () => {
     const outcome = play([web, deployment('other')], { end: '70s', cluster: { images } });
     expect(outcome.passed).toBe(true);
     expect(textsOf(outcome)).toEqual([
-      expect.stringContaining(`Deployment/web never served, so nothing about it was tested: ${reason}`),
+      expect.stringContaining(`Deployment/web never came up, so nothing about it was tested: ${reason}`),
     ]);
     expect(print(outcome).at(-1)).toMatch(/^PASSED {3}with 1 warning/);
   });
@@ -82,7 +82,7 @@ describe('a workload that never served', () => {
     });
     const trials = [1, 2].map((seed) => runTrial({ ...story, seed }));
     expect(summarize(trials).warnings?.map(({ name }) => name)).toEqual(['never-served']);
-    expect(junitOf(story, trials)).toContain('Warning: Deployment/web never served');
+    expect(junitOf(story, trials)).toContain('Warning: Deployment/web never came up');
   });
 });
 

@@ -123,7 +123,7 @@ export class ClientRuns {
   /** Returns why clients that have started are not served after the story. */
   findUnserved(): string | undefined {
     const [problem] = this.unprepared.values();
-    if (problem !== undefined) return `they were never served: ${problem}`;
+    if (problem !== undefined) return `none of their writes has succeeded: ${problem}`;
     return this.#first((run) => run.findUnserved(this.#contextOf(run)));
   }
 

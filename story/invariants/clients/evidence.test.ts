@@ -87,10 +87,10 @@ describe.each(['register', 'set', 'log', 'queue'] as const)('three servers of a 
   });
 
   test('fail if no write, or no read, ever succeeds', () => {
-    expect(playWith(isWrite).unserved).toMatch(/^they were never served: \w+ at db-..db fails: not now$/);
+    expect(playWith(isWrite).unserved).toMatch(/^none of their writes has succeeded: \w+ at db-..db fails: not now$/);
     const unread = playWith((name) => name === read);
     expect(unread.untested).toMatch(new RegExp(`${read}.* never succeeded: ${read} at`));
-    expect(unread.unserved).toMatch(/^(no \w+ succeeds at the end|they were never served): /);
+    expect(unread.unserved).toMatch(/^(no \w+ succeeds at the end|none of their writes has succeeded): /);
   });
 });
 
@@ -229,7 +229,7 @@ describe('in a story with clients', () => {
     runs.handleEvent('a', { is: 'unserved', problem: 'no adapter' });
     expect([runs.findUntested(), runs.findUnserved()]).toEqual([
       'no call was made: no adapter',
-      'they were never served: no adapter',
+      'none of their writes has succeeded: no adapter',
     ]);
   });
 

@@ -112,7 +112,7 @@ export class FinalCalls {
     const problem = last?.problem ?? last?.lag ?? 'no call has ended';
     const written = this.table.attempts.findLast(({ isWrite, problem }) => isWrite && problem === undefined);
     const lastProblem = this.table.attempts.findLast((one) => one.problem && isDataCall(one.name))?.problem ?? problem;
-    if (written === undefined) return `they were never served: ${lastProblem}`;
+    if (written === undefined) return `none of their writes has succeeded: ${lastProblem}`;
     if (written.start < this.endedAt)
       return `they have not been served for ${formatLength(context.nowMs - written.untilMs)}: ${lastProblem}`;
     const alike = missing.filter((one) => one.name === name && one.isEverywhere === isEverywhere);

@@ -9,7 +9,7 @@ import type { PodsCondition } from '../../format/condition-fields.ts';
 import { parseComparison, satisfies } from '../../value-formats.ts';
 import type { WorkloadHistory } from './workload-histories.ts';
 
-/** A workload that has never served. */
+/** A workload that has never come up. */
 export interface UnservedWorkload extends Pick<WorkloadHistory, 'title' | 'crashes' | 'statuses'> {
   readonly pods: readonly Pod[];
   readonly labels: Pod['metadata']['labels'];

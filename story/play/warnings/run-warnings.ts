@@ -1,4 +1,4 @@
-/** Follows a run for what its verdict does not tell: workloads that never served, stuck clients, and crashes. */
+/** Follows a run for what its verdict does not tell: workloads that never came up, stuck clients, and crashes. */
 
 import type { AddonModule } from '../../../cluster/extensions/typescript/addon-module.ts';
 import type { Pod } from '../../../protocol/objects.ts';

@@ -1,4 +1,4 @@
-/** Finds the workloads that have never served in a run: whatever the story claims about them was not tested. */
+/** Finds the workloads that have never come up in a run: whatever the story claims about them was not tested. */
 
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { summarizePod } from '../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
@@ -26,7 +26,7 @@ export interface EndOfRun {
 /** The most workloads that are named for one reason. */
 const namedMax = 5;
 
-/** Returns a warning for each reason for which workloads have never served, unless the story expects that. */
+/** Returns a warning for each reason for which workloads have never come up, unless the story expects that. */
 export function findUnserved(context: EndOfRun, histories: WorkloadHistories): RunWarning[] {
   const conditions = allConditions(context.story);
   const { all } = histories;
@@ -40,7 +40,7 @@ export function findUnserved(context: EndOfRun, histories: WorkloadHistories): R
     const them = titles.length === 1 ? 'it' : 'them';
     return {
       name: 'never-served',
-      text: `${names}${more} never served, so nothing about ${them} was tested: ${reason}`,
+      text: `${names}${more} never came up, so nothing about ${them} was tested: ${reason}`,
     };
   });
 }

@@ -29,8 +29,7 @@ import {
   outsideAddonsOf,
   runsOutsideAddons,
 } from './cluster-part.ts';
-import type { ClusterSpec, ControlPlane } from './cluster-spec.ts';
-import { replicaCountOf } from './cluster-spec.ts';
+import { type ClusterSpec, type ControlPlane, replicaCountOf } from './cluster-spec.ts';
 import { type ComponentConfigs, type Components, componentsOf, parseSettings } from './components.ts';
 import { markControlPlane } from './control-plane-marks.ts';
 import { findDisturbance } from './fast-forward.ts';

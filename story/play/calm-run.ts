@@ -38,11 +38,16 @@ function play(script: PreparedStory): Map<string, Roles> {
   const run = newRun(script, silentReporter, invariants);
   const { runs } = invariants.clients;
   const survey = new CalmSurvey();
-  run.begin();
-  while (!survey.isOver(runs.values())) {
-    run.passUntil(() => false, 1000);
-    for (const [address, targets] of survey.nextRequests(runs))
-      run.context.engine.inject<CallsRequest>(address, 'calls.request', { targets });
+  const { engine } = run.context;
+  try {
+    run.begin();
+    while (!survey.isOver(runs.values())) {
+      run.passUntil(() => false, 1000);
+      for (const [address, targets] of survey.nextRequests(runs))
+        engine.inject<CallsRequest>(address, 'calls.request', { targets });
+    }
+  } finally {
+    engine.release();
   }
   return new Map([...runs.values()].map(({ settings, table }) => [targetOf(settings), table.roles]));
 }

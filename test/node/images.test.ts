@@ -1,6 +1,6 @@
 /** What the image of a project has, and how its TypeScript runs. */
 
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -107,4 +107,13 @@ test('the hash follows the code and the packages, and neither other files nor th
   const last = read();
   expect(last.hash).not.toBe(first.hash);
   expect(first.node && last.node && changedFiles(first.node, last.node)).toEqual(['story.yaml', 'node_modules/lib']);
+});
+
+test('an edit that keeps the size of a file makes another image', () => {
+  const script = join(project({ 'main.js': 'process.exit(0)' }), 'main.js');
+  const { hash } = readNodeModule(script);
+  const { ctimeMs } = statSync(script);
+  // The clock of a file system can be coarse.
+  while (statSync(script).ctimeMs === ctimeMs) writeFileSync(script, 'process.exit(1)');
+  expect(readNodeModule(script).hash).not.toBe(hash);
 });

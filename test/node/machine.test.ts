@@ -80,3 +80,11 @@ test('a mount lies over the image', () => {
   const mounted = withVolume('/app/config/live', { configMap: { name: 'settings' } });
   expect(pods.resultOf(['machine', 'read', 'config/live/level'], ...mounted)).toBe('debug');
 });
+
+test('a sync returns only when the disk has done it', () => {
+  const own = new NodePods(mainScript);
+  onTestFinished(() => own.release());
+  own.cluster.engine.setDisk('node-1', { fsyncMs: 300 });
+  const tookMs = own.resultOf(['machine', 'syncs', '/data/file'], ...withVolume('/data')) as number[];
+  expect(tookMs.map((ms) => ms >= 300)).toEqual([true, true]);
+});

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { ObservedActors } from '../../cluster/extensions/typescript/observed-actors.ts';
 import { type StatechartStep, statechartStepped } from '../../protocol/program-statecharts.ts';
 import { mainScript, NodePods } from './pods.ts';
 
@@ -25,4 +26,21 @@ test('the steps of the machines inside a program are seen, also those of their c
     context: { items: ['tea'], socket: '[AbortController]' },
   });
   expect(steps[4]).not.toHaveProperty('context');
+});
+
+test('claims see a machine inside a program only while it runs', () => {
+  const pods = new NodePods(mainScript);
+  onTestFinished(() => pods.release());
+  const actors = new ObservedActors(pods.cluster.engine, []);
+  const seen = new Set<string>();
+  actors.follow(() =>
+    seen.add(
+      actors
+        .of('order')
+        .map(({ value }) => value)
+        .join(),
+    ),
+  );
+  pods.run(['main.mjs', 'statecharts', 'orders']);
+  expect([...seen]).toEqual(['open', 'open,open', 'paying', 'done', '']);
 });

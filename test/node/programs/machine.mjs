@@ -135,3 +135,15 @@ export function overlay() {
 }
 
 export const read = (path) => fs.readFileSync(path, 'utf8');
+
+/** Returns how many ms a blocking sync and one in the thread pool take. */
+export async function syncs(path) {
+  const file = await fs.promises.open(path, 'w');
+  const measure = async (sync) => {
+    await file.write('text');
+    const startMs = performance.now();
+    await sync();
+    return performance.now() - startMs;
+  };
+  return [await measure(() => fs.fsyncSync(file.fd)), await measure(() => file.sync())];
+}

@@ -59,6 +59,35 @@ test('sendTo a name that is neither a child nor an address fails, as in XState',
   expect(() => start(createMachine({ entry: sendTo('nobody', { type: 'hello' }) }))).toThrow(/Unable to send event/);
 });
 
+test('an event for a stopped child does not reach the child that has its address now', () => {
+  const child = createMachine({ on: { ping: { actions: sendParent({ type: 'pong' }) } } });
+  const machine = createMachine({
+    context: {},
+    initial: 'first',
+    on: { pong: '.answered' },
+    states: {
+      first: {
+        invoke: { id: 'child', src: child },
+        on: { keep: { actions: assign({ old: ({ self }) => self.getSnapshot().children.child }) }, stop: 'between' },
+      },
+      between: { on: { start: 'second' } },
+      second: {
+        invoke: { id: 'child', src: child },
+        on: {
+          pingOld: { actions: sendTo(({ context }) => context.old, { type: 'ping' }) },
+          pingNew: { actions: sendTo('child', { type: 'ping' }) },
+        },
+      },
+      answered: {},
+    },
+  });
+  const kit = start(machine);
+  for (const type of ['keep', 'stop', 'start', 'pingOld']) kit.send(type);
+  expect(kit.matches('second')).toBe(true);
+  kit.send('pingNew');
+  expect(kit.matches('answered')).toBe(true);
+});
+
 describe('the error of a child', () => {
   const failing = createMachine({
     on: {

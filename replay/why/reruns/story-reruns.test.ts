@@ -1,6 +1,7 @@
 /** A rerun differs from the recorded run only by what it leaves out. */
 
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { Engine } from '../../../engine/engine.ts';
 import { smallStory, workload } from '../../../story/testing/small-stories.ts';
 import { readStory } from '../explain-run.ts';
 import { RunFacts } from '../facts/run-facts.ts';
@@ -47,4 +48,11 @@ test('a rerun from a snapshot is the run from the start, and costs only its rest
   const resumed = without(2);
   expect(resumed.outcome!.fingerprint).toBe(whole.outcome!.fingerprint);
   expect(resumed.cost).toBeLessThan(whole.cost / 2);
+});
+
+test('the first run releases what its actors own, such as the processes of Node.js programs', () => {
+  const release = vi.spyOn(Engine.prototype, 'release');
+  onTestFinished(() => release.mockRestore());
+  new StoryReruns(story, reruns.recorded.facts);
+  expect(release).toHaveBeenCalledOnce();
 });

@@ -62,6 +62,7 @@ export class StoryReruns implements Reruns {
         for (const save of savers) save(ms);
       }),
     );
+    run.context.engine.release();
     isRecorded = false;
     const { stoppedAt } = this.#steps;
     this.recorded = { ...reader.finish(), outcome, failedSteps: stoppedAt ? [stoppedAt] : [], missed: [] };

@@ -1,10 +1,11 @@
-/** Finds the workloads that have never served in a run: whatever the story claims about them was not tested. */
+/** Finds the workloads that have never come up in a run: whatever the story claims about them was not tested. */
 
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { summarizePod } from '../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { DaemonSet, Deployment, KubernetesObject, Pod } from '../../../protocol/objects.ts';
+import { withoutPreemption } from '../../../protocol/reasons/scheduling-reason.ts';
 import { plural } from '../../../protocol/text/counts.ts';
 import type { Story } from '../../format/story.ts';
 import type { RunWarning } from '../../outcome.ts';
@@ -25,7 +26,7 @@ export interface EndOfRun {
 /** The most workloads that are named for one reason. */
 const namedMax = 5;
 
-/** Returns a warning for each reason for which workloads have never served, unless the story expects that. */
+/** Returns a warning for each reason for which workloads have never come up, unless the story expects that. */
 export function findUnserved(context: EndOfRun, histories: WorkloadHistories): RunWarning[] {
   const conditions = allConditions(context.story);
   const { all } = histories;
@@ -39,7 +40,7 @@ export function findUnserved(context: EndOfRun, histories: WorkloadHistories): R
     const them = titles.length === 1 ? 'it' : 'them';
     return {
       name: 'never-served',
-      text: `${names}${more} never served, so nothing about ${them} was tested: ${reason}`,
+      text: `${names}${more} never came up, so nothing about ${them} was tested: ${reason}`,
     };
   });
 }
@@ -70,9 +71,8 @@ function reasonOf(pod: Pod, { crashes }: WorkloadHistory): string {
   const { status } = summarizePod(pod);
   const { conditions = [], initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
   if (pod.spec.nodeName === undefined) {
-    const scheduled = conditions.find(({ type }) => type === 'PodScheduled');
-    const message = scheduled?.message?.split(/ (?:preemption:|no new claims)/)[0];
-    return `not scheduled${message === undefined ? '' : ` (${message.replace(/\.$/, '')})`}`;
+    const { message } = conditions.find(({ type }) => type === 'PodScheduled') ?? {};
+    return `not scheduled${message === undefined ? '' : ` (${withoutPreemption(message).replace(/\.$/, '')})`}`;
   }
   for (const { name, state, lastState } of crashes === 0 ? [] : [...initContainerStatuses, ...containerStatuses]) {
     const end = state?.terminated ?? lastState?.terminated;

@@ -37,7 +37,7 @@ export function endCall(process: ClientsProcess, client: Client, result: CallRes
   if (isAcknowledged && call.isOnlyDelete) state.deleting?.delete(call.key);
   if (isAcknowledged) noteAcknowledged(state, call);
   if (call.is !== 'replaceMember' && !isRefused)
-    noteResult(state, client, { name: nameOf(state, call), key: call.key, server: call.server }, error !== undefined);
+    noteResult(state, { name: nameOf(state, call), key: call.key, server: call.server }, error !== undefined);
   if (isInspector(state, client)) return continueInspection(state, client, call, outcome, nowMs);
   noteOutcome(process, call, error !== undefined);
   if (isReader(state, client)) return undefined;

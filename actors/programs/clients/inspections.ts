@@ -21,16 +21,11 @@ export function addTargets({ inspections }: ClientsState, targets: readonly Call
   for (const { name, key, server } of targets) addKey(inspections, name, server, key);
 }
 
-/**
- * Notes the result of any client's call. Maintenance is not retried, since its timing belongs to the test. A retry that
- * fails again asks nothing of the other servers: a follower refuses calls all the time.
- */
-export function noteResult(state: ClientsState, client: Client, target: CallTarget, hasFailed: boolean): void {
+/** Notes the result of any client's call. Maintenance is not retried, since its timing belongs to the test. */
+export function noteResult(state: ClientsState, target: CallTarget, hasFailed: boolean): void {
   const { inspections, settings } = state;
   const { name, key, server } = target;
-  const retried = inspections.lists.get(client.inspection?.list ?? '');
-  const isKnown = hasFailed && retried?.server !== undefined && retried.failingSinceMs !== undefined;
-  for (const place of settings.servers.length > 1 && !isKnown ? [server, undefined] : [server]) {
+  for (const place of settings.servers.length > 1 ? [server, undefined] : [server]) {
     if (hasFailed && name !== 'maintain') {
       // Until the first write, the system may still be starting.
       if (state.acknowledged > 0) addKey(inspections, name, place, key);

@@ -1,10 +1,11 @@
-/** Observes a run, and reports what its selected actors do as XState's inspection events. */
+/** Observes a run, and reports what its selected actors do as XState's inspection events, without the values of Secrets. */
 
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
 import { RecordFilter } from '../../trace/record-filter.ts';
+import { SecretMask } from '../../trace/secret-mask.ts';
 import { InspectionEvents } from './inspection-events.ts';
 
 /** Takes the events of a run as JSON. */
@@ -18,12 +19,15 @@ export interface InspectionSink {
 export function inspectionRecorder(subjects: readonly string[], sink: InspectionSink): Recorder {
   const filter = new RecordFilter({ subjects });
   const definitions = new Map<string, ActorDefinition | undefined>();
+  const mask = new SecretMask();
   const events = new InspectionEvents(
     (kind) => definitions.get(kind),
-    (event) => sink.send(asJson(event)),
+    (event) => sink.send(asJson(mask.hide(event))),
   );
   const add = (record: TraceRecord) => {
-    if (sink.isOpen && filter.accepts(record)) events.add(record);
+    if (!sink.isOpen) return;
+    mask.handleRecord(record);
+    if (filter.accepts(record)) events.add(record);
   };
   const at = (atMs: number) => ({ atMs, clockMs: atMs, host: '' });
   return {

@@ -1,15 +1,22 @@
-/** The forms in which the value of a Secret can appear in a text: whole, line by line, and in the usual encodings. */
+/** The forms in which the value of a Secret can appear in a text: whole, in its parts, and in the usual encodings. */
 
 /** A shorter form is too likely to be something else. */
 export const formLengthMin = 6;
 /** Where `base64` and PEM break their lines. */
 const base64Columns = [76, 64];
+/** A password within a value, which a program uses on its own: after its name in quotes or without, and in a URL. */
+const passwordPatterns = [
+  /(?:pass(?:word|wd)?|pwd|secret|token|[_.-]key|apikey)["']?[ \t]*[=:][ \t]*(?:"([^"\n]+)|'([^'\n]+)|([^\s;&]+))/gi,
+  /:\/\/[^\s/:@]*:([^\s/@]+)@/g,
+];
 
 /** Returns the forms of a value, given as its bytes with one character for each. */
 export function formsOf(bytes: string): Set<string> {
   const whole = trimAscii(bytes);
   const lines = bytes.split('\n').map(trimAscii);
-  const pieces = [...new Set([whole, ...lines])].filter((piece) => piece.length >= formLengthMin);
+  const matches = passwordPatterns.flatMap((pattern) => [...bytes.matchAll(pattern)]);
+  const passwords = matches.map((match) => match.slice(1).join(''));
+  const pieces = [...new Set([whole, ...lines, ...passwords])].filter((piece) => piece.length >= formLengthMin);
   const forms = pieces.flatMap((piece) => [
     piece,
     ...quotedForms(textOf(piece)),

@@ -84,3 +84,13 @@ test('an annotation is masked although its object was seen before the Secret, an
   mask.addObject({ kind: 'Secret', stringData: { key: 'plum-teapot' } });
   expect(mask.hide(pod).metadata.annotations).toEqual({ copy: '(masked)', revision: '1' });
 });
+
+test.each([
+  'user = shop\npassword = plum-teapot\n',
+  '{"user":"shop","apiToken":"plum-teapot"}',
+  "user: shop\nsecret_key: 'plum-teapot'",
+  'User=shop;Pwd=plum-teapot;Port=1',
+  'postgres://shop:plum-teapot@db/orders',
+])('the password within %j is masked on its own', (secret) => {
+  expect(maskOf(secret).hideIn('shop logs in with plum-teapot')).toBe('shop logs in with (masked)');
+});

@@ -261,11 +261,11 @@ export type KillArm = Message<'kill.arm', { afterFileCalls: number }>;
 export const killedAfterCall = 'a fault has killed a container after a file call';
 /** A fault: these volumes have no free block for a container. Without `volumes` all such faults end. */
 export type VolumesFill = Message<'volumes.fill', { volumes?: readonly string[] }>;
-/** A fault: the goroutines of a Go program switch often, and are held for up to `byMs`. Without that the fault ends. */
+/** A fault: Go's goroutines or Node.js's thread pool jobs are held for up to `byMs`. Without that the fault ends. */
 export type GoroutinesInterleave = Message<'goroutines.interleave', { byMs?: number }>;
-/** A fault begins or ends: what arrives at the TCP sockets of a Go program is joined and split at any byte. */
+/** A fault begins or ends: what arrives at a Go or Node.js program's TCP sockets is joined and split at any byte. */
 export type ReadsSplit = Message<'reads.split', { isOn: boolean }>;
-/** A fault: the buffers of a Go program's TCP sockets hold at most `toBytes`. Without that the fault ends. */
+/** A fault: a Go or Node.js program's TCP buffers hold at most `toBytes`. Without that the fault ends. */
 export type BuffersShrink = Message<'buffers.shrink', { toBytes?: number }>;
 /** A fault: the keeper of a volume changes a file there, also on its disk. */
 export type VolumeDamage = Message<'volume.damage', { volume: string; change: FileChange }>;

@@ -42,7 +42,7 @@ export class BlockParts {
       blocks: number(blockHeaders.blocks),
       records: number(blockHeaders.records),
       waitedMs: number(blockHeaders.waited),
-      ...(text(blockHeaders.dropped) !== '' && { dropped: number(blockHeaders.dropped) }),
+      dropped: number(blockHeaders.dropped),
       bytes,
     };
   }

@@ -15,8 +15,8 @@ export interface PublishedBlock {
   /** How many blocks and records the recording had at that time. */
   readonly blocks: number;
   readonly records: number;
-  /** How many of these records the host had given up. Hosts before 0.3.0 do not tell. */
-  readonly dropped?: number;
+  /** How many of these records the host had given up. */
+  readonly dropped: number;
   /** For how long the block waited on its host. */
   readonly waitedMs?: number;
   /** Empty where nothing new was recorded. */
@@ -104,7 +104,7 @@ export class ReceivedBlocks {
     place.offsetMs = offsetMs;
     place.epochMs = block.epochMs;
     const gap = this.#moveTo(host, place, start, reasonOfGap(place, start.records, dropped));
-    if (gap.length > 0) place.dropped = dropped ?? 0;
+    if (gap.length > 0) place.dropped = dropped;
     const content = head && decodeContent(buffer);
     const found = buffer.length === 0 ? [] : content && recordsIn(content);
     if (found === undefined) return [...before, ...gap, ...this.#moveTo(host, place, block, lossReasons.damaged)];
@@ -143,7 +143,7 @@ export class ReceivedBlocks {
 
   /** Starts on a recording of which no block has arrived yet. Returns a record if something is missing before it. */
   #begin(
-    { host, recording, reachedMs, epochMs, dropped = 0 }: PublishedBlock,
+    { host, recording, reachedMs, epochMs, dropped }: PublishedBlock,
     offsetMs: number,
     start: { blocks: number; records: number },
     fromMs = reachedMs,
@@ -173,8 +173,7 @@ export class ReceivedBlocks {
 }
 
 /** Returns who has lost the records between a position and a later count of them: the host, NATS, or both. */
-function reasonOfGap(place: RecordingPosition, records: number, dropped: number | undefined): string {
-  if (dropped === undefined) return lossReasons.notStored;
+function reasonOfGap(place: RecordingPosition, records: number, dropped: number): string {
   if (dropped === place.dropped) return lossReasons.discarded;
   return dropped - place.dropped >= records - place.records ? lossReasons.dropped : lossReasons.notStored;
 }

@@ -110,9 +110,10 @@ function playAgain(
   if (header.level !== 'inputs' && !playsSameRun(run)) return undefined;
   const archive = new ActorArchive(header, cluster, version);
   const uses = new RecordedUses(epochMs, cluster);
+  let rerun: Rerun | undefined;
   try {
     const recorder = combineRecorders([archive.recorder, uses.recorder]) ?? archive.recorder;
-    const rerun = new Rerun(run, { recorder });
+    rerun = new Rerun(run, { recorder });
     uses.read(rerun.engine);
     if (Number.isFinite(toMs)) rerun.playTo(toMs - epochMs);
     else rerun.play();
@@ -124,6 +125,8 @@ function playAgain(
       if (isOther && header.level !== 'inputs') return undefined;
       throw explainRerunError(error, { path: reader.path, header });
     }
+  } finally {
+    rerun?.engine.release();
   }
   archive.complete();
   return { archive, uses };

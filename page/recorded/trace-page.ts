@@ -151,8 +151,9 @@ export class TracePage {
     const archive = new ActorArchive(this.#header, cluster, version);
     this.#archive = archive;
     const recorder = combineRecorders([this.#watcher, this.#sentences, archive.recorder]) ?? this.#watcher;
+    let rerun: Rerun | undefined;
     try {
-      const rerun = new Rerun(run, { recorder });
+      rerun = new Rerun(run, { recorder });
       this.#watcher.readFrom(rerun.engine, cluster.name);
       archive.keepLogs(rerun.engine);
       rerun.play();
@@ -166,6 +167,8 @@ export class TracePage {
       if (!isOther || !hasMessages) throw explainRerunError(error, { path: this.#reader.path, header: this.#header });
       this.#thread.reset();
       return false;
+    } finally {
+      rerun?.engine.release();
     }
     archive.complete();
     return true;

@@ -25,7 +25,7 @@ export interface RerunResult {
 export function rerunAndCompare(run: RecordedRun, options: RerunOptions = {}): RerunResult {
   if (run.header.level === 'inputs') {
     const rerun = new Rerun(run, options);
-    const failure = failureOf(() => rerun.play());
+    const failure = failureOf(rerun, () => rerun.play());
     if (failure !== undefined && rerun.inputs + rerun.checkpoints < run.entries.length) {
       const message = `the recorded run continued, but here ${failure.message.split('\n')[0]}`;
       throw new ReplayDivergedError(message, run.header.epochMs);
@@ -35,7 +35,7 @@ export function rerunAndCompare(run: RecordedRun, options: RerunOptions = {}): R
   const comparison = new RerunComparison(run);
   try {
     const rerun = new Rerun(run, withComparison(comparison, options));
-    const failure = failureOf(() => playToEnd(rerun, comparison));
+    const failure = failureOf(rerun, () => playToEnd(rerun, comparison));
     comparison.finish();
     return { rerun, records: comparison.records, failure };
   } finally {
@@ -70,12 +70,15 @@ function playToEnd(rerun: Rerun, comparison: RerunComparison): void {
   while (!comparison.isComplete && rerun.engine.step());
 }
 
-function failureOf(play: () => unknown): RunFailure | undefined {
+/** Plays a rerun for the last time. */
+function failureOf({ engine }: Rerun, play: () => unknown): RunFailure | undefined {
   try {
     play();
     return undefined;
   } catch (error) {
     if (error instanceof RunFailure) return error;
     throw error;
+  } finally {
+    engine.release();
   }
 }

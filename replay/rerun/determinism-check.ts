@@ -56,6 +56,16 @@ export function checkDeterminism(
 ): { readonly rerun: Rerun; readonly happenings: number } {
   const first = new ObservedRun(run, options);
   const second = new ObservedRun(run, options);
+  try {
+    return { rerun: first.rerun, happenings: compareToEnd(first, second) };
+  } finally {
+    first.rerun.engine.release();
+    second.rerun.engine.release();
+  }
+}
+
+/** Returns the number of equal events. */
+function compareToEnd(first: ObservedRun, second: ObservedRun): number {
   let happenings = 0;
   for (;;) {
     first.stride();
@@ -64,7 +74,7 @@ export function checkDeterminism(
     happenings += first.happenings.length;
     const { ended } = first;
     if (ended instanceof Error && !(ended instanceof RunFailure)) throw ended;
-    if (ended !== undefined) return { rerun: first.rerun, happenings };
+    if (ended !== undefined) return happenings;
   }
 }
 

@@ -29,6 +29,20 @@ describe('a recorded run', () => {
     else expect(records).toBeGreaterThan(1000);
   });
 
+  test.each([rerunAndCompare, checkDeterminism])('leaves no real process behind: %o', (playAgain) => {
+    const owned = new Set<object>();
+    const definitions = castWith('kubelet', 'renewLease', (self) => {
+      const process = { release: () => void owned.delete(process) };
+      owned.add(process);
+      self.own(process);
+    });
+    recordShortRun(path, 'inputs', { cast: definitions });
+    expect(owned.size).toBeGreaterThan(0);
+    owned.clear();
+    playAgain(readRecordedRun(path), { definitions });
+    expect(owned.size).toBe(0);
+  });
+
   test('with machines that come and go with their Nodes is repeated', () => {
     const metadata = { name: 'new', annotations: { 'troupe/machine': 'true' } };
     const fingerprint = recordShortRun(path, 'messages', {

@@ -60,9 +60,8 @@ export class InputReruns implements Reruns {
     const isFirst = this.#snapshot === undefined;
     this.#snapshot ??= this.#takeSnapshot();
     const { rerun, reader } = atMs >= this.#snapshot.atMs ? this.#snapshot.resume(entries) : this.#start(entries);
-    return unlessActorFails(() => {
+    const played = unlessActorFails(() => {
       rerun.playTo(atMs).playModified(Math.min(untilMs, this.recorded.facts.endMs));
-      rerun.engine.release();
       const { facts, cost } = reader.finish();
       const names = new Set([...facts.objects.pods.values()].map(({ pod }) => pod.metadata.name));
       const isMissed = ({ deed, atUs }: RecordedInput) =>
@@ -72,6 +71,8 @@ export class InputReruns implements Reruns {
       );
       return { facts, cost: isFirst ? this.recorded.facts.messageCount : cost, failedSteps: [], missed };
     });
+    rerun.engine.release();
+    return played;
   }
 
   /** Returns the entries of the run without some candidates, and when the first of them differs. */

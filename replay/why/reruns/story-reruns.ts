@@ -95,7 +95,7 @@ export class StoryReruns implements Reruns {
 
   #playOn(read: ReadRun, script: PreparedStory, untilMs: number, { endsAtStop = false } = {}): PlayedRerun | undefined {
     const failedSteps = this.#steps.guide(read.run.context, storyRandom(script.seed));
-    return unlessActorFails(() => {
+    const rerun = unlessActorFails(() => {
       const { virtualMs } = this.recorded.outcome;
       const played = playUntil(read.run, Math.min(untilMs, virtualMs + overtimeMs));
       const outcome = played && outcomeOf(read, played);
@@ -103,12 +103,13 @@ export class StoryReruns implements Reruns {
       const { context } = read.run;
       if (!(endsAtStop && outcome?.stop))
         context.engine.runFor(Math.max(0, Math.min(untilMs, virtualMs) - elapsed(context)));
-      context.engine.release();
       const missed = this.candidates.filter(
         ({ step = 0 }) => step !== this.#steps.stoppedAt && failedSteps.includes(step),
       );
       return { ...read.reader.finish(), outcome, failedSteps, missed };
     });
+    read.run.context.engine.release();
+    return rerun;
   }
 
   /** Returns the run at the last snapshot before a plan changes anything. */

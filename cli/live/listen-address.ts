@@ -84,7 +84,8 @@ async function describeLoopback(
   return isLoopback(address) ? `${address}, the loopback address that ${listen} resolves to here` : undefined;
 }
 
-function isLoopback(host: string): boolean {
+/** Returns whether only this machine can reach a host name or address. */
+export function isLoopback(host: string): boolean {
   return isLocalhost(host) || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'));
 }
 

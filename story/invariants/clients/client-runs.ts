@@ -89,7 +89,7 @@ export class ClientRuns {
         break;
       case 'completed': {
         const call = run?.handleEnd(event, nowMs, isFaultFree);
-        if (call?.name === 'replaceMember' && event.error === undefined) this.pods.handleReplaced(call.key, nowMs);
+        if (call?.name === 'replaceMember' && event.error === undefined) this.pods.handleReplaced(call.key, nowMs, address);
       }
     }
   }
@@ -172,7 +172,8 @@ export class ClientRuns {
   #contextOf(run: ClientRun): FinalContext {
     const { settings } = run;
     const { nowMs, lastFaultMs } = this.#getMoment();
-    const startsMs = new Map(run.history.setup.servers.map((one) => [one, this.pods.startOf(settings.adapter ?? one)]));
+    const [address = ''] = [...this.runs].find(([, one]) => one === run) ?? [];
+    const startsMs = new Map(run.history.setup.servers.map((one) => [one, this.pods.startOf(settings.adapter ?? one, address)]));
     const { recoveryMs } = promiseOf(settings);
     return {
       duties: this.dutiesOf(run),
@@ -180,7 +181,7 @@ export class ClientRuns {
       lastFaultMs,
       recoveryMs,
       startOf: (server) => startsMs.get(server),
-      isDamaged: (server) => this.pods.isDamaged(server),
+      isDamaged: (server) => this.pods.isDamaged(server, address),
     };
   }
 

@@ -31,9 +31,9 @@ export const serviceKept: Invariant = {
   watch({ clients, now, elapsed }, { checked }) {
     if (!clients.hasClients) return {};
     const { pods, latePackets } = clients;
-    const handleLookup = ({ body }: Message) => {
+    const handleLookup = ({ body, to }: Message) => {
       const { name, addresses = [] } = body as NameResolved['body'];
-      pods.handleLookup(name, addresses, elapsed());
+      pods.handleLookup(name, addresses, elapsed(), to);
     };
     return {
       wrote({ resource, now, before }) {

@@ -73,3 +73,23 @@ test('after a cut, TCP gets the time until its lost packets have arrived, and no
   }
   expect(delays).toEqual([0, 31_000, 21_200, 31_000]);
 });
+
+test.each([
+  ['db', 'a'],
+  ['db-0.db:5432', 'a'],
+  ['db.b', 'b'],
+  ['tcp://db-0.db.b.svc.cluster.local:5432', 'b'],
+])('for clients in the namespace a, the server %s is the pod in %s alone', (server, expected) => {
+  const objects = new StoredObjects();
+  const lives = new PodLives(objects);
+  const addPod = (name: string, namespace: string, uid: string, app: string) =>
+    lives.handlePod({ metadata: { name, namespace, uid, labels: { app } }, spec: {} } as unknown as Pod, false, 0);
+  for (const namespace of ['a', 'b']) {
+    const service = { metadata: { name: 'db', namespace }, spec: { selector: { app: 'db' } } } as KubernetesObject;
+    objects.applyWrite({ resource: 'services', key: namespace, revision: 1, now: service, before: undefined });
+    addPod('db-0', namespace, namespace, 'db');
+  }
+  addPod('clients', 'a', 'u', 'clients');
+  const { members } = lives.findSystem([server], 'c.node.n.pod.u.container.main');
+  expect(members.map(({ podUid }) => podUid)).toEqual([expected]);
+});

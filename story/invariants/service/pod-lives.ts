@@ -53,12 +53,12 @@ const never = Number.POSITIVE_INFINITY;
 
 export class PodLives {
   private readonly byUid = new Map<string, PodLife>();
-  /** The latest pod of each name. */
+  /** The latest pod of each namespace and name. */
   private readonly byName = new Map<string, PodLife>();
   /** By server. */
   private readonly replacingSinceMs = new Map<string, number>();
   private readonly controlMachines = new Set<string>();
-  /** The names of the pods whose files a fault has damaged. */
+  /** The namespaces and names of the pods whose files a fault has damaged. */
   private readonly damaged = new Set<string>();
   private readonly objects: StoredObjects;
   readonly #images: readonly RegistryImage[];
@@ -73,7 +73,7 @@ export class PodLives {
     const life = getOrCreate(this.byUid, uid, () => {
       const party = newParty(name, uid, '', nowMs);
       const created = { party, pod, running: new Set<string>(), changedMs: -never, unreadySinceMs: nowMs };
-      this.byName.set(name, created);
+      this.byName.set(fullNameOf(pod), created);
       return created;
     });
     const before = life.pod;
@@ -113,10 +113,13 @@ export class PodLives {
   }
 
   /** Handles an answer of the DNS. One that lacks a pod which it should have is from before the pod's last change. */
-  handleLookup(name: string, addresses: readonly string[], nowMs: number): void {
+  handleLookup(name: string, addresses: readonly string[], nowMs: number, caller = ''): void {
     const host = hostOf(name);
-    for (const { party, pod, changedMs } of this.byName.values()) {
-      if (nowMs > changedMs + dnsCacheMs || addresses.includes(pod.status?.podIP ?? '')) continue;
+    const isRecent = ({ changedMs }: PodLife) => nowMs <= changedMs + dnsCacheMs;
+    if (![...this.byName.values()].some(isRecent)) return;
+    for (const life of this.#livesBehind(name, caller)) {
+      const { party, pod, changedMs } = life;
+      if (!this.#isLatest(life) || !isRecent(life) || addresses.includes(pod.status?.podIP ?? '')) continue;
       const isHeadless = ({ metadata, spec }: Service) => metadata.name === host && spec.clusterIP === 'None';
       const isNamed = host === party.name || this.#servicesOf(pod).some(isHeadless);
       if (!isNamed || (!isReady(pod) && this.#needsReadiness(pod))) continue;
@@ -130,32 +133,34 @@ export class PodLives {
     getOrCreate(this.replacingSinceMs, server, () => nowMs);
   }
 
-  handleReplaced(server: string, untilMs: number): void {
+  handleReplaced(server: string, untilMs: number, caller: string): void {
     const fromMs = this.replacingSinceMs.get(server) ?? untilMs;
     this.replacingSinceMs.delete(server);
-    this.byName.get(hostOf(server))?.party.delays.unshift({ fromMs, untilMs });
+    this.#lifeNamed(server, caller)?.party.delays.unshift({ fromMs, untilMs });
   }
 
   handleDamage(ends: readonly FaultEnd[]): void {
-    for (const end of ends)
-      if (end !== '*' && 'podUid' in end) this.damaged.add(this.byUid.get(end.podUid)?.party.name ?? '');
+    for (const end of ends) {
+      const life = end !== '*' && 'podUid' in end ? this.byUid.get(end.podUid) : undefined;
+      if (life !== undefined) this.damaged.add(fullNameOf(life.pod));
+    }
   }
 
-  isDamaged(server: string): boolean {
-    return this.damaged.size > 0 && this.namesBehind(server).some((name) => this.damaged.has(name));
+  isDamaged(server: string, caller: string): boolean {
+    return this.damaged.size > 0 && this.#livesBehind(server, caller).some(({ pod }) => this.damaged.has(fullNameOf(pod)));
   }
 
   /** Returns when the pods behind a server have last started. One that is named after a pod is gone once that pod is. */
-  startOf(server: string): number | undefined {
-    const named = this.byName.get(hostOf(server));
-    const exists = ({ metadata }: Pod) => metadata.name === named?.party.name;
+  startOf(server: string, caller: string): number | undefined {
+    const named = this.#lifeNamed(server, caller);
+    const exists = (pod: Pod) => named !== undefined && fullNameOf(pod) === fullNameOf(named.pod);
     if (named !== undefined && ![...this.objects.of<Pod>('pods').values()].some(exists)) return undefined;
-    return Math.max(0, ...this.#livesBehind(server).map(({ party }) => party.runs.at(-1)?.fromMs ?? 0));
+    return Math.max(0, ...this.#livesBehind(server, caller).map(({ party }) => party.runs.at(-1)?.fromMs ?? 0));
   }
 
   /** Returns the names of the pods that a server names, or that its Service selects. */
-  namesBehind(server: string): string[] {
-    return [...new Set(this.#livesBehind(server).map(({ party }) => party.name))];
+  namesBehind(server: string, caller: string): string[] {
+    return [...new Set(this.#livesBehind(server, caller).map(({ party }) => party.name))];
   }
 
   /** The members are the pods behind the servers, and the other replicas of those. */
@@ -163,7 +168,7 @@ export class PodLives {
     const ownerOf = ({ pod }: PodLife) => controllerOf(pod)?.uid ?? pod.metadata.uid;
     const clients = this.#lifeAt(clientsAddress);
     const lives = [...this.byUid.values()].filter((life) => life !== clients);
-    const called = servers.flatMap((server) => this.#livesBehind(server));
+    const called = servers.flatMap((server) => this.#livesBehind(server, clientsAddress));
     const owners = new Set(called.filter((life) => life !== clients).map(ownerOf));
     const members = lives.filter((life) => owners.has(ownerOf(life)));
     const isBystander = ({ pod, party }: PodLife) =>
@@ -213,23 +218,52 @@ export class PodLives {
     return this.#servicesOf(pod).some(({ spec }) => !spec.publishNotReadyAddresses);
   }
 
-  #servicesOf({ metadata }: Pod): Service[] {
+  #servicesOf({ metadata: { namespace, labels } }: Pod): Service[] {
     return [...this.objects.of<Service>('services').values()].filter(
-      ({ spec }) => spec.selector !== undefined && matchesLabels(selectorFromLabels(spec.selector), metadata.labels),
+      ({ metadata, spec: { selector } }) =>
+        metadata.namespace === namespace && selector !== undefined && matchesLabels(selectorFromLabels(selector), labels),
     );
   }
 
-  #livesBehind(server: string): PodLife[] {
-    const host = hostOf(server);
+  /**
+   * `caller` is the address of an actor in the pod that uses the server's name. A name without a namespace is sought in
+   * that pod's. If nothing there has it, it may be an alias for any other.
+   */
+  #livesBehind(server: string, caller: string): PodLife[] {
+    const [host, second, third] = domainLabelsOf(server);
+    const own = this.#lifeAt(caller)?.pod.metadata.namespace;
     const isService = ({ metadata }: Service) => metadata.name === host;
-    return [...this.byUid.values()].filter(
+    const all = [...this.byUid.values()].filter(
       ({ pod }) => pod.metadata.name === host || this.#servicesOf(pod).some(isService),
     );
+    // `POD.SERVICE.NAMESPACE` or `SERVICE.NAMESPACE`.
+    const near = all.filter(
+      ({ pod: { metadata } }) => metadata.namespace === ((metadata.name === host ? third : second) ?? own),
+    );
+    return near.length > 0 ? near : all;
+  }
+
+  /** Returns the latest pod that a server is named after. */
+  #lifeNamed(server: string, caller: string): PodLife | undefined {
+    return this.#livesBehind(server, caller).findLast(({ party }) => party.name === hostOf(server));
+  }
+
+  #isLatest(life: PodLife): boolean {
+    return this.byName.get(fullNameOf(life.pod)) === life;
   }
 
   #lifeAt(address: string): PodLife | undefined {
     return podOf(address) === undefined ? undefined : this.byUid.get(podUidOf(address));
   }
+}
+
+function fullNameOf({ metadata }: Pod): string {
+  return `${metadata.namespace}/${metadata.name}`;
+}
+
+/** Returns `db-0` and `db` for `nats://db-0.db:4222`. */
+function domainLabelsOf(server: string): string[] {
+  return server.replace(/^\w+:\/\/|[:/].*/g, '').split('.');
 }
 
 function beginStart({ starts }: Party, fromMs: number): void {

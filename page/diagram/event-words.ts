@@ -1,13 +1,14 @@
 /** The sentence of an event. It continues the name of the actor that acts. */
 
-import type { ActorWords } from '../../protocol/actor.ts';
+import { isBetweenOwnActors } from '../../cluster/extensions/typescript/addon-at.ts';
 import { type StatechartStep, statechartStepped } from '../../protocol/program-statecharts.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { decodeDrop } from '../../protocol/trace/drop-reasons.ts';
 import { phraseOfWait } from '../../protocol/words/actor-words.ts';
-import { isStepMessage, phraseOfMessage } from '../../protocol/words/message-words.ts';
+import { isStepMessage, phraseInOwnWords, phraseOfMessage } from '../../protocol/words/message-words.ts';
 import { nameOfTopic } from '../../replay/export/topics.ts';
 import { phraseOfEffect } from '../../replay/export/writes/write-words.ts';
+import type { AddonWords } from '../snapshot/diagram-requests.ts';
 import { describeEvent, describeState } from '../snapshot/state-text.ts';
 import type { ActorPlaces } from './actor-places.ts';
 import type { RunEvent } from './run-event.ts';
@@ -16,7 +17,7 @@ import type { RunEvent } from './run-event.ts';
 const lateMs = 1000;
 
 /** Describes an event. `own` has the words of add-ons. */
-export function sentenceOfEvent(event: RunEvent, own?: ActorWords): string {
+export function sentenceOfEvent(event: RunEvent, own?: AddonWords): string {
   const { is, why, refusal } = event;
   const fate =
     why === undefined
@@ -44,8 +45,9 @@ export function withNames(sentence: string, { name, from, to }: RunEvent, places
     .replace("the pod's sandbox", `the sandbox of ${pod}`);
 }
 
-function describeAct({ is, from, to, name, topic, message, fields, write }: RunEvent, own?: ActorWords): string {
+function describeAct({ is, from, to, name, topic, message, fields, write }: RunEvent, own?: AddonWords): string {
   if (message !== undefined) {
+    if (isBetweenOwnActors(own?.modules, from, to)) return phraseInOwnWords(name, message.body, nameOfTopic(topic), own);
     const { object, payload, dst } = Object(message.body);
     if (payload?.kind === 'open' && /\.(network|pause)$/.test(from))
       return `forwards the connection to ${dst.ip}:${dst.port}`;

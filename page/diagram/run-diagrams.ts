@@ -10,6 +10,7 @@ import type { IndexedRecord } from '../../replay/walk/record-index.ts';
 import { SecretMask } from '../../trace/secret-mask.ts';
 import {
   type ActorTransition,
+  type AddonWords,
   type DiagramAnswer,
   type DiagramDetail,
   type DiagramRequest,
@@ -177,7 +178,7 @@ export class RunDiagrams {
     const others = [...struck].filter((topic) => topic.startsWith('pods ') && !isTopic(topic));
     return {
       subject,
-      title: titleOf(found, masked),
+      title: titleOf(found, masked, words),
       lanes: lanes.map((address) => this.places.laneOf(address)),
       rows,
       otherPods: others.map((topic) => topic.split('/')[1]!),
@@ -249,9 +250,9 @@ function actorsOf(events: readonly RunEvent[]): string[] {
   return [...new Set(events.flatMap(({ from, to }) => [from, to]))];
 }
 
-function titleOf({ subject: { title, root } }: SubjectEvents, all: readonly RunEvent[]): string {
+function titleOf({ subject: { title, root } }: SubjectEvents, all: readonly RunEvent[], words?: AddonWords): string {
   const event = all.find(({ key }) => key === root);
-  return root === undefined ? title : `${title} ${event === undefined ? root : `"${sentenceOfEvent(event)}"`}`;
+  return root === undefined ? title : `${title} ${event === undefined ? root : `"${sentenceOfEvent(event, words)}"`}`;
 }
 
 function caveatsOf({ subject }: SubjectEvents, all: readonly RunEvent[]): string[] {

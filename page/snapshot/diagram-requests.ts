@@ -1,5 +1,6 @@
 /** What the page asks for its sequence diagram, and the answers. Times are ms since the start of the run. */
 
+import type { AddonPlaces } from '../../cluster/extensions/typescript/addon-at.ts';
 import type { ActorWords } from '../../protocol/actor.ts';
 import type { ObjectEffect } from '../../replay/export/writes/object-writes.ts';
 
@@ -24,12 +25,17 @@ export interface DiagramRequest {
   /** The keys of the folds that are open. */
   readonly opened?: readonly string[] | undefined;
   /** The words of the run's add-ons for their messages, waits and states. */
-  readonly words?: ActorWords | undefined;
+  readonly words?: AddonWords | undefined;
   /** Reads only some more of the records, and leaves out the states that take long to find. */
   readonly isQuick?: boolean | undefined;
   /** Set by the server, whatever the page asks. */
   readonly showsSecrets?: boolean | undefined;
   readonly row?: string | undefined;
+}
+
+/** The words of a run's add-ons, and where the actors are that use them. */
+export interface AddonWords extends ActorWords {
+  readonly modules?: AddonPlaces;
 }
 
 /** An actor, and where it runs. Fields that do not apply are empty. */

@@ -1,9 +1,9 @@
 /** The messages between the page and its server, as JSON over a WebSocket. */
 
+import type { AddonWords } from './diagram-requests.ts';
 import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
 import type { OfferedButton } from '../../faults/commands/fault-buttons.ts';
-import type { ActorWords } from '../../protocol/actor.ts';
 import type { ProgramChart, StatechartStep } from '../../protocol/program-statecharts.ts';
 import type { RunOutcome } from '../../story/outcome.ts';
 import type { ChartDrawing } from './chart-drawing.ts';
@@ -37,7 +37,7 @@ export interface ShownAddon {
   readonly file: string;
   readonly components: readonly ShownComponent[];
   /** The words for messages, waits and states, of this and all other add-ons of the run. */
-  readonly words?: ActorWords;
+  readonly words?: AddonWords;
 }
 
 /** The component of an add-on. */

@@ -10,10 +10,11 @@ import { layOutChart } from './lay-out.ts';
 /** Returns the components that users' modules bring. Those of a module that cannot be loaded have no charts. */
 export async function showAddons(cluster: Pick<ClusterSpec, 'addons'> | undefined): Promise<ShownAddon[]> {
   const shown: ShownAddon[] = [];
+  const modules = (cluster?.addons ?? []).map(({ components }) => ({ components }));
   for (const { file, components } of cluster?.addons ?? []) {
     shown.push({
       file,
-      words: wordsOfAddons({ cluster }),
+      words: { ...wordsOfAddons({ cluster }), modules },
       components: await Promise.all(components.map(async (one) => ({ ...one, charts: await chartsOf(one.name) }))),
     });
   }

@@ -78,9 +78,18 @@ export function isStepMessage(type: string): boolean {
 
 /** Describes a message: `binds pod web to node-2`. `topic` names its object, and `own` has the words of add-ons. */
 export function phraseOfMessage(type: string, body: unknown, topic: string, own: ActorWords = {}): string {
-  const phrase = ownField(messagePhrases, type) ?? ownField(own.messages ?? {}, type);
-  if (phrase === undefined) return `sends ${type} ${topic}`.trim();
+  const phrase = ownField(messagePhrases, type);
   if (typeof phrase === 'function') return phrase(Object(body) as never, topic);
+  return phrase === undefined ? phraseInOwnWords(type, body, topic, own) : fillWithTopic(phrase, body, topic);
+}
+
+/** Does the same without Troupe's words. */
+export function phraseInOwnWords(type: string, body: unknown, topic: string, own: ActorWords = {}): string {
+  const phrase = ownField(own.messages ?? {}, type);
+  return phrase === undefined ? `sends ${type} ${topic}`.trim() : fillWithTopic(phrase, body, topic);
+}
+
+function fillWithTopic(phrase: string, body: unknown, topic: string): string {
   return fillPhrase(phrase, (path) => (path === 'topic' ? topic || 'its objects' : fieldAt(body, path)));
 }
 

@@ -2,8 +2,11 @@
 
 import type { AddonModule } from './addon-module.ts';
 
+/** The part of the modules that says where their actors are. */
+export type AddonPlaces = readonly Pick<AddonModule, 'components'>[];
+
 /** Returns the name of the add-on; undefined for all other actors. */
-export function addonAt(modules: readonly AddonModule[] | undefined, address: string): string | undefined {
+export function addonAt(modules: AddonPlaces | undefined, address: string): string | undefined {
   if (modules === undefined) return undefined;
   const [, role, second, third, fourth] = address.split('.');
   const place = role === 'master' ? 'control-plane' : role === 'node' ? 'nodes' : 'outside';
@@ -21,7 +24,7 @@ export function isLibraryActor(address: string): boolean {
  * Names one actor of an add-on by its replica or node, and by its path if it is a child: `lease-0`, `lease-0/round`.
  * An informer or an election has the name of its parent. Returns undefined for all other actors.
  */
-export function addonActorName(modules: readonly AddonModule[] | undefined, address: string): string | undefined {
+export function addonActorName(modules: AddonPlaces | undefined, address: string): string | undefined {
   const addon = addonAt(modules, address);
   if (addon === undefined) return undefined;
   const [, role, ...rest] = address.split('.');
@@ -31,6 +34,6 @@ export function addonActorName(modules: readonly AddonModule[] | undefined, addr
 }
 
 /** Returns whether a message is of a user's own protocol. Its type then has nothing to do with Troupe's of that name. */
-export function isBetweenOwnActors(modules: readonly AddonModule[] | undefined, from: string, to: string): boolean {
+export function isBetweenOwnActors(modules: AddonPlaces | undefined, from: string, to: string): boolean {
   return [from, to].every((end) => !isLibraryActor(end) && addonAt(modules, end) !== undefined);
 }

@@ -1,7 +1,9 @@
 /** The further hosts of `--hosts`: their keys and options, and the order in which they start. */
 
+import { existsSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import type { NatsConnection } from 'nats';
+import { defaultHostFolder } from '../../deploy/hosts/host-folder.ts';
 import { forbiddenAmong } from '../../deploy/hosts/key-rights.ts';
 import type { HostShare } from '../../deploy/hosts/machine-shares.ts';
 import { type JoinedMachine, natsOptionsOf } from '../../deploy/join/machine-keys.ts';
@@ -85,6 +87,8 @@ export class ChildHosts {
 function optionsOfChild({ options, folder }: ParentHost, share: HostShare, number: number): Omit<HostOptions, 'nats'> {
   const { cluster, modules, metrics, record, flight, logging, reachableHosts = [], acceptsLoss = false } = options;
   const { host, nodes, hasApiServer } = share;
+  // A child may have created a folder for its volumes before its parent had one.
+  const hasOwnFolder = options.dataDir === undefined && existsSync(defaultHostFolder(cluster, host));
   return {
     cluster,
     host,
@@ -97,7 +101,7 @@ function optionsOfChild({ options, folder }: ParentHost, share: HostShare, numbe
     parent: options.host,
     roles: hasApiServer ? [{ component: 'apiserver' }] : [],
     releasesAtEnd: options.releasesAtEnd,
-    dataDir: folder && join(folder, childrenFolderName, host),
+    dataDir: hasOwnFolder ? undefined : folder && join(folder, childrenFolderName, host),
     metrics: metrics && { ...metrics, port: metrics.port === 0 ? 0 : metrics.port + number },
     record: record && { ...record, path: withName(record.path, host) },
     port: 0,

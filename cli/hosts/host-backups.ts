@@ -11,12 +11,13 @@ import {
 } from '../../deploy/backup/host-volumes.ts';
 import { readKeysOf } from '../../deploy/backup/saved-cluster.ts';
 import { awaitedFilesOf, deliverVolumes, receiveVolumes } from '../../deploy/backup/volume-delivery.ts';
-import type { EntryNews } from '../../deploy/hosts/claims.ts';
+import { type EntryNews, updateEntry } from '../../deploy/hosts/claims.ts';
 import type { ServedServers } from '../../deploy/hosts/cluster-document.ts';
 import { defaultHostFolder, HostFolder } from '../../deploy/hosts/host-folder.ts';
 import type { Membership } from '../../deploy/hosts/membership.ts';
 import { ownerOf } from '../../deploy/hosts/volume-owners.ts';
 import type { LiveCluster } from '../../deploy/live/live-cluster.ts';
+import type { DiskFolder } from '../../engine/disk/folder.ts';
 import { addressOfFile } from '../../engine/disk/shared-folder.ts';
 import { version } from '../../engine/process/version.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
@@ -30,6 +31,8 @@ export class HostVolumes {
   readonly #output: CommandOutput;
   readonly #atEnd: (cleanup: () => void) => void;
   #folder: HostFolder | undefined;
+  /** The folder, if it was created only after the start. */
+  #created: HostFolder | undefined;
   #live: LiveCluster | undefined;
 
   constructor(
@@ -42,6 +45,7 @@ export class HostVolumes {
     this.#folder = folder;
     this.#output = output;
     this.#atEnd = atEnd;
+    atEnd(() => this.#created?.lock.release());
   }
 
   /** Returns the addresses of the actors whose restored files it holds. @throws DataError */
@@ -60,6 +64,28 @@ export class HostVolumes {
     const held = this.#held;
     if (held !== undefined) await receiveVolumes({ ...this.#output, nats: this.#nats, membership, held }, signal);
     return this.#folder?.volumes({ acceptsLoss });
+  }
+
+  /** Creates the folder at the first write. A host that gives up its nodes at its end has no use for one. */
+  create(membership: Membership, { releasesAtEnd }: HostOptions): DiskFolder | undefined {
+    const loss = 'this host loses the files in its volumes when it stops';
+    const fix = '--data-dir keeps them';
+    if (releasesAtEnd) {
+      this.#output.warn(`with --release-on-exit, ${loss}; ${fix}`);
+      return undefined;
+    }
+    try {
+      const { document, host, process } = membership;
+      const folder = this.#createFolder(membership);
+      // With this copy, a later start notices if the files are those of another cluster.
+      folder.storeDocument(updateEntry(document, host, process.id, { hasVolumes: true }));
+      const volumes = folder.volumes();
+      this.#folder = folder;
+      return volumes;
+    } catch (error) {
+      this.#output.warn(`${(error as Error).message}: ${loss}; ${fix} in another folder`);
+      return undefined;
+    }
   }
 
   /** Answers the other hosts until the end. Returns the service that answers `troupe cluster backup`. */
@@ -103,12 +129,12 @@ export class HostVolumes {
     return this.#folder && new HeldVolumes(this.#folder.path);
   }
 
-  /** Restored files must outlast a restart, so a host that gets some has a folder from then on. */
+  /** Files must outlast a restart, so a host that writes some, or gets restored ones, has a folder from then on. */
   #createFolder({ cluster, host }: Membership): HostFolder {
     const path = defaultHostFolder(cluster, host);
     const state = { since: Date.now(), server: '', control: '', dataDir: path };
     const folder = new HostFolder(path, { cluster, host }, version(), state);
-    this.#atEnd(() => folder.lock.release());
+    this.#created = folder;
     this.#output.print(`data in ${path}`);
     return folder;
   }

@@ -120,6 +120,7 @@ export class HostSession extends LiveSession<HostOptions> {
       flight: this.claimFlightFolder(state, membership.cluster, membership.host),
       ...(disks.size > 0 && folder !== undefined && { disks, fsyncMs: measureSyncMs(folder) }),
       openVolumes: (lost) => volumes.open(membership, options, AbortSignal.any([lost, this.signal])),
+      createVolumes: () => volumes.create(membership, options),
       ...(this.options.record !== undefined && { record: this.options.record }),
     });
     this.atEnd(() => host.stop());
@@ -305,9 +306,15 @@ export class HostSession extends LiveSession<HostOptions> {
     this.atEnd(async () => {
       if (this.#isLost) return membership.lease.stop();
       // The first host keeps the control plane, and releases only its children.
-      const release = releasesAtEnd && newCluster === undefined;
+      const isAsked = releasesAtEnd && newCluster === undefined;
+      const news = volumes.lastNews();
+      const release = isAsked && !(news.hasVolumes ?? membership.entry.hasVolumes);
+      if (isAsked && !release)
+        this.output.warn(
+          `host ${host} is not released, because the files in its volumes would not move with its nodes; to give them up: troupe cluster hosts --release ${host}`,
+        );
       const leaving = membership
-        .leave({ release, news: volumes.lastNews() })
+        .leave({ release, news })
         .then(() => (release && asksForNodes ? requestNodes(client.nats, host, []) : undefined));
       await leaveInTime(leaving, release, this.output);
     });

@@ -243,7 +243,7 @@ export function releaseHost(document: ClusterDocument, host: string, living: Rea
       'in-use',
       `host ${host}`,
       what,
-      'stop it first, or start it with --release, so that it releases its roles and nodes when it stops',
+      'stop it first, or start it with --release-on-exit, so that it releases its roles and nodes when it stops',
     );
   }
   return withoutHost(document, host);

@@ -52,6 +52,8 @@ export interface LiveClusterOptions {
   readonly disks?: ReadonlyMap<string, StoredDisk>;
   /** The folder that keeps the files of volumes. */
   readonly volumes?: DiskFolder | undefined;
+  /** Creates that folder at the first write, for a host that has started without one. */
+  readonly createVolumes?: (() => DiskFolder | undefined) | undefined;
   /** How long a sync of the etcd members takes, in ms. */
   readonly fsyncMs?: number;
   readonly record?: RecordingOptions;
@@ -109,7 +111,11 @@ export class LiveCluster {
   constructor(options: LiveClusterOptions) {
     const { spec, seed, epochMs, speed, boots = 0, numbersFrom = 0, disks, time, hostPart, warn } = options;
     this.#warn = warn;
-    this.volumes = new VolumeDisks(options.volumes, spec.addons, warn);
+    const watch = (folder: DiskFolder | undefined) => {
+      if (folder !== undefined) folder.onSyncHealth = (error) => warn(describeVolumesHealth(folder.path, error));
+      return folder;
+    };
+    this.volumes = new VolumeDisks(watch(options.volumes), spec.addons, () => watch(options.createVolumes?.()));
     // Without a folder, only a host has to know of writes: the rest of its cluster outlives it.
     const volumes = (options.volumes ?? hostPart) && this.volumes;
     const diskAt = (address: string) => disks?.get(address) ?? volumes?.diskAt(address);
@@ -141,9 +147,6 @@ export class LiveCluster {
     this.#folders = [...(disks?.values() ?? [])].filter((disk) => disk instanceof DiskFolder);
     const describeHealth = hostPart === undefined ? describeSyncHealth : describeMemberHealth;
     for (const folder of this.#folders) folder.onSyncHealth = (error) => warn(describeHealth(folder.path, error));
-    const volumesFolder = options.volumes;
-    if (volumesFolder !== undefined)
-      volumesFolder.onSyncHealth = (error) => warn(describeVolumesHealth(volumesFolder.path, error));
     // The recording begins before anything runs, with the present content of the disks.
     if (options.record !== undefined) {
       if (options.keepsEarlierTrace) this.#earlierTrace = keepEarlierTrace(options.record.path);

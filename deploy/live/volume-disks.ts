@@ -5,7 +5,7 @@ import { componentOf } from '../../cluster/certificates/connections.ts';
 import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { addonsOfModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import type { DesiredFile, DiskFolder } from '../../engine/disk/folder.ts';
-import type { DiskSyncer, DurableDisk } from '../../engine/disk/folder-syncer.ts';
+import type { DurableDisk } from '../../engine/disk/folder-syncer.ts';
 import { addressOfFile, SharedFolder } from '../../engine/disk/shared-folder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { FileName } from '../../protocol/actor.ts';
@@ -24,16 +24,20 @@ export class VolumeDisks {
   /** Whether any has a file, or has had one. */
   isUsed: boolean;
   readonly #folder: DiskFolder | undefined;
-  readonly #shared: SharedFolder | undefined;
+  #shared: SharedFolder | undefined;
   readonly #tokens: readonly string[];
-  #warn: ((message: string) => void) | undefined;
+  #createFolder: (() => DiskFolder | undefined) | undefined;
 
-  /** Without a folder they are kept nowhere, which `warn` says at the first write to a volume. */
-  constructor(folder: DiskFolder | undefined, modules: readonly AddonModule[] = [], warn?: (message: string) => void) {
+  /** Without a folder, `createFolder` is called once, at the first write. If it returns none, they are kept nowhere. */
+  constructor(
+    folder: DiskFolder | undefined,
+    modules: readonly AddonModule[] = [],
+    createFolder?: () => DiskFolder | undefined,
+  ) {
     this.#folder = folder;
     this.#shared = folder && new SharedFolder(folder);
     this.#tokens = modules.flatMap((module) => addonsOfModule(module).map(tokenOf));
-    this.#warn = warn;
+    this.#createFolder = folder === undefined ? createFolder : undefined;
     this.isUsed = this.addresses.length > 0;
   }
 
@@ -46,16 +50,25 @@ export class VolumeDisks {
     const isAddon = this.#isAddon(address);
     const file = volumesFileAt(address);
     if (!isAddon && file === undefined) return undefined;
-    const stored = file === undefined ? this.#shared?.wholeDiskOf(address) : this.#shared?.diskOf(address, file);
+    const findDisk = () =>
+      file === undefined ? this.#shared?.wholeDiskOf(address) : this.#shared?.diskOf(address, file);
+    const stored = findDisk();
+    let syncer = stored?.openSyncer();
     const isNeededFor = (files: readonly DesiredFile[]) => {
       if (!files.some(({ name }) => isAddon || name === file)) return false;
-      this.isUsed = true;
-      if (stored === undefined && !isAddon) this.#warnOnce();
-      return stored !== undefined;
+      this.#handleWrite();
+      syncer ??= findDisk()?.openSyncer();
+      return syncer !== undefined;
     };
     return {
       contents: () => stored?.contents() ?? new Map(),
-      openSyncer: () => ({ ...(stored?.openSyncer() ?? noSyncer), isNeededFor }),
+      openSyncer: () => ({
+        isNeededFor,
+        syncNow: (files) => syncer?.syncNow(files),
+        begin: (files, onEnd) => (syncer === undefined ? onEnd(undefined) : syncer.begin(files, onEnd)),
+        erase: () => syncer?.erase?.(),
+        close: async () => syncer?.close(),
+      }),
     };
   }
 
@@ -79,17 +92,13 @@ export class VolumeDisks {
     return this.#tokens.includes(componentOf(address));
   }
 
-  #warnOnce(): void {
-    this.#warn?.('a pod writes to a volume whose files are lost when this host restarts; --data-dir keeps them');
-    this.#warn = undefined;
+  #handleWrite(): void {
+    this.isUsed = true;
+    const created = this.#createFolder?.();
+    this.#createFolder = undefined;
+    if (created !== undefined) this.#shared = new SharedFolder(created);
   }
 }
-
-const noSyncer: DiskSyncer = {
-  syncNow: () => undefined,
-  begin: (_, onEnd) => onEnd(undefined),
-  close: async () => {},
-};
 
 /** Returns the file in which the actor at an address keeps such volumes, if it does. */
 function volumesFileAt(address: string): FileName | undefined {

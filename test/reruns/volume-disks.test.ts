@@ -109,17 +109,23 @@ test('a folder with damaged volumes is refused, unless the loss is accepted', as
   expect(openFolder('damaged').volumes({ acceptsLoss: true }).contents().size).toBe(1);
 });
 
-test('a host without a data folder says once that it does not keep the files of volumes', () => {
-  const warnings: string[] = [];
-  const volumes = new VolumeDisks(undefined, [], (line) => warnings.push(line));
-  const sync = (address: string, name: string) =>
-    volumes
-      .diskAt(address)
-      ?.openSyncer()
-      .isNeededFor?.([{ name, records: [], length: 0, exists: true }]);
-  sync(nodeAddress('c', 'b-1', 'runtime'), 'images');
-  expect(warnings).toEqual([]);
-  sync(hostAddress('c', 'b', 'cloud'), 'volumes');
-  sync(nodeAddress('c', 'b-1', 'runtime'), 'folders');
-  expect(warnings).toEqual([expect.stringContaining('--data-dir keeps them')]);
+test('a host without a data folder creates one at the first write to a volume, and keeps all files there', () => {
+  let created = 0;
+  const volumes = new VolumeDisks(undefined, [], () => {
+    created++;
+    return openFolder('late').volumes();
+  });
+  const cloud = hostAddress('c', 'b', 'cloud');
+  const runtime = nodeAddress('c', 'b-1', 'runtime');
+  const syncers = new Map([cloud, runtime].map((address) => [address, volumes.diskAt(address)?.openSyncer()]));
+  const sync = (address: string, name: string) => {
+    const files = [{ name, records: ['written'], length: 1, exists: true }];
+    if (syncers.get(address)?.isNeededFor?.(files)) syncers.get(address)?.syncNow(files);
+  };
+  sync(runtime, 'images');
+  expect(created).toBe(0);
+  sync(cloud, 'volumes');
+  sync(runtime, 'folders');
+  expect(created).toBe(1);
+  expect([...openFolder('late').volumes().contents().keys()]).toEqual([cloud, runtime]);
 });

@@ -45,7 +45,7 @@ const nodeOptions = ['prefix', 'zones', 'labels', 'cpu', 'memory', 'gpus', 'pods
 /** The command. */
 export const command = defineCommand({
   description:
-    'Joins a cluster that troupe up started with --serve-nats or --nats, with nodes or a part of its control plane. Ctrl-C or troupe down stops the host. A control-plane host has a data folder by default. Exit code: 0 stopped on request, 1 failed or bad input, 2 bad usage.',
+    'Joins a cluster that troupe up started with --serve-nats or --nats, with nodes or a part of its control plane. Ctrl-C or troupe down stops the host. A host with data has a folder by default. Exit code: 0 stopped on request, 1 failed or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe cluster join 10.0.0.1:4222 --token …  the line that troupe up --serve-nats prints

@@ -44,7 +44,8 @@ import { totalNodes } from './node-claims.ts';
 import { describeSlowdown } from './speed-meter.ts';
 
 /** The options of a live host. */
-export interface LiveHostOptions extends Pick<LiveClusterOptions, 'disks' | 'fsyncMs' | 'record' | 'version' | 'warn'> {
+export interface LiveHostOptions
+  extends Pick<LiveClusterOptions, 'createVolumes' | 'disks' | 'fsyncMs' | 'record' | 'version' | 'warn'> {
   /** Opens the folder of its volumes, which may have to wait for other hosts. The signal fires if its part is lost. */
   readonly openVolumes?: (lost: AbortSignal) => Promise<LiveClusterOptions['volumes']>;
   readonly log: Log;

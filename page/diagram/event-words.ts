@@ -47,7 +47,8 @@ export function withNames(sentence: string, { name, from, to }: RunEvent, places
 
 function describeAct({ is, from, to, name, topic, message, fields, write }: RunEvent, own?: AddonWords): string {
   if (message !== undefined) {
-    if (isBetweenOwnActors(own?.modules, from, to)) return phraseInOwnWords(name, message.body, nameOfTopic(topic), own);
+    if (isBetweenOwnActors(own?.modules, from, to))
+      return phraseInOwnWords(name, message.body, nameOfTopic(topic), own);
     const { object, payload, dst } = Object(message.body);
     if (payload?.kind === 'open' && /\.(network|pause)$/.test(from))
       return `forwards the connection to ${dst.ip}:${dst.port}`;

@@ -1,6 +1,5 @@
 /** The messages between the page and its server, as JSON over a WebSocket. */
 
-import type { AddonWords } from './diagram-requests.ts';
 import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
 import type { OfferedButton } from '../../faults/commands/fault-buttons.ts';
@@ -8,6 +7,7 @@ import type { ProgramChart, StatechartStep } from '../../protocol/program-statec
 import type { RunOutcome } from '../../story/outcome.ts';
 import type { ChartDrawing } from './chart-drawing.ts';
 import type { ClusterChange } from './cluster-change.ts';
+import type { AddonWords } from './diagram-requests.ts';
 import type { TrackContent } from './run-track.ts';
 
 /** The facts about a run. */

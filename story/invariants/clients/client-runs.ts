@@ -89,7 +89,8 @@ export class ClientRuns {
         break;
       case 'completed': {
         const call = run?.handleEnd(event, nowMs, isFaultFree);
-        if (call?.name === 'replaceMember' && event.error === undefined) this.pods.handleReplaced(call.key, nowMs, address);
+        if (call?.name === 'replaceMember' && event.error === undefined)
+          this.pods.handleReplaced(call.key, nowMs, address);
       }
     }
   }
@@ -173,7 +174,9 @@ export class ClientRuns {
     const { settings } = run;
     const { nowMs, lastFaultMs } = this.#getMoment();
     const [address = ''] = [...this.runs].find(([, one]) => one === run) ?? [];
-    const startsMs = new Map(run.history.setup.servers.map((one) => [one, this.pods.startOf(settings.adapter ?? one, address)]));
+    const startsMs = new Map(
+      run.history.setup.servers.map((one) => [one, this.pods.startOf(settings.adapter ?? one, address)]),
+    );
     const { recoveryMs } = promiseOf(settings);
     return {
       duties: this.dutiesOf(run),

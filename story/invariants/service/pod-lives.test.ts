@@ -85,7 +85,10 @@ test.each([
   const addPod = (name: string, namespace: string, uid: string, app: string) =>
     lives.handlePod({ metadata: { name, namespace, uid, labels: { app } }, spec: {} } as unknown as Pod, false, 0);
   for (const namespace of ['a', 'b']) {
-    const service = { metadata: { name: 'db', namespace }, spec: { selector: { app: 'db' } } } as KubernetesObject;
+    const service = {
+      metadata: { name: 'db', namespace },
+      spec: { selector: { app: 'db' } },
+    } as unknown as KubernetesObject;
     objects.applyWrite({ resource: 'services', key: namespace, revision: 1, now: service, before: undefined });
     addPod('db-0', namespace, namespace, 'db');
   }

@@ -147,7 +147,9 @@ export class PodLives {
   }
 
   isDamaged(server: string, caller: string): boolean {
-    return this.damaged.size > 0 && this.#livesBehind(server, caller).some(({ pod }) => this.damaged.has(fullNameOf(pod)));
+    return (
+      this.damaged.size > 0 && this.#livesBehind(server, caller).some(({ pod }) => this.damaged.has(fullNameOf(pod)))
+    );
   }
 
   /** Returns when the pods behind a server have last started. One that is named after a pod is gone once that pod is. */
@@ -221,7 +223,9 @@ export class PodLives {
   #servicesOf({ metadata: { namespace, labels } }: Pod): Service[] {
     return [...this.objects.of<Service>('services').values()].filter(
       ({ metadata, spec: { selector } }) =>
-        metadata.namespace === namespace && selector !== undefined && matchesLabels(selectorFromLabels(selector), labels),
+        metadata.namespace === namespace &&
+        selector !== undefined &&
+        matchesLabels(selectorFromLabels(selector), labels),
     );
   }
 

@@ -65,7 +65,9 @@ function recordOf(
   const { servers, adapter } = withDefaults(settings);
   const { attempts } = table;
   const found = clients.pods.findSystem([...servers, adapter], address);
-  const membersOf = new Map(servers.map((server) => [server, clients.pods.namesBehind(settings.adapter ?? server, address)]));
+  const membersOf = new Map(
+    servers.map((server) => [server, clients.pods.namesBehind(settings.adapter ?? server, address)]),
+  );
   const writesAt = ({ name }: Party) =>
     attempts.filter(({ isWrite, problem, server }) => isWrite && !problem && membersOf.get(server)?.includes(name));
   const system: ServedSystem = {

@@ -7,7 +7,7 @@ test('the value of a Secret is masked, also in a copy for an actor that has neve
   const sent: string[] = [];
   const recorder = inspectionRecorder(['c.node.>'], { isOpen: true, send: (json) => sent.push(json) });
   const deliver = (to: string, type: string, body: object) =>
-    recorder.delivered?.({ type, body, from: 'c.client.user', to } as never, to, 0, false);
+    recorder.delivered?.({ type, body, from: 'c.client.user', to } as never, to, 0, () => undefined as never);
   const object = { kind: 'Secret', metadata: { name: 'login' }, stringData: { password: 'plum-teapot' } };
   deliver('c.master.apiserver', 'object.create', { resource: 'secrets', object });
   deliver('c.node.n.runtime', 'container.create', { env: { PASSWORD: 'plum-teapot' } });

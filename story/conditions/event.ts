@@ -8,6 +8,7 @@ import { count, type FieldSchemas, objectSchema, textSchema } from '../schema/sc
 import { describeComparison, findObjectName, parseComparison, satisfies } from '../value-formats.ts';
 import { isSingular, joinWords } from './counts.ts';
 import { type ConditionDefinition, timePassing } from './definition.ts';
+import { allowsNone, findMeantReason, hasOwnWords } from './known-words.ts';
 
 export const event: ConditionDefinition<EventCondition> = {
   schema: objectSchema(
@@ -21,8 +22,11 @@ export const event: ConditionDefinition<EventCondition> = {
     ['reason'],
   ),
 
-  // Any component may record any reason.
-  check: () => {},
+  check(validator, path, { reason, count }) {
+    const meant = allowsNone(count) && !hasOwnWords(validator) ? findMeantReason(reason) : undefined;
+    if (meant !== undefined)
+      validator.refuse([...path, 'reason'], `Kubernetes records no Event "${reason}"`, `did you mean "${meant}"?`);
+  },
 
   describe: ({ reason, about, message, count = '>= 1' }) =>
     joinWords(
@@ -44,6 +48,8 @@ export const event: ConditionDefinition<EventCondition> = {
   },
 
   whyUnchecked({ events, kinds, census }, condition) {
+    const meant = findMeantReason(condition.reason, events.reasons);
+    if (meant !== undefined) return `there never was an Event ${condition.reason}; did you mean "${meant}"?`;
     const named = withKind(kinds, condition);
     const { about } = named;
     if (about === undefined || events.countOf(named) > 0) return undefined;

@@ -8,6 +8,7 @@ import { count, type FieldSchemas, objectSchema, selector, textSchema } from '..
 import { describeComparison } from '../value-formats.ts';
 import { countResult, isSingular, joinWords, matchesSelector, namingPartOf } from './counts.ts';
 import { type ConditionDefinition, writesTo } from './definition.ts';
+import { allowsNone, nodeStatuses } from './known-words.ts';
 
 export const nodes: ConditionDefinition<NodesCondition> = {
   schema: objectSchema('This many nodes match.', {
@@ -16,7 +17,11 @@ export const nodes: ConditionDefinition<NodesCondition> = {
     status: textSchema('What kubectl shows under STATUS.', 'Ready', 'NotReady', 'Ready,SchedulingDisabled'),
   } satisfies FieldSchemas<NodesCondition>),
 
-  check: (validator, path, { matching }) => validator.expectSelector([...path, 'matching'], matching),
+  check(validator, path, { count, matching, status }) {
+    validator.expectSelector([...path, 'matching'], matching);
+    if (status !== undefined && allowsNone(count))
+      validator.expectKnown([...path, 'status'], status, 'node status', nodeStatuses);
+  },
 
   describe: ({ count = '>= 1', matching, status }) =>
     joinWords(

@@ -11,6 +11,7 @@ import { count, type FieldSchemas, objectSchema, selector, textSchema } from '..
 import { describeComparison, parseComparison, satisfies } from '../value-formats.ts';
 import { countResult, isSingular, joinWords, matchesSelector, namingPartOf } from './counts.ts';
 import { type ConditionDefinition, writesTo } from './definition.ts';
+import { allowsNone, checkPodStatus } from './known-words.ts';
 
 /** Cached, since a pod is evaluated again and again while a condition is waited for. */
 const summaryOf = memoizeByObject(summarizePod);
@@ -26,8 +27,9 @@ export const pods: ConditionDefinition<PodsCondition> = {
     ready: { type: 'boolean', description: 'Whether they are Ready.' },
   } satisfies FieldSchemas<PodsCondition>),
 
-  check(validator, path, { matching, node }) {
+  check(validator, path, { count, matching, status, node }) {
     validator.expectSelector([...path, 'matching'], matching);
+    if (status !== undefined && allowsNone(count)) checkPodStatus(validator, [...path, 'status'], status);
     if (node !== undefined) validator.expectNode([...path, 'node'], node);
   },
 

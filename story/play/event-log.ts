@@ -59,6 +59,11 @@ export class EventLog {
     return this.withReason(reason).at(-1)?.message;
   }
 
+  /** The reasons of all Events. */
+  get reasons(): string[] {
+    return [...new Set([...this.logged.values()].flatMap(({ event }) => event.reason ?? []))];
+  }
+
   /** Returns the Events with a reason. */
   withReason(reason: string): KubernetesEvent[] {
     return [...this.logged.values()].map(({ event }) => event).filter((event) => event.reason === reason);

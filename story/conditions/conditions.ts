@@ -101,6 +101,20 @@ export function evaluateCondition(
   return evaluateParts(conditionParts(condition), context, { answersMs: sinceMs, requests });
 }
 
+/** Evaluates a condition for an expectation, which asks what is ready in fact, and not only in the API. */
+export function evaluateExpectation(context: RunContext, condition: Condition, sinceMs: number): ConditionResult {
+  fetchResults(context, condition, 'expectation');
+  const result = evaluateCondition(context, condition, sinceMs);
+  const outdated = result.holds ? whyOutdated(context, condition) : undefined;
+  return outdated === undefined ? result : { holds: false, seen: outdated };
+}
+
+/** Returns why a condition that holds now does so only by a status that is out of date. */
+export function whyOutdated(context: RunContext, condition: Condition): string | undefined {
+  const reasons = conditionParts(condition).map(({ definition, value }) => definition.whyOutdated?.(context, value));
+  return reasons.find((why) => why !== undefined);
+}
+
 /** Returns why a condition that holds now has checked nothing; undefined where it has seen what it is about. */
 export function whyUnchecked(context: ConditionContext, condition: Condition, isClaim = false): string | undefined {
   const requests = windowOf(context, condition, isClaim);

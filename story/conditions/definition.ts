@@ -25,6 +25,8 @@ export interface ConditionDefinition<Value> {
   /** Returns what can change its result: a claim is evaluated again only then. */
   dependencies(value: Value, context: ConditionContext): ConditionDependencies;
 
+  /** Returns why it holds only by a status that is out of date. An expectation does not accept that. */
+  whyOutdated?(context: RunContext, value: Value): string | undefined;
   /** Returns what has to be explained when it does not hold. */
   ask?(context: ConditionContext, value: Value, since: EvaluationStart): RunQuestion[];
   /** Called before the run, for what is counted from the beginning. */

@@ -4,9 +4,12 @@ import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import { summarizePod } from '../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
 import { matchesLabels } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import { memoizeByObject } from '../../protocol/memoize.ts';
+import type { Pod } from '../../protocol/objects.ts';
 import type { PodsCondition } from '../format/condition-fields.ts';
+import { whyStopped } from '../play/cluster-lag.ts';
 import type { ObjectIdentity } from '../play/object-census.ts';
 import { unservedResult } from '../play/readiness.ts';
+import type { ConditionContext } from '../play/run-context.ts';
 import { count, type FieldSchemas, objectSchema, selector, textSchema } from '../schema/schema-builders.ts';
 import { describeComparison, parseComparison, satisfies } from '../value-formats.ts';
 import { countResult, isSingular, joinWords, matchesSelector, namingPartOf } from './counts.ts';
@@ -46,21 +49,16 @@ export const pods: ConditionDefinition<PodsCondition> = {
       restarts !== undefined && `restarted ${describeComparison(restarts)} times`,
     ),
 
-  evaluate({ view, names, isServed }, { count = '>= 1', namespace, matching, status, node, restarts, ready }) {
-    if (!isServed()) return unservedResult;
-    const nodeName = names.get(node ?? '') ?? node;
-    const found = view.pods.filter((pod) => {
-      if (namespace !== undefined && pod.metadata.namespace !== namespace) return false;
-      if (!matchesSelector(matching, pod.metadata.labels)) return false;
-      if (nodeName !== undefined && pod.spec.nodeName !== nodeName) return false;
-      if (ready !== undefined && isReady(pod) !== ready) return false;
-      const summary = summaryOf(pod);
-      return (
-        (status === undefined || summary.status === status) &&
-        (restarts === undefined || satisfies(parseComparison(restarts), summary.restarts))
-      );
-    });
-    return countResult(found, count, 'pod');
+  evaluate(context, condition) {
+    if (!context.isServed()) return unservedResult;
+    return countResult(findPods(context, condition, isReady), condition.count ?? '>= 1', 'pod');
+  },
+
+  whyOutdated(context, condition) {
+    if (condition.ready === undefined) return undefined;
+    const found = findPods(context, condition, (pod) => isReady(pod) && whyStopped(context, pod) === undefined);
+    const { holds, seen } = countResult(found, condition.count ?? '>= 1', 'pod');
+    return holds ? undefined : `${seen}, since pods that still show as Ready have stopped`;
   },
 
   whyUnchecked({ census }, { count, namespace, matching, ...state }) {
@@ -88,3 +86,22 @@ export const pods: ConditionDefinition<PodsCondition> = {
     return node === undefined ? condition : { ...condition, node };
   },
 };
+
+function findPods(
+  { view, names }: ConditionContext,
+  { namespace, matching, status, node, restarts, ready }: PodsCondition,
+  countsAsReady: (pod: Pod) => boolean,
+): Pod[] {
+  const nodeName = names.get(node ?? '') ?? node;
+  return view.pods.filter((pod) => {
+    if (namespace !== undefined && pod.metadata.namespace !== namespace) return false;
+    if (!matchesSelector(matching, pod.metadata.labels)) return false;
+    if (nodeName !== undefined && pod.spec.nodeName !== nodeName) return false;
+    if (ready !== undefined && countsAsReady(pod) !== ready) return false;
+    const summary = summaryOf(pod);
+    return (
+      (status === undefined || summary.status === status) &&
+      (restarts === undefined || satisfies(parseComparison(restarts), summary.restarts))
+    );
+  });
+}

@@ -1,6 +1,7 @@
 /** The condition `ready`: objects are there, and do what they are for. */
 
 import { slicesResource } from '../play/cluster-view.ts';
+import { whyNotReallyReady } from '../play/outdated-readiness.ts';
 import { checkedResources, evaluateReadiness } from '../play/readiness.ts';
 import { textListSchema } from '../schema/schema-builders.ts';
 import { findObjectName, type ObjectName } from '../value-formats.ts';
@@ -22,6 +23,7 @@ export const ready: ConditionDefinition<string | readonly string[]> = {
   },
   describe: (names) => describeNames([names].flat(), 'everything applied is ready', 'is ready', 'are ready'),
   evaluate: (context, names) => evaluateReadiness(context, names),
+  whyOutdated: whyNotReallyReady,
   whyUnchecked({ kinds, warnings }, names) {
     const hasNeverHadPods = ({ kind: { kind }, namespace, name }: ObjectName) =>
       scalableKinds.includes(kind) &&

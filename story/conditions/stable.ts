@@ -6,6 +6,7 @@ import { plural } from '../../protocol/text/counts.ts';
 import { fromRfc3339 } from '../../protocol/time.ts';
 import type { DurationText } from '../format/basic-values.ts';
 import type { EventLog } from '../play/event-log.ts';
+import { whyNotReallyReady } from '../play/outdated-readiness.ts';
 import { evaluateReadiness } from '../play/readiness.ts';
 import type { ConditionContext } from '../play/run-context.ts';
 import { duration } from '../schema/schema-builders.ts';
@@ -36,6 +37,8 @@ export const stable: ConditionDefinition<DurationText> = {
     const before = restarted.length === 0 ? '' : `; before that, ${describeRestarts(restarted, context.events)}`;
     return { holds: true, seen: `none has restarted in the last ${length}${before}` };
   },
+
+  whyOutdated: (context) => whyNotReallyReady(context, 'all'),
 
   whyUnchecked: (context) => (hasHadPods(context) ? undefined : noPod),
 

@@ -24,6 +24,15 @@ import type { RunState } from './run-state.ts';
 
 type LagContext = Pick<RunState, 'engine' | 'cluster' | 'view'>;
 
+/** The workloads whose status counts their ready pods. */
+export const countingResources = [
+  'deployments.apps',
+  'replicasets.apps',
+  'statefulsets.apps',
+  'daemonsets.apps',
+  'replicationcontrollers',
+];
+
 /**
  * Returns whether something is down that the status of objects does not show: a component of the control plane, a node
  * or a pod that still counts as ready, or pods that their workload still counts.
@@ -148,15 +157,36 @@ function holdsSandbox(engine: Engine, pause: string): boolean {
   return runs(engine, pause) && engine.summarizeActor(pause)?.stateValue !== 'killed';
 }
 
+function hasDeadContainer(context: LagContext, pod: Pod): boolean {
+  const { engine } = context;
+  const { pause, containers } = actorsOf(context, pod);
+  return !holdsSandbox(engine, pause) || containers.some((container) => programOf(engine, container) === undefined);
+}
+
 function hasDeadReadyPod(context: LagContext): boolean {
   const { engine, view } = context;
   return servingPods(context).some((pod) => {
     const node = view.find('nodes', '', pod.spec.nodeName ?? '');
     if (node === undefined) return true;
-    const { kubelet, pause, containers } = actorsOf(context, pod);
-    if (isHollow(node.metadata)) return !runs(engine, kubelet);
-    return !holdsSandbox(engine, pause) || containers.some((container) => programOf(engine, container) === undefined);
+    return isHollow(node.metadata) ? !runs(engine, actorsOf(context, pod).kubelet) : hasDeadContainer(context, pod);
   });
+}
+
+/** Returns whether the machine of a node has no power. */
+export function isMachineDown(context: LagContext, node: string): boolean {
+  return isSimulated(context, node) && !context.engine.isUp(node);
+}
+
+/** Returns why a pod that is Ready does not run; undefined if it does. */
+export function whyStopped(context: LagContext, pod: Pod): string | undefined {
+  const { nodeName = '' } = pod.spec;
+  if (isMachineDown(context, nodeName)) return `${nodeName} is down`;
+  // An add-on in the place of an agent may run pods in its own way.
+  const isOwn = ['kubelet', 'runtime'].every((agent) => context.cluster.replacementOf(agent) === undefined);
+  const hasContainers = isOwn && isSimulated(context, nodeName) && !isOnHollowNode(context, pod);
+  return hasContainers && hasDeadContainer(context, pod)
+    ? `a container of pod/${pod.metadata.name} has ended`
+    : undefined;
 }
 
 /** Returns whether a pod is ready before its program listens. */
@@ -175,13 +205,7 @@ function hasStaleCount({ view }: LagContext): boolean {
   };
   for (const pod of view.pods) if (isServing(pod)) countFor(pod, 1);
   for (const set of view.all('replicasets.apps')) countFor(set, counts.get(set.metadata.uid) ?? 0);
-  return [
-    'deployments.apps',
-    'replicasets.apps',
-    'statefulsets.apps',
-    'daemonsets.apps',
-    'replicationcontrollers',
-  ].some((resource) =>
+  return countingResources.some((resource) =>
     view.all<ReplicaSet & DaemonSet>(resource).some(({ metadata, status }) => {
       const reported = status?.readyReplicas ?? status?.numberReady ?? 0;
       return metadata.deletionTimestamp === undefined && reported > (counts.get(metadata.uid) ?? 0);

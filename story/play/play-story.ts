@@ -7,7 +7,7 @@ import type { RunCourse } from '../assumptions/effects.ts';
 import {
   describeCondition,
   evaluateCondition,
-  fetchResults,
+  evaluateExpectation,
   lostBy,
   patienceFor,
   whyUnchecked,
@@ -246,8 +246,7 @@ export class StoryRun {
       const sinceMs = stage.engine.now();
       let evidence = { holds: false, seen: '' };
       const holds = () => {
-        fetchResults(stage, condition, 'expectation');
-        evidence = evaluateCondition(stage, condition, sinceMs);
+        evidence = evaluateExpectation(stage, condition, sinceMs);
         return evidence.holds;
       };
       yield* untilTrue(stage, holds, within === undefined ? patienceFor(condition) : parseMs(within));

@@ -254,3 +254,12 @@ test('a violated `always` claim fails the step in which it is violated, once', (
   world.runFor('1s');
   expect(() => world.expect({ messages: { count: 0 } })).toThrow('they were not counted from the start');
 });
+
+test('a pod on a dead machine does not meet an expectation of readiness', () => {
+  const world = cluster({ nodes: 1 });
+  world.apply(web);
+  world.until({ ready: 'all' });
+  world.do({ crash: { node: 'node-1' }, for: '5s' });
+  expect(() => world.expect({ ready: 'all' }, { within: '1s' })).toThrow('still shows as ready, but node-1 is down');
+  world.expect({ ready: 'all' }, { within: '1m' });
+});

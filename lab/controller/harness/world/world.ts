@@ -16,7 +16,9 @@ import {
   conditionParts,
   describeCondition,
   evaluateCondition,
+  evaluateExpectation,
   patienceFor,
+  whyOutdated,
 } from '../../../../story/conditions/conditions.ts';
 import { matchesSelector } from '../../../../story/conditions/counts.ts';
 import type { ShownTable } from '../../../../story/format/action-fields.ts';
@@ -285,7 +287,18 @@ export class World {
       const fix = `assert it for the whole run: cluster({ always: [{ ${counted.name}: ... }] })`;
       throw new InputError([{ file: call, field: counted.name, what: 'they were not counted from the start', fix }]);
     }
+    const sinceMs = this.#context.engine.now();
     this.#runStep({ when: condition, ...limit }, call);
+    if (call === 'expect' && whyOutdated(this.#context, condition)) this.#waitForFacts(condition, limit, sinceMs);
+  }
+
+  /** Spends the rest of the time on an expectation that holds only by a status that is out of date. */
+  #waitForFacts(condition: Condition, { within, say }: WaitLimit, sinceMs: number): void {
+    const evaluate = () => evaluateExpectation(this.#context, condition, sinceMs);
+    this.#run.passUntil(() => evaluate().holds, sinceMs + parseMs(within) - this.#context.engine.now());
+    this.#storyBuilder.pass(this.atMs);
+    const { holds, seen } = evaluate();
+    if (!holds) throw this.#unmet(describeFailure(within, say ?? describeCondition(condition)), seen);
   }
 
   /** Waits for a function of the test. The story gets only the time that it took. */

@@ -107,3 +107,14 @@ test.each([
   expect(passed).toBe(false);
   expect(JSON.stringify(stop)).toContain(text.replaceAll('"', '\\"'));
 });
+
+test('a claim fails if the program shows no machine at all, as a bundle does', () => {
+  writeFileSync(join(folder, 'bundle.js'), "require('node:http').createServer().listen(80);");
+  const containers = [{ name: 'main', image: 'program' }];
+  const { stop } = play({
+    cluster: { nodes: 1, images: [{ image: 'program', workload: { node: './bundle.js' } }] },
+    manifests: [{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'locks' }, spec: { containers } }],
+    always: [{ is: 'checks.ts#alone' }],
+  });
+  expect(stop?.what).toContain('no actor of "holder" was ever seen');
+});

@@ -29,6 +29,7 @@ import { findServiceResults } from '../invariants/service/service-results.ts';
 import type { RunOutcome, RunWarning } from '../outcome.ts';
 import type { FaultInjection } from './fault-record.ts';
 import type { RunObserver } from './run-observer.ts';
+import { withStrictVerdict } from './strict-verdict.ts';
 import { Panics } from './warnings/panics.ts';
 
 export type { Violation } from '../invariants/cluster/violation.ts';
@@ -48,6 +49,10 @@ type MessageHandler = (message: Message, receiver: string) => void;
 
 /** Adds to the outcome of a run without invariants what a pass then does not show. */
 export function withoutInvariants(outcome: RunOutcome, story: Story): RunOutcome {
+  return withStrictVerdict(warnOfNoInvariants(outcome, story), story);
+}
+
+function warnOfNoInvariants(outcome: RunOutcome, story: Story): RunOutcome {
   const { passed, verdicts, drill, warnings = [] } = outcome;
   const warn = (name: RunWarning['name'], text: string) => ({ ...outcome, warnings: [...warnings, { name, text }] });
   if (clientImagesOf(story).size > 0)
@@ -200,7 +205,7 @@ export class ClusterInvariants implements RunObserver {
     const { evidence } = this.clients;
     const overTime = { ...(longestGap && { longestGap }), ...(!passed && { rates: findRates() }) };
     const { warnings: _, ...rest } = outcome;
-    return {
+    const judged: RunOutcome = {
       ...rest,
       passed,
       ...(typeof outcome.recoveryMs === 'number' && { recoveryMs: Math.max(outcome.recoveryMs, recoveryMs) }),
@@ -208,6 +213,7 @@ export class ClusterInvariants implements RunObserver {
       ...(evidence !== undefined && { clients: { ...evidence, ...overTime } }),
       ...(warnings.length > 0 && { warnings }),
     };
+    return withStrictVerdict(judged, this.#story);
   }
 
   /** Returns why the clients are not served, if healthy servers have failed them for far longer than they may. */

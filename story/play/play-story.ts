@@ -141,8 +141,7 @@ export class StoryRun {
       if (arePhasesDue(stage)) this.#noteChanges();
       verdicts = yield* this.#during(this.#checkingExpectations());
       verdicts.push(...(yield* this.#during(this.claims.checkingEventually())));
-      const misspelling = stage.actors.findMisspelling();
-      if (misspelling !== undefined) throw new StoryError(`a claim has checked nothing: ${misspelling}`);
+      this.claims.checkActorsWereSeen();
       this.claims.warnOfUnchecked();
     } catch (error) {
       if (error instanceof StoryError) stop = stopOf(stage, error);

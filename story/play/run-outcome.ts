@@ -42,7 +42,8 @@ export function outcomeOf(
   // What `strict` adds to the verdict says nothing about the cluster.
   const passed = stop === undefined && expected.every(({ holds }) => holds);
   const results = { passed, verdicts: expected, stop, faults, traffic };
-  const assumptions = hasAssumptions || script.story.strict ? run.findAssumptions(courseOf(context, results)) : [];
+  const needsAssumptions = hasAssumptions || script.story.strict === true;
+  const assumptions = needsAssumptions ? run.findAssumptions(courseOf(context, results)) : [];
   const verdicts = script.story.strict ? [...expected, strictResult(assumptions, elapsed(context))] : expected;
   return {
     passed: stop === undefined && verdicts.every(({ holds }) => holds),
@@ -59,7 +60,7 @@ export function outcomeOf(
     recoveryMs: recoveryTime(context, faults),
     ...(impact !== undefined && { impact }),
     assumptions,
-    ...(hasAssumptions && context.warnings.find(context, passed)),
+    ...(needsAssumptions && context.warnings.find(context, passed)),
     ...(hasEndpointGaps && { endpointGaps: context.addresses.gaps?.map((gap) => ({ ...gap })) ?? [] }),
     ...(context.history && { history: context.history }),
     ...(hasPods && { pods: summarizePods(context) }),

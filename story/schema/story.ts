@@ -121,7 +121,10 @@ export const storySchema = {
         items: textSchema('The name of an assumption, or of one of its items.', ...assumptionNames, 'kinds:Rollout/*'),
         description: 'Assumptions that the run may make without reporting them.',
       },
-      strict: { type: 'boolean', description: 'Whether the run fails on an assumption that is not in `assume`.' },
+      strict: {
+        type: 'boolean',
+        description: 'Whether the run fails on an assumption, or a warning about its verdict, that is not in `assume`.',
+      },
       explore: objectSchema('The limits of `troupe lab explore`.', {
         aim: textListSchema(
           'The workloads and add-ons that get faults; all by default. `kubernetes` means its own components instead.',

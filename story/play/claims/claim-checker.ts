@@ -128,6 +128,15 @@ export class ClaimChecker {
     return results;
   }
 
+  /** @throws StoryError if a claim has misspelled a machine or a state, or the machines of Node.js programs were hidden */
+  checkActorsWereSeen(): void {
+    const { actors, story, cluster, site } = this.context;
+    const hasNodePrograms = site === undefined && cluster.spec.addons?.some(({ node }) => node !== undefined);
+    const needsActors = hasNodePrograms && !story.assume?.includes('unchecked');
+    const why = actors.findMisspelling() ?? (needsActors ? actors.whyAllUnseen() : undefined);
+    if (why !== undefined) throw new StoryError(`a claim has checked nothing: ${why}`);
+  }
+
   /** Warns of the `always` and `sometimes` claims that have held without checking anything, at the end of a story. */
   warnOfUnchecked(): void {
     const held = [

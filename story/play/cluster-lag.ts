@@ -181,9 +181,7 @@ export function isMachineDown(context: LagContext, node: string): boolean {
 export function whyStopped(context: LagContext, pod: Pod): string | undefined {
   const { nodeName = '' } = pod.spec;
   if (isMachineDown(context, nodeName)) return `${nodeName} is down`;
-  // An add-on in the place of an agent may run pods in its own way.
-  const isOwn = ['kubelet', 'runtime'].every((agent) => context.cluster.replacementOf(agent) === undefined);
-  const hasContainers = isOwn && isSimulated(context, nodeName) && !isOnHollowNode(context, pod);
+  const hasContainers = isSimulated(context, nodeName) && !isOnHollowNode(context, pod);
   return hasContainers && hasDeadContainer(context, pod)
     ? `a container of pod/${pod.metadata.name} has ended`
     : undefined;

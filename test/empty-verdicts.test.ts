@@ -315,7 +315,13 @@ describe('commands', () => {
     ['a controller test in which no plan has reached the controller', controllerTest(['not played']), 1],
     ['a controller test that was interrupted', controllerTest(['passed'], 2), 130],
     ['a controller test that was interrupted after a finding', controllerTest(['failed'], 2), 1],
-    ['a controller test in which some plans have passed', controllerTest(['passed', 'not played', 'unsure']), 0],
+    ['a controller test in which some plans have passed', controllerTest(['passed', 'not played']), 0],
+    ['a controller test with an error that has not come each time', controllerTest(['passed', 'unsure']), 1],
+    [
+      'a controller test with an error that comes without a fault, too',
+      exitCodeOfTest(wordForTest([{ verdict: 'passed' }, { verdict: 'unsure', isNatural: true }], 2), false),
+      0,
+    ],
   ])('the exit code of %s', (_, exitCode, expected) => {
     expect(exitCode).toBe(expected);
   });

@@ -14,6 +14,7 @@ import {
   describeUnfinished,
   describeUnplayed,
   describeWarnings,
+  isIntermittent,
   wordForTest,
 } from '../../lab/controller/report.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
@@ -67,6 +68,8 @@ export function textReporter({ print, colours }: TextOutput, again: CommandForPl
       printDim([...describeUnplayed(results), ...(coverage === undefined ? [] : describeCoverage(coverage))]);
       print(`${colours.bold(colour[word](word))}   ${describeCounts(outcome)}`);
       if (results.length < planned) print('Run the same command again to resume with the remaining plans.');
+      else if (word === 'ENDED' && results.some(isIntermittent))
+        print('A fault led to a wrong state, but not every time. Look for a race, or raise --settle on a busy machine.');
       else if (word === 'ENDED') print('No plan passed, so this test says nothing about faults.');
     },
   };

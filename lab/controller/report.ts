@@ -166,7 +166,7 @@ export function controllerJunit(
     const { plan, verdict, reason, errors } = result;
     const passed = { classname: name, name: describePlan(plan) };
     if (verdict === 'passed') return passed;
-    if (verdict !== 'failed')
+    if (verdict !== 'failed' && !isIntermittent(result))
       return {
         ...passed,
         problem: { type: 'skipped', message: reason === undefined ? verdict : `${verdict}: ${reason}` },
@@ -189,12 +189,17 @@ export function selectPatterns(all: TestPlans, patterns: readonly string[]): Tes
   return { ...all, plans, omitted: Object.fromEntries(omitted) };
 }
 
-/** Returns the word for a whole test. It has not passed if no plan has, such as where none could be played. */
+/** Returns whether a fault has led to a wrong state, but not each time. That is how a race shows. */
+export function isIntermittent({ verdict, isNatural }: Pick<PlanResult, 'verdict' | 'isNatural'>): boolean {
+  return verdict === 'unsure' && isNatural !== true;
+}
+
+/** Returns the word for a whole test. It has not passed if no plan has, or if one has an intermittent error. */
 export function wordForTest(
-  results: readonly Pick<PlanResult, 'verdict'>[],
+  results: readonly Pick<PlanResult, 'verdict' | 'isNatural'>[],
   planned: number,
 ): 'FAILED' | 'PASSED' | 'ENDED' {
   const has = (verdict: PlanResult['verdict']) => results.some((one) => one.verdict === verdict);
   if (has('failed')) return 'FAILED';
-  return results.length === planned && has('passed') ? 'PASSED' : 'ENDED';
+  return results.length === planned && has('passed') && !results.some(isIntermittent) ? 'PASSED' : 'ENDED';
 }

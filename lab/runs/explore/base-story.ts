@@ -2,14 +2,17 @@
 
 import { join } from 'node:path';
 import { stringify } from 'yaml';
+import { describeCondition } from '../../../story/conditions/conditions.ts';
+import type { CountComparison } from '../../../story/format/basic-values.ts';
 import type { Claim, Condition, Expectation } from '../../../story/format/condition.ts';
-import type { Story } from '../../../story/format/story.ts';
+import type { TrafficCondition } from '../../../story/format/condition-fields.ts';
+import type { Story, TrafficPlan } from '../../../story/format/story.ts';
 import { loadStory } from '../../../story/load-story.ts';
 import { silentReporter } from '../../../story/play/run-reporter.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { packageFolder } from '../../../story/shipped-experiments.ts';
 import { actionNamesIn, allActions } from '../../../story/story-actions.ts';
-import { formatMs, parseMs } from '../../../story/value-formats.ts';
+import { formatMs, parseComparison, parseMs, satisfies } from '../../../story/value-formats.ts';
 import { runOnce } from '../trial/run-once.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { aimsAtWorkloads, workloadOf } from './aim.ts';
@@ -21,6 +24,9 @@ import { namePoolOf } from './world-names.ts';
 /** How long expectations may take once no fault is left. The back-off of images and containers grows to 5 min. */
 const expectationTimeout = '10m';
 const backOffMsMax = 300_000;
+/** The requests that show whether the workloads serve again, and how the claim about them begins. */
+const lastRequests = '10s';
+const afterFaults = 'after the faults, ';
 
 /** A story without steps. */
 export interface BaseStory {
@@ -48,7 +54,7 @@ export function defaultBaseStory(): string {
 export function loadBaseStory(paths: readonly string[], set: readonly string[] = []): BaseStory {
   const whole = loadStory(paths, { set });
   const aim = aimsAtWorkloads(whole) ? 'workloads' : 'kubernetes';
-  const preparedStory = withoutEffectsOfSteps(whole, aim);
+  const preparedStory = withoutEffectsOfSteps(withTrafficAtEnd(whole), aim);
   const countOf = ({ story }: PreparedStory) => [story.expect ?? [], story.eventually ?? []].flat().length;
   // The faults of a schedule restart containers on purpose.
   const expectations = (preparedStory.story.expect ?? []).filter(({ stable }) => stable === undefined);
@@ -61,8 +67,8 @@ export function loadBaseStory(paths: readonly string[], set: readonly string[] =
     preparedStory,
     aim,
     expect:
-      aim === 'kubernetes' && expect.length === 0 && preparedStory.manifests.first.length > 0
-        ? [{ ready: 'all', within: expectationTimeout }]
+      aim === 'kubernetes' && expect.every(({ traffic }) => traffic) && preparedStory.manifests.first.length > 0
+        ? [{ ready: 'all', within: expectationTimeout }, ...expect]
         : expect,
     leftOut: expectations.length - expect.length + countOf(whole) - countOf(preparedStory),
   };
@@ -79,6 +85,32 @@ export function withAwaited(world: BaseStory, { pods = [] }: Trial): BaseStory {
     awaited: awaited.map(({ reference }) => reference),
     isSteady: pods.every(({ restarts }) => restarts === 0),
   };
+}
+
+/** Faults may cost requests, but what a story expects of its traffic as a whole has to hold again after them. */
+function withTrafficAtEnd(script: PreparedStory): PreparedStory {
+  const { story } = script;
+  if (story.expect === undefined) return script;
+  const expect = story.expect.map((one): Expectation => {
+    if (one.traffic === undefined || !expectsService(one.traffic, story)) return one;
+    const { during, ...traffic } = one.traffic;
+    return { traffic, over: lastRequests, say: `${afterFaults}${describeCondition({ traffic })}` };
+  });
+  return { ...script, story: { ...story, expect } };
+}
+
+/** Returns whether a condition is about requests that are still sent at the end, and holds if all are answered at once. */
+function expectsService({ of, during = 'after', success, failed, p50, p99 }: TrafficCondition, story: Story): boolean {
+  const isSentAtEnd = ({ name, from = '0', until }: TrafficPlan) =>
+    (of ?? name) === name && until === undefined && parseMs(from) < horizonOf(story);
+  const allows = (limit: CountComparison | undefined, best: number) =>
+    limit === undefined || satisfies(parseComparison(limit), best);
+  return (
+    during === 'after' &&
+    (story.traffic ?? []).some(isSentAtEnd) &&
+    allows(success, 1) &&
+    [failed, p50, p99].every((limit) => allows(limit, 0))
+  );
 }
 
 /**
@@ -118,7 +150,8 @@ function withoutEffectsOfSteps(script: PreparedStory, aim: BaseStory['aim']): Pr
 }
 
 /** Returns whether an expectation is about the final state and not about the way there. */
-function isLasting({ traffic, event, played, nodes, pods }: Expectation, aim: BaseStory['aim']): boolean {
+function isLasting({ traffic, event, played, nodes, pods, say }: Expectation, aim: BaseStory['aim']): boolean {
+  if (traffic !== undefined && say?.startsWith(afterFaults)) return true;
   // A pod that checks a workload tells its result by its status. Any pod may move to another node.
   const isOfWay = pods !== undefined && (aim === 'kubernetes' || pods.node !== undefined);
   return !isOfWay && [traffic, event, played, nodes].every((one) => one === undefined);
@@ -141,7 +174,7 @@ export function storyOf(world: BaseStory, candidate: ScheduleCandidate): Story {
   const wholeMs = isWhole ? horizonOf(preparedStory.story) : undefined;
   const hasAdapter = cluster?.images?.some(({ workload }) => workload?.clients !== undefined);
   const expect = world.expect
-    .filter(({ ready }) => !isDamaged || ready === undefined)
+    .filter(({ ready, traffic }) => !isDamaged || (ready ?? traffic) === undefined)
     .map((one) =>
       mayBackOffLate(candidate) ? { ...one, within: formatMs(parseMs(one.within ?? '0') + backOffMsMax) } : one,
     );

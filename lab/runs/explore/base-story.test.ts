@@ -1,0 +1,47 @@
+/** A search used to drop all expectations about traffic, and so passed workloads that were ready but served nobody. */
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import type { StoryAction } from '../../../story/format/step.ts';
+import { playStory } from '../../../story/play/play-story.ts';
+import { silentReporter } from '../../../story/play/run-reporter.ts';
+import { workload } from '../../../story/testing/small-stories.ts';
+import { loadBaseStory, scriptOf } from './base-story.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'troupe-base-story-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function baseStoryWith(conditions: readonly object[]) {
+  const story = {
+    name: 'web',
+    cluster: { nodes: 1 },
+    manifests: workload('web'),
+    traffic: [
+      { name: 'visitors', to: 'http://web', rate: '2/s' },
+      { name: 'early', to: 'http://web', rate: '1/s', until: '10s' },
+    ],
+    expect: conditions.map((traffic) => ({ traffic })),
+  };
+  writeFileSync(join(folder, 'story.yaml'), JSON.stringify(story));
+  return loadBaseStory([join(folder, 'story.yaml')]);
+}
+
+test('requests may fail during a fault, but not for ever', () => {
+  const world = baseStoryWith([{ of: 'visitors', success: '>= 99%' }]);
+  const passes = (act: StoryAction) =>
+    playStory(scriptOf(world, { schedule: [{ atMs: 12_000, act }], seed: 1 }), silentReporter).passed;
+  expect(passes({ crash: { pod: { matching: 'app=web' } } })).toBe(true);
+  expect(passes({ delete: 'service/web' })).toBe(false);
+});
+
+test("expectations about the story's own faults, or about traffic that ends, are left out", () => {
+  const conditions = [
+    { success: '< 90%' },
+    { failed: '>= 1' },
+    { during: 'fault', success: '>= 50%' },
+    { of: 'early', failed: 0 },
+  ];
+  expect(baseStoryWith(conditions)).toMatchObject({ expect: [], leftOut: conditions.length });
+});

@@ -66,9 +66,10 @@ export function sarifOf(report: ComparedReport, { version, path, pathInRepositor
     ...[...report.notTried, ...remarksOn(report)].map((text) => ({ level: 'note', message: messageOf(text) })),
   ];
   const isJudged = report.verdict !== 'not-judged' && !needsReview(report);
-  const review: Obstacle[] = needsReview(report)
-    ? [{ what: describeUnsimulated(report), fix: 'review or accept these changes' }]
-    : [];
+  const unreviewed = report.rehearsal
+    ? { what: 'Questions about the cluster are open.', fix: 'answer or accept them' }
+    : { what: describeUnsimulated(report), fix: 'review or accept these changes' };
+  const review: Obstacle[] = needsReview(report) ? [unreviewed] : [];
   // GitHub refuses a log without results, and an empty list would say that nothing was found.
   const obstacles = (isJudged ? [] : [...report.obstacles, ...review]).map((one, i) => ({
     ruleId: obstacleRule.id,

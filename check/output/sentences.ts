@@ -122,11 +122,14 @@ const hasUnsimulated = ({ changes = [] }: ComparedReport) =>
 
 /** Returns the result in a sentence or two. */
 export function describeResult(report: ComparedReport): string {
-  if (report.rehearsal) return describeRehearsal(report, report.rehearsal);
+  const isHeldBack = needsReview(report) && conclusionOf(report) === 'not-judged';
+  if (report.rehearsal)
+    return (
+      (isHeldBack ? 'With --strict, the questions need answers. ' : '') + describeRehearsal(report, report.rehearsal)
+    );
   const skipped = namesOf(report.targets?.filter(({ isSkipped }) => isSkipped) ?? []);
   const label =
     report.base === undefined ? 'Also production, and not checked' : 'Changed, but not production and not checked';
-  const isHeldBack = needsReview(report) && conclusionOf(report) === 'not-judged';
   return (
     (isHeldBack ? 'With --strict, this change needs a review. ' : '') +
     describeVerdict(report) +

@@ -263,9 +263,10 @@ export function unreviewedIn({ notSimulated = [] }: ChangeResult): UnsimulatedCh
   return notSimulated.filter(({ accepted }) => accepted === undefined);
 }
 
-/** Returns whether a strict check has such changes. */
-export function needsReview({ isStrict, changes = [] }: CheckReport): boolean {
-  return isStrict === true && changes.some((one) => unreviewedIn(one).length > 0);
+/** Returns whether a strict check has such changes or, of a running cluster, questions that are not accepted. */
+export function needsReview({ isStrict, changes = [], rehearsal, questions }: CheckReport): boolean {
+  const hasOpenQuestion = rehearsal !== undefined && questions.some(({ accepted }) => accepted === undefined);
+  return isStrict === true && (hasOpenQuestion || changes.some((one) => unreviewedIn(one).length > 0));
 }
 
 /** Returns whether all that could be read was played, but not all could be read. */

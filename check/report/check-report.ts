@@ -44,7 +44,7 @@ export interface CheckReport {
   readonly updates?: readonly UpdateResult[];
   /** With a base: each object that differs, with its outcome. */
   readonly changes?: readonly ChangeResult[];
-  /** Set if a change that was not simulated keeps the check from passing. */
+  /** Set if a change that was not simulated, or a question about a cluster, keeps the check from passing. */
   readonly isStrict?: true;
   /**
    * The workloads and Services that do not work, and that clients are not known to need. Each is among the assumptions.

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { reportOn } from '../../check/changes/testing/small-changes.ts';
 import { findingOf, reportOf } from '../../check/output/testing/made-up-reports.ts';
-import type { CheckReport } from '../../check/report/check-report.ts';
+import type { CheckReport, ClusterRehearsal } from '../../check/report/check-report.ts';
 import { newImage } from '../../check/update/testing/small-releases.ts';
 import { type CheckEnding, exitCodeOfCheck } from './exit-code.ts';
 
@@ -11,6 +11,7 @@ const clean = reportOf([]);
 const weak = reportOf([findingOf('pod/ui', 5, 9), findingOf('pod/db', 5, 9)]);
 const obstacle = { what: 'it is a template', fix: 'render it' };
 const { changes = [] } = reportOn({}, newImage);
+const asking = { ...clean, rehearsal: {} as ClusterRehearsal, questions: [findingOf('data/db', 0, 0)] };
 const allFixed = { fixed: { count: 2, of: 2 } };
 
 test.each<[string, CheckReport, Partial<CheckEnding>, number]>([
@@ -21,6 +22,8 @@ test.each<[string, CheckReport, Partial<CheckEnding>, number]>([
   ['an interrupted check', clean, { isInterrupted: true, isWritten: false }, 130],
   ['all findings fixed', weak, allFixed, 0],
   ['all fixed, but a strict check has a new image', { ...weak, changes, isStrict: true }, allFixed, 3],
+  ['a question about a cluster', asking, {}, 0],
+  ['the same in a strict check', { ...asking, isStrict: true }, {}, 3],
   ['one of two fixed', weak, { fixed: { count: 1, of: 2 } }, 1],
   ['findings that no target has fixes for', weak, { fixed: { count: 0, of: 0 } }, 1],
   ['all fixed, but a target does not start', { ...weak, obstacles: [obstacle] }, allFixed, 1],

@@ -45,7 +45,7 @@ export const checkArgs = {
   ...under('check', {
     fix: flag('Writes the fixes into the manifests; prints patches for overlays, charts and dumps'),
     base: option('REF', 'Fails only for what is new or clearly worse than at this git commit'),
-    strict: flag('With --base, exits with 3 if a changed field was not simulated and is not accepted'),
+    strict: flag('Exits with 3 on unsimulated changes (with --base), or open questions about a cluster'),
     nodes: option('N', 'The number of simulated nodes (default: 6)'),
     zones: option('N', 'The number of their zones (default: 3)'),
     seed: option('N', 'The random seed; the same seed gives the same report (default: 1)'),

@@ -35,12 +35,13 @@ type Runner = Pick<TargetsInput, 'play' | 'signal'>;
 export async function runCheck(options: CheckCommandOptions, runner: Runner, page?: ServedReport): Promise<number> {
   const progress = new CheckProgressBar(stderrStatus);
   try {
-    // The GitHub Action has the same arguments for a push, which has no base.
-    if (options.isStrict && options.base === undefined) printWarning('--strict has no effect without --base');
     progress.begin(options.context === undefined ? 'files' : 'cluster');
     const dump = await readCluster(options);
+    // The GitHub Action has the same arguments for a push, which has no base.
+    if (options.isStrict && (options.base ?? dump) === undefined) printWarning('--strict has no effect without --base');
     if (dump === undefined) return await checkAndReport(options, runner, progress, page);
-    const { report, plan } = await checkDump(dump, options, runner);
+    const { report: found, plan } = await checkDump(dump, options, runner);
+    const report = options.isStrict ? { ...found, isStrict: true as const } : found;
     const isWritten = publish(report, { wroteApplication: false, isRendered: true, plan }, options, page);
     return exitCodeOfCheck(report, { isInterrupted: runner.signal?.aborted === true, isWritten });
   } catch (thrown) {

@@ -69,7 +69,9 @@ export function textReporter({ print, colours }: TextOutput, again: CommandForPl
       print(`${colours.bold(colour[word](word))}   ${describeCounts(outcome)}`);
       if (results.length < planned) print('Run the same command again to resume with the remaining plans.');
       else if (word === 'ENDED' && results.some(isIntermittent))
-        print('A fault led to a wrong state, but not every time. Look for a race, or raise --settle on a busy machine.');
+        print(
+          'A fault led to a wrong state, but not every time. Look for a race, or raise --settle on a busy machine.',
+        );
       else if (word === 'ENDED') print('No plan passed, so this test says nothing about faults.');
     },
   };

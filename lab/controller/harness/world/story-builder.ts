@@ -6,6 +6,7 @@ import { yamlOptions } from '../../../../cluster/manifests/manifests.ts';
 import type { KubernetesObject, Pod } from '../../../../protocol/objects.ts';
 import { InputError, type Mistake } from '../../../../protocol/text/input-error.ts';
 import type { ChangesFile } from '../../../../story/changes/changes-file.ts';
+import type { Condition } from '../../../../story/format/condition.ts';
 import type { Step, StoryAction } from '../../../../story/format/step.ts';
 import type { Story } from '../../../../story/format/story.ts';
 import { withInlineManifests } from '../../../../story/inline-manifests.ts';
@@ -71,9 +72,9 @@ export class StoryBuilder {
   }
 
   /** Returns the story until the given ms after the start, as text of a file. All objects are inline. */
-  write(endMs: number): string {
+  write(endMs: number, expected?: Condition): string {
     const steps = this.#steps.map((step) => this.#selfContained(step));
-    const story = { ...this.script.story, story: steps, end: formatMs(endMs) };
+    const story = { ...this.script.story, story: steps, end: formatMs(endMs), ...(expected && { expect: [expected] }) };
     return stringify(writtenStory(story), { ...yamlOptions, aliasDuplicateObjects: false, lineWidth: 120 });
   }
 

@@ -260,6 +260,9 @@ test('a pod on a dead machine does not meet an expectation of readiness', () => 
   world.apply(web);
   world.until({ ready: 'all' });
   world.do({ crash: { node: 'node-1' }, for: '5s' });
-  expect(() => world.expect({ ready: 'all' }, { within: '1s' })).toThrow('still shows as ready, but node-1 is down');
+  const { message } = thrownBy(Unmet, () => world.expect({ ready: 'all' }, { within: '1s' }));
+  expect(message).toContain('still shows as ready, but node-1 is down');
+  const [, file = ''] = /troupe run (\S+)/.exec(message) ?? [];
+  expect(played(readFileSync(file, 'utf8')).passed).toBe(false);
   world.expect({ ready: 'all' }, { within: '1m' });
 });

@@ -298,7 +298,7 @@ export class World {
     this.#run.passUntil(() => evaluate().holds, sinceMs + parseMs(within) - this.#context.engine.now());
     this.#storyBuilder.pass(this.atMs);
     const { holds, seen } = evaluate();
-    if (!holds) throw this.#unmet(describeFailure(within, say ?? describeCondition(condition)), seen);
+    if (!holds) throw this.#unmet(describeFailure(within, say ?? describeCondition(condition)), seen, condition);
   }
 
   /** Waits for a function of the test. The story gets only the time that it took. */
@@ -314,9 +314,11 @@ export class World {
     if (!holds) throw this.#unmet(describeFailure(within, say ?? String(check)));
   }
 
-  #unmet(what: string, seen = ''): Unmet {
+  /** `expected` is a condition that has failed outside any step. The story then expects it at its end. */
+  #unmet(what: string, seen = '', expected?: Condition): Unmet {
     const { seed, atMs, timeline } = this;
-    return new Unmet({ what, seen, seed, atMs, timeline, ...(!this.#hasOwnCode && { story: this.story }) });
+    const story = this.#hasOwnCode ? undefined : this.#storyBuilder.write(atMs, expected);
+    return new Unmet({ what, seen, seed, atMs, timeline, ...(story !== undefined && { story }) });
   }
 
   /**

@@ -7,7 +7,7 @@ import type { RunCourse } from '../assumptions/effects.ts';
 import {
   describeCondition,
   evaluateCondition,
-  fetchResults,
+  evaluateExpectation,
   lostBy,
   patienceFor,
   whyUnchecked,
@@ -141,8 +141,7 @@ export class StoryRun {
       if (arePhasesDue(stage)) this.#noteChanges();
       verdicts = yield* this.#during(this.#checkingExpectations());
       verdicts.push(...(yield* this.#during(this.claims.checkingEventually())));
-      const misspelling = stage.actors.findMisspelling();
-      if (misspelling !== undefined) throw new StoryError(`a claim has checked nothing: ${misspelling}`);
+      this.claims.checkActorsWereSeen();
       this.claims.warnOfUnchecked();
     } catch (error) {
       if (error instanceof StoryError) stop = stopOf(stage, error);
@@ -246,8 +245,7 @@ export class StoryRun {
       const sinceMs = stage.engine.now();
       let evidence = { holds: false, seen: '' };
       const holds = () => {
-        fetchResults(stage, condition, 'expectation');
-        evidence = evaluateCondition(stage, condition, sinceMs);
+        evidence = evaluateExpectation(stage, condition, sinceMs);
         return evidence.holds;
       };
       yield* untilTrue(stage, holds, within === undefined ? patienceFor(condition) : parseMs(within));

@@ -113,7 +113,7 @@ export const command = defineCommand({
       printLine(`search it: troupe lab explore ${shellQuote(join(folder, storyFile))}`);
     if (isActor) printLine('test it, with troupe, xstate and vitest installed: npx vitest run');
     if (written === firstFiles && existsSync(join(folder, 'package.json')))
-      printLine('this is an example, since package.json starts no script; for your program, add --node PATH');
+      printLine('this is an example, since package.json starts no file with node; for yours, add --node PATH');
     if (isOutage) printLine('then fill in the parts marked "To do"; troupe lab outages FILE shows it in a browser');
     return 0;
   },

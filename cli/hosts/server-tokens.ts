@@ -1,5 +1,6 @@
 /** The tokens of a host that serves NATS: its join lines, and the answers to `troupe cluster token`. */
 
+import { addonOptionsOf } from '../../deploy/hosts/addon-versions.ts';
 import type { ClusterDocument } from '../../deploy/hosts/cluster-document.ts';
 import { findNoFreeReplica, freeOf } from '../../deploy/hosts/role-claims.ts';
 import type { Admissions, Revocation } from '../../deploy/join/admissions.ts';
@@ -54,6 +55,9 @@ export class ServerTokens {
       const waiting = `The cluster is waiting for ${formatCount(missing, 'more control machine')}.`;
       paragraphs.push(`${waiting} Install nats-server there, and run:`, `  ${this.lines.joinControl}`);
     }
+    const addons = addonOptionsOf(document);
+    if (addons.length > 0)
+      paragraphs.push(`Each machine needs a copy of your code. Add to the line: ${addons.join(' ')}`);
     for (const warning of warnings) warn(warning);
     for (const line of paragraphs.flatMap((paragraph) => ['', paragraph])) advise(line);
     advise('');

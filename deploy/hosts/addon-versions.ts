@@ -32,6 +32,11 @@ export function checkAddons({ frame }: ClusterDocument, own: readonly AddonModul
   return extra;
 }
 
+/** Returns the options with which a host names its copies of the cluster's modules. */
+export function addonOptionsOf({ frame }: ClusterDocument): string[] {
+  return (frame.addons ?? []).map((module) => `--addon ${howToGet(module).given}`);
+}
+
 /** Returns what a host has to copy to get a module, and how `--addon` names it then. */
 function howToGet(module: AddonModule): { copy: string; given: string } {
   if (module.go !== undefined)

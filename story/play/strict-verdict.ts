@@ -4,7 +4,7 @@ import type { Story } from '../format/story.ts';
 import type { RunOutcome } from '../outcome.ts';
 
 /** The warnings and the caveats of live runs that fail a strict story, unless it has their names in `assume`. */
-export const doubtNames: readonly string[] = [
+export const strictNames: readonly string[] = [
   'unchecked',
   'clients-unchecked',
   'never-served',
@@ -16,16 +16,16 @@ export const doubtNames: readonly string[] = [
   'host',
 ];
 
-/** Returns the outcome with a failed expectation if the story is strict, and a doubt is left. */
+/** Returns the outcome with a failed expectation if the story is strict, and has a warning that it does not accept. */
 export function withStrictVerdict(outcome: RunOutcome, story: Story | undefined): RunOutcome {
   if (story?.strict !== true || !outcome.passed) return outcome;
   const { warnings = [], live, faults, verdicts, virtualMs } = outcome;
   const found = [...warnings, ...(live?.caveats ?? [])].map(({ name }) => name);
   if (faults.some(({ touched }) => touched === 0)) found.push('no-effect');
-  const open = doubtNames.filter((name) => found.includes(name) && !story.assume?.includes(name));
+  const open = strictNames.filter((name) => found.includes(name) && !story.assume?.includes(name));
   if (open.length === 0) return outcome;
   const verdict = {
-    expected: 'no warning puts the verdict in doubt',
+    expected: 'no warning limits the verdict',
     weight: 1,
     holds: false,
     seen: `not in "assume": ${open.join(', ')}`,

@@ -5,15 +5,15 @@ import { textBefore } from '../../protocol/cut-text.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';
 import type { Story } from '../format/story.ts';
-import { doubtNames } from '../play/strict-verdict.ts';
+import { strictNames } from '../play/strict-verdict.ts';
 import type { YamlSource } from '../yaml-source.ts';
 
 /** Returns a mistake for each entry of `assume` that names no assumption. */
 export function findUnknownAssumptions(source: YamlSource, { assume = [] }: Story): Mistake[] {
   return assume.flatMap((entry, i) => {
     const name = textBefore(entry, ':');
-    if (assumptionNames.some((known) => known === name) || doubtNames.includes(entry)) return [];
-    const close = closestWord(name, [...assumptionNames, ...doubtNames]);
+    if (assumptionNames.some((known) => known === name) || strictNames.includes(entry)) return [];
+    const close = closestWord(name, [...assumptionNames, ...strictNames]);
     const fix =
       close === undefined ? 'use a name that the run prints, such as unknown-images' : `did you mean "${close}"?`;
     return [source.mistake(['assume', i], `there is no assumption "${name}"`, fix)];

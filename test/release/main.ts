@@ -108,7 +108,7 @@ function readCheckout(): ReleaseCheckout {
   return {
     version: JSON.parse(read('package.json')).version,
     changes: git('status', '--short'),
-    recordedVersions: readdirSync(join(root, 'test/released/spellings')).map((file) => basename(file, '.txt')),
+    recordedVersions: readdirSync(join(root, 'test/released/documents')).map((file) => basename(file, '.json')),
     otherTags: tags.filter((tag) => !ownTags.includes(tag)),
   };
 }

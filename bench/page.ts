@@ -74,7 +74,7 @@ async function openPage(cluster: Cluster, variant: Variant): Promise<() => Promi
   const { host, origin, hash } = new URL(page.url);
   const socket = new WebSocket(`ws://${host}/`, `troupe.${hash.slice(1)}`, { origin });
   // The page is open once it is told the clock.
-  for (let isOpen = false; !isOpen; ) {
+  for (let isOpen = false; !isOpen;) {
     const [data] = await once(socket, 'message');
     isOpen = (JSON.parse(String(data)) as { is: string }).is === 'clock';
   }

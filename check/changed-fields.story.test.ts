@@ -1,6 +1,6 @@
 /** A property of `check --base`: a field is called simulated only if the objects that were handed to runs differ in it. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type FieldPath, fieldAt, withField } from '../cluster/manifests/field-values.ts';
 import { ManifestError } from '../cluster/manifests/problem.ts';
@@ -81,7 +81,7 @@ async function check([path, value]: FieldEdit) {
 
 test('a changed field is simulated only if runs had both values, and otherwise fails a strict check', async () => {
   const length = Math.min(edits.length, Number(process.env.TROUPE_TEST_SEEDS ?? 60));
-  const [drawn = []] = fc.sample(fc.shuffledSubarray(edits, { minLength: length, maxLength: length }), {
+  const [drawn = []] = await fc.sample(fc.shuffledSubarray(edits, { minLength: length, maxLength: length }), {
     seed: 1,
     numRuns: 1,
   });

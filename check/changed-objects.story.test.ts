@@ -1,6 +1,6 @@
 /** Two properties of `check --base`: it accounts for any change of any object, and names do not decide its verdict. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { type FieldPath, fieldAt, withField } from '../cluster/manifests/field-values.ts';
@@ -119,7 +119,7 @@ const anyChange = fc.constantFrom(...Object.keys(plain)).chain((key) => {
 });
 const numRuns = Number(process.env.TROUPE_TEST_SEEDS ?? 8);
 
-test.each(fc.sample(anyChange, { seed: 1, numRuns, unbiased: true }).map((path) => [path]))(
+test.each((await fc.sample(fc.noBias(anyChange), { seed: 1, numRuns })).map((path) => [path]))(
   'the report accounts for a change of %j',
   async (path) => {
     const report = await check(plain, path);
@@ -145,7 +145,7 @@ const anyNames = fc
 const verdictOf = (report: ComparedReport | undefined) =>
   report && [conclusionOf(report), report.changes?.map(({ object, outcome }) => `${object.kind} ${outcome}`).sort()];
 
-test.each(fc.sample(fc.tuple(anyChange, anyNames), { seed: 2, numRuns, unbiased: true }))(
+test.each(await fc.sample(fc.noBias(fc.tuple(anyChange, anyNames)), { seed: 2, numRuns }))(
   'the verdict on a change of %j stays with the names %j',
   async (path, others) => {
     expect(verdictOf(await check(repositoryOf(others), path))).toEqual(verdictOf(await check(plain, path)));

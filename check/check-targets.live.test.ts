@@ -1,6 +1,6 @@
 /** Whole checks of small repositories: no change that weakens production, or makes it unreadable, passes. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { InputError } from '../protocol/text/input-error.ts';
 import { conclusionOf } from './report/base.ts';
@@ -111,7 +111,7 @@ const harmfulChanges = fc
   });
 const numRuns = Number(process.env.TROUPE_TEST_SEEDS ?? 20);
 
-test.each(fc.sample(harmfulChanges, { seed: 1, numRuns, unbiased: true }))(
+test.each(await fc.sample(fc.noBias(harmfulChanges), { seed: 1, numRuns }))(
   'harmful change %# does not pass',
   async ({ before, edits }) => {
     expect(await conclude(before, edits), JSON.stringify([Object.keys(before), edits])).not.toBe('passed');

@@ -5,7 +5,7 @@ import module from 'node:module';
 import { exitByShutdownDeadline } from './live/shutdown-deadline.ts';
 import { runTroupe } from './troupe.ts';
 
-// Node keeps the compiled code for the next start. Node 20 cannot.
+// Node keeps the compiled code for the next start.
 (module as { enableCompileCache?(): void }).enableCompileCache?.();
 
 // The reader of a pipe may close it early, as `head` does. That is no failure.

@@ -1,6 +1,6 @@
 /** Tests that damage changes exactly what it says in the files of a pod, and who hears of a full volume. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { applyChange, attributesKey, type FileTable } from '../protocol/files/changes.ts';
 import { emptyFile, pageAt, pageBytes, pagesOf, withWrite } from '../protocol/files/pages.ts';
@@ -37,23 +37,23 @@ describe('a file that begins with a hole', () => {
     return { detail, left };
   }
 
-  test('differs after a flip in the one bit that the fault names, whether that was set or not', () => {
+  test('differs after a flip in the one bit that the fault names, whether that was set or not', async () => {
     const isFlipped = fc.property(damages, ({ bytes, page, place, bit }) => {
       const index = place % bytes.length;
       const { detail, left } = damage('flip', bytes, page, index, bit);
       expect(left.map((byte, i) => byte ^ (bytes[i] ?? 0))).toEqual(bytes.map((_, i) => (i === index ? 2 ** bit : 0)));
       expect(detail).toBe(`/data/wal has bit ${bit} flipped at offset ${page * pageBytes + index}`);
     });
-    fc.assert(isFlipped, { numRuns: 30 });
+    await fc.assert(isFlipped, { numRuns: 30 });
   });
 
-  test('keeps after a truncation exactly the bytes before the offset that the fault names', () => {
+  test('keeps after a truncation exactly the bytes before the offset that the fault names', async () => {
     const isCut = fc.property(damages, ({ bytes, page, place }) => {
       const index = place % bytes.length;
       const detail = `/data/wal is cut off at offset ${page * pageBytes + index}`;
       expect(damage('truncate', bytes, page, index, 0)).toEqual({ detail, left: bytes.slice(0, index) });
     });
-    fc.assert(isCut, { numRuns: 15 });
+    await fc.assert(isCut, { numRuns: 15 });
   });
 });
 

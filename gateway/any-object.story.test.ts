@@ -1,6 +1,6 @@
 /** Every object of every kind gets an answer: no field that is missing, null, empty or of another type is too much. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { apiservers, TestApiServers } from '../actors/control-plane/apiserver/testing/test-api-servers.ts';
 import { actorDefinitions } from '../cluster/components.ts';
@@ -60,11 +60,12 @@ function sendInAllWays(kind: ResourceKind, object: object): void {
   world.client.received = [];
 }
 
-test.each(written)('$group $version $kind: each broken field gets an answer', (kind) => {
+test.each(written)('$group $version $kind: each broken field gets an answer', async (kind) => {
   exceptions.length = 0;
   const broken = fc.tuple(fc.constantFrom(...fieldsOfKind(kind)), fc.constantFrom(...brokenValues));
-  for (const [steps, value] of fc.sample(broken, count)) sendInAllWays(kind, brokenObject(kind, steps, value));
-  for (const { object } of fc.sample(randomUpdatesOf(kind), count)) sendInAllWays(kind, object);
+  for (const [steps, value] of await fc.sample(broken, { numRuns: count }))
+    sendInAllWays(kind, brokenObject(kind, steps, value));
+  for (const { object } of await fc.sample(randomUpdatesOf(kind), { numRuns: count })) sendInAllWays(kind, object);
   expect(exceptions).toEqual([]);
 });
 

@@ -1,6 +1,6 @@
 /** Fuzz tests of the API with hostile requests: each one gets a valid response, and none does harm. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { apiVersionOf, resourceKinds } from '../protocol/kubernetes/resources.ts';
 import { urlSegment } from '../protocol/testing/any-character.ts';
@@ -146,7 +146,7 @@ const runs = Number(process.env.TROUPE_FUZZ_RUNS ?? 600);
 describe('a hostile request', () => {
   it('gets a valid response, and the cluster goes on', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom(...methods),
         path,
         query,
@@ -181,7 +181,7 @@ describe('a hostile request', () => {
 
   it('may have an object with invalid fields', async () => {
     await fc.assert(
-      fc.asyncProperty(attempt, async ([kind, object, method, subresource, type]) => {
+      fc.property(attempt, async ([kind, object, method, subresource, type]) => {
         const namespacePath = kind.namespaced ? 'namespaces/default/' : '';
         const collection = `/${kind.group === '' ? 'api' : `apis/${kind.group}`}/${kind.version}/${namespacePath}${kind.resource}`;
         const url = method === 'POST' ? collection : `${collection}/a${subresource === '' ? '' : '/status'}`;

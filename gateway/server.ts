@@ -70,7 +70,7 @@ export class GatewayServer {
     // For a listener of requests, Node wraps each HTTP/2 stream as an HTTP/1.1 request. That costs as much again as the
     // stream itself, so the streams are handled directly.
     this.#server.removeAllListeners('stream');
-    this.#server.on('stream', (stream, headers) => this.#serveStream(stream, headers));
+    this.#server.on('stream', (stream, headers) => this.#serveStream(stream as ServerHttp2Stream, headers));
     this.#server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) =>
       this.#upgrade(request, socket, head),
     );

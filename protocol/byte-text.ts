@@ -59,7 +59,7 @@ export function decodeBytes(bytes: Uint8Array): string {
   }
   let text = '';
   let units: number[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     // A call takes only so many arguments.
     if (units.length >= 8192) {
       text += String.fromCharCode(...units);

@@ -62,10 +62,10 @@ const pod = (name: string): WireMessage => ({
 });
 
 describe('the codec', () => {
-  it('decodes every envelope exactly, alone and in frames', () => {
+  it('decodes every envelope exactly, alone and in frames', async () => {
     const sender = new Codec();
     const reader = new Codec();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(clean, { maxLength: 5 }), (frame) => {
         expect(reader.decodeFrame(sender.encodeFrame(frame))).toStrictEqual(frame);
         for (const message of frame) expect(reader.decode(sender.encode(message))).toStrictEqual(message);
@@ -173,14 +173,14 @@ describe('the codec', () => {
   });
 });
 
-it('the size of a message is known without encoding it', () => {
+it('the size of a message is known without encoding it', async () => {
   const codec = new Codec();
   const meter = new MessageMeter();
   const hasSameSize = (message: WireMessage) => {
     // Bodies in streams have several readers: from the second time on, they are encoded by themselves.
     for (let i = 0; i < 3; i++) expect(meter.sizeOf(message)).toBe(codec.encode(message).length);
   };
-  fc.assert(fc.property(clean, hasSameSize), { numRuns: 1000 });
+  await fc.assert(fc.property(clean, hasSameSize), { numRuns: 1000 });
   for (const count of [15, 16, 64, 65, 300]) {
     const body = Array.from({ length: count }, (_, i) => ({
       [`k${i}`]: { [`j${i % 90}`]: -i * 200, name: 'é'.repeat(i) },

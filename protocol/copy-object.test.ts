@@ -2,10 +2,10 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { copyOf, withFields, withItems } from './copy-object.ts';
 
-it('a copy has the given fields, lacks those given as undefined, and leaves the original unchanged', () => {
+it('a copy has the given fields, lacks those given as undefined, and leaves the original unchanged', async () => {
   const fields = fc.dictionary(fc.constantFrom('a', 'b', 'c', 'd'), fc.integer());
   const changes = fc.dictionary(fc.constantFrom('a', 'b', 'c', 'd'), fc.option(fc.integer(), { nil: undefined }));
-  fc.assert(
+  await fc.assert(
     fc.property(fields, changes, (object, change) => {
       const copy = withFields(Object.freeze(object), change);
       const expected = Object.entries({ ...object, ...change }).filter(([, value]) => value !== undefined);
@@ -24,9 +24,9 @@ it('a field called __proto__ is an ordinary field', () => {
   expect(JSON.stringify(withFields(object, { b: undefined }))).toBe('{"__proto__":{"a":1}}');
 });
 
-it('a list with changed items is what map returns, and is the list itself if no item changes', () => {
+it('a list with changed items is what map returns, and is the list itself if no item changes', async () => {
   const change = (item: number) => Math.abs(item);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: -1, max: 9 })), (list) => {
       const changed = withItems(Object.freeze(list), change);
       expect(changed).toEqual(list.map(change));

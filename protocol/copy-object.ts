@@ -6,8 +6,8 @@ import { knownKeys, rememberKeys } from './large-maps.ts';
  * Copies an object, so that fields can be added to the copy.
  *
  * This is not `{ ...object }`: V8 gives such a copy a hidden class of its own as soon as it gets a field that the
- * object did not have. Code that reads it later then sees a new class each time. The build mends `{ ...object, more }`,
- * but not a field that is added later.
+ * object did not have, as in `{ ...object, more }`. Code that reads it later then sees a new class each time. A spread
+ * that adds no new field, or has its own fields first (`{ more, ...object }`), is as good as this function.
  */
 export function copyOf<T extends object>(object: T): T {
   // Assigning a field of that name would set the copy's prototype.

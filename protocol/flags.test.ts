@@ -98,8 +98,8 @@ describe('durations', () => {
     expect(parseDuration(`${'11s'.repeat(26)}!`)).toBeUndefined();
   });
 
-  it('survive formatting and parsing', () => {
-    fc.assert(
+  it('survive formatting and parsing', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -1e9, max: 1e9 }), (ms) => {
         expect(parseDuration(formatDuration(ms))).toBeCloseTo(ms, 6);
       }),

@@ -1,6 +1,6 @@
 /** The linearizability search, on a register with one number. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability, type Model, type TimedCall } from './linearizability.ts';
 
@@ -83,7 +83,7 @@ function isLinearizable(calls: readonly RegisterCall[], state: number): boolean 
   });
 }
 
-test('the result equals that of trying every order', () => {
+test('the result equals that of trying every order', async () => {
   const anyCall = fc
     .record({ does: fc.constantFrom('write' as const, 'read' as const), value: fc.nat(2), startMs: fc.nat(12) })
     .chain((part) =>
@@ -94,7 +94,7 @@ test('the result equals that of trying every order', () => {
       }),
     );
   const seen = { linearizable: 0, violation: 0, undecided: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyCall, { maxLength: 7 }), (calls) => {
       const { verdict } = checkLinearizability<number, RegisterCall>(calls, register);
       seen[verdict]++;

@@ -1,6 +1,6 @@
 /** Tests that MessagePack keeps every key, and writes the same bytes as msgpackr alone. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Packr } from 'msgpackr';
 import { expect, test } from 'vitest';
 import { MessagePack } from './msgpack.ts';
@@ -41,10 +41,10 @@ function entriesOf(value: unknown): unknown {
   ];
 }
 
-test('each value comes back with all its keys, whatever was encoded before', () => {
+test('each value comes back with all its keys, whatever was encoded before', async () => {
   const writer = new MessagePack();
   const reader = new MessagePack();
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.constantFrom(0, 5), (value, room) => {
       const bytes = writer.pack(value, room).subarray(room);
       const before = Buffer.from(bytes);
@@ -55,7 +55,7 @@ test('each value comes back with all its keys, whatever was encoded before', () 
   );
 });
 
-test('the bytes of ordinary data are those that earlier releases wrote', () => {
+test('the bytes of ordinary data are those that earlier releases wrote', async () => {
   const ordinary = fc.anything({
     key: fc.stringMatching(/^[a-e]{1,2}$/),
     withMap: true,
@@ -64,7 +64,7 @@ test('the bytes of ordinary data are those that earlier releases wrote', () => {
   });
   const now = new MessagePack();
   const earlier = new Packr({ moreTypes: true });
-  fc.assert(fc.property(ordinary, (value) => now.pack(value).equals(earlier.pack(value))));
+  await fc.assert(fc.property(ordinary, (value) => now.pack(value).equals(earlier.pack(value))));
 });
 
 test('odd keys are written as ordinary ones: earlier releases read them, and what they wrote is read whole', () => {

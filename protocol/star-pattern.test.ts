@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { matchesPattern, StarPattern } from './star-pattern.ts';
 
-test('a pattern matches what its regular expression does', () => {
+test('a pattern matches what its regular expression does', async () => {
   const textOf = (signs: string) => fc.string({ unit: fc.constantFrom(...signs), maxLength: 6 });
   const property = fc.property(textOf('aAb**'), textOf('aAb'), fc.boolean(), (pattern, text, ignoresCase) => {
     const expression = new RegExp(`^${pattern.replaceAll('*', '.*')}$`, ignoresCase ? 'i' : '');
     return new StarPattern(pattern, { ignoresCase }).test(text) === expression.test(text);
   });
-  fc.assert(property, { seed: 1, numRuns: 3000 });
+  await fc.assert(property, { seed: 1, numRuns: 3000 });
 });
 
 test('many stars do not keep it from ending', () => {

@@ -27,16 +27,16 @@ const names = fc.oneof(
 );
 
 describe('subject tokens', () => {
-  it('can be converted back to the name', () => {
-    fc.assert(
+  it('can be converted back to the name', async () => {
+    await fc.assert(
       fc.property(names, (name) => {
         expect(unescapeToken(escapeToken(name))).toBe(name);
       }),
     );
   });
 
-  it('have no characters with a meaning in NATS, and are never empty', () => {
-    fc.assert(
+  it('have no characters with a meaning in NATS, and are never empty', async () => {
+    await fc.assert(
       fc.property(names, (name) => {
         // biome-ignore lint/suspicious/noControlCharactersInRegex: the test checks that there are none.
         expect(escapeToken(name)).toMatch(/^[^.*>\s\u0000-\u001f\u007f]+$/u);
@@ -44,8 +44,8 @@ describe('subject tokens', () => {
     );
   });
 
-  it('differ for different names', () => {
-    fc.assert(
+  it('differ for different names', async () => {
+    await fc.assert(
       fc.property(names, names, (one, other) => {
         expect(escapeToken(one) === escapeToken(other)).toBe(one === other);
       }),
@@ -74,8 +74,8 @@ describe('actor addresses', () => {
     );
   });
 
-  it('contain their cluster and their node', () => {
-    fc.assert(
+  it('contain their cluster and their node', async () => {
+    await fc.assert(
       fc.property(names, names, names, (cluster, node, container) => {
         const address = containerAddress(cluster, node, 'uid', container);
         expect(clusterOf(address)).toBe(cluster);
@@ -103,9 +103,9 @@ describe('subject patterns', () => {
     expect(matchesSubject(pattern, subject)).toBe(expected);
   });
 
-  it('match their own subject, also with a star for any token', () => {
+  it('match their own subject, also with a star for any token', async () => {
     const subjects = fc.array(names.map(escapeToken), { minLength: 1, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(subjects, fc.nat(), (tokens, place) => {
         const starred = tokens.with(place % tokens.length, '*');
         const subject = tokens.join('.');

@@ -14,16 +14,16 @@ import {
 const times = fc.integer({ min: Date.UTC(1600, 0, 1), max: Date.UTC(9999, 11, 31) });
 
 describe('a time in RFC 3339', () => {
-  it('is formatted as Date does it, in whole seconds', () => {
-    fc.assert(
+  it('is formatted as Date does it, in whole seconds', async () => {
+    await fc.assert(
       fc.property(times, (ms) => {
         expect(toRfc3339(ms)).toBe(new Date(Math.floor(ms / 1000) * 1000).toISOString().replace('.000Z', 'Z'));
       }),
     );
   });
 
-  it('is parsed as Date does it', () => {
-    fc.assert(
+  it('is parsed as Date does it', async () => {
+    await fc.assert(
       fc.property(times, (ms) => {
         expect(fromRfc3339(new Date(ms).toISOString())).toBe(ms);
       }),
@@ -76,7 +76,7 @@ describe('a time in RFC 3339', () => {
   );
 });
 
-it('times are in the same order whether their texts or their values are compared', () => {
+it('times are in the same order whether their texts or their values are compared', async () => {
   const forms = [
     toRfc3339,
     toRfc3339Micro,
@@ -85,7 +85,7 @@ it('times are in the same order whether their texts or their values are compared
   ];
   const form = fc.constantFrom(...forms);
   const stepMs = fc.constantFrom(0, 0.002, -0.002, 999, -1_000, 3_600_000, -86_400_000);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: Date.UTC(2100, 0, 1) }), stepMs, form, form, (ms, step, first, second) => {
       const time = first(ms);
       const other = second(ms + step);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   describeComparison,
@@ -20,9 +20,9 @@ test('a comparison can be for a count, a share or a latency', () => {
   expect(parseComparison('< 100ms')).toEqual({ operator: '<', value: 100 });
 });
 
-test('a comparison holds for exactly the numbers that its operator allows', () => {
+test('a comparison holds for exactly the numbers that its operator allows', async () => {
   const operators = { '>=': (a: number, b: number) => a >= b, '<': (a: number, b: number) => a < b };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('>=', '<'), fc.nat(100), fc.nat(100), (operator, value, actual) => {
       const wanted = operators[operator as keyof typeof operators](actual, value);
       expect(satisfies(parseComparison(`${operator} ${value}`), actual)).toBe(wanted);

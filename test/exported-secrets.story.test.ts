@@ -9,7 +9,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { captureOutput } from '../cli/testing/captured-output.ts';
 import { formats } from '../replay/export/export.ts';
@@ -91,5 +91,5 @@ test('no format has a line of a generated Secret', async () => {
     const shown = await exportedText('html', '--show-secrets');
     expect(words.filter((word) => shown.includes(word))).toEqual(words);
   };
-  await fc.assert(fc.asyncProperty(wordsOfSecret, separator, check), { numRuns: 3, endOnFailure: true });
+  await fc.assert(fc.property(wordsOfSecret, separator, check), { numRuns: 3, endOnFailure: true });
 });

@@ -168,7 +168,7 @@ test('each use in a job or a matrix has its own folder and artifact, and only th
 test('the action needs the Node that the package needs', () => {
   const least = readYaml('package.json').engines.node.replace('>=', '');
   expect(jobWith(`v${least}.0`).use().artifact).toBe('troupe');
-  for (const version of ['v18.20.4', 'v20.18.3', '; exit 127'])
+  for (const version of ['v18.20.4', 'v24.15.0', '; exit 127'])
     expect(jobWith(version).use()).toContain(`::error::Troupe needs Node ${least} or newer`);
 });
 

@@ -166,7 +166,7 @@ test('the tests on the page compile and pass, and one that fails prints what the
   for (const [i, block] of blocks.entries()) writeFileSync(join(folder, `page-${i}.test.ts`), block);
   writeFileSync(join(folder, 'namespaces.yaml'), blocksOf('yaml').at(-1) ?? '');
   writeFileSync(join(folder, 'late.test.ts'), (blocks[0] ?? '').replace("'8m'", "'4m'"));
-  const options = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2023', '--types', 'node'];
+  const options = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2025', '--types', 'node'];
   const tests = readdirSync(folder).filter((name) => name.endsWith('.test.ts'));
   expect(run(program('tsc'), ...options, ...tests)).toEqual({ status: 0, printed: '' });
   const { status, printed } = run(program('vitest'), 'run', '--no-isolate', '--testTimeout', '60000');
@@ -222,7 +222,7 @@ test('the examples compile against the installed types, and run from the install
   const examples = join('node_modules', 'troupe', 'examples');
   cpSync(join(folder, examples), join(folder, 'examples'), { recursive: true });
   const sources = ['scheduler/bin-packer.ts', 'counter/counter.ts'].map((name) => join('examples', name));
-  const options = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2023', '--types', 'node'];
+  const options = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2025', '--types', 'node'];
   expect(run(program('tsc'), ...options, ...sources)).toEqual({ status: 0, printed: '' });
   const played = run(process.execPath, troupe, 'run', join(examples, 'scheduler', 'story.yaml'));
   expect(played).toEqual({ status: 0, printed: expect.stringContaining('bin-packer') });

@@ -1,7 +1,7 @@
 /** No line of a Secret survives the mask, as it is or as real encoders write it. */
 
 import { stringify as stringifyQuery } from 'node:querystring';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { stringify as stringifyYaml } from 'yaml';
 import { SecretMask } from './secret-mask.ts';
@@ -46,7 +46,7 @@ function readingsOf(text: string): string {
   return [text, ...decoded].join('\n');
 }
 
-test.each(Object.entries(encoders))('a value is masked in a log that has it as %s', (_, encode) => {
+test.each(Object.entries(encoders))('a value is masked in a log that has it as %s', async (_, encode) => {
   const check = (secret: string) => {
     const words = secret.match(/[a-z0-9]{12}/g) ?? [];
     const leaked = (text: string) => words.filter((one) => readingsOf(text).includes(one));
@@ -54,7 +54,7 @@ test.each(Object.entries(encoders))('a value is masked in a log that has it as %
     expect(leaked(log.join('\n'))).not.toEqual([]);
     expect(leaked(maskOf(secret).hide({ log }).log.join('\n'))).toEqual([]);
   };
-  fc.assert(fc.property(value, check), { numRuns: 50 });
+  await fc.assert(fc.property(value, check), { numRuns: 50 });
 });
 
 test("annotations are masked, also the Secret's own, and names are not", () => {

@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Recorder } from '../engine/core/recorder.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
@@ -82,8 +82,8 @@ const lines = (records: readonly TraceRecord[]) =>
   records.map((one) => (one.what === 'line.logged' ? (one.fields?.i as number) : -1));
 
 describe('a trace', () => {
-  test('returns any history exactly', () => {
-    fc.assert(
+  test('returns any history exactly', async () => {
+    await fc.assert(
       fc.property(history, fc.integer({ min: 1, max: 50 }), fc.boolean(), (expected, recordsMax, isClosed) => {
         record(
           expected.map(({ call }) => call),

@@ -108,7 +108,7 @@ export class TraceFile {
     // By now its descriptor may belong to another file.
     if (!this.#isOpen) throw new Error(`${this.path} is closed`);
     this.#reserve?.(bytes.length);
-    for (let done = 0; done < bytes.length; ) done += writeSync(this.#file, bytes, done);
+    for (let done = 0; done < bytes.length;) done += writeSync(this.#file, bytes, done);
     this.#bytes += bytes.length;
   }
 }

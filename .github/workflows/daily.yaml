@@ -35,7 +35,7 @@ jobs:
     runs-on: ${{ matrix.part == 'real-cluster' && vars.CGROUP_V1_RUNNER || 'ubuntu-latest' }}
     # .ci/run installs packages of Debian, starts a Docker daemon and makes network namespaces.
     container:
-      image: node:20-trixie
+      image: node:26-trixie
       options: --privileged --init
       volumes: [/var/lib/docker]
     steps:

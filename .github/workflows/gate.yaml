@@ -12,7 +12,7 @@ jobs:
     runs-on: ubuntu-latest
     # .ci/run installs packages of Debian, starts a Docker daemon and makes network namespaces.
     container:
-      image: node:20-trixie
+      image: node:26-trixie
       options: --privileged --init
       volumes: [/var/lib/docker]
     steps:

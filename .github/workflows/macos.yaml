@@ -15,7 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v6
-        with: { node-version: 20 }
+        with: { node-version: 26 }
       - run: npm ci && npm install -g .
       - name: Check the shop, which has findings and so exits with 1
         working-directory: ${{ runner.temp }}

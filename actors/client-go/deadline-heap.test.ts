@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { earliestDeadline, makeDeadlineHeap, popExpired, removeDeadline, setDeadline } from './deadline-heap.ts';
 
-test('returns keys by deadline, and keys with the same deadline in the order they were added', () => {
-  fc.assert(
+test('returns keys by deadline, and keys with the same deadline in the order they were added', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(30), fc.nat(10), fc.boolean())), (steps) => {
       const heap = makeDeadlineHeap();
       const model = new Map<string, { dueMs: number; order: number }>();

@@ -55,8 +55,7 @@ export interface EventDetails {
 
 /** The API request that writes an Event. */
 export type EventRequest =
-  | { type: 'object.create'; body: ObjectCreate['body'] }
-  | { type: 'object.patch'; body: ObjectPatch['body'] };
+  { type: 'object.create'; body: ObjectCreate['body'] } | { type: 'object.patch'; body: ObjectPatch['body'] };
 
 /** Makes a recorder that has written nothing yet. */
 export function makeEventRecorder(component: string, host = ''): EventRecorder {

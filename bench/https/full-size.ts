@@ -99,7 +99,7 @@ async function startPods(server: LiveServer, group: string, pods: number, schedu
         spec,
       });
     }
-    for (let ready = 0; ready < pods; ) {
+    for (let ready = 0; ready < pods;) {
       await delay(2);
       server.signal.throwIfAborted();
       const list = session.request({ ':path': `${deploymentsPath}?labelSelector=group=${group}` });

@@ -1,6 +1,6 @@
 /** Tests that a fix changes what it must in a file, and no other character. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import type { FieldPath } from '../../cluster/manifests/field-values.ts';
@@ -189,7 +189,7 @@ test('a dump of a cluster is not edited', () => {
   expect(editManifestText(text, [replicas]).refused.get(replicas)).toContain('dump');
 });
 
-test('any document can be edited into any other', () => {
+test('any document can be edited into any other', async () => {
   const key = fc.constantFrom('a', 'b', 'template', 'y', 'c d');
   const scalar = fc.constantFrom<unknown>(1, true, null, 'x', '5', 'a, b: #c', "it's", '', 'two\nlines\n');
   const { value } = fc.letrec((tie) => ({
@@ -206,5 +206,5 @@ test('any document can be edited into any other', () => {
     const text = editDocument(stringify({ kind: 1, ...before }, { version: '1.1', ...style }), { kind: 1, ...after });
     expect(readYaml(text ?? 'refused', { file: '' }).values[0]?.value).toEqual({ kind: 1, ...after });
   });
-  fc.assert(property, { seed: 1, numRuns: 150 });
+  await fc.assert(property, { seed: 1, numRuns: 150 });
 });

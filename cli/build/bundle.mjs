@@ -8,7 +8,6 @@ import { copyFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync 
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
-import { withoutLeadingSpreads } from './leading-spreads.mjs';
 import { licencesOf } from './licences.mjs';
 import { isPackageImport, linkToOutputFolder, relocateImportMeta, withSlashes } from './module-paths.mjs';
 import { bundleSite } from './site.mjs';
@@ -37,14 +36,6 @@ const lazyRuntimes = {
   },
 };
 
-/** Runs last, since the bundler would remove again what it adds. */
-const fastSpreads = {
-  name: 'fast-spreads',
-  generateBundle(_options, files) {
-    for (const file of Object.values(files)) file.code = withoutLeadingSpreads(file.code);
-  },
-};
-
 /** Bundles the program, and returns the ids of its modules. Packages stay outside. */
 async function bundleProgram(folder, entries) {
   const build = await rolldown({
@@ -52,7 +43,7 @@ async function bundleProgram(folder, entries) {
     input: Object.fromEntries([...entries, ...innerEntries].map((entry) => [entry, `./${entry}.ts`])),
     platform: 'node',
     external: (id) => isPackageImport(id),
-    plugins: [ownPlaces, lazyRuntimes, fastSpreads],
+    plugins: [ownPlaces, lazyRuntimes],
   });
   const written = await build.write({
     dir: folder,

@@ -70,7 +70,7 @@ function startOf(name: string, source: string, place: string): Buffer {
     `# ${createHash('sha256').update(source).digest('hex')} ${process.version}`,
     `node=${shellQuote(process.execPath)}`,
     '[ -x "$node" ] || node=node',
-    `command -v "$node" > /dev/null || { echo '${name}: install Node.js 20.19 or later' >&2; exit 1; }`,
+    `command -v "$node" > /dev/null || { echo '${name}: install Node.js 26 or later' >&2; exit 1; }`,
     `export ${parentVariable}=$PPID`,
     `exec "$node" -e ${shellQuote(run)} "$0" "$@"`,
   ];

@@ -21,7 +21,7 @@ export const command = defineCommand({
   examples: `EXAMPLES
 
   troupe generate image --tag registry.example.com/troupe:1  for docker push
-  troupe generate image --base node:22-slim                  with Node from a registry
+  troupe generate image --base node:26-slim                  with Node from a registry
   docker save troupe | ssh 10.0.0.2 docker load              copies it to another machine
 `,
   args: {

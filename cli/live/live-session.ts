@@ -118,7 +118,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
    */
   protected async retryStart(rest: () => Promise<void>, mayPass: (error: unknown) => error is Error): Promise<void> {
     const kept = this.#cleanups.length;
-    for (let reported = ''; ; ) {
+    for (let reported = ''; ;) {
       try {
         return await rest();
       } catch (error) {

@@ -64,7 +64,7 @@ async function connectOverNats(args: ClusterArgs, signal: AbortSignal): Promise<
     const ask = (timeout: number) =>
       nats.request(storiesSubject(cluster, host), text, { timeout }).catch(() => undefined);
     if (isProbe) return decodeAnswer((await ask(probeMs))?.json());
-    for (const untilMs = performance.now() + silenceMsMax; performance.now() < untilMs; ) {
+    for (const untilMs = performance.now() + silenceMsMax; performance.now() < untilMs;) {
       const answer = await ask(Math.min(tryMs, Math.max(1, untilMs - performance.now())));
       if (answer !== undefined) return decodeAnswer(answer.json());
       await new Promise((resolve) => setTimeout(resolve, 100));

@@ -77,7 +77,7 @@ export async function captureVolumesOf(
   if (begun === undefined) return undefined;
   const id = Number(Buffer.from(begun).toString());
   const read = async (at: number): Promise<Uint8Array> => {
-    for (const until = systemClock.now() + retryForMs; systemClock.now() < until; ) {
+    for (const until = systemClock.now() + retryForMs; systemClock.now() < until;) {
       const bytes = await ask({ do: 'read', id, at });
       if (bytes !== undefined) return bytes;
       await sleep(systemClock, retryPauseMs);
@@ -86,7 +86,7 @@ export async function captureVolumesOf(
     throw new HostsError('nats', `host ${host}`, 'stopped answering while its volumes were read', fix);
   };
   async function* pieces() {
-    for (let at = 0, bytes = await read(0); bytes.length > 0; ) {
+    for (let at = 0, bytes = await read(0); bytes.length > 0;) {
       at += bytes.length;
       // The host encodes its next piece while this one is written. A failure is thrown where that is awaited.
       const next = read(at);

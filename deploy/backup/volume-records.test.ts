@@ -1,6 +1,6 @@
 /** A keeper reads the same volumes from their small records, whatever was done to their files. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeFrame } from '../../engine/disk/journal-frames.ts';
 import { applyChange, type FileChange, type FileTable } from '../../protocol/files/changes.ts';
@@ -35,7 +35,7 @@ function visible(files: FileTable = {}) {
   return new Map<string, unknown>(entries);
 }
 
-test('after any changes', () => {
+test('after any changes', async () => {
   const check = (changes: FileChange[]) => {
     const files: FileTable = { a: '', c: '' };
     for (const one of changes) applyChange(files, one);
@@ -43,7 +43,7 @@ test('after any changes', () => {
     expect([...records]).toHaveLength(records.length);
     expect(visible(storedVolumes([...records]).volume)).toEqual(visible(files));
   };
-  fc.assert(fc.property(fc.array(change, { maxLength: 12 }), check), { seed: 1, numRuns: 300 });
+  await fc.assert(fc.property(fc.array(change, { maxLength: 12 }), check), { seed: 1, numRuns: 300 });
 });
 
 test('and no record is large, for a large file or for many small ones', () => {

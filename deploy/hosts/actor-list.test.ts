@@ -17,7 +17,7 @@ test('thousands of actors are listed in pages that fit into a message, each acto
     }),
   };
   const found: string[] = [];
-  for (let after: string | undefined = ''; after !== undefined; ) {
+  for (let after: string | undefined = ''; after !== undefined;) {
     const page: ActorPage = listActors(source, { after });
     expect(JSON.stringify(page).length).toBeLessThan(600_000);
     found.push(...page.actors.map(({ address }) => address));

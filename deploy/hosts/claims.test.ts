@@ -1,6 +1,6 @@
 /** Tests of the claims of hosts: nothing has two owners, nothing is lost, and a refusal explains itself. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeAddressOf } from '../../cluster/cluster-spec.ts';
 import { HostsError } from '../nats/hosts-error.ts';
@@ -314,8 +314,8 @@ const hostActions = fc.array(
   { maxLength: 40 },
 );
 
-test('whatever hosts do in whatever order, nothing has two owners and no live host loses anything', () => {
-  fc.assert(
+test('whatever hosts do in whatever order, nothing has two owners and no live host loses anything', async () => {
+  await fc.assert(
     fc.property(hostActions, (all) => {
       let document = emptyDocument;
       const living = new Set<string>();

@@ -1,13 +1,13 @@
 /** Tests of the comparison of clocks: the uncertainty holds, however long the messages take. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { describeOffset, offsetOf } from './clock-offset.ts';
 import { relativeClocks } from './query-hosts.ts';
 
-test('the true offset is within the uncertainty, however long either way took', () => {
+test('the true offset is within the uncertainty, however long either way took', async () => {
   const ms = fc.double({ min: 0, max: 5_000, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.double({ min: -1e7, max: 1e7, noNaN: true }), ms, ms, ms, (trueOffset, there, inside, back) => {
       const askedAt = 1e12;
       const receivedAt = askedAt + there + trueOffset;

@@ -109,7 +109,7 @@ async function actorsOf(
 ): Promise<PlacedActor[] | undefined> {
   const actors: PlacedActor[] = [];
   const subject = hostAddress(cluster, host, 'actors');
-  for (let after: string | undefined = ''; after !== undefined; ) {
+  for (let after: string | undefined = ''; after !== undefined;) {
     const page: ActorPage | undefined = await sendRequest<ActorPage>(
       connection,
       subject,

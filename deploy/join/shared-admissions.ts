@@ -73,7 +73,7 @@ export class SharedAdmissions {
   async #askAnyPeer<Answer>(request: 'state' | 'apply', text?: string): Promise<Answer> {
     const { connections } = this.#options;
     const nats = await connections.peers();
-    for (const until = performance.now() + secondServerMaxMs; performance.now() < until && !connections.isClosed; ) {
+    for (const until = performance.now() + secondServerMaxMs; performance.now() < until && !connections.isClosed;) {
       const answers = connections.others.map(async ({ host }) => {
         return (await askPeer<Answer>(nats, host, request, text)) ?? Promise.reject();
       });

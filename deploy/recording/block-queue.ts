@@ -126,7 +126,7 @@ export class BlockQueue {
     const { connection } = this.#options;
     const parts = partsOf(block.bytes, payloadLimitOf(connection));
     const headers = block.headers();
-    for (let i = 0; i < parts.length && block === this.#blocks[0]; ) {
+    for (let i = 0; i < parts.length && block === this.#blocks[0];) {
       const waitedMs = Math.round(this.#options.clock.now() - block.addedMs);
       if (connection.isClosed()) return 'the connection to NATS is closed';
       if (waitedMs > retryForMs) return `NATS has not stored them for ${retryForMs / 60_000} minutes`;

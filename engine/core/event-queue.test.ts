@@ -1,6 +1,6 @@
 /** Tests of the event queue against a simple model: a list sorted by (time, key, address, count). */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type EventOrigin, EventQueue } from './event-queue.ts';
 
@@ -44,8 +44,8 @@ const operation = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant('postpone' as const), delay }) },
 );
 
-test('events come in order of time, sender and count, whatever is pushed, taken, cancelled and postponed', () => {
-  fc.assert(
+test('events come in order of time, sender and count, whatever is pushed, taken, cancelled and postponed', async () => {
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 300, size: 'max' }), (operations) => {
       const queue = new EventQueue<Entry, string>();
       const model: Entry[] = [];
@@ -92,7 +92,7 @@ test('events come in order of time, sender and count, whatever is pushed, taken,
   );
 });
 
-test('the order does not depend on the order of insertion', () => {
+test('the order does not depend on the order of insertion', async () => {
   const entries = fc.uniqueArray(
     fc.record({
       time: fc.integer({ min: 0, max: 200_000 }),
@@ -101,18 +101,22 @@ test('the order does not depend on the order of insertion', () => {
     }),
     { selector: ({ time, sender, count }) => `${time} ${sender} ${count}`, maxLength: 60, size: 'max' },
   );
-  fc.assert(
-    fc.property(entries, fc.infiniteStream(fc.double({ min: 0, max: 1, noNaN: true })), (list, draw) => {
-      const run = (order: typeof list): object[] => {
-        const queue = new EventQueue<(typeof list)[number], undefined>();
-        for (const one of order) queue.push(one.time, senders[one.sender] as EventOrigin, one.count, one, undefined);
-        const seen: object[] = [];
-        while (queue.pop()) seen.push(queue.event as object);
-        return seen;
-      };
-      const shuffled = list.map((one) => ({ one, at: draw.next().value as number }));
-      shuffled.sort((a, b) => a.at - b.at);
-      expect(run(shuffled.map(({ one }) => one))).toEqual(run(list));
-    }),
+  await fc.assert(
+    fc.property(
+      entries,
+      fc.iterator(fc.double({ min: 0, max: 1, noNaN: true }), { minLength: Number.POSITIVE_INFINITY }),
+      (list, draw) => {
+        const run = (order: typeof list): object[] => {
+          const queue = new EventQueue<(typeof list)[number], undefined>();
+          for (const one of order) queue.push(one.time, senders[one.sender] as EventOrigin, one.count, one, undefined);
+          const seen: object[] = [];
+          while (queue.pop()) seen.push(queue.event as object);
+          return seen;
+        };
+        const shuffled = list.map((one) => ({ one, at: draw.next().value as number }));
+        shuffled.sort((a, b) => a.at - b.at);
+        expect(run(shuffled.map(({ one }) => one))).toEqual(run(list));
+      },
+    ),
   );
 });

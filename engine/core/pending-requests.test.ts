@@ -1,13 +1,13 @@
 /** Pending requests stay in order whatever is removed, and removing one costs the same however many there are. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type PendingRequest, PendingRequests } from './pending-requests.ts';
 
 const request = (number: number) => ({ number }) as PendingRequest;
 
-it('returns what is left, the oldest first', () => {
-  fc.assert(
+it('returns what is left, the oldest first', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.oneof(fc.constant('add'), fc.constant('skip'), fc.nat(60)), { maxLength: 200 }),
       (steps) => {

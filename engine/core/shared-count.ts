@@ -43,7 +43,7 @@ export class SharedCount {
   grant(first: number, count: number): void {
     const next = first + count;
     this.isOver ||= next >= this.end;
-    for (let turn = first; this.queue.length > 0; ) {
+    for (let turn = first; this.queue.length > 0;) {
       const { isMatch, resume } = this.queue[0] as WaitingMessage;
       if (isMatch && turn >= next && !this.isOver) return;
       this.queue.shift();

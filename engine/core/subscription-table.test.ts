@@ -1,6 +1,6 @@
 /** Tests of subscriptions: groups, patterns, and the receivers of sent and published messages. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Message } from '../../protocol/message.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
@@ -122,13 +122,13 @@ test('a published message reaches every subscriber and one member of each queue 
   expect((q1?.received.length ?? 0) + (q2?.received.length ?? 0)).toBe(1);
 });
 
-test('the index of patterns finds the same subscribers as matching each pattern', () => {
+test('the index of patterns finds the same subscribers as matching each pattern', async () => {
   const token = fc.constantFrom('a', 'b', 'c');
   const subject = fc.array(token, { minLength: 1, maxLength: 4 }).map((tokens) => tokens.join('.'));
   const pattern = fc
     .tuple(fc.array(fc.oneof(token, fc.constant('*')), { minLength: 1, maxLength: 4 }), fc.boolean())
     .map(([tokens, isOpen]) => [...tokens, ...(isOpen ? ['>'] : [])].join('.'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(pattern, { maxLength: 8 }), subject, (patterns, published) => {
       const engine = new Engine({ seed: 1, definitions: [] });
       const readers = patterns.map((one, i) => {

@@ -40,7 +40,7 @@ function* piecesOf({ bytes, rest = [] }: FileOperation & { do: 'create' }): Gene
 }
 
 function writeFullyNow(file: number, bytes: Uint8Array, at: number): void {
-  for (let written = 0; written < bytes.length; )
+  for (let written = 0; written < bytes.length;)
     written += writeSync(file, bytes, written, bytes.length - written, at + written);
 }
 
@@ -72,7 +72,7 @@ export async function runOperations(steps: readonly FileOperation[], openFiles: 
 }
 
 async function writeFully(file: FileHandle, bytes: Uint8Array, at: number): Promise<void> {
-  for (let written = 0; written < bytes.length; ) {
+  for (let written = 0; written < bytes.length;) {
     const { bytesWritten } = await file.write(bytes, written, bytes.length - written, at + written);
     written += bytesWritten;
   }

@@ -59,7 +59,7 @@ class FilePieces implements FileBytes {
   /** Reads into a new buffer, since decoded records may share the memory of an earlier one. */
   #read(from: number, to: number): Buffer {
     const bytes = Buffer.allocUnsafeSlow(Math.max(0, to - from));
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const count = readSync(this.#file, bytes, done, bytes.length - done, from + done);
       if (count === 0) throw new Error('a file became shorter while it was read');
       done += count;

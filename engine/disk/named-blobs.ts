@@ -37,7 +37,7 @@ export interface FoundBlob extends NamedBlob {
 /** Returns all blobs of a file, once all their checksums are right. @throws JournalDamagedError */
 export function findBlobs(bytes: FileBytes): FoundBlob[] {
   const blobs: FoundBlob[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const { count, name = '', end: recordsAt } = blobHeaderAt(bytes, at);
     const from = at;
     at = recordsAt;

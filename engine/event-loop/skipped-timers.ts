@@ -64,7 +64,7 @@ export class SkippedTimers {
     const processor = processorOf(core, asker.slot.machine);
     if (processor.isBusy) return undefined;
     getOrCreate(this.askers, processor, () => new Set()).add(asker);
-    for (let hop = core.slotOf(to).instance; hop !== undefined; ) {
+    for (let hop = core.slotOf(to).instance; hop !== undefined;) {
       getOrCreate(this.askers, hop, () => new Set()).add(asker);
       const { definition, state, self, chart } = hop;
       const next = definition.nextHop?.(state, message);

@@ -1,13 +1,13 @@
 /** Tests of content hashes: equal contents have equal hashes, and the slightest difference changes them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { keysOf, knownKeys } from '../../protocol/large-maps.ts';
 import { contentHash } from './content-hash.ts';
 
 const plain = fc.jsonValue({ maxDepth: 4 });
 
-test('equal contents have equal hashes, whatever the order of their keys', () => {
+test('equal contents have equal hashes, whatever the order of their keys', async () => {
   const turned = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(turned);
     if (typeof value !== 'object' || value === null) return value;
@@ -17,7 +17,7 @@ test('equal contents have equal hashes, whatever the order of their keys', () =>
         .map(([key, part]) => [key, turned(part)]),
     );
   };
-  fc.assert(
+  await fc.assert(
     fc.property(plain, (value) => {
       expect(contentHash(turned(value))).toBe(contentHash(value));
     }),

@@ -68,7 +68,7 @@ describe('a batch', () => {
     expect(batchOf(envelope('a', group), envelope('a', group, PUBLISHED))).toEqual([`${group} 1`, `${group} 1`]);
   });
 
-  it('never lets a message overtake an earlier one of the same pair, whatever subjects they use', () => {
+  it('never lets a message overtake an earlier one of the same pair, whatever subjects they use', async () => {
     const sends = fc.array(
       fc.record({
         from: fc.constantFrom('a', 'b'),
@@ -77,7 +77,7 @@ describe('a batch', () => {
       }),
       { maxLength: 60 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(sends, (all) => {
         const batch = new FlushBatch((subject) => !isAddress(subject));
         for (const { from, to, role } of all) batch.add(envelope(from, to, role));

@@ -22,8 +22,8 @@ const frameOf = (content: Uint8Array): Uint8Array => {
 };
 
 describe('a frame', () => {
-  it('is read as it was written', () => {
-    fc.assert(
+  it('is read as it was written', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (content) => {
         expect(readFrameHeader(frameOf(content))).toEqual({ kind: COMPLETE, content });
       }),

@@ -1,6 +1,6 @@
 /**
- * The NATS library's list of servers. This is the only file that uses its internals: the versions that let a client
- * choose its next server need Node 22.
+ * The NATS library's list of servers. This is the only file that uses its internals: its `reconnectToServer` cannot
+ * wait for a choice. Its packages must all have one version, since each brings the core that it was released with.
  */
 
 import type { NatsConnection } from 'nats';

@@ -79,7 +79,7 @@ function divideByWeight(members: readonly ControlGroup[], cores: number): void {
     weights += member.weight;
     member.granted = -1;
   }
-  for (let isSettled = false; !isSettled; ) {
+  for (let isSettled = false; !isSettled;) {
     isSettled = true;
     for (const member of members) {
       if (member.granted >= 0 || member.demand * weights > left * member.weight) continue;

@@ -9,8 +9,7 @@ export interface LeaseInput {
 }
 
 type LeaseEvent =
-  | { type: 'ask'; candidate: string; ballot: number }
-  | { type: 'grant'; granter: string; ballot: number };
+  { type: 'ask'; candidate: string; ballot: number } | { type: 'grant'; granter: string; ballot: number };
 
 export interface LeaseContext extends LeaseInput {
   ballot: number;

@@ -80,7 +80,7 @@ export class AuditLogFile {
     if (this.#isTorn) await file.write(lineEnd);
     this.#isTorn = false;
     const bytes = Buffer.concat([line, lineEnd]);
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       at += (await file.write(bytes, at)).bytesWritten;
       this.#isTorn = at < bytes.length;
     }

@@ -1,4 +1,4 @@
-import { generateKeyPairSync } from 'node:crypto';
+import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { type TestResponse, VirtualGateway } from '../testing/virtual-gateway.ts';
@@ -9,8 +9,7 @@ import { TokenKey } from './token-key.ts';
 import { TokenSecrets } from './token-secrets.ts';
 
 const issuer = 'https://kubernetes.default.svc.cluster.local';
-const pem = (pair: ReturnType<typeof generateKeyPairSync>) =>
-  pair.privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
+const pem = (pair: { privateKey: KeyObject }) => pair.privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
 const key = new TokenKey(pem(generateKeyPairSync('ec', { namedCurve: 'P-256' })));
 const otherKey = new TokenKey(pem(generateKeyPairSync('rsa', { modulusLength: 2048 })));
 

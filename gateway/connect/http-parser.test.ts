@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { urlSegment } from '../../protocol/testing/any-character.ts';
 import { RequestReader, type TunnelledRequest, writeResponse } from './http-parser.ts';
@@ -21,8 +21,8 @@ function write({ method, path, headers, body, isChunked }: Omit<TunnelledRequest
 }
 
 describe('HTTP over a forwarded port', () => {
-  test('is parsed correctly, however the bytes are split', () => {
-    fc.assert(
+  test('is parsed correctly, however the bytes are split', async () => {
+    await fc.assert(
       fc.property(fc.array(request, { maxLength: 4 }), fc.integer({ min: 1, max: 60 }), (requests, size) => {
         const all = Buffer.concat(requests.map(write));
         const reader = new RequestReader();
@@ -36,7 +36,7 @@ describe('HTTP over a forwarded port', () => {
     );
   });
 
-  test('is refused as soon as the bytes cannot be HTTP', () => {
+  test('is refused as soon as the bytes cannot be HTTP', async () => {
     const isRefused = (text: string) => {
       const reader = new RequestReader();
       reader.push(Buffer.from(text));
@@ -48,7 +48,7 @@ describe('HTTP over a forwarded port', () => {
     expect(isRefused('POST / HTTP/1.1\r\ncontent-length: 0x5\r\n\r\n')).toBe(true);
     expect(isRefused(`GET /${'a'.repeat(70_000)}`)).toBe(true);
     expect(isRefused('')).toBe(false);
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (noise) => void new RequestReader().push(noise)));
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (noise) => void new RequestReader().push(noise)));
   });
 
   test('is read in a time that grows with its length, however small its pieces are', () => {

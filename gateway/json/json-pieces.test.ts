@@ -1,14 +1,14 @@
 /** Pieces of JSON are together what `JSON.stringify` writes, and none is much larger than an entry. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { jsonPieces } from './json-pieces.ts';
 
 const join = (value: unknown, depth: number) => Buffer.concat([...jsonPieces(value, depth)]).toString();
 
-it('gives the same text as JSON.stringify, whatever the value and the depth', () => {
+it('gives the same text as JSON.stringify, whatever the value and the depth', async () => {
   const anything = fc.anything({ maxDepth: 4, withUnicodeString: true } as fc.ObjectConstraints);
-  fc.assert(
+  await fc.assert(
     fc.property(anything, fc.nat(4), (value, depth) => {
       const text = JSON.stringify({ value });
       expect(join({ value: value ?? null }, depth)).toBe(value === undefined ? '{"value":null}' : text);

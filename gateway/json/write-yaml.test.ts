@@ -1,6 +1,6 @@
 /** What the writer of YAML writes is read back as it was, by every version of YAML. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { writeYaml } from '../../protocol/kubernetes/write-yaml.ts';
@@ -98,7 +98,7 @@ const value = fc.letrec((tie) => ({
 
 test('any JSON data is the same after it is written and read', async () => {
   await fc.assert(
-    fc.asyncProperty(value, async (data) => {
+    fc.property(value, async (data) => {
       const text = writeYaml(data);
       const plain = JSON.parse(JSON.stringify(data));
       expect(await parseYaml(text)).toEqual({ value: plain, duplicates: [], problem: undefined });

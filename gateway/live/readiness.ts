@@ -80,7 +80,7 @@ export function healthCheckOf(
 
 /** Waits until the API servers serve, for at most a minute. */
 export async function serversReady(client: ClusterClient, apiserver: string, signal: AbortSignal): Promise<void> {
-  for (const untilMs = performance.now() + 60_000; !signal.aborted && performance.now() < untilMs; ) {
+  for (const untilMs = performance.now() + 60_000; !signal.aborted && performance.now() < untilMs;) {
     if (apiFailureOf(await checkHealth(client, apiserver)) === undefined) return;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }

@@ -61,7 +61,7 @@ async function* encodeParts<Part extends { readonly length: number }>(
   encode: (part: RepresentedList, isFirst: boolean) => Part,
 ): AsyncGenerator<Part> {
   let turnAt = performance.now();
-  for (let at = 0, count = firstItems; at < list.items.length; ) {
+  for (let at = 0, count = firstItems; at < list.items.length;) {
     const some = { ...list, items: list.items.slice(at, at + count) };
     const encoded = encode(toRepresentation(some, representation, nowMs) as RepresentedList, at === 0);
     at += count;

@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { headerDictionary } from '../../protocol/rest/connect/spdy-dictionary.ts';
 import { readFrames, type SpdyFrame, writeFrame } from '../../protocol/rest/connect/spdy-frames.ts';
@@ -31,8 +31,8 @@ const frame: fc.Arbitrary<SpdyFrame> = fc.oneof(
 const headers = fc.dictionary(fc.stringMatching(/^[a-z-]{1,12}$/), fc.string({ maxLength: 40 }), { maxKeys: 8 });
 
 describe('frames', () => {
-  test('are decoded as they were encoded, however the bytes are split', () => {
-    fc.assert(
+  test('are decoded as they were encoded, however the bytes are split', async () => {
+    await fc.assert(
       fc.property(fc.array(frame, { maxLength: 8 }), fc.integer({ min: 1, max: 50 }), (frames, size) => {
         const all = Buffer.concat(frames.map(writeFrame));
         const unread = { pieces: [], missing: 0 };
@@ -54,8 +54,8 @@ describe('frames', () => {
     expect(isDeepStrictEqual(read, [large])).toBe(true);
   });
 
-  test('are refused if they are invalid, with no other error than a SpdyError', () => {
-    fc.assert(
+  test('are refused if they are invalid, with no other error than a SpdyError', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (noise) => {
         try {
           readFrames({ pieces: [], missing: 0 }, noise);
@@ -70,7 +70,7 @@ describe('frames', () => {
 describe('headers', () => {
   test('survive compression over a whole connection', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(headers, { maxLength: 5 }), async (blocks) => {
+      fc.property(fc.array(headers, { maxLength: 5 }), async (blocks) => {
         const packer = new HeaderPacker();
         const unpacker = new HeaderUnpacker();
         for (const block of blocks) expect(await unpacker.unpack(await packer.pack(block))).toEqual(block);

@@ -1,6 +1,6 @@
 /** Arbitrary objects for fuzz tests: they have the fields of a kind, with values that are sometimes invalid. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { apiVersionOf, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import { type SchemaNode, schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
 

@@ -1,6 +1,6 @@
 /** Random objects of any kind: a valid example with a few changes. Most are nearly valid, as people write them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { apiVersionOf, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import { type SchemaNode, schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';

@@ -10,12 +10,7 @@ import { isObserved } from './observed-objects.ts';
 
 /** Plain JSON. */
 export type JsonValue =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly JsonValue[]
-  | { readonly [field: string]: JsonValue };
+  null | boolean | number | string | readonly JsonValue[] | { readonly [field: string]: JsonValue };
 
 /** The objects of a run by their stable names: `statefulsets.apps default/web`. */
 export type StableObjects = Readonly<Record<string, JsonValue>>;

@@ -170,7 +170,7 @@ export class SubjectEvents {
     if (this.reachedMs < this.#fromMs || this.#bridges.size >= keptMax || /^(packet|key|kv|raft)\./.test(message.type))
       return;
     const bridge: RunEvent[] = [];
-    for (let id = causeId(message); !this.#byId.has(id); ) {
+    for (let id = causeId(message); !this.#byId.has(id);) {
       const recent = this.#recent.get(id);
       if (recent === undefined || bridge.length === bridgeMax) return;
       const event = eventOf(recent.record, recent.position, this.#beginMs)!;

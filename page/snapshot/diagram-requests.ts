@@ -58,17 +58,7 @@ export interface LaneState {
 
 /** `dropped` has reached its receiver, which had no use for it. `signal` comes from the actor's own machine. */
 export type EventKind =
-  | 'message'
-  | 'request'
-  | 'reply'
-  | 'lost'
-  | 'dropped'
-  | 'signal'
-  | 'timer'
-  | 'spawn'
-  | 'end'
-  | 'crash'
-  | 'log';
+  'message' | 'request' | 'reply' | 'lost' | 'dropped' | 'signal' | 'timer' | 'spawn' | 'end' | 'crash' | 'log';
 
 /** An arrow between two lanes, or something that happens on one. */
 export interface EventRow {

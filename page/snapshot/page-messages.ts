@@ -70,8 +70,7 @@ export interface WantedChange {
 
 /** How the story ends with a change, or why that is not known. */
 export type ChangedVerdict =
-  | { readonly outcome: RunOutcome; readonly keepsTimes: boolean }
-  | { readonly unknown: string };
+  { readonly outcome: RunOutcome; readonly keepsTimes: boolean } | { readonly unknown: string };
 
 /** What the viewer has changed in a run. */
 export interface ChangedRun {

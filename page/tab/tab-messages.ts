@@ -33,9 +33,7 @@ export type ViewerInput = { readonly atMs: number } & (
 
 /** What a running command gets: typed text, Ctrl-D, Ctrl-C, or the text that was saved in the editor; null for none. */
 export type CommandInput =
-  | { readonly text: string }
-  | { readonly is: 'end' | 'interrupt' }
-  | { readonly edited: string | null };
+  { readonly text: string } | { readonly is: 'end' | 'interrupt' } | { readonly edited: string | null };
 
 /** Ends the present run, and begins another. */
 export interface PlayRequest {

@@ -30,7 +30,7 @@ function frameOf({ x, y, width, height, webp, durationMs }: AnimationFrame): Buf
 /** Returns the chunks of a WebP file that have its picture. */
 function imageChunks(webp: Buffer): Buffer[] {
   const found: Buffer[] = [];
-  for (let at = 12; at < webp.length; ) {
+  for (let at = 12; at < webp.length;) {
     const size = webp.readUInt32LE(at + 4);
     const end = at + 8 + size + (size % 2);
     if (['ALPH', 'VP8 ', 'VP8L'].includes(webp.toString('latin1', at, at + 4))) found.push(webp.subarray(at, end));

@@ -1,6 +1,6 @@
 /** What failed syncs leave on the disk, held against a page cache with a dirty bit for each page. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { applyChange, type FileChange, type FileTable } from './changes.ts';
 import { type AttemptedChange, afterFailedSyncs } from './failed-syncs.ts';
@@ -93,7 +93,7 @@ function playOnLinux(steps: readonly Step[]) {
   return { disk: textOf(disk), cache: textOf(cache) };
 }
 
-test('drawn calls leave the same pages as on Linux', () => {
+test('drawn calls leave the same pages as on Linux', async () => {
   const place = fc.integer({ min: 0, max: 6 });
   const step = fc.oneof(
     {
@@ -109,5 +109,5 @@ test('drawn calls leave the same pages as on Linux', () => {
   const agrees = fc.property(fc.array(step, { maxLength: 10 }), (steps) => {
     expect(padded(play(steps))).toEqual(padded(playOnLinux(steps)));
   });
-  fc.assert(agrees, { numRuns: 300 });
+  await fc.assert(agrees, { numRuns: 300 });
 });

@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { canonicalBase64, decodeBase64, encodeBase64, findBase64Error } from './base64.ts';
 
-it('decodes to the text that was encoded, and invalid text is refused', () => {
-  fc.assert(
+it('decodes to the text that was encoded, and invalid text is refused', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), (text) => {
       expect(new TextDecoder().decode(decodeBase64(encodeBase64(text)))).toBe(text);
     }),
@@ -32,8 +32,8 @@ it.each([
   expect(findBase64Error(text)).toBe(at);
 });
 
-it('has one way to write the same bytes', () => {
-  fc.assert(
+it('has one way to write the same bytes', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), (bytes) => {
       const text = Buffer.from(bytes).toString('base64');
       expect(findBase64Error(text)).toBeUndefined();

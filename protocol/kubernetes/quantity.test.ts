@@ -54,7 +54,7 @@ describe('the canonical form of a quantity', () => {
     expect(canonicalQuantity(text)).toBe(canonical);
   });
 
-  it('is its own canonical form, with the same amount', () => {
+  it('is its own canonical form, with the same amount', async () => {
     const numbers = fc.tuple(fc.integer({ min: -99_999, max: 99_999 }), fc.nat({ max: 999 }));
     const suffixes = fc.constantFrom(
       '',
@@ -74,7 +74,7 @@ describe('the canonical form of a quantity', () => {
       'e3',
       'E-3',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(numbers, suffixes, ([whole, part], suffix) => {
         const quantity = parseQuantity(`${whole}.${part}${suffix}`);
         const written = formatQuantity(quantity);
@@ -109,8 +109,8 @@ describe('quantities as numbers', () => {
     expect([cpuMilli(2), cpuMilli(0.25), byteCount(7)]).toEqual([2000, 250, 7]);
   });
 
-  it('survive formatting and parsing', () => {
-    fc.assert(
+  it('survive formatting and parsing', async () => {
+    await fc.assert(
       fc.property(fc.nat(), (amount) => {
         expect(byteCount(byteQuantity(amount))).toBe(amount);
       }),
@@ -139,8 +139,8 @@ describe('arithmetic with quantities', () => {
     .tuple(fc.integer({ min: -1e6, max: 1e6 }), fc.constantFrom('m', '', 'k', 'Mi', 'Gi', 'e2'))
     .map(([count, suffix]) => parseQuantity(`${count}${suffix}`));
 
-  it('adds in any order, and subtracts what was added', () => {
-    fc.assert(
+  it('adds in any order, and subtracts what was added', async () => {
+    await fc.assert(
       fc.property(quantities, quantities, (a, b) => {
         expect(addQuantities(a, b).nano).toBe(addQuantities(b, a).nano);
         expect(subtractQuantities(addQuantities(a, b), b).nano).toBe(a.nano);
@@ -148,8 +148,8 @@ describe('arithmetic with quantities', () => {
     );
   });
 
-  it('compares by amount', () => {
-    fc.assert(
+  it('compares by amount', async () => {
+    await fc.assert(
       fc.property(quantities, quantities, (a, b) => {
         expect(Math.sign(compareQuantities(a, b))).toBe(-Math.sign(compareQuantities(b, a)) + 0);
         expect(compareQuantities(a, b) <= 0).toBe(a.nano <= b.nano);

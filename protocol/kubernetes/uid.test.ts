@@ -13,8 +13,8 @@ const randoms = fc
   .map(stream);
 
 describe('random IDs', () => {
-  it('are UUIDs of version 4', () => {
-    fc.assert(
+  it('are UUIDs of version 4', async () => {
+    await fc.assert(
       fc.property(randoms, (random) => {
         expect(makeUid(random)).toMatch(/^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/);
       }),
@@ -29,8 +29,8 @@ describe('random IDs', () => {
     expect(makeUid(stream([0.1, 0.7, 0.3]))).toBe(makeUid(stream([0.1, 0.7, 0.3])));
   });
 
-  it('have suffixes of five characters without vowels', () => {
-    fc.assert(
+  it('have suffixes of five characters without vowels', async () => {
+    await fc.assert(
       fc.property(randoms, (random) => {
         expect(nameSuffix(random)).toMatch(/^[bcdfghjklmnpqrstvwxz2456789]{5}$/);
         expect(nameSuffix(random, 10)).toHaveLength(10);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { failure, success } from '../kubernetes/status.ts';
 import type { KubernetesList, ObjectChanged } from '../messages/api.ts';
@@ -167,7 +167,7 @@ describe('watch events', () => {
   });
 });
 
-test('any stored object is either converted to the requested representation or refused', () => {
+test('any stored object is either converted to the requested representation or refused', async () => {
   const loose = fc.record(
     {
       apiVersion: fc.oneof(fc.constantFrom('v1', 'apps/v1', ''), fc.jsonValue()),
@@ -180,7 +180,7 @@ test('any stored object is either converted to the requested representation or r
   const includeObject = fc.constantFrom('None', 'Metadata', 'Object') as fc.Arbitrary<Representation['includeObject']>;
   const as = fc.constantFrom('', 'Table', 'PartialObjectMetadata', 'PartialObjectMetadataList');
   const columns = fc.constantFrom(undefined, [], [{ name: 'X', type: 'string', jsonPath: '.metadata.name' }]);
-  fc.assert(
+  await fc.assert(
     fc.property(loose, as, includeObject, columns, (answer, requested, include, custom) => {
       const rest = { includeObject: include, ...(custom && { columns: custom }) };
       try {

@@ -116,7 +116,7 @@ function alignByKind(recorded: readonly OutputRecord[], here: readonly ActorOutp
     }
   }
   const pairs: OutputPair[] = [];
-  for (let i = 0, j = 0; i < recorded.length || j < here.length; ) {
+  for (let i = 0, j = 0; i < recorded.length || j < here.length;) {
     const isPair = i < recorded.length && j < here.length && areSameKind(i, j);
     if (isPair) pairs.push({ recorded: recorded[i++], replayed: here[j++] });
     else if (j === here.length || (i < recorded.length && at(i + 1, j) >= at(i, j + 1)))

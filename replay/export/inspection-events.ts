@@ -10,7 +10,7 @@ import type { ActorEnded, TraceRecord } from '../../protocol/trace/records.ts';
 import { RecentMap } from './recent-map.ts';
 
 /** The version of `@statelyai/inspect` whose events these are. */
-export const inspectVersion = '0.7.2';
+export const inspectVersion = '0.7.3';
 
 /** An actor from its spawn to its end. */
 interface Session {

@@ -228,7 +228,7 @@ describe('the JavaScript client', () => {
     const body = { metadata: { name: 'scaled' }, spec: { replicas: 1, selector: { matchLabels: labels }, template } };
     await apps.createNamespacedDeployment({ namespace, body });
     // The controller writes the object's status meanwhile: after a conflict the client reads the object again.
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const scale = await apps.readNamespacedDeploymentScale({ name: 'scaled', namespace });
       isDone = await apps
         .replaceNamespacedDeploymentScale({ name: 'scaled', namespace, body: { ...scale, spec: { replicas: 3 } } })

@@ -119,7 +119,7 @@ function align(shown: readonly string[], printed: readonly string[]): Map<number
       (best[i] as number[])[j] = Math.max(paired(i, j), bestFrom(i + 1, j), bestFrom(i, j + 1));
     }
   const places = new Map<number, number>();
-  for (let i = 0, j = 0; i < shown.length && j < printed.length; ) {
+  for (let i = 0, j = 0; i < shown.length && j < printed.length;) {
     const score = places.get(i - 1) === j - 1 ? Math.max(paired(i, j), pairedAsNeighbour(i, j)) : paired(i, j);
     if (score >= bestFrom(i, j)) places.set(i++, j++);
     else if (bestFrom(i + 1, j) === bestFrom(i, j)) i++;

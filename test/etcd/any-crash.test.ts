@@ -1,6 +1,6 @@
 /** Random crashes of a single member at random times. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { etcd } from '../../actors/control-plane/etcd/actor.ts';
 import { flags } from '../../actors/control-plane/etcd/flags.ts';
@@ -22,8 +22,8 @@ const faultSteps: fc.Arbitrary<FaultStep[]> = fc.array(
   { maxLength: 80 },
 );
 
-test('whatever crashes at whatever time, everything acknowledged or sent to watchers is kept exactly', () => {
-  fc.assert(
+test('whatever crashes at whatever time, everything acknowledged or sent to watchers is kept exactly', async () => {
+  await fc.assert(
     fc.property(faultSteps, (story) => {
       const s = testActor(etcd, {
         address,

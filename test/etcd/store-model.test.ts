@@ -1,6 +1,6 @@
 /** Random transactions on the store, compared with a simple model of it. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { txnFault } from '../../actors/control-plane/etcd/requests.ts';
 import { selectRange } from '../../actors/control-plane/etcd/store/mvcc.ts';
@@ -125,8 +125,8 @@ function expectSameAsModel(store: EtcdStore, model: Model): void {
   }
 }
 
-test('the store equals a simple model at every revision that is not compacted, even after a restart', () => {
-  fc.assert(
+test('the store equals a simple model at every revision that is not compacted, even after a restart', async () => {
+  await fc.assert(
     fc.property(fc.array(entry, { maxLength: 60 }), (entries) => {
       let store = emptyStore();
       const model = emptyModel();

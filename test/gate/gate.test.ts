@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type FileRun, parseFileLog } from '../file-log.ts';
 import { sample } from '../sample.ts';
@@ -72,7 +72,7 @@ describe('the plan', () => {
     expect(filesRunAfter(changed)).toEqual(expect.arrayContaining(Object.values(everyLayer)));
   });
 
-  test('has every test once, in its order of reasons, and ends in time, whatever the change', () => {
+  test('has every test once, in its order of reasons, and ends in time, whatever the change', async () => {
     const files = [...new Set(tests.flatMap(({ file, imports }) => [file, ...imports]))];
     const changes = fc.subarray(files, { maxLength: 300 });
     const check = (changed: string[], seed: string, seconds: number) => {
@@ -86,7 +86,7 @@ describe('the plan', () => {
       }
       expect([...play(tiers[0]).keys()]).toEqual(expect.arrayContaining([...alwaysRun]));
     };
-    fc.assert(fc.property(changes, fc.string(), fc.integer({ min: 240, max: 1200 }), check), { numRuns: 10 });
+    await fc.assert(fc.property(changes, fc.string(), fc.integer({ min: 240, max: 1200 }), check), { numRuns: 10 });
   });
 
   test('is the same for a seed, and reaches every file over many commits', () => {

@@ -112,6 +112,7 @@ export const subjects: Readonly<Record<string, readonly string[]>> = {
   'test/reality': ['actors/network', 'actors/programs'],
   'test/reality/cluster.story.test.ts': ['actors', 'engine', 'story/play'],
   'test/reality/drawn-pods.story.test.ts': ['actors/node'],
+  'test/release': ['test/released'],
   'test/released': ['trace', 'engine/disk', 'cli'],
   'test/released/check.story.test.ts': ['check', 'story/application'],
   'test/node/orders.live.test.ts': ['examples/orders'],

@@ -1,6 +1,6 @@
 /** Generates pods, and what happens to them, for the comparison of hollow nodes with full ones. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { images } from '../../story/testing/small-stories.ts';
 
 /** The images of these pods. Each program ends long before a change, or not at all. */

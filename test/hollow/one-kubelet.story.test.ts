@@ -4,7 +4,7 @@
  * Method: each generated pod is played on both kinds in one cluster, meets the same change, and is compared at the end.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import type { ContainerStatus, Pod } from '../../protocol/objects.ts';
@@ -69,7 +69,7 @@ function readySeconds({ status }: Pod): number {
   return isReady === 'True' ? Date.parse(lastTransitionTime) / 1000 : 0;
 }
 
-test('generated pods end in the same way on both kinds of node', () => {
+test('generated pods end in the same way on both kinds of node', async () => {
   const property = fc.property(generatedPod, ({ spec, change, trouble }) => {
     const story = [
       { at: '20s', apply: kinds.map((kind) => podOf(kind, kind, spec)) },
@@ -86,5 +86,5 @@ test('generated pods end in the same way on both kinds of node', () => {
     if (change === 'none' && !('looping' in describeEnd(full)))
       expect(Math.abs(readySeconds(hollow) - readySeconds(full))).toBeLessThanOrEqual(4);
   });
-  fc.assert(property, { seed: 1, numRuns: 60 });
+  await fc.assert(property, { seed: 1, numRuns: 60 });
 });

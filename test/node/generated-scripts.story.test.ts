@@ -4,15 +4,15 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { mainScript, NodePods, withVolume } from './pods.ts';
 
 const pods = new NodePods(mainScript);
 afterAll(() => pods.release());
 
-function compare(name: string, script: fc.Arbitrary<unknown>, count: number): void {
-  const scripts = fc.sample(script, { seed: 1, numRuns: count });
+async function compare(name: string, script: fc.Arbitrary<unknown>, count: number): Promise<void> {
+  const scripts = await fc.sample(script, { seed: 1, numRuns: count });
   const args = ['scripts', name, JSON.stringify(scripts)];
   const folder = mkdtempSync(join(tmpdir(), 'troupe-scripts-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -21,7 +21,7 @@ function compare(name: string, script: fc.Arbitrary<unknown>, count: number): vo
   for (const [i, one] of scripts.entries()) expect(simulated[i], JSON.stringify(one)).toEqual(real[i]);
 }
 
-test('calls for files', () => {
+test('calls for files', async () => {
   const path = fc.constantFrom('a', 'b', 'd', 'd/a', 'd/e', 'd/e/a');
   const text = fc.constantFrom('', 'one', 'zwölf');
   const call = (name: string, ...args: fc.Arbitrary<unknown>[]) => fc.tuple(fc.nat(2), fc.constant(name), ...args);
@@ -36,20 +36,20 @@ test('calls for files', () => {
     ...['rename', 'symlink'].map((name) => call(name, path, path)),
     ...['stat', 'lstat', 'unlink', 'rmdir', 'readlink', 'access'].map((name) => call(name, path)),
   );
-  compare('files', fc.array(calls, { minLength: 25, maxLength: 25 }), 60);
+  await compare('files', fc.array(calls, { minLength: 25, maxLength: 25 }), 60);
 });
 
-test('the order of ticks, promises and immediates', () => {
+test('the order of ticks, promises and immediates', async () => {
   const way = fc.constantFrom('tick', 'promise', 'immediate');
   const task = (depth: number): fc.Arbitrary<unknown> =>
     fc.tuple(way, depth === 0 ? fc.constant([]) : fc.array(task(depth - 1), { maxLength: 3 }));
-  compare('tasks', fc.array(task(3), { minLength: 1, maxLength: 3 }), 60);
+  await compare('tasks', fc.array(task(3), { minLength: 1, maxLength: 3 }), 60);
 });
 
-test('the events of a TCP connection', () => {
+test('the events of a TCP connection', async () => {
   const call = fc.constantFrom('write', 'write', 'write', 'end', 'destroy', 'resetAndDestroy');
   const step = fc.tuple(fc.nat(1), call, fc.constantFrom(1, 1000, 200_000));
-  compare('sockets', fc.array(step, { minLength: 1, maxLength: 6 }), 40);
+  await compare('sockets', fc.array(step, { minLength: 1, maxLength: 6 }), 40);
 });
 
 test.each(['throws', 'rejects', 'recovers', 'setsCode', 'waitsForEver'])('the end of a process that %s', (name) => {

@@ -5,7 +5,7 @@
  * the same responses. All that the first one says on the way must survive NATS, a disk and a trace.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { decodePayload, encodeFrame, headerBytes } from '../../engine/disk/journal-frames.ts';
@@ -154,7 +154,9 @@ test.each(resourceKinds.filter(({ kind }) => kind !== 'ComponentStatus'))(
     const schema = schemaOf(apiVersionOf(kind), kind.kind);
     const places = schema === undefined ? [] : mapsBelow(schema);
     const all = [labelWords, dataWords].flatMap((keys) => ways.map((way) => ({ keys, way })));
-    const chosen = fc.sample(fc.noBias(fc.constantFrom(...all)), places.length + resourceKinds.indexOf(kind));
+    const chosen = await fc.sample(fc.noBias(fc.constantFrom(...all)), {
+      numRuns: places.length + resourceKinds.indexOf(kind),
+    });
     for (const place of places) {
       const isData = kind.kind === 'ConfigMap' && place.steps.length === 1;
       for (const { keys, way } of isThorough || isData ? all : chosen.splice(-1)) {

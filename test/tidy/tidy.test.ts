@@ -55,6 +55,13 @@ describe('the sources', () => {
     expect(misplacedTests([...sources, ...readSources(['test'])])).toEqual([]);
   });
 
+  test('await each property, which would otherwise pass whatever it finds', () => {
+    const forgetful = [...sources, ...readSources(['test'])].filter(({ code }) =>
+      /(?<!await )\bfc\.assert\(/.test(code),
+    );
+    expect(forgetful.map(({ path }) => path)).toEqual([]);
+  });
+
   test('name only paths that exist, and so do the pages', () => {
     expect(readTexts().flatMap(({ file, text }) => missingPaths(file, text))).toEqual([]);
   });

@@ -1,6 +1,6 @@
 /** Parts of random clusters: times, conditions and pods. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Returns the time so many seconds before the epoch of tests, which is now. */
 export function timeBefore(seconds: number): string {

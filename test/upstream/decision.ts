@@ -1,6 +1,6 @@
 /** A decision of ours that Kubernetes takes by a function of its own, and random inputs to hold one against the other. */
 
-import type fc from 'fast-check';
+import type * as fc from 'fast-check';
 
 export interface Decision<Input = unknown, Output = unknown> {
   /** The name under which a file in `go/` registers Kubernetes's function. */

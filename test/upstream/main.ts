@@ -4,7 +4,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { handOverFigures } from '../../bench/shared/hand-over.ts';
 import { root } from '../../protocol/kubernetes/schema/generate/generated-files.ts';
 import { allDecisions } from './all-decisions.ts';
@@ -59,7 +59,7 @@ async function askKubernetes(decision: string, inputs: readonly unknown[]): Prom
 }
 
 async function check(decision: Decision): Promise<Comparison> {
-  const inputs = fc.sample(decision.input, { numRuns: Number(values.count), seed: Number(values.seed) });
+  const inputs = await fc.sample(decision.input, { numRuns: Number(values.count), seed: Number(values.seed) });
   const plain = inputs.map((input) => JSON.parse(JSON.stringify(input)) as unknown);
   const comparison = await compare(decision, plain, (asked) => askKubernetes(decision.name, asked));
   print(decision, comparison);

@@ -1,6 +1,6 @@
 /** Random clusters for the decisions of the scheduler: a pod, and the nodes and pods that are there. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { KubernetesObject, Node, Pod, PodSpec, Service } from '../../protocol/objects.ts';
 
 export interface RandomCluster {

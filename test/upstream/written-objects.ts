@@ -1,7 +1,7 @@
 /** What becomes of an object that a client writes: its defaults, errors and warnings, beside those of Kubernetes. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type fc from 'fast-check';
+import type * as fc from 'fast-check';
 import { randomObjectsOf, randomUpdatesOf } from '../../gateway/testing/random-objects.ts';
 import { conversionOf, errorsAsServed } from '../../protocol/kubernetes/conversion.ts';
 import { decodeObject } from '../../protocol/kubernetes/decoding/decode.ts';

@@ -56,7 +56,7 @@ export class SegmentCopier {
   async #copy({ number, bytes }: ListedSegment, part: SegmentPart, signal: AbortSignal): Promise<void> {
     const path = segmentPath(this.#folder, number, part);
     writeFileSync(path, '', { mode: 0o600 });
-    for (let at = 0; at < bytes[part] && this.failure === undefined; ) {
+    for (let at = 0; at < bytes[part] && this.failure === undefined;) {
       signal.throwIfAborted();
       const chunk = await this.source.read({ number, part, at }).catch((error: Error) => error);
       if (chunk instanceof Error) this.failure = chunk.message;

@@ -1,6 +1,6 @@
 /** Tests that a block keeps the times of its records, on each host's own clock and on the common one. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readRecords } from './block-reader.ts';
 import { type BlockContent, BlockWriter } from './block-writer.ts';
@@ -14,7 +14,7 @@ const clocks = fc.record({
 const moments = fc.integer({ min: 0, max: 2 ** 31 }).map((ticks) => 1_000_000 + ticks / 1024);
 const blocks = fc.array(fc.array(fc.record({ clock: clocks, clockMs: moments }), { minLength: 1 }), { maxLength: 2 });
 
-test('hosts whose clocks are ahead or behind agree on the time of each record, and on the period of its block', () => {
+test('hosts whose clocks are ahead or behind agree on the time of each record, and on the period of its block', async () => {
   const keepsTimes = fc.property(blocks, (all) => {
     const writer = new BlockWriter({ host: '', baseMs: 0, offsetMs: 0 });
     for (const steps of all) {
@@ -33,5 +33,5 @@ test('hosts whose clocks are ahead or behind agree on the time of each record, a
       expect([...readRecords(Buffer.from(bytes))]).toMatchObject(written);
     }
   });
-  fc.assert(keepsTimes, { numRuns: 50 });
+  await fc.assert(keepsTimes, { numRuns: 50 });
 });

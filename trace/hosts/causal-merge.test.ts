@@ -1,6 +1,6 @@
 /** Tests of the merge of hosts' records: a cause comes before its consequences, however far the clocks are off. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
 import { CausalMerge } from './causal-merge.ts';
@@ -141,8 +141,8 @@ function checkOrder(records: readonly TraceRecord[][], merged: readonly TraceRec
 
 const order = fc.array(fc.nat(2), { maxLength: 60 });
 
-test('the merged order keeps every cause before its consequences, whatever the clocks say', () => {
-  fc.assert(
+test('the merged order keeps every cause before its consequences, whatever the clocks say', async () => {
+  await fc.assert(
     fc.property(historySteps, clocks, order, fc.integer({ min: 1, max: 9 }), (steps, off, arrivals, blockOf) => {
       const records = play(steps, off);
       expect(checkOrder(records, feed(new CausalMerge(), records, arrivals, blockOf))).toEqual([]);
@@ -151,7 +151,7 @@ test('the merged order keeps every cause before its consequences, whatever the c
   );
 });
 
-test('a received message whose sending is lost is marked, and nothing else is', () => {
+test('a received message whose sending is lost is marked, and nothing else is', async () => {
   const lossy = fc.tuple(
     historySteps,
     clocks,
@@ -159,7 +159,7 @@ test('a received message whose sending is lost is marked, and nothing else is', 
     fc.integer({ min: 1, max: 9 }),
     fc.array(fc.nat(40), { maxLength: 8 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(lossy, ([steps, off, arrivals, blockOf, lost]) => {
       const whole = play(steps, off);
       const records = whole.map((all) =>

@@ -1,6 +1,6 @@
 /** Random histories of a run, as calls of a recorder, with the records that a reader must return for them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';

@@ -7,8 +7,7 @@ import type { EtcdFlags } from './flags.ts';
  * The history that is kept: revisions younger than a time, or a number of the latest ones; undefined keeps everything.
  */
 export type Retention =
-  | { readonly mode: 'periodic'; readonly periodMs: number }
-  | { readonly mode: 'revision'; readonly revisions: number };
+  { readonly mode: 'periodic'; readonly periodMs: number } | { readonly mode: 'revision'; readonly revisions: number };
 
 /** What periodic compaction remembers between its checks. */
 export interface CompactionHistory {

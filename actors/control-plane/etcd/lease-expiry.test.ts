@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { clearExpiry, emptyLeaseExpiry, nextExpiry, setExpiry, takeExpired } from './lease-expiry.ts';
 
@@ -30,9 +30,9 @@ test('a revocation that is not applied is proposed again after three seconds', (
   expect(nextExpiry(clock)).toBeUndefined();
 });
 
-test('the expiry times agree with a simple table, whatever is set and cleared', () => {
+test('the expiry times agree with a simple table, whatever is set and cleared', async () => {
   const step = fc.record({ id: fc.nat(5), at: fc.option(fc.nat(50)) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), fc.nat(50), (steps, now) => {
       const clock = emptyLeaseExpiry();
       const model = new Map<number, number>();

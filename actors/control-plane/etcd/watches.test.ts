@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type KvOp, prefixEnd } from '../../../protocol/messages/etcd.ts';
 import { isWithin } from './requests.ts';
@@ -143,12 +143,12 @@ const watched = fc
   .record({ key, rangeEnd: fc.constantFrom('', 'a0', 'b', 'c', '\0') })
   .filter(({ key, rangeEnd }) => rangeEnd === '' || rangeEnd === '\0' || key < rangeEnd);
 
-test('a watch from any revision gets exactly the later changes in its range, whenever it is opened', () => {
+test('a watch from any revision gets exactly the later changes in its range, whenever it is opened', async () => {
   const story = fc.array(
     fc.oneof(fc.array(op, { minLength: 1, maxLength: 3 }), fc.record({ watch: watched, from: fc.nat(20) })),
     { maxLength: 60 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(story, (steps) => {
       const store = emptyStore();
       const watches = emptyWatches();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { selectorFromLabels } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
@@ -68,11 +68,11 @@ const step = fc.record({
   priority: fc.nat(3),
 });
 
-test('after any changes, no node is overcommitted, sums are right, and hypothetical placements leave no trace', () => {
-  fc.assert(
+test('after any changes, no node is overcommitted, sums are right, and hypothetical placements leave no trace', async () => {
+  await fc.assert(
     fc.property(
       fc.array(step, { maxLength: 60 }),
-      fc.infiniteStream(fc.double({ min: 0, max: 0.999, noNaN: true })),
+      fc.iterator(fc.double({ min: 0, max: 0.999, noNaN: true }), { minLength: Number.POSITIVE_INFINITY }),
       (steps, draws) => {
         const random = () => draws.next().value as number;
         const cache = makeCache();
@@ -133,8 +133,8 @@ const nodeStep = fc.record({
   effects: fc.subarray(['NoSchedule', 'NoExecute', 'PreferNoSchedule']),
 });
 
-test('after any changes of nodes, the counts are the same as if all nodes were new', () => {
-  fc.assert(
+test('after any changes of nodes, the counts are the same as if all nodes were new', async () => {
+  await fc.assert(
     fc.property(fc.array(nodeStep, { maxLength: 30 }), (steps) => {
       const cache = makeCache();
       const nodes = new Map<string, Node>();

@@ -52,10 +52,7 @@ export interface PendingBinding {
 
 /** The purpose of a request to the API server, which is kept with the request. */
 export type SchedulerRequestNote =
-  | { about: 'bind' | 'doubt' | 'storage'; key: string; uid: string }
-  | ClaimNote
-  | VictimNote
-  | { about: 'write' };
+  { about: 'bind' | 'doubt' | 'storage'; key: string; uid: string } | ClaimNote | VictimNote | { about: 'write' };
 
 /** A request that is subject to the client's rate limit. */
 export type RateLimitedWrite =

@@ -73,7 +73,7 @@ function splitBytes(text: string, count: number): [string, string] | undefined {
 }
 
 function readChunks(text: string): [string, string] | 'invalid' | undefined {
-  for (let content = '', rest = text; ; ) {
+  for (let content = '', rest = text; ;) {
     const [line, size = ''] = /^(?:\r?\n)?([^\r\n]+)\r?\n/.exec(rest) ?? [];
     if (line === undefined) return undefined;
     const count = Number.parseInt(size, 16);

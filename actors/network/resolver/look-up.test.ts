@@ -38,7 +38,7 @@ describe('a look-up', () => {
     const text = 'nameserver 10.96.0.10\nnameserver 1.1.1.1\noptions timeout:1 attempts:2 no-aaaa\n';
     const resolver = makeResolver(parseResolvConf(text));
     const servers: (string | undefined)[] = [];
-    for (let query = firstQuery(resolver, 'web', 'shop'); ; ) {
+    for (let query = firstQuery(resolver, 'web', 'shop'); ;) {
       servers.push(query.server);
       const next = nextQuery(resolver, query);
       if (next === undefined) break;

@@ -40,10 +40,7 @@ type RuntimeRequest =
 
 /** Events that the runtime raises to itself. */
 type InternalEvent =
-  | { type: 'recovery.completed' }
-  | { type: 'kill.added' }
-  | { type: 'memory.reckoned' }
-  | { type: 'disk.reckoned' };
+  { type: 'recovery.completed' } | { type: 'kill.added' } | { type: 'memory.reckoned' } | { type: 'disk.reckoned' };
 
 const refuse = { actions: 'refuse' } as const;
 

@@ -222,7 +222,7 @@ export class FileSystem {
     const names = path.split('/');
     let at = '/';
     let inode = this.#inodeAt(at) as Inode;
-    for (let links = 0; names.length > 0; ) {
+    for (let links = 0; names.length > 0;) {
       const name = names.shift() ?? '';
       if (name === '' || name === '.') continue;
       const next = name === '..' ? parentOf(at) : joinPath(at, name);

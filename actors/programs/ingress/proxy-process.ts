@@ -36,12 +36,7 @@ export interface StatusUpdate {
 export type ProxyTimer = 'read' | 'sync' | { readonly endpoints: readonly ObjectDelta[] } | 'drain' | 'exit';
 /** `read` is also the request that asks whether the proxy may read. */
 export type ProxyNote =
-  | ProxyTimer
-  | 'read-node'
-  | { readonly polled: string }
-  | { readonly followed: string }
-  | StatusUpdate
-  | PassedRequest;
+  ProxyTimer | 'read-node' | { readonly polled: string } | { readonly followed: string } | StatusUpdate | PassedRequest;
 export type ProxyProcess = BuiltInProcess<IngressState, ProxyNote>;
 
 /** Returns where a proxy reads a resource, and with whose rights. A mesh proxy reads only its own namespace. */

@@ -1,6 +1,6 @@
 /** Tests of the index of routes: after any changes it has what a proxy would read from scratch. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ObjectDelta } from '../../../protocol/messages/informer.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
@@ -91,7 +91,7 @@ function factsOf(ingress: IngressState, resource: string, object: KubernetesObje
   return JSON.stringify([object, attached, backends, listeners, parents]);
 }
 
-test('has the routes of a new index, and names each object whose status may have changed', () => {
+test('has the routes of a new index, and names each object whose status may have changed', async () => {
   const property = fc.property(fc.array(change, { minLength: 120, maxLength: 160 }), (changes) => {
     const ingress = makeIngressState(traefik);
     const shown = new Map<KubernetesObject, string>();
@@ -107,5 +107,5 @@ test('has the routes of a new index, and names each object whose status may have
       }
     }
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });

@@ -32,7 +32,7 @@ export function editParameter(turn: ProcessTurn, value: string, edit: string, ex
     return isEnd ? value.slice(0, value.length - length) + replacement : replacement + value.slice(length);
   }
   let result = '';
-  for (let at = 0; at < value.length; ) {
+  for (let at = 0; at < value.length;) {
     const length = matchingLengths(turn, pattern, value.slice(at)).at(-1) ?? 0;
     result += length === 0 ? value.charAt(at) : replacement;
     at += length || 1;

@@ -62,7 +62,7 @@ export function replaceMatches(
   let result = '';
   let done = 0;
   let lastEnd = -1;
-  for (let from = 0, count = 0; from <= text.length && count < countMax; ) {
+  for (let from = 0, count = 0; from <= text.length && count < countMax;) {
     const found = pattern.expression.findGroups(text, from);
     if (found === undefined) break;
     const end = found.index + (found.groups[0] ?? '').length;

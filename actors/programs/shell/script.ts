@@ -88,12 +88,7 @@ export interface SkippedLoop {
 
 /** Where output goes: to the script's own streams, nowhere, into a pipe, to the end of a file, or to the container's log. */
 export type OutputTarget =
-  | 'stdout'
-  | 'stderr'
-  | 'null'
-  | number
-  | { readonly path: string }
-  | { readonly log: 'stdout' | 'stderr' };
+  'stdout' | 'stderr' | 'null' | number | { readonly path: string } | { readonly log: 'stdout' | 'stderr' };
 
 /** The pipe that a process reads, 0 for none, and where it writes. */
 export interface Stdio {

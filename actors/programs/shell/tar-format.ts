@@ -60,7 +60,7 @@ function header(name: string, size: number, type: string): Uint8Array {
 export function readTar(bytes: Uint8Array): TarFile[] | undefined {
   const files: TarFile[] = [];
   let name = '';
-  for (let at = 0; at + block <= bytes.length; ) {
+  for (let at = 0; at + block <= bytes.length;) {
     const text = (from: number, length: number) =>
       textBefore(decodeBytes(bytes.subarray(at + from, at + from + length)), '\0');
     const own = text(0, 100);

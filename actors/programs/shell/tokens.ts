@@ -34,7 +34,7 @@ export function tokenize(text: string, { operatorForm, wordEnd, parenthesesForm 
     form.lastIndex = at;
     return form.test(text) ? form.lastIndex : undefined;
   };
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const blankEnd = endOf(blankForm, at);
     if (blankEnd !== undefined) {
       at = blankEnd;
@@ -88,7 +88,7 @@ function readDocument(text: string, from: number, { token, document, stripsTabs 
 /** Returns a word that expands as a here-document does, in which a double quote is an ordinary character. */
 function inDoubleQuotes(body: string): string {
   let word = '';
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     const end = /["']/.test(body.charAt(at)) || body.startsWith("$'", at) ? at + 1 : endOfPart(body, at);
     const part = body.slice(at, end);
     word += part === '"' ? '\\"' : part === '\\"' ? '\\\\\\"' : part;

@@ -38,8 +38,7 @@ export function lookUp(pointer: Pointer, reference: JsonObject): JsonObject | un
 
 /** The data of a ConfigMap or Secret, or why it is not known. One that SOPS has encrypted still shows its keys. */
 export type ReferredData =
-  | { readonly data: Record<string, string> }
-  | { readonly part: UnreadPart; readonly only?: string[] };
+  { readonly data: Record<string, string> } | { readonly part: UnreadPart; readonly only?: string[] };
 
 /** Returns what an entry of `valuesFrom` or `substituteFrom` refers to. Even an optional one may exist in the cluster. */
 export function dataOf(pointer: Pointer, { kind, name }: JsonObject): ReferredData {

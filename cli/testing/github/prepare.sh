@@ -3,8 +3,8 @@
 set -euo pipefail
 
 version=$(node --version 2>/dev/null) || version=none
-if ! [[ $version =~ ^v([0-9]+)\.([0-9]+) ]] || ((BASH_REMATCH[1] * 1000 + BASH_REMATCH[2] < 20019)); then
-  echo "::error::Troupe needs Node 20.19 or newer, and this runner has $version. Add actions/setup-node before this step."
+if ! [[ $version =~ ^v([0-9]+) ]] || ((BASH_REMATCH[1] < 26)); then
+  echo "::error::Troupe needs Node 26 or newer, and this runner has $version. Add actions/setup-node before this step."
   exit 2
 fi
 

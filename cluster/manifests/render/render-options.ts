@@ -93,6 +93,4 @@ export type FetchedChart = { readonly folder: string; readonly note: string } | 
 
 /** What a tool has printed; undefined if it is not installed. `details` is the whole error. */
 export type ToolResult =
-  | { readonly text: string }
-  | { readonly error: string; readonly details?: string; readonly fix?: string }
-  | undefined;
+  { readonly text: string } | { readonly error: string; readonly details?: string; readonly fix?: string } | undefined;

@@ -8,8 +8,7 @@ import type { LaunchPlan, Repairs, ServerContext, ServerEvent, ServerInput } fro
 
 /** What the statechart asks its host to do at once. */
 export type ServerEffect =
-  | { readonly type: 'print' | 'warn'; readonly line: string }
-  | { readonly type: 'markRefilled' | 'resumeServer' };
+  { readonly type: 'print' | 'warn'; readonly line: string } | { readonly type: 'markRefilled' | 'resumeServer' };
 
 /** The result of an action. */
 type Outcome = Partial<ServerContext> & { readonly effects?: readonly ServerEffect[] };

@@ -61,7 +61,7 @@ export function assertConforms(definition: ActorDefinition, options: Conformance
   const types = eventTypes(definition);
   for (let seed = 1; seed <= seeds; seed += 1) {
     const random = streamOf(`${salt} ${definition.kind} ${seed}`);
-    for (let left = steps; left > 0; ) {
+    for (let left = steps; left > 0;) {
       const instance = new ChartPair(definition, charts, `${salt} ${seed} ${left}`, tried);
       for (instance.start(); left > 0 && instance.isAlive; left -= 1)
         instance.step(nextEvent(random, types, instance.timers), random);

@@ -19,7 +19,7 @@ export function unreachableStates(definition: ActorDefinition): string[] {
   const table = compileChart(definition);
   const reached = new Set(planStart(table.root).nodes);
   // Every round adds the states that the transitions of the previous round reach, until there are no new ones.
-  for (let before = 0; before < reached.size; ) {
+  for (let before = 0; before < reached.size;) {
     before = reached.size;
     for (const node of [...reached]) enterAll(possibleTransitions(table, node, reached), reached);
   }

@@ -5,15 +5,7 @@ import { type ExploreLimits, type SearchedFault, searchedFaults } from '../../..
 
 /** What a fault does to a program. Two bugs with one symptom are told apart by the harms that they need. */
 export type Harm =
-  | 'kill'
-  | 'power cut'
-  | 'silence'
-  | 'repetition'
-  | 'clock'
-  | 'api'
-  | 'failed sync'
-  | 'full volume'
-  | 'damage';
+  'kill' | 'power cut' | 'silence' | 'repetition' | 'clock' | 'api' | 'failed sync' | 'full volume' | 'damage';
 
 interface FaultKind {
   /** For the list of faults that were never tried. */

@@ -35,7 +35,7 @@ export function About() {
     <div class="start-about">
       <section id="install" tabIndex={-1}>
         <h2>Install Troupe</h2>
-        <p>The command runs the same cluster on your machine. In a checkout, with Node 20.19 or newer:</p>
+        <p>The command runs the same cluster on your machine. In a checkout, with Node 26 or newer:</p>
         <pre>
           <code>{'npm ci\nnpm install -g .\ntroupe run guestbook'}</code>
         </pre>

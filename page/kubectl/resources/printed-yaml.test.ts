@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { writeYaml } from '../../../protocol/kubernetes/kubectl/printing/yaml.ts';
 import { readYamlDocuments } from './yaml-problems.ts';
 
-it('writes what reads back as the same data', () => {
+it('writes what reads back as the same data', async () => {
   const text = fc.oneof(
     fc.string(),
     fc.string({ unit: 'binary' }),
@@ -36,7 +36,7 @@ it('writes what reads back as the same data', () => {
       fc.dictionary(text, tie('tree'), { maxKeys: 4, noNullPrototype: true }),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(text, tree, { minKeys: 1, maxKeys: 4, noNullPrototype: true }), (value) => {
       expect(readYamlDocuments(writeYaml(value))).toEqual([{ value }]);
     }),

@@ -21,7 +21,7 @@ export async function runPipeline(
 ): Promise<number> {
   let stdin = input;
   let exitCode = 0;
-  for (let next = 0; next < commands.length; ) {
+  for (let next = 0; next < commands.length;) {
     const program = commands[next++]!;
     const filters: TextFilter[] = [];
     while (next < commands.length && isFilter(commands[next]!.words)) filters.push(makeFilter(commands[next++]!.words));

@@ -102,8 +102,8 @@ const words = [
 ];
 
 describe('an expression from any text', () => {
-  it('with any characters has an expected outcome', () => {
-    fc.assert(
+  it('with any characters has an expected outcome', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: anyCharacter, maxLength: 60 }),
         (text) => typeof describeOutcome(text) === 'string',
@@ -111,11 +111,11 @@ describe('an expression from any text', () => {
     );
   });
 
-  it('with the words of the language has an expected outcome', () => {
+  it('with the words of the language has an expected outcome', async () => {
     const texts = fc
       .array(fc.constantFrom(...words), { maxLength: 25 })
       .map((parts) => parts.join(' ').replace(/ \./g, '.'));
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => typeof describeOutcome(text) === 'string'),
       { numRuns: 1000 },
     );
@@ -165,8 +165,8 @@ const expressions = fc.letrec<{ one: string }>((tie) => ({
   ),
 }));
 
-it('an expression with valid syntax has the same outcome each time', () => {
-  fc.assert(
+it('an expression with valid syntax has the same outcome each time', async () => {
+  await fc.assert(
     fc.property(expressions.one, (text) => {
       // Without static types, far more expressions reach the evaluation.
       const loose = text.replaceAll(/self\.\w/g, (part) => `dyn(${part})`);

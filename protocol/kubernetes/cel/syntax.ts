@@ -17,14 +17,7 @@ export interface MapEntry extends ListItem {
  * The macros that iterate over a list or the keys of a map. With two variables, `map` is called `transformList`.
  */
 export type ComprehensionMacro =
-  | 'all'
-  | 'exists'
-  | 'exists_one'
-  | 'map'
-  | 'filter'
-  | 'sortBy'
-  | 'transformMap'
-  | 'transformMapEntry';
+  'all' | 'exists' | 'exists_one' | 'map' | 'filter' | 'sortBy' | 'transformMap' | 'transformMapEntry';
 
 interface ExpressionBase {
   /** The offset in the text at which errors about the expression are shown. */

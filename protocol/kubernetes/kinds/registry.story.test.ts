@@ -89,8 +89,8 @@ describe('every kind', () => {
     const strategy = strategyOf(groupResource(kind));
     const objects = anyObject(apiVersionOf(kind), kind.kind, kind.namespaced).map(deepFreeze);
 
-    it(`${kind.kind}: accepts all values of its schema without an exception, and never modifies its input`, () => {
-      fc.assert(
+    it(`${kind.kind}: accepts all values of its schema without an exception, and never modifies its input`, async () => {
+      await fc.assert(
         fc.property(objects, objects, (input, otherInput) => {
           const object = deepFreeze(strategy.prepareForCreate(strategy.applyDefaults(decodeObject(input).object)));
           const old = deepFreeze(strategy.prepareForCreate(strategy.applyDefaults(decodeObject(otherInput).object)));
@@ -103,8 +103,8 @@ describe('every kind', () => {
       );
     });
 
-    it(`${kind.kind}: an update without changes returns the same object and causes no errors`, () => {
-      fc.assert(
+    it(`${kind.kind}: an update without changes returns the same object and causes no errors`, async () => {
+      await fc.assert(
         fc.property(objects, (input) => {
           const stored = strategy.prepareForCreate(strategy.applyDefaults(decodeObject(input).object));
           const again = strategy.prepareForUpdate(strategy.applyDefaults(decodeObject(stored).object), stored);

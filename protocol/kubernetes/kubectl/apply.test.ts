@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { KubernetesObject } from '../../objects.ts';
 import { lastAppliedAnnotation } from '../apply/last-applied.ts';
@@ -189,8 +189,8 @@ describe('any two manifests that are applied one after the other', () => {
     { requiredKeys: ['containers'] },
   );
 
-  test('leave the server with the second one', () => {
-    fc.assert(
+  test('leave the server with the second one', async () => {
+    await fc.assert(
       fc.property(spec, spec, (first, second) => {
         const live = withLastApplied(object('Pod', first));
         const after = object('Pod', second);

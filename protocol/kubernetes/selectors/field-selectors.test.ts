@@ -25,13 +25,13 @@ describe('a field selector', () => {
     refusal('a=b\\', 'invalid field selector: invalid escape sequence: \\');
   });
 
-  it('can have any value, if special characters are escaped', () => {
+  it('can have any value, if special characters are escaped', async () => {
     const terms = fc.record({
       field: fc.constantFrom('metadata.name', 'spec.nodeName'),
       op: fc.constantFrom('=' as const, '!=' as const),
       value: fc.string(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(terms, (term) => {
         const escaped = term.value.replace(/[\\,=]/g, '\\$&');
         expect(parseFieldSelector(`${term.field}${term.op}${escaped}`)).toEqual([term]);

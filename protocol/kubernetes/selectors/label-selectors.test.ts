@@ -156,8 +156,8 @@ const requirements = fc.oneof(
 );
 
 describe('formatting selectors', () => {
-  it('returns a text that parses to the same selector', () => {
-    fc.assert(
+  it('returns a text that parses to the same selector', async () => {
+    await fc.assert(
       fc.property(fc.array(requirements, { maxLength: 4 }), (given) => {
         const parsed = given
           .map(({ key, operator, values }) => makeRequirement(key, operator, values))
@@ -168,7 +168,7 @@ describe('formatting selectors', () => {
     );
   });
 
-  it('keeps the meaning: no object matches both a requirement and its opposite', () => {
+  it('keeps the meaning: no object matches both a requirement and its opposite', async () => {
     const opposites = {
       '=': '!=',
       '==': '!=',
@@ -178,7 +178,7 @@ describe('formatting selectors', () => {
       exists: '!',
       '!': 'exists',
     } as const;
-    fc.assert(
+    await fc.assert(
       fc.property(requirements, fc.dictionary(keys, values), ({ key, operator, values }, labels) => {
         const one = { requirements: [makeRequirement(key, operator, values)], matchesNothing: false };
         const other = { requirements: [makeRequirement(key, opposites[operator], values)], matchesNothing: false };

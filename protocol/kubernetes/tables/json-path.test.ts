@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { JsonPathError, parseJsonPath } from './json-path.ts';
 import { findByPath } from './json-path-walk.ts';
@@ -141,7 +141,7 @@ test('a path that visits too many values is an error', () => {
   expect(() => findByPath(parseJsonPath('..'), { long })).toThrow('too many values');
 });
 
-test('any text is parsed or refused, and any path is evaluated or does not match', () => {
+test('any text is parsed or refused, and any path is evaluated or does not match', async () => {
   const piece = fc.constantFrom(
     '.',
     '..',
@@ -171,7 +171,7 @@ test('any text is parsed or refused, and any path is evaluated or does not match
     fc.array(piece, { maxLength: 12 }).map((pieces) => pieces.join('')),
     fc.string(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.jsonValue(), (path, value) => {
       try {
         expect(Array.isArray(findByPath(parseJsonPath(path), value))).toBe(true);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { resourceKinds } from '../resources.ts';
 import type { KindTable } from './column.ts';
@@ -148,8 +148,8 @@ test('every kind has a table with a column for the name', () => {
   }
 });
 
-test('a row has a valid cell for each column, whatever the object is', () => {
-  fc.assert(
+test('a row has a valid cell for each column, whatever the object is', async () => {
+  await fc.assert(
     fc.property(fc.oneof(object, anything), (stored) => {
       // Converted to JSON and back, like an object from a disk.
       const object: unknown = JSON.parse(JSON.stringify(stored));

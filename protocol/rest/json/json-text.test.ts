@@ -1,6 +1,6 @@
 /** JSON syntax errors in the words of Go's decoder. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { examineJson } from './json-text.ts';
 
@@ -32,14 +32,14 @@ describe('a text that is not JSON', () => {
     expect(() => JSON.parse(text)).toThrow();
   });
 
-  it('is recognized exactly as JSON.parse does', () => {
+  it('is recognized exactly as JSON.parse does', async () => {
     const nearly = fc
       .tuple(fc.json(), fc.nat(), fc.string({ maxLength: 2 }), fc.nat(2))
       .map(([text, at, added, cut]) => {
         const position = text.length === 0 ? 0 : at % text.length;
         return text.slice(0, position) + added + text.slice(position + cut);
       });
-    fc.assert(
+    await fc.assert(
       fc.property(nearly, (text) => {
         let isGood = true;
         try {

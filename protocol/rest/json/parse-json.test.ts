@@ -1,13 +1,13 @@
 /** JSON bodies are parsed at once, and examined only where something is wrong. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { examineJson } from './json-text.ts';
 import { parseJson } from './parse-json.ts';
 
 describe('a JSON body', () => {
-  it('is the value that JSON.parse returns', () => {
-    fc.assert(
+  it('is the value that JSON.parse returns', async () => {
+    await fc.assert(
       fc.property(fc.json(), (text) => {
         fc.pre(!/\d{16}/.test(text));
         expect(parseJson(text)).toEqual({ value: JSON.parse(text), duplicates: [], problem: undefined });

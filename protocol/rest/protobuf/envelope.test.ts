@@ -1,6 +1,6 @@
 /** Objects in protobuf: requests of real clients are decoded, and invalid ones refused in Kubernetes's words. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
 import { readEnvelope } from './envelope.ts';
 import { captures } from './testing/captures.ts';
@@ -164,7 +164,7 @@ function lengthOf({ length }: readonly number[]): number[] {
   }
 }
 
-test('any bytes are either decoded or refused', () => {
+test('any bytes are either decoded or refused', async () => {
   const good = captures.map(({ body }) => bytesOf(body));
   const spoilt = fc
     .tuple(fc.constantFrom(...good), fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 5 }), fc.nat())
@@ -174,7 +174,7 @@ test('any bytes are either decoded or refused', () => {
       return cut % 3 === 0 ? copy.subarray(0, cut % copy.length) : copy;
     });
   const random = fc.uint8Array().map((bytes) => Uint8Array.from([...prefix, ...bytes]));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(spoilt, random, fc.uint8Array()), (bytes) => {
       const found = readEnvelope(bytes, assumed);
       if ('object' in found) JSON.stringify(found.object);

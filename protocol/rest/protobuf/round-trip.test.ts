@@ -1,6 +1,6 @@
 /** Encoded objects decode to the same objects for every kind, and have the bytes that Kubernetes writes. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
 import { resourceKinds } from '../../kubernetes/resources.ts';
 import { kinds } from '../../kubernetes/schema/openapi-fields.ts';
@@ -16,10 +16,10 @@ describe('a request of kubectl', () => {
 });
 
 describe('an object survives encoding and decoding', () => {
-  it.each(Object.keys(kinds))('%s', (key) => {
+  it.each(Object.keys(kinds))('%s', async (key) => {
     const [apiVersion = '', kind = ''] = key.split(' ');
     const objects = messagesOf(messageNameOf(apiVersion, kind) ?? '', 5);
-    fc.assert(
+    await fc.assert(
       fc.property(objects, (fields) => {
         const object = { kind, apiVersion, ...(fields as object) };
         const read = readEnvelope(writeEnvelope(object) ?? new Uint8Array(), { apiVersion: '', kind: '' });

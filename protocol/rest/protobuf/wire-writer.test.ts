@@ -1,6 +1,6 @@
 /** The writer gives the same bytes as that of protobufjs. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import protobuf from 'protobufjs';
 import { expect, test } from 'vitest';
 import { WireWriter } from './wire-writer.ts';
@@ -31,11 +31,11 @@ function writeTheirs(writer: protobuf.Writer, one: Value): protobuf.Writer {
   return one.reduce(writeTheirs, writer.fork()).ldelim();
 }
 
-test('texts, integers and embedded messages of any length', () => {
+test('texts, integers and embedded messages of any length', async () => {
   const property = fc.property(value, (one) => {
     const writer = new WireWriter();
     writeOurs(writer, one);
     expect(Buffer.compare(writer.written, writeTheirs(protobuf.Writer.create(), one).finish())).toBe(0);
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

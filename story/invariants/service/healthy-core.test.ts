@@ -1,6 +1,6 @@
 /** Holds the healthy core against a judge that tries every set of members, on drawn faults. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { FaultReach } from '../../play/fault-record.ts';
 import { phasesOf, type TimedFault, withDowntime } from './healthy-core.ts';
@@ -69,7 +69,7 @@ function judge(names: readonly string[], drawn: readonly Drawn[]) {
   return { hasMajority: cores.length > 0, isClean: cores.some(isClean) };
 }
 
-test('service is demanded only of a whole majority, and of a plain Raft exactly if the rest is out of its way', () => {
+test('service is demanded only of a whole majority, and of a plain Raft exactly if the rest is out of its way', async () => {
   const seen = new Set<string | undefined>();
   const cases = fc.oneof(drawnCases(['a', 'b', 'c']), drawnCases(['a', 'b', 'c', 'd', 'e']));
   const agrees = fc.property(cases, ({ names, drawn }) => {
@@ -80,7 +80,7 @@ test('service is demanded only of a whole majority, and of a plain Raft exactly 
     if (demand !== undefined) expect(hasMajority).toBe(true);
     expect(demand === 'nothing' || demand === 'minority').toBe(isClean);
   });
-  fc.assert(agrees, { numRuns: 3000 });
+  await fc.assert(agrees, { numRuns: 3000 });
   expect(seen.size).toBe(5);
 });
 

@@ -50,5 +50,5 @@ export function loops() {
 }
 
 export function fillsHeap() {
-  for (const all = []; ; ) all.push(Array(1e6).fill(all.length));
+  for (const all = []; ;) all.push(Array(1e6).fill(all.length));
 }

@@ -1,6 +1,6 @@
 /** Decisions of the horizontal pod autoscaler. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { autoscalerReconciler } from '../../../actors/control-plane/controller-manager/podautoscaler/controller.ts';
 import {
   type AutoscalerHistory,

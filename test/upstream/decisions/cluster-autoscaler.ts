@@ -1,6 +1,6 @@
 /** The cluster autoscaler: which groups grow for pods that find no node, and which nodes are not needed. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Effect } from '../../../actors/addons/cluster-autoscaler/effects.ts';
 import { flags } from '../../../actors/addons/cluster-autoscaler/flags.ts';
 import { scan } from '../../../actors/addons/cluster-autoscaler/scan.ts';

@@ -1,6 +1,6 @@
 /** Decisions of the CronJob controller. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { cronJobReconciler } from '../../../actors/control-plane/controller-manager/cronjob/controller.ts';
 import { findMissed, untilNextMs } from '../../../actors/control-plane/controller-manager/cronjob/due.ts';
 import { timetableOf } from '../../../actors/control-plane/controller-manager/cronjob/timetable.ts';

@@ -1,6 +1,6 @@
 /** Decisions of the controller of DaemonSets. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { daemonSetReconciler } from '../../../actors/control-plane/controller-manager/daemonset/controller.ts';
 import { newRevision, revisionLabel } from '../../../actors/control-plane/controller-manager/history/revisions.ts';
 import type { DaemonSet, KubernetesObject } from '../../../protocol/objects.ts';

@@ -1,6 +1,6 @@
 /** Decisions of the deployment controller. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { deploymentReconciler } from '../../../actors/control-plane/controller-manager/deployment/controller.ts';
 import { fencepostsOf } from '../../../actors/control-plane/controller-manager/deployment/rolling.ts';
 import type { Deployment, KubernetesObject } from '../../../protocol/objects.ts';

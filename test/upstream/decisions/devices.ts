@@ -1,6 +1,6 @@
 /** Which devices claims get. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { makeStore, putObject } from '../../../actors/client-go/store.ts';
 import {
   countAllocation,

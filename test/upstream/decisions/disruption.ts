@@ -1,6 +1,6 @@
 /** Decisions of the controller of PodDisruptionBudgets. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { disruptionReconciler } from '../../../actors/control-plane/controller-manager/disruption/controller.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { controlledBy, makePod, past, podState, portion, rarely, timeBefore } from '../cluster-inputs.ts';

@@ -1,6 +1,6 @@
 /** The DNS settings and the hosts file that the kubelet gives a pod. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { writeHostsFile } from '../../../actors/network/resolver/hosts-file.ts';
 import { podDns } from '../../../actors/network/resolver/pod-dns.ts';
 import { parseResolvConf } from '../../../actors/network/resolver/resolv-conf.ts';

@@ -1,6 +1,6 @@
 /** Decisions of the controllers of EndpointSlices and Endpoints. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { endpointsReconciler } from '../../../actors/control-plane/controller-manager/endpoint/controller.ts';
 import { endpointSliceReconciler } from '../../../actors/control-plane/controller-manager/endpointslice/controller.ts';
 import { endpointSliceMirroringReconciler } from '../../../actors/control-plane/controller-manager/endpointslicemirroring/controller.ts';

@@ -1,6 +1,6 @@
 /** The kubelet's eviction manager: its thresholds, the conditions of its node, and whom it evicts, look by look. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isCritical } from '../../../actors/node/kubelet/admission/admission.ts';
 import { graceSecondsOf } from '../../../actors/node/kubelet/eviction/eviction.ts';
 import { describeEviction } from '../../../actors/node/kubelet/eviction/eviction-message.ts';

@@ -1,6 +1,6 @@
 /** Decisions of the garbage collector. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { add } from '../../../actors/client-go/work-queue.ts';
 import { patchedObject } from '../../../actors/control-plane/apiserver/verbs/patch.ts';
 import { garbageCollectorReconciler as reconciler } from '../../../actors/control-plane/controller-manager/garbage-collector/controller.ts';

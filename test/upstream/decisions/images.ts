@@ -1,6 +1,6 @@
 /** The kubelet on a full disk: which images it deletes, and which pods it evicts. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type PodUsage, rankForDisk } from '../../../actors/node/kubelet/eviction/pod-ranking.ts';
 import { bytesToFree, chooseImages } from '../../../actors/node/kubelet/image-collection/choose-images.ts';
 import type { Pod } from '../../../protocol/objects.ts';

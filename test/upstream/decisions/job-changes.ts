@@ -1,6 +1,6 @@
 /** The validation of changes of Jobs. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { FieldError } from '../../../protocol/kubernetes/field-errors.ts';
 import { jobKind } from '../../../protocol/kubernetes/kinds/batch/job/job.ts';
 import type { Job } from '../../../protocol/objects.ts';

@@ -1,7 +1,7 @@
 /** Decisions of the Job controller. */
 
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jobReconciler } from '../../../actors/control-plane/controller-manager/job/controller.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { controlledBy, past, rarely, timeBefore } from '../cluster-inputs.ts';

@@ -1,6 +1,6 @@
 /** The kubelet: classes of pods, who is killed and evicted first, what restarts, and what a pod's status says. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type PodUsage, rankForMemory } from '../../../actors/node/kubelet/eviction/pod-ranking.ts';
 import { type BackOffEntry, backOffLeftMs, nextBackOff } from '../../../actors/node/pod/container-worker/backoff.ts';
 import { oomScoreAdjustment } from '../../../actors/node/pod/container-worker/config/oom-score.ts';

@@ -1,6 +1,6 @@
 /** Decisions of the namespace controller. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { namespaceReconciler } from '../../../actors/control-plane/controller-manager/namespace/controller.ts';
 import { testController } from '../../../actors/control-plane/controller-manager/testing/stage.ts';
 import type { KubernetesObject, Namespace } from '../../../protocol/objects.ts';

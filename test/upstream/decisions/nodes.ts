@@ -1,6 +1,6 @@
 /** Decisions about silent and tainted nodes, and about ended Jobs. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   healthWhenMarked,
   type NodeHealth,

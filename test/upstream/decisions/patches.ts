@@ -1,6 +1,6 @@
 /** Patches: strategic merge with its directives, that of `kubectl apply`, and JSON merge patch. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { JsonObject } from '../../../protocol/json-object.ts';
 import { threeWayPatch } from '../../../protocol/kubernetes/kubectl/three-way-patch.ts';
 import { mergePatch } from '../../../protocol/kubernetes/patch/merge-patch.ts';
@@ -80,9 +80,11 @@ function withDirectives(value: unknown, choose: () => number): unknown {
   return patch;
 }
 
-const patch = fc.tuple(object, fc.infiniteStream(fc.nat(40))).map(([value, choices]) => {
-  return withDirectives(value, () => choices.next().value as number) as Fields;
-});
+const patch = fc
+  .tuple(object, fc.iterator(fc.nat(40), { minLength: Number.POSITIVE_INFINITY }))
+  .map(([value, choices]) => {
+    return withDirectives(value, () => choices.next().value as number) as Fields;
+  });
 
 function attempt(merge: () => unknown): unknown {
   try {

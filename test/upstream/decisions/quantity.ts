@@ -1,6 +1,6 @@
 /** Quantities: how they are read, written, compared and added. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   addQuantities,
   canonicalQuantity,

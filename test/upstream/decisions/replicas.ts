@@ -1,6 +1,6 @@
 /** Decisions of the controllers of ReplicaSets and ReplicationControllers. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   replicaSetReconciler,
   replicationReconciler,

@@ -1,6 +1,6 @@
 /** The scheduler: which nodes fit a pod, and how much each plugin prefers a node. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   makeCache,
   nodesInOrder,

@@ -1,6 +1,6 @@
 /** Selectors of labels and fields: how they are read and written, and what they match. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FieldSelectorError, parseFieldSelector } from '../../../protocol/kubernetes/selectors/field-selectors.ts';
 import {
   formatSelector,

@@ -1,6 +1,6 @@
 /** Decisions of the controller of StatefulSets. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { newRevision, revisionLabel } from '../../../actors/control-plane/controller-manager/history/revisions.ts';
 import { statefulSetReconciler } from '../../../actors/control-plane/controller-manager/statefulset/controller.ts';
 import type { KubernetesObject, StatefulSet } from '../../../protocol/objects.ts';

@@ -1,6 +1,6 @@
 /** What `kubectl get` shows of an object. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { randomObjectsOf } from '../../../gateway/testing/random-objects.ts';
 import { conversionOf } from '../../../protocol/kubernetes/conversion.ts';
 import { decodeObject } from '../../../protocol/kubernetes/decoding/decode.ts';

@@ -1,6 +1,6 @@
 /** Volumes: how many fit on a node, which zone they are in, and who needs them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { putObject } from '../../../actors/client-go/store.ts';
 import { hasStopped } from '../../../actors/control-plane/controller-manager/attachdetach/cache.ts';
 import { makeCache, nodesInOrder, putNode, putPod } from '../../../actors/control-plane/scheduler/cache.ts';

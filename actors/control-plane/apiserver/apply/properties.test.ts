@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deepFreeze } from '../../../../protocol/freeze.ts';
 import { changesBetween, writtenFields } from '../../../../protocol/kubernetes/apply/changes.ts';
@@ -79,8 +79,8 @@ const paths = (set: FieldSet) => pathsOf(set).map((path) => path.join('/'));
 describe('sets of fields', () => {
   const sets = fc.tuple(frozen, frozen).map(([a, b]) => [fieldSetOf(a, documentSchema), fieldSetOf(b, documentSchema)]);
 
-  it('are the same after they are written and parsed', () => {
-    fc.assert(
+  it('are the same after they are written and parsed', async () => {
+    await fc.assert(
       fc.property(frozen, (document) => {
         const set = fieldSetOf(document, documentSchema);
         expect(parseFieldSet(JSON.parse(JSON.stringify(writeFieldSet(set))))).toEqual(set);
@@ -89,8 +89,8 @@ describe('sets of fields', () => {
     );
   });
 
-  it('have a union, an intersection and a difference by path', () => {
-    fc.assert(
+  it('have a union, an intersection and a difference by path', async () => {
+    await fc.assert(
       fc.property(sets, ([a = noFields, b = noFields]) => {
         const leftPaths = new Set(paths(a));
         const right = new Set(paths(b));
@@ -106,8 +106,8 @@ describe('sets of fields', () => {
 });
 
 describe('merging', () => {
-  it('returns the applied values, and keeps the others', () => {
-    fc.assert(
+  it('returns the applied values, and keeps the others', async () => {
+    await fc.assert(
       fc.property(frozen, frozen, (live, config) => {
         const merged = mergeApplied(live, config, documentSchema);
         const changes = changesBetween(config, merged, documentSchema);
@@ -117,8 +117,8 @@ describe('merging', () => {
     );
   });
 
-  it('returns the same object if it is merged with itself', () => {
-    fc.assert(
+  it('returns the same object if it is merged with itself', async () => {
+    await fc.assert(
       fc.property(frozen, frozen, (live, config) => {
         const merged = mergeApplied(live, config, documentSchema);
         expect(mergeApplied(merged, config, documentSchema)).toBe(merged);
@@ -128,8 +128,8 @@ describe('merging', () => {
 });
 
 describe('an apply', () => {
-  it('changes nothing the second time', () => {
-    fc.assert(
+  it('changes nothing the second time', async () => {
+    await fc.assert(
       fc.property(frozen, frozen, (other, config) => {
         const once = apply(apply(nothing, 'other', other), 'own', config);
         const twice = apply(once, 'own', config);
@@ -139,8 +139,8 @@ describe('an apply', () => {
     );
   });
 
-  it('that is withdrawn restores the object and its managers', () => {
-    fc.assert(
+  it('that is withdrawn restores the object and its managers', async () => {
+    await fc.assert(
       fc.property(agreed, agreed, (other, config) => {
         const before = apply(nothing, 'other', other);
         const after = apply(apply(before, 'own', config, false), 'own', {});
@@ -150,8 +150,8 @@ describe('an apply', () => {
     );
   });
 
-  it('of one configuration after another leaves only the last one of each manager', () => {
-    fc.assert(
+  it('of one configuration after another leaves only the last one of each manager', async () => {
+    await fc.assert(
       fc.property(agreed, agreed, agreed, (first, other, then) => {
         const before = apply(apply(nothing, 'own', first, false), 'other', other, false);
         const after = apply(before, 'own', then, false);
@@ -161,13 +161,15 @@ describe('an apply', () => {
       }),
       // This case was found by a random run: the values of the second apply already exist.
       {
-        examples: [[{ inner: { text: 'a' } }, { labels: { a: 'a' }, inner: { text: 'a' } }, { inner: { text: 'a' } }]],
+        examples: [
+          [{ inner: { text: 'a' } }, { labels: { a: 'a' } as never, inner: { text: 'a' } }, { inner: { text: 'a' } }],
+        ],
       },
     );
   });
 
-  it('assigns the applied fields to the manager, and removes taken ones from the others', () => {
-    fc.assert(
+  it('assigns the applied fields to the manager, and removes taken ones from the others', async () => {
+    await fc.assert(
       fc.property(frozen, frozen, (other, config) => {
         const { object, managers } = apply(update(nothing, 'other', other), 'own', config);
         const [own] = [...managers.values()].filter(({ manager }) => manager === 'own');
@@ -180,8 +182,8 @@ describe('an apply', () => {
     );
   });
 
-  it('of existing values has no conflicts', () => {
-    fc.assert(
+  it('of existing values has no conflicts', async () => {
+    await fc.assert(
       fc.property(frozen, (document) => {
         const before = update(nothing, 'other', document);
         const { object, managers } = apply(before, 'own', document, false);
@@ -195,8 +197,8 @@ describe('an apply', () => {
 });
 
 describe('an update', () => {
-  it('assigns the new fields to the writer, and removes deleted fields from all managers', () => {
-    fc.assert(
+  it('assigns the new fields to the writer, and removes deleted fields from all managers', async () => {
+    await fc.assert(
       fc.property(frozen, frozen, (first, second) => {
         const { managers } = update(update(nothing, 'first', first), 'second', second);
         const there = union(
@@ -211,8 +213,8 @@ describe('an update', () => {
     );
   });
 
-  it('leaves managers that are the same after they are written and parsed', () => {
-    fc.assert(
+  it('leaves managers that are the same after they are written and parsed', async () => {
+    await fc.assert(
       fc.property(frozen, frozen, (first, second) => {
         const { managers } = apply(update(nothing, 'first', first), 'second', second);
         const written = writeManagers(managers);

@@ -127,9 +127,7 @@ export interface UpdateHandler<Own, Pause extends string = never, Exit extends A
 
 /** The step after a decision on an object that etcd has just returned. */
 type WriteStep<Own, Pause extends string> =
-  | StepTo<UpdateStages<Own>, 'committing'>
-  | StepTo<Record<Pause, AfterPause<Own>>>
-  | RequestEnd;
+  StepTo<UpdateStages<Own>, 'committing'> | StepTo<Record<Pause, AfterPause<Own>>> | RequestEnd;
 /** The step after a decision on a cached object, which may have to be read first. */
 export type FirstStep<Own, Pause extends string> = StepTo<UpdateStages<Own>, 'reading'> | WriteStep<Own, Pause>;
 

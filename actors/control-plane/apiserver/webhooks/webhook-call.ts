@@ -30,8 +30,7 @@ export interface WebhookTarget {
 
 /** The answer to a call: the HTTP response, or the error of the connection in the words of Go's HTTP client. */
 export type WebhookAnswer =
-  | { readonly status: number; readonly contentType: string; readonly content: string }
-  | { readonly error: string };
+  { readonly status: number; readonly contentType: string; readonly content: string } | { readonly error: string };
 
 /** Thrown by a stage that cannot decide without the answers to these calls. `run-with-webhooks.ts` catches it. */
 export class AnswersNeeded extends Error {

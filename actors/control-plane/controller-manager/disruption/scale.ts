@@ -23,8 +23,7 @@ export type KnownScales = ReadonlyMap<string, number>;
 
 /** The total number of replicas and the pods without a controller, or the reason why the number is unknown. */
 export type ExpectedScale =
-  | { readonly wanted: number; readonly unmanaged: readonly Pod[] }
-  | { readonly failure: string };
+  { readonly wanted: number; readonly unmanaged: readonly Pod[] } | { readonly failure: string };
 
 /** Returns the controllers whose scale must be read from the API server, each once. */
 export function unknownOwners(controllers: Controllers, pods: readonly Pod[]) {

@@ -55,7 +55,7 @@ export function allocate(set: CidrSet): string | undefined {
 }
 
 function firstFree({ used, spans = [], count }: CidrSet, from: number): number | undefined {
-  for (let part = from; part < count; ) {
+  for (let part = from; part < count;) {
     const next = used.has(part) ? part + 1 : spans.find(([first, end]) => first <= part && part < end)?.[1];
     if (next === undefined) return part;
     part = next;

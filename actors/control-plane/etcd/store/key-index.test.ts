@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { deleteKey, emptyIndex, type IndexEntry, insertKey, type KeyIndex, scanKeys } from './key-index.ts';
 
@@ -13,9 +13,9 @@ function keysOf(index: KeyIndex<IndexEntry>, from = '\0', end = '\0'): string[] 
 
 const key = fc.string({ unit: fc.constantFrom('a', 'b', '/', '0'), minLength: 1, maxLength: 4 });
 
-test('the index has the same keys in the same order as a sorted set, whatever is added and removed', () => {
+test('the index has the same keys in the same order as a sorted set, whatever is added and removed', async () => {
   const step = fc.record({ key, add: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 400 }), key, key, (steps, from, end) => {
       const index = emptyIndex();
       const model = new Set<string>();

@@ -85,7 +85,7 @@ export function makeSubPaths(kernel: Kernel): void {
     const { volume = '', subPath = '' } = mount;
     const keys = Object.keys(ownField(volumes, volume) ?? {});
     const { inode } = fileSystemOf(kernel).find(mount.path);
-    for (let path = subPath; inode && path !== '' && !keys.some((key) => pathBelow(path, key) !== undefined); ) {
+    for (let path = subPath; inode && path !== '' && !keys.some((key) => pathBelow(path, key) !== undefined);) {
       const body = { volume, path, attributes: formatAttributes(inode) };
       self.request<VolumeWrite>(input.pause, 'volume.write', body, systemCall);
       path = path.slice(0, Math.max(path.lastIndexOf('/'), 0));

@@ -25,8 +25,7 @@ export interface AdmissionFacts {
 
 /** The decision. `lacking` is how much of each resource must be freed for the pod to fit. */
 export type AdmissionResult =
-  | { admitted: true }
-  | { admitted: false; status: TerminationStatus; lacking?: ResourceAmounts };
+  { admitted: true } | { admitted: false; status: TerminationStatus; lacking?: ResourceAmounts };
 
 /** The lowest priority of a critical pod (`system-cluster-critical`). */
 export const criticalPriority = 2_000_000_000;

@@ -117,8 +117,7 @@ function sendCall(self: ContainerWorkerSelf, call: ProbeCall, flow: string, open
 
 /** A reply to a handler: a packet, a command's result, a refusal or a timeout. */
 type HandlerReply =
-  | PacketForward
-  | WithNote<ContainerExeced | CriRefused | RequestExpired, ContainerWorkerNote | undefined>;
+  PacketForward | WithNote<ContainerExeced | CriRefused | RequestExpired, ContainerWorkerNote | undefined>;
 
 /** Returns whether an event is the reply to the handler of a flow. */
 export function isReplyTo(event: HandlerReply, flow: string | undefined): boolean {

@@ -59,7 +59,7 @@ export function simulateCommand(argv: readonly string[], surroundings: TestSurro
     hasBelow: (path) => given.some((file) => file.startsWith(`${path}/`)),
     versionOf: () => 0,
   });
-  for (let used = 0; ; ) {
+  for (let used = 0; ;) {
     const step = stepScript(script, { ...surroundings, files: fileSystem, nowMs: totals.atMs, dateMs: totals.atMs });
     const { exitCode, busyCores, queries } = step;
     const result = (end: NonNullable<CommandOutcome['end']> | 'asks' | 'lasts') =>

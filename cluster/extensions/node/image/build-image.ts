@@ -23,7 +23,7 @@ export interface BuiltImage {
 }
 
 /** Raise this when the same files give another image. */
-const builderVersion = 1;
+const builderVersion = 2;
 const imageBytesMax = 2 ** 30;
 
 class ImageWriter {

@@ -56,7 +56,7 @@ export class Compiler {
         loader: /x$/.test(file) ? 'tsx' : 'ts',
         format: this.#isModule(file) ? 'esm' : 'cjs',
         platform: 'node',
-        target: 'node20.19',
+        target: 'node26',
         sourcemap: 'external',
         sourcesContent: false,
         tsconfigRaw: { compilerOptions } as Esbuild.TsconfigRaw,

@@ -36,7 +36,7 @@ function receive(): unknown {
 function exchange(stop: Stop): unknown {
   const line = Buffer.from(`${stringify({ ...stop, notices })}\n`);
   notices = [];
-  for (let at = 0; at < line.length; ) at += writeBuffers(channelDescriptor, [line.subarray(at)], null);
+  for (let at = 0; at < line.length;) at += writeBuffers(channelDescriptor, [line.subarray(at)], null);
   return receive();
 }
 

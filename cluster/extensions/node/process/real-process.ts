@@ -99,7 +99,7 @@ export class RealProcess extends SavesItself {
     if (isNewStep) this.#slowSince = undefined;
     const line = Buffer.from(`${JSON.stringify(message)}\n`);
     try {
-      for (let at = 0; at < line.length; ) at += writeSync(this.#channel, line, at);
+      for (let at = 0; at < line.length;) at += writeSync(this.#channel, line, at);
       while (!isReadable(this.#channel, pollMs)) if (this.isOverdue(pollMs)) return this.#stop();
       const reply = readLine((into) => readSync(this.#channel, into));
       if (reply !== undefined) return JSON.parse(reply);

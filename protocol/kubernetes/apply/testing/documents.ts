@@ -1,6 +1,6 @@
 /** Random objects for property tests of merging: maps, objects, sets, lists by key, and atomic lists. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { SchemaNode } from '../../schema/schema.ts';
 import { noFields } from '../field-set.ts';
 import type { WriteScope } from '../scope.ts';

@@ -52,15 +52,15 @@ const frozen = (value: unknown): unknown => {
   return Object.freeze(value);
 };
 
-const both = (check: (value: unknown, schema: StructuralSchema) => void) =>
-  fc.assert(
+const both = async (check: (value: unknown, schema: StructuralSchema) => void) =>
+  await fc.assert(
     fc.property(values, schemas, (value, schema) => check(frozen(value), schema)),
     { numRuns: 500 },
   );
 
 describe('for any schema and value', () => {
-  it('pruning removes nothing more the second time, and reports each removed field', () => {
-    both((value, schema) => {
+  it('pruning removes nothing more the second time, and reports each removed field', async () => {
+    await both((value, schema) => {
       const unknown: string[] = [];
       const once = prune(value, schema, false, unknown);
       expect(prune(once, schema, false)).toEqual(once);
@@ -68,24 +68,24 @@ describe('for any schema and value', () => {
     });
   });
 
-  it('defaulting adds nothing more the second time, and changes no existing values', () => {
-    both((value, schema) => {
+  it('defaulting adds nothing more the second time, and changes no existing values', async () => {
+    await both((value, schema) => {
       const once = applyDefaults(pruneNulls(value, schema), schema);
       expect(applyDefaults(once, schema)).toEqual(once);
       expect(applyDefaults(pruneNulls(once, schema), schema)).toEqual(once);
     });
   });
 
-  it('a pruned value with defaults does not change again', () => {
-    both((value, schema) => {
+  it('a pruned value with defaults does not change again', async () => {
+    await both((value, schema) => {
       const form = (one: unknown) => applyDefaults(pruneNulls(prune(one, schema, false), schema), schema);
       const settled = prune(form(value), schema, false);
       expect(form(settled)).toEqual(settled);
     });
   });
 
-  it('validation has a result, and finds no errors in an unchanged value', () => {
-    both((value, schema) => {
+  it('validation has a result, and finds no errors in an unchanged value', async () => {
+    await both((value, schema) => {
       expect(Array.isArray(valueErrors(value, schema))).toBe(true);
       if (value !== null) expect(valueErrors(value, schema, '', structuredClone(value))).toEqual([]);
     });

@@ -82,20 +82,20 @@ const patterns = (repeated: 'signs' | 'all') =>
   })).one;
 const texts = fc.string({ unit: fc.constantFrom('a', 'b', '1', ' '), maxLength: 8 });
 
-it('an expression has the same matches as in JavaScript', () => {
+it('an expression has the same matches as in JavaScript', async () => {
   const isSame = (pattern: string, text: string) => {
     expect([pattern, new GoRegExp(pattern).test(text)]).toEqual([pattern, new RegExp(pattern).test(text)]);
   };
-  fc.assert(fc.property(patterns('all'), texts, isSame), { numRuns: 2000 });
+  await fc.assert(fc.property(patterns('all'), texts, isSame), { numRuns: 2000 });
   const findsSame = (pattern: string, text: string) => {
     expect([pattern, new GoRegExp(pattern).find(text)]).toEqual([pattern, new RegExp(pattern).exec(text)?.[0]]);
   };
-  fc.assert(fc.property(patterns('signs'), texts, findsSame), { numRuns: 2000 });
+  await fc.assert(fc.property(patterns('signs'), texts, findsSame), { numRuns: 2000 });
 });
 
-it('any text is either a valid expression or refused', () => {
+it('any text is either a valid expression or refused', async () => {
   const any = fc.string({ unit: fc.constantFrom(...'ab()[]{}*+?|\\^$.-,:<>P!=0129ips'), maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(any, (pattern) => {
       try {
         new GoRegExp(pattern).findAll('ab12', 9);

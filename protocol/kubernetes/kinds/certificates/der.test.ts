@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isCertificate, parsePem, readRequestSubject } from './der.ts';
 
@@ -50,10 +50,10 @@ describe('a certificate request', () => {
     expect(readRequestSubject(new Uint8Array([...bytes, 0]))).toBeUndefined();
   });
 
-  it('is read without an exception, whatever its bytes are', () => {
+  it('is read without an exception, whatever its bytes are', async () => {
     const bytes = bytesOf(request);
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), (any) => void readRequestSubject(any)));
-    fc.assert(
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), (any) => void readRequestSubject(any)));
+    await fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.nat(255), (at, value) => {
         const changed = Uint8Array.from(bytes);
         changed[at] = value;

@@ -86,7 +86,7 @@ function readNames(bytes: Uint8Array): SubjectNames | undefined {
 
 function readAll(bytes: Uint8Array): DerValue[] | undefined {
   const values: DerValue[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const tag = bytes[at] ?? 0;
     const first = bytes[at + 1];
     if (first === undefined) return undefined;

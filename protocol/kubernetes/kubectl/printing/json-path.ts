@@ -53,7 +53,7 @@ export function parse(text: string): TemplatePart[] {
 function parseTemplate(text: string): TemplatePart[] {
   // A block without an end goes up to the end of the text.
   const blocks: TemplatePart[][] = [[]];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const parts = blocks.at(-1)!;
     if (text[at] !== '{') {
       const value = textBefore(text.slice(at), '{');

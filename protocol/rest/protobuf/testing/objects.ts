@@ -1,6 +1,6 @@
 /** Arbitrary objects for every message layout. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type FieldLayout, type FieldType, layoutOf } from '../layout.ts';
 
 const text = fc.string({ unit: 'grapheme', maxLength: 5 });

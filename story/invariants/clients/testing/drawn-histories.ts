@@ -114,7 +114,7 @@ export function drawHistory(setup: ClientSetup, seed: number, length: number): D
     open.delete(client);
   };
 
-  for (let begun = 0; begun < length || open.size > 0; ) {
+  for (let begun = 0; begun < length || open.size > 0;) {
     atMs += Number(random() < 0.4);
     const client = 1 + below(clients);
     const call = open.get(client);

@@ -94,7 +94,7 @@ export function drawWatchedHistory({ names, staleForMs }: CallMix, seed: number,
     open.delete(client);
   };
 
-  for (let begun = 0; begun < length || open.size > 0; ) {
+  for (let begun = 0; begun < length || open.size > 0;) {
     atMs += Number(random() < 0.4);
     const client = 1 + below(clients);
     const call = open.get(client);

@@ -123,7 +123,7 @@ const blankOrComment = /[ \t]*(?:#.*)?(?:\n|$)/y;
  */
 export function readVariable(text: string | undefined, name: string): string | undefined {
   if (text === undefined) return undefined;
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     blankOrComment.lastIndex = at;
     assignment.lastIndex = at;
     const line = blankOrComment.exec(text) ?? assignment.exec(text);

@@ -38,7 +38,7 @@ export function readWhole(file: string | number, flags = 0): Buffer {
 
 export function writeWhole(file: string | number, bytes: Uint8Array, flags: number, mode: number): void {
   withFile(file, flags, mode, (fd) => {
-    for (let at = 0; at < bytes.length; ) at += calls.write(fd, bytes.subarray(at), -1);
+    for (let at = 0; at < bytes.length;) at += calls.write(fd, bytes.subarray(at), -1);
   });
 }
 

@@ -124,7 +124,7 @@ export class Stream extends handleOver(JSStream) implements Receiver {
 
   #takeArrived(): Uint8Array {
     const parts: Uint8Array[] = [];
-    for (let room = this.#readBytes; room > 0 && this.#arrived.length > 0; ) {
+    for (let room = this.#readBytes; room > 0 && this.#arrived.length > 0;) {
       const part = this.#arrived.shift() as Uint8Array;
       if (part.length > room) this.#arrived.unshift(part.subarray(room));
       parts.push(part.subarray(0, room));

@@ -28,7 +28,7 @@ export function findOverlap(one: string, other: string, completions: number): nu
       .map((part) => parseInterval(part, completions))
       .filter((interval) => typeof interval !== 'string'),
   );
-  for (let i = 0, j = 0; i < left.length && j < right.length; ) {
+  for (let i = 0, j = 0; i < left.length && j < right.length;) {
     const [first, last] = left[i] as [number, number];
     const [otherFirst, otherLast] = right[j] as [number, number];
     if (first <= otherLast && otherFirst <= last) return Math.max(first, otherFirst);

@@ -41,7 +41,7 @@ export default defineConfig({
   test: {
     // Each worker loads modules once, since no test changes what another one sees. This halves the time.
     isolate: false,
-    setupFiles: ['test/seeded.ts'],
+    setupFiles: ['test/iterators.mjs', 'test/seeded.ts'],
     onStackTrace: showSource,
     // Output must not depend on who runs the tests: CI would turn colours on.
     env: { NO_COLOR: '1' },

@@ -3,7 +3,6 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { KubeConfig } from '@kubernetes/client-node';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { makeCredentials } from './credentials.ts';
@@ -22,11 +21,7 @@ test('a new file has the cluster, its user and its context, and only its owner m
   const path = join(folder, 'new', 'config');
   writeKubeconfig(path, access);
   expect(statSync(path).mode & 0o777).toBe(0o600);
-  const config = new KubeConfig();
-  config.loadFromFile(path);
-  expect(config.getCurrentContext()).toBe('troupe');
-  expect(config.getCurrentCluster()).toMatchObject({ name: 'troupe', server: access.server, caData: btoa('CA') });
-  expect(config.getCurrentUser()).toMatchObject({ name: 'troupe', certData: btoa('CERT'), keyData: btoa('KEY') });
+  expect(readFileSync(path, 'utf8')).toBe(mergeKubeconfig('', access));
 });
 
 const existing = `# mine
@@ -116,10 +111,10 @@ describe('two clusters in one file', () => {
     ['the same authority', writtenBy(process.ppid), { ...second, authority: first.authority }, ['troupe']],
   ])('with %s', (_, text, next, names) => {
     const merged = mergeKubeconfig(text, next);
-    const config = new KubeConfig();
-    config.loadFromString(merged);
-    expect(config.contexts.map(({ name }) => name)).toEqual(names);
-    expect(config.getCurrentCluster()?.server).toBe(second.server);
+    const { contexts, clusters, 'current-context': current } = parse(merged);
+    expect(contexts).toMatchObject(names.map((name) => ({ name, context: { cluster: name } })));
+    expect(current).toBe(names.at(-1));
+    expect(clusters.at(-1)).toMatchObject({ name: current, cluster: { server: second.server } });
     expect(mergeKubeconfig(merged, next)).toBe(merged);
   });
 

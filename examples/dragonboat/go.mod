@@ -1,6 +1,6 @@
 module example.com/dragonboat
 
-go 1.26
+go 1.27
 
 require github.com/lni/dragonboat/v3 v3.3.8
 

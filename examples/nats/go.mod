@@ -1,6 +1,6 @@
 module example.com/nats
 
-go 1.26
+go 1.27
 
 require (
 	github.com/nats-io/nats-server/v2 v2.12.1

@@ -1,6 +1,6 @@
 module example.com/stores
 
-go 1.26
+go 1.27
 
 require (
 	github.com/akrylysov/pogreb v0.10.2

@@ -122,7 +122,7 @@ describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, (
   test('is refused with the right signature if its Open has another', () => {
     const adapter = join(folder, 'wrong');
     mkdirSync(adapter);
-    writeFileSync(join(adapter, 'go.mod'), 'module example.com/wrong\n\ngo 1.26\n');
+    writeFileSync(join(adapter, 'go.mod'), 'module example.com/wrong\n\ngo 1.27\n');
     writeFileSync(join(adapter, 'wrong.go'), 'package wrong\n\nfunc Open(server string) {}\n');
     expect(troupe(init('none', adapter), 'run story.yaml')).toContain(
       'write func Open(ctx context.Context, server string)',

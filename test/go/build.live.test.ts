@@ -38,7 +38,7 @@ func main() {
 	}
 }
 `;
-const requirement = 'module example.com/app\n\ngo 1.26\n\nrequire github.com/fsnotify/fsnotify v1.9.0\n';
+const requirement = 'module example.com/app\n\ngo 1.27\n\nrequire github.com/fsnotify/fsnotify v1.9.0\n';
 
 function project(name: string, files: Record<string, string>): string {
   for (const [file, text] of Object.entries(files)) {
@@ -159,7 +159,7 @@ describe.skipIf(!hasGo)('Troupe', { timeout: 900_000 }, () => {
     const imports = modules.map((module) => `import _ "${module.split(' ')[0]}"\n`).join('');
     const main = 'func main() { println(runtime.GOMAXPROCS(0), debug.SetMemoryLimit(-1)>>20) }\n';
     const root = project('limits', {
-      'go.mod': `module a/b\n\ngo 1.26\n${modules.map((module) => `require ${module}\n`).join('')}`,
+      'go.mod': `module a/b\n\ngo 1.27\n${modules.map((module) => `require ${module}\n`).join('')}`,
       'main.go': `package main\n\nimport "runtime"\nimport "runtime/debug"\n${imports}${main}`,
     });
     go(root, 'mod', 'tidy');

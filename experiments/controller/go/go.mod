@@ -1,6 +1,6 @@
 module example.com/box-controller
 
-go 1.26.0
+go 1.27
 
 require (
 	k8s.io/apimachinery v0.36.1

@@ -1,6 +1,6 @@
 module troupe/reality
 
-go 1.26.8
+go 1.27
 
 require google.golang.org/grpc v1.86.0
 

@@ -14,7 +14,7 @@ import { runSpecs, type Suite } from './worker.ts';
 const usage = `npm run check:conformance -- [PATTERN…] [--others] [--jobs N] [--limit SECONDS] [--output FOLDER] [--e2e FILE]
 
 Runs Kubernetes's conformance specs on Troupe, and compares the results with test/conformance/failing.md.
-It needs Linux with unshare and ip, and Go 1.26 or newer. The first build of the suite and its kubectl takes about 15 minutes.
+It needs Linux with unshare and ip, and Go 1.27 or newer. The first build of the suite and its kubectl takes about 15 minutes.
 
   PATTERN          Only specs whose names match one of these regular expressions.
   --others         Runs the other specs of sig-node, sig-cli, sig-auth and sig-apps instead. With a PATTERN, those of any SIG.
@@ -62,7 +62,7 @@ function build(name: string, command: readonly string[], source: string): string
     cwd: join(import.meta.dirname, '../upstream/go'),
     stdio: 'inherit',
   });
-  if (error) fail(`there is no Go here (${error.message}): install Go 1.26 or newer from https://go.dev/dl`);
+  if (error) fail(`there is no Go here (${error.message}): install Go 1.27 or newer from https://go.dev/dl`);
   return status === 0 ? program : fail(`${name} does not build: see the messages above`);
 }
 

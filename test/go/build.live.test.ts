@@ -1,4 +1,4 @@
-/** Troupe builds Go programs with both supported releases, in all layouts of a project, and changes none of its files. */
+/** Troupe builds Go programs in all layouts of a project, and changes none of its files. */
 
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ import { goCache, hasGo } from './has-go.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe go '));
 const output = captureOutput();
-/** The other supported release, as GOTOOLCHAIN names it. Go downloads it. */
+/** Another patch release, as GOTOOLCHAIN names it. Go downloads it into the module cache, where it refuses overlays. */
 const otherGo = process.env.OTHER_GO;
 const watcher = `package main
 
@@ -149,7 +149,7 @@ describe.skipIf(!hasGo)('Troupe', { timeout: 900_000 }, () => {
     expect(contentsOf(root)).toEqual(before);
   });
 
-  test.skipIf(otherGo === undefined)('builds and runs a program with the other release of Go', () => {
+  test.skipIf(otherGo === undefined)('builds and runs a program with a Go that GOTOOLCHAIN downloads', () => {
     vi.stubEnv('GOTOOLCHAIN', otherGo);
     expect(run(watcherProject('other'), [{}]).logs('app-0')).toEqual([`${otherGo} [/main] `]);
   });
@@ -240,10 +240,10 @@ describe.skipIf(!hasGo)('Troupe', { timeout: 900_000 }, () => {
   });
 
   test('refuses a release of Go that it does not know, and says when there is none', () => {
-    const root = project('old', { go: `#!/bin/sh\necho '{"GOVERSION":"go1.19.2"}'\n` });
+    const root = project('old', { go: `#!/bin/sh\necho '{"GOVERSION":"go1.26.8"}'\n` });
     chmodSync(join(root, 'go'), 0o755);
     vi.stubEnv('PATH', root);
-    expect(() => buildGoPackage(root)).toThrow(/Troupe supports Go .*, and this is go1.19.2/);
+    expect(() => buildGoPackage(root)).toThrow('Troupe supports Go 1.27, and this is go1.26.8');
     rmSync(join(root, 'go'));
     expect(() => buildGoPackage(root)).toThrow('there is no "go" on the PATH');
   });

@@ -14,7 +14,7 @@ import { readSamples, type Sample, writeSamples } from './samples.ts';
 
 const usage = `npm run check:kubernetes -- [WORD…] [--count N] [--seed N] [--show N] [--keep]
 
-Holds Troupe's decisions against Kubernetes's own functions, with random inputs. It needs Go 1.26 or newer.
+Holds Troupe's decisions against Kubernetes's own functions, with random inputs. It needs Go 1.27 or newer.
 
   WORD       Only files and decisions whose names contain one of the words.
   --count N  Inputs for each decision. The default is 2000.
@@ -41,7 +41,7 @@ function buildFunctions(): void {
     cwd: join(import.meta.dirname, 'go'),
     stdio: 'inherit',
   });
-  if (error) throw new Error(`there is no Go here (${error.message}): install Go 1.26 or newer from https://go.dev/dl`);
+  if (error) throw new Error(`there is no Go here (${error.message}): install Go 1.27 or newer from https://go.dev/dl`);
   if (status !== 0) throw new Error('the Go program does not build: see the messages above');
 }
 

@@ -5,8 +5,8 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { isInside } from '../../../files/repository-disk.ts';
 
-/** The releases of Go that the overlay is tested with. */
-const supportedReleases: readonly string[] = ['1.26', '1.27'];
+/** The release of Go that the overlay is tested with. A module's `go` line may name an older one. */
+const supportedRelease = '1.27';
 
 /** The variables of `go env` that decide what a build reads and writes. */
 const settingNames = [
@@ -41,10 +41,10 @@ export function findToolchain(folder: string): Toolchain {
   const env = { ...process.env, PWD: folder, GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
   const found = { program: 'go', folder, env };
   const settings: Toolchain['settings'] = JSON.parse(runGo(found, ['env', '-json', ...settingNames]));
-  if (!supportedReleases.includes(/go(\d+\.\d+)/.exec(settings.GOVERSION)?.[1] ?? ''))
+  if (/go(\d+\.\d+)/.exec(settings.GOVERSION)?.[1] !== supportedRelease)
     throw new BuildFailure(
-      `Troupe supports Go ${supportedReleases.join(' and ')}, and this is ${settings.GOVERSION}`,
-      `install one of them, or set GOTOOLCHAIN=go${supportedReleases.at(-1)}.0`,
+      `Troupe supports Go ${supportedRelease}, and this is ${settings.GOVERSION}`,
+      `install Go ${supportedRelease}, or set GOTOOLCHAIN=go${supportedRelease}.0`,
     );
   if (!settings.GOMOD.endsWith('go.mod'))
     throw new BuildFailure('it is not in a Go module', 'run "go mod init" in the folder of your project');
@@ -75,7 +75,7 @@ export function runGo(
   if ((ran.error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT')
     throw new BuildFailure(
       'there is no "go" on the PATH',
-      `install Go ${supportedReleases.join(' or ')}, or name a .wasm file that Troupe has built on another machine`,
+      `install Go ${supportedRelease}, or name a .wasm file that Troupe has built on another machine`,
     );
   if (ran.status !== 0)
     throw new GoError(ran.stderr?.trim() || ran.error?.message || `go ended with ${ran.signal ?? ran.status}`);

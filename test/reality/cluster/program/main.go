@@ -119,13 +119,11 @@ func (f flow) send(running context.Context) int64 {
 	var requests sync.WaitGroup
 	for next := time.Now(); running.Err() == nil; next = next.Add(interval) {
 		time.Sleep(time.Until(next))
-		requests.Add(1)
-		go func() {
-			defer requests.Done()
+		requests.Go(func() {
 			if !succeeds(client, f.URL) {
 				failed.Add(1)
 			}
-		}()
+		})
 	}
 	requests.Wait()
 	return failed.Load()

@@ -38,7 +38,7 @@ func main() {
 	}
 }
 `;
-const requirement = 'module example.com/app\n\ngo 1.27\n\nrequire github.com/fsnotify/fsnotify v1.9.0\n';
+const requirement = 'module example.com/app\n\ngo 1.27\n\nrequire github.com/fsnotify/fsnotify v1.10.1\n';
 
 function project(name: string, files: Record<string, string>): string {
   for (const [file, text] of Object.entries(files)) {
@@ -155,7 +155,7 @@ describe.skipIf(!hasGo)('Troupe', { timeout: 900_000 }, () => {
   });
 
   test('lets automaxprocs and automemlimit find the limits of the container', () => {
-    const modules = ['go.uber.org/automaxprocs v1.6.0', 'github.com/KimMachineGun/automemlimit v0.7.4'];
+    const modules = ['go.uber.org/automaxprocs v1.6.0', 'github.com/KimMachineGun/automemlimit v1.0.2'];
     const imports = modules.map((module) => `import _ "${module.split(' ')[0]}"\n`).join('');
     const main = 'func main() { println(runtime.GOMAXPROCS(0), debug.SetMemoryLimit(-1)>>20) }\n';
     const root = project('limits', {

@@ -1,4 +1,4 @@
-/** Troupe builds Go programs with both supported releases, in all layouts of a project, and changes none of its files. */
+/** Troupe builds Go programs in all layouts of a project, and changes none of its files. */
 
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ import { goCache, hasGo } from './has-go.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe go '));
 const output = captureOutput();
-/** The other supported release, as GOTOOLCHAIN names it. Go downloads it. */
+/** Another patch release, as GOTOOLCHAIN names it. Go downloads it into the module cache, where it refuses overlays. */
 const otherGo = process.env.OTHER_GO;
 const watcher = `package main
 
@@ -38,7 +38,7 @@ func main() {
 	}
 }
 `;
-const requirement = 'module example.com/app\n\ngo 1.26\n\nrequire github.com/fsnotify/fsnotify v1.9.0\n';
+const requirement = 'module example.com/app\n\ngo 1.27\n\nrequire github.com/fsnotify/fsnotify v1.10.1\n';
 
 function project(name: string, files: Record<string, string>): string {
   for (const [file, text] of Object.entries(files)) {
@@ -149,17 +149,17 @@ describe.skipIf(!hasGo)('Troupe', { timeout: 900_000 }, () => {
     expect(contentsOf(root)).toEqual(before);
   });
 
-  test.skipIf(otherGo === undefined)('builds and runs a program with the other release of Go', () => {
+  test.skipIf(otherGo === undefined)('builds and runs a program with a Go that GOTOOLCHAIN downloads', () => {
     vi.stubEnv('GOTOOLCHAIN', otherGo);
     expect(run(watcherProject('other'), [{}]).logs('app-0')).toEqual([`${otherGo} [/main] `]);
   });
 
   test('lets automaxprocs and automemlimit find the limits of the container', () => {
-    const modules = ['go.uber.org/automaxprocs v1.6.0', 'github.com/KimMachineGun/automemlimit v0.7.4'];
+    const modules = ['go.uber.org/automaxprocs v1.6.0', 'github.com/KimMachineGun/automemlimit v1.0.2'];
     const imports = modules.map((module) => `import _ "${module.split(' ')[0]}"\n`).join('');
     const main = 'func main() { println(runtime.GOMAXPROCS(0), debug.SetMemoryLimit(-1)>>20) }\n';
     const root = project('limits', {
-      'go.mod': `module a/b\n\ngo 1.26\n${modules.map((module) => `require ${module}\n`).join('')}`,
+      'go.mod': `module a/b\n\ngo 1.27\n${modules.map((module) => `require ${module}\n`).join('')}`,
       'main.go': `package main\n\nimport "runtime"\nimport "runtime/debug"\n${imports}${main}`,
     });
     go(root, 'mod', 'tidy');
@@ -240,10 +240,10 @@ describe.skipIf(!hasGo)('Troupe', { timeout: 900_000 }, () => {
   });
 
   test('refuses a release of Go that it does not know, and says when there is none', () => {
-    const root = project('old', { go: `#!/bin/sh\necho '{"GOVERSION":"go1.19.2"}'\n` });
+    const root = project('old', { go: `#!/bin/sh\necho '{"GOVERSION":"go1.26.8"}'\n` });
     chmodSync(join(root, 'go'), 0o755);
     vi.stubEnv('PATH', root);
-    expect(() => buildGoPackage(root)).toThrow(/Troupe supports Go .*, and this is go1.19.2/);
+    expect(() => buildGoPackage(root)).toThrow('Troupe supports Go 1.27, and this is go1.26.8');
     rmSync(join(root, 'go'));
     expect(() => buildGoPackage(root)).toThrow('there is no "go" on the PATH');
   });

@@ -14,7 +14,7 @@ resources:
   - troupe.yaml
 images:
   # Change newName to where your cluster pulls the image from:
-  # troupe generate image --tag NAME:0.8.0 && docker push NAME:0.8.0
+  # troupe generate image --tag NAME:0.9.0 && docker push NAME:0.9.0
   - name: troupe
     newName: troupe
-    newTag: 0.8.0
+    newTag: 0.9.0

@@ -1,6 +1,6 @@
 # Lab workers. They exit after ten minutes without a lab.
 #
-# Change `image` to where your cluster pulls it from: troupe generate image --tag NAME:0.8.0 && docker push NAME:0.8.0
+# Change `image` to where your cluster pulls it from: troupe generate image --tag NAME:0.9.0 && docker push NAME:0.9.0
 #
 #   kubectl -n troupe create -f deploy/kubernetes/lab/workers.yaml
 #   kubectl -n troupe port-forward service/nats 4222 &
@@ -37,7 +37,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: troupe
-          image: troupe:0.8.0
+          image: troupe:0.9.0
           args:
             - lab
             - worker

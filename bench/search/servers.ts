@@ -22,7 +22,7 @@ const fixes: Readonly<Record<string, (cwd: string) => void>> = {
       execFileSync('go', args, { cwd });
   },
 };
-const claim = 'no acknowledged write is lost';
+const claim = 'an acknowledged write is missing';
 
 /** Prints a line for each search. Returns 1 unless nine of ten seeds find each bug in 20 runs, and none finds it when fixed. */
 export async function printServerSearches(args: string[]): Promise<number> {

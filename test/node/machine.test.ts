@@ -88,3 +88,7 @@ test('a sync returns only when the disk has done it', () => {
   const tookMs = own.resultOf(['machine', 'syncs', '/data/file'], ...withVolume('/data')) as number[];
   expect(tookMs.map((ms) => ms >= 300)).toEqual([true, true]);
 });
+
+test('a read can find a file empty while writeFile replaces its text', () => {
+  expect(pods.resultOf(['machine', 'overlaps', '/tmp/file'])).toContain('');
+});

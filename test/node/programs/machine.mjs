@@ -147,3 +147,14 @@ export async function syncs(path) {
   };
   return [await measure(() => fs.fsyncSync(file.fd)), await measure(() => file.sync())];
 }
+
+/** Returns the different texts that reads find while the file is written again. */
+export async function overlaps(path) {
+  const seen = new Set();
+  await fs.promises.writeFile(path, 'text');
+  for (let i = 0; i < 10; i++) {
+    const [, text] = await Promise.all([fs.promises.writeFile(path, 'text'), fs.promises.readFile(path, 'utf8')]);
+    seen.add(text);
+  }
+  return [...seen];
+}

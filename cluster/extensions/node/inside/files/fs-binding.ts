@@ -98,19 +98,32 @@ function jobOf(work: (...args: Internal[]) => Promise<unknown[]>): unknown {
   };
 }
 
-const inOneJob = functionsOf({
+const jobSteps = functionsOf({
   read: { takes: 'p', syscall: 'open', run: (path, flags) => [readWhole(path, flags), -1] },
+  open: { takes: 'p', run: calls.open },
   write: {
-    takes: 'p',
-    syscall: 'open',
-    run: (path, flags, mode, data) => writeWhole(path, bytesOf(data), flags, mode),
+    takes: 'd',
+    run(fd, data) {
+      try {
+        writeWhole(fd, bytesOf(data), 0, 0);
+      } finally {
+        calls.close(fd);
+      }
+    },
   },
 });
 
+/** Node does this in one job, but other threads can still read the file between its two system calls, and find it empty. */
+async function writeFileInSteps(path: Internal, flags: number, mode: number, data: Internal): Promise<unknown[]> {
+  const fd = await jobSteps.open(path, flags, mode, kUsePromises);
+  await jobSteps.write(fd, data, kUsePromises);
+  return [];
+}
+
 /** The jobs of Node 26. */
 const jobs = {
-  ReadFileJob: jobOf((path, flags) => inOneJob.read(path, flags, kUsePromises)),
-  WriteFileJob: jobOf((...args) => inOneJob.write(...args, kUsePromises).then(() => [])),
+  ReadFileJob: jobOf((path, flags) => jobSteps.read(path, flags, kUsePromises)),
+  WriteFileJob: jobOf(writeFileInSteps),
   CpDirJob: jobOf((from, to, ...flags) =>
     builtin('fs')
       .promises.cp(from, to, copyOptions(flags))

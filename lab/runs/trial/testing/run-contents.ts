@@ -47,7 +47,17 @@ function variablesOf(code: object): unknown[] {
   const isOfModule = ({ description, object }: (typeof scopes)[number]) =>
     /^(Module|Script|Global)/.test(description) || Object.keys(object).some((name) => name.startsWith('__vi'));
   const own = scopes.slice(0, scopes.findIndex(isOfModule));
-  return own.flatMap(({ object }) => Object.entries(object).flat());
+  return own.flatMap(({ object }) => Object.keys(object).flatMap((name) => [name, variableOf(object, name)]));
+}
+
+/** V8 refuses to show a variable that it has not initialized. */
+function variableOf(scope: object, name: string): unknown {
+  try {
+    return Reflect.get(scope, name);
+  } catch (error) {
+    if (error instanceof ReferenceError) return undefined;
+    throw error;
+  }
 }
 
 /** Returns the names of the `#private` fields of a class. */

@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 /** A file, link or folder of an image. `path` is relative to the image's root, without a leading slash. */
 export type ImageFile =
@@ -76,6 +76,16 @@ function librariesOf(source: string): ImageFile[] {
   }
   const missing = /^[ \t]*(\S+) => not found/m.exec(output);
   if (missing !== null) throw new Error(`${source} needs ${missing[1]}, which is missing`);
-  const paths = [...output.matchAll(/(?:^[ \t]*|=> )(\/\S+) \(0x/gm)].map((match) => match[1] ?? '');
-  return paths.map((path) => copyOf(path, path.slice(1)));
+  return placeLibraries(output).map(({ from, to }) => copyOf(from, to.slice(1)));
+}
+
+/**
+ * Returns where the libraries that ldd has listed go. An image has no `ld.so.conf` or `LD_LIBRARY_PATH`, so those that
+ * are found by name go beside libc, where the loader always looks.
+ */
+export function placeLibraries(listing: string): { from: string; to: string }[] {
+  const lines = listing.split('\n').map((line) => /^(?:(\S+) => )?(\/\S+) \(0x/.exec(line.trim()));
+  const found = lines.flatMap((match) => (match === null ? [] : { name: match[1], from: match[2] as string }));
+  const libc = found.find(({ name }) => name?.startsWith('libc.'))?.from;
+  return found.map(({ name, from }) => ({ from, to: name && libc ? join(dirname(libc), name) : from }));
 }

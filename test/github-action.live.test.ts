@@ -155,14 +155,14 @@ function jobWith(version: string) {
 }
 
 test('each use in a job or a matrix has its own folder and artifact, and only the first installs', () => {
-  const { use, linesOf } = jobWith('v22.1.0');
+  const { use, linesOf } = jobWith('v26.1.0');
   expect([use(), use(), use({ REPORT: 'mine' })]).toMatchObject([
     { folder: './troupe', artifact: 'troupe' },
     { folder: './troupe-2', artifact: 'troupe-2' },
     { folder: './troupe-3', artifact: 'mine' },
   ]);
   expect(linesOf('npm.log')).toEqual([expect.stringMatching(/^ci .* --include=dev /), expect.stringMatching(/build$/)]);
-  expect(jobWith('v22.1.0').use({ JOB_TOTAL: '3', JOB_INDEX: '1' }).artifact).toBe('troupe-check-1');
+  expect(jobWith('v26.1.0').use({ JOB_TOTAL: '3', JOB_INDEX: '1' }).artifact).toBe('troupe-check-1');
 });
 
 test('the action needs the Node that the package needs', () => {

@@ -55,7 +55,7 @@ const story = 'name: short\ncluster: { nodes: 1 }\nmanifests: [app.yaml]\nend: 1
 /** The arguments that take a path and write nothing there. `--app` and data folders are read before they are changed. */
 const onlyRead = new Set(
   `addon adapter app apply audit-policy change config crds data-dir folder images include kubeconfig manifests nats-ca
-  nats-cert nats-creds nats-key nats-nkey restore server token-file values workload`.split(/\s+/),
+  nats-cert nats-creds nats-key nats-nkey node restore server token-file values workload`.split(/\s+/),
 );
 
 const commands = (await allCommands(rootCommand)).flatMap(({ path, command }) =>

@@ -1,4 +1,4 @@
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash, generateKeyPairSync, randomBytes, randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { expect, test, vi } from 'vitest';
@@ -24,8 +24,14 @@ test.each<[string, () => unknown]>([
   expect(() => runUserCode([], catching)).toThrow(/as a Node\.js program/);
 });
 
-test('random bytes are refused', () => {
-  expect(() => runUserCode([], () => randomBytes(4))).toThrow('other values in each run');
+test.each([
+  ['randomBytes', () => randomBytes(4)],
+  ['randomUUID', () => randomUUID()],
+  ['generateKeyPairSync', () => generateKeyPairSync('ed25519')],
+  ['getRandomValues', () => crypto.getRandomValues(new Uint8Array(4))],
+])('%s is refused, also if Node has random bytes in stock', (_, draw) => {
+  draw();
+  expect(() => runUserCode([], draw as () => unknown)).toThrow('other values in each run');
 });
 
 test('a refused timer never fires', async () => {

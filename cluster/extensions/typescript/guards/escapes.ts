@@ -1,10 +1,11 @@
 /**
  * Notices when code leaves the simulation: by a timer, a promise or I/O. The source checks do not see packages. Node
- * reports everything asynchronous to one hook, whichever function has begun it, and synchronous I/O goes through two modules.
+ * reports everything asynchronous to one hook, whichever function has begun it, and the synchronous ways are wrapped.
  */
 
 import { createHook } from 'node:async_hooks';
 import childProcess from 'node:child_process';
+import crypto from 'node:crypto';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { AddonError } from '../../../../protocol/addon-error.ts';
@@ -24,7 +25,6 @@ const resources: Readonly<Record<string, readonly [name: string, Impurity] | und
   Microtask: ['queueMicrotask', realTimer],
   TickObject: ['process.nextTick', realTimer],
   PROMISE: ['a promise or an async function', realPromise],
-  RANDOMBYTESREQUEST: ['randomBytes of crypto', realChance],
 };
 
 /** Node also makes these for functions that return their result at once. */
@@ -59,15 +59,24 @@ export function noteEscape(name: string, impurity: Impurity): Escape | undefined
   return escaped;
 }
 
-/** Wraps Node's synchronous I/O, once. A package may keep these functions when it loads, so this comes before. */
+/** The functions that no hook reports, by their owners and names. */
+const synchronousWays: readonly (readonly [owner: object, names: RegExp, Impurity])[] = [
+  [fs, /Sync$/, outside],
+  [childProcess, /Sync$/, outside],
+  [crypto, /^random|^generate\w+Sync$/, realChance],
+  [Object.getPrototypeOf(crypto.webcrypto), /^(getRandomValues|randomUUID)$/, realChance],
+];
+
+/** Wraps Node's synchronous I/O and randomness, once. A package may keep these functions when it loads, so this comes before. */
 export function wrapSyncIo(): void {
   if (isWrapped) return;
   isWrapped = true;
-  for (const module of [fs, childProcess] as unknown as Record<string, () => unknown>[]) {
-    for (const name of Object.keys(module).filter((one) => one.endsWith('Sync') && module[one] !== undefined)) {
-      module[name] = new Proxy(module[name] as () => unknown, {
+  for (const [owner, names, impurity] of synchronousWays) {
+    const functions = owner as Record<string, () => unknown>;
+    for (const name of Object.keys(owner).filter((one) => names.test(one) && functions[one] !== undefined)) {
+      functions[name] = new Proxy(functions[name] as () => unknown, {
         apply(real, receiver, args) {
-          const escaped = isWatching ? noteEscape(name, outside) : undefined;
+          const escaped = isWatching ? noteEscape(name, impurity) : undefined;
           if (escaped !== undefined) throw escaped;
           return Reflect.apply(real, receiver, args);
         },

@@ -5,7 +5,9 @@
  * buttons need none.
  */
 export const lowContrast = `(() => {
-  const parse = (colour) => (colour.match(/[\\d.]+/g) ?? []).map(Number);
+  // A mixed colour is color(srgb R G B), with parts from 0 to 1.
+  const scaleOf = (colour, i) => (i < 3 && colour.startsWith('color(') ? 255 : 1);
+  const parse = (colour) => (colour.match(/[\\d.]+/g) ?? []).map((part, i) => Number(part) * scaleOf(colour, i));
   const luminance = (rgb) => {
     const [r, g, b] = rgb.map((part) => part / 255).map((part) => (part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4));
     return 0.2126 * r + 0.7152 * g + 0.0722 * b;

@@ -152,9 +152,12 @@ export async function syncs(path) {
 export async function overlaps(path) {
   const seen = new Set();
   await fs.promises.writeFile(path, 'text');
-  for (let i = 0; i < 10; i++) {
-    const [, text] = await Promise.all([fs.promises.writeFile(path, 'text'), fs.promises.readFile(path, 'utf8')]);
-    seen.add(text);
-  }
+  const repeat = async (work) => {
+    for (let i = 0; i < 40; i++) await work();
+  };
+  await Promise.all([
+    repeat(() => fs.promises.writeFile(path, 'text')),
+    repeat(async () => seen.add(await fs.promises.readFile(path, 'utf8'))),
+  ]);
   return [...seen];
 }

@@ -89,6 +89,6 @@ test('a sync returns only when the disk has done it', () => {
   expect(tookMs.map((ms) => ms >= 300)).toEqual([true, true]);
 });
 
-test('a read can find a file empty while writeFile replaces its text', () => {
-  expect(pods.resultOf(['machine', 'overlaps', '/tmp/file'])).toContain('');
+test.each(['writeFile', 'copyFile'])('a read can find a file empty while %s replaces its text', (how) => {
+  expect(pods.resultOf(['machine', 'overlaps', '/tmp/file', how])).toContain('');
 });

@@ -148,16 +148,16 @@ export async function syncs(path) {
   return [await measure(() => fs.fsyncSync(file.fd)), await measure(() => file.sync())];
 }
 
-/** Returns the different texts that reads find while the file is written again. */
-export async function overlaps(path) {
+/** Returns the different texts that reads find while the file is written again, with `writeFile` or `copyFile`. */
+export async function overlaps(path, how) {
   const seen = new Set();
-  await fs.promises.writeFile(path, 'text');
+  const source = `${path}.source`;
+  const replace = () => (how === 'copyFile' ? fs.promises.copyFile(source, path) : fs.promises.writeFile(path, 'text'));
+  await fs.promises.writeFile(source, 'text');
+  await replace();
   const repeat = async (work) => {
     for (let i = 0; i < 40; i++) await work();
   };
-  await Promise.all([
-    repeat(() => fs.promises.writeFile(path, 'text')),
-    repeat(async () => seen.add(await fs.promises.readFile(path, 'utf8'))),
-  ]);
+  await Promise.all([repeat(replace), repeat(async () => seen.add(await fs.promises.readFile(path, 'utf8')))]);
   return [...seen];
 }

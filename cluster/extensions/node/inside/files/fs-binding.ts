@@ -8,7 +8,7 @@ import { bytesOf, copyOptions, encoded, type FsOperation, operations } from './f
 import { loaderCalls } from './packages.ts';
 import { entryTypeOf } from './stats.ts';
 import { checkWatchers, StatWatcher } from './watchers.ts';
-import { readWhole, writeWhole } from './whole-files.ts';
+import { readWhole, Unfinished, writeWhole } from './whole-files.ts';
 
 const { FSReqCallback, kUsePromises } = nativeBinding('fs');
 
@@ -36,12 +36,12 @@ function checkArguments({ takes }: FsOperation, args: Internal[]): string[] {
   return paths;
 }
 
-/** Does an operation. Returns its result or its failure, and the caller whose sync has to end first. */
-function perform(operation: FsOperation, args: readonly unknown[]): [unknown, number | undefined] {
+/** Does some work. Returns its result or its failure, and the caller whose sync has to end first. */
+function perform(work: () => unknown): [unknown, number | undefined] {
   Object.assign(present, { caller: undefined, hasChanged: false });
   let result: unknown;
   try {
-    result = operation.run(...args);
+    result = work();
   } catch (error) {
     if (!isFailure(error)) throw error;
     result = error;
@@ -57,18 +57,23 @@ function functionOf(name: string, operation: FsOperation): (...args: Internal[])
     const errorFor = (failure: Failure) => errorOf(failure, operation.syscall ?? name, paths);
     const request = args.find((one) => one === kUsePromises || one instanceof FSReqCallback);
     if (request === undefined) {
-      const [result, caller] = perform(operation, args);
+      const [result, caller] = perform(() => {
+        const first = operation.run(...args);
+        return first instanceof Unfinished ? first.finish() : first;
+      });
       const errno = caller === undefined ? 0 : blockForSync(caller);
       if (errno !== 0 || isFailure(result)) throw errorFor(isFailure(result) ? result : new Failure(errno));
       return result;
     }
     const start = (done: (error: Error | null, result?: unknown) => void) => {
       const finish = inContext((result: unknown) => (isFailure(result) ? done(errorFor(result)) : done(null, result)));
-      (isLocal(args[0]) ? defer : inPool)(() => {
-        const [result, caller] = perform(operation, args);
-        if (caller === undefined) finish(result);
+      const step = (work: () => unknown) => {
+        const [result, caller] = perform(work);
+        if (result instanceof Unfinished) inPool(() => step(result.finish));
+        else if (caller === undefined) finish(result);
         else afterSync(caller, (errno) => finish(errno === 0 ? result : new Failure(errno)));
-      });
+      };
+      (isLocal(args[0]) ? defer : inPool)(() => step(() => operation.run(...args)));
     };
     if (request === kUsePromises)
       return new Promise((resolve, reject) => start((error, result) => (error ? reject(error) : resolve(result))));

@@ -6,8 +6,8 @@ import { calls, isDirectory } from './file-calls.ts';
 import { unlessFails } from './file-errors.ts';
 import { entryTypeOf, statsOf } from './stats.ts';
 import {
+  beginCopy,
   checkCopy,
-  copyFile,
   makeDirectories,
   makeTemporary,
   readWhole,
@@ -172,7 +172,7 @@ export const operations: Readonly<Record<string, FsOperation>> = {
   mkdtemp: { takes: 'p', run: (prefix, encoding) => encoded(makeTemporary(prefix), encoding) },
   symlink: { takes: 'pp', run: calls.symlink },
   rename: { takes: 'pp', run: calls.rename },
-  copyFile: { takes: 'ppm', syscall: 'copyfile', run: (from, to, mode) => copyFile(from, to, (mode & 1) !== 0) },
+  copyFile: { takes: 'ppm', syscall: 'copyfile', run: (from, to, mode) => beginCopy(from, to, (mode & 1) !== 0) },
   unlink: { takes: 'p', run: (path) => calls.remove(path, false) },
   rmdir: { takes: 'p', run: (path) => calls.remove(path, true) },
   rmSync: { takes: 'p', syscall: 'rm', run: removeAll },
@@ -182,7 +182,7 @@ export const operations: Readonly<Record<string, FsOperation>> = {
     syscall: 'cp',
     run(from, to, _, keepsTime) {
       calls.remove(to, false);
-      copyFile(from, to, false);
+      beginCopy(from, to, false)?.finish();
       if (keepsTime) calls.change(to, { modifiedMs: calls.stat(from).modifiedMs });
     },
   },

@@ -42,13 +42,30 @@ export function writeWhole(file: string | number, bytes: Uint8Array, flags: numb
   });
 }
 
-export function copyFile(from: string, to: string, isExclusive: boolean): void {
+/** What is left of an operation after a system call whose effect other threads can see. */
+export class Unfinished {
+  readonly finish: () => void;
+  constructor(finish: () => void) {
+    this.finish = finish;
+  }
+}
+
+/** Empties the target of a copy. Returns the rest of the work, if there is any. */
+export function beginCopy(from: string, to: string, isExclusive: boolean): Unfinished | undefined {
   const source = calls.stat(from);
   const target = unlessFails(() => calls.stat(to));
   if (isExclusive && target !== undefined) fail('EEXIST');
-  if (target?.number === source.number && target.device === source.device) return;
-  writeWhole(to, readWhole(from), openFlags.create | openFlags.truncate | 1, source.mode & 0o777);
-  calls.change(to, { mode: source.mode & 0o7777 });
+  if (target?.number === source.number && target.device === source.device) return undefined;
+  const bytes = readWhole(from);
+  const fd = calls.open(to, openFlags.create | openFlags.truncate | 1, source.mode & 0o777);
+  return new Unfinished(() => {
+    try {
+      writeWhole(fd, bytes, 0, 0);
+      calls.change(fd, { mode: source.mode & 0o7777 });
+    } finally {
+      calls.close(fd);
+    }
+  });
 }
 
 /** Makes a directory with those above it. Returns the first that it has made. */

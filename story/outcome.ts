@@ -196,6 +196,7 @@ export interface DrillResult {
 /** Something that happened in a run, and makes its verdict say less than it seems to. */
 export interface RunWarning {
   readonly name:
+    | 'no-subject'
     | 'unchecked'
     | 'never-served'
     | 'refused'

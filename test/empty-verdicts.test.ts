@@ -216,7 +216,7 @@ function resultOf({ verdicts, sometimes, warnings = [] }: RunOutcome, claim: str
     verdicts.find(({ expected }) => expected === claim)?.holds ??
     sometimes.some(({ expected, atMs }) => expected === claim && atMs !== undefined);
   const start = `"${claim}" checked nothing: `;
-  const warning = warnings.find(({ name, text }) => name === 'unchecked' && text.startsWith(start));
+  const warning = warnings.find(({ text }) => text.startsWith(start));
   if (warning !== undefined) return `warns: ${warning.text.slice(start.length)}`;
   return holds ? 'passes' : 'fails';
 }

@@ -89,12 +89,12 @@ test('a handover does not, and the actors of a killed process are gone', () => {
     [{ at: '9s', crash: { pod: 'locks', container: 'main' } }],
   );
   expect(verdicts).toMatchObject([{ holds: true }]);
-  expect(warnings.filter(({ name }) => name === 'unchecked')).toEqual([]);
+  expect(warnings.filter(({ text }) => text.includes('checked nothing'))).toEqual([]);
 });
 
-test('a claim about a machine that was never seen is unchecked', () => {
+test('a claim about a machine that was never seen has no subject', () => {
   expect(playLocks('absent', []).warnings).toContainEqual({
-    name: 'unchecked',
+    name: 'no-subject',
     text: expect.stringContaining('no actor of "refund" was ever seen'),
   });
 });

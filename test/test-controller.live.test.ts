@@ -253,7 +253,9 @@ async function runCommand(args: readonly string[], interruptAt: () => boolean = 
 
 cases.set('a controller whose result depends on a transition that it may not see; Ctrl-C, and going on', async () => {
   const report = join(scratch, 'report.xml');
-  const options = ['--workload', join(folder, 'resize.yaml'), '--crds', join(folder, 'boxes.yaml'), '--junit', report];
+  const workload = join(scratch, 'resize.yaml');
+  writeFileSync(workload, `${readFileSync(join(folder, 'resize.yaml'), 'utf8')}assume: [no-subject]\n`);
+  const options = ['--workload', workload, '--crds', join(folder, 'boxes.yaml'), '--junit', report];
   const speed = ['--pattern', 'hidden', '--speed', '20', '--settle', '250ms', '--jobs', '2', '--env', 'BUG=hidden'];
   const claim = ['--expect', '!configmaps.exists(c, c.metadata.name == "b-disk")'];
   const args = [...options, ...speed, ...claim, '--', 'sh', '-c', `exec ${process.execPath} ${program} $BUG`];

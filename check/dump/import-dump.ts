@@ -112,6 +112,7 @@ export function importDump(dump: ClusterDump, options: ImportOptions): ImportRes
     differences,
     isCounted: false,
     end: formatMs(120_000),
+    objects,
     pods: real.length,
     pending,
     cluster: { ...copy.cluster, ...(images.length > 0 && { images }) },

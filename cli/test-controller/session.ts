@@ -24,6 +24,7 @@ import type { RecordedRun } from '../../lab/controller/recorded-run.ts';
 import { controllerJunit, describeCauses, selectPatterns, wordForTest } from '../../lab/controller/report.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { livenessProperties } from '../../story/invariants/cluster/built-in.ts';
+import { requireSubjects } from '../../story/play/warnings/no-subject.ts';
 import { StatusLine, stderrStatus } from '../lab/status-line.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { terminalOutput } from '../shared/terminal.ts';
@@ -150,7 +151,7 @@ export class ControllerTestSession {
 
   #checkUndisturbed(run: RecordedRun): void {
     const { problem, isSettled, writes, lastChange, brokenClaims } = run;
-    const { command } = this.#test;
+    const { command, workload } = this.#test;
     const refuse = (what: string, fix: string) => {
       if (this.#signal.aborted) return;
       const lines = describeCauses(run)
@@ -186,6 +187,7 @@ export class ControllerTestSession {
     const broken = brokenClaims.find(({ claim }) => !livenessProperties.some(({ name }) => name === claim));
     if (broken !== undefined)
       refuse(`without any fault, this does not hold: ${broken.claim}: ${broken.seen}`, 'fix the condition');
+    if (!this.#signal.aborted) requireSubjects(workload.file, workload, run.uncheckedClaims);
   }
 
   /** A controller that is started elsewhere has one replica, and nobody can pause it. */

@@ -75,6 +75,8 @@ export interface Workload {
   readonly expect: readonly Expectation[];
   /** What holds at all times, once it has held. */
   readonly always: readonly Claim[];
+  /** The names of the warnings that it accepts. */
+  readonly assume?: readonly string[];
 }
 
 /** An object that a step writes. */
@@ -232,7 +234,7 @@ class WorkloadReader {
 
   read(): Workload {
     const { file } = this.#source;
-    const { name, cluster, story = [], expect = [], always = [] } = this.#story;
+    const { name, cluster, story = [], expect = [], always = [], assume } = this.#story;
     const parsed = parseStory(stringify({ name, cluster: cluster ?? {} }, yamlOptions), {
       file,
       folder: dirname(file),
@@ -245,7 +247,7 @@ class WorkloadReader {
     for (const [i, claim] of always.entries()) this.#checkCondition(claim, ['always', i]);
     throwAll(this.#mistakes);
     refuseFastForward(file, cluster);
-    return { file, cluster: clusterSpecOf(parsed.story), first, steps, expect, always };
+    return { file, cluster: clusterSpecOf(parsed.story), first, steps, expect, always, ...(assume && { assume }) };
   }
 
   #readStep(step: Step, path: YamlPath): WorkloadStep {

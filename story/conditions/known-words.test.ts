@@ -29,5 +29,5 @@ const addon = addonWriter()(`{ name: 'mine', invariants: { holds: () => true } }
 test('an add-on may have a reason that is close to a known one, so the run decides', () => {
   const always = [{ event: { reason: 'ScaledDown', count: 0 } }];
   const { warnings } = playSmall({ cluster: { nodes: 1, addons: [addon] }, always });
-  expect(warnings).toMatchObject([{ name: 'unchecked', text: expect.stringContaining('did you mean "ScaleDown"?') }]);
+  expect(warnings).toMatchObject([{ name: 'no-subject', text: expect.stringContaining('did you mean "ScaleDown"?') }]);
 });

@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path';
 import { Document } from 'yaml';
+import { templateOf } from '../../cluster/manifests/pod-templates.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import { threeWayPatch } from '../../protocol/kubernetes/kubectl/three-way-patch.ts';
@@ -9,6 +10,7 @@ import { schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { toRfc3339 } from '../../protocol/time.ts';
 import { type ChangeLine, nameOf } from '../changes/change-line.ts';
+import type { Expectation } from '../format/condition.ts';
 import type { Story, StoryCluster } from '../format/story.ts';
 import type { PodCountSample } from '../play/pod-counts.ts';
 import type { ImportNodeOptions } from './nodes.ts';
@@ -80,6 +82,7 @@ export function importRecording(recording: ImportedRecording, options: ImportOpt
     story: formatStory(recording, options, machines, {
       differences,
       isCounted: counts.length > 0,
+      objects: selectedVersions,
       pods: countPods(pods),
       end: storyTime(recording.toMs + tailMs * speed),
     }),
@@ -110,11 +113,23 @@ const allPodsExist = `deployments.all(d, d.spec.replicas == 0 || has(d.status.re
 && statefulsets.all(s, s.spec.replicas == 0 || has(s.status.replicas) && s.status.replicas >= s.spec.replicas)
 && daemonsets.all(d, has(d.status.observedGeneration) && d.status.currentNumberScheduled >= d.status.desiredNumberScheduled)`;
 
-/** Returns the expectation that there is room for all pods. The controllers make at least ten pods a second. */
-function everyPodRuns(pods: number, pending: number) {
+/**
+ * Returns the expectation that there is room for all pods; none if nothing makes a pod, since it would check nothing.
+ * The controllers make at least ten pods a second.
+ */
+function everyPodRuns(
+  objects: readonly ObjectVersion[],
+  isDump: boolean,
+  pods: number,
+  pending: number,
+): Expectation[] {
+  const kinds = objects.flatMap(({ object }) => (object && templateOf(object) ? object.kind : []));
+  if (kinds.length === 0) return [];
+  if (!isDump) return [{ say: 'every pod finds a node', pods: { status: 'Pending', count: 0 }, within: '5m' }];
   const within = formatDuration(Math.max(300, Math.ceil(pods / 10)) * 1000);
   const say = `every pod finds a node${pending === 0 ? '' : `, except the ${pending} that had none`}`;
-  return { say, pods: { status: 'Pending', count: pending && `<= ${pending}` }, cel: allPodsExist, within };
+  const made = kinds.some((kind) => /^(Deployment|StatefulSet|DaemonSet)$/.test(kind)) && { cel: allPodsExist };
+  return [{ say, pods: { status: 'Pending', count: pending && `<= ${pending}` }, ...made, within }];
 }
 
 /** Returns the text of an imported story. */
@@ -126,6 +141,7 @@ export function formatStory(
     differences,
     isCounted,
     end,
+    objects,
     pods,
     pending = 0,
     cluster,
@@ -133,6 +149,7 @@ export function formatStory(
     differences: readonly string[];
     isCounted: boolean;
     end: string;
+    objects: readonly ObjectVersion[];
     pods: number;
     pending?: number;
     cluster?: StoryCluster;
@@ -157,11 +174,7 @@ export function formatStory(
     end,
     expect: [
       { played: { left: 0, refused: 0 }, within: '5m' },
-      isCounted
-        ? { played: { pods: '>= 95%' } }
-        : isDump
-          ? everyPodRuns(pods, pending)
-          : { say: 'every pod finds a node', pods: { status: 'Pending', count: 0 }, within: '5m' },
+      ...(isCounted ? [{ played: { pods: '>= 95%' } }] : everyPodRuns(objects, isDump, pods, pending)),
     ],
   };
   const document = new Document(story);

@@ -29,7 +29,7 @@ import { findServiceResults } from '../invariants/service/service-results.ts';
 import type { RunOutcome, RunWarning } from '../outcome.ts';
 import type { FaultInjection } from './fault-record.ts';
 import type { RunObserver } from './run-observer.ts';
-import { withStrictVerdict } from './strict-verdict.ts';
+import { withWarningsJudged } from './warning-verdicts.ts';
 import { Panics } from './warnings/panics.ts';
 
 export type { Violation } from '../invariants/cluster/violation.ts';
@@ -49,7 +49,7 @@ type MessageHandler = (message: Message, receiver: string) => void;
 
 /** Adds to the outcome of a run without invariants what a pass then does not show. */
 export function withoutInvariants(outcome: RunOutcome, story: Story): RunOutcome {
-  return withStrictVerdict(warnOfNoInvariants(outcome, story), story);
+  return withWarningsJudged(warnOfNoInvariants(outcome, story), story);
 }
 
 function warnOfNoInvariants(outcome: RunOutcome, story: Story): RunOutcome {
@@ -213,7 +213,7 @@ export class ClusterInvariants implements RunObserver {
       ...(evidence !== undefined && { clients: { ...evidence, ...overTime } }),
       ...(warnings.length > 0 && { warnings }),
     };
-    return withStrictVerdict(judged, this.#story);
+    return withWarningsJudged(judged, this.#story);
   }
 
   /** Returns why the clients are not served, if healthy servers have failed them for far longer than they may. */

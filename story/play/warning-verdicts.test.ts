@@ -1,37 +1,60 @@
-/** A strict story used to pass beside a warning that it had checked nothing. */
+/** Which warnings fail a story that has passed otherwise. */
 
 import { expect, test } from 'vitest';
 import { playSmall, smallStory } from '../testing/small-stories.ts';
 import { ClusterInvariants, withoutInvariants } from './cluster-invariants.ts';
 import { playStory } from './play-story.ts';
 import { silentReporter } from './run-reporter.ts';
-import { withStrictVerdict } from './strict-verdict.ts';
+import { withWarningsJudged } from './warning-verdicts.ts';
 
-const frame = { cluster: { nodes: 1 }, strict: true };
-const typo = { expect: [{ pods: { matching: 'app=wbe', count: 0 } }] };
+const cluster = { nodes: 1 };
+const typo = { pods: { matching: 'app=wbe', count: 0 }, say: 'none is left' };
 
 function run(fields: object) {
-  const prepared = smallStory({ ...frame, ...fields });
+  const prepared = smallStory({ cluster, ...fields });
   const invariants = new ClusterInvariants(prepared.story);
   return invariants.addResults(playStory(prepared, silentReporter, invariants));
 }
 
-test('a claim that has checked nothing fails a strict story, unless it accepts that', () => {
-  const { passed, verdicts } = run(typo);
-  expect([passed, verdicts.at(-1)?.seen]).toEqual([false, 'not in "assume": unchecked']);
-  expect(run({ ...typo, assume: ['unchecked'] }).passed).toBe(true);
+test.each(['expect', 'always', 'eventually', 'sometimes'])('a claim under %s fails without its subject', (field) => {
+  const { passed, verdicts, warnings } = run({ [field]: [typo] });
+  expect([passed, warnings]).toEqual([false, []]);
+  expect(verdicts.at(-1)).toMatchObject({
+    holds: false,
+    expected: '"none is left" checked nothing: there never was a pod with app=wbe',
+    seen: expect.stringContaining('assume: [no-subject]'),
+  });
 });
 
-test('so does a run without invariants', () => {
-  const fields = { ...frame, ...typo };
+test('so it does in a run without invariants', () => {
+  const fields = { cluster, expect: [typo] };
   expect(withoutInvariants(playSmall(fields), smallStory(fields).story).passed).toBe(false);
 });
 
+test.each([false, true])('a story that accepts it passes with the warning, with strict: %s', (strict) => {
+  const outcome = run({ expect: [typo], assume: ['no-subject'], strict });
+  expect(outcome).toMatchObject({ passed: true, warnings: [{ name: 'no-subject' }] });
+});
+
+test('a story that fails keeps its own reason as the only one', () => {
+  const { verdicts } = run({ expect: [typo, { nodes: { count: 2 }, within: '1s' }] });
+  expect(verdicts.map(({ holds }) => holds)).toEqual([true, false]);
+});
+
+test('a claim whose phase never came fails only a strict story, unless it accepts that', () => {
+  const always = [{ nodes: { count: 1 }, during: 'fault' }];
+  expect(run({ always })).toMatchObject({ passed: true, warnings: [{ name: 'unchecked' }] });
+  const { passed, verdicts } = run({ always, strict: true });
+  expect([passed, verdicts.at(-1)?.seen]).toEqual([false, 'not in "assume": unchecked']);
+  expect(run({ always, strict: true, assume: ['unchecked'] }).passed).toBe(true);
+});
+
 test('so does a live run whose verdict may be wrong, and a fault without effect', () => {
+  const frame = { cluster, strict: true };
   const { story } = smallStory(frame);
   const outcome = playSmall(frame);
   const liveWith = (name: string) => ({ hosts: [], speed: 1, lagMs: 0, caveats: [{ name, text: '' }] }) as never;
-  expect(withStrictVerdict({ ...outcome, live: liveWith('lag') }, story).passed).toBe(false);
-  expect(withStrictVerdict({ ...outcome, live: liveWith('invariants') }, story).passed).toBe(true);
-  expect(withStrictVerdict({ ...outcome, faults: [{ touched: 0 } as never] }, story).passed).toBe(false);
+  expect(withWarningsJudged({ ...outcome, live: liveWith('lag') }, story).passed).toBe(false);
+  expect(withWarningsJudged({ ...outcome, live: liveWith('invariants') }, story).passed).toBe(true);
+  expect(withWarningsJudged({ ...outcome, faults: [{ touched: 0 } as never] }, story).passed).toBe(false);
 });

@@ -1,10 +1,12 @@
-/** Fails a strict story that has passed, if the run has not checked all that its pass would stand for. */
+/** Fails a story that has passed, if the run has not checked all that its pass would stand for. */
 
 import type { Story } from '../format/story.ts';
 import type { RunOutcome } from '../outcome.ts';
+import { withSubjectsRequired } from './warnings/no-subject.ts';
 
 /** The warnings and the caveats of live runs that fail a strict story, unless it has their names in `assume`. */
 export const strictNames: readonly string[] = [
+  'no-subject',
   'unchecked',
   'clients-unchecked',
   'never-served',
@@ -16,9 +18,13 @@ export const strictNames: readonly string[] = [
   'host',
 ];
 
-/** Returns the outcome with a failed expectation if the story is strict, and has a warning that it does not accept. */
-export function withStrictVerdict(outcome: RunOutcome, story: Story | undefined): RunOutcome {
-  if (story?.strict !== true || !outcome.passed) return outcome;
+/** Returns the outcome with failed expectations for the warnings that its story neither accepts nor may pass with. */
+export function withWarningsJudged(outcome: RunOutcome, story: Story | undefined): RunOutcome {
+  return story === undefined ? outcome : withStrictVerdict(withSubjectsRequired(outcome, story), story);
+}
+
+function withStrictVerdict(outcome: RunOutcome, story: Story): RunOutcome {
+  if (story.strict !== true || !outcome.passed) return outcome;
   const { warnings = [], live, faults, verdicts, virtualMs } = outcome;
   const found = [...warnings, ...(live?.caveats ?? [])].map(({ name }) => name);
   if (faults.some(({ touched }) => touched === 0)) found.push('no-effect');

@@ -5,7 +5,7 @@ import { textBefore } from '../../protocol/cut-text.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';
 import type { Story } from '../format/story.ts';
-import { strictNames } from '../play/strict-verdict.ts';
+import { strictNames } from '../play/warning-verdicts.ts';
 import type { YamlSource } from '../yaml-source.ts';
 
 /** Returns a mistake for each entry of `assume` that names no assumption. */

@@ -34,8 +34,16 @@ test('a controller that never acts is refused', async () => {
   await expect(testController(copier('setings'), { workload })).rejects.toThrow('the controller wrote nothing');
 });
 
-test('claims that check nothing get a warning, and so does a test without a played plan', async () => {
-  const { warnings } = await testController(copier('settings'), { workload, patterns: ['lease'] });
+test('so are claims that check nothing', async () => {
+  await expect(testController(copier('settings'), { workload })).rejects.toThrow(
+    /without any fault, "always misspelled" checked nothing.*assume: \[no-subject\].*"no Job fails"/s,
+  );
+});
+
+test('if the workload accepts them, they get a warning, and so does a test without a played plan', async () => {
+  const accepting = join(folder, 'accepting.yaml');
+  writeFileSync(accepting, JSON.stringify({ ...content, assume: ['no-subject'] }));
+  const { warnings } = await testController(copier('settings'), { workload: accepting, patterns: ['lease'] });
   expect(warnings).toEqual([
     '"always misspelled" checked nothing: none of the configmaps ever had the name, namespace or labels that it selects',
     '"no Job fails" checked nothing: there never were any jobs',

@@ -1,6 +1,7 @@
 /** `testController` of `troupe/testing`: the plans of `troupe test controller`, in virtual time. */
 
 import { InputError } from '../../../protocol/text/input-error.ts';
+import { requireSubjects } from '../../../story/play/warnings/no-subject.ts';
 import { maskOf } from '../differences.ts';
 import { learnReference, type Reference, unfinishedFields } from '../learn.ts';
 import { findPlan, makePlans, planName, suggestPlan, type TestPlan } from '../plan.ts';
@@ -121,12 +122,15 @@ export async function testController(
 }
 
 /** Returns an undisturbed run. @throws InputError where the controller does not work without a fault */
-function checked({ controller }: VirtualTest, run: VirtualRun): VirtualRun {
+function checked({ controller, workload }: VirtualTest, run: VirtualRun): VirtualRun {
   const { problem, isSettled, writes } = run;
   const restless = `the controller never settles: ${writes.at(-1) ?? 'it reads nothing'}`;
   const idle = writes.length === 0 ? 'the controller wrote nothing that is compared' : undefined;
   const what = problem ?? (isSettled ? idle : restless);
-  if (what === undefined) return run;
+  if (what === undefined) {
+    requireSubjects(workload.file, workload, run.uncheckedClaims);
+    return run;
+  }
   const causes = describeCauses(run).map((line) => `\n    ${line}`);
   const [file, fix] =
     'program' in controller

@@ -8,7 +8,8 @@ import type { StoryAction } from '../../../story/format/step.ts';
 import { playStory } from '../../../story/play/play-story.ts';
 import { silentReporter } from '../../../story/play/run-reporter.ts';
 import { workload } from '../../../story/testing/small-stories.ts';
-import { loadBaseStory, scriptOf } from './base-story.ts';
+import { runTrial } from '../trial/run-trial.ts';
+import { checkSubjects, loadBaseStory, scriptOf } from './base-story.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-base-story-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -44,4 +45,21 @@ test("expectations about the story's own faults, or about traffic that ends, are
     { of: 'early', failed: 0 },
   ];
   expect(baseStoryWith(conditions)).toMatchObject({ expect: [], leftOut: conditions.length });
+});
+
+test.each<[string, object, boolean]>([
+  ['is refused', {}, true],
+  ['is searched if the story accepts that', { assume: ['no-subject'] }, false],
+  ['is searched if a step may bring the subject', { story: [{ apply: workload('wbe') }] }, false],
+])('a claim without its subject %s', (_, fields, isRefused) => {
+  const always = [{ pods: { matching: 'app=wbe', status: 'Error', count: 0 } }];
+  const story = { name: 'web', cluster: { nodes: 1 }, manifests: workload('web'), always, ...fields };
+  writeFileSync(join(folder, 'story.yaml'), JSON.stringify(story));
+  const world = loadBaseStory([join(folder, 'story.yaml')]);
+  const calm = runTrial(scriptOf(world, { schedule: [], seed: 1 }));
+  // Otherwise it would be a finding of each run.
+  expect(calm).toMatchObject({ passed: true, warnings: [{ name: 'no-subject' }] });
+  const check = expect(() => checkSubjects(world, calm));
+  if (isRefused) check.toThrow('checked nothing: there never was a pod with app=wbe');
+  else check.not.toThrow();
 });

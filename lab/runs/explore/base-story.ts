@@ -9,6 +9,7 @@ import type { TrafficCondition } from '../../../story/format/condition-fields.ts
 import type { Story, TrafficPlan } from '../../../story/format/story.ts';
 import { loadStory } from '../../../story/load-story.ts';
 import { silentReporter } from '../../../story/play/run-reporter.ts';
+import { requireSubjects } from '../../../story/play/warnings/no-subject.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { packageFolder } from '../../../story/shipped-experiments.ts';
 import { actionNamesIn, allActions } from '../../../story/story-actions.ts';
@@ -87,6 +88,19 @@ export function withAwaited(world: BaseStory, { pods = [] }: Trial): BaseStory {
   };
 }
 
+/**
+ * Checks that the claims had their subjects in the run without faults. The story's own steps may bring those, and a
+ * search leaves them out; then its claims only get their warnings. @throws InputError
+ */
+export function checkSubjects({ file, preparedStory: { story } }: BaseStory, { warnings = [] }: Trial): void {
+  const texts = warnings.filter(({ name }) => name === 'no-subject').map(({ text }) => text);
+  if (!hasActions(story)) requireSubjects(file, story, texts);
+}
+
+function hasActions(story: Story): boolean {
+  return allActions(story).some(([, act]) => actionNamesIn(act).some((name) => name !== 'show'));
+}
+
 /** Faults may cost requests, but what a story expects of its traffic as a whole has to hold again after them. */
 function withTrafficAtEnd(script: PreparedStory): PreparedStory {
   const { story } = script;
@@ -123,8 +137,7 @@ function withoutEffectsOfSteps(script: PreparedStory, aim: BaseStory['aim']): Pr
   const isGeneral = ({ say, within, weight, ready, ...rest }: Expectation) =>
     ready === 'all' && Object.keys(rest).length === 0;
   const suspects = expect.filter((one) => isLasting(one, aim) && one.stable === undefined && !isGeneral(one));
-  const hasActions = allActions(script.story).some(([, act]) => actionNamesIn(act).some((name) => name !== 'show'));
-  if (!hasActions || suspects.length + eventually.length === 0) return script;
+  if (!hasActions(script.story) || suspects.length + eventually.length === 0) return script;
   const resultsOf = (played: Story) => {
     const { outcome } = runOnce({ ...script, story: played }, silentReporter, {
       isWatched: false,
@@ -162,7 +175,7 @@ export function storyOf(world: BaseStory, candidate: ScheduleCandidate): Story {
   const { schedule, seed, isWhole } = candidate;
   const { preparedStory, aim } = world;
   const { workloads } = namePoolOf(preparedStory);
-  const { name, date, cluster, traffic, eventually, assume } = preparedStory.story;
+  const { name, date, cluster, traffic, eventually, assume = [] } = preparedStory.story;
   const { allowPanics } = preparedStory.story.explore ?? {};
   const always = [
     ...(preparedStory.story.always ?? []),
@@ -191,7 +204,8 @@ export function storyOf(world: BaseStory, candidate: ScheduleCandidate): Story {
     ...(always.length > 0 && { always }),
     ...(eventually && { eventually }),
     ...(expect.length > 0 && { expect }),
-    ...(assume && { assume }),
+    // A fault may keep the subject of a claim from ever being there. That is no bug.
+    assume: [...new Set([...assume, 'no-subject'])],
     ...(allowPanics && { explore: { allowPanics } }),
   };
 }

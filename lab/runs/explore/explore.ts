@@ -4,7 +4,7 @@ import { PoolEnded, TrialPool } from '../trial/pool.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { TrialJob } from '../trial/trial-job.ts';
 import { checkLimits, checkReplacements } from './aim.ts';
-import { type BaseStory, scriptOf, withAwaited } from './base-story.ts';
+import { type BaseStory, checkSubjects, scriptOf, withAwaited } from './base-story.ts';
 import type { DistinctFailure } from './distinct-failures.ts';
 import type { Explorer, TrialNovelty } from './explorer.ts';
 import { asPlayed, type ScheduleCandidate } from './schedule.ts';
@@ -76,6 +76,7 @@ export async function explore(base: BaseStory, explorer: Explorer, options: Expl
   try {
     // The first run has no faults. What it does is not new in later runs.
     const calm = await run(pool, { schedule: [], seed: firstSeed, isWhole: true });
+    if (calm.passed) checkSubjects(world, calm);
     world = withAwaited(world, calm);
     if (explorer.workloads !== undefined) {
       checkLimits(world.preparedStory, [...explorer.workloads.reach.workloads.keys()]);

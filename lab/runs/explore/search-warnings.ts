@@ -34,6 +34,6 @@ export class SearchWarnings {
 
 /** Two claims may differ only in a number. The text of an outage lists its faults, and its last sentence says why it is no finding. */
 function keyOf({ name, text }: RunWarning): string {
-  if (name === 'unchecked') return text;
+  if (name === 'no-subject' || name === 'unchecked') return text;
   return `${name} ${patternOf(name === 'outage' ? text.slice(text.lastIndexOf('. ')) : text)}`;
 }

@@ -15,7 +15,7 @@ import { addToTimeline, type RunContext } from '../../play/run-context.ts';
 import type { RunReporter } from '../../play/run-reporter.ts';
 import { setUpRun } from '../../play/set-up-run.ts';
 import { StoryError } from '../../play/story-error.ts';
-import { withStrictVerdict } from '../../play/strict-verdict.ts';
+import { withWarningsJudged } from '../../play/warning-verdicts.ts';
 import type { PreparedStory } from '../../prepared-story.ts';
 import { allConditions } from '../../story-conditions.ts';
 import { Drill } from '../drill/drill.ts';
@@ -184,7 +184,7 @@ function play(
     } else outcome = withoutInvariants(outcome, story.story);
     const stop = outcome.stop ?? (feed.failure && { atMs: engine.now() - engine.epochMs, what: feed.failure.message });
     const passed = outcome.passed && stop === undefined;
-    reporter.end(withStrictVerdict({ ...outcome, stop, passed, live: { ...live, caveats } }, story.story));
+    reporter.end(withWarningsJudged({ ...outcome, stop, passed, live: { ...live, caveats } }, story.story));
   } finally {
     isOver = true;
     feed.endRecordings();

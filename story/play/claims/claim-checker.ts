@@ -7,6 +7,7 @@ import { parseMs } from '../../value-formats.ts';
 import { addToTimeline, type RunContext } from '../run-context.ts';
 import { StoryError } from '../story-error.ts';
 import { untilTrue } from '../waits.ts';
+import { acceptsNoSubject } from '../warnings/no-subject.ts';
 import { type AddonClaims, addonClaimsOf } from './addon-claims.ts';
 import type { ConditionWatcher } from './condition-watcher.ts';
 import { WatchedClaim } from './watched-claim.ts';
@@ -132,7 +133,7 @@ export class ClaimChecker {
   checkActorsWereSeen(): void {
     const { actors, story, cluster, site } = this.context;
     const hasNodePrograms = site === undefined && cluster.spec.addons?.some(({ node }) => node !== undefined);
-    const needsActors = hasNodePrograms && !story.assume?.includes('unchecked');
+    const needsActors = hasNodePrograms && !acceptsNoSubject(story);
     const why = actors.findMisspelling() ?? (needsActors ? actors.whyAllUnseen() : undefined);
     if (why !== undefined) throw new StoryError(`a claim has checked nothing: ${why}`);
   }
@@ -143,7 +144,13 @@ export class ClaimChecker {
       ...this.always.filter((claim) => this.#alwaysResult(claim).holds),
       ...this.sometimes.filter(({ firstTrue }) => firstTrue !== undefined),
     ];
-    for (const claim of held) this.context.warnings.addUnchecked(claim.name, claim.whyNeverChecked());
+    const { story, warnings } = this.context;
+    // An add-on serves many stories, so the subject of its invariant may well be missing from this one.
+    const ofAddons = this.always.slice(story.always?.length ?? 0);
+    for (const claim of held) {
+      const isHarmless = ofAddons.includes(claim) || claim.evaluations === 0;
+      warnings.addUnchecked(claim.name, claim.whyNeverChecked(), isHarmless ? 'unchecked' : 'no-subject');
+    }
   }
 
   /** Returns the results of the `sometimes` claims. */

@@ -36,8 +36,8 @@ export class RunWarnings {
   }
 
   /** Adds a warning about a claim or an expectation that has held, if there is a reason why that proves nothing. */
-  addUnchecked(claim: string, why: string | undefined): void {
-    if (why !== undefined) this.add({ name: 'unchecked', text: describeUnchecked(claim, why) });
+  addUnchecked(claim: string, why: string | undefined, name: 'no-subject' | 'unchecked' = 'no-subject'): void {
+    if (why !== undefined) this.add({ name, text: describeUnchecked(claim, why) });
   }
 
   handleAssertions(message: string, fields: Readonly<Record<string, unknown>> = {}): void {

@@ -19,11 +19,13 @@ function run(fields: object) {
 test.each(['expect', 'always', 'eventually', 'sometimes'])('a claim under %s fails without its subject', (field) => {
   const { passed, verdicts, warnings } = run({ [field]: [typo] });
   expect([passed, warnings]).toEqual([false, []]);
-  expect(verdicts.at(-1)).toMatchObject({
-    holds: false,
-    expected: '"none is left" checked nothing: there never was a pod with app=wbe',
-    seen: expect.stringContaining('assume: [no-subject]'),
-  });
+  expect(verdicts).toMatchObject([
+    {
+      holds: false,
+      expected: '"none is left" checked nothing: there never was a pod with app=wbe',
+      seen: expect.stringContaining('assume: [no-subject]'),
+    },
+  ]);
 });
 
 test('so it does in a run without invariants', () => {

@@ -3,6 +3,7 @@
 import { InputError } from '../../../protocol/text/input-error.ts';
 import type { Story } from '../../format/story.ts';
 import type { RunOutcome } from '../../outcome.ts';
+import { describeUnchecked } from './run-warnings.ts';
 
 const fix = 'correct it, or add "assume: [no-subject]" if that is meant';
 
@@ -18,10 +19,11 @@ export function withSubjectsRequired(outcome: RunOutcome, story: Accepting): Run
   const empty = warnings.filter(({ name }) => name === 'no-subject');
   if (!passed || empty.length === 0 || acceptsNoSubject(story)) return outcome;
   const failures = empty.map(({ text }) => ({ expected: text, weight: 1, holds: false, seen: fix, atMs: virtualMs }));
+  const isEmpty = (claim: string) => empty.some(({ text }) => text.startsWith(describeUnchecked(claim, '')));
   return {
     ...outcome,
     passed: false,
-    verdicts: [...verdicts, ...failures],
+    verdicts: [...verdicts.filter(({ expected }) => !isEmpty(expected)), ...failures],
     warnings: warnings.filter((one) => !empty.includes(one)),
   };
 }

@@ -37,7 +37,10 @@ export interface PairCase {
 const stepSecond = 20;
 
 /** Writes the story of a case. Before its step, the program has answered requests, and the effect is not there. */
-function writeStory({ folder, frame, step }: PairCase, change: { step?: object; expect?: object[] } = {}): string {
+function writeStory(
+  { folder, frame, step }: PairCase,
+  change: { step?: object; expect?: object[]; assume?: string[] } = {},
+): string {
   const { before = {}, effect, seconds = 3 } = step;
   const story = {
     ...frame,
@@ -60,6 +63,7 @@ function writeStory({ folder, frame, step }: PairCase, change: { step?: object; 
     ],
     end: `${stepSecond + seconds}s`,
     expect: change.expect ?? [{ say: 'the step has had its effect', cel: effect }],
+    ...(change.assume && { assume: change.assume }),
   };
   writeFileSync(join(folder, 'story.yaml'), stringify(story, { aliasDuplicateObjects: false }));
   return join(folder, 'story.yaml');
@@ -107,7 +111,12 @@ export const commands = {
   },
 
   async 'what-if'(one) {
-    const story = writeStory(one, { step: { say: 'nothing happens' }, expect: [{ cel: `!(${one.step.effect})` }] });
+    // Without the step, the object that it would create is never there.
+    const story = writeStory(one, {
+      step: { say: 'nothing happens' },
+      expect: [{ cel: `!(${one.step.effect})` }],
+      assume: ['no-subject'],
+    });
     const change = ['--at', `${stepSecond}s`, '--fault', JSON.stringify(one.step.step), '--record', 'other.troupe'];
     // The effect of a table comes without it.
     await one.troupe(['run', story, quickly, '--record', 'run.troupe'], one.step.prints ? 1 : 0);

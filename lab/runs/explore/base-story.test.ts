@@ -50,7 +50,8 @@ test("expectations about the story's own faults, or about traffic that ends, are
 test.each<[string, object, boolean]>([
   ['is refused', {}, true],
   ['is searched if the story accepts that', { assume: ['no-subject'] }, false],
-  ['is searched if a step may bring the subject', { story: [{ apply: workload('wbe') }] }, false],
+  ['is searched if a step brings the subject', { story: [{ apply: workload('wbe') }], end: '20s' }, false],
+  ['is refused if no step does', { story: [{ apply: workload('other') }], end: '20s' }, true],
 ])('a claim without its subject %s', (_, fields, isRefused) => {
   const always = [{ pods: { matching: 'app=wbe', status: 'Error', count: 0 } }];
   const story = { name: 'web', cluster: { nodes: 1 }, manifests: workload('web'), always, ...fields };

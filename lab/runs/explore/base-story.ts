@@ -9,7 +9,7 @@ import type { TrafficCondition } from '../../../story/format/condition-fields.ts
 import type { Story, TrafficPlan } from '../../../story/format/story.ts';
 import { loadStory } from '../../../story/load-story.ts';
 import { silentReporter } from '../../../story/play/run-reporter.ts';
-import { requireSubjects } from '../../../story/play/warnings/no-subject.ts';
+import { acceptsNoSubject, requireSubjects } from '../../../story/play/warnings/no-subject.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { packageFolder } from '../../../story/shipped-experiments.ts';
 import { actionNamesIn, allActions } from '../../../story/story-actions.ts';
@@ -89,12 +89,17 @@ export function withAwaited(world: BaseStory, { pods = [] }: Trial): BaseStory {
 }
 
 /**
- * Checks that the claims had their subjects in the run without faults. The story's own steps may bring those, and a
- * search leaves them out; then its claims only get their warnings. @throws InputError
+ * Checks that the claims had their subjects in the run without faults. A search leaves out the story's own steps, which
+ * may bring a missing subject, so the story as it was written decides then. @throws InputError
  */
-export function checkSubjects({ file, preparedStory: { story } }: BaseStory, { warnings = [] }: Trial): void {
-  const texts = warnings.filter(({ name }) => name === 'no-subject').map(({ text }) => text);
-  if (!hasActions(story)) requireSubjects(file, story, texts);
+export function checkSubjects({ file, preparedStory }: BaseStory, calm: Trial): void {
+  const { story } = preparedStory;
+  const missingIn = ({ warnings = [] }: Pick<Trial, 'warnings'>) =>
+    warnings.filter(({ name }) => name === 'no-subject').map(({ text }) => text);
+  if (missingIn(calm).length === 0 || acceptsNoSubject(story)) return;
+  const accepting = { ...preparedStory, story: { ...story, assume: ['no-subject'] } };
+  const run = hasActions(story) ? runOnce(accepting, silentReporter, { isWatched: false }).outcome : calm;
+  requireSubjects(file, story, missingIn(run ?? calm));
 }
 
 function hasActions(story: Story): boolean {

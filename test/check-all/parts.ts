@@ -3,7 +3,7 @@
 import { tableLines } from '../../bench/table.ts';
 
 /** The commit of the last release. Each release changes it. */
-export const lastRelease = 'b91d5ab448fe19a4407ae1f7309f150935e0b49e';
+export const lastRelease = '05d6153853a9a66403e3963571ed5d9927a230f7';
 
 /** The steps of a release, in their order. */
 export const releaseSteps = ['comparison', 'final'] as const;

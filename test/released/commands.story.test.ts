@@ -79,7 +79,7 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
     {
       reads: 'flight recorder',
       args: (file) => ['--last', '5m', '--folder', file, '-o', scratch('taken.troupe')],
-      prints: /taken\.troupe: (262|284|1094|1098|1115|1126) messages of 1 host/,
+      prints: /taken\.troupe: (262|284|1094|1098|1115|1126|1093) messages of 1 host/,
     },
   ],
   'trace export': ['html', ...Object.keys(formats)].map((format) => ({

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The entry point of `troupe`. Exit codes: 0 passed, 1 failed or bad input, 2 bad usage. */
+/** The entry point of `troupe`. Exit codes: 0 passed, 1 failed or bad input, 2 bad usage, 3 incomplete. */
 
 import module from 'node:module';
 import { exitByShutdownDeadline } from './live/shutdown-deadline.ts';

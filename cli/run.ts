@@ -20,9 +20,11 @@ import { type RunReporter, silentReporter } from '../story/play/run-reporter.ts'
 import { type PreparedStory, replayCommand } from '../story/prepared-story.ts';
 import { StoryRecorder } from '../story/record.ts';
 import { consoleReporter } from '../story/report/console-reporter.ts';
+import { describeCause } from '../story/report/incomplete-lines.ts';
 import { jsonReporter } from '../story/report/json-reporter.ts';
 import { clusterSpecOf, nodeCountOf } from '../story/story-cluster.ts';
 import { choiceOf, fixedVariant } from '../story/variant-choice.ts';
+import { hasFailed, verdictOf } from '../story/verdict.ts';
 import type { RecordingOptions } from '../trace/run-recorder.ts';
 import { runArgs } from './live/find-runs.ts';
 import { inspectArgs, parseInspectOptions } from './live/inspect-options.ts';
@@ -34,6 +36,7 @@ import { isTurnedOff, UsageError } from './shared/arguments.ts';
 import { defineCommand, flag, input, option, positional, under } from './shared/cli-command.ts';
 import { logArgs, runWithLog } from './shared/command-log.ts';
 import { describeError } from './shared/describe-error.ts';
+import { exitCodeOf } from './shared/exit-codes.ts';
 import { prepareHeapFor } from './shared/larger-heap.ts';
 import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
 import { changesOf, storyArgs } from './shared/story-changes.ts';
@@ -44,7 +47,7 @@ import { printJson, printLine, printNote, printWarning, terminalOutput } from '.
 /** The command. */
 export const command = defineCommand({
   description:
-    'Runs a story and checks its expectations. Manifests are applied to five nodes, and must become ready and answer requests. Exit code: 0 passed, 1 failed or bad input, 2 bad usage.',
+    'Runs a story and checks its expectations. Manifests are applied to five nodes, and must become ready and answer requests. Exit code: 0 passed, 1 failed or bad input, 2 bad usage, 3 incomplete.',
   examples: `EXAMPLES
 
   troupe run guestbook                            a shipped experiment
@@ -222,7 +225,9 @@ function reportResult(
   for (const { name, text } of outcome?.assumptions ?? [])
     log.write('info', `not simulated: ${text}`, { assumption: name });
   for (const { name, text } of outcome?.warnings ?? []) log.write('warn', text, { warning: name });
-  if (reasons.length === 0) log.write('info', 'passed', { fingerprint });
+  const causes = outcome?.incomplete?.causes.map(describeCause);
+  if (causes !== undefined) log.write('error', `incomplete: ${causes.join('; ')}`, { fingerprint });
+  else if (reasons.length === 0) log.write('info', 'passed', { fingerprint });
   else log.write('error', `failed: ${reasons.join('; ')}`, { fingerprint });
   if (outcome === undefined) {
     // An actor threw an error, which is a bug of Troupe. The error names the actor; the command repeats the run.
@@ -230,7 +235,7 @@ function reportResult(
     return 1;
   }
   reporter.end({ ...outcome, ...playFix(script, outcome), ...explainFailure(script, outcome, recording) });
-  return outcome.passed ? 0 : 1;
+  return exitCodeOf[verdictOf(outcome)];
 }
 
 /** Explains the expectations that have failed. */
@@ -258,16 +263,24 @@ function explainFailure(
 }
 
 /** Plays the fix of an outage that has happened, so that the verdict can compare both. */
-function playFix(script: PreparedStory, { passed, impact, live }: RunOutcome): Pick<RunOutcome, 'withFix'> {
+function playFix(script: PreparedStory, played: RunOutcome): Pick<RunOutcome, 'withFix'> {
+  const { impact, live } = played;
   const { text, file, folder, seed, set, story } = script;
   // A change of the command line could undo the fix, and a live run cannot be compared with one in virtual time.
-  if (passed || live || impact === undefined || story.variants?.[fixedVariant] === undefined || set.length > 0)
+  if (
+    !hasFailed(played) ||
+    live ||
+    impact === undefined ||
+    story.variants?.[fixedVariant] === undefined ||
+    set.length > 0
+  )
     return {};
   const fixed = parseStory(text, { file, folder }, { seed, set: [choiceOf(fixedVariant)] });
   const { outcome } = runOnce(fixed, silentReporter, { isWatched: false });
   // A run that stopped early has not seen the whole outage.
   if (outcome?.impact === undefined || outcome.stop !== undefined) return {};
-  return { withFix: { impact: outcome.impact, passed: outcome.passed } };
+  const { passed, incomplete } = outcome;
+  return { withFix: { impact: outcome.impact, passed, ...(incomplete && { incomplete }) } };
 }
 
 /** The file that commands name where there is none. */

@@ -46,7 +46,7 @@ const defaultPort = '6443';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Starts a live cluster and writes a kubeconfig. Ctrl-C or troupe down stops it. Exit code: 0 stopped on request, 1 failed or bad input, 2 bad usage. With --story: 0 passed, 1 failed, 130 ended before a verdict.',
+    'Starts a live cluster and writes a kubeconfig. Ctrl-C or troupe down stops it. Exit code: 0 stopped on request, 1 failed or bad input, 2 bad usage. With --story: 0 passed, 1 failed, 3 incomplete, 130 ended before a verdict.',
   examples: `EXAMPLES
 
   troupe up                               three nodes, until Ctrl-C

@@ -198,6 +198,9 @@ export interface RunWarning {
   readonly name:
     | 'no-subject'
     | 'unchecked'
+    | 'unreadable'
+    | 'dropped-client'
+    | 'dropped-expectations'
     | 'never-served'
     | 'refused'
     | 'addon-errors'
@@ -205,11 +208,28 @@ export interface RunWarning {
     | 'unfinished'
     | 'late-end'
     | 'component-down'
-    | 'panic'
     | 'excused-items'
     | 'outage'
+    | 'uneven-service'
     | 'clients-unchecked';
   readonly text: string;
+  /** The text of the claim that it is about. */
+  readonly claim?: string;
+}
+
+/** Evidence that a run did not test its claims: one of its warnings or assumptions. */
+export interface IncompleteCause extends Pick<RunWarning, 'text' | 'claim'>, Pick<Assumption, 'effect'> {
+  /** The name by which a story accepts it. */
+  readonly name: string;
+  /** What resolves it. */
+  readonly fix: string;
+}
+
+/** Why a run in which nothing has failed does not pass. */
+export interface IncompleteRun {
+  readonly causes: readonly IncompleteCause[];
+  /** The `assume` with which the story would accept them all. */
+  readonly assume: readonly string[];
 }
 
 /** What the verdict on the clients of an adapter rests on. */
@@ -264,6 +284,8 @@ export interface RunOutcome {
   /** Only where it was requested. */
   readonly history?: PodHistory;
   readonly passed: boolean;
+  /** Only for a run that has neither passed nor failed. */
+  readonly incomplete?: IncompleteRun;
   readonly seed: number | string;
   /** Empty on a live cluster, where the same seed gives another run. */
   readonly fingerprint: string;
@@ -302,7 +324,7 @@ export interface RunOutcome {
   /** What the outage has cost; only for a story about one, and in a drill. */
   readonly impact?: OutageImpact;
   /** The same with the variant `fixed`, where that was played too. */
-  readonly withFix?: { readonly impact: OutageImpact; readonly passed: boolean };
+  readonly withFix?: { readonly impact: OutageImpact } & Pick<RunOutcome, 'passed' | 'incomplete'>;
   /** Why the expectations have failed. Only from `troupe run`. */
   readonly causes?: readonly CauseChain[];
   /** The first of these as a headline and sentences; where the run was not repeated to find them, what it has counted. */
@@ -311,7 +333,7 @@ export interface RunOutcome {
   readonly whyHint?: string;
   /** What was not simulated and could change the result, without what the story accepts. */
   readonly assumptions: readonly Assumption[];
-  /** Absent where there are none. They do not decide whether the run passes. */
+  /** Absent where there are none. */
   readonly warnings?: readonly RunWarning[];
   /** Only for a run that has failed, and where containers have crashed. */
   readonly crashLogs?: readonly CrashLog[];

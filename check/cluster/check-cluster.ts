@@ -185,8 +185,8 @@ async function run(
   story: Story,
   { loss, onRotated }: { loss?: MachineLoss; onRotated?: TrialJob['onRotated'] },
 ): Promise<CopyRun> {
-  const { history, virtualMs, passed, reasons } = await play({ ...rehearsal.jobOf(story), onRotated }, seed);
-  if (history !== undefined && (passed || history.finishedMs !== undefined))
+  const { history, virtualMs, reasons } = await play({ ...rehearsal.jobOf(story), onRotated }, seed);
+  if (history !== undefined && (reasons.length === 0 || history.finishedMs !== undefined))
     return new CopyRun(rehearsal, story, history, virtualMs, loss);
   const error = new BrokenRehearsal(`${story.name} could not be simulated: ${reasons[0]?.what.slice(0, 600)}`);
   error.story = rehearsal.write(story, seed);

@@ -4,6 +4,7 @@ import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import { chainOf, type Flow } from '../../story/application/play/flows.ts';
 import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
 import type { PodSummary } from '../../story/outcome.ts';
+import { hasFailed } from '../../story/verdict.ts';
 import type { ScenarioName } from '../report/check-report.ts';
 import { isDeath, noticedMs } from '../report/dead-nodes.ts';
 import { deathMs, watchedMs } from './dead-machines.ts';
@@ -51,7 +52,7 @@ export function lossOf(scenario: ScenarioName, run: ScenarioRun, trial: Trial, w
   const base: Loss = {
     seconds: 0,
     wasEmpty: false,
-    isUnfinished: !trial.passed && isUnfinished(scenario, run, workload, pods),
+    isUnfinished: hasFailed(trial) && isUnfinished(scenario, run, workload, pods),
     isStuck: false,
     message: pods.find(({ message }) => message !== undefined)?.message,
     flow: undefined,

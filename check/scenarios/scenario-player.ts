@@ -6,6 +6,7 @@ import type { Flow } from '../../story/application/play/flows.ts';
 import type { DeployedWorkload } from '../../story/application/play/workloads.ts';
 import type { PodSummary } from '../../story/outcome.ts';
 import { formatMs } from '../../story/value-formats.ts';
+import { hasFailed } from '../../story/verdict.ts';
 import type { ScenarioName } from '../report/check-report.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import { node, zone } from './dead-machines.ts';
@@ -117,7 +118,7 @@ export class ScenarioPlayer {
     const losses = run.subjects.map((one): [string, Loss] => [keyOf(scenario, one), lossOf(scenario, run, trial, one)]);
     // A drain also waits for other workloads, and a dead node for replicas that nobody misses.
     const isExplained = run.nodes !== undefined || losses.some(([, { isUnfinished }]) => isUnfinished);
-    if (!trial.passed && !(isExplained && hasOnlyTimedOut(trial))) throw new BrokenRun(run, trial);
+    if (hasFailed(trial) && !(isExplained && hasOnlyTimedOut(trial))) throw new BrokenRun(run, trial);
     return losses;
   }
 }

@@ -8,6 +8,7 @@ import { allowedStartMs, startMsOf } from '../../story/application/play/guesses.
 import { mayListen } from '../../story/application/play/programs.ts';
 import { type DeployedWorkload, targetPortOf } from '../../story/application/play/workloads.ts';
 import { formatMs } from '../../story/value-formats.ts';
+import { hasFailed } from '../../story/verdict.ts';
 import type { Obstacle } from '../report/check-report.ts';
 import { podsOf, referenceTo } from '../scenarios/scenario.ts';
 import { BrokenRun, hasOnlyTimedOut, type ScenarioPlayer } from '../scenarios/scenario-player.ts';
@@ -44,13 +45,13 @@ export async function start(checked: CheckedApplication, player: ScenarioPlayer,
   const trial = await player.play(bed.jobOf(plot, false), seed);
   if (!hasOnlyTimedOut(trial)) throw new BrokenRun({ bed, plot }, trial);
   const stuck = new Map<string, Failure>();
-  for (const workload of trial.passed ? [] : bed.workloads) {
+  for (const workload of hasFailed(trial) ? bed.workloads : []) {
     const reason = whyNotReady(workload, trial);
     const { position } = workload.manifest;
     if (reason !== undefined)
       stuck.set(workload.name, { ...reason, workload: workload.name, position, story: bed.write(plot, seed) });
   }
-  if (!trial.passed && stuck.size === 0) throw new BrokenRun({ bed, plot }, trial);
+  if (hasFailed(trial) && stuck.size === 0) throw new BrokenRun({ bed, plot }, trial);
   // Fixes add pods and probes, and other seeds have other times.
   const startMs = Math.max(0, ...bed.workloads.map((workload) => startMsOf(workload, guesses)));
   return { readyMs: Math.ceil((trial.virtualMs * 1.25 + startMs + 5000) / 5000) * 5000, stuck, trial };

@@ -8,6 +8,7 @@ import { programOf } from '../../story/application/play/programs.ts';
 import { findWorkloads } from '../../story/application/play/workloads.ts';
 import type { Step } from '../../story/format/step.ts';
 import { formatMs } from '../../story/value-formats.ts';
+import { hasFailed } from '../../story/verdict.ts';
 import { readyEarlyMs, routeLag, usualRate, warmUpMs } from '../scenarios/scenario.ts';
 import { BrokenRun, hasOnlyTimedOut, type ScenarioPlayer } from '../scenarios/scenario-player.ts';
 import { type Plot, TestBed, visitorTimeoutMs } from '../setup/test-bed.ts';
@@ -137,7 +138,7 @@ export class UpdatePlayer {
     const plot = { name, traffic, story: [...before, ...steps, settled] };
     const trial = await this.#play(plot);
     const stuck = waits.get(plot.story[stuckIndexOf(trial)]);
-    if (!trial.passed && stuck === undefined) throw new BrokenRun({ bed, plot }, trial);
+    if (hasFailed(trial) && stuck === undefined) throw new BrokenRun({ bed, plot }, trial);
     return { plot, trial, stuck, live: stuck?.live ?? live };
   }
 

@@ -2,9 +2,10 @@
 
 import { type ComparedReport, conclusionOf, isPartial, needsReview } from '../../check/report/base.ts';
 import { interruptedExitCode } from '../live/until-signal.ts';
+import { incompleteExitCode } from '../shared/exit-codes.ts';
 
-/** The exit code where nothing could be judged, also for bad input: a CI can tell it from a finding. */
-export const notJudgedExitCode = 3;
+/** That is the exit code for bad input too: a CI can tell it from a finding. */
+export const notJudgedExitCode = incompleteExitCode;
 const exitCodes = { passed: 0, failed: 1, 'not-judged': notJudgedExitCode } as const;
 
 /** What has happened besides the report. */

@@ -13,12 +13,14 @@ import type { StoryOptions } from '../../story/parse-story.ts';
 import type { RunReporter } from '../../story/play/run-reporter.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { consoleReporter } from '../../story/report/console-reporter.ts';
-import { isIncomplete } from '../../story/report/drill-lines.ts';
+import { isEndedUndecided } from '../../story/report/drill-lines.ts';
 import { jsonReporter } from '../../story/report/json-reporter.ts';
 import { clusterSpecOf, nodeCountOf } from '../../story/story-cluster.ts';
+import { verdictOf } from '../../story/verdict.ts';
 import { type StartUpOutput, whenAborted } from '../live/start-up.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
 import { type DrillSite, type UpOptions, UpSession } from '../live/up-session.ts';
+import { exitCodeOf } from '../shared/exit-codes.ts';
 import { prepareHeapFor } from '../shared/larger-heap.ts';
 import { printStoryWarnings } from '../shared/story-warnings.ts';
 import { terminalOutput } from '../shared/terminal.ts';
@@ -82,8 +84,11 @@ class DrillSession {
       if (played?.drill === undefined) return interruptedExitCode;
       const trace = this.#up.record?.path;
       const outcome = { ...played, drill: { ...played.drill, ...(trace !== undefined && { trace }) } };
-      const code = outcome.passed ? 0 : isIncomplete(outcome) ? interruptedExitCode : 1;
-      this.#output.log.write(code === 1 ? 'error' : 'info', ['passed', 'failed'][code] ?? 'ended before the verdict');
+      const code = !outcome.passed && isEndedUndecided(outcome) ? interruptedExitCode : exitCodeOf[verdictOf(outcome)];
+      this.#output.log.write(
+        code === 1 ? 'error' : 'info',
+        code === interruptedExitCode ? 'ended before the verdict' : verdictOf(outcome),
+      );
       this.#reporter.end(outcome);
       if (this.#shown.page === undefined || signal.aborted) return code;
       this.#output.advise('\nThe page is served until Ctrl-C.');

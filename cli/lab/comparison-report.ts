@@ -15,7 +15,9 @@ import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { commonAssumptions, linesOf } from '../../story/assumptions/assumption.ts';
 import { printAssumptions } from '../../story/report/assumption-lines.ts';
 import { printRows } from '../../story/report/console-reporter.ts';
+import { printIncomplete, withoutCauses } from '../../story/report/incomplete-lines.ts';
 import { commonWarnings, printWarnings } from '../../story/report/warning-lines.ts';
+import { commonIncomplete } from '../../story/verdict.ts';
 
 /** Prints all measures, and which lab is the best by one of them. */
 export function printComparison(
@@ -28,8 +30,10 @@ export function printComparison(
   for (const one of comparison.measures) if (saysSomething(one) || one.name === measure) printMeasure(output, one);
   const winner = findWinner(comparison, measure);
   print('');
-  printAssumptions(output, linesOf(commonAssumptions(trials)));
-  printWarnings(output, commonWarnings(trials));
+  const incomplete = commonIncomplete(trials);
+  printAssumptions(output, linesOf(withoutCauses(commonAssumptions(trials), incomplete)));
+  printWarnings(output, withoutCauses(commonWarnings(trials), incomplete));
+  printIncomplete(output, incomplete);
   if (winner !== undefined) printWinner(output, winner);
   const count = comparison.seeds.length;
   print(colours.dim(`${count === 1 ? '1 seed' : `${count} seeds`} each, compared in pairs`));

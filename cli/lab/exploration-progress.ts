@@ -23,9 +23,11 @@ import { formatElapsed, type TextOutput, wrap } from '../../protocol/text/text-o
 import { explainStoryFile } from '../../replay/why/explain-run.ts';
 import { type AssumptionSummary, commonAssumptions, linesOf } from '../../story/assumptions/assumption.ts';
 import { clientsServed, serviceKept } from '../../story/invariants/cluster/clients.ts';
+import type { IncompleteRun } from '../../story/outcome.ts';
 import { describePanic } from '../../story/play/warnings/panics.ts';
 import { printAssertions } from '../../story/report/assertion-lines.ts';
 import { printAssumptions } from '../../story/report/assumption-lines.ts';
+import { printIncomplete, withoutCauses } from '../../story/report/incomplete-lines.ts';
 import {
   printCallCounts,
   printCalls,
@@ -206,12 +208,13 @@ export function printEffort(
   output: TextOutput,
   { runs, messages, virtualMs, assumptions, warnings, evidence, assertions }: ExplorationProgress,
   explorer: Explorer,
+  incomplete?: IncompleteRun,
 ): void {
   const { print, colours } = output;
   const counted = (count: number) => count.toLocaleString('en-US');
   print('');
-  printAssumptions(output, linesOf(assumptions));
-  for (const { text, times, file } of warnings.all) {
+  printAssumptions(output, linesOf(withoutCauses(assumptions, incomplete)));
+  for (const { text, times, file } of withoutCauses(warnings.all, incomplete)) {
     const share = times === runs ? '' : ` (in ${counted(times)} of ${counted(runs)} runs)`;
     printWarnings(output, [{ text: text + share }]);
     if (file !== undefined) print(`  repeat: troupe run ${shellQuote(file)}`);
@@ -226,6 +229,7 @@ export function printEffort(
     const what = `${plural(explorer.unrepeated, 'failure', 'failures')} from a checkpoint did not repeat from the start`;
     print(colours.yellow(`${what}: a program may keep data outside of its state`));
   }
+  printIncomplete(output, incomplete);
   print(
     colours.dim(
       `${counted(runs)} runs, ${counted(messages)} messages in ${formatElapsed(virtualMs)} of virtual time; ` +

@@ -10,6 +10,7 @@ import { closestWord } from '../../protocol/spelling.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { verdictSuffix } from '../../story/assumptions/wording.ts';
 import { searchedFaults } from '../../story/format/story.ts';
+import { describeAcceptance } from '../../story/report/incomplete-lines.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { secretsOf } from '../nats/options.ts';
 import { conflictOf, isTurnedOff, parseWholeNumber, UsageError } from '../shared/arguments.ts';
@@ -43,7 +44,7 @@ interface ExploreOptions extends ExplorationLimits {
 /** The command. */
 export const command = defineCommand({
   description:
-    'Searches for faults that break the workloads of a story, or Kubernetes itself, and builds on those that reach new behaviour. Each failure is saved as a story in the folder findings. Exit code: 0 nothing failed, 1 something failed, nothing may have a fault, or bad input, 2 bad usage, 130 stopped by Ctrl-C, or before a run finished.',
+    'Searches for faults that break the workloads of a story, or Kubernetes itself, and builds on those that reach new behaviour. Each failure is saved as a story in the folder findings. Exit code: 0 nothing failed, 1 something failed, nothing may have a fault, or bad input, 2 bad usage, 3 incomplete, 130 stopped by Ctrl-C, or before a run finished.',
   examples: `EXAMPLES
 
   troupe lab explore                         breaks Kubernetes for ten minutes
@@ -169,7 +170,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
       progress.end();
     }
   });
-  const { found, silentFile, caveat } = search;
+  const { found, silentFile, caveat, incomplete } = search;
   if (progress.runs === 0) options.log.write('warn', 'no run finished');
   else options.log.write('info', `${progress.runs} runs have failed for ${found.length} reasons`);
   for (const [finding, ...alike] of found) printFinding(output, finding, world.aim, alike);
@@ -181,12 +182,13 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
       options,
     );
   printSilentRuns(output, explorer.workloads?.reach.silent, silentFile);
-  printEffort(output, progress, explorer);
+  printEffort(output, progress, explorer, incomplete);
   const result = {
     runs: progress.runs,
     reasons: found.length,
     isInterrupted,
     hasTargets: explorer.workloads?.hasTargets !== false,
+    acceptance: incomplete && describeAcceptance(incomplete, world.preparedStory),
     suffix:
       (caveat === undefined ? '' : `, but ${caveat}`) +
       verdictSuffix({ ...progress, warnings: progress.warnings.all }, ', '),

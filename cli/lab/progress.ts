@@ -3,6 +3,7 @@
 import type { Log } from '../../deploy/log/log.ts';
 import type { Trial } from '../../lab/runs/trial/run-trial.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
+import { hasFailed, verdictOf } from '../../story/verdict.ts';
 import { StatusLine, type StatusOutput } from './status-line.ts';
 
 /** Counts the seeds that were played. Each reason to fail is printed at its first occurrence, not only at the end. */
@@ -25,11 +26,17 @@ export class SeedProgress {
   }
 
   /** Counts a trial that has ended. */
-  countTrial({ seed, passed, reasons: [reason], fingerprint }: Trial): void {
-    const result = passed ? 'passed' : `failed: ${reason?.what}`;
+  countTrial(trial: Trial): void {
+    const {
+      seed,
+      passed,
+      reasons: [reason],
+      fingerprint,
+    } = trial;
+    const result = hasFailed(trial) ? `failed: ${reason?.what}` : verdictOf(trial);
     this.#log.write(passed ? 'debug' : 'warn', `seed ${seed} ${result}`, { seed, fingerprint });
     this.#played += 1;
-    if (!passed) this.#failed += 1;
+    if (hasFailed(trial)) this.#failed += 1;
     if (reason !== undefined && !this.#reasons.has(reason.group)) {
       this.#reasons.add(reason.group);
       this.#line.printAbove(`${this.#colours.red('✗')} seed ${seed}: ${reason.what}`);

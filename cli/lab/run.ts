@@ -26,7 +26,9 @@ import { loadStory } from '../../story/load-story.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { printAssertions } from '../../story/report/assertion-lines.ts';
 import { printAssumptions } from '../../story/report/assumption-lines.ts';
+import { describeAcceptance, printIncomplete, withoutCauses } from '../../story/report/incomplete-lines.ts';
 import { printCallCounts, printWarnings } from '../../story/report/warning-lines.ts';
+import { hasFailed } from '../../story/verdict.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { secretsOf } from '../nats/options.ts';
 import { badValue, conflictOf, isTurnedOff, parseWholeNumber } from '../shared/arguments.ts';
@@ -73,7 +75,7 @@ interface LabRunOptions {
 /** The command. */
 export const command = defineCommand({
   description:
-    'Runs a story with many seeds on all cores, and prints the command that repeats each failure. Exit code: 0 all passed, 1 some failed, or bad input, 2 bad usage, 130 stopped by Ctrl-C before any failed.',
+    'Runs a story with many seeds on all cores, and prints the command that repeats each failure. Exit code: 0 all passed, 1 some failed, or bad input, 2 bad usage, 3 none failed but some are incomplete, 130 stopped by Ctrl-C before any failed.',
   examples: `EXAMPLES
 
   troupe lab run guestbook                                 a hundred seeds
@@ -198,14 +200,16 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   await writeSingleStudy(output, story, trials, study);
   // Only when all seeds are played is it certain that none of them showed it.
   const unseen = missing > 0 ? [] : summary.sometimes.filter((one) => one.trials === 0).map(({ what }) => what);
-  const { failed, assumptions } = summary;
+  const { failed, assumptions, warnings, incomplete } = summary;
   const suffix = verdictSuffix(summary, ', ');
   if (suffix !== '') print('');
-  printAssumptions(output, linesOf(assumptions));
-  printWarnings(output, summary.warnings);
+  printAssumptions(output, linesOf(withoutCauses(assumptions, incomplete)));
+  printWarnings(output, withoutCauses(warnings, incomplete));
   printCallCounts(output, trials);
   printAssertions(output, trials);
-  const result = { failed, played: trials.length, missing, unseen, suffix };
+  printIncomplete(output, incomplete);
+  const accepted = incomplete && { trials: incomplete.trials, acceptance: describeAcceptance(incomplete, story) };
+  const result = { failed, played: trials.length, missing, incomplete: accepted, unseen, suffix };
   print(describeResult(colours, result));
   return exitCodeOfLab(result);
 }
@@ -228,7 +232,7 @@ async function playRemaining(
   const finishedSeeds = new Set(finished.map(({ seed }) => seed));
   const remaining = seedsOf(range, (seed) => finishedSeeds.has(seed));
   const count = range.to - range.from + 1 - finishedSeeds.size;
-  let failed = finished.filter(({ passed }) => !passed).length;
+  let failed = finished.filter(hasFailed).length;
   if (count === 0 || failed >= enough) return;
   const progress = new SeedProgress(stderrStatus, count, log);
   await untilSignal(async (interrupted) => {
@@ -236,7 +240,7 @@ async function playRemaining(
     const take = (trial: Trial) => {
       keep(trial);
       progress.countTrial(trial);
-      if (!trial.passed) failed += 1;
+      if (hasFailed(trial)) failed += 1;
       if (failed >= enough) satisfied.abort();
     };
     const signal = AbortSignal.any([interrupted, satisfied.signal]);

@@ -94,5 +94,5 @@ function reportResult(
 
 function nothingToShrink({ file, seed, command }: PreparedStory): InputError {
   const fix = `find a seed that fails with ${command.replace(/^troupe run/, 'troupe lab run')}, and name it with --seed`;
-  return new InputError([{ file, what: `passes with seed ${seed}: there is nothing to shrink`, fix }]);
+  return new InputError([{ file, what: `does not fail with seed ${seed}: there is nothing to shrink`, fix }]);
 }

@@ -17,8 +17,10 @@ import {
 } from '../../replay/incident/trace-import.ts';
 import { headerOf } from '../../replay/rerun/recorded-run.ts';
 import { describeConfidential } from '../../story/import/secrets.ts';
+import { describeCause } from '../../story/report/incomplete-lines.ts';
 import { describeRate } from '../../story/traffic-rate.ts';
 import { formatMs } from '../../story/value-formats.ts';
+import { hasFailed } from '../../story/verdict.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { countByKind } from '../import/report.ts';
 import { writeImport } from '../import/write-import.ts';
@@ -71,9 +73,9 @@ export async function writeTraceStory(trace: string, file: string, rawArgs: read
   const { script, lines, faults } = imported.story;
   const { changes } = await writeImport({ story: script.text, ...(lines && { lines }) }, file);
   const { played, comparisons } = playAndCompare(imported);
-  const { passed } = played.outcome;
+  const isFailing = hasFailed(played.outcome);
   const calm = faults.length > 0 ? imported.story.without(faults) : undefined;
-  const control = passed || calm === undefined ? undefined : playImported(calm).outcome.passed;
+  const control = !isFailing || calm === undefined ? undefined : !hasFailed(playImported(calm).outcome);
   const story = shellQuote(file);
   return [
     ...contentRows(imported).map(([heading, text]) => `${heading.padEnd(10)}${text}`),
@@ -85,7 +87,7 @@ export async function writeTraceStory(trace: string, file: string, rawArgs: read
     ...describeVerdict(played, control),
     `wrote ${file}${lines === undefined ? '' : ` and ${changes}`}`,
     `run it: troupe run ${story}`,
-    ...(passed ? [] : [`find what mattered: troupe lab shrink ${story}`]),
+    ...(isFailing ? [`find what mattered: troupe lab shrink ${story}`] : []),
   ];
 }
 
@@ -185,7 +187,8 @@ export function describeTrouble({ outcome: { stop }, refusals }: PlayedStory): s
 }
 
 function describeVerdict({ outcome }: PlayedStory, passesWithoutFaults: boolean | undefined): string[] {
-  const { passed, verdicts, invariants } = outcome;
+  const { passed, incomplete, verdicts, invariants } = outcome;
+  if (incomplete !== undefined) return incomplete.causes.map((cause) => `It is incomplete: ${describeCause(cause)}`);
   if (passed)
     return [
       verdicts.length === 0 ? 'It has no expectations: no request failed, and no pod or node was lost.' : 'It passes.',

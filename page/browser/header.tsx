@@ -2,6 +2,7 @@
 
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
+import { hasFailed, verdictOf } from '../../story/verdict.ts';
 import { ofVisitors } from '../snapshot/service-calls.ts';
 import { ViewSwitch } from './diagram/view-switch.tsx';
 import { FindBox } from './find-box.tsx';
@@ -120,8 +121,9 @@ function VerdictButton() {
   const ended = outcome.value;
   if (ended === undefined || !hasVerdict()) return null;
   trackVersion.value;
-  const failure = ended.passed ? undefined : failureOf(ended, track);
+  const failure = hasFailed(ended) ? failureOf(ended, track) : undefined;
   const atMs = failure?.shownMs ?? ended.virtualMs;
+  const word = ended.passed ? 'Passed' : 'Incomplete';
   const show = () => {
     isOutcomeClosed.value = false;
     stayAt(atMs);
@@ -129,11 +131,11 @@ function VerdictButton() {
   return (
     <button
       type="button"
-      class={`verdict-button ${ended.passed ? '' : 'wrong'}`}
+      class={`verdict-button ${verdictOf(ended) === 'failed' ? 'wrong' : verdictOf(ended)}`}
       title={`Go to ${formatTime(atMs)}`}
       onClick={show}
     >
-      {failure === undefined ? 'Passed' : `Failed ${failure.atMs === atMs ? 'at' : 'from'} ${formatTime(failure.atMs)}`}
+      {failure === undefined ? word : `Failed ${failure.atMs === atMs ? 'at' : 'from'} ${formatTime(failure.atMs)}`}
     </button>
   );
 }

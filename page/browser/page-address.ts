@@ -4,6 +4,7 @@
  */
 
 import { batch, effect } from '@preact/signals';
+import { hasFailed } from '../../story/verdict.ts';
 import { type AddressState, formatAddress, parseAddress } from './address-state.ts';
 import { showPlace } from './diagram/diagram-state.ts';
 import { followedRequest } from './failures/failure-state.ts';
@@ -173,7 +174,7 @@ function show(isNewRun: boolean): void {
 /** Stops at the first failure, unless something else was chosen. It may move when the answer comes. */
 function showFailure(): void {
   const ended = outcome.value;
-  if (ended?.passed !== false || !isAsOpened.value || isOpening.value || !hasVerdict()) return;
+  if (ended === undefined || !hasFailed(ended) || !isAsOpened.value || isOpening.value || !hasVerdict()) return;
   batch(() => {
     showPlace(undefined);
     enteredPlace = shownPlace();

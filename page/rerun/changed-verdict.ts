@@ -12,6 +12,7 @@ import { elapsed, type RunContext } from '../../story/play/run-context.ts';
 import { silentReporter } from '../../story/play/run-reporter.ts';
 import { StoryError } from '../../story/play/story-error.ts';
 import { storyRandom } from '../../story/play/story-random.ts';
+import { withFinalVerdict } from '../../story/play/warning-verdicts.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import type { ChangedVerdict } from '../snapshot/page-messages.ts';
 import type { MadeChange, RunInputs } from './change-run.ts';
@@ -123,7 +124,7 @@ function play({ story, invariantsOf }: JudgedStory, atMs: number, act: (context:
     for (let next = course.next(); ; next = course.next()) {
       if (next.done === true) {
         invariants?.end(context.engine, false, context.faults);
-        return structuredClone(invariants?.addResults(next.value) ?? next.value);
+        return structuredClone(invariants?.addResults(next.value) ?? withFinalVerdict(next.value, story.story));
       }
       run.runForMs(Math.max(0, Math.min(next.value, leftMs)));
       if (leftMs !== Number.POSITIVE_INFINITY) leftMs = atMs - elapsed(context);

@@ -11,6 +11,7 @@ import type { RunContext } from '../../story/play/run-context.ts';
 import { ScheduledTasks } from '../../story/play/scheduled-tasks.ts';
 import { setUpRun } from '../../story/play/set-up-run.ts';
 import { storyRandom } from '../../story/play/story-random.ts';
+import { withFinalVerdict } from '../../story/play/warning-verdicts.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { clusterSpecOf } from '../../story/story-cluster.ts';
 import type { TimelineLine } from '../../story/timeline/timeline-grouping.ts';
@@ -119,7 +120,7 @@ export class PlayedCluster {
     const next = this.#course.next();
     if (next.done !== true) return next.value;
     this.#course = this.#run.continuing();
-    this.#listener.over(next.value);
+    this.#listener.over(withFinalVerdict(next.value, this.context.story));
     return this.#letStoryAct();
   }
 

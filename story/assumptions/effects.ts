@@ -55,6 +55,8 @@ export class VerdictEffects {
     if (name === 'traffic') return 'no request of it was sent, so none could fail';
     if (name === 'hollow-nodes' && omissions.some(({ subject }) => subject === 'pods'))
       return 'it says nothing about the programs of these pods';
+    if (name === 'protocols' && this.#course.hasPassed && omissions.some(({ code }) => code !== 'paused-probe'))
+      return 'the client never got the answer of a real server, so what it does with one was not tested';
     const workloads = [...new Set(omissions.flatMap((one) => this.#workloadsOf(one)))];
     return this.#course.hasPassed ? this.#ofPass(name, workloads) : this.#ofFailure(name, workloads);
   }

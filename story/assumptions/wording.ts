@@ -143,6 +143,11 @@ const briefs: Partial<Record<AssumptionName, (subjects: readonly string[]) => st
   'fast-forward': () => 'idle heartbeats change nothing',
 };
 
+/** Returns whether an assumption belongs in the line "as usual", unless it can change the verdict. */
+export function isUsualAssumption(name: AssumptionName): boolean {
+  return name in briefs;
+}
+
 /** Returns a few words for omissions that most runs have; undefined for others. */
 export function briefOf(name: AssumptionName, omissions: readonly Omission[]): string | undefined {
   const subjects = [...new Set(omissions.map(({ subject }) => subject))];

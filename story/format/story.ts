@@ -41,7 +41,7 @@ export interface Story {
   eventually?: readonly Expectation[];
   expect?: readonly Expectation[];
   measure?: readonly Measure[];
-  /** The assumptions that the story accepts, by name. */
+  /** The assumptions and warnings that the story accepts, by name. */
   assume?: readonly string[];
   /** Whether the story fails on an assumption that it does not accept. */
   strict?: boolean;
@@ -88,7 +88,7 @@ export interface ExploreLimits {
   faults?: readonly (SearchedFault | 'default')[];
   /** By how much a clock may run fast or slow, such as `500ppm`. Without it, clocks only jump. */
   drift?: string;
-  /** Panics that are no finding: all, or those whose message contains one of these texts. */
+  /** Crashes that fail no run and are no finding: all, or those whose message contains one of these texts. */
   allowPanics?: boolean | readonly string[];
 }
 

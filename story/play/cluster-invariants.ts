@@ -11,9 +11,9 @@ import type { CallsRequest } from '../../protocol/messages/container.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import type { Story } from '../format/story.ts';
 import { type CalmRun, ClientRuns, clientImagesOf } from '../invariants/clients/client-runs.ts';
-import { findFailedAssertion } from '../invariants/cluster/assertions.ts';
 import { clientInvariants, livenessProperties, safetyInvariants } from '../invariants/cluster/built-in.ts';
 import { clientHistory, clientsServed, clientsTested, serviceKept } from '../invariants/cluster/clients.ts';
+import { findCrash } from '../invariants/cluster/crashes.ts';
 import { EtcdView } from '../invariants/cluster/etcd-view.ts';
 import { FaultFreePeriods } from '../invariants/cluster/fault-free-periods.ts';
 import { ForbiddenWrites } from '../invariants/cluster/forbidden-writes.ts';
@@ -29,7 +29,7 @@ import { findServiceResults } from '../invariants/service/service-results.ts';
 import type { RunOutcome, RunWarning } from '../outcome.ts';
 import type { FaultInjection } from './fault-record.ts';
 import type { RunObserver } from './run-observer.ts';
-import { withWarningsJudged } from './warning-verdicts.ts';
+import { withFinalVerdict } from './warning-verdicts.ts';
 import { Panics } from './warnings/panics.ts';
 
 export type { Violation } from '../invariants/cluster/violation.ts';
@@ -49,7 +49,7 @@ type MessageHandler = (message: Message, receiver: string) => void;
 
 /** Adds to the outcome of a run without invariants what a pass then does not show. */
 export function withoutInvariants(outcome: RunOutcome, story: Story): RunOutcome {
-  return withWarningsJudged(warnOfNoInvariants(outcome, story), story);
+  return withFinalVerdict(warnOfNoInvariants(outcome, story), story);
 }
 
 function warnOfNoInvariants(outcome: RunOutcome, story: Story): RunOutcome {
@@ -181,9 +181,9 @@ export class ClusterInvariants implements RunObserver {
     if (untested !== undefined)
       violations.push({ invariant: clientsTested.name, atMs: outcome.virtualMs, what: untested });
     const { faults = [], atMs = outcome.virtualMs, isCutShort = true } = this.ending ?? {};
-    // A story's own claim about panics has reported it already.
-    const asserted = outcome.passed ? findFailedAssertion(this.panics, faults, this.#story) : undefined;
-    if (asserted !== undefined) violations.unshift(asserted);
+    // The story has reported a crash before its end, but not one during the wait for the recovery.
+    const crash = outcome.passed ? findCrash(this.panics, faults, this.#story) : undefined;
+    if (crash !== undefined) violations.unshift(crash);
     const histories = outcome.passed && violations.length === 0 ? this.clients.judgeWholeHistories() : [];
     for (const { anomaly, calls } of histories.flatMap(({ contradiction }) => contradiction ?? [])) {
       const shownMs = Math.max(...calls.map(({ startMs, endMs = startMs }) => endMs));
@@ -196,7 +196,7 @@ export class ClusterInvariants implements RunObserver {
     const { stopped } = this.faultFreePeriods;
     const text = `The run ended with ${joinNames(stopped)} down, so the cluster's recovery was not checked.`;
     const warnings: RunWarning[] = [
-      ...(outcome.warnings ?? []).filter(({ text }) => text !== asserted?.what),
+      ...(outcome.warnings ?? []),
       ...(outcome.passed && stopped.length > 0 ? [{ name: 'component-down', text } as const] : []),
       ...(passed ? this.clients.findWarnings() : []),
       ...histories.flatMap(({ undecided }) => (undecided === undefined ? [] : warnOfUndecided(undecided))),
@@ -213,7 +213,7 @@ export class ClusterInvariants implements RunObserver {
       ...(evidence !== undefined && { clients: { ...evidence, ...overTime } }),
       ...(warnings.length > 0 && { warnings }),
     };
-    return withWarningsJudged(judged, this.#story);
+    return withFinalVerdict(judged, this.#story);
   }
 
   /** Returns why the clients are not served, if healthy servers have failed them for far longer than they may. */

@@ -153,6 +153,8 @@ export class StoryRun {
     stage.meter.read();
     this.claims.measureOverdue();
     const expected = [...this.claims.checkAlways((stop ?? this.failedAtMs) !== undefined), ...verdicts];
+    // A run that has failed shows its crashes with their logs, and keeps its own reason.
+    if (stop === undefined && expected.every(({ holds }) => holds)) expected.unshift(...this.claims.checkCrashes());
     return outcomeOf(this, script, { expected, stop }, this.hooks.options);
   }
 
@@ -213,10 +215,11 @@ export class StoryRun {
     this.#finish(this.steps.at(number));
   }
 
-  /** Returns the `always` claims that have been violated until now. */
+  /** Returns the `always` claims that have been violated until now, or else a crash. */
   findViolations(): ExpectationResult[] {
     this.claims.update();
-    return this.claims.checkAlways(true);
+    const violated = this.claims.checkAlways(true);
+    return violated.length > 0 ? violated : this.claims.checkCrashes();
   }
 
   /** Returns the values of the measures until now. */

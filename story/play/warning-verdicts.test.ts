@@ -5,7 +5,7 @@ import { playSmall, smallStory } from '../testing/small-stories.ts';
 import { ClusterInvariants, withoutInvariants } from './cluster-invariants.ts';
 import { playStory } from './play-story.ts';
 import { silentReporter } from './run-reporter.ts';
-import { withWarningsJudged } from './warning-verdicts.ts';
+import { withFinalVerdict } from './warning-verdicts.ts';
 
 const cluster = { nodes: 1 };
 const typo = { pods: { matching: 'app=wbe', count: 0 }, say: 'none is left' };
@@ -56,7 +56,7 @@ test('so does a live run whose verdict may be wrong, and a fault without effect'
   const { story } = smallStory(frame);
   const outcome = playSmall(frame);
   const liveWith = (name: string) => ({ hosts: [], speed: 1, lagMs: 0, caveats: [{ name, text: '' }] }) as never;
-  expect(withWarningsJudged({ ...outcome, live: liveWith('lag') }, story).passed).toBe(false);
-  expect(withWarningsJudged({ ...outcome, live: liveWith('invariants') }, story).passed).toBe(true);
-  expect(withWarningsJudged({ ...outcome, faults: [{ touched: 0 } as never] }, story).passed).toBe(false);
+  expect(withFinalVerdict({ ...outcome, live: liveWith('lag') }, story).passed).toBe(false);
+  expect(withFinalVerdict({ ...outcome, live: liveWith('invariants') }, story).passed).toBe(true);
+  expect(withFinalVerdict({ ...outcome, faults: [{ touched: 0 } as never] }, story).passed).toBe(false);
 });

@@ -1,15 +1,13 @@
-/** Fails a story that has passed, if the run has not checked all that its pass would stand for. */
+/** Gives a run whose claims have held its verdict: it passes only if it has checked all that a pass stands for. */
 
 import type { Story } from '../format/story.ts';
 import type { RunOutcome } from '../outcome.ts';
-import { withSubjectsRequired } from './warnings/no-subject.ts';
+import { findIncompleteCauses, incompleteOf, incompleteWarnings } from '../verdict.ts';
 
 /** The warnings and the caveats of live runs that fail a strict story, unless it has their names in `assume`. */
 export const strictNames: readonly string[] = [
-  'no-subject',
-  'unchecked',
-  'clients-unchecked',
-  'never-served',
+  ...incompleteWarnings,
+  'uneven-service',
   'component-down',
   'no-effect',
   'lag',
@@ -18,9 +16,19 @@ export const strictNames: readonly string[] = [
   'host',
 ];
 
-/** Returns the outcome with failed expectations for the warnings that its story neither accepts nor may pass with. */
-export function withWarningsJudged(outcome: RunOutcome, story: Story | undefined): RunOutcome {
-  return story === undefined ? outcome : withStrictVerdict(withSubjectsRequired(outcome, story), story);
+/** Returns the outcome as users get it. This is the last step of every run of a story. */
+export function withFinalVerdict(outcome: RunOutcome, story: Story | undefined): RunOutcome {
+  return story === undefined ? outcome : withIncompleteVerdict(withStrictVerdict(outcome, story), story);
+}
+
+function withIncompleteVerdict(outcome: RunOutcome, { assume }: Story): RunOutcome {
+  const incomplete = outcome.passed ? incompleteOf(findIncompleteCauses(outcome), assume) : undefined;
+  if (incomplete === undefined) return outcome;
+  // Such a claim has neither held nor failed.
+  const isTested = (expected: string) => !incomplete.causes.some(({ claim }) => claim === expected);
+  const verdicts = outcome.verdicts.filter(({ expected }) => isTested(expected));
+  const sometimes = outcome.sometimes.filter(({ expected }) => isTested(expected));
+  return { ...outcome, passed: false, incomplete, verdicts, sometimes };
 }
 
 function withStrictVerdict(outcome: RunOutcome, story: Story): RunOutcome {

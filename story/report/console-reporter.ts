@@ -13,10 +13,12 @@ import type { PreparedStory } from '../prepared-story.ts';
 import { formatTable, type Rows } from '../tables/table.ts';
 import { formatLine } from '../timeline/print.ts';
 import { optionOf } from '../variant-choice.ts';
+import { hasFailed } from '../verdict.ts';
 import { printAssertions } from './assertion-lines.ts';
 import { printAssumptions } from './assumption-lines.ts';
-import { isIncomplete, printChanges, printLosses } from './drill-lines.ts';
+import { isEndedUndecided, printChanges, printLosses } from './drill-lines.ts';
 import { describeImpact } from './impact-sentence.ts';
+import { describeAcceptance, printIncomplete, withoutCauses } from './incomplete-lines.ts';
 import { measureCells } from './measure-rows.ts';
 import { RepeatedLines } from './repeated-lines.ts';
 import { printCallCounts, printCalls, printCrashLogs, printWarnings, printWhy } from './warning-lines.ts';
@@ -33,7 +35,7 @@ export function consoleReporter(output: TextOutput, { quiet = false }: ConsoleRe
   const told = quiet ? { ...paper, print: () => {} } : paper;
   // An empty line separates tables from what follows.
   let isAfterTable = false;
-  let isStrict = false;
+  let played: PreparedStory | undefined;
   const lines = new RepeatedLines((line) => {
     if (isAfterTable) told.print('');
     isAfterTable = false;
@@ -41,7 +43,7 @@ export function consoleReporter(output: TextOutput, { quiet = false }: ConsoleRe
   });
   return {
     begin: (script) => {
-      isStrict = script.story.strict === true;
+      played = script;
       printTitle(told, script);
     },
     line: (line) => lines.add(line),
@@ -58,7 +60,7 @@ export function consoleReporter(output: TextOutput, { quiet = false }: ConsoleRe
       if (outcome.measures.length > 0) printRows(told, measureCells(outcome.measures));
       told.print('');
       if (outcome.drill !== undefined) printChanges(paper, outcome.drill);
-      printVerdict(paper, outcome, isStrict);
+      printVerdict(paper, outcome, played);
     },
   };
 }
@@ -99,9 +101,8 @@ export function printRows({ print, colours }: TextOutput, rows: Rows): void {
   for (const line of lines) print(line);
 }
 
-function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome, isStrict: boolean): void {
-  const { verdicts, sometimes, stop, faults, passed, seed, fingerprint, virtualMs, messages, replay, invariants } =
-    outcome;
+function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome, script?: PreparedStory): void {
+  const { verdicts, sometimes, stop, faults, seed, fingerprint, virtualMs, messages, invariants } = outcome;
   const { tried = 0, violations = [], isRecoveryUnchecked } = invariants ?? {};
   const paper = { print, width, colours };
   for (const { expected, holds, seen, atMs } of verdicts) printJudgement(paper, holds, atMs, `${expected}: ${seen}`);
@@ -121,7 +122,7 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   else if (outcome.impact !== undefined) {
     print('');
     const { impact, withFix } = outcome;
-    const rest = withFix?.passed === false ? ' The story fails with the fix, too.' : '';
+    const rest = withFix !== undefined && hasFailed(withFix) ? ' The story fails with the fix, too.' : '';
     const sentence = `Impact in this run: ${describeImpact(impact, withFix?.impact)}.${rest}`;
     for (const line of wrap(sentence, width)) print(colours.bold(line));
   }
@@ -129,21 +130,28 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   const held = tried > 0 && violations.length === 0 ? `   ${tried} invariants held${caveat}` : '';
   const counts = `${messages.toLocaleString('en-US')} messages in ${formatElapsed(virtualMs)} of virtual time`;
   if (verdicts.length > 0 || stop !== undefined || violations.length > 0) print('');
-  const { assumptions, live } = outcome;
+  const { incomplete, live } = outcome;
+  const assumptions = withoutCauses(outcome.assumptions, incomplete);
   printWhy(paper, outcome);
   printCrashLogs(paper, outcome.crashLogs);
   // Of a strict story each item has to be resolved or accepted, so all are shown.
-  printAssumptions(paper, isStrict ? assumptions.flatMap(({ items }) => items) : linesOf(assumptions));
-  printWarnings(paper, outcome.warnings);
+  printAssumptions(paper, script?.story.strict ? assumptions.flatMap(({ items }) => items) : linesOf(assumptions));
+  printWarnings(paper, withoutCauses(outcome.warnings, incomplete));
   for (const { text } of live?.caveats ?? []) for (const line of wrap(`! ${text}`, width)) print(colours.yellow(line));
   const hasOutage = violations.some(({ invariant }) => invariant === serviceKept.name);
   printCallCounts(paper, [outcome], hasOutage || outcome.warnings?.some(({ name }) => name === 'outage'));
   printAssertions(paper, [outcome]);
+  printIncomplete(paper, incomplete);
   const run = live ? `live at speed ${live.speed}` : `fingerprint ${fingerprint}`;
   print(colours.dim(`seed ${seed}   ${run}   ${counts}${held}`));
-  const failure = isIncomplete(outcome) ? colours.yellow('INCOMPLETE') : colours.red('FAILED');
-  const word = colours.bold(passed ? colours.green('PASSED') : failure);
-  print(passed ? `${word}${verdictSuffix(outcome, '   ')}` : `${word}   repeat: ${replay}`);
+  print(lastLineOf(colours, outcome, script));
+}
+
+function lastLineOf({ bold, green, yellow, red }: TextOutput['colours'], outcome: RunOutcome, script?: PreparedStory) {
+  const { passed, incomplete, replay } = outcome;
+  if (passed) return `${bold(green('PASSED'))}${verdictSuffix(outcome, '   ')}`;
+  const word = bold(incomplete !== undefined || isEndedUndecided(outcome) ? yellow('INCOMPLETE') : red('FAILED'));
+  return `${word}   ${incomplete === undefined ? `repeat: ${replay}` : describeAcceptance(incomplete, script)}`;
 }
 
 function printJudgement({ print, width, colours }: TextOutput, holds: boolean, atMs: number, text: string): void {

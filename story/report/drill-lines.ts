@@ -9,7 +9,7 @@ import { countedMax, describeImpact } from './impact-sentence.ts';
 const listedMax = 30;
 
 /** Returns whether a drill was ended before its story, and nothing had failed by then. */
-export function isIncomplete({ drill, verdicts }: RunOutcome): boolean {
+export function isEndedUndecided({ drill, verdicts }: RunOutcome): boolean {
   return drill?.isEndedEarly === true && verdicts.every(({ holds }) => holds);
 }
 

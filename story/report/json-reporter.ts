@@ -3,6 +3,7 @@
 import { escapeJsonControls } from '../../protocol/text/control-characters.ts';
 import type { RunReporter } from '../play/run-reporter.ts';
 import { optionOf } from '../variant-choice.ts';
+import { verdictOf } from '../verdict.ts';
 
 /** Returns a reporter that prints JSON lines: `begin`, then `line` and `table` as they come, and `end`. */
 export function jsonReporter(print: (text: string) => void): RunReporter {
@@ -19,6 +20,7 @@ export function jsonReporter(print: (text: string) => void): RunReporter {
     },
     line: (line) => say('line', line),
     table: (table) => say('table', table),
-    end: ({ stop, ...outcome }) => say('end', { ...outcome, ...(stop !== undefined && { stop }) }),
+    end: ({ stop, ...outcome }) =>
+      say('end', { verdict: verdictOf(outcome), ...outcome, ...(stop !== undefined && { stop }) }),
   };
 }

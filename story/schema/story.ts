@@ -119,7 +119,7 @@ export const storySchema = {
       assume: {
         type: 'array',
         items: textSchema('The name of an assumption, or of one of its items.', ...assumptionNames, 'kinds:Rollout/*'),
-        description: 'Assumptions that the run may make without reporting them.',
+        description: 'The assumptions and warnings that the story accepts, so that they do not make its run incomplete.',
       },
       strict: {
         type: 'boolean',
@@ -148,7 +148,7 @@ export const storySchema = {
         allowPanics: {
           type: ['boolean', 'array'],
           items: textSchema('Text that the message of the panic contains.', 'checksum mismatch'),
-          description: 'Panics that are no finding: all, or those with one of these texts.',
+          description: 'Crashes that fail no run and are no finding: all, or those with one of these texts.',
         },
       } satisfies FieldSchemas<ExploreLimits>),
     } satisfies FieldSchemas<Story>,

@@ -89,7 +89,7 @@ describe.skipIf(!hasGo)('a store with an adapter in Go', { timeout: 600_000 }, (
     const cwd = init('panics');
     const output = explore(cwd, '--runs 2 --faults kill');
     expect(output).toContain(
-      'no program panics: pod/db-0: panic: assignment to entry in nil map, in store.Open (store.go:',
+      'no program crashes: pod/db-0: panic: assignment to entry in nil map, in store.Open (store.go:',
     );
     expect(output).toMatch(/The stack of the panic in pod\/db-0:\n {2}store.Open \(store.go:\d+\)\n {2}main.main/);
     expect(explore(cwd, '--runs 2 --faults kill -o allowed --set explore.allowPanics=[nil]')).toMatch(/^PASSED/m);

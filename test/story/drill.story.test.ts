@@ -7,7 +7,7 @@ import { planDrill, signalDrill } from '../../story/live/drill/drill-plan.ts';
 import { VirtualSite } from '../../story/live/testing/virtual-site.ts';
 import { loadStory } from '../../story/load-story.ts';
 import { parseStory } from '../../story/parse-story.ts';
-import { isIncomplete } from '../../story/report/drill-lines.ts';
+import { isEndedUndecided } from '../../story/report/drill-lines.ts';
 import { clusterSpecOf } from '../../story/story-cluster.ts';
 
 const workload = (name: string, image: string) => `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: ${name} },
@@ -86,7 +86,7 @@ describe('a drill is not passed by', () => {
     const after = ['{ after: 10s, say: calm }', '{ after: 1m, delete: service/web }'];
     const outcome = drill(served, [], { after, endsAt: /calm/ });
     expect(outcome).toMatchObject({ passed: false, stop: undefined, drill: { isEndedEarly: true } });
-    expect(isIncomplete(outcome), outcome.failures.join()).toBe(true);
+    expect(isEndedUndecided(outcome), outcome.failures.join()).toBe(true);
   });
 });
 
@@ -115,7 +115,7 @@ test('a drill that is ended after an alert has failed so far', () => {
   const after = ['{ after: 2s, delete: service/web }', '{ after: 1m, say: later }'];
   const outcome = drill(served, [], { after, endsAt: /^visitors: \d+ of the last \d+ requests failed/ });
   expect(outcome.verdicts).toMatchObject([{ expected: expect.stringContaining('so far'), holds: false }]);
-  expect(isIncomplete(outcome)).toBe(false);
+  expect(isEndedUndecided(outcome)).toBe(false);
   const lost = outcome.drill?.withoutAction;
   const failed = lost !== undefined && 'flows' in lost ? lost.flows[0]?.failed : undefined;
   expect(failed).toBeGreaterThan(0);

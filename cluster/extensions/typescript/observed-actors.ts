@@ -188,12 +188,6 @@ export class ObservedActors {
     return meant && `no actor of "${machine}" was ever seen: did you mean "${meant}"?`;
   }
 
-  /** Returns why a claim has had nothing to check, if no machine at all was seen inside programs, as in a bundle. */
-  whyAllUnseen(): string | undefined {
-    const machine = [...this.asked.keys()].find((one) => !this.paths.has(one) && !this.seen.has(one));
-    return machine === undefined || this.innerPaths.size > 0 ? undefined : this.whyUnseen(machine);
-  }
-
   /** Returns why a claim about a machine has had nothing to check; undefined if it has. */
   whyUnseen(machine: string): string | undefined {
     if (this.seen.has(machine)) return undefined;

@@ -1,5 +1,6 @@
 /** Collects the trials of several stories that are played at once, and says when they answer precisely enough. */
 
+import { hasFailed } from '../../../story/verdict.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { ComparedLab } from './comparison.ts';
 import { type Precision, seedsUntilPrecise } from './precision.ts';
@@ -61,8 +62,8 @@ export class CollectedTrials {
 
   #keep(story: number, trial: Trial): void {
     this.#trials[story]?.set(trial.seed, trial);
-    // A mistyped name must not cost an hour. A trial that passed has all measures.
-    if (trial.passed && !this.#isMeasureKnown) {
+    // A mistyped name must not cost an hour. A trial that has not failed has all measures.
+    if (!hasFailed(trial) && !this.#isMeasureKnown) {
       chooseMeasure([{ name: '', trials: [trial] }], this.#question.measure);
       this.#isMeasureKnown = true;
     }

@@ -7,9 +7,11 @@ import type { CountComparison } from '../../../story/format/basic-values.ts';
 import type { Claim, Condition, Expectation } from '../../../story/format/condition.ts';
 import type { TrafficCondition } from '../../../story/format/condition-fields.ts';
 import type { Story, TrafficPlan } from '../../../story/format/story.ts';
+import { noCrashClaim } from '../../../story/invariants/cluster/crashes.ts';
 import { loadStory } from '../../../story/load-story.ts';
+import type { RunWarning } from '../../../story/outcome.ts';
 import { silentReporter } from '../../../story/play/run-reporter.ts';
-import { acceptsNoSubject, requireSubjects } from '../../../story/play/warnings/no-subject.ts';
+import { requireSubjects } from '../../../story/play/warnings/no-subject.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { packageFolder } from '../../../story/shipped-experiments.ts';
 import { actionNamesIn, allActions } from '../../../story/story-actions.ts';
@@ -18,7 +20,7 @@ import { runOnce } from '../trial/run-once.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { aimsAtWorkloads, workloadOf } from './aim.ts';
 import { damagedPods } from './disk-faults.ts';
-import { noPanicClaim } from './distinct-failures.ts';
+import { warnOfDroppedClients, warnOfDroppedExpectations } from './dropped-parts.ts';
 import { horizonOf, manifestsPath, type ScheduleCandidate, stepsOf, workloadStepsOf } from './schedule.ts';
 import { namePoolOf } from './world-names.ts';
 
@@ -44,6 +46,8 @@ export interface BaseStory {
   readonly expect: readonly Expectation[];
   /** Number of expectations left out, since they depend on the story's own steps. */
   readonly leftOut: number;
+  /** What is lost with the story's own steps, so that the search cannot pass. */
+  readonly dropped: readonly RunWarning[];
 }
 
 /** Returns the path of the default base story. */
@@ -63,6 +67,8 @@ export function loadBaseStory(paths: readonly string[], set: readonly string[] =
   const timeoutOf = ({ within = '0' }: Expectation) =>
     aim === 'kubernetes' ? expectationTimeout : formatMs(parseMs(within) + Math.max(60_000, horizonOf(whole.story)));
   const expect = expectations.filter((one) => isLasting(one, aim)).map((one) => ({ ...one, within: timeoutOf(one) }));
+  const leftOut = expectations.length - expect.length + countOf(whole) - countOf(preparedStory);
+  const kept = expect.length + (preparedStory.story.eventually?.length ?? 0);
   return {
     file: preparedStory.file,
     preparedStory,
@@ -71,7 +77,8 @@ export function loadBaseStory(paths: readonly string[], set: readonly string[] =
       aim === 'kubernetes' && expect.every(({ traffic }) => traffic) && preparedStory.manifests.first.length > 0
         ? [{ ready: 'all', within: expectationTimeout }, ...expect]
         : expect,
-    leftOut: expectations.length - expect.length + countOf(whole) - countOf(preparedStory),
+    leftOut,
+    dropped: [...warnOfDroppedClients(whole), ...(kept === 0 ? warnOfDroppedExpectations(countOf(whole)) : [])],
   };
 }
 
@@ -96,9 +103,8 @@ export function checkSubjects({ file, preparedStory }: BaseStory, calm: Trial): 
   const { story } = preparedStory;
   const missingIn = ({ warnings = [] }: Pick<Trial, 'warnings'>) =>
     warnings.filter(({ name }) => name === 'no-subject').map(({ text }) => text);
-  if (missingIn(calm).length === 0 || acceptsNoSubject(story)) return;
-  const accepting = { ...preparedStory, story: { ...story, assume: ['no-subject'] } };
-  const run = hasActions(story) ? runOnce(accepting, silentReporter, { isWatched: false }).outcome : calm;
+  if (missingIn(calm).length === 0) return;
+  const run = hasActions(story) ? runOnce(preparedStory, silentReporter, { isWatched: false }).outcome : calm;
   requireSubjects(file, story, missingIn(run ?? calm));
 }
 
@@ -237,11 +243,11 @@ function mayBackOffLate({ schedule, nemesis }: ScheduleCandidate): boolean {
   return nemesis !== undefined || (kills.length > 3 && kills.some(({ afterFileCalls }) => afterFileCalls));
 }
 
-/** Returns the claim that no program panics, unless the story has no programs, allows that, or has its own claim. */
+/** Returns the claim that no program crashes, unless the story has no programs, allows that, or has its own claim. */
 function panicClaims({ cluster, always = [], explore: { allowPanics = false } = {} }: Story): Claim[] {
   const hasPrograms = cluster?.addons?.some(({ programs = [] }) => programs.length > 0);
   if (!hasPrograms || allowPanics === true || always.some(({ panics }) => panics !== undefined)) return [];
-  return [{ panics: { count: 0, ...(allowPanics && { except: allowPanics }) }, say: noPanicClaim }];
+  return [{ panics: { count: 0, ...(allowPanics && { except: allowPanics }) }, say: noCrashClaim }];
 }
 
 /** Returns the prepared story of a schedule. The objects are known to be valid. */

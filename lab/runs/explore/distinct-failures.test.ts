@@ -1,10 +1,11 @@
 /** Which failures of a search are findings, and which of them are the same one. */
 
+import { noCrashClaim } from '../../../story/invariants/cluster/crashes.ts';
 import { expect, test } from 'vitest';
 import type { StoryAction } from '../../../story/format/step.ts';
 import { clientsServed } from '../../../story/invariants/cluster/clients.ts';
 import type { Trial } from '../trial/run-trial.ts';
-import { DistinctFailures, type FindingReason, noPanicClaim, reasonOfFinding } from './distinct-failures.ts';
+import { DistinctFailures, type FindingReason, reasonOfFinding } from './distinct-failures.ts';
 
 const kill = { crash: { pod: 'db-0' } };
 const powerCut = { crash: { node: 'n0' }, for: '1s' };
@@ -19,7 +20,7 @@ function trialOf(group: string, what: string, lastLine?: string): Trial {
   return { reasons: [{ group, what }], violations: [], histories, ...(crashLogs && { crashLogs }) } as unknown as Trial;
 }
 const lost = (line = 'lost 17') => trialOf('nothing is lost', '1 such pod', line);
-const panic = (what: string) => trialOf(noPanicClaim, what);
+const panic = (what: string) => trialOf(noCrashClaim, what);
 
 /** Returns how many failures each finding has. */
 function findingsOf(failures: readonly (readonly [Trial, ...StoryAction[]])[], tellsBugsApart = true): number[] {

@@ -1,6 +1,7 @@
 /** The failures of an exploration, one for each bug as far as that can be told, each with its shortest schedule. */
 
 import { clientsServed, clientsTested, serviceKept } from '../../../story/invariants/cluster/clients.ts';
+import { noCrashClaim } from '../../../story/invariants/cluster/crashes.ts';
 import { withoutValues } from '../coverage/abstractions.ts';
 import { describeCrash, type FailureReason, patternOf } from '../trial/reasons.ts';
 import type { Trial } from '../trial/run-trial.ts';
@@ -25,8 +26,6 @@ export interface DistinctFailure {
   readonly trial: Trial;
 }
 
-/** The claim that a search in workloads adds to its stories. */
-export const noPanicClaim = 'no program panics';
 const recoveryClaim = 'the workloads are ready again within 10m after the faults';
 /** Further failures of a claim count for its first finding: a client may print something new each time. */
 const findingsPerClaimMax = 5;
@@ -51,14 +50,14 @@ export function reasonOfFinding(trial: Trial, schedule: Schedule = []): FindingR
   const lastWords = crash && describeCrash(crash);
   if (reason.isOfStory)
     return withSymptom({ group: recoveryClaim, what: `${recoveryClaim}: ${reason.timedOut?.seen}` }, lastWords);
-  if (reason.group === noPanicClaim) return withSymptom(reason, reason.what.split('; and ', 1)[0]);
+  if (reason.group === noCrashClaim) return withSymptom(reason, reason.what.split('; and ', 1)[0]);
   const violation = trial.violations.find(({ invariant }) => invariant === reason.group);
   return withSymptom(reason, violation === undefined ? lastWords : violation.calls && violation.what);
 }
 
 /** Returns whether a failure is that a server has crashed or does not serve. */
 export function isOutage({ group }: FailureReason): boolean {
-  return [noPanicClaim, recoveryClaim, serviceKept.name, clientsServed.name, clientsTested.name].includes(group);
+  return [noCrashClaim, recoveryClaim, serviceKept.name, clientsServed.name, clientsTested.name].includes(group);
 }
 
 /** A finding, and the number of actions that a schedule has to stay below to replace its own. */

@@ -1,5 +1,6 @@
 /** Runs an exploration for some time, or a number of runs, on several cores or on lab workers. */
 
+import { hasFailed } from '../../../story/verdict.ts';
 import { PoolEnded, TrialPool } from '../trial/pool.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { TrialJob } from '../trial/trial-job.ts';
@@ -61,7 +62,7 @@ export async function explore(base: BaseStory, explorer: Explorer, options: Expl
     // Only what fails from the start counts: a program may keep a state that no checkpoint has.
     if (activity !== undefined && explorer.wouldBeFinding(candidate, trial)) {
       trial = { ...(await replay(candidate)), activity, ...(nemesis && { nemesis }) };
-      if (trial.passed) explorer.unrepeated++;
+      if (!hasFailed(trial)) explorer.unrepeated++;
     }
     const worth = explorer.learn(candidate, trial);
     onTrial(world, candidate, trial, worth);
@@ -76,13 +77,13 @@ export async function explore(base: BaseStory, explorer: Explorer, options: Expl
   try {
     // The first run has no faults. What it does is not new in later runs.
     const calm = await run(pool, { schedule: [], seed: firstSeed, isWhole: true });
-    if (calm.passed) checkSubjects(world, calm);
+    if (!hasFailed(calm)) checkSubjects(world, calm);
     world = withAwaited(world, calm);
     if (explorer.workloads !== undefined) {
       checkLimits(world.preparedStory, [...explorer.workloads.reach.workloads.keys()]);
       checkReplacements(world.preparedStory, calm.clients);
       // Then every run would fail, or be the same.
-      if (!calm.passed || !explorer.workloads.hasTargets) return;
+      if (hasFailed(calm) || !explorer.workloads.hasTargets) return;
     }
     await Promise.all(Array.from({ length: workers?.parallel ?? jobs }, runAll));
   } catch (error) {

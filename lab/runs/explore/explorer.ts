@@ -3,6 +3,7 @@
 import { componentsOf } from '../../../cluster/components.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
+import { hasFailed } from '../../../story/verdict.ts';
 import { newTransitions } from '../coverage/component-coverage.ts';
 import { addCoverage, type Coverage } from '../coverage/coverage.ts';
 import type { Trial } from '../trial/run-trial.ts';
@@ -74,12 +75,12 @@ export class Explorer {
 
   /** Learns from a trial. */
   learn(candidate: ScheduleCandidate, trial: Trial): TrialNovelty {
-    const { passed, activity = { processes: [], moments: [] } } = trial;
+    const { activity = { processes: [], moments: [] } } = trial;
     const reason = reasonOfFinding(trial, candidate.schedule);
     const transitions = newTransitions(this.coverage, trial.coverage ?? {}, this.#definitions);
     if (trial.nemesis !== undefined) this.workloads?.nemeses.learn(trial.nemesis);
-    const fresh = this.workloads?.learn(candidate, activity, passed) ?? transitions.length;
-    if (!passed && reason === undefined) {
+    const fresh = this.workloads?.learn(candidate, activity, !hasFailed(trial)) ?? transitions.length;
+    if (hasFailed(trial) && reason === undefined) {
       this.invalidTrials += 1;
       return { fresh, transitions: [], isKept: false };
     }

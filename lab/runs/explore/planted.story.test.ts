@@ -69,6 +69,7 @@ const shop: BaseStory = {
     { answers: 'all', within: '10m' },
   ],
   leftOut: 0,
+dropped: [],
 };
 
 /** Explores until a run fails that passes in a correct cluster. Returns the number of that run. */

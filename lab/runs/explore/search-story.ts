@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
+import type { IncompleteRun } from '../../../story/outcome.ts';
+import { describeAcceptance, describeCause } from '../../../story/report/incomplete-lines.ts';
 import { loadBaseStory } from './base-story.ts';
 import { describeFaults } from './evidence.ts';
 import type { StoredFinding } from './findings.ts';
@@ -52,7 +54,7 @@ export interface SearchOutcome {
 /**
  * Searches for faults that break a story. The path is relative to the working directory.
  *
- * @throws InputError if the story is wrong, or nothing in it may have a fault
+ * @throws InputError if the story is wrong, nothing in it may have a fault, or the search is incomplete
  */
 export async function search(story: string, options: SearchOptions = {}): Promise<SearchOutcome> {
   const { runs = 100, seed = 1, jobs = 1, set = [], shrink = true, bail = false, output } = options;
@@ -75,8 +77,20 @@ export async function search(story: string, options: SearchOptions = {}): Promis
     throw new InputError([
       { file: story, what: 'nothing in it may have a fault', fix: 'see explore.aim and explore.spare' },
     ]);
+  if (running.incomplete !== undefined) throw incompleteError(story, running.incomplete);
   const warnings = [...running.warnings.all.map(({ text }) => text), ...[running.caveat ?? []].flat()];
   return { runs: running.runs, findings, warnings };
+}
+
+/** A test that expects no findings must not pass then. */
+function incompleteError(file: string, incomplete: IncompleteRun): InputError {
+  return new InputError(
+    incomplete.causes.map((cause) => ({
+      file,
+      what: `the search is incomplete: ${describeCause(cause)}`,
+      fix: `${cause.fix}; or, ${describeAcceptance(incomplete)}`,
+    })),
+  );
 }
 
 function findingOf({ reason, candidate, trial, times, file }: StoredFinding): SearchFinding {

@@ -1,5 +1,6 @@
 /** A whole search: it explores, keeps its stories in a folder, shrinks the findings and groups them. */
 
+import type { IncompleteRun } from '../../../story/outcome.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { BaseStory } from './base-story.ts';
 import type { DistinctFailure } from './distinct-failures.ts';
@@ -9,6 +10,7 @@ import { Explorer } from './explorer.ts';
 import { type StoredFinding, shrinkFinding } from './findings.ts';
 import { RandomChoice } from './random-choice.ts';
 import { groupByBug } from './same-bug.ts';
+import { SearchGaps } from './search-gaps.ts';
 import { SearchWarnings } from './search-warnings.ts';
 
 interface SearchPlan {
@@ -33,12 +35,14 @@ export class Search {
   silentFile: string | undefined;
   readonly #world: BaseStory;
   readonly #plan: SearchPlan;
+  readonly #gaps: SearchGaps;
   readonly #stories = new Map<number, StoredFinding>();
 
   /** @throws InputError if the folder belongs to another story */
   constructor(world: BaseStory, plan: SearchPlan) {
     this.#world = world;
     this.#plan = plan;
+    this.#gaps = new SearchGaps(world.dropped, world.preparedStory.story.assume);
     this.folder = new ExplorationFolder(plan.out, world);
     // With another seed than before, a continued exploration draws new stories.
     this.explorer = new Explorer(world.preparedStory, { ...plan, seed: `${plan.seed} ${this.folder.stored.length}` });
@@ -53,6 +57,7 @@ export class Search {
       onTrial: (world, draft, trial, { isKept, finding, fresh, transitions }) => {
         const keep = (why: string) => ('file' in draft ? String(draft.file) : folder.keep(world, draft, why));
         const keepWarned = this.runs++ === 0 ? undefined : () => keep('It has a new warning.');
+        this.#gaps.add(trial);
         const isWarned = this.warnings.add(trial.warnings, keepWarned);
         if (explorer.workloads?.reach.silent?.first === draft) this.silentFile = keep('A server answers nobody again.');
         else if (isKept && !isWarned) keep(describeNovelty(transitions, fresh));
@@ -74,6 +79,11 @@ export class Search {
       return finding === undefined ? [] : { ...finding, times };
     });
     return this.#world.aim === 'workloads' ? groupByBug(findings) : findings.map((one) => [one] as const);
+  }
+
+  /** Why a search without findings does not pass. */
+  get incomplete(): IncompleteRun | undefined {
+    return this.explorer.findings.all.length > 0 ? undefined : this.#gaps.incomplete;
   }
 
   /** What a search that has passed could not check. */

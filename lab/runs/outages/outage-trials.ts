@@ -3,6 +3,7 @@
 import { loadStory } from '../../../story/load-story.ts';
 import { replayCommand } from '../../../story/prepared-story.ts';
 import { describeImpact } from '../../../story/report/impact-sentence.ts';
+import { describeCause } from '../../../story/report/incomplete-lines.ts';
 import { choiceOf, fixedVariant } from '../../../story/variant-choice.ts';
 import { type PoolOptions, playCombinations } from '../trial/pool.ts';
 import type { Trial } from '../trial/run-trial.ts';
@@ -48,14 +49,17 @@ export async function playOutage(
 }
 
 /** Says why a run is not the published outage; undefined where it is. Only the claims of the story may fail. */
-export function surpriseAsPublished({ passed, claims, violations, reasons }: Trial): string | undefined {
+export function surpriseAsPublished({ passed, incomplete, claims, violations, reasons }: Trial): string | undefined {
   if (passed) return 'without the fix, it passes';
+  if (incomplete !== undefined) return 'without the fix, nothing fails';
   const isBroken = claims.length === 0 || violations.length > 0;
   return isBroken ? `without the fix, it fails for another reason: ${listReasons(reasons)}` : undefined;
 }
 
 /** Says why the fix has not helped; undefined where it has. */
-export function surpriseWithFix({ passed, reasons }: Trial): string | undefined {
+export function surpriseWithFix({ passed, incomplete, reasons }: Trial): string | undefined {
+  if (incomplete !== undefined)
+    return `with the fix, it is incomplete: ${incomplete.causes.map(describeCause).join('; ')}`;
   return passed ? undefined : `with the fix, it fails: ${listReasons(reasons)}`;
 }
 

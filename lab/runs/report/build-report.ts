@@ -3,6 +3,7 @@
 import type { CauseChain } from '../../../protocol/reasons/cause.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { type PreparedStory, replayCommand } from '../../../story/prepared-story.ts';
+import { hasFailed } from '../../../story/verdict.ts';
 import { shrink } from '../shrink/shrink.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { Distribution, Summary } from '../trial/summary.ts';
@@ -127,9 +128,9 @@ function hasWorst({ measured }: Distribution): boolean {
   return measured[0]?.value !== measured.at(-1)?.value;
 }
 
-/** Returns the passed seed with the median recovery time, or else the smallest passed seed. */
+/** Of the seeds that have not failed, returns that with the median recovery time, or else the smallest. */
 function typicalSeed(trials: readonly Trial[], recovery: Distribution | undefined): Trial['seed'] | undefined {
-  const passed = new Set(trials.filter((trial) => trial.passed).map(({ seed }) => seed));
+  const passed = new Set(trials.filter((trial) => !hasFailed(trial)).map(({ seed }) => seed));
   const sorted = recovery?.measured.map(({ seed }) => seed).filter((seed) => passed.has(seed)) ?? [];
   return sorted[Math.floor(sorted.length / 2)] ?? [...passed].sort((a, b) => Number(a) - Number(b))[0];
 }

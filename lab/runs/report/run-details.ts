@@ -81,7 +81,7 @@ export function recordDetails(
     name,
     seed: story.seed,
     why,
-    passed: reasons.length === 0,
+    passed: attempt.outcome?.passed === true,
     reasons,
     fingerprint: attempt.fingerprint,
     replay: replayCommand(story),

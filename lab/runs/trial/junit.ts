@@ -2,6 +2,7 @@
 
 import { assumptionsHeading } from '../../../story/assumptions/wording.ts';
 import { type PreparedStory, replayCommand } from '../../../story/prepared-story.ts';
+import { describeAcceptance, incompleteLines } from '../../../story/report/incomplete-lines.ts';
 import { formatJunit, type JunitCase } from '../../../story/report/junit-xml.ts';
 import type { Trial } from './run-trial.ts';
 import { type SometimesCount, summarize } from './summary.ts';
@@ -26,8 +27,13 @@ export function junitOf(story: PreparedStory, trials: readonly Trial[], missing:
   return formatJunit(story.story.name, cases, [...notes, ...assumed]);
 }
 
-function caseOf(script: PreparedStory, { seed, reasons, virtualMs, fingerprint }: Trial): JunitCase {
+function caseOf(script: PreparedStory, { seed, reasons, incomplete, virtualMs, fingerprint }: Trial): JunitCase {
   const passed = { classname: script.story.name, name: `seed ${seed}`, file: script.file, seconds: virtualMs / 1000 };
+  if (incomplete !== undefined) {
+    const message = `incomplete: ${incomplete.causes.map(({ name }) => name).join(', ')}`;
+    const text = [...incompleteLines(incomplete), describeAcceptance(incomplete, script)].join('\n');
+    return { ...passed, problem: { type: 'error', message, text } };
+  }
   const [first] = reasons;
   if (first === undefined) return passed;
   const lines = [

@@ -18,7 +18,7 @@ export interface FailureReason {
   readonly cause?: string;
 }
 
-/** Returns the reasons of a failed run, the earliest first; empty where it passed. */
+/** Returns the reasons of a failed run, the earliest first; empty where it has not failed. */
 export function reasonsOf({ outcome, error }: RunResult): FailureReason[] {
   return outcome === undefined ? [reasonOfError(error)] : reasonsOfOutcome(outcome);
 }

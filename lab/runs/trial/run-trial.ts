@@ -27,7 +27,9 @@ import { InvariantViolated, type ObserverOptions, runOnce } from './run-once.ts'
 export interface Trial {
   readonly seed: number | string;
   readonly passed: boolean;
-  /** The reasons of its failure, the earliest first; empty where it passed. */
+  /** As in `RunOutcome`. */
+  readonly incomplete?: RunOutcome['incomplete'];
+  /** The reasons of its failure, the earliest first; empty where it has not failed. */
   readonly reasons: readonly FailureReason[];
   /** Violated invariants. */
   readonly violations: readonly Violation[];
@@ -153,7 +155,8 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
   const assumptions = (outcome?.assumptions ?? []).map(({ items, ...summary }) => summary);
   return {
     seed: story.seed,
-    passed: reasons.length === 0,
+    passed: outcome?.passed === true,
+    ...(outcome?.incomplete !== undefined && { incomplete: outcome.incomplete }),
     reasons,
     violations: error instanceof InvariantViolated ? [error.violation] : (outcome?.invariants?.violations ?? []),
     fingerprint,

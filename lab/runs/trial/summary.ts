@@ -2,9 +2,10 @@
 
 import { groupBy } from '../../../protocol/multimap.ts';
 import { type AssumptionSummary, commonAssumptions } from '../../../story/assumptions/assumption.ts';
-import type { InjectedFault, RunWarning } from '../../../story/outcome.ts';
+import type { IncompleteRun, InjectedFault, RunWarning } from '../../../story/outcome.ts';
 import { describeCauses, sumCauses } from '../../../story/play/causes/cause-counts.ts';
 import { commonWarnings } from '../../../story/report/warning-lines.ts';
+import { commonIncomplete, hasFailed } from '../../../story/verdict.ts';
 import { type Measurement, measurementsOf } from './measurements.ts';
 import { invariantsClaim, patternOf, withoutNames } from './reasons.ts';
 import type { ClaimResult, Trial } from './run-trial.ts';
@@ -13,6 +14,8 @@ import type { ClaimResult, Trial } from './run-trial.ts';
 export interface Summary {
   readonly played: number;
   readonly failed: number;
+  /** How many trials have neither passed nor failed, and why; absent where there are none. */
+  readonly incomplete?: IncompleteRun & { readonly trials: number };
   /** Number of messages, and ms of virtual time, of all trials. */
   readonly messages: number;
   readonly virtualMs: number;
@@ -90,9 +93,11 @@ export interface MeasuredValue {
 /** Summarizes trials. Their order does not matter. */
 export function summarize(trials: readonly Trial[]): Summary {
   const sorted = trials.toSorted(bySeed);
+  const incomplete = commonIncomplete(sorted);
   return {
     played: trials.length,
-    failed: trials.filter(({ passed }) => !passed).length,
+    failed: trials.filter(hasFailed).length,
+    ...(incomplete && { incomplete: { ...incomplete, trials: trials.filter((one) => one.incomplete).length } }),
     messages: trials.reduce((sum, { messages }) => sum + messages, 0),
     virtualMs: trials.reduce((sum, { virtualMs }) => sum + virtualMs, 0),
     failures: failuresOf(sorted),
@@ -216,7 +221,7 @@ function distribution(group: readonly (Measurement & MeasuredValue)[]): Distribu
 interface Score {
   /**
    * From 0 to 1: the mean over all trials of the weighted share of claims that held. A story that could not be run to
-   * its end, or has violated an invariant, counts as 0.
+   * its end, is incomplete, or has violated an invariant, counts as 0.
    */
   readonly share: number;
   /** In the order of the story. */
@@ -246,8 +251,8 @@ function scoreOf(trials: readonly Trial[]): Score {
   return { share: trials.length === 0 ? 0 : sum / trials.length, claims: [...claims.values()] };
 }
 
-function shareOf({ claims, passed }: Trial): number {
-  if (weightOf(claims) === 0) return Number(passed);
+function shareOf({ claims, passed, incomplete }: Trial): number {
+  if (weightOf(claims) === 0 || incomplete !== undefined) return Number(passed);
   if (claims.some(({ what, holds }) => what === invariantsClaim && !holds)) return 0;
   return weightOf(claims.filter(({ holds }) => holds)) / weightOf(claims);
 }

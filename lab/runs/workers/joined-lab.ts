@@ -7,6 +7,7 @@ import { serialize } from 'node:v8';
 import { gzipSync } from 'node:zlib';
 import type { JetStreamManager } from '@nats-io/jetstream';
 import type { NatsConnection } from 'nats';
+import { verdictOf } from '../../../story/verdict.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { TrialJob } from '../trial/worker.ts';
 import { lostTrial } from '../trial/worker-process.ts';
@@ -166,7 +167,7 @@ export class JoinedLab {
     if (this.signal.aborted) return undefined;
     // Only a trial that was lost with its process has no coverage. Another machine may have more memory.
     const isLost = trial.coverage === undefined && job.soughtFailure === undefined;
-    counts.ended[isLost ? 'lost' : trial.passed ? 'passed' : 'failed']++;
+    counts.ended[isLost ? 'lost' : verdictOf(trial)]++;
     return isLost && deliveries < lossesMax ? undefined : trial;
   }
 

@@ -7,7 +7,7 @@ export class WorkerCounts {
   /** How many seeds it is playing now. */
   running = 0;
   /** `lost`: the process that played the seed has ended before, as without enough memory. */
-  readonly ended = { passed: 0, failed: 0, lost: 0 };
+  readonly ended = { passed: 0, incomplete: 0, failed: 0, lost: 0 };
 
   /** Returns the metrics of the worker. */
   metrics(): MetricFamily[] {

@@ -3,6 +3,7 @@
 import { signal } from '@preact/signals';
 import type { AssumptionSummary } from '../../../story/assumptions/assumption.ts';
 import type { RunOutcome } from '../../../story/outcome.ts';
+import { withoutCauses } from '../../../story/report/incomplete-lines.ts';
 import { narrowPage } from '../element-size.ts';
 
 export const outcome = signal<RunOutcome | undefined>(undefined);
@@ -19,7 +20,7 @@ export function showOutcome(ended: RunOutcome | undefined, awaitsReruns = false)
   if (!isExplaining.value)
     isOutcomeClosed.value = ended?.passed === true && (narrowPage.matches || ended.warnings === undefined);
   isExplaining.value = awaitsReruns;
-  runAssumptions.value = ended?.assumptions ?? [];
+  runAssumptions.value = withoutCauses(ended?.assumptions, ended?.incomplete);
 }
 
 /** Something that was judged. */

@@ -2,6 +2,8 @@
 
 import { verdictSuffix } from '../../../story/assumptions/wording.ts';
 import { describeImpact } from '../../../story/report/impact-sentence.ts';
+import { withoutCauses } from '../../../story/report/incomplete-lines.ts';
+import { verdictOf } from '../../../story/verdict.ts';
 import { Answers, ShareOfFailures } from '../failures/answer-parts.tsx';
 import { showFailures } from '../failures/failure-state.ts';
 import { experiments, fileOf, playedStory } from '../share/played-story.ts';
@@ -9,13 +11,16 @@ import { isPlayedInTab } from '../tab-run.ts';
 import { playFrom, speed, stayAt, track } from '../viewer.ts';
 import { formatTime } from '../words.ts';
 import { beforeTriggerMs, failureOf } from './first-failure.ts';
+import { IncompleteCauses } from './incomplete-causes.tsx';
 import { isExplaining, isOutcomeClosed, judgementsOf, outcome } from './run-outcome.ts';
 
 /** Draws the result: why the story has failed, then each expectation and what came out. */
 export function StoryOutcome() {
   const ended = outcome.value;
   if (ended === undefined) return null;
-  const { passed, verdicts, impact, causes = [], why, warnings = [], crashLogs = [] } = ended;
+  const { incomplete, verdicts, impact, causes = [], why, warnings, crashLogs = [] } = ended;
+  const verdict = verdictOf(ended);
+  const words = { passed: `passed${verdictSuffix(ended, ', ')}`, incomplete: 'is incomplete', failed: 'failed' };
   const held = verdicts.filter(({ holds }) => holds).length;
   const question = experiments.value.find(({ name }) => fileOf(name) === playedStory.value?.name)?.question;
   const failed = ended.traffic.reduce((sum, { measured }) => sum + measured.failed, 0);
@@ -24,14 +29,14 @@ export function StoryOutcome() {
     playFrom(beforeTriggerMs(ended, failureOf(ended, track).atMs));
   };
   return (
-    <section class={`story-outcome ${passed ? 'passed' : 'failed'}`} role="status">
+    <section class={`story-outcome ${verdict}`} role="status">
       <header>
-        <h2>{passed ? `The story passed${verdictSuffix(ended, ', ')}` : 'The story failed'}</h2>
+        <h2>The story {words[verdict]}</h2>
         <span>
           Over the whole run, up to {formatTime(ended.virtualMs)}, {held} of {verdicts.length} expectations were met.
           {isPlayedInTab() && ' The cluster keeps running.'}
         </span>
-        {!passed && (
+        {verdict === 'failed' && (
           <button type="button" onClick={watch}>
             Watch it happen
           </button>
@@ -40,13 +45,14 @@ export function StoryOutcome() {
           Close
         </button>
       </header>
+      <IncompleteCauses incomplete={incomplete} />
       <Answers answers={causes} isFinal={!isExplaining.value} goTo={stayAt} />
       {causes.length === 1 && <ShareOfFailures headline={causes[0]!.headline} failed={failed} />}
       {isExplaining.value && <p class="waiting">Rerunning the story to test the causes…</p>}
       {causes.length === 0 && why !== undefined && <p>{why.join(' ')}</p>}
       {question !== undefined && <p class="question">{question}</p>}
       {impact !== undefined && <p class="impact">Impact in this run: {describeImpact(impact)}.</p>}
-      {warnings.map(({ text }) => (
+      {withoutCauses(warnings, incomplete).map(({ text }) => (
         <p key={text}>Warning: {text}</p>
       ))}
       <ul>

@@ -2,9 +2,11 @@
 
 import { verdictSuffix } from '../../../story/assumptions/wording.ts';
 import type { RunOutcome } from '../../../story/outcome.ts';
+import { verdictOf } from '../../../story/verdict.ts';
 import type { ChangedRun } from '../../snapshot/page-messages.ts';
 import type { RunTrack, TrackPart } from '../../snapshot/run-track.ts';
 import { Command } from '../command.tsx';
+import { IncompleteCauses } from '../outcome/incomplete-causes.tsx';
 import { judgementsOf, outcome } from '../outcome/run-outcome.ts';
 import { inputs } from '../tab-run.ts';
 import { ratesOf, requestScale } from '../time/request-scale.ts';
@@ -50,13 +52,15 @@ export function ChangeResult({ change }: { change: ChangedRun }) {
 function Verdicts({ change: { verdict, fingerprint } }: { change: ChangedRun }) {
   if ('unknown' in verdict) return <p class="hint">No verdict. {verdict.unknown}</p>;
   const original = outcome.value;
-  const wordFor = ({ passed }: RunOutcome) => (passed ? 'passes' : 'fails');
+  const wordFor = (one: RunOutcome) =>
+    ({ passed: 'passes', incomplete: 'is incomplete', failed: 'fails' })[verdictOf(one)];
   return (
     <div class="verdicts" role="status">
       <h2 class={verdict.outcome.passed ? 'well' : 'wrong'}>
         With this change the story {wordFor(verdict.outcome)}
         {verdictSuffix(verdict.outcome, ', ')}.{original && ` The original ${wordFor(original)}.`}
       </h2>
+      <IncompleteCauses incomplete={verdict.outcome.incomplete} />
       <ul>
         {judgementsOf(verdict.outcome).map(({ expected, seen, holds }) => {
           const before = original && judgementsOf(original).find((one) => one.expected === expected);

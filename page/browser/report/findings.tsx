@@ -3,11 +3,13 @@
 import type { SeenCount } from '../../../lab/runs/report/coverage-summary.ts';
 import type { Distribution } from '../../../lab/runs/trial/summary.ts';
 import { verdictSuffix } from '../../../story/assumptions/wording.ts';
+import { withoutCauses } from '../../../story/report/incomplete-lines.ts';
 import { optionOf } from '../../../story/variant-choice.ts';
 import type { ReportContents } from '../../exported/report-contents.ts';
 import { Command } from '../command.tsx';
 import { Answers } from '../failures/answer-parts.tsx';
 import { AssumptionList } from '../outcome/assumption-list.tsx';
+import { IncompleteCauses } from '../outcome/incomplete-causes.tsx';
 import { CallsFigure } from './calls-figure.tsx';
 import { ContradictionFigure } from './contradiction-figure.tsx';
 import { countOf, formatLength, formatPercent, formatValue } from './number-text.ts';
@@ -21,15 +23,20 @@ interface ReportProps {
 
 /** Returns the lab's result, as in its last line on a terminal. */
 function describeResult({ missing, summary }: ReportContents) {
-  const { played, failed, sometimes } = summary;
+  const { played, failed, incomplete, sometimes } = summary;
   const all = played === 1 ? 'the seed' : `all ${countOf(played, 'seed')}`;
   const rest = missing > 0 ? `; ${missing.toLocaleString('en')} were not run` : '';
   if (failed > 0) {
     const those = failed === played ? all : `${countOf(failed, 'seed')} of ${played.toLocaleString('en')}`;
     return { word: '✗ Failed', look: 'has-failed', how: `${those} failed${rest}` };
   }
-  if (missing > 0) return { word: '– Stopped', look: '', how: `${all} passed${rest}` };
+  if (missing > 0)
+    return { word: '– Stopped', look: '', how: `${incomplete ? 'no seed failed' : `${all} passed`}${rest}` };
   const unseen = sometimes.filter(({ trials }) => trials === 0).map(({ what }) => what);
+  if (unseen.length === 0 && incomplete !== undefined) {
+    const how = `no seed failed, but ${incomplete.trials.toLocaleString('en')} of ${countOf(played, 'seed')} did not test the claims`;
+    return { word: '– Incomplete', look: 'is-incomplete', how };
+  }
   if (unseen.length === 0)
     return { word: '✓ Passed', look: 'has-passed', how: `${all} passed${verdictSuffix(summary, ', ')}` };
   const how = `no seed failed, but these "sometimes" conditions were never true: ${unseen.join(', ')}`;
@@ -51,10 +58,11 @@ export function Verdict({ report }: ReportProps) {
       <h1>{name}</h1>
       {about !== undefined && <p class="question">{about}</p>}
       <p class="about">{options.join(' · ')}</p>
-      {summary.warnings?.map(({ text }) => (
+      <IncompleteCauses incomplete={summary.incomplete} />
+      {withoutCauses(summary.warnings, summary.incomplete).map(({ text }) => (
         <p key={text}>Warning: {text}</p>
       ))}
-      <AssumptionList assumptions={summary.assumptions} />
+      <AssumptionList assumptions={withoutCauses(summary.assumptions, summary.incomplete)} />
       <dl class="tiles">
         <Tile name="Resilience score" value={formatPercent(summary.score.share)}>
           {countOf(summary.score.claims.filter(({ weight }) => weight > 0).length, 'expectation')}, by weight

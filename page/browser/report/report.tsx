@@ -73,6 +73,7 @@ function RunSection({ report: { runs } }: { report: ReportContents }) {
         </select>
       </label>
       {run?.passed && <p>✓ It passed.</p>}
+      {run?.passed === false && run.reasons.length === 0 && <p>Nothing failed, but it is incomplete.</p>}
       {run?.reasons.map((what) => (
         <p key={what} class="wrong">
           ✗ {what}

@@ -123,7 +123,9 @@ export class ClientRun {
       return [unchecked("A part of the clients' history was lost with a host, so the rest was not judged.")];
     if (this.findUnserved(context) !== undefined)
       return [unchecked('The run ended before the final reads of the clients, so a lost write may not have shown.')];
-    const warnings = (this.final?.findCaveats(context) ?? []).map(unchecked);
+    const warnings = (this.final?.findCaveats(context) ?? []).map(
+      (text): RunWarning => ({ name: 'uneven-service', text }),
+    );
     const excused = countExcused(this.history.queue);
     if (excused === 0) return warnings;
     const items = plural(excused, 'acknowledged item', 'acknowledged items');

@@ -1,10 +1,10 @@
 /** The invariants that are checked in every run by default. */
 
-import { assertionsHold } from './assertions.ts';
 import { boundOnce } from './bound-once.ts';
 import { cacheConsistency } from './cache-consistency.ts';
 import { caughtExceptions } from './caught-exceptions.ts';
 import { clientHistory, clientsServed, clientsTested, serviceKept } from './clients.ts';
+import { assertionsHold } from './crashes.ts';
 import { durableWrites } from './durable-writes.ts';
 import { endedPods } from './ended-pods.ts';
 import { endpoints } from './endpoints.ts';

@@ -7,8 +7,8 @@ import { parseStory } from '../../parse-story.ts';
 import { ClusterInvariants } from '../../play/cluster-invariants.ts';
 import { playStory } from '../../play/play-story.ts';
 import { consoleReporter } from '../../report/console-reporter.ts';
-import { assertionsHold } from './assertions.ts';
 import { livenessProperties, safetyInvariants } from './built-in.ts';
+import { assertionsHold } from './crashes.ts';
 import { clusterMutants } from './testing/wrong-clusters.ts';
 
 const nobody = { begin: () => {}, line: () => {}, table: () => {}, end: () => {} };

@@ -15,7 +15,6 @@ import { addToTimeline, type RunContext } from '../../play/run-context.ts';
 import type { RunReporter } from '../../play/run-reporter.ts';
 import { setUpRun } from '../../play/set-up-run.ts';
 import { StoryError } from '../../play/story-error.ts';
-import { withWarningsJudged } from '../../play/warning-verdicts.ts';
 import type { PreparedStory } from '../../prepared-story.ts';
 import { allConditions } from '../../story-conditions.ts';
 import { Drill } from '../drill/drill.ts';
@@ -180,11 +179,10 @@ function play(
       invariants.violations.push(...late.filter(({ calls }) => calls !== undefined));
       const unchecked = feed.losses.length > 0 ? '; nor any other after a host was lost' : '';
       caveats.push({ name: 'invariants', text: `not checked on a live cluster: ${cacheConsistency.name}${unchecked}` });
-      outcome = invariants.addResults(outcome);
-    } else outcome = withoutInvariants(outcome, story.story);
+    }
     const stop = outcome.stop ?? (feed.failure && { atMs: engine.now() - engine.epochMs, what: feed.failure.message });
-    const passed = outcome.passed && stop === undefined;
-    reporter.end(withWarningsJudged({ ...outcome, stop, passed, live: { ...live, caveats } }, story.story));
+    const played = { ...outcome, stop, passed: outcome.passed && stop === undefined, live: { ...live, caveats } };
+    reporter.end(invariants?.addResults(played) ?? withoutInvariants(played, story.story));
   } finally {
     isOver = true;
     feed.endRecordings();

@@ -1,13 +1,13 @@
 /** Checks the claims of a story during its run: `always`, `sometimes` and `eventually`. */
 
 import type { Expectation } from '../../format/condition.ts';
+import { findCrash } from '../../invariants/cluster/crashes.ts';
 import type { ObjectWrite } from '../../invariants/cluster/stored-objects.ts';
 import type { CustomMeasure, ExpectationResult, SometimesResult } from '../../outcome.ts';
 import { parseMs } from '../../value-formats.ts';
 import { addToTimeline, type RunContext } from '../run-context.ts';
 import { StoryError } from '../story-error.ts';
 import { untilTrue } from '../waits.ts';
-import { acceptsNoSubject } from '../warnings/no-subject.ts';
 import { type AddonClaims, addonClaimsOf } from './addon-claims.ts';
 import type { ConditionWatcher } from './condition-watcher.ts';
 import { WatchedClaim } from './watched-claim.ts';
@@ -112,6 +112,14 @@ export class ClaimChecker {
     return isStopped ? results.filter(({ holds }, i) => !holds && this.always[i]?.violation !== undefined) : results;
   }
 
+  /** Returns the first crash of a user's program as a failed claim, unless the story allows it. */
+  checkCrashes(): ExpectationResult[] {
+    const { warnings, faults, story } = this.context;
+    const crash = findCrash(warnings.panics, faults, story);
+    if (crash === undefined) return [];
+    return [{ expected: crash.invariant, weight: 1, holds: false, seen: crash.what, atMs: crash.atMs }];
+  }
+
   /**
    * Waits until each `eventually` claim has become true and stayed so, one after the other, and returns the results.
    */
@@ -129,12 +137,9 @@ export class ClaimChecker {
     return results;
   }
 
-  /** @throws StoryError if a claim has misspelled a machine or a state, or the machines of Node.js programs were hidden */
+  /** @throws StoryError if a claim has misspelled a machine or a state */
   checkActorsWereSeen(): void {
-    const { actors, story, cluster, site } = this.context;
-    const hasNodePrograms = site === undefined && cluster.spec.addons?.some(({ node }) => node !== undefined);
-    const needsActors = hasNodePrograms && !acceptsNoSubject(story);
-    const why = actors.findMisspelling() ?? (needsActors ? actors.whyAllUnseen() : undefined);
+    const why = this.context.actors.findMisspelling();
     if (why !== undefined) throw new StoryError(`a claim has checked nothing: ${why}`);
   }
 
@@ -148,8 +153,8 @@ export class ClaimChecker {
     // An add-on serves many stories, so the subject of its invariant may well be missing from this one.
     const ofAddons = this.always.slice(story.always?.length ?? 0);
     for (const claim of held) {
-      const isHarmless = ofAddons.includes(claim) || claim.evaluations === 0;
-      warnings.addUnchecked(claim.name, claim.whyNeverChecked(), isHarmless ? 'unchecked' : 'no-subject');
+      const isNoTypo = ofAddons.includes(claim) || claim.evaluations === 0;
+      warnings.addUnchecked(claim.name, claim.whyNeverChecked(), isNoTypo ? 'unchecked' : 'no-subject');
     }
   }
 

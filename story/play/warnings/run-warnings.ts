@@ -5,9 +5,8 @@ import type { Pod } from '../../../protocol/objects.ts';
 import { mergeAssertions, type ProgramAssertion, programAsserted } from '../../../protocol/program-assertions.ts';
 import type { RunOutcome, RunWarning } from '../../outcome.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import type { FaultInjection } from '../fault-record.ts';
 import { CrashLogs } from './crash-logs.ts';
-import { describePanic, Panics } from './panics.ts';
+import { Panics } from './panics.ts';
 import { StuckClients } from './stuck-clients.ts';
 import { type EndOfRun, findUnserved } from './unserved-workloads.ts';
 import { isCrash, WorkloadHistories } from './workload-histories.ts';
@@ -23,7 +22,8 @@ export class RunWarnings {
   readonly crashLogs = new CrashLogs();
   readonly panics = new Panics();
   readonly clients: StuckClients;
-  private readonly ofSteps: RunWarning[] = [];
+  /** Those about steps and claims, until now. */
+  readonly added: RunWarning[] = [];
   private assertions: readonly ProgramAssertion[] = [];
 
   constructor(modules: readonly AddonModule[] = []) {
@@ -32,12 +32,12 @@ export class RunWarnings {
 
   /** Adds a warning about a step. */
   add(warning: RunWarning): void {
-    this.ofSteps.push(warning);
+    this.added.push(warning);
   }
 
   /** Adds a warning about a claim or an expectation that has held, if there is a reason why that proves nothing. */
   addUnchecked(claim: string, why: string | undefined, name: 'no-subject' | 'unchecked' = 'no-subject'): void {
-    if (why !== undefined) this.add({ name, text: describeUnchecked(claim, why) });
+    if (why !== undefined) this.add({ name, text: describeUnchecked(claim, why), claim });
   }
 
   handleAssertions(message: string, fields: Readonly<Record<string, unknown>> = {}): void {
@@ -57,15 +57,11 @@ export class RunWarnings {
   }
 
   /** Returns the parts of an outcome. A story that has failed says itself what was not ready. */
-  find(
-    context: EndOfRun & { faults: readonly FaultInjection[] },
-    hasPassed: boolean,
-  ): Pick<RunOutcome, 'warnings' | 'crashLogs' | 'assertions'> {
+  find(context: EndOfRun, hasPassed: boolean): Pick<RunOutcome, 'warnings' | 'crashLogs' | 'assertions'> {
     const warnings = [
-      ...this.ofSteps,
+      ...this.added,
       ...(hasPassed ? findUnserved(context, this.workloads) : []),
       ...this.clients.find(),
-      ...(hasPassed ? this.#findPanic(context.faults) : []),
     ];
     const crashLogs = hasPassed ? [] : this.crashLogs.latest;
     const { assertions } = this;
@@ -74,11 +70,5 @@ export class RunWarnings {
       ...(crashLogs.length > 0 && { crashLogs }),
       ...(assertions.length > 0 && { assertions }),
     };
-  }
-
-  /** An exception in TypeScript is among the assumptions already. */
-  #findPanic(faults: readonly FaultInjection[]): RunWarning[] {
-    const panic = this.panics.findUnexplained(faults).find(({ text }) => !text.startsWith('exception: '));
-    return panic === undefined ? [] : [{ name: 'panic', text: describePanic(panic) }];
   }
 }

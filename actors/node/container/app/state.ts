@@ -277,6 +277,8 @@ export interface AppContainerState {
   bufferBytesMax?: number | undefined;
   /** The IDs of the containers that its pause container tells if it is killed. */
   trackedServers?: Set<string>;
+  /** The hosts and ports to which an unchanged program has sent HTTP. */
+  httpServers?: Set<string>;
   /** The volumes that faults have filled. */
   fullVolumes?: readonly string[] | undefined;
   /** The files that programs have written or removed. Those in volumes stay until `volumes` shows them. */

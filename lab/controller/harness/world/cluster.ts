@@ -76,6 +76,10 @@ export interface WorldOptions extends Omit<WrittenCluster, 'servers' | 'addons'>
   traffic?: readonly TrafficPlan[];
   /** Claims that must hold at all times, once they have held for the first time. A step that violates one fails. */
   always?: readonly Claim[];
+  /** The assumptions and warnings that the test accepts, as in a story. */
+  assume?: readonly string[];
+  /** Whether programs may crash, or texts of the crashes that they may have. */
+  allowPanics?: boolean | readonly string[];
   /** A file for the trace of the run, for `troupe trace walk` and `troupe trace`. */
   record?: string;
   /** Whether invariants are checked, such as that no pod runs twice; true by default. */
@@ -91,7 +95,8 @@ export interface WorldOptions extends Omit<WrittenCluster, 'servers' | 'addons'>
 
 /** Starts a cluster, by default with three nodes, and runs until they are Ready. @throws InputError, Unmet */
 export function cluster(options: WorldOptions = {}): World {
-  const { seed = 1, date, traffic, always, record, invariants, controllers, servers, addons, ...described } = options;
+  const { seed = 1, date, traffic, always, assume, allowPanics, ...settings } = options;
+  const { record, invariants, controllers, servers, addons, ...described } = settings;
   const modules = [addons ?? []]
     .flat(2)
     .map((one) => (typeof one === 'string' ? readAddonModule(one) : moduleOfAddon(one)));
@@ -107,6 +112,8 @@ export function cluster(options: WorldOptions = {}): World {
     cluster: Object.keys(named).length === 0 ? rest : { ...rest, servers: named },
     ...(traffic !== undefined && { traffic }),
     ...(always !== undefined && { always }),
+    ...(assume !== undefined && { assume }),
+    ...(allowPanics !== undefined && { explore: { allowPanics } }),
   };
   try {
     return new World(story, { record, invariants, controllers, servers: functions });

@@ -43,6 +43,7 @@ import type { ControllerFunction } from '../../virtual/controller-function.ts';
 import { controllerActors, startController } from '../../virtual/controller-process.ts';
 import { StoryBuilder } from './story-builder.ts';
 import { Unmet } from './unmet.ts';
+import { UntestedClaims } from './untested-claims.ts';
 
 /** Files, folders and objects. Objects can have any type, since the API server validates them. */
 export type Manifests = string | object | readonly (string | object)[];
@@ -96,6 +97,7 @@ export class World {
   readonly #storyBuilder: StoryBuilder;
   readonly #context: RunContext;
   readonly #run: StoryRun;
+  readonly #untested: UntestedClaims;
   readonly #flush: () => void;
   readonly #lines: TimelineLine[] = [];
   readonly #observer: RunObserver;
@@ -127,6 +129,7 @@ export class World {
     this.#hasOwnCode = controllers.length > 0 || addons.some(({ sources }) => sources.length === 0);
     this.#flush = flush;
     this.#run = new StoryRun(script, stage, reporter, { flush, witness: observer });
+    this.#untested = new UntestedClaims(this.#run);
     this.#runTask(World, () => {
       this.#run.begin();
       const { engine, cluster } = stage;
@@ -196,7 +199,12 @@ export class World {
   /** Checks that a condition holds now, or within the given time. @throws InputError, Unmet */
   expect(condition: WaitCondition, options: WaitOptions = {}): void {
     const within = typeof condition === 'function' ? '0s' : formatMs(patienceFor(condition));
-    this.#runTask(this.expect, () => this.#waitFor(condition, { within, ...options }, 'expect'));
+    const check = () => {
+      this.#waitFor(condition, { within, ...options }, 'expect');
+      if (typeof condition !== 'function')
+        this.#untested.addExpectation(options.say ?? describeCondition(condition), condition);
+    };
+    this.#runTask(this.expect, check, () => this.#untested.describeSoFar());
   }
 
   /** Runs for the given time. @throws InputError */
@@ -208,16 +216,20 @@ export class World {
 
   /**
    * Ends the world. Unless a fault is still in force, the cluster must reach its desired state within 10 minutes, as at
-   * the end of a story.
+   * the end of a story, and each claim must have checked something.
    *
    * Without this call the trace is complete but has no index, so it looks cut off to readers. @throws Unmet
    */
   end(): void {
-    this.#runTask(this.end, () => {
+    const finish = () => {
       this.#record = undefined;
       this.#observer.end?.(this.#context.engine, false, this.#context.faults);
-    });
-    this.#context.engine.release();
+    };
+    try {
+      this.#runTask(this.end, finish, () => this.#untested.describeAtEnd());
+    } finally {
+      this.#context.engine.release();
+    }
   }
 
   /**
@@ -324,11 +336,13 @@ export class World {
   /**
    * Runs the task of a method. Errors have the stack trace of the test's own line, and the trace is saved up to them.
    */
-  #runTask(calledFunction: CalledFunction, task: () => void): void {
+  #runTask(calledFunction: CalledFunction, task: () => void, findUntested?: () => string | undefined): void {
     const { engine } = this.#context;
     try {
       task();
       this.#throwViolations();
+      const untested = findUntested?.();
+      if (untested !== undefined) throw this.#unmet(untested);
     } catch (error) {
       if (error instanceof InputError || error instanceof Unmet) Error.captureStackTrace(error, calledFunction);
       if (error instanceof RunFailure || error instanceof LivelockError) {

@@ -30,6 +30,7 @@ export function passRequests(self: AppContainerSelf, socket: OpenSocket): void {
   if (http === undefined || http.request !== undefined || socket.hasPeerEnded) return;
   const read = readHttp(http.text, 'request');
   if (read === undefined && !hasEnded) return;
+  if (http.text !== '') http.hasSent = true;
   if (typeof read === 'object') {
     const { first, headers, content, rest } = read;
     const [method = '', path = ''] = first;

@@ -7,14 +7,17 @@ import type { FailureKind } from '../../../../../protocol/messages/traffic.ts';
 import { noteRequest } from '../../../../../protocol/trace/request-notes.ts';
 import type { SocketError } from '../../../../programs/program.ts';
 import type { AppContainerSelf } from '../state.ts';
+import { noteHttp } from './other-protocols.ts';
 import type { OpenSocket } from './socket-state.ts';
 
 /** Handles the bytes that a program writes. */
-export function noteSent(self: AppContainerSelf, { client, packet }: OpenSocket, text: string): void {
+export function noteSent(self: AppContainerSelf, socket: OpenSocket, text: string): void {
+  const { client, packet } = socket;
   if (client === undefined) return;
   const line = /^([A-Z]{3,7} \S{1,2000}) HTTP\/1\./.exec(text)?.[1];
   if (line === undefined) return;
   client.line = line;
+  noteHttp(self, socket);
   if (packet !== undefined) client.sinceMs = self.monotonic();
 }
 

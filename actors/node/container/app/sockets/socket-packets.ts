@@ -18,6 +18,7 @@ import type { Purpose } from '../purpose.ts';
 import { answer } from '../serve-requests.ts';
 import type { AppContainerSelf } from '../state.ts';
 import { losePeer, takeRequest, takeResponse } from './http-peers.ts';
+import { awaitHttp, reportSilence } from './other-protocols.ts';
 import { establish, failSocket } from './socket-calls.ts';
 import { deliver, notify, notifyData, notifyEnd, serverId } from './socket-events.ts';
 import type { Backlog, OpenSocket, SocketEvent } from './socket-state.ts';
@@ -169,6 +170,7 @@ function receive(self: AppContainerSelf, socket: OpenSocket, packet: Packet): vo
     const { connection } = payload;
     if (!connection.isRaw) socket.http = { text: '' };
     if (socket.wantsStream) connectStream(self, socket, connection, payload.isOfStream === true);
+    if (socket.wantsStream) awaitHttp(self, socket);
     establish(self, socket, { ...replyTo(packet, payload), connection, exchange: 1 });
   }
 }
@@ -187,7 +189,8 @@ function passesRateLimit(self: AppContainerSelf, ip: string): boolean {
 
 /** Runs the task of a socket. */
 export function runSocketEvent(kernel: Kernel, socket: OpenSocket, event: SocketEvent): void {
-  if (event.is !== 'timeout') deliver(kernel, socket, event);
+  if (event.is === 'silence') reportSilence(kernel.self, socket);
+  else if (event.is !== 'timeout') deliver(kernel, socket, event);
   else if (socket.stream !== undefined) checkStream(kernel.self, socket, socket.stream);
   else if (socket.isServer) losePeer(kernel.self, socket);
   else failSocket(kernel.self, socket, 'timeout');

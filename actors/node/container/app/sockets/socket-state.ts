@@ -53,13 +53,13 @@ export interface OpenSocket {
   hasEnded?: boolean;
   hasPeerEnded?: boolean;
   isPeerGone?: boolean;
-  /** If the other end sends and gets HTTP as whole messages: the bytes that are no message yet, and the open request. */
-  http?: { text: string; request?: Packet | undefined; isLast?: boolean };
+  /** If the other end sends and gets HTTP as whole messages: the bytes that are no message yet, the open request, and whether a client has sent any. */
+  http?: { text: string; request?: Packet | undefined; isLast?: boolean; hasSent?: true };
 }
 
-/** What happens to a socket. `timeout` is for the kernel. With `arrival`, the data is in the socket. */
+/** What happens to a socket. `timeout` and `silence` are for the kernel. With `arrival`, the data is in the socket. */
 export type SocketEvent =
-  | { readonly is: 'open' | 'timeout' | 'writable' | 'arrival' }
+  | { readonly is: 'open' | 'timeout' | 'silence' | 'writable' | 'arrival' }
   | { readonly is: 'data'; readonly text: string }
   | { readonly is: 'close'; readonly error?: SocketError };
 

@@ -1,4 +1,4 @@
-/** The invariant that the assertions of users' programs hold. For the Antithesis SDK, one false `Always` breaks its property. */
+/** What users' programs owe in every run: they do not crash, and their assertions hold. For the Antithesis SDK, one false `Always` breaks its property. */
 
 import { programAsserted } from '../../../protocol/program-assertions.ts';
 import type { Story } from '../../format/story.ts';
@@ -8,6 +8,9 @@ import { allConditions } from '../../story-conditions.ts';
 import { parseComparison, satisfies } from '../../value-formats.ts';
 import type { Invariant } from './invariant.ts';
 import type { Violation } from './violation.ts';
+
+/** The claim that a panic or an uncaught exception breaks. */
+export const noCrashClaim = 'no program crashes';
 
 /** It is judged after the run, when its faults are known. */
 export const assertionsHold: Invariant = {
@@ -21,12 +24,8 @@ export const assertionsHold: Invariant = {
   }),
 };
 
-/** Returns the first failed assertion that the story neither allows nor expects. */
-export function findFailedAssertion(
-  panics: Panics,
-  faults: readonly FaultInjection[],
-  story?: Story,
-): Violation | undefined {
+/** Returns the first crash or failed assertion that the story neither allows nor expects. */
+export function findCrash(panics: Panics, faults: readonly FaultInjection[], story?: Story): Violation | undefined {
   const { allowPanics = false } = story?.explore ?? {};
   const conditions = (story ? allConditions(story) : []).flatMap(({ panics }) => panics ?? []);
   const isExpected = conditions
@@ -34,8 +33,8 @@ export function findFailedAssertion(
     .some((count) => satisfies(count, 1) || !satisfies(count, 0));
   if (allowPanics === true || isExpected) return undefined;
   const allowed = [allowPanics || [], ...conditions.map(({ except = [] }) => except)].flat();
-  const failed = panics
-    .findUnexplained(faults)
-    .find(({ text, isAssertion }) => isAssertion && !allowed.some((part) => text.includes(part)));
-  return failed && { invariant: assertionsHold.name, atMs: failed.atMs, what: describePanic(failed) };
+  const first = panics.findUnexplained(faults).find(({ text }) => !allowed.some((part) => text.includes(part)));
+  if (first === undefined) return undefined;
+  const invariant = first.isAssertion ? assertionsHold.name : noCrashClaim;
+  return { invariant, atMs: first.atMs, what: describePanic(first) };
 }

@@ -1,17 +1,18 @@
-/** Which failed assertions fail a run. */
+/** Which crashes and failed assertions fail a run. */
 
 import { expect, test } from 'vitest';
 import { programPanicked } from '../../../protocol/container-program.ts';
 import type { Story } from '../../format/story.ts';
 import type { FaultInjection } from '../../play/fault-record.ts';
 import { Panics } from '../../play/warnings/panics.ts';
-import { findFailedAssertion } from './assertions.ts';
+import { findCrash } from './crashes.ts';
 
 const full = { atMs: 1000, effects: [{ diskHarm: 'errors', target: 'pod db-0' }] } as unknown as FaultInjection;
 
 test.each<[string, boolean, Partial<Story>, FaultInjection[], boolean]>([
   ['an assertion', true, {}, [], true],
-  ['a panic', false, {}, [], false],
+  ['a panic', false, {}, [], true],
+  ['a panic that the story allows', false, { explore: { allowPanics: ['balance'] } }, [], false],
   ['an assertion after a disk error', true, {}, [full], false],
   ['one that the story allows', true, { explore: { allowPanics: ['balance'] } }, [], false],
   ['one besides that', true, { explore: { allowPanics: ['other'] } }, [], true],
@@ -29,5 +30,5 @@ test.each<[string, boolean, Partial<Story>, FaultInjection[], boolean]>([
     ...(isAssertion && { isAssertion }),
   };
   panics.handleLog('c.node.n1', programPanicked, panic, 5000);
-  expect(findFailedAssertion(panics, faults, story as Story)?.atMs).toBe(fails ? 5000 : undefined);
+  expect(findCrash(panics, faults, story as Story)?.atMs).toBe(fails ? 5000 : undefined);
 });

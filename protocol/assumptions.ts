@@ -54,11 +54,10 @@ export interface Omission {
   readonly owner?: string;
   /** A sentence about it, where its name has no wording of its own. */
   readonly text?: string;
-  /**
-   * What code may act on. `crash`: a limit of Troupe has ended a program that might have gone on. `paused-probe`: a TCP
-   * probe has failed that passes on Linux.
-   */
-  readonly code?: 'crash' | 'paused-probe';
+  /** What code may act on. `crash`: a limit of Troupe has ended a program that might have gone on. */
+  readonly code?: 'crash';
+  /** Set if it is no reason to doubt a run that passes. */
+  readonly isMinor?: true;
   /** Set for a field that most runs leave out in this way. */
   readonly isUsual?: true;
 }

@@ -210,11 +210,12 @@ export interface RunWarning {
     | 'component-down'
     | 'excused-items'
     | 'outage'
-    | 'uneven-service'
     | 'clients-unchecked';
   readonly text: string;
   /** The text of the claim that it is about. */
   readonly claim?: string;
+  /** Set if the claims were tested all the same, unlike with other warnings of its name. */
+  readonly isMinor?: true;
 }
 
 /** Evidence that a run did not test its claims: one of its warnings or assumptions. */

@@ -59,7 +59,7 @@ const assumptionFixes: Partial<Record<AssumptionName, string>> = {
 export function findIncompleteCauses({ assumptions = [], warnings = [] }: RunEvidence): IncompleteCause[] {
   const ofWarnings = warnings.flatMap((warning) => {
     const fix = warningFixes[warning.name];
-    return fix === undefined ? [] : { ...warning, fix };
+    return fix === undefined || warning.isMinor ? [] : { ...warning, fix };
   });
   const ofAssumptions = assumptions.flatMap(({ name, text, effect }) => {
     if (effect === undefined || isUsualAssumption(name)) return [];

@@ -152,6 +152,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   connect(call: WholeSocketCall, note: Note): Socket;
   /** The sockets of the port get the note. */
   listen(port: number, protocol?: ListenProtocol, ip?: string, note?: Note): void;
+  /** With `isMinor`, it is no reason to doubt a run that passes. */
+  notSimulated(what: string, isMinor?: boolean): void;
   /** Returns whether the other end of a socket is simulated, and speaks only HTTP without TLS. */
   carriesHttp(socket: Socket): boolean;
   /** Returns the address of the actor that has accepted a socket. */

@@ -55,13 +55,13 @@ export class VerdictEffects {
     if (name === 'traffic') return 'no request of it was sent, so none could fail';
     if (name === 'hollow-nodes' && omissions.some(({ subject }) => subject === 'pods'))
       return 'it says nothing about the programs of these pods';
-    if (name === 'protocols' && this.#course.hasPassed && omissions.some(({ code }) => code !== 'paused-probe'))
-      return 'the client never got the answer of a real server, so what it does with one was not tested';
-    const workloads = [...new Set(omissions.flatMap((one) => this.#workloadsOf(one)))];
-    return this.#course.hasPassed ? this.#ofPass(name, workloads) : this.#ofFailure(name, workloads);
+    if (!this.#course.hasPassed) return this.#ofFailure(name, this.#allWorkloadsOf(omissions));
+    const serious = omissions.filter(({ isMinor }) => !isMinor);
+    return serious.length === 0 ? undefined : this.#ofPass(name, this.#allWorkloadsOf(serious));
   }
 
   #ofPass(name: AssumptionName, workloads: readonly string[]): string | undefined {
+    if (name === 'protocols') return 'the client never got the answer of a real server, so it has not done its work';
     const { disturbed, hasTraffic } = this.#course;
     const hit = workloads.filter((one) => disturbed.has(one));
     const was = `${list(hit)} ${hit.length === 1 ? 'was' : 'were'} disrupted`;
@@ -86,6 +86,10 @@ export class VerdictEffects {
     if ((name === 'sidecars' || name === 'proxies') && hasFailedRequests)
       return 'a real proxy may retry requests that failed here';
     return undefined;
+  }
+
+  #allWorkloadsOf(omissions: readonly Omission[]): string[] {
+    return [...new Set(omissions.flatMap((one) => this.#workloadsOf(one)))];
   }
 
   /** Returns the workloads that an omission is about. For a Service, these are the ones behind it. */

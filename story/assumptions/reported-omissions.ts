@@ -55,7 +55,7 @@ export class ReportedOmissions implements Recorder {
     if (!this.#engine.isPaused(container)) return;
     const [podUid, , subject = ''] = container.split('.').slice(-3);
     const text = `a TCP probe of the paused container ${subject} failed; on Linux it passes, since the kernel accepts the connection`;
-    this.#add({ name: 'protocols', subject, text, code: 'paused-probe' }, podUid);
+    this.#add({ name: 'protocols', subject, text, isMinor: true }, podUid);
   }
 
   delivered(message: Message, receiver: string): void {

@@ -7,7 +7,6 @@ import { findIncompleteCauses, incompleteOf, incompleteWarnings } from '../verdi
 /** The warnings and the caveats of live runs that fail a strict story, unless it has their names in `assume`. */
 export const strictNames: readonly string[] = [
   ...incompleteWarnings,
-  'uneven-service',
   'component-down',
   'no-effect',
   'lag',

@@ -17,11 +17,11 @@ export function printIncomplete(output: TextOutput, incomplete: IncompleteRun | 
 }
 
 /** Returns the assumptions or warnings that are not among the causes, since those are printed on their own. */
-export function withoutCauses<Note extends { readonly name: string }>(
+export function withoutCauses<Note extends { readonly name: string; readonly isMinor?: true }>(
   notes: readonly Note[] = [],
   incomplete: IncompleteRun | undefined,
 ): Note[] {
-  return notes.filter((note) => !incomplete?.causes.some(({ name }) => name === note.name));
+  return notes.filter((note) => note.isMinor || !incomplete?.causes.some(({ name }) => name === note.name));
 }
 
 /** Describes a cause in one text, without its fix. */

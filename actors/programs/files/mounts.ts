@@ -120,3 +120,8 @@ export function mountTable(config: ContainerConfig): string {
     })
     .join('');
 }
+
+/** Returns whether a path is in /proc or /sys. Programs read those for their metrics, and go on if a file is missing. */
+export function isKernelFile(path: string): boolean {
+  return /^\/(proc|sys)\//.test(path);
+}

@@ -124,7 +124,7 @@ export class ClientRun {
     if (this.findUnserved(context) !== undefined)
       return [unchecked('The run ended before the final reads of the clients, so a lost write may not have shown.')];
     const warnings = (this.final?.findCaveats(context) ?? []).map(
-      (text): RunWarning => ({ name: 'uneven-service', text }),
+      (text): RunWarning => ({ ...unchecked(text), isMinor: true }),
     );
     const excused = countExcused(this.history.queue);
     if (excused === 0) return warnings;

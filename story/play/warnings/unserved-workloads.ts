@@ -1,5 +1,6 @@
 /** Finds the workloads that have never come up in a run: whatever the story claims about them was not tested. */
 
+import { findEntry } from '../../../actors/outside/registry/catalogue.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { summarizePod } from '../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
@@ -38,11 +39,20 @@ export function findUnserved(context: EndOfRun, histories: WorkloadHistories): R
     const names = titles.slice(0, namedMax).join(', ');
     const more = titles.length > namedMax ? ` and ${titles.length - namedMax} more` : '';
     const them = titles.length === 1 ? 'it' : 'them';
+    const isMinor = alike.every((one) => isDescribedToFail(one, context.story));
     return {
       name: 'never-served',
       text: `${names}${more} never came up, so nothing about ${them} was tested: ${reason}`,
+      ...(isMinor && { isMinor }),
     };
   });
+}
+
+/** Returns whether the story itself says that an image of a workload exits with an error, or cannot be pulled. */
+function isDescribedToFail({ pods }: UnservedWorkload, { cluster }: Story): boolean {
+  const containers = pods.flatMap(({ spec }) => [...(spec.initContainers ?? []), ...spec.containers]);
+  const entries = containers.map(({ image = '' }) => findEntry(cluster?.images ?? [], image));
+  return entries.some((entry) => entry?.failure !== undefined || Boolean(entry?.workload?.exitCode));
 }
 
 function withPods({ view, engine }: EndOfRun, histories: WorkloadHistories): UnservedWorkload[] {

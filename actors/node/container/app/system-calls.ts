@@ -19,6 +19,7 @@ import type {
   WholeSocketCall,
 } from '../../../programs/built-in-program.ts';
 import type { Invocation, ProgramStart, RunningExecutable } from '../../../programs/executable.ts';
+import { isKernelFile } from '../../../programs/files/mounts.ts';
 import { containerUser } from '../../../programs/files/users.ts';
 import { apiserverOf } from '../../../programs/pod-access.ts';
 import { type ProcessPlan, scriptPlan } from '../../../programs/process-plan.ts';
@@ -156,9 +157,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   takeOverLog() {
     if (this.#child === undefined) this.self.state.hasOwnLog = true;
   }
-  notSimulated(what: string) {
+  notSimulated(what: string, isMinor = false) {
     const text = `${what} is not simulated in the container ${this.input.config.name}`;
-    reportOmission(this.self, { name: 'commands', subject: what, text });
+    reportOmission(this.self, { name: 'commands', subject: what, text, ...(isMinor && { isMinor }) });
   }
 
   respond(request: HttpRequest, { status = 200, headers = {}, body = '' }: HttpResponse = {}) {
@@ -307,7 +308,7 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   }
   readFile(path: string) {
     const text = readText(this, path);
-    if (text === undefined && /^\/(proc|sys)\//.test(path)) this.notSimulated(`the file ${path}`);
+    if (text === undefined && isKernelFile(path)) this.notSimulated(`the file ${path}`, true);
     return text;
   }
   awaitsFile(path: string) {

@@ -2,7 +2,7 @@
 
 import { type FileSystem, missing, parentOf } from '../../../../actors/programs/files/file-system.ts';
 import { formatAttributes, type Inode, inodeAt } from '../../../../actors/programs/files/inodes.ts';
-import { mountAt } from '../../../../actors/programs/files/mounts.ts';
+import { isKernelFile, mountAt } from '../../../../actors/programs/files/mounts.ts';
 import {
   attributesKey,
   type ContentEdit,
@@ -62,8 +62,10 @@ export class FileTree {
     const found = this.system.find(given, isLink);
     const status = found.inode;
     const { path, error = missing } = found;
-    if (status === undefined)
-      return /^\/(proc|sys)\//.test(given) ? this.refuse(`the file ${given}`, error) : fail(error);
+    if (status === undefined) {
+      if (isKernelFile(given)) this.process.notSimulated(`the file ${given}`, true);
+      fail(error);
+    }
     if (given.endsWith('/') && status.type !== 'directory') fail('Not a directory');
     const { state } = this;
     const make = () => ({ number: ++state.inodeCount, path, isLinked: true, status, content: emptyFile });

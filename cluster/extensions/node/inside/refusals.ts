@@ -8,6 +8,9 @@ export const refusalCode = 'ERR_NOT_SIMULATED';
 /** What a program uses, and what to do instead. */
 export type Refusal = readonly [what: string, wayOut?: string];
 
+/** Optional native add-ons, without which their users do the same in JavaScript. */
+const accelerators = /node_modules\/(msgpackr-extract|cbor-extract|bufferutil|utf-8-validate|cpu-features)\//;
+
 function placeOf({ path, line }: StackCall): string {
   return `${path}:${line}`;
 }
@@ -17,7 +20,7 @@ export function refuse(...[what, wayOut]: Refusal): never {
   const own = calls.find(({ path }) => !path.includes('node_modules/'));
   const places = [...new Set([calls[0], own])].flatMap((call) => (call === undefined ? [] : placeOf(call)));
   const used = places.length === 0 ? what : `${what} (${places.join(', from ')})`;
-  omit(used);
+  if (!calls.some(({ path }) => accelerators.test(path))) omit(used);
   const message = `Troupe does not simulate ${used}${wayOut === undefined ? '' : `: ${wayOut}`}`;
   throw Object.assign(new Error(message), { code: refusalCode });
 }

@@ -95,6 +95,7 @@ test('a handover does not, and the actors of a killed process are gone', () => {
 test('a claim about a machine that was never seen has no subject', () => {
   expect(playLocks('absent', []).warnings).toContainEqual({
     name: 'no-subject',
+    claim: expect.any(String),
     text: expect.stringContaining('no actor of "refund" was ever seen'),
   });
 });
@@ -108,13 +109,13 @@ test.each([
   expect(JSON.stringify(stop)).toContain(text.replaceAll('"', '\\"'));
 });
 
-test('a claim fails if the program shows no machine at all, as a bundle does', () => {
+test('a claim has no subject if the program shows no machine at all, as a bundle does', () => {
   writeFileSync(join(folder, 'bundle.js'), "require('node:http').createServer().listen(80);");
   const containers = [{ name: 'main', image: 'program' }];
-  const { stop } = play({
+  const { warnings } = play({
     cluster: { nodes: 1, images: [{ image: 'program', workload: { node: './bundle.js' } }] },
     manifests: [{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'locks' }, spec: { containers } }],
     always: [{ is: 'checks.ts#alone' }],
   });
-  expect(stop?.what).toContain('no actor of "holder" was ever seen');
+  expect(warnings).toMatchObject([{ name: 'no-subject', text: expect.stringContaining('no actor of "holder"') }]);
 });

@@ -1,4 +1,4 @@
-/** Which warnings fail a story that has passed otherwise. */
+/** Which warnings keep a story from passing. */
 
 import { expect, test } from 'vitest';
 import { playSmall, smallStory } from '../testing/small-stories.ts';
@@ -16,19 +16,21 @@ function run(fields: object) {
   return invariants.addResults(playStory(prepared, silentReporter, invariants));
 }
 
-test.each(['expect', 'always', 'eventually', 'sometimes'])('a claim under %s fails without its subject', (field) => {
-  const { passed, verdicts, warnings } = run({ [field]: [typo] });
-  expect([passed, warnings]).toEqual([false, []]);
-  expect(verdicts).toMatchObject([
-    {
-      holds: false,
-      expected: '"none is left" checked nothing: there never was a pod with app=wbe',
-      seen: expect.stringContaining('assume: [no-subject]'),
-    },
-  ]);
-});
+test.each(['expect', 'always', 'eventually', 'sometimes'])(
+  'a claim under %s is incomplete without its subject',
+  (field) => {
+    const text = '"none is left" checked nothing: there never was a pod with app=wbe';
+    expect(run({ [field]: [typo] })).toMatchObject({
+      passed: false,
+      incomplete: { causes: [{ text }], assume: ['no-subject'] },
+      // It is not shown as a claim that has held.
+      verdicts: [],
+      sometimes: [],
+    });
+  },
+);
 
-test('so it does in a run without invariants', () => {
+test('so it is in a run without invariants', () => {
   const fields = { cluster, expect: [typo] };
   expect(withoutInvariants(playSmall(fields), smallStory(fields).story).passed).toBe(false);
 });
@@ -39,13 +41,14 @@ test.each([false, true])('a story that accepts it passes with the warning, with 
 });
 
 test('a story that fails keeps its own reason as the only one', () => {
-  const { verdicts } = run({ expect: [typo, { nodes: { count: 2 }, within: '1s' }] });
+  const { verdicts, incomplete } = run({ expect: [typo, { nodes: { count: 2 }, within: '1s' }] });
+  expect(incomplete).toBeUndefined();
   expect(verdicts.map(({ holds }) => holds)).toEqual([true, false]);
 });
 
-test('a claim whose phase never came fails only a strict story, unless it accepts that', () => {
+test('a claim whose phase never came is incomplete, and fails a strict story, unless it accepts that', () => {
   const always = [{ nodes: { count: 1 }, during: 'fault' }];
-  expect(run({ always })).toMatchObject({ passed: true, warnings: [{ name: 'unchecked' }] });
+  expect(run({ always })).toMatchObject({ passed: false, incomplete: { assume: ['unchecked'] } });
   const { passed, verdicts } = run({ always, strict: true });
   expect([passed, verdicts.at(-1)?.seen]).toEqual([false, 'not in "assume": unchecked']);
   expect(run({ always, strict: true, assume: ['unchecked'] }).passed).toBe(true);

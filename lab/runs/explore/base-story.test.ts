@@ -64,3 +64,18 @@ test.each<[string, object, boolean]>([
   if (isRefused) check.toThrow('checked nothing: there never was a pod with app=wbe');
   else check.not.toThrow();
 });
+
+const [idle, idleService] = workload('idle', { replicas: 0 });
+
+test.each<[string, object, string[]]>([
+  ['a pod that a step applies', { story: [{ apply: workload('check', { kind: 'Pod' }) }] }, ['Pod/check never ran']],
+  ['a workload that a step starts', { story: [{ scale: { 'deploy/idle': 1 } }] }, ['Deployment/idle never ran']],
+  ['no rollout', { story: [{ apply: workload('web', { replicas: 2 }) }] }, []],
+  ['the only expectation', { expect: [{ event: { reason: 'Pulled' } }] }, ['the search ignores the only expectation']],
+  ['not one of two', { expect: [{ event: { reason: 'Pulled' } }, { ready: 'all' }] }, []],
+])('a search has dropped %s', (_, fields, texts) => {
+  const story = { name: 'web', cluster: { nodes: 1 }, manifests: [...workload('web'), idle, idleService], ...fields };
+  writeFileSync(join(folder, 'story.yaml'), JSON.stringify(story));
+  const { dropped } = loadBaseStory([join(folder, 'story.yaml')]);
+  expect(dropped.map(({ text }) => text)).toEqual(texts.map((text) => expect.stringContaining(text)));
+});

@@ -210,7 +210,7 @@ test('traffic is measured as in a story, at any moment', () => {
 });
 
 describe('invariants are checked', () => {
-  const frame = { name: 'a', cluster: { nodes: 1 } };
+  const frame = { name: 'a', cluster: { nodes: 1 }, assume: ['never-served'] };
   /** Returns a world with a pod and a component with a planted bug. */
   function wrongWorld(what: string, invariants = true): World {
     const found = clusterMutants.find(({ wrong }) => wrong === what);

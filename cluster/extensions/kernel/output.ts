@@ -35,6 +35,17 @@ export class StepOutput {
   }
 }
 
+/** Simulated clients and servers have no certificates, and a program does its work with them all the same. */
+const minorOmissions: readonly string[] = [
+  'the check of the certificate of a simulated server',
+  'whether a simulated client uses TLS, and its check of the certificate',
+];
+
+/** Names what a runtime has left out among the run's assumptions. */
+export function reportLeftOut(process: KernelProcess, what: string): void {
+  process.notSimulated(what, minorOmissions.includes(what));
+}
+
 export function logPanic(process: KernelProcess, panic: Omit<ProgramPanic, 'pod' | 'ageMs'>): void {
   const ageMs = process.monotonic() - process.state.startedMs;
   process.actor.log('warn', programPanicked, { ...panic, pod: process.input.pod, ageMs } satisfies ProgramPanic);

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { Frame } from '../../kernel/network/frames.ts';
 import { carryOut } from '../../kernel/network/network.ts';
+import { reportLeftOut } from '../../kernel/output.ts';
 import { initialState } from '../../kernel/process-state.ts';
 import { type Runtime, step } from '../../kernel/steps.ts';
 import type { Image, ProgramEnd } from '../wasm/instance.ts';
@@ -61,7 +62,7 @@ export class GoRuntime implements Runtime<GoState> {
   }
 
   #finish(process: GoProcess, effects: Effects, ending?: ProgramEnd): void {
-    for (const what of effects.omissions) process.notSimulated(what);
+    for (const what of effects.omissions) reportLeftOut(process, what);
     if (effects.assertions.length > 0) reportAssertions(process, effects.assertions);
     // What a program that never blocks has sent would only be a part of what a real one sends.
     if (ending === undefined || ending.is === 'exit') for (const frame of effects.frames) carryOut(process, frame);

@@ -53,7 +53,8 @@ export function statusOf(tree: FileTree, { number, path, isLinked, status, conte
 export function spaceOf(tree: FileTree, { path }: KnownInode): readonly [type: number, pages: number, free: number] {
   const mount = tree.mountOf(path);
   const isFull = tree.system.isFull(path);
-  if (!isFull && !/proc|sysfs|cgroup/.test(mount.type)) tree.process.notSimulated(`the free space of ${mount.path}`);
+  if (!isFull && !/proc|sysfs|cgroup/.test(mount.type))
+    tree.process.notSimulated(`the free space of ${mount.path}`, true);
   const pages = Math.floor(Math.min(mount.sizeBytes ?? Number.POSITIVE_INFINITY, 100 * 2 ** 30) / pageBytes);
   return [magicNumbers[mount.type] ?? 0, pages, isFull ? 0 : pages];
 }

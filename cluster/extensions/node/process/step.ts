@@ -5,7 +5,7 @@ import { type StatechartStep, statechartStepped } from '../../../../protocol/pro
 import { FileCalls, killedCode } from '../../kernel/files/file-calls.ts';
 import type { Frame } from '../../kernel/network/frames.ts';
 import { carryOut } from '../../kernel/network/network.ts';
-import { logPanic, reportAssumedCrash, StepOutput } from '../../kernel/output.ts';
+import { logPanic, reportAssumedCrash, reportLeftOut, StepOutput } from '../../kernel/output.ts';
 import type { Notices, ProcessSetup, Questions, StepInput, TextFrame } from '../channel.ts';
 import { endSilently } from './endings.ts';
 import { callFiles } from './file-calls.ts';
@@ -115,7 +115,7 @@ export class NodeStep implements Notices, Questions {
   }
 
   omit(what: string): void {
-    this.#process.notSimulated(what);
+    reportLeftOut(this.#process, what);
   }
 
   timer(ms: number): void {

@@ -54,11 +54,15 @@ export function withoutInvariants(outcome: RunOutcome, story: Story): RunOutcome
 
 function warnOfNoInvariants(outcome: RunOutcome, story: Story): RunOutcome {
   const { passed, verdicts, drill, warnings = [] } = outcome;
-  const warn = (name: RunWarning['name'], text: string) => ({ ...outcome, warnings: [...warnings, { name, text }] });
+  const warn = (warning: RunWarning) => ({ ...outcome, warnings: [...warnings, warning] });
   if (clientImagesOf(story).size > 0)
-    return warn('clients-unchecked', "The clients' history was not judged, since this run checks no invariants.");
+    return warn({
+      name: 'clients-unchecked',
+      text: "The clients' history was not judged, since this run checks no invariants.",
+    });
+  // Such a story only measures.
   if (passed && verdicts.length === 0 && drill === undefined)
-    return warn('unchecked', 'The story claims nothing, and no invariant was checked.');
+    return warn({ name: 'unchecked', text: 'The story claims nothing, and no invariant was checked.', isMinor: true });
   return outcome;
 }
 

@@ -8,13 +8,15 @@ export interface TrafficInput {
   name: string;
   /**
    * The URL: `http://frontend.default/path` by DNS and ClusterIP, or `http://<node>:<nodePort>/path`;
-   * port 80 by default.
+   * port 80 by default. With `tcp://frontend:6379`, each request only opens a connection.
    */
   target: string;
   /** The Host header; by default the host of the target. */
   host?: string;
   /** `GET` by default. */
   method?: string;
+  /** Whether a status from 400 to 499 is a success. */
+  allow4xx?: boolean;
   /** The round-trip time between the clients and the cluster, in ms. Absent: they are beside it. */
   latencyMs?: number;
   /**

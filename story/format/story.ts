@@ -185,6 +185,8 @@ export interface TrafficPlan {
   host?: string;
   /** `GET` by default. */
   method?: string;
+  /** Whether a status from 400 to 499 is a success. */
+  allow4xx?: boolean;
   /** The round-trip time between the clients and the cluster. */
   latency?: DurationText;
   client?: ClientChoice;

@@ -80,6 +80,7 @@ export class TrafficMeter {
       ...(plan.clients !== undefined && { clients: plan.clients }),
       ...(plan.host !== undefined && { host: plan.host }),
       ...(plan.method !== undefined && { method: plan.method }),
+      ...(plan.allow4xx === true && { allow4xx: true }),
       ...(plan.latency !== undefined && { latencyMs: parseMs(plan.latency) }),
       ...(plan.node !== undefined && { node: plan.node }),
       ...(plan.until !== undefined && { endAt: startMs + parseMs(plan.until) }),

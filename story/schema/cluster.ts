@@ -207,15 +207,17 @@ export const trafficPlan = objectSchema(
   {
     name: textSchema('Its name.', 'visitors'),
     to: textSchema(
-      'The target: a Service by its name, or a node and a NodePort.',
+      'The target: a Service by its name, or a node and a NodePort. With `tcp://`, each request only opens a connection.',
       'http://frontend/cart',
       'http://node-1:30080',
+      'tcp://cache:6379',
     ),
     host: textSchema(
       'The Host header, if the target is an ingress controller; by default the name in `to`.',
       'shop.example.com',
     ),
     method: enumSchema('The HTTP method; GET by default.', ...trafficMethods),
+    allow4xx: { type: 'boolean', description: 'Whether a status from 400 to 499 is a success.' },
     latency: duration('The round-trip time between the clients and the cluster; none by default.'),
     rate: {
       ...rate(

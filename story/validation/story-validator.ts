@@ -1,5 +1,6 @@
 /** The context that all checks of a story share: the story, the names in it, and the mistakes. */
 
+import { parseTarget } from '../../actors/outside/traffic/target.ts';
 import { type Components, componentsOf } from '../../cluster/components.ts';
 import { type ComponentTable, componentTableOf } from '../../faults/component-table.ts';
 import { parseSelector, SelectorError } from '../../protocol/kubernetes/selectors/label-selectors.ts';
@@ -27,8 +28,6 @@ export interface KindUse {
   /** The subresource that the step writes. */
   subresource?: string | undefined;
 }
-
-const requestTarget = /^(?:http:\/\/)?[^/:\s]+(?::\d{1,5})?(?:\/\S*)?$/;
 
 /** Collects the mistakes of a story that matches its schema. */
 export class StoryValidator {
@@ -108,8 +107,8 @@ export class StoryValidator {
 
   /** Checks that requests can be sent to a target. */
   expectRequestTarget(path: YamlPath, target: string): void {
-    if (requestTarget.test(target)) return;
-    const fix = 'write a target such as http://frontend/path or http://node-1:30080';
+    if (parseTarget(target) !== undefined) return;
+    const fix = 'write a target such as http://frontend/path, http://node-1:30080 or tcp://cache:6379';
     this.refuse(path, `"${target}" is not a valid request target`, fix);
   }
 

@@ -5,16 +5,19 @@ export interface Destination {
   host: string;
   port: number;
   path: string;
+  /** Set if a request only opens a connection, as a TCP probe does. */
+  isTcp?: true;
 }
 
 const ipv4Pattern = /^(\d{1,3}\.){3}\d{1,3}$/;
 
-/** Parses `http://host[:port][/path]`, with or without the scheme. Returns undefined if it is invalid. */
+/** Parses `tcp://host:port`, or `http://host[:port][/path]` with or without the scheme. Returns undefined if it is invalid. */
 export function parseTarget(target: string): Destination | undefined {
-  const parts = /^(?:http:\/\/)?([^/:\s]+)(?::(\d{1,5}))?(\/\S*)?$/.exec(target);
+  const tcp = /^tcp:\/\/([^/:\s]+):(\d{1,5})$/.exec(target);
+  const parts = tcp ?? /^(?:http:\/\/)?([^/:\s]+)(?::(\d{1,5}))?(\/\S*)?$/.exec(target);
   const [, host, port = '80', path = '/'] = parts ?? [];
   if (host === undefined || Number(port) < 1 || Number(port) > 65535) return undefined;
-  return { host, port: Number(port), path };
+  return { host, port: Number(port), path, ...(tcp && { isTcp: true }) };
 }
 
 /** Returns whether a host is an IPv4 address. */

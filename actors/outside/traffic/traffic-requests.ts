@@ -55,11 +55,12 @@ export function startRequest(
   const { state } = self;
   const { input, client } = state;
   state.started += 1;
-  const { host, path } = destination;
+  const { host, path, isTcp } = destination;
+  const method = isTcp ? 'CONNECT' : (input.method ?? 'GET');
   const exchange: TrafficRequest = {
     number: 0,
     client: question === undefined ? client : singleRequest,
-    payload: { kind: 'request', method: input.method ?? 'GET', path, host: input.host ?? host, bytes: requestBytes },
+    payload: { kind: 'request', method, path, host: input.host ?? host, bytes: requestBytes },
     connection: undefined,
     destination,
     node,
@@ -250,7 +251,11 @@ export function handleReply(self: TrafficSelf, { body }: Pick<PacketForward, 'bo
   const { connections, pending } = state;
   const { flow, payload } = body;
   if (payload.kind === 'accepted') {
-    handleAccepted(self, connections, body, pending);
+    for (const test of handleAccepted(self, connections, body, pending)) {
+      if (isByEntry(self, test)) state.heardMs = self.monotonic();
+      releaseRequest(self, connections, test, true);
+      succeed(self, test, 0, '');
+    }
     return;
   }
   if (payload.kind === 'reset') {
@@ -263,7 +268,7 @@ export function handleReply(self: TrafficSelf, { body }: Pick<PacketForward, 'bo
   else if (payload.kind === 'response') {
     if (isByEntry(self, exchange)) state.heardMs = self.monotonic();
     releaseRequest(self, connections, exchange, payload.closes);
-    if (payload.status >= 400)
+    if (payload.status >= (state.input.allow4xx ? 500 : 400))
       endTry(self, exchange, payload.status < 500 ? 'client-error' : 'http-error', payload.status);
     else succeed(self, exchange, payload.status, payload.body ?? '');
   }

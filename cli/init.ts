@@ -14,10 +14,10 @@ import { filesForActor } from './init/actor-files.ts';
 import { firstFiles, sampleFile, storyFile } from './init/first-files.ts';
 import { askForFacts, type OutageAnswers, withQuestions } from './init/outage-questions.ts';
 import { triggerNames } from './init/outage-triggers.ts';
-import { findStartScript } from './init/start-script.ts';
-import { type AdapterOptions, filesForAdapter } from './init/story-for-adapter.ts';
+import { findStartCommand } from './init/start-script.ts';
+import { type AdapterOptions, filesForAdapter, parseUpTo } from './init/story-for-adapter.ts';
 import { storyForManifests } from './init/story-for-manifests.ts';
-import { filesForNode } from './init/story-for-node.ts';
+import { filesForNode, secretFile } from './init/story-for-node.ts';
 import { storyForOutage } from './init/story-for-outage.ts';
 import { visitedServices } from './init/visited-services.ts';
 import { conflictOf, refuseExtra, UsageError } from './shared/arguments.ts';
@@ -39,7 +39,6 @@ const serverArgs = {
     option('PATH', 'With --adapter: the server, a script or a folder with Go; omit it for an embedded store'),
   ),
   replicas: option('N', "The number of the server's replicas (default: 1)"),
-  port: option('PORT', 'The port that the server listens on (default: 8080)'),
   'peer-port': option('PORT', 'The port on which its replicas call each other (default: the same)'),
   'first-id': option('N', 'The number of its first replica; many Raft libraries need 1 (default: 0)'),
 };
@@ -47,7 +46,7 @@ const serverArgs = {
 /** The command. */
 export const command = defineCommand({
   description:
-    'Writes a first story with its manifests; comments in it explain the format. In a folder whose package.json starts a script, the story runs that program. With outage as its first argument, it asks about an outage of your own and writes its story. It never overwrites a file. Exit code: 0 done, 1 the files cannot be written, 2 bad usage, or a file exists.',
+    'Writes a first story with its manifests; comments in it explain the format. In a folder whose package.json starts a script, the story runs that program. With outage as its first argument, it asks about an outage of your own and writes its story. It never overwrites a file. Exit code: 0 done, 1 the files cannot be written or the program does not come up, 2 bad usage, or a file exists.',
   examples: `EXAMPLES
 
   troupe init shop                            writes shop/story.yaml and shop/manifests/web.yaml
@@ -70,8 +69,13 @@ export const command = defineCommand({
       option('PATH', 'Writes a story for these manifests: a file, a folder, a chart or a kustomization'),
     ),
     node: input(
-      option('PATH', "Writes a story for this Node.js script (default: the one in the folder's package.json)"),
+      option(
+        'PATH',
+        "Writes a story for this Node.js script (default: the folder's start script, with its variables and arguments)",
+      ),
     ),
+    port: option('PORT', 'The port of the server (default: those that a Node.js program opens; with --adapter, 8080)'),
+    'expect-log': option('TEXT', 'For a Node.js worker without a port: text that it prints when it has done its work'),
     'first-actor': flag('Writes an XState machine with a bug for the search to find, its story and its test'),
     ...under('server', {
       adapter: input(option('PATH', 'Writes a story in which clients call a server through this adapter')),
@@ -99,15 +103,21 @@ export const command = defineCommand({
     if (args.node !== undefined && other !== undefined) throw conflictOf('node', other);
     if (isActor && (other ?? args.node) !== undefined) throw conflictOf('first-actor', other ?? 'node');
     checkIsNew(join(folder, storyFile));
-    const node = args.node ?? (other === undefined && !isActor ? findStartScript(resolve(folder)) : undefined);
-    const written = await (isOutage ? outageFiles(args, folder) : storyFiles({ ...args, node, isActor }, folder));
+    const isOfPackage = (other ?? args.node) === undefined && !isActor;
+    const node = isOfPackage ? findStartCommand(resolve(folder)) : args.node && { script: resolve(args.node) };
+    const claims = parseClaims(args, Boolean(node));
+    const program = node ? filesForNode(node, claims, folder) : undefined;
+    const written =
+      program?.files ?? (await (isOutage ? outageFiles(args, folder) : storyFiles({ ...args, isActor }, folder)));
     const files = Object.entries(written).map(([name, text]) => ({
       path: join(folder, name),
       text: name === storyFile ? schemaLine(folder) + text : text,
     }));
     for (const { path } of files) checkIsNew(path);
-    for (const { path, text } of files) writeOutput(path, outputKinds.newFile, text);
+    for (const { path, text } of files)
+      writeOutput(path, path === join(folder, secretFile) ? outputKinds.newSecret : outputKinds.newFile, text);
     printLine(`wrote ${new Intl.ListFormat('en-GB').format(files.map(({ path }) => path))}`);
+    for (const note of program?.notes ?? []) printLine(note);
     printLine(`run it: troupe run ${shellQuote(join(folder, storyFile))}`);
     if ((adapter ?? node) !== undefined || isActor)
       printLine(`search it: troupe lab explore ${shellQuote(join(folder, storyFile))}`);
@@ -119,6 +129,17 @@ export const command = defineCommand({
   },
 });
 
+/** Returns what the user says that a Node.js program does. @throws UsageError */
+function parseClaims(args: Record<'port' | 'expect-log' | 'adapter', string | undefined>, isNode: boolean) {
+  const line = args['expect-log'];
+  const fix = 'add --node PATH, or run it in a folder whose package.json starts a script';
+  if (!isNode && line !== undefined) throw new UsageError('--expect-log is for a Node.js program', fix);
+  if (!isNode && args.port !== undefined && args.adapter === undefined)
+    throw new UsageError('--port is for a Node.js program, or a server with an adapter', fix);
+  if (line?.trim() === '') throw new UsageError('--expect-log needs a text', 'write a part of a line that it prints');
+  return { port: parseUpTo('port', args.port, 65_535), line };
+}
+
 /** Returns the comment by which editors complete and check a story. Within a project, its path holds for colleagues too. */
 function schemaLine(folder: string): string {
   const schema = join(packageFolder, 'experiments', 'story.schema.json');
@@ -129,15 +150,14 @@ function schemaLine(folder: string): string {
 /** The texts of files by their paths in the folder. */
 type WrittenFiles = Readonly<Record<string, string>>;
 
-/** Returns a first story, one about manifests anywhere, or one for an adapter or a program. @throws InputError, ManifestError */
+/** Returns a first story, one about manifests anywhere, or one for an adapter. @throws InputError, ManifestError */
 function storyFiles(
   options: Omit<AdapterOptions, 'adapter'> &
-    Record<'adapter' | 'manifests' | 'node', string | undefined> & { isActor: boolean | undefined },
+    Record<'adapter' | 'manifests', string | undefined> & { isActor: boolean | undefined },
   folder: string,
 ): WrittenFiles {
-  const { manifests, adapter, node } = options;
+  const { manifests, adapter } = options;
   if (options.isActor) return filesForActor();
-  if (node !== undefined) return filesForNode(node, folder);
   if (adapter !== undefined) return filesForAdapter({ ...options, adapter }, folder);
   if (manifests === undefined) return firstFiles;
   const story = storyForManifests(relative(folder, manifests) || '.', loadManifests([manifests], { isForStory: true }));

@@ -92,6 +92,17 @@ spec:
 /** The name of the story. */
 export const storyFile = 'story.yaml';
 
+/** Returns the `date` of a story for a user's own program: the next full minute, or `SOURCE_DATE_EPOCH` as in reproducible builds. */
+export function storyDate(): string {
+  const nowMs = Number(process.env.SOURCE_DATE_EPOCH) * 1000 || Date.now();
+  return new Date(Math.ceil(nowMs / 60_000) * 60_000).toISOString().replace('.000', '');
+}
+
+/** Returns the lines of a story with that date. */
+export function dateLines(): string {
+  return `# The cluster's clocks start here. Certificates and tokens must be valid at that time.\ndate: ${storyDate()}`;
+}
+
 /** The path of its manifests. */
 export const sampleFile = 'manifests/web.yaml';
 

@@ -6,7 +6,7 @@ import { specifiersIn } from '../../cluster/extensions/node/image/imports.ts';
 import { adapterPort } from '../../protocol/client-history.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
-import { storyFile } from './first-files.ts';
+import { dateLines, storyFile } from './first-files.ts';
 
 /** The options as they were typed. Paths are relative to the working folder. */
 export interface AdapterOptions {
@@ -57,7 +57,8 @@ function parseReplicas(options: AdapterOptions): Replicas {
   return { ids: Array.from({ length }, (_, i) => firstId + i), port, peerPort };
 }
 
-function parseUpTo(name: string, text: string | undefined, max: number, min = 1): number | undefined {
+/** Parses a whole number in a range. @throws UsageError */
+export function parseUpTo(name: string, text: string | undefined, max: number, min = 1): number | undefined {
   const value = parseWholeNumber(name, text, min);
   if (value === undefined || value <= max) return value;
   throw new UsageError(`--${name} ${text} is too large`, `write at most ${max}`);
@@ -106,6 +107,8 @@ function embeddedImages(adapter: string): string {
 
 function storyOf(name: string, replicas: number, images: string): string {
   return `name: ${name}
+
+${dateLines()}
 
 cluster:
   nodes: ${replicas + 1}

@@ -1,32 +1,80 @@
-/** Writes the story and the manifests for a Node.js program. It starts the program once, to learn its port. */
+/** Writes the story and the manifests for a Node.js program, from what it does at its first start. */
 
-import { basename, relative, resolve } from 'node:path';
-import type { AppContainerState } from '../../actors/node/container/app/state.ts';
+import { basename, dirname, relative } from 'node:path';
+import { stringify } from 'yaml';
 import { manifestOf, packageFolderOf } from '../../cluster/extensions/node/image/layout.ts';
-import { parseStory } from '../../story/parse-story.ts';
-import { playStory } from '../../story/play/play-story.ts';
-import { silentReporter } from '../../story/play/run-reporter.ts';
-import { storyFile } from './first-files.ts';
+import { shownPath } from '../../cluster/extensions/typescript/guards/user-code.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { joinNames } from '../../protocol/text/lists.ts';
+import { formatMs } from '../../story/value-formats.ts';
+import { dateLines, storyFile } from './first-files.ts';
+import { startOnce } from './first-start.ts';
+import { decideRole, type ProgramRole, type ServedPort, type StatedRole } from './program-role.ts';
+import type { Variables } from './script-commands.ts';
+import { type StartCommand, usualEnv } from './start-script.ts';
 import { yamlText } from './visited-services.ts';
 
-const offeredPort = 8080;
-const variables = [
-  { name: 'NODE_ENV', value: 'production' },
-  { name: 'HOST', value: '0.0.0.0' },
-  { name: 'PORT', value: String(offeredPort) },
-];
+/** The Secret with the variables of `--env-file`. Git ignores its folder. */
+export const secretFile = 'troupe-secrets/env.yaml';
 
-/** Returns the files by their paths in the folder. @throws InputError if the script cannot be loaded */
-export function filesForNode(script: string, folder: string): Record<string, string> {
-  const name = nameOf(script);
-  const port = findPort(resolve(script));
-  const path = yamlText(relative(folder, script).replace(/^(?!\.\.\/)/, './'));
-  return { [storyFile]: storyOf(name, path, port), 'manifests.yaml': manifestsOf(name, port) };
+/** All that is known of a program. */
+interface Program extends ProgramRole, Pick<StatedRole, 'line'> {
+  readonly name: string;
+  /** Its script, as seen from the story. */
+  readonly path: string;
+  /** Empty if the script needs neither options nor arguments. */
+  readonly command: readonly string[];
+  readonly env: Variables;
+  readonly hasSecret: boolean;
+}
+
+/** A port, and the name of the traffic to it. */
+type Flow = ServedPort & { readonly flow: string };
+
+/** How long a story watches a program that has come up, and how long the cluster takes to start it. */
+const watchedMs = 120_000;
+const startMs = 15_000;
+
+const tlsLines = `
+# The clients speak TLS to a port that does, and accept any certificate.
+assume: ["commands:whether a simulated client uses TLS*"]
+`;
+
+/** Returns the files by their paths in the folder, and what the user should know. @throws InputError */
+export function filesForNode(
+  { script, options = [], args = [], env: ownEnv = {}, fileEnv = {} }: StartCommand,
+  stated: StatedRole,
+  folder: string,
+): { files: Record<string, string>; notes: string[] } {
+  const usual = Object.entries(usualEnv).filter(([name]) => !Object.hasOwn(fileEnv, name));
+  const env = { ...Object.fromEntries(usual), ...(stated.port && { PORT: String(stated.port) }), ...ownEnv };
+  const words = [...options, relative(packageFolderOf(script) ?? dirname(script), script), ...args];
+  const role = decideRole(startOnce(script, words, { ...fileEnv, ...env }), stated);
+  if ('what' in role) throw new InputError([{ file: shownPath(script), ...role }]);
+  const program: Program = {
+    ...role,
+    name: nameOf(script),
+    path: yamlText(relative(folder, script).replace(/^(?!\.\.\/)/, './')),
+    command: words.length > 1 ? ['node', ...words] : [],
+    env,
+    hasSecret: Object.keys(fileEnv).length > 0,
+    line: stated.line,
+  };
+  const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: program.name }, stringData: fileEnv };
+  const files = {
+    [storyFile]: storyOf(program),
+    'manifests.yaml': manifestsOf(program),
+    ...(program.hasSecret && {
+      [secretFile]: `# The variables of --env-file.\n${stringify(secret, { compat: 'yaml-1.1' })}`,
+      [`${dirname(secretFile)}/.gitignore`]: '*\n',
+    }),
+  };
+  return { files, notes: notesOn(program) };
 }
 
 /** Returns the name of the script's package, as one that a Service can have. */
 function nameOf(script: string): string {
-  const { name = '' } = manifestOf(packageFolderOf(resolve(script)));
+  const { name = '' } = manifestOf(packageFolderOf(script));
   const words = basename(name)
     .toLowerCase()
     .slice(0, 40)
@@ -34,36 +82,32 @@ function nameOf(script: string): string {
   return words?.join('-') ?? 'app';
 }
 
-/** Returns a TCP port that the program opens within its first seconds. */
-function findPort(script: string): number | undefined {
-  const container = { name: 'main', image: 'example.com/app', env: variables };
-  const story = {
-    name: 'the first start',
-    cluster: { nodes: 1, images: [{ image: container.image, workload: { node: script } }] },
-    manifests: [{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'app' }, spec: { containers: [container] } }],
-    end: '30s',
-  };
-  const ports = new Set<number>();
-  playStory(parseStory(JSON.stringify(story), { file: storyFile, folder: '.' }), silentReporter, {
-    begin: () => ({}),
-    afterEvent(engine) {
-      for (const address of engine.actors('*.node.*.pod.*.container.main')) {
-        const { listeners } = engine.selfOf(address).state as AppContainerState;
-        for (const port of listeners?.keys() ?? []) ports.add(port);
-      }
-    },
-  });
-  // Those of UDP are negative.
-  return ports.has(offeredPort) ? offeredPort : [...ports].find((port) => port > 0);
+function notesOn({ ports, missing, line }: Program): string[] {
+  const mute = ports.filter(({ speaks }) => speaks === 'tcp').map(({ port }) => String(port));
+  return [
+    missing.length > 0 && `it could not reach ${joinNames(missing)}: add what it needs to manifests.yaml`,
+    mute.length > 0 && `GET / is no test of port ${joinNames(mute)}, so the story only connects to it`,
+    ports.length === 0 &&
+      line === undefined &&
+      'it opens no port and calls no server, so the story claims only that it keeps running: add a claim on its log',
+  ].filter((note) => note !== false);
 }
 
-function storyOf(name: string, path: string, port: number | undefined): string {
-  const traffic = `
-# Requests from outside. They begin when everything that was applied is ready.
-traffic:
-  - { name: clients, to: "http://${name}/", rate: 2/s }
-`;
-  return `name: ${name} starts and keeps running
+function storyOf({ name, path, ports, line, hasSecret }: Program): string {
+  const readyMs = Math.max(0, ...ports.map((port) => delayOf(port) * 1000 || port.readyMs));
+  const flows = ports.map((port, i) => ({ ...port, flow: i === 0 ? 'clients' : `clients${port.port}` }));
+  const work = `  - log: { line: ${JSON.stringify(line)} }\n    say: it has done its work\n`;
+  const claims = flows.map(
+    ({ flow, port, speaks }) =>
+      `  - traffic: { of: ${flow}, success: ">= 100%" }\n    say: port ${port} ${speaks === 'tcp' ? 'accepts every connection' : 'answers every request, and none with 5xx'}\n`,
+  );
+  const calm = `
+# A search may fail requests with its faults, but none may fail before them, or once they have healed.
+always:
+${flows.map(calmClaimOf).join('')}`;
+  return `name: ${name} starts and keeps ${ports.length > 0 ? 'serving' : 'running'}
+
+${dateLines()}
 
 cluster:
   nodes: 2
@@ -71,32 +115,68 @@ cluster:
     # The program runs unchanged, with its node_modules. Add the services that it calls in the same way.
     - { image: example.com/${name}, workload: { node: ${path} } }
 
-manifests: manifests.yaml
-${port === undefined ? '' : traffic}
+manifests: ${hasSecret ? `[${secretFile}, manifests.yaml]` : 'manifests.yaml'}
+${ports.length > 0 ? trafficOf(name, flows) + calm : ''}
 # troupe lab explore adds the faults. An uncaught exception is a finding.
-end: 40s
+end: ${formatMs(Math.floor(readyMs / 5000) * 5000 + startMs + watchedMs)}
 expect:
-  # With restarts: 0, a search would never kill the program.
   - pods: { matching: app=${name}, ready: true, count: 1 }
     say: it runs
   - panics: { count: 0 }
     say: it has thrown no uncaught exception
-  - event: { reason: BackOff, count: 0 }
-    say: no container keeps exiting
-${port === undefined ? '' : `  - answers: http://${name}\n`}`;
+  - stable: ${formatMs(watchedMs)}
+    say: it keeps running
+${claims.join('')}${line === undefined ? '' : work}${ports.some(({ speaks }) => speaks === 'https') ? tlsLines : ''}`;
 }
 
-function manifestsOf(name: string, port: number | undefined): string {
+/** A search may begin its faults before the first request. */
+function calmClaimOf({ flow, port }: Flow): string {
+  return `  - cel: traffic.${flow}.requests == 0 || traffic.${flow}.failed == 0
+    during: before
+    say: no request to port ${port} fails without a fault
+`;
+}
+
+function trafficOf(name: string, flows: readonly Flow[]): string {
+  const plans = flows.map(({ flow, port, speaks }) =>
+    speaks === 'tcp'
+      ? `  - { name: ${flow}, to: "tcp://${name}:${port}", rate: 2/s }\n`
+      : `  - name: ${flow}
+    # A path that does real work tests more. For one that must be found, remove allow4xx.
+    to: http://${name}:${port}/
+    allow4xx: true
+    rate: 10/s
+    # Each request has a new connection, so that no retry hides a failure.
+    client: { timeout: 10s, idleConnections: 0 }
+`,
+  );
+  return `\n# Requests from outside. They begin when everything that was applied is ready.\ntraffic:\n${plans.join('')}`;
+}
+
+/** Returns for how many seconds a port that is open is not ready yet. That may vary from start to start. */
+function delayOf({ warmMs }: ServedPort): number {
+  return warmMs === undefined ? 0 : Math.ceil((1.5 * warmMs) / 1000) + 2;
+}
+
+function manifestsOf({ name, ports, command, env, hasSecret }: Program): string {
   const service = `apiVersion: v1
 kind: Service
 metadata: { name: ${name} }
-spec: { selector: { app: ${name} }, ports: [{ port: 80, targetPort: ${port} }] }
+spec:
+  selector: { app: ${name} }
+  ports: [${ports.map(({ port }) => `{ name: port-${port}, port: ${port} }`).join(', ')}]
 ---
 `;
-  const probe = `          ports: [{ containerPort: ${port} }]
-          readinessProbe: { tcpSocket: { port: ${port} }, periodSeconds: 2 }
-`;
-  return `${port === undefined ? '' : service}apiVersion: apps/v1
+  const lines = [
+    `image: example.com/${name}`,
+    ...(command.length > 0 ? [`command: [${command.map((word) => JSON.stringify(word)).join(', ')}]`] : []),
+    ...(hasSecret ? [`envFrom: [{ secretRef: { name: ${name} } }]`] : []),
+    "# The image has no .env, so the program's settings belong here.",
+    Object.keys(env).length > 0 ? 'env:' : 'env: []',
+    ...Object.entries(env).map(([key, value]) => `  - { name: ${key}, value: ${JSON.stringify(value)} }`),
+    ...portLines(ports),
+  ];
+  return `${ports.length > 0 ? service : ''}apiVersion: apps/v1
 kind: Deployment
 metadata: { name: ${name} }
 spec:
@@ -107,8 +187,17 @@ spec:
     spec:
       containers:
         - name: ${name}
-          image: example.com/${name}
-          # The image has no .env, so the program's settings belong here.
-          env:
-${variables.map((one) => `            - { name: ${one.name}, value: "${one.value}" }\n`).join('')}${port === undefined ? '' : probe}`;
+${lines.map((line) => `          ${line}\n`).join('')}`;
+}
+
+/** The pod is ready when the last of its ports is. */
+function portLines(ports: readonly ServedPort[]): string[] {
+  const last = ports.toSorted((a, b) => b.readyMs - a.readyMs)[0];
+  if (last === undefined) return [];
+  const delay = Math.max(...ports.map(delayOf));
+  return [
+    `ports: [${ports.map(({ port }) => `{ containerPort: ${port} }`).join(', ')}]`,
+    ...(delay > 0 ? ['# It answers with 503 at first. If a path says when it is ready, use httpGet instead.'] : []),
+    `readinessProbe: { tcpSocket: { port: ${last.port} }, periodSeconds: 2${delay > 0 ? `, initialDelaySeconds: ${delay}` : ''} }`,
+  ];
 }

@@ -46,7 +46,13 @@ function prepareFolder(page: Page, home: string): { cwd: string; env: NodeJS.Pro
   writeInto(home, '.bin/troupe', `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`, 0o755);
   writeInto(home, '.kube/config', 'apiVersion: v1\nkind: Config\n');
   for (const folder of ['experiments', 'examples']) cpSync(join(root, folder), join(home, folder), { recursive: true });
-  const usual = { HOME: home, PATH: `${home}/.bin:${process.env.PATH}:/usr/sbin`, LANG: 'C.UTF-8', NO_COLOR: '1' };
+  const usual = {
+    HOME: home,
+    PATH: `${home}/.bin:${process.env.PATH}:/usr/sbin`,
+    LANG: 'C.UTF-8',
+    NO_COLOR: '1',
+    SOURCE_DATE_EPOCH: '1767225600',
+  };
   // Go would compile its library again in the new home.
   const env = needsGo(page) ? { ...usual, GOCACHE: goCache() } : usual;
   const files = join(import.meta.dirname, 'files', basename(page.path, '.md'));

@@ -1,0 +1,65 @@
+/**
+ * The story that `troupe init` writes for a Node.js program passes no broken service, and fails no sound one.
+ * `TROUPE_TEST_SEEDS=10` draws ten of each kind.
+ */
+
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { captureOutput } from '../../cli/testing/captured-output.ts';
+import { runTroupe } from '../../cli/troupe.ts';
+import { drawService, serviceKinds } from './drawn-services.ts';
+
+const output = captureOutput();
+const seeds = Array.from({ length: Number(process.env.TROUPE_TEST_SEEDS ?? 1) }, (_, i) => i + 1);
+const kinds = Object.keys(serviceKinds) as (keyof typeof serviceKinds)[];
+
+/** Returns a new folder with a package that starts `server.js`. */
+function packageWith(source: string, start = 'node server.js'): string {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'troupe-first-story-')));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ type: 'module', scripts: { start } }));
+  writeFileSync(join(folder, 'server.js'), source);
+  return folder;
+}
+
+const run = (folder: string) => runTroupe(['run', join(folder, 'story.yaml'), '--quiet']);
+
+test.each(kinds.flatMap((kind) => seeds.map((seed) => [kind, seed] as const)))('%s, seed %i', async (kind, seed) => {
+  const { source, expected } = drawService(kind, seed);
+  const folder = packageWith(source);
+  const code = await runTroupe(['init', folder]);
+  if (typeof expected === 'object') {
+    expect(output.err, source).toContain(expected.refused);
+    expect([code, existsSync(join(folder, 'story.yaml'))]).toEqual([1, false]);
+    return;
+  }
+  expect(code, `${source}\n${output.err}`).toBe(0);
+  expect(await run(folder), `${source}\n${output.out}`).toBe(expected === 'passed' ? 0 : 1);
+});
+
+test.each([
+  ['--port', '3000', 'no request was sent'],
+  ['--expect-log', 'job done', 'no such line'],
+])('with %s, a program that only retries gets a story, which fails', async (option, value, seen) => {
+  const folder = packageWith(
+    "import net from 'node:net'; setInterval(() => net.connect(5432).on('error', () => {}), 5000);",
+  );
+  expect(await runTroupe(['init', folder, option, value])).toBe(0);
+  expect(output.out).toContain('could not reach localhost:5432');
+  expect(await run(folder)).toBe(1);
+  expect(output.out).toContain(seen);
+});
+
+test("the program gets today's date and all settings of its start script, and those of a file stay private", async () => {
+  const isToday = `Math.abs(Date.now() - ${Date.now()}) < 3_600_000`;
+  const source = `setInterval(() => console.log(process.env.STORE, process.env.TOKEN, process.argv[2], ${isToday}), 9000);`;
+  const folder = packageWith(source, 'STORE=redis node --env-file=.env server.js --cache');
+  writeFileSync(join(folder, '.env'), 'TOKEN=yes\nSTORE=file');
+  expect(await runTroupe(['init', folder, '--expect-log', 'redis yes --cache true'])).toBe(0);
+  expect(await run(folder), output.out).toBe(0);
+  expect(readFileSync(join(folder, 'manifests.yaml'), 'utf8')).not.toContain('TOKEN');
+  expect(statSync(join(folder, 'troupe-secrets/env.yaml')).mode & 0o777).toBe(0o600);
+  expect(readFileSync(join(folder, 'troupe-secrets/.gitignore'), 'utf8')).toBe('*\n');
+});

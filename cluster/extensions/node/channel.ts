@@ -7,6 +7,7 @@ import type { ProcessUser } from '../../../actors/programs/program.ts';
 import type { ProgramPanic } from '../../../protocol/container-program.ts';
 import type { StatechartStep } from '../../../protocol/program-statecharts.ts';
 import type { Frame } from '../kernel/network/frames.ts';
+import type { ValueChanges } from './statecharts/value-changes.ts';
 
 /** The descriptors on which the process finds the socket, and the file of its image. */
 export const channelDescriptor = 3;
@@ -65,6 +66,8 @@ export interface Notices {
   omit(what: string): void;
   /** The first timer that lasts so long. */
   timer(ms: number): void;
+  /** The changes of the contexts of its XState actors. */
+  contexts(changes: ValueChanges): void;
   statechart(step: StatechartStep): void;
   /** An exception that nothing has caught. It may be Troupe's refusal of something. */
   panic(panic: Pick<ProgramPanic, 'text' | 'stack'>, isRefusal: boolean): void;

@@ -1,12 +1,15 @@
 /** A Node.js process: what the kernel knows of it, and the real process that has its memory. */
 
 import type { KernelProcess, KernelState } from '../../kernel/process-state.ts';
+import type { ValueMirror } from '../statecharts/value-mirror.ts';
 import type { RealProcess } from './real-process.ts';
 import type { StartUp } from './start-up.ts';
 
 export interface NodeState extends KernelState {
   readonly memory: RealProcess;
   readonly startUp: StartUp;
+  /** A Map with the contexts of its XState actors, by their names. It is in no trace. */
+  contexts?: ValueMirror;
 }
 
 export type NodeProcess = KernelProcess<NodeState>;

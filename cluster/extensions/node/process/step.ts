@@ -7,6 +7,8 @@ import type { Frame } from '../../kernel/network/frames.ts';
 import { carryOut } from '../../kernel/network/network.ts';
 import { logPanic, reportAssumedCrash, reportLeftOut, StepOutput } from '../../kernel/output.ts';
 import type { Notices, ProcessSetup, Questions, StepInput, TextFrame } from '../channel.ts';
+import type { ValueChanges } from '../statecharts/value-changes.ts';
+import { ValueMirror } from '../statecharts/value-mirror.ts';
 import { endSilently } from './endings.ts';
 import { callFiles } from './file-calls.ts';
 import type { OpenImage } from './open-image.ts';
@@ -121,6 +123,12 @@ export class NodeStep implements Notices, Questions {
   timer(ms: number): void {
     const { state } = this.#process;
     state.timersMs = [...state.timersMs, ms];
+  }
+
+  contexts(changes: ValueChanges): void {
+    const { state } = this.#process;
+    state.contexts ??= new ValueMirror();
+    state.contexts.apply(changes);
   }
 
   statechart(step: StatechartStep): void {

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { type AnyStateMachine, createActor } from 'xstate';
+import { type AnyStateMachine, assign, createActor, createMachine } from 'xstate';
 import { noLatency } from '../../engine/core/latency.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import { Engine } from '../../engine/engine.ts';
@@ -101,6 +101,64 @@ describe('generated machines do what they do in XState, in the same order', () =
     expect(play(seed, (machine) => onEngine(machine, false))).toEqual(expected);
     expect(play(seed, (machine) => onEngine(machine, true))).toEqual(expected);
   });
+});
+
+/** Returns the states of a machine after 100 ms: in XState, in the engine, and there if it is restored before each step. */
+function statesAfterStart(machine: AnyStateMachine): unknown[] {
+  return [onXState, (one: AnyStateMachine) => onEngine(one, false), (one: AnyStateMachine) => onEngine(one, true)].map(
+    (run) => {
+      const runner = run(machine);
+      runner.advance(100);
+      return runner.snapshot()?.value;
+    },
+  );
+}
+
+class Declined extends RangeError {
+  readonly code = 51;
+  get isFinal() {
+    return this.code > 50;
+  }
+}
+
+test.each<[string, () => Error, (error: Declined) => boolean]>([
+  ['built-in class', () => new RangeError('late'), (error) => error instanceof RangeError],
+  ['own class', () => new Declined('no'), (error) => error instanceof Declined && error.isFinal],
+  ['base class', () => new Declined('no'), (error) => error instanceof RangeError && error.name === 'RangeError'],
+  ['class, not its name', () => Object.assign(new Error(), { name: 'TypeError' }), (e) => !(e instanceof TypeError)],
+  ['cause', () => new Error('no', { cause: new Declined('') }), (error) => error.cause instanceof Declined],
+])("a child's error keeps its %s, also in a context", (_what, make, isIt) => {
+  const fail = () => {
+    throw make();
+  };
+  const keep = assign({ error: ({ event }) => event.error });
+  const machine = createMachine({
+    context: {},
+    initial: 'calling',
+    states: {
+      calling: {
+        invoke: {
+          src: createMachine({ after: { 20: { actions: fail } } }),
+          onError: { target: 'kept', actions: keep },
+        },
+      },
+      kept: {
+        after: {
+          20: { guard: ({ context }: { context: { error: Declined } }) => isIt(context.error), target: 'known' },
+        },
+      },
+      known: {},
+    },
+  } as never);
+  expect(statesAfterStart(machine)).toEqual(['known', 'known', 'known']);
+});
+
+test.each([
+  [2 ** 31 - 1, 'running'],
+  [2 ** 31, 'over'],
+])('after a delay of %i ms has begun, a machine is soon %s, as on the timers of Node.js', (ms, state) => {
+  const machine = createMachine({ initial: 'running', states: { running: { after: { [ms]: 'over' } }, over: {} } });
+  expect(statesAfterStart(machine)).toEqual([state, state, state]);
 });
 
 test.each(seeds)('each actor of seed %i does the same when it is replayed alone', (seed) => {

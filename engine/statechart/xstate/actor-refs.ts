@@ -4,6 +4,7 @@
  */
 
 import { type AnyEventObject, matchesState, type StateValue } from 'xstate';
+import { errorOfFields, fieldsOfError } from './plain-errors.ts';
 
 /** A reference to the actor at an address. */
 export interface AddressRef {
@@ -64,10 +65,10 @@ export function plainSnapshotOf({ status, value, context, tags }: Record<string,
   return { xstate$$type: 'snapshot', status, value, context, tags };
 }
 
-/** Returns a copy in which errors are plain data. Their stacks are left out, since those differ between machines. */
+/** Returns a copy in which errors are plain data. */
 export function toPlain<Value>(value: Value): Value {
   if (!(value instanceof Error)) return mapParts(value, toPlain);
-  return toPlain({ ...value, xstate$$type: 'error', name: value.name, message: value.message });
+  return toPlain(fieldsOfError(value)) as Value;
 }
 
 /** What a value is revived for. */
@@ -85,9 +86,7 @@ export function revive<Value>(value: Value, reviver: Reviver): Value {
   if (mark === 'snapshot') return withSnapshotMethods(copy as never);
   if (mark !== 'error') return copy;
   reviver.noteError();
-  const { xstate$$type: _mark, name, message, ...fields } = copy as Record<string, string>;
-  const error = Object.defineProperty(new Error(message), 'name', { value: name, writable: true, configurable: true });
-  return Object.assign(error, fields) as Value;
+  return errorOfFields(copy as Record<string, unknown>) as Value;
 }
 
 function withSnapshotMethods<Snapshot extends { value: StateValue; tags?: Set<string> }>(snapshot: Snapshot): Snapshot {

@@ -19,6 +19,11 @@ interface Delayed {
   };
 }
 
+/** Node.js fires a timer after 1 ms if its delay does not fit into 32 bits. */
+function delayOnNode(ms: number): number {
+  return ms > 2 ** 31 - 1 ? 1 : Math.max(0, ms);
+}
+
 export class DelayedEvents {
   readonly #instance: ChartInstance;
   readonly #prepared: PreparedLogic;
@@ -33,7 +38,7 @@ export class DelayedEvents {
   schedule(from: AddressRef, to: AddressRef, event: AnyEventObject, delay: number, id: string | undefined): void {
     const { kind, declaresNames } = this.#prepared;
     const checkedMs = checkedDelay(delay, kind, id ?? event.type);
-    const delayMs = declaresNames ? checkedMs : Math.max(0, checkedMs);
+    const delayMs = declaresNames ? checkedMs : delayOnNode(checkedMs);
     if (id !== undefined && to === from && (declaresNames || id.startsWith('xstate.after.'))) {
       this.#inOrder(() => this.#instance.schedule(id, delayMs, event));
       return;

@@ -62,6 +62,12 @@ describe('before any code runs', () => {
   test.each([
     ['crypto.randomUUID()', 'crypto.randomUUID gives other values'],
     ['performance.now()', 'performance reads the real clock'],
+    ['Temporal.Now.instant()', 'Temporal.Now reads the real clock'],
+    ['Temporal[event.type]', 'Temporal is not known'],
+    ['global.performance.now()', 'global is shared by all actors'],
+    ['navigator.hardwareConcurrency', 'navigator.hardwareConcurrency is not known to give the same result'],
+    ['eval("1")', 'eval is not known'],
+    ['WeakRef', 'WeakRef depends on the garbage collector'],
     ['process.hrtime()', 'process.hrtime reads the real clock'],
     ['setTimeout(() => {}, 1)', 'setTimeout waits in real time'],
     ['fetch("/")', 'fetch reaches outside the simulation'],
@@ -75,6 +81,13 @@ describe('before any code runs', () => {
     [
       'const draw = () => Math.random(); draw();',
       'addon.ts:3: Math.random gives other values in each run, while the module loads',
+    ],
+    ['const { now } = Date; const began = now();', 'addon.ts:3: Date.now reads the real clock'],
+    ['const Clock = Date; const began = new Clock();', 'addon.ts:3: new Date() reads the real clock'],
+    ['const day = new Intl.DateTimeFormat().format();', 'addon.ts:3: format() of Intl.DateTimeFormat without a date'],
+    [
+      "import { getHeapStatistics } from 'node:v8'; getHeapStatistics();",
+      'getHeapStatistics of node:v8 reaches outside',
     ],
     ['const today = () => new Date(); today();', 'addon.ts:3: Date reads the real clock'],
   ])('so is %s, since no actor runs yet', (top, message) => {
@@ -92,6 +105,13 @@ describe('before any code runs', () => {
     expect(loadError(source({ top: "import fs from 'node:fs';", action: 'fs.statSync' }))).toContain(
       'node:fs reaches outside',
     );
+  });
+
+  test('a clock that the module has kept is that of the actor, and Temporal computes', () => {
+    const top = 'const { now } = Date; const Clock = Date;';
+    const year = "Temporal.Instant.fromEpochMilliseconds(now()).toZonedDateTimeISO('UTC').year";
+    const action = `self.reply(event, 'a', [${year}, +new Clock() === Math.floor(self.now())]);`;
+    expect(poke(source({ top, action }))).toMatchObject({ error: '', received: [[2026, true]] });
   });
 
   test('names of its own, types, dates of virtual times and hashes are fine', () => {

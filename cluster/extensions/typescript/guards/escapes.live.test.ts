@@ -34,6 +34,19 @@ test.each([
   expect(() => runUserCode([], draw as () => unknown)).toThrow('other values in each run');
 });
 
+test.each<[string, () => unknown]>([
+  ['Temporal.Now.instant', () => Reflect.get(globalThis, 'Temporal').Now.instant()],
+  ['Temporal.Now.plainDateISO', () => Reflect.get(globalThis, 'Temporal').Now.plainDateISO()],
+  ['performance.now', () => Function('return performance')().now()],
+  ['process.hrtime.bigint', () => process.hrtime.bigint()],
+  ['process.uptime', () => process.uptime()],
+  ['format() of Intl.DateTimeFormat without a date', () => new Intl.DateTimeFormat().format()],
+  ['formatToParts() of Intl.DateTimeFormat without a date', () => new Intl.DateTimeFormat().formatToParts()],
+])('%s is refused, also in a package', (name, read) => {
+  expect(() => runUserCode([], read)).toThrow(`${name} reads the real clock`);
+  expect(read).not.toThrow();
+});
+
 test('a refused timer never fires', async () => {
   const fire = vi.fn();
   expect(() => runUserCode([], () => setTimeout(fire, 1))).toThrow();
@@ -44,4 +57,5 @@ test('a refused timer never fires', async () => {
 test('what only computes is allowed', () => {
   const compute = () => [structuredClone(1), gzipSync('a').length, createHash('sha1').update('a').digest().length];
   expect(runUserCode([], compute)).toEqual([1, 21, 20]);
+  expect(runUserCode([], () => new Intl.DateTimeFormat('en', { timeZone: 'UTC' }).format(0))).toBe('1/1/1970');
 });

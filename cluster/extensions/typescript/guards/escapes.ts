@@ -8,8 +8,10 @@ import childProcess from 'node:child_process';
 import crypto from 'node:crypto';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
+import { getCallSites } from 'node:util';
 import { AddonError } from '../../../../protocol/addon-error.ts';
-import { type Impurity, outside, realChance, realPromise, realTimer } from './impure-names.ts';
+import { type Impurity, outside, realChance, realClock, realPromise, realTimer } from './impure-names.ts';
 
 /** A use of the real world. It is no exception of the user's program, so nothing may catch it. */
 export class Escape extends AddonError {
@@ -59,30 +61,83 @@ export function noteEscape(name: string, impurity: Impurity): Escape | undefined
   return escaped;
 }
 
+/** The user's own files, while they load. */
+let loadingFiles: ReadonlySet<string> | undefined;
+/** So many frames reach from here through a trap to its caller. */
+const trapFrames = 5;
+
+export function watchLoading<Result>(files: ReadonlySet<string>, load: () => Result): Result {
+  loadingFiles = files;
+  try {
+    return load();
+  } finally {
+    loadingFiles = undefined;
+  }
+}
+
+/** Refuses what one of these files reads as it loads. The loader and packages may read the clock then. */
+export function refuseWhileLoading(name: string, { why }: Impurity): void {
+  if (loadingFiles === undefined || !getCallSites(trapFrames).some((site) => loadingFiles?.has(site.scriptName)))
+    return;
+  throw new AddonError(`${name} ${why}, while the module loads`, 'call it in an action, a guard or a delay');
+}
+
 /** The functions that no hook reports, by their owners and names. */
-const synchronousWays: readonly (readonly [owner: object, names: RegExp, Impurity])[] = [
+const synchronousWays: readonly (readonly [owner: object, names: RegExp, Impurity, prefix?: string])[] = [
   [fs, /Sync$/, outside],
   [childProcess, /Sync$/, outside],
   [crypto, /^random|^generate\w+Sync$/, realChance],
   [Object.getPrototypeOf(crypto.webcrypto), /^(getRandomValues|randomUUID)$/, realChance],
+  [Object.getPrototypeOf(performance), /^(now|mark|measure)$/, realClock, 'performance.'],
+  [process.hrtime, /^bigint$/, realClock, 'process.hrtime.'],
+  [process, /^(hrtime|uptime)$/, realClock, 'process.'],
+  [os, /^uptime$/, realClock, 'os.'],
+  [Reflect.get(globalThis, 'Temporal')?.Now ?? {}, /^(instant|\w+ISO)$/, realClock, 'Temporal.Now.'],
 ];
 
-/** Wraps Node's synchronous I/O and randomness, once. A package may keep these functions when it loads, so this comes before. */
+/** Returns a function that user's code must not call, or not with such arguments. */
+function guarded<Call extends object>(
+  name: string,
+  call: Call,
+  impurity: Impurity,
+  isImpure = (_: unknown[]) => true,
+): Call {
+  return new Proxy(call, {
+    apply(real, receiver, args) {
+      if (impurity !== outside && isImpure(args)) refuseWhileLoading(name, impurity);
+      const escaped = isWatching && isImpure(args) ? noteEscape(name, impurity) : undefined;
+      if (escaped !== undefined) throw escaped;
+      return Reflect.apply(real as () => unknown, receiver, args);
+    },
+  });
+}
+
+/** Without a date, these format the present. */
+function wrapDateFormats(): void {
+  const { prototype } = Intl.DateTimeFormat;
+  const guard = <Call extends object>(name: string, call: Call) =>
+    guarded(`${name}() of Intl.DateTimeFormat without a date`, call, realClock, ([date]) => date === undefined);
+  const { get } = Object.getOwnPropertyDescriptor(prototype, 'format') as { get(): () => string };
+  prototype.formatToParts = guard('formatToParts', prototype.formatToParts);
+  Object.defineProperty(prototype, 'format', {
+    get() {
+      return guard('format', get.call(this));
+    },
+  });
+}
+
+/** Wraps Node's synchronous I/O, clocks and randomness, once. A package may keep these functions when it loads, so this comes before. */
 export function wrapSyncIo(): void {
   if (isWrapped) return;
   isWrapped = true;
-  for (const [owner, names, impurity] of synchronousWays) {
+  for (const [owner, names, impurity, prefix = ''] of synchronousWays) {
     const functions = owner as Record<string, () => unknown>;
-    for (const name of Object.keys(owner).filter((one) => names.test(one) && functions[one] !== undefined)) {
-      functions[name] = new Proxy(functions[name] as () => unknown, {
-        apply(real, receiver, args) {
-          const escaped = isWatching ? noteEscape(name, impurity) : undefined;
-          if (escaped !== undefined) throw escaped;
-          return Reflect.apply(real, receiver, args);
-        },
-      });
-    }
+    for (const name of Object.getOwnPropertyNames(owner).filter(
+      (one) => names.test(one) && functions[one] !== undefined,
+    ))
+      functions[name] = guarded(`${prefix}${name}`, functions[name] as () => unknown, impurity);
   }
+  wrapDateFormats();
   syncBuiltinESMExports();
 }
 

@@ -38,34 +38,3 @@ export const outside: Impurity = {
   fix: `use messages for the network, self.disk for files and flags for settings, import data as JSON, ${orAsProgram}`,
   programFix: `use the process that each handler gets, import data as JSON, ${orAsProgram}`,
 };
-
-/** By global name, or by `name.member`. */
-export const impureGlobals: Readonly<Record<string, Impurity>> = {
-  'Math.random': realChance,
-  'crypto.randomUUID': realChance,
-  'crypto.getRandomValues': realChance,
-  'Date.now': realClock,
-  'process.hrtime': realClock,
-  'process.uptime': realClock,
-  performance: realClock,
-  setTimeout: realTimer,
-  setInterval: realTimer,
-  setImmediate: realTimer,
-  queueMicrotask: realTimer,
-  Promise: realPromise,
-  process: outside,
-  fetch: outside,
-  WebSocket: outside,
-  globalThis: { why: 'is shared by all actors, and survives their crashes', fix: 'keep state in self.state' },
-};
-
-/** Returns what is wrong with importing a name from a module; undefined for all that only computes. */
-export function impurityOfImport(from: string, name: string): Impurity | undefined {
-  const [module = ''] = from.replace(/^node:/, '').split('/');
-  if (module === 'crypto') return /random|^generate/i.test(name) ? realChance : undefined;
-  if (module === 'perf_hooks') return realClock;
-  if (module === 'timers') return realTimer;
-  return /^(fs|os|process|net|tls|https?|http2|dgram|dns|child_process|worker_threads)$/.test(module)
-    ? outside
-    : undefined;
-}

@@ -5,7 +5,7 @@ import { InputError, type Mistake } from '../../../../protocol/text/input-error.
 import { wrapSyncIo } from './escapes.ts';
 import * as runningChecks from './running-checks.ts';
 import { runningChecksModule, sourceChecks } from './source-checks.ts';
-import { type AddonFiles, blame, shownPath } from './user-code.ts';
+import { type AddonFiles, blame, loadWithTraps, shownPath } from './user-code.ts';
 
 const require = createRequire(import.meta.url);
 
@@ -27,6 +27,7 @@ export function loadGuarded(
 ): LoadedModule {
   const isOwn = (one: string) => packageOf(one) === packageOf(file);
   const mistakes: Mistake[] = [];
+  const checkedFiles = new Set<string>();
   const report = (found: Mistake[]) => {
     mistakes.push(...found);
     if (found.length > 0) throw new InputError(mistakes);
@@ -41,6 +42,7 @@ export function loadGuarded(
     virtualModules: { ...provided, [runningChecksModule]: runningChecks },
     transform(source) {
       const { filename = file } = source;
+      if (isOwn(filename)) checkedFiles.add(filename);
       const plugins = isOwn(filename) ? [sourceChecks(shownPath(filename), report, isProgram)] : [];
       return { code: compiler.transform({ ...source, babel: { plugins } }) };
     },
@@ -51,7 +53,10 @@ export function loadGuarded(
   for (const [one] of cached) delete load.cache[one];
   const filesNow = () => [...new Set([file, ...ownFiles().sort()])];
   try {
-    return { exports: runningChecks.whileLoading(() => load(file)), files: filesNow() };
+    return {
+      exports: runningChecks.whileLoading(() => loadWithTraps(checkedFiles, () => load(file))),
+      files: filesNow(),
+    };
   } catch (error) {
     throw new InputError(mistakes.length > 0 ? mistakes : [mistakeOf(filesNow(), error)]);
   } finally {

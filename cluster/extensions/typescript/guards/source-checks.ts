@@ -4,7 +4,8 @@
  */
 
 import type { Mistake } from '../../../../protocol/text/input-error.ts';
-import { type Impurity, impureGlobals, impurityOfImport, programFixOf, realClock } from './impure-names.ts';
+import { impurityOfGlobal, impurityOfImport } from './allowed-names.ts';
+import { type Impurity, programFixOf, realClock } from './impure-names.ts';
 
 /** The name under which the added calls import their functions. */
 export const runningChecksModule = 'troupe/running-checks';
@@ -22,6 +23,7 @@ interface SyntaxNode {
   readonly arguments?: readonly SyntaxNode[];
   readonly left?: SyntaxNode;
   readonly argument?: SyntaxNode;
+  readonly computed?: boolean;
   readonly operator?: string;
   readonly source?: SyntaxNode;
   readonly imported?: SyntaxNode;
@@ -83,9 +85,10 @@ function findImpurities(program: SyntaxPath, file: string, isProgram: boolean): 
     ReferencedIdentifier(path) {
       const { node, parent, scope } = path;
       const name = node.name ?? '';
-      const isType = parent.type.startsWith('TS') && !parent.type.endsWith('Expression');
+      const isType = /^TS(?!.*Expression$|TypeAssertion$|EnumMember$)/.test(parent.type);
       if (isType) return;
-      const member = parent.object === node ? (parent.property?.name ?? String(parent.property?.value)) : '';
+      const key = parent.computed ? parent.property?.value : parent.property?.name;
+      const member = parent.object === node ? String(key ?? '') : '';
       const binding = scope.getBinding(name);
       if (binding !== undefined) {
         // Its import is refused by itself, unless only some of its members are.
@@ -97,8 +100,8 @@ function findImpurities(program: SyntaxPath, file: string, isProgram: boolean): 
       } else if (name === 'Date' && parent.callee === node) {
         if (parent.arguments?.length === 0) refuse(node, 'new Date()', realClock);
       } else {
-        const used = [`${name}.${member}`, name].find((one) => Object.hasOwn(impureGlobals, one));
-        if (used !== undefined) refuse(node, used, impureGlobals[used]);
+        const impurity = impurityOfGlobal(name, member);
+        if (impurity !== undefined) refuse(node, ...impurity);
       }
     },
   });

@@ -3,7 +3,7 @@
 import { isAbsolute, relative } from 'node:path';
 import type { Self } from '../../../../protocol/actor.ts';
 import { AddonError } from '../../../../protocol/addon-error.ts';
-import { Escape, noteEscape, takeEscape, watchEscapes } from './escapes.ts';
+import { Escape, noteEscape, refuseWhileLoading, takeEscape, watchEscapes, watchLoading } from './escapes.ts';
 import { type Impurity, realChance, realClock } from './impure-names.ts';
 
 /** The files of an add-on, its module first. Empty for one that a test has imported itself. */
@@ -13,12 +13,15 @@ export type AddonFiles = readonly string[];
 type ActorSenses = Pick<Self, 'now' | 'random'>;
 let senses: ActorSenses | undefined;
 
-function sense(name: string, read: (self: ActorSenses) => number, impurity: Impurity, real: () => number): number {
+function sense(name: string, read: (self: ActorSenses) => number, impurity: Impurity, readReal: () => number): number {
+  refuseWhileLoading(name, impurity);
+  // A module may have kept a trap from its loading, and be called by other code than a user's.
+  if (real === undefined) return withGlobals(original, readReal);
   const self = senses;
   if (self !== undefined) return runOwnCode(() => read(self));
   const escaped = noteEscape(name, impurity);
   if (escaped !== undefined) throw escaped;
-  return runOwnCode(real);
+  return runOwnCode(readReal);
 }
 
 const now = (name: string) =>
@@ -45,6 +48,25 @@ const traps = {
       Reflect.construct(target, args.length > 0 ? args : [now('new Date()')], newTarget),
   }),
 };
+
+const original = { random: Math.random, Date } as typeof traps;
+
+function withGlobals<Result>(globals: typeof traps, run: () => Result): Result {
+  const before = { random: Math.random, Date };
+  Math.random = globals.random;
+  globalThis.Date = globals.Date;
+  try {
+    return run();
+  } finally {
+    Math.random = before.random;
+    globalThis.Date = before.Date;
+  }
+}
+
+/** Loads modules. What they keep of `Date` and `Math`, as in `const { now } = Date`, is then a trap too. */
+export function loadWithTraps<Result>(ownFiles: ReadonlySet<string>, load: () => Result): Result {
+  return watchLoading(ownFiles, () => withGlobals(traps, load));
+}
 
 /** What the traps stand in for, while they are set. */
 let real: typeof traps | undefined;

@@ -8,6 +8,7 @@ export interface ObservedActor<Context = any> {
   readonly address: string;
   /** Its state value, such as `{ leading: 'renewing' }`. */
   readonly value: StateValue;
+  /** Do not change it. */
   readonly context: Context;
   /** Returns whether it is in a state, such as `leading` or `leading.renewing`. */
   matches(state: StateValue): boolean;

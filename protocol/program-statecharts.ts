@@ -9,7 +9,7 @@ export interface StatechartStep {
   readonly actor: string;
   /** The ID of its machine. */
   readonly machine: string;
-  /** The event and the context are plain copies, which leave out what is too large or too deep. */
+  /** The event and the context are outlines for people, which leave out what is too large or too deep. No claim reads them. */
   readonly event: { readonly type: string };
   readonly value: unknown;
   /** Left out if the step has not changed it. */

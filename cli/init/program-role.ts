@@ -88,7 +88,10 @@ function refuseWorker(start: FirstStart, missing: readonly string[]): RoleRefusa
   if (start.exitCode !== undefined)
     return {
       what: `it ${missing.length > 0 ? `${unreached}, and ` : ''}exited with ${start.exitCode} before it opened a port${logOf(start)}`,
-      fix: missing.length > 0 ? addServer : `correct what its log says. If it lacks settings, which belong in manifests.yaml: ${anyway}`,
+      fix:
+        missing.length > 0
+          ? addServer
+          : `correct what its log says. If it lacks settings, which belong in manifests.yaml: ${anyway}`,
     };
   if (missing.length === 0) return undefined;
   return { what: `it ${unreached}, and opened no port in ${watchedMinutes} minutes${logOf(start)}`, fix: addServer };

@@ -56,6 +56,7 @@ export function expressionInputs(context: ConditionContext, requests: RequestWin
   return {
     objects: etcd.objects,
     actors,
+    onUncopiedRead: (name, why) => warnOfUncopied(context, name, why),
     now: () => engine.now(),
     cost: () => Number(cluster.read('cloud', 'cost') ?? 0),
     flow: (name) => {
@@ -64,6 +65,17 @@ export function expressionInputs(context: ConditionContext, requests: RequestWin
       return { requests: ok + failed, failed, latencyMs: (share) => latencyOf(measured, share) };
     },
   };
+}
+
+/** Warns of each claim and measure that uses a function. `name` is its reference, or the text of an add-on's claim. */
+function warnOfUncopied({ story, warnings }: ConditionContext, name: string, why: string): void {
+  const { always = [], sometimes = [], eventually = [], expect = [], measure = [] } = story;
+  const users = [...always, ...sometimes, ...eventually, ...expect, ...measure].filter((one) =>
+    Object.values(one).includes(name),
+  );
+  const ownName = isReference(name) ? name.replace(/^.*#/, '') : name;
+  for (const claim of new Set(users.length > 0 ? users.map(({ say }) => say ?? ownName) : [ownName]))
+    warnings.add({ name: 'unreadable', claim, text: `"${claim}" could not be checked: ${why}` });
 }
 
 /** Returns the dependencies of an expression. Those of a function can grow with each call. */

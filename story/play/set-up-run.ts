@@ -224,7 +224,7 @@ function functionResolver(folder: string, vocabulary: () => CelEnvironment): (re
     if (existing !== undefined) return existing;
     const checkFunction = functionAt(reference, folder);
     if (checkFunction === undefined) throw new Error(`the function ${reference} no longer exists`);
-    const code = makeCheckCode(checkFunction, vocabulary());
+    const code = makeCheckCode(checkFunction, vocabulary(), reference);
     codeByReference.set(reference, code);
     return code;
   };

@@ -119,7 +119,8 @@ export const storySchema = {
       assume: {
         type: 'array',
         items: textSchema('The name of an assumption, or of one of its items.', ...assumptionNames, 'kinds:Rollout/*'),
-        description: 'The assumptions and warnings that the story accepts, so that they do not make its run incomplete.',
+        description:
+          'The assumptions and warnings that the story accepts, so that they do not make its run incomplete.',
       },
       strict: {
         type: 'boolean',

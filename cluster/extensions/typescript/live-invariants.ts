@@ -54,6 +54,8 @@ export class LiveInvariants {
     if (watched.unchecked !== undefined) return;
     const { warn } = this.#place;
     const result = this.#evaluate(watched);
+    const uncopied = this.#actors.takeUncopiedRead();
+    if (uncopied !== undefined) watched.unchecked = `it reads ${uncopied}`;
     if (watched.unchecked !== undefined)
       warn(`the invariant "${watched.name}" is unchecked here: ${watched.unchecked}`);
     else if (result !== true && watched.holds)

@@ -1,6 +1,7 @@
 /** Follows the actors of users' statecharts: those of add-ons, and those inside Node.js programs. */
 
 import { matchesState, type StateValue } from 'xstate';
+import type { AppContainerState } from '../../../actors/node/container/app/state.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { describeState } from '../../../engine/statechart/state-name.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
@@ -10,12 +11,13 @@ import { addToSet } from '../../../protocol/multimap.ts';
 import type { ActorCourse, ObservedActor, ObservedStep } from '../../../protocol/observed-actor.ts';
 import { type StatechartStep, statechartStepped } from '../../../protocol/program-statecharts.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
+import type { ValueMirror } from '../node/statecharts/value-mirror.ts';
 
 /** A running actor. Each step replaces it. */
 interface Followed extends Omit<ActorCourse, 'value' | 'context'> {
   /** The names by which a claim can ask for it. */
   readonly names: readonly string[];
-  /** Only for one inside a program; the engine has that of any other. */
+  /** Only for one inside a program, with the outline of its context. The engine has that of any other. */
   readonly snapshot?: { readonly value: StateValue; readonly context: unknown };
 }
 
@@ -50,6 +52,12 @@ function findUnknownState(machine: string, paths: readonly string[], known: read
   return unknown && `"${machine}" has no state "${unknown}"; its states are ${known.join(', ')}`;
 }
 
+function describePath(keys: readonly unknown[]): string {
+  const describeKey = (key: unknown) => (typeof key === 'string' ? JSON.stringify(key) : String(key));
+  const steps = keys.map((key) => (/^[a-z_$][\w$]*$/i.test(String(key)) ? `.${key}` : `[${describeKey(key)}]`));
+  return `context${steps.join('')}`;
+}
+
 /** Its fields are a part of the run's state, so that a checkpoint has them. */
 export class ObservedActors {
   private readonly engine: Engine;
@@ -63,6 +71,8 @@ export class ObservedActors {
   private readonly asked = new Map<string, Set<string>>();
   /** The running actors, by the address of their actor in the engine and by their own name in it. */
   private readonly running = new Map<string, Map<string, Followed>>();
+  /** The copies of the contexts inside programs, by the addresses of their containers. */
+  private readonly mirrors = new Map<string, { readonly pod: string; readonly mirror: ValueMirror }>();
   /** The names of which an actor has run. */
   private readonly seen = new Set<string>();
 
@@ -83,8 +93,9 @@ export class ObservedActors {
   follow(onStep: (machine: string) => void): void {
     const { engine, running } = this;
     const end = (address: string) => {
-      const names = new Set([...(running.get(address)?.values() ?? [])].flatMap((one) => one.names));
+      const names = this.#namesAt(address);
       running.delete(address);
+      this.mirrors.delete(address);
       for (const name of names) onStep(name);
     };
     if (this.names.size > 0)
@@ -96,6 +107,7 @@ export class ObservedActors {
         const actor = actors?.get('');
         if (actor === undefined) {
           if (actors !== undefined && !matchesState('alive', value as StateValue)) end(address);
+          else for (const name of this.#takeEdited(address)) onStep(name);
           return;
         }
         const { type, body, from, seq, sentAt } = event as Partial<Message> & { type: string };
@@ -108,6 +120,15 @@ export class ObservedActors {
         if (message === statechartStepped) this.#handleInnerStep(address, fields as never, atMs, onStep);
       },
     });
+  }
+
+  #namesAt(address: string): Set<string> {
+    return new Set([...(this.running.get(address)?.values() ?? [])].flatMap((one) => one.names));
+  }
+
+  /** Returns the machines of a container whose contexts may have changed in place. Any of them may share an object. */
+  #takeEdited(container: string): Iterable<string> {
+    return this.mirrors.get(container)?.mirror.takeIsEdited() ? this.#namesAt(container) : [];
   }
 
   #add(address: string, kind = ''): void {
@@ -135,18 +156,45 @@ export class ObservedActors {
     const snapshot = { value, context: step.context === undefined ? known.snapshot?.context : step.context };
     this.seen.add(machine);
     for (const path of step.chart?.states ?? []) addToSet(this.innerPaths, machine, path);
-    actors.set(name, { ...afterStep(known, { atMs, type, body }, value), snapshot });
-    onStep(machine);
-    if (status === 'active') return;
+    if (!this.mirrors.has(container)) this.mirrors.set(container, { pod, mirror: this.#mirrorAt(container) });
+    // The step by which an actor reaches its final state is seen. One that stops or fails is gone at once.
+    if (status === 'stopped' || status === 'error') actors.delete(name);
+    else actors.set(name, { ...afterStep(known, { atMs, type, body }, value), snapshot });
+    for (const one of new Set([machine, ...this.#takeEdited(container)])) onStep(one);
+    if (status !== 'done') return;
     actors.delete(name);
     onStep(machine);
+  }
+
+  #mirrorAt(container: string): ValueMirror {
+    const { programs = {} } = this.engine.selfOf(container).state as AppContainerState;
+    const [mirror] = Object.values(programs).flatMap((state) => (state as { contexts?: ValueMirror })?.contexts ?? []);
+    return mirror as ValueMirror;
+  }
+
+  /** Whether `takeUncopiedRead` has something to return. */
+  get hasUncopiedRead(): boolean {
+    return [...this.mirrors.values()].some(({ mirror }) => mirror.hasUncopiedRead);
+  }
+
+  /** Returns what has been read since the last call, although it could not be copied from its program, and why not. */
+  takeUncopiedRead(): string | undefined {
+    let found: string | undefined;
+    for (const { pod, mirror } of this.mirrors.values()) {
+      const read = mirror.takeUncopiedRead();
+      if (read === undefined) continue;
+      const [actor, ...keys] = read.path;
+      const place = actor === undefined ? `a context in ${pod}` : `${describePath(keys)} of ${pod}/${actor}`;
+      found ??= `${place}, which ${read.why}`;
+    }
+    return found;
   }
 
   /** Returns the actors of a machine, in the order of their addresses. */
   of(machine: string): ObservedActor[] {
     const asked = getOrCreate(this.asked, machine, () => new Set<string>());
     const known = this.paths.get(machine);
-    return this.coursesOf(machine).map(({ address, value, context }) => {
+    return this.coursesOf(machine).map(({ address, actor, value, context }) => {
       const matches = (state: StateValue) => {
         const paths = pathsIn(state);
         for (const path of paths) asked.add(path);
@@ -154,11 +202,20 @@ export class ObservedActors {
         if (mistake !== undefined) throw new Error(mistake);
         return matchesState(state, value);
       };
-      return { address, value, context, matches };
+      const inner = this.mirrors.get(actor);
+      if (inner === undefined) return { address, value, context, matches };
+      return {
+        address,
+        value,
+        get context() {
+          return (inner.mirror.value as Map<string, unknown>).get(address.slice(inner.pod.length + 1));
+        },
+        matches,
+      };
     });
   }
 
-  /** Does the same, with the steps that have led each to its state. */
+  /** Does the same, with the steps that have led each to its state, and only an outline of a context inside a program. */
   coursesOf(machine: string): ActorCourse[] {
     const found: ActorCourse[] = [];
     for (const actors of this.running.values()) {

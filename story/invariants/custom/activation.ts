@@ -29,7 +29,9 @@ export interface Activation {
   /** Returns what the machines of node groups have cost. */
   cost(): number;
   /** Absent where no actor can be seen. */
-  readonly actors?: Pick<ObservedActors, 'of' | 'whyUnseen'>;
+  readonly actors?: Pick<ObservedActors, 'of' | 'whyUnseen' | 'takeUncopiedRead'>;
+  /** Called once for a function that has read a part of a context which could not be copied. */
+  onUncopiedRead?(name: string, why: string): void;
 }
 
 /** Returns the variables that an expression uses. */

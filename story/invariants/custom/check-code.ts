@@ -13,6 +13,8 @@ export type CheckFunction = (seen: any) => unknown;
 /** A function, and the resources it has read so far. Only a change of those can change its result. */
 export interface CheckCode {
   readonly judging: CheckFunction;
+  /** Its reference in the story, or the text of an add-on's claim. */
+  readonly name: string;
   readonly vocabulary: CelEnvironment;
   readonly resources: Set<string>;
   /** The flows of traffic that it has read. */
@@ -23,12 +25,19 @@ export interface CheckCode {
   readsTime: boolean;
   /** Whether its result can change without a write, since it has read the time, the traffic or actors. */
   isTimed: boolean;
+  /** Set once it has read what could not be copied from a program. From then on it has no results. */
+  whyUnjudged?: string;
 }
 
 /** Wraps a function that has not read anything yet. */
-export function makeCheckCode(checkFunction: CheckFunction, vocabulary: CelEnvironment): CheckCode {
+export function makeCheckCode(
+  checkFunction: CheckFunction,
+  vocabulary: CelEnvironment,
+  name = checkFunction.name,
+): CheckCode {
   return {
     judging: checkFunction,
+    name,
     vocabulary,
     resources: new Set(),
     flows: new Set(),
@@ -41,6 +50,8 @@ export function makeCheckCode(checkFunction: CheckFunction, vocabulary: CelEnvir
 /** Evaluates a function as a condition. It holds for `true`; a text describes what was observed instead. */
 export function evaluateCode(code: CheckCode, activation: Activation): ConditionResult {
   const result = callFunction(code, activation);
+  // Its warning keeps the run from passing.
+  if (code.whyUnjudged !== undefined) return { holds: true, seen: `not checked: ${code.whyUnjudged}` };
   if (result instanceof Error) return { holds: false, seen: `it failed: ${result.message}` };
   if (typeof result === 'string') return { holds: false, seen: result };
   return { holds: result === true, seen: result === true ? 'it is true' : 'it is false' };
@@ -53,6 +64,17 @@ export function measureCode(code: CheckCode, activation: Activation): Measuremen
 }
 
 function callFunction(code: CheckCode, activation: Activation): unknown {
+  if (code.whyUnjudged !== undefined) return undefined;
+  const result = tryFunction(code, activation);
+  // The function may have caught the error of such a read.
+  const uncopied = activation.actors?.takeUncopiedRead();
+  if (uncopied === undefined) return result;
+  code.whyUnjudged = `it reads ${uncopied}`;
+  activation.onUncopiedRead?.(code.name, code.whyUnjudged);
+  return undefined;
+}
+
+function tryFunction(code: CheckCode, activation: Activation): unknown {
   const seen = new Proxy({}, { get: (_, name) => lookUp(code, activation, String(name)) });
   try {
     return code.judging(seen);

@@ -26,7 +26,7 @@ type Seen = Readonly<Record<string, never>>;
 type ObservingFunction = (observation: ClusterObservation<FlagValues<Flags>>) => unknown;
 
 /** Returns the claims and measures of a run's add-ons. Their names begin with that of the add-on. */
-export function addonClaimsOf({ cluster, engine, vocabulary }: RunContext): AddonClaims {
+export function addonClaimsOf({ actors, cluster, engine, vocabulary }: RunContext): AddonClaims {
   const state = keep(engine, { failure: undefined as string | undefined, isTaken: false });
   const takeFailure = () => {
     if (state.isTaken) return undefined;
@@ -42,24 +42,24 @@ export function addonClaimsOf({ cluster, engine, vocabulary }: RunContext): Addo
         objects: (resource) => seen[resource] as never,
         now: () => Number(seen.now),
       });
-    const refer = (run: ObservingFunction) => {
+    const refer = (say: string, run: ObservingFunction) => {
       const reference = `addon.ts#${claims.code.size}`;
       claims.code.set(
         reference,
-        makeCheckCode((seen: Seen) => run(observe(seen)), vocabulary()),
+        makeCheckCode((seen: Seen) => run(observe(seen)), vocabulary(), say),
       );
       return reference;
     };
     for (const [name, check] of Object.entries(addon.invariants ?? {}))
-      claims.always.push({ say: `${addon.name}: ${name}`, is: refer(check) });
+      claims.always.push({ say: `${addon.name}: ${name}`, is: refer(`${addon.name}: ${name}`, check) });
     for (const [name, measure] of Object.entries(addon.measures ?? {})) {
       const say = `${addon.name}: ${name}`;
       const [[aggregation, take]] = Object.entries(measure) as [[string, ObservingFunction]];
-      const reference = refer((observation) => {
+      const reference = refer(say, (observation) => {
         try {
           return take(observation);
         } catch (error) {
-          state.failure ??= `the measure "${say}" failed: ${(error as Error).message}`;
+          if (!actors.hasUncopiedRead) state.failure ??= `the measure "${say}" failed: ${(error as Error).message}`;
           return undefined;
         }
       });

@@ -50,3 +50,40 @@ export function locks(isCareless) {
   }, 1500);
   setInterval(() => {}, 1000);
 }
+
+class Charge {
+  #secret = 1;
+  constructor(order) {
+    this.order = order;
+  }
+  get secret() {
+    return this.#secret;
+  }
+}
+
+const ledger = createMachine({
+  id: 'ledger',
+  context: () => ({ charged: Array.from({ length: 3000 }, (_, i) => new Charge(i)), byOrder: new Map([[1, 'paid']]) }),
+  initial: 'open',
+  states: { open: {} },
+  on: {
+    assign: { actions: assign({ charged: ({ context }) => [...context.charged, new Charge(2999)] }) },
+    push: { actions: ({ context }) => context.charged.push(new Charge(2999)) },
+    guard: { guard: ({ event }) => event.job.size > 0 },
+  },
+});
+
+/** A ledger, to which something happens after a second: an event, or one of two things outside any step. */
+export function charges(what) {
+  const actor = createActor(ledger);
+  actor.subscribe({ error() {} });
+  const { charged } = actor.start().getSnapshot().context;
+  setTimeout(() => {
+    if (what === 'stop') actor.stop();
+    else if (what === 'outside') charged.push(new Charge(2999));
+    else actor.send({ type: what });
+    // A claim that is only checked once a second would miss it.
+    setTimeout(() => charged.splice(3000), 1);
+  }, 1000);
+  setInterval(() => {}, 60_000);
+}

@@ -7,6 +7,7 @@ import type { StepInput, TextFrame } from '../channel.ts';
 import { builtin, type Internal, nativeBinding } from './internals.ts';
 import { firstInput, omit, pause, tell } from './kernel.ts';
 import { random } from './random.ts';
+import { actorWatcher } from './statecharts.ts';
 
 type Task = () => void;
 
@@ -87,10 +88,16 @@ function accept(input: StepInput): void {
   }
 }
 
+/** Ends the step, and takes in the next one. */
+function wait(wakeMs: number): void {
+  actorWatcher.reportChanges();
+  accept(pause(wakeMs));
+}
+
 /** Blocks the whole process. What arrives waits. */
 export function sleep(ms: number): void {
   const untilMs = nowMs + ms;
-  while (kernelMs < untilMs) accept(pause(untilMs));
+  while (kernelMs < untilMs) wait(untilMs);
 }
 
 /** Blocks the whole process until a caller's sync has ended. Returns 0 or its error. */
@@ -99,7 +106,7 @@ export function blockForSync(caller: number): number {
   syncing.set(caller, (errno) => {
     result = errno;
   });
-  while (result === undefined) accept(pause(Number.POSITIVE_INFINITY));
+  while (result === undefined) wait(Number.POSITIVE_INFINITY);
   return result;
 }
 
@@ -205,7 +212,7 @@ function poll(): void {
   else {
     if (wakeMs - nowMs > 1) reportTimers();
     tickCount = 0;
-    accept(pause(wakeMs));
+    wait(wakeMs);
   }
   while ((jobs[0]?.atMs ?? Number.POSITIVE_INFINITY) <= nowMs) ready.push(jobs.shift()?.task as Task);
   for (const task of ready.splice(0)) call(task);

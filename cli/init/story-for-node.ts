@@ -173,7 +173,10 @@ spec:
     ...(hasSecret ? [`envFrom: [{ secretRef: { name: ${name} } }]`] : []),
     "# The image has no .env, so the program's settings belong here.",
     Object.keys(env).length > 0 ? 'env:' : 'env: []',
-    ...Object.entries(env).map(([key, value]) => `  - { name: ${key}, value: ${JSON.stringify(value)} }`),
+    ...Object.entries(env).map(
+      ([key, value]) =>
+        `  - { name: ${/^(y|n|yes|no|on|off|true|false|null)$/i.test(key) ? `"${key}"` : key}, value: ${JSON.stringify(value)} }`,
+    ),
     ...portLines(ports),
   ];
   return `${ports.length > 0 ? service : ''}apiVersion: apps/v1

@@ -76,6 +76,21 @@ export function sizeOf(parts: readonly unknown[], kind: ObjectKind): number {
   return kind === 'record' || kind === 'prototype' ? (parts.length - 1) / 3 : parts.length;
 }
 
+/** Returns whether a record still has these parts. Most do, and to list them again would keep the garbage collector busy. */
+export function hasFields(object: object, parts: readonly unknown[]): boolean {
+  const keys = Object.getOwnPropertyNames(object);
+  const prototype = Object.getPrototypeOf(object);
+  if (parts.length !== 1 + 3 * keys.length || parts[0] !== (prototype === Object.prototype ? 'Object' : prototype))
+    return false;
+  for (let i = 0; i < keys.length; i++) {
+    const key = keys[i] as string;
+    const { enumerable, value, get } = Object.getOwnPropertyDescriptor(object, key) as PropertyDescriptor;
+    if (parts[3 * i + 1] !== key || parts[3 * i + 2] !== enumerable) return false;
+    if (!Object.is(parts[3 * i + 3], get === undefined ? value : getter)) return false;
+  }
+  return true;
+}
+
 function fieldsOf(object: object, room: number): unknown[] | number {
   const prototype = Object.getPrototypeOf(object);
   const keys: (string | symbol)[] = Object.getOwnPropertyNames(object);

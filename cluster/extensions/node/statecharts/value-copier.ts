@@ -1,6 +1,6 @@
 /** Finds what has changed in a value of a program, also in place. For that it must compare all of it, so its work has limits. */
 
-import { classify, getter, partsOf, sizeOf } from './object-parts.ts';
+import { classify, getter, hasFields, partsOf, sizeOf } from './object-parts.ts';
 import {
   builtInSymbols,
   type ObjectEdit,
@@ -26,8 +26,10 @@ class SentObject {
   parts: readonly unknown[] = [];
   /** The last comparison that has reached it. */
   round = 0;
-  /** The parts that this comparison has found, until they are compared. */
+  /** The parts with their real values, as they were last found. */
   found: readonly unknown[] = [];
+  /** Whether none of its parts is an object. */
+  isLeaf = false;
   /** For a new one: that whose place it has taken. A list that is replaced by a longer one is sent as the difference. */
   like: SentObject | undefined;
   /** For one that was too large: its size. */
@@ -52,7 +54,8 @@ export class ValueCopier {
   #round = 0;
   /** The state of one comparison. */
   #room = 0;
-  #reached: SentObject[] = [];
+  #reachedCount = 0;
+  #queued: SentObject[] = [];
   #made: [number, ObjectKind, string][] = [];
   #dropped: number[] = [];
 
@@ -67,12 +70,13 @@ export class ValueCopier {
     const room = Math.min(atOnce, always + Math.max(0, this.#reserve));
     this.#round++;
     this.#room = room;
-    this.#reached = [];
+    this.#reachedCount = 0;
+    this.#queued = [];
     this.#made = [];
     this.#dropped = [];
     const root = this.#reach(value, undefined, false).id;
     const edits: ObjectEdit[] = [];
-    for (const object of this.#reached) {
+    for (const object of this.#queued) {
       const edit = this.#compareParts(object);
       if (edit !== undefined) edits.push(edit);
     }
@@ -88,7 +92,18 @@ export class ValueCopier {
   #reach(value: object | symbol, before: unknown, isPrototype: boolean): SentObject {
     const known = this.#sent.get(value);
     if (known?.round === this.#round) return known;
-    if (known !== undefined && known.excess > this.#room) return this.#queue(known, []);
+    if (known !== undefined && known.excess > this.#room) return this.#mark(known);
+    if (known?.kind === 'record') {
+      const size = sizeOf(known.found, 'record');
+      if (size <= this.#room && hasFields(value as object, known.found)) {
+        this.#room -= size;
+        return known.isLeaf ? this.#mark(known) : this.#queue(known, known.found);
+      }
+    }
+    return this.#read(value, known, before, isPrototype);
+  }
+
+  #read(value: object | symbol, known: SentObject | undefined, before: unknown, isPrototype: boolean): SentObject {
     const isKnown = known !== undefined && known.excess === 0;
     const [found, label] = isKnown ? [known.kind, ''] : classify(value);
     const kind = isPrototype && found === 'record' ? 'prototype' : found;
@@ -105,9 +120,14 @@ export class ValueCopier {
   }
 
   #queue(object: SentObject, parts: readonly unknown[]): SentObject {
-    object.round = this.#round;
     object.found = parts;
-    this.#reached.push(object);
+    this.#queued.push(object);
+    return this.#mark(object);
+  }
+
+  #mark(object: SentObject): SentObject {
+    object.round = this.#round;
+    this.#reachedCount++;
     return object;
   }
 
@@ -125,16 +145,17 @@ export class ValueCopier {
     const hasPrototype = kind === 'record' || kind === 'prototype';
     let parts: unknown[] | undefined;
     let start = 0;
+    object.isLeaf = true;
     for (let i = 0; i < found.length; i++) {
       const value = found[i];
       const part = hasIdentity(value) ? this.#reach(value, before[i], hasPrototype && i === 0) : value;
+      object.isLeaf &&= !(part instanceof SentObject);
       if (parts === undefined && i < before.length && Object.is(part, before[i])) start++;
       else {
         parts ??= before.slice(0, start);
         parts.push(part);
       }
     }
-    object.found = [];
     object.like = undefined;
     if (parts === undefined && start === before.length && like === object) return undefined;
     parts ??= before.slice(0, start);
@@ -147,7 +168,7 @@ export class ValueCopier {
   }
 
   #dropUnreached(): void {
-    if (this.#sent.size === this.#reached.length) return;
+    if (this.#sent.size === this.#reachedCount) return;
     this.#sent.forEach((object, value) => {
       if (object.round === this.#round) return;
       this.#sent.delete(value);

@@ -22,13 +22,13 @@ const env = [
   { name: 'KEY', value: KeyObject.from(keys.privateKey).export({ format: 'pem', type: 'pkcs8' }) },
 ];
 
-function withServer(readinessProbe: object = { tcpSocket: { port: 80 } }): NodePods {
+function withServer(readinessProbe: object = { tcpSocket: { port: 80 } }, serverEnv = env): NodePods {
   const pods = new NodePods(mainScript, { fingerprint: true });
   onTestFinished(() => pods.release());
   pods.create('Service', 'web', { spec: { clusterIP: 'None', selector: { app: 'web' } } });
   pods.start(
     ['main.mjs', 'network', 'serve'],
-    { env, readinessProbe: { ...readinessProbe, periodSeconds: 1 } },
+    { env: serverEnv, readinessProbe: { ...readinessProbe, periodSeconds: 1 } },
     {},
     'web',
   );
@@ -58,6 +58,20 @@ test("a certificate expires by the node's clock", () => {
   const pods = withServer({ initialDelaySeconds: 1, successThreshold: 1, tcpSocket: { port: 80 } });
   pods.cluster.engine.runFor(3_600_000);
   expect(pods.resultOf(['network', 'secure', 'https://web/'], { env })).toBe('CERT_HAS_EXPIRED');
+});
+
+test('a certificate that is valid only long after the date of the story is named among the assumptions', async () => {
+  const later = { notBefore: new Date('2026-06-01'), notAfter: new Date('2027-06-01') };
+  const early = await X509CertificateGenerator.createSelfSigned({
+    name: 'CN=web',
+    keys,
+    signingAlgorithm: algorithm,
+    ...later,
+  });
+  const earlyEnv = env.with(0, { name: 'CERT', value: early.toString() });
+  const pods = withServer(undefined, earlyEnv);
+  expect(pods.resultOf(['network', 'secure', 'https://web/'], { env: earlyEnv })).toBe('CERT_NOT_YET_VALID');
+  expect(pods.omissions.join()).toContain('set "date" in the story');
 });
 
 test.each([

@@ -2,6 +2,7 @@
 
 import { builtin, type Internal, override } from '../internals.ts';
 import { omit } from '../kernel.ts';
+import { clock } from '../loop.ts';
 import { withTicks } from '../native-callbacks.ts';
 import { prepareContext } from '../openssl.ts';
 import { ApiWire } from './api-wire.ts';
@@ -12,6 +13,8 @@ import { localWires, type Wire } from './wires.ts';
 
 const { owner_symbol: owner } = builtin('internal/async_hooks').symbols;
 let standInContext: unknown;
+/** A certificate that is early by less may be so because a fault has set the clock back. */
+const skewMsMax = 86_400_000;
 
 /** Puts a server of TLS between a client and its wire. The client accepts its certificate. */
 function endTls(tls: Internal, client: Stream, wire: Wire): void {
@@ -43,13 +46,20 @@ function endTls(tls: Internal, client: Stream, wire: Wire): void {
 
 /** Replaces the binding `tls_wrap`. */
 export function tlsCalls({ wrap, TLSWrap }: Internal): object {
-  const { start } = TLSWrap.prototype;
+  const { start, verifyError } = TLSWrap.prototype;
   override(TLSWrap.prototype, {
     start(this: Internal) {
       const { wire } = this._parent as Partial<Stream>;
       if (wire?.isPlain) endTls(this, this._parent, wire);
       this.onhandshakedone = withTicks(this.onhandshakedone);
       return start.call(this);
+    },
+    verifyError(this: Internal) {
+      const error = verifyError.call(this);
+      const earlyMs = () => Date.parse(this.getPeerCertificate()?.valid_from) - clock.wall();
+      if (error?.code === 'CERT_NOT_YET_VALID' && earlyMs() > skewMsMax)
+        omit('the day on which a certificate is valid (set "date" in the story)');
+      return error;
     },
     // To resume a session, a client would say how old it is by the real clock.
     setSession() {},

@@ -44,7 +44,8 @@ export default defineConfig({
     setupFiles: ['test/iterators.mjs', 'test/seeded.ts'],
     onStackTrace: showSource,
     // Output must not depend on who runs the tests: CI would turn colours on.
-    env: { NO_COLOR: '1' },
+    // The stories that `troupe init` writes in tests begin on the same day as any other.
+    env: { NO_COLOR: '1', SOURCE_DATE_EPOCH: '1767225600' },
     // As the workers of a lab: with more space for short-lived objects, fewer of them are copied before they die.
     execArgv: ['--max-semi-space-size=64', '--single-threaded-gc'],
     sequence: { sequencer: RankedSequencer },

@@ -97,16 +97,15 @@ test('troupe init names a mistake in the manifests, without a stack', async () =
 });
 
 test.each([
-  ["require('node:http').createServer((_, response) => response.end()).listen(4000)", 0, 'http://shop answers'],
+  ["require('node:http').createServer((_, response) => response.end()).listen(4000)", 0, 'run it: '],
   ["require('left-pad')", 1, "Cannot find module 'left-pad'"],
   ["require('node:net').connect(5432, 'db')", 1, 'getaddrinfo ENOTFOUND db'],
-])('the first run of a package with %s ends with %i', async (source, code, text) => {
+])('troupe init for a package with %s ends with %i', async (source, code, text) => {
   const own = mkdtempSync(join(folder, 'package-'));
   writeFileSync(join(own, 'package.json'), '{ "name": "@example/shop", "scripts": { "start": "node app.js" } }');
   writeFileSync(join(own, 'app.js'), source);
-  expect(await runTroupe(['init', own]), output.err).toBe(0);
-  expect(await runTroupe(['run', join(own, 'story.yaml'), '--quiet']), output.out).toBe(code);
-  expect(output.out).toContain(text);
+  expect(await runTroupe(['init', own]), output.err).toBe(code);
+  expect(output.out + output.err).toContain(text);
 });
 
 const times = ['--began', '2026-03-14 23:58', '--resolved', '0:01'];

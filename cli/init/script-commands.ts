@@ -38,7 +38,7 @@ export function commandsOf(scripts: Variables, name: string, usual: Variables): 
       if (written[0] === 'export') exported = env;
       if (words.length === 0 && obstacle === undefined) return [];
       const [, inner = '', rest = ''] =
-        /^(?:npm|pnpm|yarn) (?:run(?:-script)? )?(\S+)(.*)$/s.exec(words.join(' ')) ?? [];
+        /^(?:npm|pnpm|yarn) (?:run(?:-script)? )?(\S+)( .*)?$/s.exec(words.join(' ')) ?? [];
       if (!Object.hasOwn(scripts, inner) || /^(pre)?(build|compile|clean)/.test(inner) || depth >= nestingMax)
         return [{ words, env, obstacle }];
       const commands = read(scripts[inner] ?? '', env, depth + 1);

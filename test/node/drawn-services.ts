@@ -1,5 +1,9 @@
 /** Draws small Node.js services: sound ones, and ones with a flaw that shows from the start, later, or in a share of the requests. */
 
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
 import { Random, seedOf } from '../../engine/hash/random.ts';
 
 export interface DrawnService {
@@ -26,13 +30,12 @@ class Draws {
   }
 }
 
-const imports = `import dns from 'node:dns/promises';
-import http from 'node:http';
-import http2 from 'node:http2';
-import net from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
-let count = 0;
-`;
+const imports = [
+  ...['http', 'http2', 'net'].map((name) => `import ${name} from 'node:${name}';`),
+  "import dns from 'node:dns/promises';",
+  "import { setTimeout as sleep } from 'node:timers/promises';",
+  'let count = 0;\n',
+].join('\n');
 
 /** What a sound server does with a request. */
 const soundAnswer = (draw: Draws) =>
@@ -135,4 +138,13 @@ export const serviceKinds = {
 export function drawService(kind: keyof typeof serviceKinds, seed: number): DrawnService {
   const { source, expected } = serviceKinds[kind](new Draws(`${kind} ${seed}`));
   return { source: imports + source, expected };
+}
+
+/** Returns a new folder with a package that starts `server.js`. */
+export function packageWith(source: string, start = 'node server.js'): string {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'troupe-first-story-')));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ type: 'module', scripts: { start } }));
+  writeFileSync(join(folder, 'server.js'), source);
+  return folder;
 }

@@ -3,26 +3,16 @@
  * `TROUPE_TEST_SEEDS=10` draws ten of each kind.
  */
 
-import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
-import { drawService, serviceKinds } from './drawn-services.ts';
+import { drawService, packageWith, serviceKinds } from './drawn-services.ts';
 
 const output = captureOutput();
 const seeds = Array.from({ length: Number(process.env.TROUPE_TEST_SEEDS ?? 1) }, (_, i) => i + 1);
 const kinds = Object.keys(serviceKinds) as (keyof typeof serviceKinds)[];
-
-/** Returns a new folder with a package that starts `server.js`. */
-function packageWith(source: string, start = 'node server.js'): string {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'troupe-first-story-')));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'package.json'), JSON.stringify({ type: 'module', scripts: { start } }));
-  writeFileSync(join(folder, 'server.js'), source);
-  return folder;
-}
 
 const run = (folder: string) => runTroupe(['run', join(folder, 'story.yaml'), '--quiet']);
 
@@ -53,6 +43,8 @@ test.each([
 });
 
 test("the program gets today's date and all settings of its start script, and those of a file stay private", async () => {
+  vi.stubEnv('SOURCE_DATE_EPOCH', undefined);
+  onTestFinished(() => void vi.unstubAllEnvs());
   const isToday = `Math.abs(Date.now() - ${Date.now()}) < 3_600_000`;
   const source = `setInterval(() => console.log(process.env.STORE, process.env.TOKEN, process.argv[2], ${isToday}), 9000);`;
   const folder = packageWith(source, 'STORE=redis node --env-file=.env server.js --cache');

@@ -25,13 +25,13 @@ export type ObjectKind =
   'record' | 'prototype' | 'array' | 'set' | 'map' | 'date' | 'bytes' | 'function' | 'symbol' | 'uncopied';
 
 /** The parts of an object become those of the object `like`, which may be itself, with one stretch replaced. */
-export type ObjectEdit = readonly [id: number, like: number, start: number, removed: number, parts: ValuePart[]];
+export type PartsEdit = readonly [id: number, like: number, start: number, removed: number, parts: ValuePart[]];
 
 export interface ValueChanges {
   readonly root: number;
   readonly made: readonly (readonly [id: number, kind: ObjectKind, label: string])[];
   /** In the order in which they apply. */
-  readonly edits: readonly ObjectEdit[];
+  readonly edits: readonly PartsEdit[];
   /** The objects that the root no longer leads to. */
   readonly dropped: readonly number[];
 }

@@ -1,13 +1,7 @@
 /** Finds what has changed in a value of a program, also in place. For that it must compare all of it, so its work has limits. */
 
 import { classify, getter, hasFields, partsOf, sizeOf } from './object-parts.ts';
-import {
-  builtInSymbols,
-  type ObjectEdit,
-  type ObjectKind,
-  type ValueChanges,
-  type ValuePart,
-} from './value-changes.ts';
+import { builtInSymbols, type ObjectKind, type PartsEdit, type ValueChanges, type ValuePart } from './value-changes.ts';
 
 /** In values: items, keys of a Map, and fields. What does not fit is not copied, the deepest objects first. */
 export interface CopyLimits {
@@ -75,7 +69,7 @@ export class ValueCopier {
     this.#made = [];
     this.#dropped = [];
     const root = this.#reach(value, undefined, false).id;
-    const edits: ObjectEdit[] = [];
+    const edits: PartsEdit[] = [];
     for (const object of this.#queued) {
       const edit = this.#compareParts(object);
       if (edit !== undefined) edits.push(edit);
@@ -139,7 +133,7 @@ export class ValueCopier {
       : `is too large for so many steps: a process compares up to ${count(reserve)} values with their copies`;
   }
 
-  #compareParts(object: SentObject): ObjectEdit | undefined {
+  #compareParts(object: SentObject): PartsEdit | undefined {
     const { found, like = object, kind } = object;
     const before = like.parts;
     const hasPrototype = kind === 'record' || kind === 'prototype';

@@ -12,7 +12,7 @@ export interface OpenedPort {
   /** Until when it has answered with 503, if it has recovered from that. */
   readonly warmMs?: number;
   /** `tcp` if `GET /` is no test of it. Absent if the program has not survived a first connection. */
-  readonly speaks?: 'http' | 'https' | 'tcp';
+  readonly speaks?: 'http' | 'tcp';
 }
 
 /** What the watcher has seen until now. */
@@ -76,18 +76,17 @@ subscribe('http.server.request.start', ({ socket }) => {
   const port = seen.ports.find((one) => one.port === socket.localPort && !parsed.has(one));
   if (port === undefined) return;
   parsed.add(port);
-  report(port, { speaks: socket.encrypted ? 'https' : 'http' });
+  report(port, { speaks: 'http' });
 });
 
 // A plain server may also speak HTTP by its own code.
 function ask(server, port, to) {
-  const speaks = server instanceof tls.Server ? 'https' : 'http';
   const options = { ...to, agent: false, rejectUnauthorized: false };
-  const request = own(() => (speaks === 'https' ? requestHttps : requestHttp)(options));
+  const request = own(() => (server instanceof tls.Server ? requestHttps : requestHttp)(options));
   request.on('socket', (socket) => socket.unref()).end();
   request.on('response', (response) => {
     const isEndless = /event-stream|x-mixed-replace/.test(response.headers['content-type']);
-    report(port, { speaks: isEndless && response.statusCode < 500 ? 'tcp' : speaks });
+    report(port, { speaks: isEndless && response.statusCode < 500 ? 'tcp' : 'http' });
     response.on('error', () => {}).resume();
     const nowMs = performance.now();
     if (response.statusCode === 503 && nowMs < port.openedMs + 60000) later(500, () => ask(server, port, to));
@@ -120,7 +119,7 @@ tracingChannel('net.server.listen').subscribe({
     const at = server.address();
     const port = { address: at.address ?? at, port: wanted.get(server) ?? 0, openedMs: performance.now() };
     seen.ports.push(port);
-    report(port, { speaks: server instanceof http.Server ? 'http' : server instanceof https.Server ? 'https' : 'tcp' });
+    report(port, { speaks: server instanceof http.Server || server instanceof https.Server ? 'http' : 'tcp' });
     server.once('close', () => report(port, { closedMs: performance.now() }));
     if (port.port > 0) later(100, () => server.listening && examine(server, port));
   },

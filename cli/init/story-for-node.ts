@@ -35,11 +35,6 @@ type Flow = ServedPort & { readonly flow: string };
 const watchedMs = 120_000;
 const startMs = 15_000;
 
-const tlsLines = `
-# The clients speak TLS to a port that does, and accept any certificate.
-assume: ["commands:whether a simulated client uses TLS*"]
-`;
-
 /** Returns the files by their paths in the folder, and what the user should know. @throws InputError */
 export function filesForNode(
   { script, options = [], args = [], env: ownEnv = {}, fileEnv = {} }: StartCommand,
@@ -126,7 +121,7 @@ expect:
     say: it has thrown no uncaught exception
   - stable: ${formatMs(watchedMs)}
     say: it keeps running
-${claims.join('')}${line === undefined ? '' : work}${ports.some(({ speaks }) => speaks === 'https') ? tlsLines : ''}`;
+${claims.join('')}${line === undefined ? '' : work}`;
 }
 
 /** A search may begin its faults before the first request. */

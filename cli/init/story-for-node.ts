@@ -141,6 +141,8 @@ function trafficOf(name: string, flows: readonly Flow[]): string {
     to: http://${name}:${port}/
     allow4xx: true
     rate: 10/s
+    # At random intervals, some requests would overlap.
+    steady: true
     # Each request has a new connection, so that no retry hides a failure.
     client: { timeout: 10s, idleConnections: 0 }
 `,

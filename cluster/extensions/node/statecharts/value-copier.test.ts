@@ -84,7 +84,7 @@ test('of a long list only the difference is sent, also if a new list takes its p
   copy(root);
   root.context = { list: [...root.context.list, { order: -1 }] };
   copy(root);
-  root.context = { list: root.context.list.slice(1) };
+  root.context = { list: [...root.context.list.slice(1), { order: -2 }] };
   expect(copy(root)).toEqual(root);
   expect(sizes.slice(1).map((size) => Math.ceil(size / 400))).toEqual([0, 1, 1]);
 });

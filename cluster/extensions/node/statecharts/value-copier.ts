@@ -70,10 +70,7 @@ export class ValueCopier {
     this.#dropped = [];
     const root = this.#reach(value, undefined, false).id;
     const edits: PartsEdit[] = [];
-    for (const object of this.#queued) {
-      const edit = this.#compareParts(object);
-      if (edit !== undefined) edits.push(edit);
-    }
+    for (const object of this.#queued) edits.push(...this.#compareParts(object));
     this.#dropUnreached();
     const sentCount = edits.reduce((sum, [, , , , parts]) => sum + parts.length, 0);
     const cost = room - this.#room + sentCount * sendingCost;
@@ -133,7 +130,7 @@ export class ValueCopier {
       : `is too large for so many steps: a process compares up to ${count(reserve)} values with their copies`;
   }
 
-  #compareParts(object: SentObject): PartsEdit | undefined {
+  #compareParts(object: SentObject): PartsEdit[] {
     const { found, like = object, kind } = object;
     const before = like.parts;
     const hasPrototype = kind === 'record' || kind === 'prototype';
@@ -151,14 +148,13 @@ export class ValueCopier {
       }
     }
     object.like = undefined;
-    if (parts === undefined && start === before.length && like === object) return undefined;
+    if (parts === undefined && start === before.length && like === object) return [];
     parts ??= before.slice(0, start);
     object.parts = parts;
-    let kept = 0;
-    const keptMax = Math.min(parts.length, before.length) - start;
-    while (kept < keptMax && Object.is(parts[parts.length - 1 - kept], before[before.length - 1 - kept])) kept++;
-    const added = parts.slice(start, parts.length - kept).map(encodePart);
-    return [object.id, like.id, start, before.length - kept - start, added];
+    // A queue loses items at its front while it gains some at its end.
+    const shifted = start === 0 ? before.indexOf(parts[0]) : 0;
+    if (shifted <= 0) return [editOf(object.id, like.id, before, parts)];
+    return [[object.id, like.id, 0, shifted, []], editOf(object.id, object.id, before.slice(shifted), parts)];
   }
 
   #dropUnreached(): void {
@@ -169,6 +165,16 @@ export class ValueCopier {
       this.#dropped.push(object.id);
     });
   }
+}
+
+/** Returns the edit that replaces what is between the common beginning and the common end of two lists. */
+function editOf(id: number, like: number, before: readonly unknown[], parts: readonly unknown[]): PartsEdit {
+  const commonMax = Math.min(parts.length, before.length);
+  let start = 0;
+  let kept = 0;
+  while (start < commonMax && Object.is(parts[start], before[start])) start++;
+  while (start + kept < commonMax && Object.is(parts.at(-1 - kept), before.at(-1 - kept))) kept++;
+  return [id, like, start, before.length - kept - start, parts.slice(start, parts.length - kept).map(encodePart)];
 }
 
 function hasIdentity(value: unknown): value is object | symbol {

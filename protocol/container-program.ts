@@ -145,6 +145,8 @@ export interface ContainerProgram {
   go?: string;
   /** A program for Node.js: its script in JavaScript or TypeScript, relative to the story. Once read, it is its name. */
   node?: string;
+  /** Hidden or ignored files and folders that the image of that program has, relative to its `package.json`. */
+  include?: readonly string[];
   /** Programs that commands can run, by the path of their executable. Each is named as in `program`. */
   executables?: Readonly<Record<string, string>>;
   /** `ENTRYPOINT` and `CMD` of the image: the defaults of a container's `command` and `args`. */
@@ -316,9 +318,16 @@ export type ProgramPanic = {
   readonly stack: readonly string[];
   /** Set for a failed assertion, after which the program goes on. */
   readonly isAssertion?: true;
+  /** Set if it is the error of a call to the disk that has failed in this process. */
+  readonly isDiskError?: true;
+  /** The files whose damage it could be about. */
+  readonly files?: readonly PanicFile[];
   /** How long the process had run. */
   readonly ageMs: number;
 };
+
+/** A file of a volume, and how long the process had run when it last read that. */
+export type PanicFile = { readonly path: string; readonly readAtMs: number };
 
 /** The pod label that names a list of programs. Each new pod with the label gets the next program of the list. */
 export const programListLabel = 'troupe/programs';

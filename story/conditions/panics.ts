@@ -10,7 +10,7 @@ import { type ConditionDefinition, timePassing } from './definition.ts';
 
 export const panics: ConditionDefinition<PanicsCondition> = {
   schema: objectSchema(
-    'Your programs have had this many panics, failed assertions or uncaught exceptions, other than after an injected disk error.',
+    'Your programs have had this many panics, failed assertions or uncaught exceptions, other than the errors of a faulty disk.',
     {
       count: count('How many; at least one by default.'),
       except: textListSchema('Panics whose message contains one of these texts do not count.', 'checksum mismatch'),

@@ -86,14 +86,13 @@ test('a watch resumes after a kill, and one that has lost its log is found, also
   expect(new VirtualSite(clusterSpecOf(story.story)).play(story).invariants?.violations).toMatchObject(skipped);
 });
 
-test('an exception counts as a panic, unless the story excepts it or a disk error came before', () => {
+test('an exception counts as a panic, also after a fault of the disk, unless the story excepts it', () => {
   expect(reasonsOf('throws', kill + noPanics)).toEqual([
     expect.stringMatching(/^no panics: pod\/db-0: exception: .*the journal is open, in .*store\.ts:\d+/),
   ]);
   expect(reasonsOf('throws', `${kill}always: [{ panics: { count: 0, except: journal } }]`)).toEqual([]);
   const fill = (length: string) => kill.replace('[', `[{ at: 10s, fill: { pod: db-0 }, for: ${length} }, `);
-  expect(reasonsOf('throws', fill('8s') + noPanics)).toEqual([]);
-  expect(reasonsOf('throws', fill('1s') + noPanics)).toHaveLength(1);
+  expect(reasonsOf('throws', fill('8s') + noPanics)).toHaveLength(1);
   const decay = (file: string) => kill.replace('[', `[{ at: 10s, decay: { pod: db-0, file: ${file} } }, `);
   expect(reasonsOf('throws', decay('none.db') + noPanics)).toEqual([expect.stringMatching(/^no panics/)]);
 });

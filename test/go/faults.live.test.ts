@@ -1,6 +1,7 @@
 /** The faults that a Go program meets in its system calls: a kill after one of them, a full volume, and damaged files. */
 
 import { beforeAll, describe, expect, test } from 'vitest';
+import { programPanicked } from '../../protocol/container-program.ts';
 import { killedAfterCall } from '../../protocol/messages/container.ts';
 import { beginFaultIn } from '../fault-words.ts';
 import { hasGo } from './has-go.ts';
@@ -61,6 +62,23 @@ describe.skipIf(!hasGo)('a Go program under faults', { timeout: 300_000 }, () =>
     cluster.advance(100);
     expect(beginFaultIn(cluster, `decay pod/db --damage ${damage}`).detail).toBe(detail);
     expect(run(cluster, ['replace'], mounted, onNode)[0]).toBe(found);
+  });
+
+  test.each([
+    ['server', []],
+    ['nil', [undefined]],
+    ['disk', [true]],
+    ['later', [undefined]],
+  ])('that panics is excused only for the error of a server or of the disk itself: %s', (how, expected) => {
+    const cluster = startPod('giveUp', how);
+    const panics: unknown[] = [];
+    cluster.engine.record({
+      logged: (_, __, message, fields) => message === programPanicked && panics.push(fields?.isDiskError),
+    });
+    cluster.advance(1000);
+    beginFaultIn(cluster, 'fill pod/db');
+    finish(cluster, 'db');
+    expect([endOf(cluster, 'db')?.exitCode, panics]).toEqual([2, expected]);
   });
 
   test('gets SIGBUS for a hole of a mapped file on a full volume', () => {

@@ -1,7 +1,6 @@
-/** What a process leaves for people: its output, its panics, and the crashes that may be Troupe's doing. */
+/** What a process leaves for people: its output, and the crashes that may be Troupe's doing. */
 
 import { reportOmission } from '../../../protocol/assumptions.ts';
-import { type ProgramPanic, programPanicked } from '../../../protocol/container-program.ts';
 import type { KernelProcess } from './process-state.ts';
 
 /** The output of one step. Of more, the end is kept. */
@@ -33,11 +32,6 @@ export class StepOutput {
   log(process: KernelProcess): void {
     for (const { stream, text } of this.parts) process.print(text, stream);
   }
-}
-
-export function logPanic(process: KernelProcess, panic: Omit<ProgramPanic, 'pod' | 'ageMs'>): void {
-  const ageMs = process.monotonic() - process.state.startedMs;
-  process.actor.log('warn', programPanicked, { ...panic, pod: process.input.pod, ageMs } satisfies ProgramPanic);
 }
 
 /** A real process might have gone on, so the run names the crash among its assumptions. */

@@ -8,6 +8,7 @@ import type { Socket, Timer } from '../../../actors/programs/program.ts';
 import { type ApiClientState, initialApiClient } from './api/api-client.ts';
 import { type FileState, initialFiles } from './files/file-state.ts';
 import type { Frame } from './network/frames.ts';
+import { initialStartUp, type StartUp } from './network/start-up.ts';
 
 /** The sockets between a UDP port and one peer: the one that the peer has opened, and the program's own. */
 export interface UdpPeer {
@@ -40,6 +41,7 @@ export interface KernelState {
   /** By the port and the peer's address. */
   udpPeers?: Map<string, UdpPeer>;
   readonly api: ApiClientState;
+  readonly startUp: StartUp;
   isHung: boolean;
   hasSignal: boolean;
   hasEnded: boolean;
@@ -58,6 +60,11 @@ export type KernelNote =
   | undefined;
 
 export type KernelProcess<State extends KernelState = KernelState> = BuiltInProcess<State, KernelNote>;
+
+/** Returns how long a process has run, in ms. */
+export function ageOf(process: KernelProcess): number {
+  return process.monotonic() - process.state.startedMs;
+}
 
 /** Lets a caller go on in the next step. If its call has no result, it is made again. */
 export function wake(state: KernelState, caller: number, result?: number): void {
@@ -80,6 +87,7 @@ export function initialState(process: KernelProcess): KernelState {
     accepted: new Map(),
     acceptedCount: 0,
     api: initialApiClient(),
+    startUp: initialStartUp(),
     isHung: false,
     hasSignal: false,
     hasEnded: false,

@@ -2,7 +2,8 @@
 
 import { resultOf } from './files/call-errors.ts';
 import type { Frame } from './network/frames.ts';
-import { type KernelProcess, type KernelState, wake } from './process-state.ts';
+import { noteReceived } from './network/start-up.ts';
+import { ageOf, type KernelProcess, type KernelState, wake } from './process-state.ts';
 
 /** What runs the programs of one language on the kernel. */
 export interface Runtime<State extends KernelState> {
@@ -23,6 +24,7 @@ export function step<State extends KernelState>(
   const { state } = process;
   state.inbox.push(...frames);
   if (state.hasEnded || state.isHung) return;
+  noteReceived(state.startUp, state.inbox, ageOf(process));
   runtime.run(process, state.inbox.splice(0));
   if (!state.hasEnded) setTimer(process, runtime.sleepMsMin);
 }
@@ -35,6 +37,7 @@ export function endSync<State extends KernelState>(
   hasFailed = false,
 ): void {
   const result = hasFailed ? resultOf('Input/output error') : undefined;
+  if (result !== undefined) process.state.files.diskErrors.add(-result);
   for (const caller of callers) wake(process.state, caller, result);
   step(runtime, process);
 }

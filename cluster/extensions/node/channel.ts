@@ -4,9 +4,9 @@
  */
 
 import type { ProcessUser } from '../../../actors/programs/program.ts';
-import type { ProgramPanic } from '../../../protocol/container-program.ts';
 import type { StatechartStep } from '../../../protocol/program-statecharts.ts';
 import type { Frame } from '../kernel/network/frames.ts';
+import type { RaisedError } from '../kernel/panics.ts';
 
 /** The descriptors on which the process finds the socket, and the file of its image. */
 export const channelDescriptor = 3;
@@ -67,7 +67,7 @@ export interface Notices {
   timer(ms: number): void;
   statechart(step: StatechartStep): void;
   /** An exception that nothing has caught. It may be Troupe's refusal of something. */
-  panic(panic: Pick<ProgramPanic, 'text' | 'stack'>, isRefusal: boolean): void;
+  panic(panic: RaisedError, isRefusal: boolean): void;
 }
 
 /** The result of a call for files. If it `waits`, it has begun a sync, and counts only when its caller is woken. */

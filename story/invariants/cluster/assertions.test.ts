@@ -12,7 +12,7 @@ const full = { atMs: 1000, effects: [{ diskHarm: 'errors', target: 'pod db-0' }]
 test.each<[string, boolean, Partial<Story>, FaultInjection[], boolean]>([
   ['an assertion', true, {}, [], true],
   ['a panic', false, {}, [], false],
-  ['an assertion after a disk error', true, {}, [full], false],
+  ['an assertion on a disk error', true, {}, [full], false],
   ['one that the story allows', true, { explore: { allowPanics: ['balance'] } }, [], false],
   ['one besides that', true, { explore: { allowPanics: ['other'] } }, [], true],
   ['one where all are allowed', true, { explore: { allowPanics: true } }, [], false],
@@ -26,6 +26,7 @@ test.each<[string, boolean, Partial<Story>, FaultInjection[], boolean]>([
     text: 'Always "the balance is positive"',
     stack: [],
     ageMs: 5000,
+    isDiskError: true,
     ...(isAssertion && { isAssertion }),
   };
   panics.handleLog('c.node.n1', programPanicked, panic, 5000);

@@ -1,6 +1,7 @@
 /** The panics of users' programs in a run, and whether an injected disk error explains them. */
 
-import { type ProgramPanic, programPanicked } from '../../../protocol/container-program.ts';
+import { type PanicFile, type ProgramPanic, programPanicked } from '../../../protocol/container-program.ts';
+import { diskErrorsIn, speaksOfDamage } from '../../../protocol/files/error-words.ts';
 import { nodeOf } from '../../../protocol/subjects.ts';
 import type { FaultInjection } from '../fault-record.ts';
 
@@ -28,18 +29,27 @@ export class Panics {
     this.all.push({ ...panic, node: nodeOf(address), startedMs: atMs - panic.ageMs, atMs });
   }
 
-  /** Returns the panics that are no answer to a disk error. To stop at once is a sound answer to that. */
+  /** Returns the panics that are not themselves the error of a faulty disk. To stop at once is a sound answer to that. */
   findUnexplained(faults: readonly FaultInjection[]): SeenPanic[] {
     return this.all.filter((panic) => !faults.some((fault) => explains(fault, panic)));
   }
 }
 
-/** Returns whether a fault has failed calls of the process, or has damaged its files at any time before. */
+/** Returns whether a panic is the error of a call that a fault has failed, or of a file that it has damaged. */
 function explains({ atMs, effects }: FaultInjection, panic: SeenPanic): boolean {
+  const { text, node, pod, startedMs, files = [] } = panic;
+  // A program that is a module makes no system calls, so its exception has only its words.
+  const words = text.startsWith('exception: ') ? text : '';
   return effects.some(({ diskHarm, target, untilMs = Number.POSITIVE_INFINITY }) => {
     if (diskHarm === undefined || atMs > panic.atMs) return false;
-    const isThere = target.split(/[ :]/).some((word) => word === panic.node || word.split('/').at(-1) === panic.pod);
-    return isThere && (diskHarm === 'damage' || untilMs >= panic.startedMs);
+    const names = target.split(/[ :]/);
+    const isOfNode = names.some((name) => name === node);
+    if (!isOfNode && !names.some((name) => name.split('/').at(-1) === pod)) return false;
+    if (diskHarm === 'errors') return untilMs >= startedMs && (panic.isDiskError || diskErrorsIn(words).length > 0);
+    // The damage of a pod names its file. That of a node can be in any.
+    const isRead = ({ path, readAtMs }: PanicFile) =>
+      startedMs + readAtMs >= atMs && (isOfNode || target.includes(` ${path} `));
+    return files.some(isRead) || speaksOfDamage(words);
   });
 }
 

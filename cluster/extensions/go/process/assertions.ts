@@ -2,7 +2,7 @@
 
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { type ProgramAssertion, programAsserted } from '../../../../protocol/program-assertions.ts';
-import { logPanic } from '../../kernel/output.ts';
+import { logPanic } from '../../kernel/panics.ts';
 import { assertionModule } from '../build/module-edits.ts';
 import type { GoProcess } from './state.ts';
 import { describeFrames, parseTraceback, programFrames } from './tracebacks.ts';
@@ -26,7 +26,7 @@ export function reportAssertions(process: GoProcess, reports: readonly Assertion
     if (is !== 'failed') continue;
     const text = `assertion failed: ${kind} ${JSON.stringify(message)}`;
     process.print(`${`${text} ${details}`.trim()}\n`, 'stderr');
-    logPanic(process, { text, stack: describeFrames(frames), isAssertion: true });
+    logPanic(process, { text, stack: describeFrames(frames), isAssertion: true, words: `${message} ${details}` });
   }
   if (assertions.length > 0) process.actor.log('debug', programAsserted, { assertions });
 }

@@ -1,7 +1,8 @@
 /** The end of a Go process: its exit, or a loop, a recursion or a heap that the host has stopped, with the place. */
 
 import { initialFiles } from '../../kernel/files/file-state.ts';
-import { logPanic, reportAssumedCrash, type StepOutput } from '../../kernel/output.ts';
+import { reportAssumedCrash, type StepOutput } from '../../kernel/output.ts';
+import { logPanic } from '../../kernel/panics.ts';
 import type { ProgramEnd } from '../wasm/instance.ts';
 import type { InstancePool } from '../wasm/process-memory.ts';
 import { recursionStarts, type StackTop } from '../wasm/runaway.ts';
@@ -33,7 +34,7 @@ export function endProcess(process: GoProcess, pool: InstancePool, ending: Progr
   else if (ending.is === 'trap') logFatal(process, ending.message, []);
   else if (ending.is === 'signal') {
     logFatal(process, ending.message, [], false);
-    logPanic(process, { text: `fatal error: ${ending.message}`, stack: [] });
+    logPanic(process, { text: `fatal error: ${ending.message}`, stack: [], words: '' });
   }
   process.exit(ending.is === 'exit' ? ending.code : fatalCode);
 }

@@ -1,7 +1,6 @@
 /** Reads the tracebacks that Go prints, and reports panics to the run. */
 
-import type { ProgramPanic } from '../../../../protocol/container-program.ts';
-import { logPanic } from '../../kernel/output.ts';
+import { logPanic, type RaisedError } from '../../kernel/panics.ts';
 import type { GoProcess } from './state.ts';
 
 /** A function, and a line in it. */
@@ -30,15 +29,12 @@ export function programFrames(frames: readonly StackFrame[]): StackFrame[] {
 }
 
 /** Finds the panic with which a program has ended, or else one that net/http has recovered from. */
-export function findPanic(output: string, hasEnded: boolean): Pick<ProgramPanic, 'text' | 'stack'> | undefined {
+export function findPanic(output: string, hasEnded: boolean): RaisedError | undefined {
   const fatal = hasEnded ? output.search(/^(panic|fatal error): /m) : -1;
   const start = fatal >= 0 ? fatal : output.indexOf(recoveredMark);
   if (start < 0) return undefined;
   const [line = ''] = output.slice(start, start + textLengthMax).split('\n', 1);
-  const [traceback = ''] = output
-    .slice(start)
-    .split(/^goroutine \d+ /m)
-    .slice(1, 2);
+  const [message = '', traceback = ''] = output.slice(start).split(/^goroutine \d+ /m, 2);
   if (fatal >= 0 && traceback === '') return undefined;
   const all = parseTraceback(traceback);
   // The calls above the panic are those of the code that has recovered from it, or of the logger.
@@ -46,7 +42,23 @@ export function findPanic(output: string, hasEnded: boolean): Pick<ProgramPanic,
   return {
     text: fatal >= 0 ? line : `panic in an HTTP handler: ${line.split(': ').slice(2).join(': ')}`,
     stack: describeFrames(frames),
+    words: wordsOf(
+      message
+        .split(': ')
+        .slice(fatal >= 0 ? 1 : 2)
+        .join(': '),
+      output.slice(0, start),
+    ),
   };
+}
+
+/** Returns what a panic says. A logger such as zap panics with its message alone, and has printed the error beside that. */
+function wordsOf(message: string, before: string): string {
+  if (/^runtime error: (?!index out|slice bounds|makeslice)|^(interface conversion|assignment to entry)/.test(message))
+    return '';
+  const [first = ''] = message.split(/\n| \[recovered/, 1);
+  const logged = before.split('\n').findLast((line) => first !== '' && line.includes(first));
+  return [message.trim(), logged ?? []].flat().join('\n');
 }
 
 /** Returns frames in their short form: `main.start (main.go:48)`. */

@@ -95,7 +95,7 @@ export class Descriptors {
   read(fd: number, into: Buffer, at?: number): number {
     const file = this.get(fd);
     const { path, status, content } = file.inode;
-    const { process, system } = this.#tree;
+    const { process } = this.#tree;
     if ((at ?? 0) < 0) fail('Invalid argument');
     if ((file.flags & openFlags.access) === writeOnly) fail('Bad file descriptor');
     if (status.type === 'directory') fail('Is a directory');
@@ -104,7 +104,7 @@ export class Descriptors {
       into.set(into.map(() => (path.endsWith('random') ? process.random() * 256 : 0)));
       return into.length;
     }
-    system.hasReadVolumes ||= this.#tree.mountOf(path).volume !== undefined;
+    if (this.#tree.mountOf(path).volume !== undefined) this.#tree.noteRead(path);
     const count = Math.max(0, Math.min(into.length, content.size - (at ?? file.position)));
     readPages(content, at ?? file.position, into.subarray(0, count));
     if (at === undefined) file.position += count;

@@ -2,6 +2,7 @@
 
 import { ScriptLimitError } from '../../../../actors/programs/shell/script-limits.ts';
 import { type FileChange, fileCallOf } from '../../../../protocol/files/changes.ts';
+import { isDiskErrno } from '../../../../protocol/files/error-words.ts';
 import type { KernelProcess } from '../process-state.ts';
 import { CallFailure } from './call-errors.ts';
 import { Descriptors, type WriteListener } from './descriptors.ts';
@@ -32,7 +33,10 @@ export class FileCalls {
       if (this.files.isSyncing) this.#syncing.push(caller);
       return result;
     } catch (error) {
-      if (error instanceof CallFailure) return error;
+      if (error instanceof CallFailure) {
+        if (isDiskErrno(error.errno)) this.tree.state.diskErrors.add(error.errno);
+        return error;
+      }
       if (!(error instanceof ScriptLimitError)) throw error;
       this.tree.process.notSimulated(error.message);
       return new CallFailure('No space left on device');

@@ -66,6 +66,10 @@ export interface FileState {
   readonly wanted: Map<number, { readonly lock: HeldLock; readonly waits: boolean }>;
   /** By address. */
   mappings: FileMapping[];
+  /** The numbers of the errors with which the disk has failed its calls. */
+  readonly diskErrors: Set<number>;
+  /** The files of volumes that it has read, by their paths, with how long it had run at the time. */
+  readonly reads: Map<string, { readonly firstMs: number; lastMs: number }>;
 }
 
 export function initialFiles(directory = '/'): FileState {
@@ -85,5 +89,7 @@ export function initialFiles(directory = '/'): FileState {
     locks: [],
     wanted: new Map(),
     mappings: [],
+    diskErrors: new Set(),
+    reads: new Map(),
   };
 }

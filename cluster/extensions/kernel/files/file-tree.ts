@@ -14,7 +14,7 @@ import { isSizeOnly } from '../../../../protocol/files/file-content.ts';
 import { bytesWithBlocks, emptyFile, pagesOf } from '../../../../protocol/files/pages.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { withAuthority } from '../api/authority.ts';
-import type { KernelProcess } from '../process-state.ts';
+import { ageOf, type KernelProcess } from '../process-state.ts';
 import { type CallError, check, fail } from './call-errors.ts';
 import type { FileState, KnownInode } from './file-state.ts';
 
@@ -51,6 +51,13 @@ export class FileTree {
   refuse(what: string, error: CallError = 'Function not implemented'): never {
     this.process.notSimulated(what);
     fail(error);
+  }
+
+  /** Notes that the process reads a file of a volume. */
+  noteRead(path: string): void {
+    const nowMs = ageOf(this.process);
+    this.system.hasReadVolumes = true;
+    getOrCreate(this.state.reads, path, () => ({ firstMs: nowMs, lastMs: nowMs })).lastMs = nowMs;
   }
 
   mountOf(path: string) {

@@ -4,9 +4,10 @@ import type { CallAddress, ServedRequest, WholeCallResult } from '../../../../ac
 import type { Socket } from '../../../../actors/programs/program.ts';
 import { decodeBytes, encodeBytes } from '../../../../protocol/byte-text.ts';
 import { type ApiOutput, PodApiClient } from '../api/api-client.ts';
-import type { KernelNote, KernelProcess, KernelState } from '../process-state.ts';
+import { ageOf, type KernelNote, type KernelProcess, type KernelState } from '../process-state.ts';
 import { closeUdpPort, sendDatagram } from './datagrams.ts';
 import { type Frame, formatHead, parseHead, type RequestHead } from './frames.ts';
+import { noteSent } from './start-up.ts';
 
 const healthCheckPath = '/grpc.health.v1.Health/Check';
 /** They describe the connection between Troupe's client in the program and its server. */
@@ -25,8 +26,10 @@ export function apiClientOf(process: KernelProcess): PodApiClient {
 }
 
 /** Does what a frame of the program asks for. A stream without a socket is a request to the API, or a look-up. */
-export function carryOut(process: KernelProcess, { kind, id, head = '', body = '', bytes: size = 0 }: Frame): void {
-  const { sockets, accepted } = process.state;
+export function carryOut(process: KernelProcess, frame: Frame): void {
+  const { kind, id, head = '', body = '', bytes: size = 0 } = frame;
+  const { sockets, accepted, startUp } = process.state;
+  noteSent(startUp, frame, ageOf(process));
   const socket = sockets.get(id);
   if (kind === 'data' && socket !== undefined) {
     process.streams.write(socket, body as string, size);

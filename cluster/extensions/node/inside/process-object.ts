@@ -15,6 +15,7 @@ const executable = '/usr/local/bin/node';
 /** Node's exit codes for an exception, for one in its handler, and for a top-level `await` that never ends. */
 const exitCodes = { uncaught: 1, inHandler: 7, unsettled: 13, aborted: 134 } as const;
 const panicLengthMax = 300;
+const causesMax = 20;
 
 /** Replaces the binding `process_methods`. */
 export function processCalls(): object {
@@ -70,7 +71,21 @@ function reportUncaught(error: Internal): void {
   tell('print', 'stderr', `${isError ? '' : 'Uncaught '}${inspect(error)}\n${hint}\nNode.js ${process.version}\n`);
   const [line = ''] = (isError ? `${error.name}: ${error.message || error.code}` : inspect(error)).split('\n', 1);
   const stack = callsIn(error?.stack).map(({ name, path, line }) => `${name} (${path.split('/').at(-1)}:${line})`);
-  tell('panic', { text: `uncaught ${line.slice(0, panicLengthMax)}`, stack }, error?.code === refusalCode);
+  const words = isError ? wordsOf(error) : inspect(error);
+  tell('panic', { text: `uncaught ${line.slice(0, panicLengthMax)}`, stack, words }, error?.code === refusalCode);
+}
+
+/** Returns what an error and its causes say. Drivers keep those under many names: `cause`, `errors`, `parent`, `reason`. */
+function wordsOf(thrown: Internal): string {
+  const errors = new Set<Internal>([thrown]);
+  for (const error of errors) {
+    const values = Object.values(Object.getOwnPropertyDescriptors(error)).flatMap(({ value }) => value);
+    for (const value of values) if (value instanceof Error && errors.size < causesMax) errors.add(value);
+  }
+  const telling = [...errors].filter(({ name }) => name !== 'TypeError' && name !== 'ReferenceError');
+  return telling
+    .map(({ name, code = '', message }) => builtin('util').format('%s %s %s', name, code, message))
+    .join('\n');
 }
 
 /** Ends a process that has nothing left to wait for. */

@@ -12,7 +12,6 @@ import { isBelowImage } from '../image/image-format.ts';
 import { type NodeCommandLine, parseCommandLine } from './command-line.ts';
 import type { OpenImage } from './open-image.ts';
 import { ffiPath, RealProcess } from './real-process.ts';
-import { initialStartUp } from './start-up.ts';
 import type { NodeProcess, NodeState } from './state.ts';
 import { NodeStep } from './step.ts';
 
@@ -44,7 +43,6 @@ export class NodeRuntime implements Runtime<NodeState> {
     process.actor.own(memory);
     process.state = {
       memory,
-      startUp: initialStartUp(),
       ...initialState(process),
       api: { ...initialApiClient(), lacksPings: true },
     };

@@ -2,11 +2,9 @@
 
 import type { KernelProcess, KernelState } from '../../kernel/process-state.ts';
 import type { RealProcess } from './real-process.ts';
-import type { StartUp } from './start-up.ts';
 
 export interface NodeState extends KernelState {
   readonly memory: RealProcess;
-  readonly startUp: StartUp;
 }
 
 export type NodeProcess = KernelProcess<NodeState>;

@@ -5,12 +5,13 @@ import { type StatechartStep, statechartStepped } from '../../../../protocol/pro
 import { FileCalls, killedCode } from '../../kernel/files/file-calls.ts';
 import type { Frame } from '../../kernel/network/frames.ts';
 import { carryOut } from '../../kernel/network/network.ts';
-import { logPanic, reportAssumedCrash, StepOutput } from '../../kernel/output.ts';
+import { reportAssumedCrash, StepOutput } from '../../kernel/output.ts';
+import { logPanic, type RaisedError } from '../../kernel/panics.ts';
+import { ageOf } from '../../kernel/process-state.ts';
 import type { Notices, ProcessSetup, Questions, StepInput, TextFrame } from '../channel.ts';
 import { endSilently } from './endings.ts';
 import { callFiles } from './file-calls.ts';
 import type { OpenImage } from './open-image.ts';
-import { isWaitingForServer, noteReceived, noteSent } from './start-up.ts';
 import type { NodeProcess } from './state.ts';
 
 /** After so many calls, a step checks whether the process has been busy for too long. */
@@ -36,18 +37,13 @@ export class NodeStep implements Notices, Questions {
     this.#output = new StepOutput((what) => this.omit(what));
   }
 
-  get #ageMs(): number {
-    return this.#process.monotonic() - this.#process.state.startedMs;
-  }
-
   run(frames: readonly Frame[], setup?: ProcessSetup): void {
     const process = this.#process;
     const { state } = process;
     const woken = state.woken.splice(0).map((caller) => [caller, state.results.get(caller) ?? 0] as const);
     state.results.clear();
-    for (const frame of frames) noteReceived(state.startUp, frame, this.#ageMs);
     const input: StepInput = {
-      ms: this.#ageMs,
+      ms: ageOf(process),
       wallMs: process.now(),
       frames: frames.map(withText),
       woken,
@@ -85,7 +81,6 @@ export class NodeStep implements Notices, Questions {
   }
 
   send(frame: TextFrame): void {
-    noteSent(this.#process.state.startUp, frame, this.#ageMs);
     this.#sentBytes += 1000 + (frame.bytes ?? 0);
     if (this.#sentBytes <= sentBytesMax) this.#frames.push(frame);
     else this.omit('sending more than 256 MiB at one moment');
@@ -128,8 +123,8 @@ export class NodeStep implements Notices, Questions {
     actor.log('debug', statechartStepped, { pod: input.pod, ...step });
   }
 
-  panic(panic: Parameters<Notices['panic']>[0], isRefusal: boolean): void {
+  panic(panic: RaisedError, isRefusal: boolean): void {
     if (isRefusal) reportAssumedCrash(this.#process, panic.text.replace(/^uncaught Error: /, ''));
-    else if (!isWaitingForServer(this.#process.state.startUp, this.#ageMs)) logPanic(this.#process, panic);
+    else logPanic(this.#process, panic);
   }
 }

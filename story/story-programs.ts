@@ -54,6 +54,10 @@ export class ImagePrograms {
     const { go, node, program, executables } = image.workload ?? {};
     const path = go ?? node ?? program?.split('#')[0];
     checkClients(image, folder);
+    if (image.workload?.include !== undefined && node === undefined) {
+      const what = `the image ${image.image} has "include", which only a Node.js program can have`;
+      throw new InputError([{ file: pathIn(folder, path), what, fix: 'remove it, or name the script with "node"' }]);
+    }
     if ((path ?? executables) === undefined) return image;
     let workload = { ...image.workload };
     const [own, rival] = servers.filter((field) => workload[field] !== undefined);

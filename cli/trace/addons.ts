@@ -3,7 +3,7 @@
 import { basename } from 'node:path';
 import { type AddonModule, describeModule, nodePrefix } from '../../cluster/extensions/typescript/addon-module.ts';
 import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
-import { describeDifferences } from '../../cluster/extensions/typescript/node-modules.ts';
+import { describeDifferences, withIncludeOf } from '../../cluster/extensions/typescript/node-modules.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import { input, option } from '../shared/cli-command.ts';
@@ -34,7 +34,8 @@ export function supplyAddons<Header extends TraceHeader>(
       : `its add-ons are ${addons.flatMap(({ names }) => names).join(', ')}`;
   for (const path of repeatedValues(rawArgs, 'addon')) {
     const isScript = addons.some(({ node }) => node !== undefined && basename(node.script) === basename(path));
-    const given = readAddonModule(isScript && !path.startsWith(nodePrefix) ? `${nodePrefix}${path}` : path);
+    const read = readAddonModule(isScript && !path.startsWith(nodePrefix) ? `${nodePrefix}${path}` : path);
+    const given = withIncludeOf(addons, read);
     const same = addons.findIndex(({ hash }) => hash === given.hash);
     const { node, ...recordedSame } = addons[same] ?? given;
     if (same >= 0 && node && given.node)

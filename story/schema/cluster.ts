@@ -101,6 +101,12 @@ const workload: Schema = {
     ...(programSchema.properties as object),
     go: textSchema('A Go program: the folder of its main package, or a `.wasm` file from Troupe.', './cmd/manager'),
     node: textSchema('A Node.js program: the script that starts it, in JavaScript or TypeScript.', './server.ts'),
+    include: {
+      type: 'array',
+      items: textSchema('A file or a folder.', '.output'),
+      description:
+        'Hidden or ignored files and folders that the image of `node` needs, relative to its `package.json`.',
+    },
     applies: manifests('Manifests that it applies to the cluster after it starts: files, or objects.'),
   },
 };

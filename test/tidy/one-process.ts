@@ -26,7 +26,13 @@ const { spawn: refusedSpawn } = processes;
 processes.spawn = function (options) {
   return (options.args.includes('--expose-internals') ? spawn : refusedSpawn).call(this, options);
 };
+// The image of such a program leaves out what git ignores. It asks git about that, and does without where there is none.
+const { spawnSync } = childProcess;
 refuse(childProcess, 'spawnSync', 'execSync', 'execFileSync');
+const { spawnSync: refusedSpawnSync } = childProcess;
+Reflect.set(childProcess, 'spawnSync', (...args: Parameters<typeof spawnSync>) =>
+  (args[0] === 'git' && /exclude/.test(`${args[1]}`) ? spawnSync : refusedSpawnSync)(...args),
+);
 syncBuiltinESMExports();
 
 afterEach(() => {

@@ -35,6 +35,8 @@ export interface AddonModule {
 export interface NodeImage {
   /** The path that its script was read from. */
   readonly script: string;
+  /** The `include` of its workload. */
+  readonly include?: readonly string[];
   /** The hash by which the cache finds the image. */
   readonly image: string;
   /** The hash of each of its own files, and of each package. */

@@ -45,7 +45,7 @@ function isSent({ isRecorded, file }: AddonModule): boolean {
 }
 
 /** Returns the module of a script, whose image it builds. Its only program is `names[0]`. @throws InputError */
-export function readNodeModule(path: string): AddonModule {
+export function readNodeModule(path: string, include: readonly string[] = []): AddonModule {
   checkMachine(path);
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats?.isFile()) {
@@ -53,9 +53,17 @@ export function readNodeModule(path: string): AddonModule {
     throw new InputError([{ file: path, what, fix: 'name the script that starts the program, such as ./server.ts' }]);
   }
   const script = resolve(path);
-  const { hash: image, codeHash: hash, files, name } = buildImage(realpathSync(path));
-  const node = { script, image, files, version: process.version };
+  const { hash: image, codeHash: hash, files, name } = buildImage(realpathSync(path), include);
+  const node = { script, ...(include.length > 0 && { include }), image, files, version: process.version };
   return { file: script, node, sources: [], hash, components: [], names: [name], programs: [name] };
+}
+
+/** Returns a module that `--addon` has named, built with what its counterpart among `others` includes. @throws InputError */
+export function withIncludeOf(others: readonly AddonModule[], module: AddonModule): AddonModule {
+  if (module.node === undefined || module.node.include !== undefined) return module;
+  const same = others.filter(({ names }) => names.some((name) => name.replace(/@\w+$/, '') === module.names[0]));
+  const include = same.some(({ hash }) => hash === module.hash) ? undefined : same[0]?.node?.include;
+  return include === undefined ? module : readNodeModule(module.file, include);
 }
 
 /** Returns the add-on with the program of a module. @throws InputError if its image is not here, and cannot be built */
@@ -93,7 +101,7 @@ export function imageOf(module: AddonModule): string {
       `the run needs this program, which was at ${node.script}`,
       `pass its script with --addon ${nodePrefix}FILE`,
     );
-  const present = readNodeModule(script);
+  const present = readNodeModule(script, node.include);
   if (present.hash === module.hash) return nodeCache.find(present.node?.image ?? '') as string;
   const changed = changedFiles(node, present.node as NodeImage).filter(isCode);
   const given = shellQuote(`${nodePrefix}${relative('.', script)}`);
@@ -117,7 +125,7 @@ export function describeDifferences(module: AddonModule): string[] {
     lines.push(`${names} was recorded with Node.js ${node.version}, and ${process.version} may run it differently`);
   const isCached = nodeCache.find(node.image) !== undefined;
   const script = scriptOf(module);
-  const present = script === undefined ? undefined : attempt(() => readNodeModule(script).node);
+  const present = script === undefined ? undefined : attempt(() => readNodeModule(script, node.include).node);
   const changed = present === undefined ? [] : changedFiles(node, present);
   const code = changed.filter(isCode);
   const others = changed.filter((name) => !isCode(name) && name in node.files);

@@ -15,8 +15,6 @@ export interface ImageContext {
   readonly mayBuild: boolean;
 }
 
-const readers = { go: readGoModule, node: readNodeModule };
-
 /** Returns the module of an image's program at `path`, and the workload that runs it. @throws InputError */
 export function loadUnchangedProgram(
   language: Language,
@@ -24,9 +22,11 @@ export function loadUnchangedProgram(
   workload: ContainerProgram,
   { loaded, known, mayBuild }: ImageContext,
 ): [AddonModule, ContainerProgram] {
-  const before = findKnown(path, known);
+  const { include = [] } = workload;
+  const alike = known.filter(({ node }) => `${node?.include ?? []}` === `${include}`);
+  const before = findKnown(path, alike);
   if (before === undefined && !mayBuild) throw new InputError([{ file: path, what: 'may not be loaded' }]);
-  const read = before ?? readers[language](path);
+  const read = before ?? (language === 'go' ? readGoModule(path) : readNodeModule(path, include));
   const [own = ''] = read.names;
   // Two versions of a program run side by side in an upgrade.
   const isTaken = loaded.some(({ names }) => names.includes(own));

@@ -23,7 +23,7 @@ export interface BuiltImage {
 }
 
 /** Raise this when the same files give another image. */
-const builderVersion = 2;
+const builderVersion = 3;
 const imageBytesMax = 2 ** 30;
 
 class ImageWriter {
@@ -90,7 +90,8 @@ function writeImage(layout: Layout, resolver: ImportResolver): { image: Buffer; 
     // A native add-on is never loaded.
     const content = path.endsWith('.node') ? Buffer.alloc(0) : readFileSync(file);
     getOrCreate(hashes, partOf(path), () => []).push(path, hashOfContent(content));
-    if (secretKinds.some((kind) => kind.recognizes(content.toString('latin1', 0, 4096), file))) leftOut.push(path);
+    const isSecret = secretKinds.some((kind) => kind.recognizes(content.toString('latin1', 0, 4096), file));
+    if (isSecret && !layout.included.includes(path)) leftOut.push(path);
     else if (!typeScriptPattern.test(path)) writer.put(path, writer.add(content, (statSync(file).mode & 0o100) !== 0));
     else {
       const result = compileLeniently(compiler, file, layout);
@@ -123,12 +124,16 @@ export function isCode(part: string): boolean {
   return codePattern.test(part) || part.includes('node_modules/');
 }
 
-/** Returns the image for a script, whose path is real. The cache has it afterwards. @throws InputError */
-export function buildImage(script: string): BuiltImage {
+/**
+ * Returns the image for a script, whose path is real, with the private files of `include`. The cache has it afterwards.
+ *
+ * @throws InputError
+ */
+export function buildImage(script: string, include: readonly string[]): BuiltImage {
   const resolver = new ImportResolver();
-  const layout = layOut(script, resolver);
+  const layout = layOut(script, include, resolver);
   const stamp = stampOf(script, layout, resolver);
-  const record = `${hashOfContent(script)}.json`;
+  const record = `${hashOfContent([script, ...include].join('\0'))}.json`;
   const last = nodeCache.read<BuiltImage & { stamp: string }>(record);
   if (last?.stamp === stamp && nodeCache.find(last.hash) !== undefined) return last;
   const { image, files } = writeImage(layout, resolver);
@@ -136,7 +141,7 @@ export function buildImage(script: string): BuiltImage {
   const code = Object.entries(files).filter(([part]) => isCode(part));
   const built = {
     hash: nodeCache.store(image).hash,
-    codeHash: hashOfContent(JSON.stringify([name, code])),
+    codeHash: hashOfContent(JSON.stringify([name, code, ...include])),
     files,
     name,
   };

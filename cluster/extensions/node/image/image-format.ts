@@ -34,6 +34,26 @@ export function isBelowImage(path: string): boolean {
   return `${path}/`.startsWith(`${imageFolder}/`);
 }
 
+/** Names a file that is left out, with the line that includes it. "… is not simulated" follows. */
+export function describeLeftOut({ directory }: ImageIndex, path: string): string {
+  const from = directory.split('/');
+  const to = path.split('/');
+  const shared = from.findIndex((name, i) => name !== to[i]);
+  const way = shared < 0 ? to.slice(from.length) : [...from.slice(shared).fill('..'), ...to.slice(shared)];
+  const name = way.join('/');
+  const line = `include: [${/^[\w.][\w./-]*$/.test(name) ? name : JSON.stringify(name)}]`;
+  return `the file ${path}, which is left out of the image unless its workload has \`${line}\`,`;
+}
+
+/** Returns a function that finds what is left out at a path. A file of TypeScript is also asked for by its compiled name. */
+export function leftOutFinder({ leftOut }: ImageIndex): (path: string) => string | undefined {
+  const compiledName = (path: string) => path.replace(/\.([cm]?[jt]s|[jt]sx)$/, '.js');
+  const typed = leftOut.filter((path) => /(?<!\.d)\.([cm]?ts|[jt]sx)$/.test(path));
+  const byName = new Map(typed.map((path) => [compiledName(path), path]));
+  const all = new Set(leftOut);
+  return (path) => (all.has(path) ? path : byName.get(compiledName(path)));
+}
+
 export function isImageFile(entry: ImageEntry | undefined): entry is ImageFile {
   return Array.isArray(entry);
 }

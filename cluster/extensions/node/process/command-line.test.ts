@@ -4,7 +4,7 @@ import { parseCommandLine } from './command-line.ts';
 
 const scripts = ['/app/server.js', '/app/worker.js'];
 const image = {
-  index: { entry: '/app/server.js' },
+  index: { entry: '/app/server.js', directory: '/app', leftOut: ['/app/.output'] },
   entryAt: (path: string) => (scripts.includes(path) ? [0, 1, 0] : undefined),
 } as unknown as Image;
 
@@ -37,4 +37,8 @@ test('only options that stay within the process are passed on', () => {
     imported: ['./otel.js'],
     omissions: ['the option --inspect of Node.js'],
   });
+});
+
+test('a script that is left out of the image is named, with the line that includes it', () => {
+  expect(parse('node .output/server.js').omissions).toEqual([expect.stringContaining('`include: [.output]`')]);
 });

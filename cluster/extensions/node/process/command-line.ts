@@ -1,7 +1,7 @@
 /** What a container's command and `NODE_OPTIONS` mean for its process. */
 
 import { posix } from 'node:path';
-import { type Image, isImageFile } from '../image/image-format.ts';
+import { describeLeftOut, type Image, isImageFile } from '../image/image-format.ts';
 import { codePattern } from '../image/imports.ts';
 
 export interface NodeCommandLine {
@@ -88,7 +88,10 @@ export function parseCommandLine(
     const word = (runnerPattern.test(name) ? words.shift() : named) ?? '.';
     const found = findScript(image, directory, word);
     const stemOf = (path: string) => posix.parse(path).name;
-    if (found === undefined && word !== '.' && stemOf(word) !== stemOf(script))
+    const path = posix.resolve(directory, word);
+    const leftOut = found === undefined && image.index.leftOut.find((one) => `${path}/`.startsWith(`${one}/`));
+    if (leftOut) omissions.push(describeLeftOut(image.index, leftOut));
+    else if (found === undefined && word !== '.' && stemOf(word) !== stemOf(script))
       omissions.push(`the script ${word}, in whose place ${script} runs,`);
     script = found ?? script;
   }

@@ -1,6 +1,14 @@
 /** Where a path leads: into the image, or to the files that the kernel has, which lie over it. */
 
-import { entryIn, type ImageEntry, imageFolder, isBelowImage, isImageDirectory } from '../../image/image-format.ts';
+import {
+  describeLeftOut,
+  entryIn,
+  type ImageEntry,
+  imageFolder,
+  isBelowImage,
+  isImageDirectory,
+  leftOutFinder,
+} from '../../image/image-format.ts';
 import { builtin } from '../internals.ts';
 import { ask, image, omit, setup } from '../kernel.ts';
 import { fail } from './file-errors.ts';
@@ -12,7 +20,7 @@ let directory = setup.directory;
 let hasMadeLinks = false;
 /** At and below these paths the kernel has all files: mounts, and what the process has changed. */
 const covered = new Set(setup.ownPaths);
-const leftOut = new Set(image.index.leftOut);
+const findLeftOut = leftOutFinder(image.index);
 /** The image has these although a plain container does not. */
 const imageRoot = { [imageFolder.slice(1)]: image.index.root };
 
@@ -69,7 +77,8 @@ export function locate(given: string, isLink = false): Place {
       at += `/${name}`;
       if (covered.has(at)) return { path: plain, isInImage: false };
       entry = entryIn(entry, name);
-      if (entry === undefined && leftOut.has(at)) omit(`the file ${at}, which is left out of the image,`);
+      const leftOut = entry === undefined ? findLeftOut(at) : undefined;
+      if (leftOut !== undefined) omit(describeLeftOut(image.index, leftOut));
     }
     if (typeof entry === 'string' && (!isLink || names.length > 0 || plain.endsWith('/'))) {
       path = [entry.startsWith('/') ? entry : `${dirname(at)}/${entry}`, ...names].join('/');

@@ -53,15 +53,12 @@ describe('after a fault of the disk', () => {
   ])('the exception of the program %s counts as a crash or not', (name, fault, count) => {
     const containers = [{ name: 'main', image: 'program', args: ['excuses', name], ...mounts }];
     const metadata = { name: 'app', labels: { app: 'app' } };
-    const { passed, expectations } = play(
-      [{ apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers, ...volumes } }],
-      {
-        cluster: { images: [{ image: 'program', workload: { node: mainScript } }] },
-        story: [{ at: '12s', ...fault('app') }],
-        end: '28s',
-        expect: [{ panics: { count } }, { pods: { matching: 'app=app', restarts: 1, count: 1 } }],
-      },
-    );
-    expect(passed, JSON.stringify(expectations)).toBe(true);
+    const { passed, verdicts } = play([{ apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers, ...volumes } }], {
+      cluster: { images: [{ image: 'program', workload: { node: mainScript } }] },
+      story: [{ at: '12s', ...fault('app') }],
+      end: '28s',
+      expect: [{ panics: { count } }, { pods: { matching: 'app=app', restarts: 1, count: 1 } }],
+    });
+    expect(passed, JSON.stringify(verdicts)).toBe(true);
   });
 });

@@ -5,7 +5,7 @@ import { InputError } from '../../protocol/text/input-error.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { type CommandOutput, runWithLog } from '../shared/command-log.ts';
 import { describeError } from '../shared/describe-error.ts';
-import { dieWithParent } from '../shared/larger-heap.ts';
+import { followParent } from '../shared/larger-heap.ts';
 import type { ChildMessage, ParentMessage } from './child-host.ts';
 import { HostSession } from './host-session.ts';
 import type { HostOptions } from './host-settings.ts';
@@ -43,7 +43,7 @@ async function runHost(options: HostOptions, { log }: CommandOutput): Promise<nu
   }
 }
 
-dieWithParent();
+followParent();
 process.on('message', (message: ParentMessage) => message === 'stop' && stopping.abort());
 setInterval(() => send({ is: 'alive' }), aliveEveryMs);
 void send({ is: 'alive' });

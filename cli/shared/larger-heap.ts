@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { constants } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { fitsIntoHeap, heapOptions, isHeapSizeGiven, tuneV8 } from '../../engine/process/heap-limit.ts';
+import { dieWithParent } from '../../engine/process/parent-death.ts';
 
 /** The command is to be started again with these options of Node. It has not begun anything yet. */
 export class LargerHeapNeeded extends Error {
@@ -19,7 +20,7 @@ export class LargerHeapNeeded extends Error {
 /** Prepares the heap of this process for a cluster. @throws LargerHeapNeeded where it may not use enough memory */
 export function prepareHeapFor(nodes: number): void {
   if (needsLargerHeap(nodes)) throw new LargerHeapNeeded(heapOptions());
-  if (process.env[startedAgainBy] === String(process.ppid)) dieWithParent();
+  if (process.env[startedAgainBy] === String(process.ppid)) followParent();
   tuneV8();
 }
 
@@ -35,11 +36,10 @@ export function prepareHeapForReruns(): void {
 /** The variable with the ID of the process that has started its command again. */
 const startedAgainBy = 'TROUPE_STARTED_AGAIN_BY';
 
-/** Lets `kill -9` of the parent end this process too. There must be an IPC channel between them. */
-export function dieWithParent(): void {
-  const die = () => process.kill(process.pid, 'SIGKILL');
-  if (!process.connected) die();
-  process.once('disconnect', die).channel?.unref();
+/** Lets `kill -9` of the parent end this process too. Their IPC channel does not keep it running. */
+export function followParent(): void {
+  dieWithParent();
+  process.channel?.unref();
 }
 
 function needsLargerHeap(nodes: number): boolean {

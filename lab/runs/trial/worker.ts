@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { tuneV8 } from '../../../engine/process/heap-limit.ts';
+import { dieWithParent } from '../../../engine/process/parent-death.ts';
 import type { Trial } from './run-trial.ts';
 import type { TrialJob } from './trial-job.ts';
 import { TrialPlayer } from './trial-player.ts';
@@ -29,9 +30,9 @@ tuneV8();
 process.on('message', (message: WorkerMessage) => {
   if ('script' in message)
     job = { ...withKnownObjects(message), onRotated: (history) => process.send?.(history, () => {}) };
-  // Sending fails if the parent was killed during the trial. The disconnect then ends this process.
+  // Sending fails if the parent was killed during the trial.
   else if (job !== undefined) process.send?.(player.play(job, message.seed), () => {});
 });
 // Ctrl-C reaches all processes of a terminal, and SIGTERM all of a systemd unit. The parent decides when this one ends.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => {});
-process.on('disconnect', () => process.exit());
+dieWithParent();

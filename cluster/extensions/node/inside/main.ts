@@ -17,6 +17,7 @@ import { acceptConnection, pipeCalls, tcpCalls } from './network/tcp.ts';
 import { tlsCalls } from './network/tls.ts';
 import { receiveDatagram, udpCalls } from './network/udp.ts';
 import { receivers } from './network/wires.ts';
+import { endWithEngine } from './own-executable.ts';
 import { cryptoCalls, zlibCalls } from './pool-jobs.ts';
 import { credentialCalls, endProcess, handleUncaught, prepareProcess, processCalls } from './process-object.ts';
 import { contextCalls, prepareRealm, primordialsOf } from './realms.ts';
@@ -60,6 +61,7 @@ function receive(frame: TextFrame): void {
   else receivers.get(frame.id)?.receive(frame);
 }
 
+endWithEngine();
 prepareRealm(globalThis);
 guardBindings(replacers, primordialsOf(globalThis));
 prepareProcess();

@@ -1,25 +1,12 @@
 /** OpenSSL takes its random numbers from the seed, and the time from the node. So keys and TLS are the same in each run. */
 
-import type * as Koffi from 'koffi';
 import { type Internal, nativeBinding } from './internals.ts';
-import { setup } from './kernel.ts';
 import { clock } from './loop.ts';
+import { openExecutable } from './own-executable.ts';
 import { randomBytes } from './random.ts';
 
-const { dlopen } = process;
-let opened: { readonly ffi: typeof Koffi; readonly library: ReturnType<typeof Koffi.load> } | undefined;
-
-/** Node's executable exports the functions of OpenSSL. */
-function open(): NonNullable<typeof opened> {
-  if (opened !== undefined) return opened;
-  const module = { exports: {} as typeof Koffi };
-  dlopen(module, setup.ffiPath);
-  opened = { ffi: module.exports, library: module.exports.load(null) };
-  return opened;
-}
-
 export function seedOpenSsl(): void {
-  const { ffi, library } = open();
+  const { ffi, library } = openExecutable();
   const fill = (into: unknown, count: number) => {
     ffi.encode(into, 'uint8_t', randomBytes(count), count);
     return 1;
@@ -39,7 +26,7 @@ let calls: Readonly<Record<'parametersOf' | 'setTime' | 'setOptions', Internal>>
 
 /** Prepares a `SecureContext` for a new connection. */
 export function prepareContext(context: Internal): void {
-  const { library } = open();
+  const { library } = openExecutable();
   calls ??= {
     parametersOf: library.func('void *SSL_CTX_get0_param(uintptr_t)'),
     setTime: library.func('void X509_VERIFY_PARAM_set_time(void *, long)'),

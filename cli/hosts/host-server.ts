@@ -277,7 +277,7 @@ export class HostServer {
       print: this.#output.print,
       warn: this.#output.warn,
       folder: this.#folder,
-      addons: modules.flatMap(({ names }) => names),
+      addons: modules.flatMap(({ components }) => components.map(({ name }) => name)),
       makeAuthority: () => makeAuthority('troupe-nats-ca', lifetime),
       issueCertificate: (authority, key, names) => issuePeerCertificate(authority, key, names, lifetime),
     });

@@ -183,7 +183,8 @@ export class ServerProcess {
     this.writeFailure = undefined;
     let lastLine = '';
     createInterface(child.stderr).on('line', (line) => {
-      lastLine = line;
+      // A mistake in the configuration is followed by an empty line.
+      if (line.trim() !== '') lastLine = line;
       if (writeFailureForm.test(line)) this.writeFailure ??= withoutStamp(line);
       this.#writeLog(line);
       log.emit('line', line);

@@ -202,6 +202,7 @@ export const command = defineCommand({
     const describe = (cluster: ReadyCluster) => {
       if (args.json === true) printJson(JSON.stringify(cluster));
     };
+    restore?.checkAddons(options);
     const first = isHost
       ? await firstHostOptions(options, args, repeatedValues(rawArgs, 'role'), restore?.hosts)
       : undefined;

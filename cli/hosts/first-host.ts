@@ -3,6 +3,7 @@
 import { hostname } from 'node:os';
 import type { ControlPlane } from '../../cluster/cluster-spec.ts';
 import type { SavedHosts } from '../../deploy/backup/saved-cluster.ts';
+import { checkFoundersAddons } from '../../deploy/hosts/addon-versions.ts';
 import { checkClusterSettings } from '../../deploy/hosts/claims.ts';
 import type { ClusterDocument, InitialCluster } from '../../deploy/hosts/cluster-document.ts';
 import { defaultHostFolder, peekDocument } from '../../deploy/hosts/host-folder.ts';
@@ -12,7 +13,7 @@ import { temporaryFolder } from '../../deploy/live/run-file.ts';
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
 import type { StoryCluster } from '../../story/format/story.ts';
 import { dnsManifestsOf, nodeGroupsOf, withLargePodNetwork } from '../../story/story-cluster.ts';
-import { type ClusterOptions, parseClusterOptions } from '../live/cluster-options.ts';
+import { type ClusterOptions, parseClusterOptions, programsOf } from '../live/cluster-options.ts';
 import { explainErrors } from '../live/expected-errors.ts';
 import type { PageAccess } from '../live/page-access.ts';
 import type { ReadyCluster, StartUpOutput } from '../live/start-up.ts';
@@ -106,7 +107,13 @@ export async function firstHostOptions(
     restored?.host ?? args.name ?? (toServe === undefined ? await defaultHostName(args) : servingHostName(unnamed));
   const saved = restored?.document ?? peekDocument(dataDir ?? defaultHostFolder(asked.cluster, host));
   const { requested, ...first } = saved === undefined ? asked : continueSaved(asked, saved, options, roles);
-  if (restored !== undefined) explainErrors(() => checkClusterSettings(restored.document, first.newCluster.frame));
+  const programs = programsOf(options, [...first.modules, ...(saved?.frame.addons ?? [])]);
+  const modules = [...new Map([...programs, ...first.modules].map((module) => [module.hash, module])).values()];
+  if (restored !== undefined)
+    explainErrors(() => {
+      checkClusterSettings(restored.document, first.newCluster.frame);
+      checkFoundersAddons(restored.document, host, modules);
+    });
   const nats = toServe ?? parseNatsOptions(args, `troupe up ${host}`);
   const manifests = [...dnsManifestsOf(requested), ...options.manifests];
   const isNodeCountDefault =
@@ -116,6 +123,7 @@ export async function firstHostOptions(
   return {
     ...options,
     ...first,
+    modules,
     newCluster,
     nodes: partOfNodes(first.nodes, args.part),
     isNodeCountDefault,
@@ -140,7 +148,9 @@ function continueSaved(
   roles: readonly string[],
 ): FirstHost {
   const { config, clusterName = frame.name, controlPlane, apiServers, etcd, dns, zones } = options;
-  const lists = [options.set, options.nodeGroups, options.images, options.missingImages];
+  // The same images only say where this machine has their programs.
+  const hasSameImages = JSON.stringify(asked.newCluster.frame.images) === JSON.stringify(frame.images);
+  const lists = [options.set, options.nodeGroups, ...(hasSameImages ? [] : [options.images, options.missingImages])];
   const isGiven = [config, controlPlane, apiServers, etcd, dns, zones].some((one) => one !== undefined);
   if (isGiven || clusterName !== frame.name || lists.some((list = []) => list.length > 0)) return asked;
   return {

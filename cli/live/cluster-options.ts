@@ -3,7 +3,9 @@
 import { dirname, resolve } from 'node:path';
 import { isMap, isNode, isSeq, stringify } from 'yaml';
 import { type ClusterSpec, type NodeGroup, nodesMax } from '../../cluster/cluster-spec.ts';
+import { type AddonModule, nodePrefix } from '../../cluster/extensions/typescript/addon-module.ts';
 import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
+import { isSameProgram, withIncludeOf } from '../../cluster/extensions/typescript/node-modules.ts';
 import { readTextFile } from '../../cluster/manifests/manifests.ts';
 import { parseOnlyDocument } from '../../cluster/manifests/yaml-parser.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
@@ -216,7 +218,8 @@ function fieldAssignments(options: ClusterOptions, base: string): string[] {
   if (options.dns !== undefined) set.push(`cluster.dns=${parseDns(options.dns)}`);
   const groups = (options.nodeGroups ?? []).map(parseNodeGroup);
   if (groups.length > 0) set.push(`cluster.nodeGroups=${JSON.stringify(groups)}`);
-  if (options.addons?.length) set.push(`cluster.addons=${JSON.stringify(addonPaths(options, base))}`);
+  if (options.addons?.some((path) => !isScript(path)))
+    set.push(`cluster.addons=${JSON.stringify(addonPaths(options, base))}`);
   for (const setting of options.set) set.push(setting.startsWith('cluster.') ? setting : `cluster.settings.${setting}`);
   return set;
 }
@@ -227,7 +230,27 @@ function addonPaths({ config, addons = [] }: ClusterOptions, base: string): unkn
   const written = config === undefined ? undefined : document.getIn(['cluster', 'addons']);
   const listed: unknown[] = isSeq(written) ? written.toJS(document) : written === undefined ? [] : [written];
   const ofFile = listed.map((path) => (typeof path === 'string' ? resolve(dirname(config ?? ''), path) : path));
-  return [...new Set([...ofFile, ...addons.map((path) => readAddonModule(path).file)])];
+  const modules = addons.filter((path) => !isScript(path));
+  return [...new Set([...ofFile, ...modules.map((path) => readAddonModule(path).file)])];
+}
+
+function isScript(addon: string): boolean {
+  return addon.startsWith(nodePrefix);
+}
+
+/**
+ * Returns the Node.js programs of `--addon node:FILE`. They only say where this machine has the programs of `known`, since
+ * it is an image that adds one to a cluster.
+ *
+ * @throws InputError
+ */
+export function programsOf({ addons = [] }: ClusterOptions, known: readonly AddonModule[]): AddonModule[] {
+  return [...new Set(addons.filter(isScript))].map((path) => {
+    const module = withIncludeOf(known, readAddonModule(path));
+    if (known.some((one) => isSameProgram(one, module))) return module;
+    const fix = `name the script in the file of --images: { image: NAME, workload: { node: ${path.slice(nodePrefix.length)} } }`;
+    throw new InputError([{ file: `--addon ${path}`, what: `no image of the cluster runs ${module.names}`, fix }]);
+  });
 }
 
 /** @throws UsageError */

@@ -13,9 +13,12 @@ import { storePrivately } from '../../deploy/join/machine-keys.ts';
 import { DataError } from '../../deploy/live/data-error.ts';
 import { listWords } from '../../protocol/text/lists.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import type { StoryCluster } from '../../story/format/story.ts';
 import { UsageError } from '../shared/arguments.ts';
 import type { CommandOutput } from '../shared/command-log.ts';
+import type { ClusterOptions } from './cluster-options.ts';
 import { restoredFile } from './restored-mark.ts';
+import { withPresentAddons } from './saved-addons.ts';
 
 const ownFolders = 'they are empty unless their hosts join with their old data folders';
 
@@ -61,6 +64,12 @@ export class Restore {
   get hosts(): SavedHosts | undefined {
     const { shape } = this.#saved.outline;
     return 'document' in shape ? shape : undefined;
+  }
+
+  /** Checks that a cluster in one process will find its modules. @throws InputError */
+  checkAddons(options: ClusterOptions): void {
+    const { shape } = this.#saved.outline;
+    if ('description' in shape) withPresentAddons(shape.description.cluster as StoryCluster, options);
   }
 
   /** Writes the folder, and reports. @throws DataError, InUseError */

@@ -1,6 +1,6 @@
 /** Tests of a data folder whose cluster has an add-on: restarts with the same, a changed, a moved and no module. */
 
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -77,4 +77,20 @@ test('the disk of an add-on outlasts restarts, also one without the add-on', asy
   expect(await run({ set: [], addons })).toBe(1);
   expect(await run({ set: ['cluster.addons=[]'] })).toBeUndefined();
   expect(await run({ set: [], addons })).toBe(2);
+});
+
+test('a Node.js program that has moved is named with --addon, and keeps what its image includes', () => {
+  const folder = openFolder('programs');
+  const start = (options: Partial<ClusterOptions> = {}) => decideClusterToStart({ set: [], ...options }, folder, '1');
+  const app = join(root, 'app');
+  mkdirSync(app);
+  for (const name of ['server.js', 'other.js', '.env']) writeFileSync(join(app, name), '');
+  writeFileSync(join(app, 'images.yaml'), '- { image: app, workload: { node: ./server.js, include: [.env] } }');
+  const first = start({ images: [join(app, 'images.yaml')] });
+  renameSync(app, `${app}2`);
+  expect(start).toThrow(/runs scripts that are gone: .*server.js/);
+  expect(() => start({ addons: [`node:${app}2/other.js`] })).toThrow('no image of the cluster runs ./other.js');
+  const moved = start({ addons: [`node:${app}2/server.js`] });
+  expect(moved.spec.addons).toMatchObject([{ hash: first.spec.addons?.[0]?.hash, file: `${app}2/server.js` }]);
+  expect(moved.differences).toEqual([]);
 });

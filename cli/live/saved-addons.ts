@@ -1,12 +1,15 @@
 /** The add-ons of a saved cluster at its next start: their files may have changed or gone, and options may name others. */
 
+import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { componentsOf } from '../../cluster/components.ts';
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import { type AddonModule, nodePrefix } from '../../cluster/extensions/typescript/addon-module.ts';
+import { isSameProgram } from '../../cluster/extensions/typescript/node-modules.ts';
 import { ownField } from '../../protocol/copy-object.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { StoryCluster } from '../../story/format/story.ts';
-import { type ClusterOptions, parseClusterOptions, savedClusterName } from './cluster-options.ts';
+import { loadImages } from '../../story/story-images.ts';
+import { type ClusterOptions, parseClusterOptions, programsOf, savedClusterName } from './cluster-options.ts';
 
 /** A saved cluster with the add-ons of this start, and what differs from the last one. */
 export interface WithPresentAddons {
@@ -17,7 +20,7 @@ export interface WithPresentAddons {
 /** Gives a saved cluster the add-ons that run now. Settings that these do not have are removed. @throws InputError */
 export function withPresentAddons(saved: StoryCluster, options: ClusterOptions): WithPresentAddons {
   const { addons = [] } = saved;
-  const present = loadModules(withAddons(saved, [], addons), options);
+  const present = loadModules(withAddons(saved, [], atPresentPaths(addons, options)), options);
   const cluster = withAddons(saved, present, present);
   const removed = Object.entries(saved.settings ?? {}).flatMap(([component, flags]) =>
     Object.entries(flags)
@@ -25,6 +28,22 @@ export function withPresentAddons(saved: StoryCluster, options: ClusterOptions):
       .map(([flag, value]) => `no add-on has the saved setting ${component}.${flag}=${value}: it is removed`),
   );
   return { cluster, differences: [...describeChanges(addons, present), ...removed] };
+}
+
+/** Returns saved modules with the scripts that the options name for their Node.js programs. @throws InputError */
+function atPresentPaths(saved: readonly AddonModule[], options: ClusterOptions): readonly AddonModule[] {
+  // A file takes the place of the saved cluster.
+  if (options.config !== undefined) return saved;
+  const ofImages = loadImages(options.images ?? [], {}).addons ?? [];
+  const given = [...programsOf(options, [...saved, ...ofImages]), ...ofImages];
+  const modules = saved.map((module) => {
+    const same = given.filter((one) => isSameProgram(module, one));
+    return { ...module, file: (same.find(({ hash }) => hash === module.hash) ?? same[0] ?? module).file };
+  });
+  const gone = modules.filter(({ node, file }) => node !== undefined && !existsSync(file)).map(({ file }) => file);
+  if (gone.length === 0) return modules;
+  const fix = `name the new path of each with --addon ${nodePrefix}FILE`;
+  throw new InputError([{ file: 'the saved cluster', what: `runs scripts that are gone: ${gone.join(', ')}`, fix }]);
 }
 
 /** Loads the modules of this start: those of the options, or else the saved ones. */

@@ -6,7 +6,7 @@ import { DataError, type DataFolder } from '../../deploy/live/data-folder.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import type { StoryCluster } from '../../story/format/story.ts';
 import { prepareHeapFor } from '../shared/larger-heap.ts';
-import { type ClusterOptions, parseClusterOptions, type RequestedCluster } from './cluster-options.ts';
+import { type ClusterOptions, parseClusterOptions, programsOf, type RequestedCluster } from './cluster-options.ts';
 import { withPresentAddons } from './saved-addons.ts';
 
 /** The cluster to start. */
@@ -35,6 +35,8 @@ export function decideClusterToStart(
   }
   const base = saved && withPresentAddons(saved.cluster, options);
   const requested = parseClusterOptions(options, base?.cluster);
+  // This refuses a script that no image runs.
+  programsOf(options, requested.spec.addons ?? []);
   const wantedSeed = parseSeed(options.seed);
   const seed = saved?.seed ?? wantedSeed ?? randomSeed();
   const differences = [...(base?.differences ?? [])];

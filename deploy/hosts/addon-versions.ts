@@ -9,6 +9,8 @@ import { basename } from 'node:path';
 import type { Addon } from '../../actors/addons/addon.ts';
 import { type AddonModule, languageOf, nodePrefix } from '../../cluster/extensions/typescript/addon-module.ts';
 import { addonsOfModule } from '../../cluster/extensions/typescript/load-addons.ts';
+import { withIncludeOf } from '../../cluster/extensions/typescript/node-modules.ts';
+import { listWords } from '../../protocol/text/lists.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import type { ClusterDocument, HostEntry } from './cluster-document.ts';
 import { replicasOf } from './role-claims.ts';
@@ -20,16 +22,32 @@ export function checkAddons({ frame }: ClusterDocument, own: readonly AddonModul
   const { name, addons = [] } = frame;
   const refuse = (what: string, fix: string) => new HostsError('differs', `cluster ${name}`, what, fix);
   const extra = own.filter(({ hash }) => !addons.some((one) => one.hash === hash));
-  const missing = addons.find(({ hash }) => !own.some((one) => one.hash === hash));
-  if (missing !== undefined) {
-    const file = nameOf(missing);
-    const other = extra.find((one) => nameOf(one) === file);
-    const { copy, given } = howToGet(missing);
-    const uses = `uses the add-on ${file} with the hash ${missing.hash}`;
-    if (other === undefined) throw refuse(`${uses}, which this host lacks`, `${copy}, and add --addon ${given}`);
-    throw refuse(`${uses}, but ${other.file} has the hash ${other.hash}`, `${copy}; ${howToChange}`);
+  const missing = addons.filter(({ hash }) => !own.some((one) => one.hash === hash));
+  if (missing.length === 0) return extra;
+  const otherOf = (module: AddonModule) => extra.find((one) => nameOf(one) === nameOf(module));
+  const uses = (modules: readonly AddonModule[]) =>
+    `uses ${listWords(modules.map((one) => `the add-on ${nameOf(one)} with the hash ${one.hash}`))}`;
+  const lacking = missing.filter((module) => otherOf(module) === undefined);
+  if (lacking.length > 0) {
+    const ways = lacking.map(howToGet);
+    const copies = [...new Set(ways.map(({ copy }) => copy))].join('; ');
+    const options = ways.map(({ given }) => `--addon ${given}`).join(' ');
+    throw refuse(`${uses(lacking)}, which this host lacks`, `${copies}, and add ${options}`);
   }
-  return extra;
+  const changed = missing[0] as AddonModule;
+  const other = otherOf(changed) as AddonModule;
+  const fix = `${howToGet(changed).copy}; ${howToChange}`;
+  throw refuse(`${uses([changed])}, but ${other.file} has the hash ${other.hash}`, fix);
+}
+
+/** Returns a host's modules with the files that the images of its cluster include. @throws InputError */
+export function withIncludedFiles({ frame }: ClusterDocument, own: readonly AddonModule[]): AddonModule[] {
+  return own.map((module) => withIncludeOf(frame.addons ?? [], module));
+}
+
+/** Checks the modules of `troupe up` as its join will. They may be other versions. @throws HostsError */
+export function checkFoundersAddons(document: ClusterDocument, host: string, own: readonly AddonModule[]): void {
+  if (!areOtherVersions(document, own)) checkOwnAddons(document, host, checkAddons(document, own), true);
 }
 
 /** Returns the options with which a host names its copies of the cluster's modules. */
@@ -42,7 +60,7 @@ function howToGet(module: AddonModule): { copy: string; given: string } {
   if (module.go !== undefined)
     return { copy: 'copy the same source, or the .wasm file from troupe generate wasm', given: 'PATH' };
   if (module.node !== undefined)
-    return { copy: 'copy its folder with the same packages', given: `${nodePrefix}${nameOf(module)}` };
+    return { copy: 'copy its folder with the same packages', given: `${nodePrefix}${scriptOf(module)}` };
   return { copy: `copy ${module.sources.join(', ')} from a running host`, given: nameOf(module) };
 }
 
@@ -108,17 +126,23 @@ export function withAddons(document: ClusterDocument, addons: readonly AddonModu
 
 /** Returns the cluster's modules in the cluster's order, but at their paths on this machine, and then the host's own. */
 export function localModulesOf(
-  { frame }: ClusterDocument,
+  document: ClusterDocument,
   { ownAddons }: HostEntry,
-  loaded: readonly AddonModule[],
+  given: readonly AddonModule[],
 ): AddonModule[] | undefined {
-  const shared = frame.addons?.flatMap((module) => {
+  const loaded = withIncludedFiles(document, given);
+  const shared = document.frame.addons?.flatMap((module) => {
     const own = loaded.find(({ hash }) => hash === module.hash);
     if (own === undefined || languageOf(own) === undefined) return own ?? [];
     // The cluster has chosen the name of an unchanged program.
     return { ...module, file: own.file, ...(own.node && { node: own.node }) };
   });
   return ownAddons === undefined ? shared : [...(shared ?? []), ...ownAddons];
+}
+
+/** Returns the path of a program's script in its package. Its name begins with that of the package, which may have a scope. */
+function scriptOf({ names: [name = ''] }: AddonModule): string {
+  return name.replace(/^(@[^/]*\/)?[^/]*\//, '').replace(/@\w+$/, '');
 }
 
 function nameOf({ file, go, names }: AddonModule): string {

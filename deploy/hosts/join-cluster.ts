@@ -6,7 +6,7 @@ import type { CodeVersion } from '../../engine/process/code-version.ts';
 import type { ClusterBuckets, KeyCopies } from '../nats/bucket-store.ts';
 import { clusterNotFound } from '../nats/cluster-buckets.ts';
 import { reportUnexpected } from '../nats/unexpected-errors.ts';
-import { areOtherVersions, checkAddons, checkOwnAddons, withAddons } from './addon-versions.ts';
+import { areOtherVersions, checkAddons, checkOwnAddons, withAddons, withIncludedFiles } from './addon-versions.ts';
 import {
   addHost,
   checkClusterSettings,
@@ -165,7 +165,7 @@ interface ClaimContext extends JoinOptions {
 async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext): Promise<DocumentVersion> {
   const { host, initialCluster, code, copy, placement, lease, leases, process } = context;
   const request: JoinRequest = { roles: [], nodes: [], takeOver: [], data: {}, ...context.request };
-  const { addons = initialCluster?.frame.addons ?? [] } = context;
+  const { addons: modules = initialCluster?.frame.addons ?? [] } = context;
   const checked = async (document: ClusterDocument) => {
     await context.checkClaim?.(document.hosts[host] as HostEntry, sharesOfChildren(document, host, request));
     return document;
@@ -190,6 +190,7 @@ async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext):
       saved !== undefined && latest.predecessors?.some(({ foundedAt }) => foundedAt === saved.foundedAt);
     if (isOfPredecessor) checkNoOldMembers(request.data, place);
     const document = saved === undefined || isOfPredecessor ? latest : addSavedDocument(latest, saved, place);
+    const addons = withIncludedFiles(document, modules);
     // Only `troupe up` changes the versions of add-ons, and only while no other host runs.
     const changesAddons = initialCluster !== undefined && areOtherVersions(document, addons);
     const ownAddons = changesAddons ? [] : checkAddons(document, addons);

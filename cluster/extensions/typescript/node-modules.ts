@@ -58,10 +58,15 @@ export function readNodeModule(path: string, include: readonly string[] = []): A
   return { file: script, node, sources: [], hash, components: [], names: [name], programs: [name] };
 }
 
+/** Returns whether a module of a cluster is a version of a Node.js program. A second version has its hash in its name. */
+export function isSameProgram({ node, names }: AddonModule, program: AddonModule): boolean {
+  return node !== undefined && names[0]?.replace(/@\w+$/, '') === program.names[0];
+}
+
 /** Returns a module that `--addon` has named, built with what its counterpart among `others` includes. @throws InputError */
 export function withIncludeOf(others: readonly AddonModule[], module: AddonModule): AddonModule {
   if (module.node === undefined || module.node.include !== undefined) return module;
-  const same = others.filter(({ names }) => names.some((name) => name.replace(/@\w+$/, '') === module.names[0]));
+  const same = others.filter((other) => isSameProgram(other, module));
   const include = same.some(({ hash }) => hash === module.hash) ? undefined : same[0]?.node?.include;
   return include === undefined ? module : readNodeModule(module.file, include);
 }

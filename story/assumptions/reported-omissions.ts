@@ -13,17 +13,20 @@ import { findResource } from '../../protocol/kubernetes/resources.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectWatch } from '../../protocol/messages/api.ts';
-import type { NameResolved } from '../../protocol/messages/network.ts';
+import type { NameResolved, PacketForward } from '../../protocol/messages/network.ts';
 import { isComponent, podOf } from '../../protocol/subjects.ts';
 import { keyOfOmission } from './assumption.ts';
 
 /** The most omissions of one name that are kept. Scripts can make up any number of commands and hosts. */
 const keptMax = 1000;
+const calledMax = 100_000;
 
 /** A recorder of what a run has not simulated. */
 export class ReportedOmissions implements Recorder {
   /** The resources that clients outside the cluster have watched, and the custom ones that programs in pods have. */
   readonly watched = new Set<string>();
+  /** The addresses to which packets were sent, and the names that pods have found. */
+  readonly called = new Set<string>();
   /** What is said of the first request that has reached a hollow node. No result of a request means anything after it. */
   hollowRequest: string | undefined;
   private readonly byName = new Map<string, Map<string, Omission>>();
@@ -59,10 +62,11 @@ export class ReportedOmissions implements Recorder {
   }
 
   delivered(message: Message, receiver: string): void {
-    if (message.type === 'name.resolved') {
+    if (message.type === 'packet.forward') this.#noteCalled((message as PacketForward).body.dst.ip);
+    else if (message.type === 'name.resolved' && podOf(receiver) !== undefined) {
       const { name, addresses } = (message as NameResolved).body;
-      if (addresses.some(isOutside) && podOf(receiver) !== undefined)
-        this.#add({ name: 'outside-servers', subject: name });
+      if (addresses.some(isOutside)) this.#add({ name: 'outside-servers', subject: name });
+      else this.#noteCalled(name);
     } else if (message.type === 'object.watch') {
       const { resource, user, fieldSelector } = (message as ObjectWatch).body;
       // A user's program watches from its container. Troupe's own programs have informers, and say themselves what they leave out.
@@ -82,6 +86,10 @@ export class ReportedOmissions implements Recorder {
   faultReported(_what: string, _atMs: number, boundary?: FaultBoundary): void {
     if (boundary?.isOnApiPath && this.#apiServers > 1)
       this.#add({ name: 'api-connections', subject: 'kube-apiserver' });
+  }
+
+  #noteCalled(host: string): void {
+    if (this.called.size < calledMax) this.called.add(host);
   }
 
   #add(omission: Omission, podUid?: string): void {

@@ -13,7 +13,10 @@ import type { ServiceIndex } from './service-index.ts';
 
 const databaseImage = /\/(redis|valkey|postgres|mysql|mariadb|mongo|memcached)$/;
 
-/** Returns the Services that are named and not called, and those that nothing calls. `visited` are the hosts of traffic. */
+/**
+ * Returns the Services that are named and not called, and those that nothing calls. `visited` are the hosts of traffic, and
+ * the names and addresses that programs have called.
+ */
 export function findUndescribedCalls(
   inventory: Inventory,
   services: ServiceIndex,
@@ -21,6 +24,8 @@ export function findUndescribedCalls(
 ): Omission[] {
   const configuration = new Configuration(inventory);
   const reached = new Set([...visited.map((host) => services.resolve(host)), ...routedServices(inventory, services)]);
+  const addresses = new Set(visited);
+  for (const service of services.all) if (addresses.has(service.spec.clusterIP ?? '')) reached.add(service);
   const omissions: Omission[] = [];
   const callers = new Set<string>();
   for (const candidate of inventory.containers) {

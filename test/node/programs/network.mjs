@@ -59,3 +59,7 @@ export async function call() {
 }
 
 export const secure = (url) => get(url, { ca: cert }).catch(({ code }) => code);
+
+export async function callsService(host) {
+  await (await fetch(`http://${process.env[host] ?? host}/`)).text();
+}

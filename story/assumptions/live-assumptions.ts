@@ -35,8 +35,8 @@ export class LiveAssumptions {
    * object, and a controller may start after its objects.
    */
   takeNew(objects = [...this.readObjects()].flat()): Assumption[] {
-    const { watched, all } = this.#reported;
-    const omissions = [...findOmissions(new Inventory(objects, this.#spec), { watched }), ...all];
+    const { watched, called, all } = this.#reported;
+    const omissions = [...findOmissions(new Inventory(objects, this.#spec), { watched, visited: [...called] }), ...all];
     const before = this.#found;
     const keyOf = ({ name, subject }: (typeof omissions)[number]) => `${name}:${subject}`;
     const fresh = omissions.filter((one) => before.has(keyOf(one)) && !this.#returned.has(keyOf(one)));

@@ -41,7 +41,7 @@ export function modelScopesOf(modules: Inventory['addons']): DeclareScope[] {
 
 /** What is known of a cluster besides its objects. */
 export interface OutsideUse {
-  /** The hosts to which traffic is sent. */
+  /** The hosts to which traffic is sent, and those that programs have called. */
   readonly visited?: readonly string[];
   /** The resources that a real controller watches. */
   readonly watched?: ReadonlySet<string>;

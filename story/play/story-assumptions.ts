@@ -49,7 +49,7 @@ export class StoryAssumptions {
   find({ story, manifests }: PreparedStory, unstarted: Iterable<TrafficPlan>, course?: RunCourse): Assumption[] {
     const { traffic = [] } = story;
     const inventory = new Inventory(this.versions, this.#spec);
-    const visited = traffic.map(({ to }) => parseTarget(to)?.host ?? '');
+    const visited = [...traffic.map(({ to }) => parseTarget(to)?.host ?? ''), ...this.recorder.called];
     const omissions: Omission[] = [
       ...[...unstarted].map(describeUnstarted),
       ...manifests.leftOut.map(({ title }): Omission => ({ name: 'left-out', subject: title })),

@@ -39,7 +39,15 @@ const release = {
   data: { release: 'CANARY-helm' },
 };
 const rotation = { stringData: { added: 'CANARY-patch' }, metadata: { annotations: { note: 'CANARY-patch' } } };
-const container = { envFrom: [{ secretRef: { name: 'login' } }], env: [{ name: 'API_TOKEN', value: 'in-plain-text' }] };
+const container = {
+  envFrom: [{ secretRef: { name: 'login' } }],
+  env: [
+    { name: 'CACHE_KEY', value: 'in-plain-text' },
+    { name: 'API_TOKEN', value: 'CANARY-variable' },
+    { name: 'QUEUE', value: 'amqp://app:CANARY@queue.example.com' },
+  ],
+  args: ['--password', 'CANARY-option'],
+};
 const objects = ([login, release, ...workload('web', { container })] as KubernetesObject[]).map((one) => ({
   ...one,
   metadata: { ...one.metadata, namespace: 'default' },
@@ -137,8 +145,8 @@ test.each(Object.keys(inputs))(
         .join(),
     ).toContain('DB_URL');
     expect(output.out).toContain('Secret values: because they are secret');
-    expect(output.out).toMatch(/^review .* may be confidential: environment variables of 1 object$/m);
-    expect(output.out).toMatch(/^review +named like credentials: API_TOKEN$/m);
+    expect(output.out).toMatch(/^review .* may be confidential: (?=.*commands).*environment variables of 1 object/m);
+    expect(output.out).toMatch(/^review +named like credentials: CACHE_KEY$/m);
     expect(await runTroupe(['run', 'story.yaml']), output.out + output.err).toBe(0);
   },
 );

@@ -1,4 +1,4 @@
-/** Keeps the contents of Secrets out of what an import writes, and finds what else in it may be confidential. */
+/** Keeps the contents of Secrets and passwords out of what an import writes, and finds what else may be confidential. */
 
 import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
@@ -6,37 +6,53 @@ import type { KubernetesObject, Secret } from '../../protocol/objects.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
 import { parseObjectName } from '../value-formats.ts';
+import { PasswordReplacer, placeholder } from './passwords.ts';
 import { findRecordedKind, type ObjectVersion, type SkippedObjects } from './recording.ts';
 
 const reason = 'because they are secret; only the names, types and keys of Secrets are kept';
+const passwordReason = `because they look like credentials; each is now "${placeholder}"`;
 const accountAnnotation = 'kubernetes.io/service-account.name';
 
-/** Returns versions of objects with blank Secrets. Each Secret is counted once. */
+/** Returns versions of objects with blank Secrets, and without passwords. Each is counted once. */
 export function withoutSecrets(versions: readonly ObjectVersion[], skipped: SkippedObjects): ObjectVersion[] {
   const counted = new Set<string>();
-  return versions.map((version) => {
+  const passwords = new PasswordReplacer();
+  const blanked = versions.map((version) => {
     const { object, key, isByCluster } = version;
-    if (object === undefined || !isSecret(object)) return version;
+    if (object === undefined) return version;
+    if (!isSecret(object)) return { ...version, object: passwords.replace(object) };
     const isFirst = isByCluster !== true && !counted.has(key) && counted.add(key);
     return { ...version, object: blankSecret(object, isFirst ? skipped : undefined) };
   });
+  countPasswords(passwords, skipped);
+  return blanked;
 }
 
-/** Returns a story, or a part of one, with blank Secrets at any depth, also in the steps that change them. */
+function countPasswords({ found: { size } }: PasswordReplacer, skipped: SkippedObjects | undefined): void {
+  if (size > 0) skipped?.add(passwordReason, size === 1 ? 'password' : 'passwords', size);
+}
+
+/** Returns a story, or a part of one, with blank Secrets and no passwords at any depth, also in the steps that change them. */
 export function withoutNestedSecrets<Value>(value: Value, skipped?: SkippedObjects): Value {
   const mapFields = (object: JsonObject, change: (inner: unknown, field: string) => unknown) =>
     Object.fromEntries(Object.entries(object).map(([field, inner]) => [field, change(inner, field)]));
+  const passwords = new PasswordReplacer();
   function blank(part: unknown, field = ''): unknown {
+    if (typeof part === 'string') return passwords.replaceInUrls(part);
     if (Array.isArray(part)) return part.map((item) => blank(item));
     if (!isJsonObject(part)) return part;
     if (isApiObject(part) && isSecret(part)) return blankSecret(part, skipped);
+    if (isApiObject(part)) return mapFields(passwords.replace(part), blank);
     if (field !== 'patch' && field !== 'label') return mapFields(part, blank);
     return mapFields(part, (change, name) => {
-      if (!isJsonObject(change) || parseObjectName(name)?.kind.kind !== 'Secret') return blank(change);
+      if (!isJsonObject(change) || parseObjectName(name)?.kind.kind !== 'Secret')
+        return blank(field === 'patch' ? passwords.replace(change) : change);
       return field === 'patch' ? blankContent(change, skipped) : mapFields(change, (label) => label && '');
     });
   }
-  return blank(value) as Value;
+  const blanked = blank(value) as Value;
+  countPasswords(passwords, skipped);
+  return blanked;
 }
 
 function isApiObject(value: JsonObject): value is JsonObject & KubernetesObject {
@@ -78,7 +94,7 @@ function blankContent({ type, immutable, data, stringData }: Partial<Secret>, sk
 
 /** The credentials of a registry must be JSON, and databases do not start with an empty password. */
 function placeholderFor(key: string): string {
-  return btoa(key.startsWith('.dockerc') ? '{}' : /pass|pwd/i.test(key) ? 'placeholder' : '');
+  return btoa(key.startsWith('.dockerc') ? '{}' : /pass|pwd/i.test(key) ? placeholder : '');
 }
 
 /** Says which parts of the written objects, lines or story may be confidential; nothing if they have no such parts. */
@@ -134,6 +150,8 @@ const credentialName = /(password|passwd|pass|pwd|secret|token|credentials?|[_.-
 
 /** Returns the name of each literal value in a map or a list. An argument has an empty one. */
 function namesIn(values: unknown): string[] {
-  if (!Array.isArray(values)) return isJsonObject(values) ? Object.keys(values).filter((key) => values[key]) : [];
-  return values.flatMap((item) => (!isJsonObject(item) ? '' : item.value ? String(item.name) : []));
+  const isLiteral = (value: unknown) => Boolean(value) && value !== placeholder;
+  if (!Array.isArray(values))
+    return isJsonObject(values) ? Object.keys(values).filter((key) => isLiteral(values[key])) : [];
+  return values.flatMap((item) => (!isJsonObject(item) ? '' : isLiteral(item.value) ? String(item.name) : []));
 }

@@ -94,3 +94,17 @@ test.each([
 ])('the password within %j is masked on its own', (secret) => {
   expect(maskOf(secret).hideIn('shop logs in with plum-teapot')).toBe('shop logs in with (masked)');
 });
+
+test.each(['x', 'Zq7x9', 'p@ss/word'])(
+  'an export has no password %s of a URL, whether or not a Secret has it',
+  (password) => {
+    const recordOf = (word: string) => {
+      const url = `postgres://app:${word}@db/app`;
+      const pod = { kind: 'Pod', metadata: {}, spec: { env: [{ name: 'URL', value: url }] } };
+      return { pod, env: { URL: url }, text: `cannot reach ${url} now`, other: 'http://db:80/@scope' };
+    };
+    for (const mask of [maskOf(password), new SecretMask({ isForExport: true })])
+      for (const hidden of [mask.hide(recordOf(password)), mask.hideInPage(recordOf(password))])
+        expect(hidden).toEqual(recordOf('(masked)'));
+  },
+);

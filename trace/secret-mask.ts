@@ -1,6 +1,7 @@
 /** Hides the values of Secrets in what is made to be shown or shared: in the Secrets, and where containers have copies. */
 
 import { getOrCreate } from '../protocol/memoize.ts';
+import { replaceUrlPasswords } from '../protocol/text/url-passwords.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import { messageOf } from './record-filter.ts';
 import { bytesOf, formLengthMin, formsOf, textOf } from './secret-forms.ts';
@@ -34,10 +35,16 @@ export class SecretMask {
   /** The words in the names of pods, nodes and Services. */
   readonly #nameWords = new Set<string>();
   #count = 0;
+  readonly #isForExport: boolean;
 
-  /** Whether a Secret with values has been seen. */
+  /** What is exported has no password in a URL, even if the run has no Secret. */
+  constructor({ isForExport = false } = {}) {
+    this.#isForExport = isForExport;
+  }
+
+  /** Whether there may be something to hide. */
   get hasValues(): boolean {
-    return this.#count > 0;
+    return this.#count > 0 || this.#isForExport;
   }
 
   /** Learns from a record, also from one that is not going to be shown. */
@@ -75,9 +82,13 @@ export class SecretMask {
     return this.#hide(value, 'outside') as Value;
   }
 
-  /** Returns a text without the values that are known. */
+  /** Returns a text without the values that are known, and without the passwords of URLs. */
   hideIn(text: string, keepsNames = false): string {
-    if (!this.hasValues) return text;
+    return replaceUrlPasswords(this.#hideForms(text, keepsNames), masked);
+  }
+
+  #hideForms(text: string, keepsNames: boolean): string {
+    if (this.#count === 0) return text;
     if (this.#values.has(text.trim())) return masked;
     let shown = '';
     let from = 0;
@@ -100,10 +111,10 @@ export class SecretMask {
   #hide(value: unknown, place: Place): unknown {
     if (typeof value === 'string') {
       if (place === 'value') return this.#learn(value);
-      if (place === 'page') return /\s/.test(value) ? this.hideIn(value, true) : value;
+      if (place === 'page' && /\s/.test(value)) return this.hideIn(value, true);
       // A short annotation, such as the revision 1, equals a value only by chance.
-      if (place === 'annotation') return value.length < formLengthMin ? value : this.hideIn(value);
-      return place === 'copy' ? this.hideIn(value) : value;
+      const isCopy = place === 'copy' || (place === 'annotation' && value.length >= formLengthMin);
+      return isCopy ? this.hideIn(value) : replaceUrlPasswords(value, masked);
     }
     if (typeof value !== 'object' || value === null) return value;
     if (value instanceof Uint8Array) {

@@ -1,7 +1,7 @@
 /** `troupe trace export`: writes a trace in a format that other tools can read. */
 
 import { chunksOf, streamOutput } from '../../cluster/files/output-file.ts';
-import { type OutputKind, outputKinds, privateMode } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { exportPage } from '../../page/exported/trace-export.ts';
 import { showAddons } from '../../page/statecharts/shown-addons.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
@@ -83,7 +83,7 @@ ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('
             })
           : exportTrace(reader, { ...request, format });
       if (output === undefined) for (const chunk of chunksOf(text)) printFileText(chunk);
-      else await streamOutput(output, kindOf(args['show-secrets'] === true), chunksOf(text));
+      else await streamOutput(output, outputKinds.export, chunksOf(text));
       const missing = missingLines(path, reader);
       for (const line of missing) printNote(line);
       return missing.length > 0 ? 1 : 0;
@@ -119,8 +119,4 @@ function resolveFormat(name: string | undefined, output: string | undefined): Fo
       ? 'troupe trace export needs a format'
       : `the format of ${output} cannot be inferred from its name`;
   throw new UsageError(problem, `add --format with one of ${names.join(', ')}`);
-}
-
-function kindOf(showsSecrets: boolean): OutputKind {
-  return showsSecrets ? { ...outputKinds.export, mode: privateMode } : outputKinds.export;
 }

@@ -58,8 +58,10 @@ export const outputKinds = {
   /** What a user's program has printed. */
   programLog: logOf('a log', /^$/, { mode: privateMode }),
   page: beginningWith('a page written by Troupe', pageBeginning),
+  /** No mask knows every password that a program prints or sends. */
   export: {
     name: 'the export of a trace',
+    mode: privateMode,
     recognizes: (head) => [pageBeginning, ...exportBeginnings].some((beginning) => beginning.test(head)),
   },
   junit: beginningWith('a JUnit report', /^(<\?xml[^>]{0,80}>\s{0,8})?<testsuites?[ >]/),

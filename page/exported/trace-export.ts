@@ -60,7 +60,7 @@ function* writePage(
 ): Generator<string> {
   const { selection, startMs, warn, folder, origin = given, addons = [], detailsMax = usualDetailsMax } = request;
   const mask = maskOf(reader, request);
-  const hide = <Value>(value: Value) => (mask?.hasValues ? mask.hide(value) : value);
+  const hide = <Value>(value: Value) => mask?.hide(value) ?? value;
   const hideInPage = <Value>(value: Value) => mask?.hideInPage(value) ?? value;
   const shown = hideInPage(story);
   const { header } = given;

@@ -78,7 +78,7 @@ export function exportTrace(reader: TraceReader, request: ExportRequest): Iterab
 /** Returns a mask that knows the Secrets of a whole trace, whatever part is exported; none if they are to be shown. */
 export function maskOf(reader: TraceReader, request: Omit<ExportRequest, 'format'>): SecretMask | undefined {
   if (request.showsSecrets) return undefined;
-  const mask = new SecretMask();
+  const mask = new SecretMask({ isForExport: true });
   const { toMs } = request.selection;
   if (reader.header?.source === 'hosts')
     for (const { value } of outlineOf(reader).openingObjects) mask.addObject(value);
@@ -88,11 +88,7 @@ export function maskOf(reader: TraceReader, request: Omit<ExportRequest, 'format
 
 /** Passes records on without the values of Secrets. */
 export function* maskedRecords(records: Iterable<TraceRecord>, mask: SecretMask | undefined): Generator<TraceRecord> {
-  for (const record of records) {
-    // Most runs have no Secret, and most records are messages. An input can have a Secret that no message has.
-    const isPlain = mask === undefined || (!mask.hasValues && record.what !== 'input.entered');
-    yield isPlain ? record : mask.hide(record);
-  }
+  for (const record of records) yield mask === undefined ? record : mask.hide(record);
 }
 
 /** Describes what a trace lacks because the trace was recorded at a lower level. */

@@ -48,7 +48,7 @@ export function initialStartUp(): StartUp {
 /** Returns whether these words of an error say that such a server cannot be reached. */
 export function isErrorOfAwaitedServer({ awaited, streams, latest }: StartUp, words: string, nowMs: number): boolean {
   if (!failurePatterns.some((pattern) => pattern.test(words))) return false;
-  const named = new Set(words.toLowerCase().match(/:\d+|[\w.-]*\w/g));
+  const named = new Set(words.toLowerCase().match(/:\d+|[\w-]+(?:\.[\w-]+)*/g));
   return [...awaited].some(([server, { untilMs, lastMs }]) => {
     if (nowMs >= untilMs) return false;
     if (addressPattern.test(words)) return named.has(typeof server === 'number' ? `:${server}` : server);

@@ -25,7 +25,7 @@ const pattern = fc
   .map(([not, start, names, end]) => `${not}${start}${names.join('/')}${end}`);
 const texts = fc.array(fc.array(pattern, { maxLength: 4 }), { minLength: 5, maxLength: 5 });
 
-test('the same files are ignored as by git check-ignore', () => {
+test('the same files are ignored as by git check-ignore', async () => {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'troupe-ignore-')));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const git = (args: readonly string[], input = '') => spawnSync('git', args, { cwd: root, input, encoding: 'utf8' });
@@ -38,7 +38,7 @@ test('the same files are ignored as by git check-ignore', () => {
   for (const file of files) write(file, '');
   git(['add', 'a/a/x.key']);
   let count = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (all) => {
       for (const [i, file] of ignoreFiles.entries()) write(file, `${all[i]?.join('\n')}\n`);
       const byGit = git(['check-ignore', '-z', '--stdin'], files.join('\0')).stdout.split('\0').filter(Boolean);

@@ -1,9 +1,9 @@
 /** Which failures of a search are findings, and which of them are the same one. */
 
-import { noCrashClaim } from '../../../story/invariants/cluster/crashes.ts';
 import { expect, test } from 'vitest';
 import type { StoryAction } from '../../../story/format/step.ts';
 import { clientsServed } from '../../../story/invariants/cluster/clients.ts';
+import { noCrashClaim } from '../../../story/invariants/cluster/crashes.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { DistinctFailures, type FindingReason, reasonOfFinding } from './distinct-failures.ts';
 

@@ -3,11 +3,9 @@
 import type { KernelProcess, KernelState } from '../../kernel/process-state.ts';
 import type { ValueMirror } from '../statecharts/value-mirror.ts';
 import type { RealProcess } from './real-process.ts';
-import type { StartUp } from './start-up.ts';
 
 export interface NodeState extends KernelState {
   readonly memory: RealProcess;
-  readonly startUp: StartUp;
   /** A Map with the contexts of its XState actors, by their names. It is in no trace. */
   contexts?: ValueMirror;
 }

@@ -4,8 +4,8 @@
  * with PostgreSQL.
  */
 
-import { unescapeToken } from '../../../../../protocol/subjects.ts';
 import { reportOmission } from '../../../../../protocol/assumptions.ts';
+import { unescapeToken } from '../../../../../protocol/subjects.ts';
 import { type AppContainerSelf, addTask } from '../state.ts';
 import type { OpenSocket } from './socket-state.ts';
 

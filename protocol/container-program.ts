@@ -326,6 +326,17 @@ export type ProgramPanic = {
   readonly ageMs: number;
 };
 
+/** The message of the log lines by which a process tells of the servers that it awaits at its start. */
+export const serverAwaited = 'server awaited';
+
+export type AwaitedServerNote = {
+  readonly pod: string;
+  /** A name that it looks up, or the number of a port. */
+  readonly server: string | number;
+  /** Whether it has reached the server, or has asked for it on behalf of a client. */
+  readonly isOver: boolean;
+};
+
 /** A file of a volume, and how long the process had run when it last read that. */
 export type PanicFile = { readonly path: string; readonly readAtMs: number };
 

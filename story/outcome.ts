@@ -202,6 +202,7 @@ export interface RunWarning {
     | 'dropped-client'
     | 'dropped-expectations'
     | 'never-served'
+    | 'never-reached'
     | 'refused'
     | 'addon-errors'
     | 'not-drained'

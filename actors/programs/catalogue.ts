@@ -146,6 +146,14 @@ const messaging: readonly RegistryImage[] = [
   }),
 ];
 
+/** The ports on which clients call databases and brokers. */
+export const dataServerPorts: ReadonlySet<number> = new Set(
+  [...databases, ...messaging]
+    .flatMap(({ workload }) => workload?.defaultPorts?.slice(0, 1) ?? [])
+    // These are also the ports of much else.
+    .filter((port) => port !== 9000 && port !== 9090),
+);
+
 /** The index page of a web server's image. It is served as the page about the request, which shows the pod that has answered. */
 export const stockPage = '<h1>It works!</h1>\n';
 

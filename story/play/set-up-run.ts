@@ -135,6 +135,7 @@ export function setUpRun(
       if (isTraceNote(message)) return;
       warnings.crashLogs.handleLog(address, message);
       warnings.panics.handleLog(address, message, fields, atMs - startMs);
+      warnings.servers.handleLog(message, fields, atMs);
       warnings.handleAssertions(message, fields);
       warnings.clients.handleLog(address, level, message, fields, atMs);
       // A single member of etcd always leads.

@@ -5,11 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { Random, seedOf } from '../../engine/hash/random.ts';
+import type { Verdict } from '../../story/verdict.ts';
 
 export interface DrawnService {
   readonly source: string;
   /** `refused` is what `troupe init` says in place of writing a story. */
-  readonly expected: 'passed' | 'failed' | { readonly refused: string };
+  readonly expected: Verdict | { readonly refused: string };
 }
 
 class Draws {
@@ -95,6 +96,16 @@ export const serviceKinds = {
     source: `${tcpServer(draw)}.listen(6379);`,
     expected: 'passed',
   }),
+  'a sound server whose telemetry has no collector': (draw) => {
+    const call = draw.of('net.connect(8125)', "net.connect(4318, 'otel-collector')", 'net.connect(9125)');
+    return { source: `${call}.on('error', () => {});\n${httpServer(draw, soundAnswer(draw))}`, expected: 'passed' };
+  },
+  'a server that serves without its database': (draw) => {
+    const call = `net.connect(${draw.of('5432', "27017, 'localhost'", "7000, 'db'", "6379, '10.9.8.7'")})`;
+    const attempt = `() => ${call}.on('error', () => {})`;
+    const connecting = draw.of(`(${attempt})();`, `setInterval(${attempt}, ${draw.between(1, 5)}_000);`);
+    return { source: `${connecting}\n${httpServer(draw, soundAnswer(draw))}`, expected: 'incomplete' };
+  },
   'a sound worker': (draw) => ({
     source: `setInterval(() => console.log('job', ++count), ${draw.between(500, 20_000)});`,
     expected: 'passed',

@@ -6,6 +6,7 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { exitCodeOf } from '../../cli/shared/exit-codes.ts';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 import { drawService, packageWith, serviceKinds } from './drawn-services.ts';
@@ -26,7 +27,7 @@ test.each(kinds.flatMap((kind) => seeds.map((seed) => [kind, seed] as const)))('
     return;
   }
   expect(code, `${source}\n${output.err}`).toBe(0);
-  expect(await run(folder), `${source}\n${output.out}`).toBe(expected === 'passed' ? 0 : 1);
+  expect(await run(folder), `${source}\n${output.out}`).toBe(exitCodeOf[expected]);
 });
 
 test.each([

@@ -1,6 +1,6 @@
 /** A Node.js program that has crashed, or could not do its work, passes at no entrance. */
 
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -18,27 +18,7 @@ const folder = realpathSync(mkdtempSync(join(tmpdir(), 'troupe-verdicts-')));
 afterAll(() => rmSync(folder, { recursive: true }));
 const script = join(folder, 'main.js');
 writeFileSync(join(folder, 'package.json'), '{ "name": "app" }');
-writeFileSync(
-  script,
-  `const net = require('node:net');
-  const connect = (use) => {
-    const socket = net.connect(80, 'db', () => use(socket)).on('error', () => setTimeout(connect, 500, use));
-  };
-  const ways = {
-    logsIn: () => connect((socket) => socket.write(Buffer.from([0, 0, 0, 8, 0, 3, 0, 0]))),
-    sendsLine: () => connect((socket) => socket.write('*1\\r\\n$4\\r\\nINFO\\r\\n')),
-    awaitsGreeting: () => connect(() => {}),
-    checksPort: () => connect((socket) => socket.destroy()),
-    hasSpareConnection: () => connect((socket) => socket.write('GET / HTTP/1.1\\r\\nHost: db\\r\\n\\r\\n', () => connect(() => {}))),
-    readsProc: () => require('node:fs').readFile('/proc/1/stat', () => {}),
-    usesTls: () => fetch('https://api.example.com/').catch(() => setTimeout(ways.usesTls, 500)),
-    throws: () => setTimeout(() => undefined.id, 11000),
-    exits: () => setTimeout(() => process.exit(1), 11000),
-    idles: () => {},
-  };
-  ways[process.env.WAY]();
-  setInterval(() => {}, 1e6);`,
-);
+copyFileSync(join(import.meta.dirname, 'programs/verdicts.cjs'), script);
 
 const images = [{ image: 'app', workload: { node: script } }];
 
@@ -60,6 +40,7 @@ test.each<[string, object, string]>([
   ['awaitsGreeting', {}, 'incomplete'],
   ['awaitsGreeting', { assume: ['protocols'] }, 'passed'],
   ['awaitsGreeting', { expect: [{ nodes: { count: 2 } }] }, 'failed'],
+  ['lacksDatabase', {}, 'incomplete'],
   ['checksPort', {}, 'passed'],
   ['hasSpareConnection', {}, 'passed'],
   ['readsProc', {}, 'passed'],

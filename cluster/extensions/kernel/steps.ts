@@ -1,8 +1,9 @@
 /** The steps of a process. In each it runs until all of it waits, and no virtual time passes. */
 
+import { type AwaitedServerNote, serverAwaited } from '../../../protocol/container-program.ts';
 import { resultOf } from './files/call-errors.ts';
 import type { Frame } from './network/frames.ts';
-import { noteReceived } from './network/start-up.ts';
+import { noteReceived, takeWaitChanges } from './network/start-up.ts';
 import { ageOf, type KernelProcess, type KernelState, wake } from './process-state.ts';
 
 /** What runs the programs of one language on the kernel. */
@@ -26,6 +27,8 @@ export function step<State extends KernelState>(
   if (state.hasEnded || state.isHung) return;
   noteReceived(state.startUp, state.inbox, ageOf(process));
   runtime.run(process, state.inbox.splice(0));
+  for (const change of takeWaitChanges(state.startUp))
+    process.actor.log('debug', serverAwaited, { ...change, pod: process.input.pod } satisfies AwaitedServerNote);
   if (!state.hasEnded) setTimer(process, runtime.sleepMsMin);
 }
 

@@ -5,7 +5,14 @@ import { findIncompleteCauses, hasFailed, incompleteOf, keyOfCause } from '../..
 import type { Trial } from '../trial/run-trial.ts';
 
 /** Faults and short runs bring these about, so they count only if no run is without them. */
-const ofAllRuns: readonly string[] = ['no-subject', 'unchecked', 'never-served', 'clients-unchecked', 'traffic'];
+const ofAllRuns: readonly string[] = [
+  'no-subject',
+  'unchecked',
+  'never-served',
+  'never-reached',
+  'clients-unchecked',
+  'traffic',
+];
 
 export class SearchGaps {
   readonly #dropped: readonly RunWarning[];

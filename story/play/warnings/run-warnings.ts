@@ -8,6 +8,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { CrashLogs } from './crash-logs.ts';
 import { Panics } from './panics.ts';
 import { StuckClients } from './stuck-clients.ts';
+import { UnreachedServers } from './unreached-servers.ts';
 import { type EndOfRun, findUnserved } from './unserved-workloads.ts';
 import { isCrash, WorkloadHistories } from './workload-histories.ts';
 
@@ -21,6 +22,7 @@ export class RunWarnings {
   readonly workloads = new WorkloadHistories();
   readonly crashLogs = new CrashLogs();
   readonly panics = new Panics();
+  readonly servers = new UnreachedServers();
   readonly clients: StuckClients;
   /** Those about steps and claims, until now. */
   readonly added: RunWarning[] = [];
@@ -61,6 +63,7 @@ export class RunWarnings {
     const warnings = [
       ...this.added,
       ...(hasPassed ? findUnserved(context, this.workloads) : []),
+      ...this.servers.find(context.engine.now()),
       ...this.clients.find(),
     ];
     const crashLogs = hasPassed ? [] : this.crashLogs.latest;

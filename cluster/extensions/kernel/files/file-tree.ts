@@ -14,6 +14,7 @@ import { isSizeOnly } from '../../../../protocol/files/file-content.ts';
 import { bytesWithBlocks, emptyFile, pagesOf } from '../../../../protocol/files/pages.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { withAuthority } from '../api/authority.ts';
+import { reportLeftOut } from '../output.ts';
 import { ageOf, type KernelProcess } from '../process-state.ts';
 import { type CallError, check, fail } from './call-errors.ts';
 import type { FileState, KnownInode } from './file-state.ts';
@@ -49,7 +50,7 @@ export class FileTree {
 
   /** Names something that is not simulated, and fails. */
   refuse(what: string, error: CallError = 'Function not implemented'): never {
-    this.process.notSimulated(what);
+    reportLeftOut(this.process, what);
     fail(error);
   }
 

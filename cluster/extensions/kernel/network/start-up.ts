@@ -32,6 +32,8 @@ interface AwaitedServer {
 /** A server is a name that is looked up, or the number of a port. */
 export interface StartUp {
   readonly awaited: Map<string | number, AwaitedServer>;
+  /** The servers of which the run has heard, and whether the wait for each was over by then. */
+  readonly told: Map<string | number, boolean>;
   /** The servers of its open streams, if it has awaited them. */
   readonly streams: Map<number, string | number>;
   /** The server that it has last asked for or heard from, unless a client has come since. */
@@ -42,7 +44,14 @@ export interface StartUp {
 }
 
 export function initialStartUp(): StartUp {
-  return { awaited: new Map(), streams: new Map(), latest: undefined, hasHadClient: false, isServing: false };
+  return {
+    awaited: new Map(),
+    told: new Map(),
+    streams: new Map(),
+    latest: undefined,
+    hasHadClient: false,
+    isServing: false,
+  };
 }
 
 /** Returns whether these words of an error say that such a server cannot be reached. */
@@ -54,6 +63,16 @@ export function isErrorOfAwaitedServer({ awaited, streams, latest }: StartUp, wo
     if (addressPattern.test(words)) return named.has(typeof server === 'number' ? `:${server}` : server);
     return server === latest && (nowMs - lastMs <= backOffMs || [...streams.values()].includes(server));
   });
+}
+
+/** Returns the waits that have begun or ended since the last call. */
+export function takeWaitChanges({ awaited, told }: StartUp): { server: string | number; isOver: boolean }[] {
+  const changes = [];
+  for (const server of awaited.keys()) if (!told.has(server)) changes.push({ server, isOver: false });
+  for (const [server, isOver] of told)
+    if (!isOver && awaited.get(server)?.untilMs !== Number.POSITIVE_INFINITY) changes.push({ server, isOver: true });
+  for (const { server, isOver } of changes) told.set(server, isOver);
+  return changes;
 }
 
 /** Follows a frame that the process sends. */

@@ -4,7 +4,6 @@ import { dirname, sep } from 'node:path';
 import type { BuiltInProcess, BuiltInProgram } from '../../../../actors/programs/built-in-program.ts';
 import type { Handlers, Process, Program, Socket } from '../../../../actors/programs/program.ts';
 import { AddonError } from '../../../../protocol/addon-error.ts';
-import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { type ProgramPanic, programPanicked } from '../../../../protocol/container-program.ts';
 import { checkedProcess, logLines, type ProcessAccount, type WrappedNote } from './checked-process.ts';
 import { Escape } from './escapes.ts';
@@ -33,7 +32,7 @@ const partsPerCall = 200;
 
 /** Returns a user's program as one that containers can run, under the name by which images know it. */
 export function guardProgram(name: string, program: Program, files: AddonFiles): BuiltInProgram {
-  const guard = new ProgramGuard(name, program, files);
+  const guard = new ProgramGuard(program, files);
   const guarded: BuiltInProgram<GuardedState, WrappedNote> = {
     name,
     isLoaded: true,
@@ -78,12 +77,10 @@ export function guardProgram(name: string, program: Program, files: AddonFiles):
 }
 
 class ProgramGuard {
-  readonly #name: string;
   readonly #program: Program;
   readonly #files: AddonFiles;
 
-  constructor(name: string, program: Program, files: AddonFiles) {
-    this.#name = name;
+  constructor(program: Program, files: AddonFiles) {
     this.#program = program;
     this.#files = files;
   }
@@ -165,10 +162,6 @@ class ProgramGuard {
     const trace = frames.map((frame) => frame.replace(folder, '').replace(/:\d+(\)?)$/, '$1'));
     const advice = fix === '' ? [] : [`fix: ${fix}`];
     logLines(process, [what, ...trace, ...advice].join('\n'), 'stderr');
-    const place = trace[0]?.split(/[ (]/).at(-1)?.replace(/\)$/, '') ?? this.#name;
-    const error = `${what.split('\n')[0]}${advice.map((line) => `; ${line}`).join('')}`;
-    const text = `an exception at ${place} is taken as a crash of the container ${process.input.config.name}: ${error}`;
-    reportOmission(process.actor, { name: 'programs', subject: place, text, code: 'crash' });
     process.actor.log('warn', programPanicked, {
       pod: process.input.pod,
       text: `exception: ${what.split('\n')[0]}`,

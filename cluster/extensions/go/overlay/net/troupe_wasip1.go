@@ -32,6 +32,8 @@ func troupeFD(network string, family int, s TroupeSocket) *netFD {
 // socket is behind every way to dial and to listen.
 func socket(ctx context.Context, network string, family, sotype, proto int, ipv6only bool, laddr, raddr sockaddr, control func(context.Context, string, string, syscall.RawConn) error) (*netFD, error) {
 	switch {
+	case family == syscall.AF_UNIX && sotype == syscall.SOCK_DGRAM:
+		runtime.TroupeOmit("a Unix datagram socket between processes")
 	case family == syscall.AF_UNIX:
 		runtime.TroupeOmit("a Unix socket between processes")
 	case sotype == syscall.SOCK_RAW:

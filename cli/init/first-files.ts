@@ -100,7 +100,10 @@ export function storyDate(): string {
 
 /** Returns the lines of a story with that date. */
 export function dateLines(): string {
-  return `# The cluster's clocks start here. Certificates and tokens must be valid at that time.\ndate: ${storyDate()}`;
+  return `# The cluster's clocks start here. Certificates and tokens must be valid at that time.
+date: ${storyDate()}
+# What the run may assume. With date, it may use the clock of a live cluster.
+assume: [date]`;
 }
 
 /** The path of its manifests. */

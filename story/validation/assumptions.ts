@@ -8,12 +8,15 @@ import type { Story } from '../format/story.ts';
 import { strictNames } from '../play/warning-verdicts.ts';
 import type { YamlSource } from '../yaml-source.ts';
 
+/** With `date`, a story runs on a live cluster, which has its own clock. */
+const otherNames = [...strictNames, 'date'];
+
 /** Returns a mistake for each entry of `assume` that names no assumption. */
 export function findUnknownAssumptions(source: YamlSource, { assume = [] }: Story): Mistake[] {
   return assume.flatMap((entry, i) => {
     const name = textBefore(entry, ':');
-    if (assumptionNames.some((known) => known === name) || strictNames.includes(entry)) return [];
-    const close = closestWord(name, [...assumptionNames, ...strictNames]);
+    if (assumptionNames.some((known) => known === name) || otherNames.includes(entry)) return [];
+    const close = closestWord(name, [...assumptionNames, ...otherNames]);
     const fix =
       close === undefined ? 'use a name that the run prints, such as unknown-images' : `did you mean "${close}"?`;
     return [source.mistake(['assume', i], `there is no assumption "${name}"`, fix)];

@@ -54,8 +54,9 @@ export function findMisfits(story: Story, found: FoundCluster): Misfit[] {
   const { spec, hosts } = found;
   const misfits = [...nodeMisfits(story, wanted, spec), ...controlPlaneMisfits(wanted, found)];
   const refuse = (field: string, what: string, fix?: string) => misfits.push({ field, what, ...(fix && { fix }) });
-  // The date of recorded changes says when they happened. Any other story has chosen its date, and depends on it.
-  if (story.date !== undefined && allActions(story).every(([, { play }]) => play === undefined))
+  // The date of recorded changes says when they happened. Any other story depends on its date, unless it accepts another.
+  const needsDate = !story.assume?.includes('date') && allActions(story).every(([, { play }]) => play === undefined);
+  if (story.date !== undefined && needsDate)
     refuse('date', 'a story cannot set the clock of a live cluster', inVirtualTime);
   if (story.cluster?.servers !== undefined)
     refuse('cluster.servers', 'a live cluster calls real servers, not functions of a story', inVirtualTime);

@@ -16,6 +16,8 @@ export interface FirstStart extends WatcherReport {
   /** Undefined if it has kept running. */
   readonly exitCode: number | undefined;
   readonly lastLines: readonly string[];
+  /** Whether it has printed the same error again and again. */
+  readonly isRetrying: boolean;
 }
 
 /** For so long it is watched. */
@@ -67,5 +69,23 @@ export function startOnce(script: string, words: readonly string[], env: Variabl
   const report: WatcherReport = json === undefined ? { ports: [], peers: {} } : JSON.parse(json);
   const lines = (state?.log ?? []).map((line) => readableLine(line).text);
   const lastLines = lines.filter((text) => !text.includes(reportMark) && !/^\s*(at |$)/.test(text)).slice(-linesMax);
-  return { ...report, unknownNames: [...unknownNames], exitCode: state?.ended?.exitCode, lastLines };
+  return {
+    ...report,
+    unknownNames: [...unknownNames],
+    exitCode: state?.ended?.exitCode,
+    lastLines,
+    isRetrying: hasRepeatedError(lines),
+  };
+}
+
+const errorPattern =
+  /error|fail|unable|cannot|could not|retrying|reconnect|not (ready|set|defined)|waiting for (the )?(db|database|broker|connection)/i;
+/** As in `0 errors` or `"failed":0`. */
+const noErrorPattern = /\b(0|no) (error|fail)\w*|(errors?|failed|failures)"? ?[:=] ?(0|null|false)/gi;
+
+function hasRepeatedError(lines: readonly string[]): boolean {
+  const errors = lines.filter(
+    (line) => !line.includes(reportMark) && errorPattern.test(line.replace(noErrorPattern, '')),
+  );
+  return [...Map.groupBy(errors, (line) => line.replace(/\d+/g, '')).values()].some(({ length }) => length > 2);
 }

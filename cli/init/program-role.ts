@@ -85,16 +85,15 @@ function refuseHidden({ address, port }: OpenedPort): RoleRefusal {
 function refuseWorker(start: FirstStart, missing: readonly string[]): RoleRefusal | undefined {
   const unreached = `could not reach ${joinNames(missing)}`;
   const addServer = `${anyway}. Then add what it calls to manifests.yaml, and set its address there`;
+  const correctLog = `correct what its log says. If it lacks settings, which belong in manifests.yaml: ${anyway}`;
   if (start.exitCode !== undefined)
     return {
       what: `it ${missing.length > 0 ? `${unreached}, and ` : ''}exited with ${start.exitCode} before it opened a port${logOf(start)}`,
-      fix:
-        missing.length > 0
-          ? addServer
-          : `correct what its log says. If it lacks settings, which belong in manifests.yaml: ${anyway}`,
+      fix: missing.length > 0 ? addServer : correctLog,
     };
-  if (missing.length === 0) return undefined;
-  return { what: `it ${unreached}, and opened no port in ${watchedMinutes} minutes${logOf(start)}`, fix: addServer };
+  const noPort = `opened no port in ${watchedMinutes} minutes${logOf(start)}`;
+  if (missing.length > 0) return { what: `it ${unreached}, and ${noPort}`, fix: addServer };
+  return start.isRetrying ? { what: `it kept printing the same error, and ${noPort}`, fix: correctLog } : undefined;
 }
 
 function logOf({ lastLines }: FirstStart): string {

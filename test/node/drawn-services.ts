@@ -107,7 +107,7 @@ export const serviceKinds = {
     return { source: `${connecting}\n${httpServer(draw, soundAnswer(draw))}`, expected: 'incomplete' };
   },
   'a sound worker': (draw) => ({
-    source: `setInterval(() => console.log('job', ++count), ${draw.between(500, 20_000)});`,
+    source: `setInterval(() => console.log('${draw.of('job', 'waiting for jobs', '0 errors in batch', 'failed=0 done=')}', ++count), ${draw.between(500, 20_000)});`,
     expected: 'passed',
   }),
   'a server that is broken from the start': (draw) => brokenWhen(draw, 'true'),
@@ -134,6 +134,13 @@ export const serviceKinds = {
     );
     const attempt = `try { (${call}).on('error', () => {}); } catch {}`;
     return { source: `for (;;) { ${attempt} await sleep(${draw.between(1, 30)}_000); }`, expected: { refused } };
+  },
+  'a server that retries without a call': (draw) => {
+    const line = draw.of("'retry', new Error('the URI is undefined')", "'could not connect, attempt', ++count");
+    return {
+      source: `setInterval(() => console.log(${line}), ${draw.between(1, 60)}_000);`,
+      expected: { refused: 'kept printing the same error' },
+    };
   },
   'a server that no client can use': (draw) => {
     const [source, refused] = draw.of(

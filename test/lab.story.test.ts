@@ -168,7 +168,9 @@ expect:
 
   const passing = troupe('lab', 'shrink', 'late.yaml', '--set', 'expect=[]', '--jobs', '1');
   expect(passing.status).toBe(1);
-  expect(passing.stderr).toMatch(/^late.yaml: passes with seed 1: there is nothing to shrink\n {4}fix: find a seed/m);
+  expect(passing.stderr).toMatch(
+    /^late.yaml: does not fail with seed 1: there is nothing to shrink\n {4}fix: find a seed/m,
+  );
 });
 
 /** Returns the process ids of a process's children. */

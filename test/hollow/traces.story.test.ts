@@ -34,7 +34,8 @@ test.each([{ crash: { node: 'node-3' } }, { cut: { node: 'node-4' } }, { crash: 
     const imported = join(folder, 'imported.yaml');
     const cluster = { nodes: [{ count: 1 }, { count: 5, hollow: true }] };
     const steps = [{ at: '1m', ...fault, for: '70s' }];
-    writeFileSync(story, JSON.stringify({ name: 'mixed', cluster, manifests: [web], story: steps, end: '3m' }));
+    const fields = { cluster, manifests: [web], story: steps, end: '3m', assume: ['hollow-nodes'] };
+    writeFileSync(story, JSON.stringify({ name: 'mixed', ...fields }));
     expect(await troupe('run', story, '--quiet', '--record', trace, '--level', 'full')).toMatch(/^PASSED/m);
     expect(await troupe('trace', 'rerun', trace)).toMatch(/^SAME/m);
     expect(await troupe('trace', 'replay', trace)).toMatch(/^SAME/m);

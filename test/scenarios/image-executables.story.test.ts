@@ -66,6 +66,7 @@ beforeAll(() => {
   const workload = { executables: { '/usr/bin/tool': tool }, entrypoint: ['/usr/bin/tool'], cmd: ['say', 'default'] };
   world = cluster({
     nodes: 1,
+    allowPanics: ['broken'],
     images: [
       { image: 'tool', workload },
       { image: `${agnhost}:own`, workload: { exitAfterMs: 1, exitCode: 9 } },

@@ -211,19 +211,13 @@ describe('a mistake in a program', () => {
       ...Object.keys(mistakes).map((name) => podOf(name, { ports: [{ containerPort: 80 }] })),
       podOf('annotated', {}, {}, { annotations }),
     ]);
-    world.runFor('30s');
+    expect(() => world.runFor('30s')).toThrow(/no program crashes: pod\/throws: .*wrong\.ts:3/);
   });
 
   test.each(Object.entries(mistakes))('crashes its container, and says why: %s', (name, [, message]) => {
     expect(endOf(world, name)?.exitCode).toBe(1);
     expect(linesOf(world, name).join('\n')).toMatch(message);
     expect(linesOf(world, name).join()).not.toContain(folder);
-  });
-
-  test('is among the assumptions of the run', () => {
-    expect(world.assumptions.find(({ name }) => name === 'programs')?.items.map(({ name }) => name)).toContain(
-      'programs:wrong.ts:3',
-    );
   });
 
   test('an annotation loads no module', () => {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect } from 'vitest';
 import { stringify } from 'yaml';
+import { exitCodeOf } from '../../cli/shared/exit-codes.ts';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 import type { WhyAnswer } from '../../replay/why/answers.ts';
@@ -23,7 +24,8 @@ export function storyAsker() {
   ): Promise<WhyAnswer & { settings: SettingsAnswer; lines: string[] }> => {
     const text = stringify({ name: 'a test', cluster: { nodes: 2 }, ...story }, { aliasDuplicateObjects: false });
     writeFileSync(file, text);
-    expect(await runTroupe(['run', file, '--quiet', '--record', trace]), output.err).toBeLessThan(2);
+    const code = await runTroupe(['run', file, '--quiet', '--record', trace]);
+    expect(Object.values(exitCodeOf), output.err).toContain(code);
     output.out = '';
     expect(await runTroupe(['trace', 'why', trace, '--json', ...args]), output.err).toBe(0);
     const { incidents = [], answers } = JSON.parse(output.out);

@@ -1,5 +1,6 @@
 /** Decides whether and how `troupe trace why` can play the run of a trace again. */
 
+import { runOnce } from '../../lab/runs/trial/run-once.ts';
 import { parseRecordedStory } from '../../replay/incident/recorded-story.ts';
 import { describeVersions, isOneOfHosts, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { problemOfAddons } from '../../replay/rerun/recorded-addons.ts';
@@ -10,6 +11,8 @@ import { InputReruns } from '../../replay/why/reruns/input-reruns.ts';
 import { unlessActorFails } from '../../replay/why/reruns/rerun-reader.ts';
 import type { Reruns } from '../../replay/why/reruns/reruns.ts';
 import { StoryReruns } from '../../replay/why/reruns/story-reruns.ts';
+import type { IncompleteRun } from '../../story/outcome.ts';
+import { silentReporter } from '../../story/play/run-reporter.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { printNote, printProgress } from '../shared/terminal.ts';
 
@@ -55,4 +58,13 @@ export function rerunsOf(run: RecordedRun, failed: FailedRequests): Reruns {
   if (last && 'fingerprint' in last && last.fingerprint === reruns?.recorded.outcome.fingerprint) return reruns;
   printNote(`The story in ${run.path} cannot be played as it was recorded, so its expectations are not checked.`);
   return new InputReruns(run, failed);
+}
+
+/** Returns why the story of a run was incomplete. A trace has no verdict, so the story is played again. */
+export function findIncomplete({ header, entries }: RecordedRun): IncompleteRun | undefined {
+  if (header.story === undefined || header.isSupervised || header.changes?.length) return undefined;
+  const script = parseRecordedStory(header);
+  const outcome = script && runOnce(script, silentReporter).outcome;
+  const last = entries.at(-1);
+  return last && 'fingerprint' in last && last.fingerprint === outcome?.fingerprint ? outcome.incomplete : undefined;
 }

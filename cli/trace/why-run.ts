@@ -11,8 +11,10 @@ import {
 import type { TestedAnswer } from '../../replay/why/reruns/tested-answers.ts';
 import { incidentSymptom, writeSymptoms } from '../../replay/why/symptoms/request-symptoms.ts';
 import { otherSymptoms } from '../../replay/why/symptoms/trace-symptoms.ts';
-import { printJson, printLine } from '../shared/terminal.ts';
+import { printIncomplete } from '../../story/report/incomplete-lines.ts';
+import { printJson, printLine, terminalOutput } from '../shared/terminal.ts';
 import { answerSymptoms, type WhyOptions } from './why-answers.ts';
+import { findIncomplete } from './why-reruns.ts';
 
 type TestedIncident = Partial<ReconstructedAnswer> & RequestIncident;
 
@@ -40,6 +42,7 @@ export function printWholeRun(
     printJson(JSON.stringify(jsonOf(failed, answers, run !== undefined && options.prove === true)));
     return undefined;
   }
+  if (run !== undefined && answers.length === 0) printIncomplete(terminalOutput(), findIncomplete(run));
   if (failed.count === 0 && writeSymptoms(facts).length === 0) printLine('No request has failed in this trace.');
   return incidents[0]?.requests[0];
 }

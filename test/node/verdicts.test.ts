@@ -76,6 +76,16 @@ describe('troupe run', () => {
     expect(accepted).toBe('[node, protocols]');
     expect(await runTroupe(['run', file, '--quiet', '--set', `assume=${accepted}`])).toBe(0);
   });
+
+  test('records a trace in which troupe trace why finds the cause again', async () => {
+    const file = join(folder, 'story.yaml');
+    const trace = join(folder, 'run.troupe');
+    writeFileSync(file, textOf('idles', { expect: [{ pods: { matching: 'app=bd', count: 0 } }] }));
+    expect(await runTroupe(['run', file, '--quiet', '--record', trace])).toBe(3);
+    output.out = '';
+    expect(await runTroupe(['trace', 'why', trace])).toBe(0);
+    expect(output.out).toContain('checked nothing: there never was a pod with app=bd');
+  });
 });
 
 describe('cluster()', () => {

@@ -130,7 +130,7 @@ function ReportPage({ report }: { report: ReportContents }) {
       {summary.score.claims.length > 0 && (
         <Section
           title="What was expected"
-          about="The resilience score is the weighted share of these that held, averaged over all seeds. A run that could not finish, or violated an invariant, counts as 0%."
+          about="The resilience score is the weighted share of these that held, averaged over all seeds. A run that could not finish, is incomplete, or violated an invariant, counts as 0%."
         >
           <Expectations report={report} />
         </Section>

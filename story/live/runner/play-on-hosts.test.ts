@@ -50,6 +50,13 @@ expect:
     expect(next.passed).toBe(true);
   });
 
+  test('is incomplete if a claim has checked nothing, and runs at another date if it accepts that', () => {
+    const text = 'date: 2030-01-01T00:00:00Z\nassume: [date]\nexpect: [{ pods: { matching: app=wbe, count: 0 } }]';
+    const { passed, incomplete, live } = siteFor().play(storyOf(text));
+    expect([passed, incomplete?.assume]).toEqual([false, ['date', 'no-subject']]);
+    expect(live?.caveats.map(({ name }) => name)).toContain('date');
+  });
+
   test('counts the lifetime of a certificate from its own start, not from that of the cluster', () => {
     const cluster = 'cluster: { certificates: { scheduler.conf: 30s } }\n';
     const pod = (name: string) =>

@@ -153,7 +153,8 @@ export const commands = {
 
   // It ignores the steps of a story, so it must not take their missing effect for a finding.
   async explore(one) {
-    const printed = await one.troupe(['lab', 'explore', writeStory(one), '--runs', '1', '--jobs', '1', '--no-shrink']);
+    const story = writeStory(one, { assume: ['dropped-client', 'dropped-expectations', 'no-subject'] });
+    const printed = await one.troupe(['lab', 'explore', story, '--runs', '1', '--jobs', '1', '--no-shrink']);
     // The search leaves the steps out, so a claim that a step has removed something may check nothing. It must not fail.
     expect(printed).not.toMatch(/the step has had its effect(?!" checked nothing)/);
   },

@@ -48,6 +48,11 @@ describe('a workload that never came up', () => {
     expect(print(outcome).at(-1)).toMatch(/^PASSED {3}with 1 warning/);
   });
 
+  test('is not one that has run until a fault kept it from starting again', () => {
+    const story = [{ at: '20s', failPod: { pod: { matching: 'app=web' } } }];
+    expect(textsOf(play([deployment('web', script('sleep 999'))], { story, end: '60s' }))).toEqual([]);
+  });
+
   test.each<[boolean, object, object]>([
     [false, pending, { pods: { status: 'Pending' } }],
     [false, pending, { event: { reason: 'FailedScheduling' } }],

@@ -59,7 +59,7 @@ export class WorkloadHistories {
     // Two exits within one second have the same time, so the second does not look new.
     const crash = [...exits, ...(isLost ? stoppedContainersOf(pod) : [])].find((exit) => isCrash(pod, exit));
     if (crash !== undefined) history.crashes++;
-    history.hasServed = isDone || (crash === undefined ? isLost : wasReady && lengthOf(crash) >= servingMsMin);
+    history.hasServed = isDone || (crash === undefined ? isLost : wasReady && lengthOf(crash, before) >= servingMsMin);
     history.statuses.add(summarizePod(pod).status).add(pod.status?.phase ?? 'Pending');
     return exits;
   }
@@ -102,6 +102,9 @@ function stoppedContainersOf({ status }: Pod): ContainerExit[] {
   });
 }
 
-function lengthOf({ end: { startedAt, finishedAt } }: ContainerExit): number {
-  return startedAt && finishedAt ? Date.parse(String(finishedAt)) - Date.parse(String(startedAt)) : 0;
+/** Returns for how long a container has run. If it was restarted and could not start, only the pod's last version tells. */
+function lengthOf({ container, end: { startedAt, finishedAt } }: ContainerExit, { status }: Pod): number {
+  const since =
+    status?.containerStatuses?.find(({ name }) => name === container)?.state?.running?.startedAt ?? startedAt;
+  return since && finishedAt ? Date.parse(String(finishedAt)) - Date.parse(String(since)) : 0;
 }

@@ -53,9 +53,9 @@ describe.skipIf(!hasGo)('a program with assertions', { timeout: 600_000 }, () =>
     expect(troupe(`lab run story.yaml --seeds 1..2 --no-shrink ${kill}`)).toMatch(failed);
   });
 
-  test('passes if the story allows the failure, and the run names the file that a tag leaves out', () => {
+  test('is incomplete if the story allows the failure, since a tag leaves out a file with assertions', () => {
     const output = troupeWith('v0.9.0')(`${search} --set explore.allowPanics=[once]`);
     expect(output).toContain('the assertions in example.com/asserting/debug.go are not checked');
-    expect(output).toMatch(/^PASSED/m);
+    expect(output).toMatch(/^INCOMPLETE.*assume: \[programs\]/ms);
   });
 });

@@ -223,6 +223,7 @@ describe.skipIf(!hasNatsServer).concurrent('seeds on workers', () => {
     expect(lab.trials).toEqual([lostTrial(1, 'SIGKILL'), trialOf(2)]);
     expect(formatMetrics(counts.metrics()).match(/^\w.*$/gm)).toEqual([
       'troupe_lab_seeds_total{result="failed"} 0',
+      'troupe_lab_seeds_total{result="incomplete"} 0',
       'troupe_lab_seeds_total{result="lost"} 3',
       'troupe_lab_seeds_total{result="passed"} 1',
       'troupe_lab_seeds_running 0',

@@ -8,7 +8,7 @@ import { newestBuild } from './cli/build/output-folder.mjs';
 
 const root = import.meta.dirname;
 /** The modules that users start or import. */
-const entries = ['cli/main', 'cli/testing-api', 'cluster/extensions/typescript/actors-api', 'bench/main'];
+const entries = ['cli/main', 'cli/testing-api', 'cluster/addons/actors-api', 'bench/main'];
 
 async function build(folder) {
   // Loaded only when there is something to build.

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { captureOutput } from './testing/captured-output.ts';
+import { captureOutput } from './shared/testing/captured-output.ts';
 import { runTroupe } from './troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-cli-'));

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { checkOutput, writeOutput } from '../cluster/files/output-file.ts';
-import { outputKinds } from '../cluster/files/output-kinds.ts';
+import { outputKinds } from '../engine/disk/output-kinds.ts';
 import { standIns } from './envtest/stand-ins.ts';
 import { refuseExtra, UsageError } from './shared/arguments.ts';
 import { defineCommand, outputFolder } from './shared/cli-command.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Packr } from 'msgpackr';
 import { afterAll, describe, expect, test } from 'vitest';
-import { captureOutput } from './testing/captured-output.ts';
+import { captureOutput } from './shared/testing/captured-output.ts';
 import { runTroupe } from './troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-import-'));

@@ -9,7 +9,7 @@ import { loadStory } from '../story/load-story.ts';
 import { workload } from '../story/testing/small-stories.ts';
 import { askForFacts } from './init/outage-questions.ts';
 import { triggerNames } from './init/outage-triggers.ts';
-import { captureOutput } from './testing/captured-output.ts';
+import { captureOutput } from './shared/testing/captured-output.ts';
 import { runTroupe } from './troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-init-'));

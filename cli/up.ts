@@ -1,9 +1,9 @@
 /** `troupe up`: starts a live cluster with an API server for kubectl, and runs it until the process is asked to end. */
 
 import { hostname } from 'node:os';
-import { outputKinds } from '../cluster/files/output-kinds.ts';
 import { loadManifests, ManifestError } from '../cluster/manifests/manifests.ts';
 import { defaultHostFolder } from '../deploy/hosts/host-folder.ts';
+import { outputKinds } from '../engine/disk/output-kinds.ts';
 import { checkDrillOptions, defaultTraceOf, drillArgs } from './drill/drill-options.ts';
 import { firstHostOptions, runFirstHost } from './hosts/first-host.ts';
 import {

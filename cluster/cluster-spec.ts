@@ -4,9 +4,9 @@ import type { RegistryImage } from '../protocol/container-program.ts';
 import type { CloudNodeGroup } from '../protocol/messages/cloud.ts';
 import { hostnameLabel, type NodeCapacity, type NodeConfig, troubleTaint } from '../protocol/node-config.ts';
 import { readGpus } from '../protocol/node-gpus.ts';
+import type { AddonModule } from '../runtimes/modules/addon-module.ts';
 import type { CertificateEnds } from './certificates/certificates.ts';
 import type { Settings } from './components.ts';
-import type { AddonModule } from './extensions/typescript/addon-module.ts';
 
 /** How many replicas of each control-plane component run; replica i of each runs on the machine `master-<i>`. */
 export interface ControlPlane {

@@ -40,11 +40,11 @@ import { FlagError, type Flags, type FlagValues, parseFlags } from '../protocol/
 import { getOrCreate } from '../protocol/memoize.ts';
 import { closestWord } from '../protocol/spelling.ts';
 import { defaultsOfVersion } from '../protocol/versions.ts';
-import type { AddonModule } from './extensions/typescript/addon-module.ts';
-import { schedulerOf, userAddonsOf } from './extensions/typescript/addon-parts.ts';
-import { type ChangedActor, changedActorsOf } from './extensions/typescript/changed-actors.ts';
-import { loadImageProgram } from './extensions/typescript/image-programs.ts';
-import { addonsOfModules } from './extensions/typescript/load-addons.ts';
+import type { AddonModule } from '../runtimes/modules/addon-module.ts';
+import { schedulerOf, userAddonsOf } from './addons/addon-parts.ts';
+import { type ChangedActor, changedActorsOf } from './addons/changed-actors.ts';
+import { loadImageProgram } from './addons/image-programs.ts';
+import { addonsOfModules } from './addons/load-addons.ts';
 
 /** The actors that no add-on brings or changes. */
 const coreDefinitions: readonly ActorDefinition[] = [

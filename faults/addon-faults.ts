@@ -1,10 +1,10 @@
 /** Finds and begins the faults that users' add-ons define. In browsers, `no-addon-faults.ts` takes the place of this module. */
 
-import type { AddonModule } from '../cluster/extensions/typescript/addon-module.ts';
-import { userAddonsOf } from '../cluster/extensions/typescript/addon-parts.ts';
+import { userAddonsOf } from '../cluster/addons/addon-parts.ts';
 import { ownField } from '../protocol/copy-object.ts';
 import { FlagError, parseFlags } from '../protocol/flags.ts';
 import { closestWord } from '../protocol/spelling.ts';
+import type { AddonModule } from '../runtimes/modules/addon-module.ts';
 import type { ActorFault } from './actor-faults.ts';
 import type { ComponentEntry } from './component-table.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext } from './fault-context.ts';

@@ -1,9 +1,9 @@
 /** The machines, zones and hosts of a live cluster, and the check that a fault names existing ones. */
 
-import type { AddonModule } from '../cluster/extensions/typescript/addon-module.ts';
 import type { CloudPart } from '../protocol/messages/cloud.ts';
 import { closestWord } from '../protocol/spelling.ts';
 import { nodeOf, unescapeToken } from '../protocol/subjects.ts';
+import type { AddonModule } from '../runtimes/modules/addon-module.ts';
 import { FaultError } from './fault-error.ts';
 import { type FaultTarget, isPlace, type PlaceTarget } from './fault-target.ts';
 import { completeAddress, type PlaceKind, parseTarget, placeKinds, type TargetNames } from './parse-target.ts';

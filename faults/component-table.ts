@@ -3,8 +3,8 @@
 import { type Addon, placeOf, tokenOf } from '../actors/addons/addon.ts';
 import type { ControlPlane } from '../cluster/cluster-spec.ts';
 import { componentsOf } from '../cluster/components.ts';
-import type { AddonModule } from '../cluster/extensions/typescript/addon-module.ts';
 import { ownField } from '../protocol/copy-object.ts';
+import type { AddonModule } from '../runtimes/modules/addon-module.ts';
 import { controlPlaneComponents, nodeComponents } from './fault-target.ts';
 
 /** A component, and where it runs. */

@@ -2,9 +2,9 @@
 
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { readAddonModule } from '../cluster/addons/load-addons.ts';
 import type { ClusterPart } from '../cluster/cluster-part.ts';
 import type { ClusterSpec } from '../cluster/cluster-spec.ts';
-import { readAddonModule } from '../cluster/extensions/typescript/load-addons.ts';
 import { machinesOf, parseFaultTarget, readCloudPart } from './cluster-inventory.ts';
 import { fieldsOfText, parameterFormats } from './fault-definition.ts';
 import { addressesOf, type FaultTarget, isAppContainers, isMachine, isPlace, isPod } from './fault-target.ts';

@@ -4,14 +4,9 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import {
-  type BinaryMark,
-  currentInterface,
-  releasedInterface,
-  withMark,
-} from '../cluster/extensions/go/build/binary.ts';
-import type { AddonModule } from '../cluster/extensions/typescript/addon-module.ts';
-import { binaryOf } from '../cluster/extensions/typescript/go-modules.ts';
+import { type BinaryMark, currentInterface, releasedInterface, withMark } from '../runtimes/go/build/binary.ts';
+import { binaryOf } from '../runtimes/go/modules.ts';
+import type { AddonModule } from '../runtimes/modules/addon-module.ts';
 import { deployment, play, textOf } from './assumptions/testing/small-app.ts';
 import { parseStory, type StoryOptions } from './parse-story.ts';
 import { writtenStory } from './story-addons.ts';

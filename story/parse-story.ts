@@ -2,12 +2,12 @@
 
 import { isAbsolute, join } from 'node:path';
 import { componentsOf } from '../cluster/components.ts';
-import type { AddonModule } from '../cluster/extensions/typescript/addon-module.ts';
 import { disk } from '../cluster/files/disk.ts';
 import type { Files } from '../cluster/files/files.ts';
 import type { KindLookup } from '../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { KubernetesObject } from '../protocol/objects.ts';
 import { InputError, type Mistake } from '../protocol/text/input-error.ts';
+import type { AddonModule } from '../runtimes/modules/addon-module.ts';
 import { type ChangesFile, checkChangesFile } from './changes/changes-file.ts';
 import { storyEnvironment } from './expression-environment.ts';
 import type { StoryAction } from './format/step.ts';

@@ -1,9 +1,9 @@
 /** The add-ons of a story's cluster: paths in its text, and loaded modules once it is read. */
 
 import { relative } from 'node:path';
-import { type AddonModule, languageDefaults, languageOf } from '../cluster/extensions/typescript/addon-module.ts';
-import { findAddonModule } from '../cluster/extensions/typescript/load-addons.ts';
+import { findAddonModule } from '../cluster/addons/load-addons.ts';
 import { InputError, type Mistake } from '../protocol/text/input-error.ts';
+import { type AddonModule, languageDefaults, languageOf } from '../runtimes/modules/addon-module.ts';
 import type { Story, StoryCluster } from './format/story.ts';
 import type { YamlSource } from './yaml-source.ts';
 

@@ -1,10 +1,10 @@
 /** The programs that a story's images name: paths in its text, and names with loaded modules once it is read. */
 
 import { isAbsolute, join } from 'node:path';
-import { type AddonModule, programNameOf } from '../cluster/extensions/typescript/addon-module.ts';
-import { loadUnchangedProgram, readProgramModule } from '../cluster/extensions/typescript/load-addons.ts';
+import { loadUnchangedProgram, readProgramModule } from '../cluster/addons/load-addons.ts';
 import type { RegistryImage } from '../protocol/container-program.ts';
 import { InputError } from '../protocol/text/input-error.ts';
+import { type AddonModule, programNameOf } from '../runtimes/modules/addon-module.ts';
 import type { StoryCluster } from './format/story.ts';
 
 const servers = [

@@ -14,7 +14,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { currentContextOf } from '../cli/live/kubeconfig-contexts.ts';
 import { parseUsers, writeUsers } from '../deploy/nats/users.ts';
 import { hasNatsServer, NatsServer } from '../engine/nats/testing/server.ts';
-import { RestClient } from '../lab/controller/harness/cluster/rest-client.ts';
+import { RestClient } from '../gateway/live/rest-client.ts';
 import type { Pod } from '../protocol/objects.ts';
 import { builtProgram } from './built.ts';
 import { eventually } from './hosts/eventually.ts';

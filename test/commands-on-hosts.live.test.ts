@@ -22,7 +22,7 @@ import { parseUsers, writeUsers } from '../deploy/nats/users.ts';
 import { hasNatsServer, NatsServer } from '../engine/nats/testing/server.ts';
 import { optionName } from '../faults/fault-definition.ts';
 import { faultKinds } from '../faults/kinds/fault-catalog.ts';
-import { RestClient, type RestError } from '../lab/controller/harness/cluster/rest-client.ts';
+import { RestClient, type RestError } from '../gateway/live/rest-client.ts';
 import { isReady } from '../protocol/kubernetes/conditions.ts';
 import type { KubernetesObject, Node, Pod } from '../protocol/objects.ts';
 import { builtProgram } from './built.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { captureOutput } from '../cli/testing/captured-output.ts';
+import { captureOutput } from '../cli/shared/testing/captured-output.ts';
 import { CONTROL, SYSTEM } from '../engine/core/envelope.ts';
 import type { StateValue } from '../engine/statechart/chart.ts';
 import { describeState } from '../engine/statechart/state-name.ts';

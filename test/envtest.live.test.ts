@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { reservePort } from '../engine/nats/testing/reserved-port.ts';
 import { issueClientCertificate, type KeyedCertificate } from '../gateway/certificates/authority.ts';
 import { makeCredentials } from '../gateway/live/credentials.ts';
-import { RestClient } from '../lab/controller/harness/cluster/rest-client.ts';
+import { RestClient } from '../gateway/live/rest-client.ts';
 import { builtProgram } from './built.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-envtest-test-'));

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { captureOutput } from '../cli/testing/captured-output.ts';
+import { captureOutput } from '../cli/shared/testing/captured-output.ts';
 import type { RunDiagrams } from '../page/diagram/run-diagrams.ts';
 import { diagramsOfTrace } from '../page/diagram/trace-diagrams.ts';
 import { storyOfTrace } from '../page/recorded/trace-page.ts';

@@ -10,7 +10,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { captureOutput } from '../cli/testing/captured-output.ts';
+import { captureOutput } from '../cli/shared/testing/captured-output.ts';
 import { runTroupe } from '../cli/troupe.ts';
 import type { Clock } from '../engine/event-loop/clock.ts';
 import { VirtualTime } from '../engine/testing/virtual-time.ts';

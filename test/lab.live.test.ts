@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { SeedProgress } from '../cli/lab/progress.ts';
-import { captureOutput } from '../cli/testing/captured-output.ts';
+import { captureOutput } from '../cli/shared/testing/captured-output.ts';
 import { runTroupe } from '../cli/troupe.ts';
 import { silentLog } from '../deploy/log/log.ts';
 import { builtProgram } from './built.ts';

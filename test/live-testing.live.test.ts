@@ -9,7 +9,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { TestCluster } from '../lab/controller/harness/cluster/test-cluster.ts';
+import type { TestCluster } from '../cli/testing/live/test-cluster.ts';
 import { builtProgram } from './built.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';

@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { hasNatsServer, NatsServer } from '../engine/nats/testing/server.ts';
-import { RestClient } from '../lab/controller/harness/cluster/rest-client.ts';
+import { RestClient } from '../gateway/live/rest-client.ts';
 import { builtProgram } from './built.ts';
 
 const main = join(builtProgram(), 'cli', 'main.js');

@@ -28,7 +28,7 @@ import type { Argument, CliCommand } from '../cli/shared/cli-command.ts';
 import { checkOutputs, takesPath } from '../cli/shared/output-files.ts';
 import { runTroupe } from '../cli/troupe.ts';
 import { checkOutput } from '../cluster/files/output-file.ts';
-import { type OutputKind, outputKinds } from '../cluster/files/output-kinds.ts';
+import { type OutputKind, outputKinds } from '../engine/disk/output-kinds.ts';
 import { kubeconfigKind } from '../gateway/live/kubeconfig.ts';
 import { formats } from '../replay/export/export.ts';
 import { builtProgram } from './built.ts';

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
-import { captureOutput } from '../cli/testing/captured-output.ts';
+import { captureOutput } from '../cli/shared/testing/captured-output.ts';
 import { VirtualTime } from '../engine/testing/virtual-time.ts';
 import type { EmbeddedRunHead } from '../page/exported/embedded-run.ts';
 import { RecordedRuns } from '../page/rerun/recorded-runs.ts';

@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { parseFaultArguments } from '../cli/fault/fault-options.ts';
-import { RestClient } from '../lab/controller/harness/cluster/rest-client.ts';
+import { RestClient } from '../gateway/live/rest-client.ts';
 import { builtProgram } from './built.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-json-'));

@@ -3,7 +3,7 @@
 import { existsSync, lstatSync, renameSync } from 'node:fs';
 import { extname } from 'node:path';
 import { checkOutput } from '../cluster/files/output-file.ts';
-import { outputKinds } from '../cluster/files/output-kinds.ts';
+import { outputKinds } from '../engine/disk/output-kinds.ts';
 
 /** A trace that has made room for a new one. */
 export interface EarlierTrace {

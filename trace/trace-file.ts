@@ -3,8 +3,8 @@
 import { closeSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { openOutput } from '../cluster/files/output-file.ts';
-import { outputKinds } from '../cluster/files/output-kinds.ts';
 import { syncInBackground } from '../engine/disk/durable-files.ts';
+import { outputKinds } from '../engine/disk/output-kinds.ts';
 import type { BlockContent } from './format/block-writer.ts';
 import { type BlockHead, encodeBlock } from './format/frame.ts';
 import type { TraceHeader } from './format/header.ts';

@@ -32,7 +32,7 @@ const lazyRuntimes = {
   name: 'lazy-runtimes',
   resolveId(source, importer) {
     const [, language] = /\/(go|node)\/program\.ts$/.exec(source) ?? [];
-    return importer && language ? join(root, `cluster/extensions/${language}/lazy-program.ts`) : null;
+    return importer && language ? join(root, `runtimes/${language}/lazy-program.ts`) : null;
   },
 };
 
@@ -51,12 +51,12 @@ async function bundleProgram(folder, entries) {
     entryFileNames: '[name].js',
     chunkFileNames: 'shared/[name]-[hash].js',
   });
-  cpSync(join(root, 'cluster/extensions/go/overlay'), join(folder, 'cluster/extensions/go/overlay'), {
+  cpSync(join(root, 'runtimes/go/overlay'), join(folder, 'runtimes/go/overlay'), {
     recursive: true,
   });
-  const { bundleStartScript } = await import(pathToFileURL(join(folder, 'cluster/extensions/node/program.js')).href);
-  const startScript = bundleStartScript(join(root, 'cluster/extensions/node/inside/main.ts'));
-  writeFileSync(join(folder, 'cluster/extensions/node/inside.cjs'), startScript);
+  const { bundleStartScript } = await import(pathToFileURL(join(folder, 'runtimes/node/program.js')).href);
+  const startScript = bundleStartScript(join(root, 'runtimes/node/inside/main.ts'));
+  writeFileSync(join(folder, 'runtimes/node/inside.cjs'), startScript);
   return modulesOf(written);
 }
 

@@ -3,8 +3,8 @@
 import { fstatSync, readFileSync } from 'node:fs';
 import type { UpgradeChoices } from '../../check/cluster/pools.ts';
 import type { CheckCluster } from '../../check/report/check-report.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { type RepositoryFiles, repositoryDisk } from '../../cluster/files/repository-disk.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { applicationFileName } from '../../story/application/file/file-format.ts';
 import { jobsArg, parseJobs } from '../lab/seeds.ts';
 import { pageArgs, parsePageAccess } from '../live/page-access.ts';

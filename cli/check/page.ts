@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { join, relative, resolve } from 'node:path';
 import type { ComparedReport } from '../../check/report/base.ts';
-import { isInside } from '../../cluster/files/repository-disk.ts';
+import { isInside } from '../../engine/disk/folders.ts';
 import { version } from '../../engine/process/version.ts';
 import { checkContentsOf } from '../../page/exported/check-contents.ts';
 import { renderCheck } from '../../page/exported/report-file.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { CheckReport } from '../../check/report/check-report.ts';
 import { withoutChecksums } from '../../check/targets/changed-targets.ts';
-import { cacheFolder } from '../../cluster/files/cache-folder.ts';
+import { cacheFolder } from '../../engine/disk/folders.ts';
 import { currentFingerprint } from '../../engine/process/code-version.ts';
 import { isJsonObject, tryParseJson } from '../../protocol/json-object.ts';
 

@@ -9,7 +9,7 @@ import { renderedFolderOf } from '../../check/targets/target.ts';
 import { TargetChoice } from '../../check/targets/target-choice.ts';
 import { isSpecialFile } from '../../cluster/files/disk.ts';
 import { writeOutput } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { explainStoryFile } from '../../replay/why/explain-run.ts';

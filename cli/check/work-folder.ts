@@ -3,7 +3,7 @@
 import { lstatSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeOutput } from '../../cluster/files/output-file.ts';
-import { outputKinds, privateMode } from '../../cluster/files/output-kinds.ts';
+import { outputKinds, privateMode } from '../../engine/disk/output-kinds.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 
 export const workFolder = '.troupe';

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import type { FileEdit } from '../../check/edit/fix-plan.ts';
 import { checkOutput, writeOutput } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 
 /** Writes the files, whose modes, owners and links stay. @throws FileError, after which none has changed */

@@ -12,7 +12,7 @@ import { type ComparedFinding, type ComparedReport, conclusionOf, failingFinding
 import { leadingFindings } from '../../check/report/certainty.ts';
 import { emptyReport } from '../../check/report/joined-reports.ts';
 import { appendOutput, writeOutput } from '../../cluster/files/output-file.ts';
-import { type OutputKind, outputKinds } from '../../cluster/files/output-kinds.ts';
+import { type OutputKind, outputKinds } from '../../engine/disk/output-kinds.ts';
 import { version } from '../../engine/process/version.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { FileError } from '../../protocol/text/file-error.ts';

@@ -3,10 +3,10 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { checkOutput, streamOutput } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import type { BackupRequest, BackupSummary } from '../../deploy/backup/backup-service.ts';
 import { describeMissingVolumes } from '../../deploy/backup/missing-volumes.ts';
 import { requestItems } from '../../deploy/live/control-stream.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError } from '../../protocol/text/input-error.ts';

@@ -1,7 +1,7 @@
 /** `troupe cluster forward`: puts a process on this machine behind a Service of a live cluster, until the command ends. */
 
 import { isThisMachine, parseAddress } from '../../gateway/egress/reachable-hosts.ts';
-import { RestClient } from '../../lab/controller/harness/cluster/rest-client.ts';
+import { RestClient } from '../../gateway/live/rest-client.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { clusterArgs } from '../nats/reach-cluster.ts';
 import { badValue, UsageError } from '../shared/arguments.ts';

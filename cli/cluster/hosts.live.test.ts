@@ -10,7 +10,7 @@ import { natsStore } from '../../deploy/nats/nats-store.ts';
 import { Engine } from '../../engine/engine.ts';
 import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
 import { subjectPatterns } from '../shared/subject-patterns.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const output = captureOutput();

@@ -1,6 +1,5 @@
 /** `troupe cluster hosts`: lists the hosts of a cluster with their roles and health, and cleans up after lost hosts. */
 
-import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { clockOffsetMaxMs, describeOffset } from '../../deploy/hosts/clock-offset.ts';
 import {
   deleteCluster,
@@ -32,6 +31,7 @@ import { HostsError } from '../../deploy/nats/hosts-error.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
+import { describeModule } from '../../runtimes/modules/addon-module.ts';
 import { findRuns, runArgs } from '../live/find-runs.ts';
 import { isOnNats, natsClusterArgs } from '../nats/options.ts';
 import { withCluster } from '../nats/visit.ts';

@@ -1,7 +1,7 @@
 /** `troupe cluster join`: joins a cluster on NATS, and runs nodes, replicas of its control plane, or both. */
 
+import { readAddonModule } from '../../cluster/addons/load-addons.ts';
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
-import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { parseRoles } from '../../deploy/hosts/role-claims.ts';
 import { natsOptionsOf } from '../../deploy/join/machine-keys.ts';
 import { inboxOf } from '../../deploy/nats/permissions.ts';

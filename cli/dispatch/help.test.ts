@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { rootCommand } from '../commands.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 import { parseCommandLine } from './command-line.ts';
 import { allCommands, findCommand } from './command-tree.ts';

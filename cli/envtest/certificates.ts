@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeOutput } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { type KeyedCertificate, makeAuthority } from '../../gateway/certificates/authority.ts';
 import { makeCredentials, type ServerCredentials } from '../../gateway/live/credentials.ts';
 import type { ServerFlags } from './server-flags.ts';

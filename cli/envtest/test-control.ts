@@ -7,8 +7,8 @@ import type { FaultAnswer, FaultReport, FaultRequest } from '../../faults/comman
 import { HostFaults } from '../../faults/commands/host-faults.ts';
 import { FaultError } from '../../faults/fault-error.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
-import type { EphemeralCluster } from '../../lab/controller/harness/cluster/ephemeral-cluster.ts';
-import { QuietWatch } from '../../lab/controller/harness/cluster/quiet-cluster.ts';
+import type { EphemeralCluster } from '../../lab/controller/cluster/ephemeral-cluster.ts';
+import { QuietWatch } from '../../lab/controller/cluster/quiet-cluster.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import { StatusError } from '../../protocol/rest/status-error.ts';

@@ -5,7 +5,6 @@ import { beginFault } from '../../faults/commands/begin-fault.ts';
 import { readFaultWords } from '../../faults/commands/fault-arguments.ts';
 import { HostFaults } from '../../faults/commands/host-faults.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
-import { type LiveFault, TestFaults } from '../../lab/controller/harness/world/test-faults.ts';
 import { stepChange } from '../../replay/whatif/change.ts';
 import { readStep } from '../../replay/whatif/requested-change.ts';
 import { endFaults } from '../../story/play/actions/fault-effect.ts';
@@ -16,6 +15,7 @@ import { combineObservers } from '../../story/play/run-observer.ts';
 import { silentReporter } from '../../story/play/run-reporter.ts';
 import { setUpRun } from '../../story/play/set-up-run.ts';
 import { playSmall, smallStory } from '../../story/testing/small-stories.ts';
+import { type LiveFault, TestFaults } from '../testing/live/test-faults.ts';
 
 const shape = { nodes: 2, addons: ['cluster/testing/census-addons.ts', 'cluster/testing/idle-addons.ts'] };
 const prepared = smallStory({ cluster: shape, story: [{ at: '10s' }] });

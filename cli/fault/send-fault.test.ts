@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { FaultClient } from '../../faults/commands/fault-client.ts';
 import type { FaultSpec } from '../../faults/commands/fault-command.ts';
 import type { FaultAnswer } from '../../faults/commands/fault-requests.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { makeFaultCommand, sendFault } from './send-fault.ts';
 
 const output = captureOutput();

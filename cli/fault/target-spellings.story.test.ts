@@ -7,8 +7,6 @@ import { readFaultWords } from '../../faults/commands/fault-arguments.ts';
 import { HostFaults } from '../../faults/commands/host-faults.ts';
 import type { FaultError } from '../../faults/fault-error.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
-import { type Action, cluster } from '../../lab/controller/harness/world/cluster.ts';
-import { type LiveFault, TestFaults } from '../../lab/controller/harness/world/test-faults.ts';
 import { TroupeCommands } from '../../page/tab/troupe-commands.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { stepChange } from '../../replay/whatif/change.ts';
@@ -20,6 +18,8 @@ import { combineObservers } from '../../story/play/run-observer.ts';
 import { silentReporter } from '../../story/play/run-reporter.ts';
 import { setUpRun } from '../../story/play/set-up-run.ts';
 import { smallStory, workload } from '../../story/testing/small-stories.ts';
+import { type LiveFault, TestFaults } from '../testing/live/test-faults.ts';
+import { type Action, cluster } from '../testing/world/cluster.ts';
 
 const shape = { nodes: 3, zones: ['a', 'b'], controlPlane: { 'kube-scheduler': 3, 'kube-apiserver': 2 } };
 const pod = (namespace: string, nodeName: string) => ({

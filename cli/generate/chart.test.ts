@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createMachine } from 'xstate';
 import { actorDefinitions } from '../../cluster/components.ts';
 import { stateDiagramOf } from '../../engine/statechart/export/state-diagram.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const output = captureOutput();

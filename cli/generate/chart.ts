@@ -1,7 +1,7 @@
 /** `troupe generate chart`: prints the statechart of an actor for XState or Mermaid. */
 
+import { readAddonModule } from '../../cluster/addons/load-addons.ts';
 import { componentsOf } from '../../cluster/components.ts';
-import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { stageDiagramOf, stateDiagramOf } from '../../engine/statechart/export/state-diagram.ts';
 import { xstateModuleOf } from '../../engine/statechart/export/xstate-module.ts';
 import { closestWord } from '../../protocol/spelling.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-nats-users-'));

@@ -1,9 +1,9 @@
 /** `troupe generate wasm`: builds a Go program into a file that runs on machines without Go. */
 
 import { readFileSync } from 'node:fs';
-import { binaryOf, readGoModule } from '../../cluster/extensions/typescript/go-modules.ts';
 import { writeOutput } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
+import { binaryOf, readGoModule } from '../../runtimes/go/modules.ts';
 import { refuseExtra, UsageError } from '../shared/arguments.ts';
 import { defineCommand, outputFile, positional } from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';

@@ -1,13 +1,13 @@
 /** What a host is told to run, and how. */
 
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import type { InitialCluster } from '../../deploy/hosts/cluster-document.ts';
 import type { parseRoles } from '../../deploy/hosts/role-claims.ts';
 import type { ServerAddress } from '../../deploy/join/join-token.ts';
 import type { JoinedMachine } from '../../deploy/join/machine-keys.ts';
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
+import type { AddonModule } from '../../runtimes/modules/addon-module.ts';
 import type { RecordingOptions } from '../../trace/run-recorder.ts';
 import type { FlightLimits } from '../live/flight-folders.ts';
 import type { GatewayFiles } from '../live/gateway-options.ts';

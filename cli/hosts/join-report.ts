@@ -1,6 +1,5 @@
 /** What a host says once it has joined: its part of the cluster, and the options that had no effect. */
 
-import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { clockOf, speedOf } from '../../deploy/hosts/cluster-clock.ts';
 import {
   addonHashesOf,
@@ -10,6 +9,7 @@ import {
 } from '../../deploy/hosts/cluster-document.ts';
 import type { Membership } from '../../deploy/hosts/membership.ts';
 import { findNoFreeReplica } from '../../deploy/hosts/role-claims.ts';
+import { describeModule } from '../../runtimes/modules/addon-module.ts';
 import { formatCount } from '../live/start-up.ts';
 import type { CommandOutput } from '../shared/command-log.ts';
 import type { HostOptions } from './host-settings.ts';

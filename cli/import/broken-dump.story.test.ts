@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { nodeOf, printedList, runningWorkload } from '../../check/dump/testing/made-up-cluster.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-broken-dump-'));

@@ -9,7 +9,7 @@ import { deployment } from '../../story/assumptions/testing/small-app.ts';
 import type { PodDeletion } from '../../story/format/action-fields.ts';
 import type { Step } from '../../story/format/step.ts';
 import { loadStory } from '../../story/load-story.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-experiments-'));

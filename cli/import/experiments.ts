@@ -3,7 +3,7 @@
 import { dirname, relative } from 'node:path';
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { writeOutput } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatExperimentStory } from '../../story/import/chaos/chaos-story.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { Story } from '../../story/format/story.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-plan-'));

@@ -9,7 +9,7 @@ import { nodesOf } from '../../cluster/cluster-spec.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { LiveRun } from '../../replay/incident/testing/live-run.ts';
 import { workload } from '../../story/testing/small-stories.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const output = captureOutput();

@@ -2,7 +2,7 @@
 
 import { join, parse } from 'node:path';
 import { chunksOf, type OutputFile, streamOutput, writeOutput } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import type { ImportResult } from '../../story/import/import.ts';
 
 /** The paths of the written files, and the number of changes in them. */

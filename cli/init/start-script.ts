@@ -3,10 +3,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
-import { codePattern, ImportResolver, isFile } from '../../cluster/extensions/node/image/imports.ts';
-import { manifestOf } from '../../cluster/extensions/node/image/layout.ts';
-import { shownPath } from '../../cluster/extensions/typescript/guards/user-code.ts';
+import { shownPath } from '../../cluster/addons/guards/user-code.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { codePattern, ImportResolver, isFile } from '../../runtimes/node/image/imports.ts';
+import { manifestOf } from '../../runtimes/node/image/layout.ts';
 import { commandsOf, type ScriptCommand, type Variables } from './script-commands.ts';
 
 export interface StartCommand {

@@ -2,9 +2,9 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { basename, relative, resolve } from 'node:path';
-import { specifiersIn } from '../../cluster/extensions/node/image/imports.ts';
 import { adapterPort } from '../../protocol/client-history.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { specifiersIn } from '../../runtimes/node/image/imports.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
 import { dateLines, storyFile } from './first-files.ts';
 

@@ -2,10 +2,10 @@
 
 import { basename, dirname, relative } from 'node:path';
 import { stringify } from 'yaml';
-import { manifestOf, packageFolderOf } from '../../cluster/extensions/node/image/layout.ts';
-import { shownPath } from '../../cluster/extensions/typescript/guards/user-code.ts';
+import { shownPath } from '../../cluster/addons/guards/user-code.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { joinNames } from '../../protocol/text/lists.ts';
+import { manifestOf, packageFolderOf } from '../../runtimes/node/image/layout.ts';
 import { formatMs } from '../../story/value-formats.ts';
 import { dateLines, storyFile } from './first-files.ts';
 import { startOnce } from './first-start.ts';

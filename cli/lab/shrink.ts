@@ -2,7 +2,7 @@
 
 import { dirname } from 'node:path';
 import { writeOutput } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { type ShrinkResult, shrink as shrinkStory } from '../../lab/runs/shrink/shrink.ts';
 import { describeSize, sizeOf } from '../../lab/runs/shrink/size.ts';
 import { plural } from '../../protocol/text/counts.ts';

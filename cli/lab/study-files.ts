@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { writeOutput } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { currentFingerprint } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
 import { compareLabs } from '../../lab/runs/compare/comparison.ts';

@@ -1,6 +1,6 @@
 /** The options of studies: what is varied and compared, how precisely, and the files with data and plots. */
 
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { type Precision, parsePrecision } from '../../lab/runs/compare/precision.ts';
 import { plotFiles } from '../../lab/runs/figures/plot-files.ts';
 import { badValue } from '../shared/arguments.ts';

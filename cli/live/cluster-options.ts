@@ -2,16 +2,16 @@
 
 import { dirname, resolve } from 'node:path';
 import { isMap, isNode, isSeq, stringify } from 'yaml';
+import { readAddonModule } from '../../cluster/addons/load-addons.ts';
 import { type ClusterSpec, type NodeGroup, nodesMax } from '../../cluster/cluster-spec.ts';
-import { type AddonModule, nodePrefix } from '../../cluster/extensions/typescript/addon-module.ts';
-import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
-import { isSameProgram, withIncludeOf } from '../../cluster/extensions/typescript/node-modules.ts';
 import { readTextFile } from '../../cluster/manifests/manifests.ts';
 import { parseOnlyDocument } from '../../cluster/manifests/yaml-parser.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { describeMistake, InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { yamlOptions } from '../../protocol/yaml.ts';
+import { type AddonModule, nodePrefix } from '../../runtimes/modules/addon-module.ts';
+import { isSameProgram, withIncludeOf } from '../../runtimes/node/modules.ts';
 import { refuseFastForward } from '../../story/fast-forward.ts';
 import type { StoryCluster } from '../../story/format/story.ts';
 import { parseStory } from '../../story/parse-story.ts';

@@ -3,10 +3,10 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { componentsOf } from '../../cluster/components.ts';
-import { type AddonModule, nodePrefix } from '../../cluster/extensions/typescript/addon-module.ts';
-import { isSameProgram } from '../../cluster/extensions/typescript/node-modules.ts';
 import { ownField } from '../../protocol/copy-object.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { type AddonModule, nodePrefix } from '../../runtimes/modules/addon-module.ts';
+import { isSameProgram } from '../../runtimes/node/modules.ts';
 import type { StoryCluster } from '../../story/format/story.ts';
 import { loadImages } from '../../story/story-images.ts';
 import { type ClusterOptions, parseClusterOptions, programsOf, savedClusterName } from './cluster-options.ts';

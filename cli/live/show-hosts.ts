@@ -3,7 +3,7 @@
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
 import { connectNats } from '../../engine/nats/nats-client.ts';
 import { version } from '../../engine/process/version.ts';
-import { RestClient } from '../../lab/controller/harness/cluster/rest-client.ts';
+import { RestClient } from '../../gateway/live/rest-client.ts';
 import { HostsPage, type HostsPageOptions } from '../../page/live/hosts-page.ts';
 import type { KubernetesList } from '../../protocol/messages/api.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';

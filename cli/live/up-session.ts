@@ -2,7 +2,6 @@
 
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { type BackupService, isBackupRequest } from '../../deploy/backup/backup-service.ts';
 import { ClockPersistence } from '../../deploy/live/clock-persistence.ts';
@@ -28,6 +27,7 @@ import { LiveGateway } from '../../gateway/live/live-gateway.ts';
 import { apiFailureOf } from '../../gateway/live/readiness.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
+import { describeModule } from '../../runtimes/modules/addon-module.ts';
 import type { StoryCluster } from '../../story/format/story.ts';
 import { isStoryRequest, StoryService } from '../../story/live/story-service.ts';
 import { dnsManifestsOf } from '../../story/story-cluster.ts';

@@ -2,7 +2,7 @@
 
 import type { ArgDef, CommandContext } from 'citty';
 import type { OutputFile } from '../../cluster/files/output-file.ts';
-import type { OutputKind } from '../../cluster/files/output-kinds.ts';
+import type { OutputKind } from '../../engine/disk/output-kinds.ts';
 import type { FileError } from '../../protocol/text/file-error.ts';
 
 /** An option, or a positional argument. */

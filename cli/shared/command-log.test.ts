@@ -4,9 +4,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { captureOutput } from '../testing/captured-output.ts';
 import { UsageError } from './arguments.ts';
 import { type CommandOutput, runWithLog } from './command-log.ts';
+import { captureOutput } from './testing/captured-output.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-command-log-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -3,9 +3,9 @@
  * only.
  */
 
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { LimitedLog } from '../../deploy/log/limited-log.ts';
 import { type Log, type LogFields, logLevels, silentLog } from '../../deploy/log/log.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import type { LogLevel } from '../../protocol/actor.ts';
 import { badValue } from './arguments.ts';
 import { option, outputFile, under } from './cli-command.ts';

@@ -1,7 +1,7 @@
 /** Protects the examples of the package from commands that change their input. */
 
 import { join, relative, resolve, sep } from 'node:path';
-import { isInside } from '../../cluster/files/repository-disk.ts';
+import { isInside } from '../../engine/disk/folders.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { packageFolder, pathFromHere } from '../../story/shipped-experiments.ts';
 import { UsageError } from './arguments.ts';

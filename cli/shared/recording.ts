@@ -1,6 +1,6 @@
 /** The options `--record` and `--level` of commands that play a run. */
 
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { type TraceLevel, traceLevels } from '../../protocol/trace/records.ts';
 import type { RecordingOptions } from '../../trace/run-recorder.ts';
 import { badValue, UsageError } from './arguments.ts';

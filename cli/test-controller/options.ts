@@ -1,7 +1,7 @@
 /** The options of `troupe test controller`. */
 
 import { resolve } from 'node:path';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { kubeconfigKind } from '../../gateway/live/kubeconfig.ts';
 import type { ControllerCommand } from '../../lab/controller/controller-command.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { writeOutput } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { maskOf } from '../../lab/controller/differences.ts';
 import { findingPage } from '../../lab/controller/finding-page.ts';
 import { learnReference, type Reference, unfinishedFields } from '../../lab/controller/learn.ts';

@@ -1,10 +1,10 @@
 /** The option `--addon` of the commands that run the code of a trace's actors. */
 
 import { basename } from 'node:path';
-import { type AddonModule, describeModule, nodePrefix } from '../../cluster/extensions/typescript/addon-module.ts';
-import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
-import { describeDifferences, withIncludeOf } from '../../cluster/extensions/typescript/node-modules.ts';
+import { readAddonModule } from '../../cluster/addons/load-addons.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { type AddonModule, describeModule, nodePrefix } from '../../runtimes/modules/addon-module.ts';
+import { describeDifferences, withIncludeOf } from '../../runtimes/node/modules.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import { input, option } from '../shared/cli-command.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';

@@ -13,7 +13,7 @@ import { headBytes } from '../../trace/format/frame.ts';
 import { preambleBytes, trailerBytes } from '../../trace/format/preamble.ts';
 import { copyInSmallBlocks } from '../../trace/testing/small-blocks.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 /** A section of the file: a block header, the content of a block, or the trailer. */

@@ -8,7 +8,7 @@ import { recordShortRun } from '../../replay/rerun/testing/short-run.ts';
 import { headBytes } from '../../trace/format/frame.ts';
 import { copyInSmallBlocks } from '../../trace/testing/small-blocks.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-export-cli-'));

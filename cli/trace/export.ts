@@ -1,7 +1,7 @@
 /** `troupe trace export`: writes a trace in a format that other tools can read. */
 
 import { chunksOf, streamOutput } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { exportPage } from '../../page/exported/trace-export.ts';
 import { showAddons } from '../../page/statecharts/shown-addons.ts';
 import { InputError } from '../../protocol/text/input-error.ts';

@@ -11,7 +11,7 @@ import { faultCatalog, faultKinds } from '../../faults/kinds/fault-catalog.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { LiveRun } from '../../replay/incident/testing/live-run.ts';
 import { playImported } from '../../replay/incident/trace-import.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 import { importTraceFile } from './import.ts';
 

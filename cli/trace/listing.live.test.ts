@@ -9,7 +9,7 @@ import { BlockWriter } from '../../trace/format/block-writer.ts';
 import { writeRecord } from '../../trace/format/write-record.ts';
 import { TraceFile } from '../../trace/trace-file.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-listing-'));

@@ -1,6 +1,6 @@
 /** Lists the selected records of a trace for `troupe trace cat` and `troupe trace grep`. */
 
-import { addonActorName } from '../../cluster/extensions/typescript/addon-at.ts';
+import { addonActorName } from '../../cluster/addons/addon-at.ts';
 import { escapeJsonControls } from '../../protocol/text/control-characters.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';

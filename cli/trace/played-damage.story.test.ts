@@ -13,7 +13,7 @@ import { preambleBytes } from '../../trace/format/preamble.ts';
 import type { BlockPlace } from '../../trace/format/trace-index.ts';
 import { copyInSmallBlocks } from '../../trace/testing/small-blocks.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-played-damage-'));

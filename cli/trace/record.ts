@@ -1,12 +1,12 @@
 /** `troupe trace record`: records a running cluster of several hosts in one trace, or fetches what was recorded. */
 
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
 import { liveHosts, readCluster } from '../../deploy/hosts/cluster-admin.ts';
 import { specOf } from '../../deploy/hosts/cluster-document.ts';
 import { readReachedTime } from '../../deploy/hosts/nats-pacing.ts';
 import { RecordingSession } from '../../deploy/recording/recording-session.ts';
 import { fetchRecording } from '../../deploy/recording/stored-recording.ts';
 import { defaultStreamLimits, openTraceStream, type StreamLimits } from '../../deploy/recording/trace-stream.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
 import { currentCode } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';

@@ -13,7 +13,7 @@ import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { runWithChange } from '../../replay/whatif/what-if.ts';
 import { withoutFault } from '../../replay/whatif/without-fault.ts';
 import { faultVariants, storyWithFault } from '../../story/testing/fault-stories.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-replay-faults-'));

@@ -1,12 +1,12 @@
 /** `troupe trace info`: summarizes a trace. */
 
-import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import { fastForwardLogs } from '../../protocol/fast-forward.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { HostStarted, RecordsLost } from '../../protocol/trace/records.ts';
 import { describeChanges } from '../../replay/rerun/describe-changes.ts';
 import { recorderOf } from '../../replay/rerun/other-troupe.ts';
+import { describeModule } from '../../runtimes/modules/addon-module.ts';
 import { optionOf } from '../../story/variant-choice.ts';
 import type { BlockDamage } from '../../trace/block-scan.ts';
 import { leftOutSummary } from '../../trace/left-out.ts';

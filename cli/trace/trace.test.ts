@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { Engine } from '../../engine/engine.ts';
 import { TraceFile } from '../../trace/trace-file.ts';
 import { TraceRecorder } from '../../trace/trace-recorder.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-trace-cli-'));

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
 import { summarize } from '../../lab/runs/trial/summary.ts';
 import { images, smallStory, workload } from '../../story/testing/small-stories.ts';
-import { captureOutput } from '../testing/captured-output.ts';
+import { captureOutput } from '../shared/testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-why-'));

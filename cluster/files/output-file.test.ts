@@ -17,8 +17,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { type OutputKind, outputKinds, privateMode } from '../../engine/disk/output-kinds.ts';
 import { checkOutput, identityOf, openOutput, streamOutput, writeOutput } from './output-file.ts';
-import { type OutputKind, outputKinds, privateMode } from './output-kinds.ts';
 
 let folder = '';
 beforeEach(() => {

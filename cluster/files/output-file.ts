@@ -25,8 +25,8 @@ import { basename, dirname, isAbsolute, join } from 'node:path';
 import writeFileAtomic from 'write-file-atomic';
 import { makeFolder } from '../../engine/disk/durable-files.ts';
 import { isFullDiskError, syncFolder } from '../../engine/disk/file-operations.ts';
+import type { OutputKind } from '../../engine/disk/output-kinds.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
-import type { OutputKind } from './output-kinds.ts';
 
 /** A file that a command will write. */
 export interface OutputFile {

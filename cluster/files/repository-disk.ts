@@ -1,10 +1,10 @@
 /** The disk for files that are not trusted, such as those of a pull request: nothing in them leads out of their repository. */
 
 import { lstatSync, readlinkSync } from 'node:fs';
-import { dirname, isAbsolute, join, parse, relative, resolve, sep } from 'node:path';
+import { dirname, join, parse, relative, resolve, sep } from 'node:path';
+import { cacheFolder, isInside } from '../../engine/disk/folders.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
-import { cacheFolder } from './cache-folder.ts';
 import { disk, isSpecialFile } from './disk.ts';
 import type { Files } from './files.ts';
 
@@ -79,12 +79,6 @@ export function repositoryDisk(named: readonly string[]): RepositoryFiles {
 export function workTreeOf(folder: string): string | undefined {
   if (entryAt(join(folder, '.git')) !== undefined) return folder;
   return dirname(folder) === folder ? undefined : workTreeOf(dirname(folder));
-}
-
-/** Returns whether a path is a folder, or is below it. */
-export function isInside(folder: string, path: string): boolean {
-  const way = relative(folder, path);
-  return !isAbsolute(way) && way.split(sep)[0] !== '..';
 }
 
 function isContent(limit: string, path: string): boolean {

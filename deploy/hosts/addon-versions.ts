@@ -7,10 +7,10 @@
 
 import { basename } from 'node:path';
 import type { Addon } from '../../actors/addons/addon.ts';
-import { type AddonModule, languageOf, nodePrefix } from '../../cluster/extensions/typescript/addon-module.ts';
-import { addonsOfModule } from '../../cluster/extensions/typescript/load-addons.ts';
-import { withIncludeOf } from '../../cluster/extensions/typescript/node-modules.ts';
+import { addonsOfModule } from '../../cluster/addons/load-addons.ts';
 import { listWords } from '../../protocol/text/lists.ts';
+import { type AddonModule, languageOf, nodePrefix } from '../../runtimes/modules/addon-module.ts';
+import { withIncludeOf } from '../../runtimes/node/modules.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import type { ClusterDocument, HostEntry } from './cluster-document.ts';
 import { replicasOf } from './role-claims.ts';

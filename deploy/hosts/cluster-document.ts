@@ -3,10 +3,10 @@
  */
 
 import { type ClusterSpec, type NodeGroup, nodeOfGroup } from '../../cluster/cluster-spec.ts';
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { CodeVersion } from '../../engine/process/code-version.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { ControlPlaneComponent } from '../../protocol/subjects.ts';
+import type { AddonModule } from '../../runtimes/modules/addon-module.ts';
 
 /**
  * The format of the document. Formats 1 to 4 have the same layout, and are read as they are. Releases before 0.8 refuse

@@ -1,8 +1,8 @@
 /** The way a host joins a cluster: it takes a lease, then a claim that no other host can have, or it takes nothing. */
 
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { sleep } from '../../engine/event-loop/clock.ts';
 import type { CodeVersion } from '../../engine/process/code-version.ts';
+import type { AddonModule } from '../../runtimes/modules/addon-module.ts';
 import type { ClusterBuckets, KeyCopies } from '../nats/bucket-store.ts';
 import { clusterNotFound } from '../nats/cluster-buckets.ts';
 import { reportUnexpected } from '../nats/unexpected-errors.ts';

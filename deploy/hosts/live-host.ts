@@ -6,7 +6,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { AddressPlacement, type ClusterPart } from '../../cluster/cluster-part.ts';
 import { componentsOf } from '../../cluster/components.ts';
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { LossReport } from '../../engine/nats/loss-counter.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { NatsTransport } from '../../engine/nats/nats-transport.ts';
@@ -15,6 +14,7 @@ import { acrossHosts } from '../../faults/commands/across-hosts.ts';
 import { HostFaults } from '../../faults/commands/host-faults.ts';
 import { SharedCounters } from '../../faults/commands/shared-counters.ts';
 import { controlPlaneGroup, escapeToken, hostAddress } from '../../protocol/subjects.ts';
+import type { AddonModule } from '../../runtimes/modules/addon-module.ts';
 import type { FlightOptions } from '../../trace/flight/flight-folder.ts';
 import { FlightRecorder } from '../../trace/flight/flight-recorder.ts';
 import { flightAnswers } from '../../trace/flight/flight-sources.ts';

@@ -4,10 +4,10 @@
 
 import { addonInput } from '../../cluster/addon-input.ts';
 import { componentsOf, parseSettings } from '../../cluster/components.ts';
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { type ComponentTable, componentTableOf, replicaCountOf } from '../../faults/component-table.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { ControlPlaneComponent } from '../../protocol/subjects.ts';
+import type { AddonModule } from '../../runtimes/modules/addon-module.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { type ClusterDocument, type ClusterSettings, type HostRoles, hostOfReplica } from './cluster-document.ts';
 

@@ -1,11 +1,11 @@
 /** Decides which invariants of users' add-ons a host can check. */
 
 import { type Addon, placeOf, tokenOf } from '../../actors/addons/addon.ts';
+import { userAddonsOf } from '../../cluster/addons/addon-parts.ts';
+import { LiveInvariants } from '../../cluster/addons/live-invariants.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterPart, runsOutsideAddons } from '../../cluster/cluster-part.ts';
 import { replicaCountOf } from '../../cluster/cluster-spec.ts';
-import { userAddonsOf } from '../../cluster/extensions/typescript/addon-parts.ts';
-import { LiveInvariants } from '../../cluster/extensions/typescript/live-invariants.ts';
 import type { Engine } from '../../engine/engine.ts';
 
 /** Returns what checks them; undefined if there are none. `part` is undefined where one process has the whole cluster. */

@@ -2,11 +2,11 @@
  * A cluster that follows the wall clock, with a supervisor; optionally it is recorded, and has disks that outlast it.
  */
 
+import type { LiveInvariants } from '../../cluster/addons/live-invariants.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterPart, controlPlaneMachine } from '../../cluster/cluster-part.ts';
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { componentsOf } from '../../cluster/components.ts';
-import type { LiveInvariants } from '../../cluster/extensions/typescript/live-invariants.ts';
 import { setUpCluster } from '../../cluster/set-up.ts';
 import { RunFailure } from '../../engine/core/actor-failure.ts';
 import type { StoredDisk } from '../../engine/core/engine-core.ts';

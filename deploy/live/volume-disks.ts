@@ -1,15 +1,15 @@
 /** The disks that outlast a live cluster, besides etcd's: volumes of the nodes' runtimes and the cloud, and users' add-ons. */
 
 import { tokenOf } from '../../actors/addons/addon.ts';
+import { addonsOfModule } from '../../cluster/addons/load-addons.ts';
 import { componentOf } from '../../cluster/certificates/connections.ts';
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
-import { addonsOfModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import type { DesiredFile, DiskFolder } from '../../engine/disk/folder.ts';
 import type { DurableDisk } from '../../engine/disk/folder-syncer.ts';
 import { addressOfFile, SharedFolder } from '../../engine/disk/shared-folder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { FileName } from '../../protocol/actor.ts';
 import { cloudVolumesFile, nodeFoldersFile } from '../../protocol/messages/volume-files.ts';
+import type { AddonModule } from '../../runtimes/modules/addon-module.ts';
 
 /** A file that outlasts a run, by its name in the folder of volumes. */
 export interface KeptFile {

@@ -6,7 +6,7 @@
 import { fstatSync, statSync } from 'node:fs';
 import { destination } from 'pino';
 import { prepareLog } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 
 /** How much waits while a disk is full, in bytes. What comes after that is lost. */

@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { readAddonModule } from '../../cluster/addons/load-addons.ts';
 import { type ClusterPart, externalMachine } from '../../cluster/cluster-part.ts';
 import { type ClusterSpec, nodesOf } from '../../cluster/cluster-spec.ts';
-import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { JoinedHosts } from '../../cluster/testing/joined-hosts.ts';
 import type { ExternalActor } from '../../engine/external-actor.ts';
 import type { ObjectCreate, ObjectList } from '../../protocol/messages/api.ts';

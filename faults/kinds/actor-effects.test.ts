@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
+import { readAddonModule } from '../../cluster/addons/load-addons.ts';
 import { killedAfterCall } from '../../protocol/messages/container.ts';
 import { statusOf } from '../api-errors.ts';
 import { componentTableOf } from '../component-table.ts';

@@ -2,7 +2,7 @@
 
 import { type FileHandle, open } from 'node:fs/promises';
 import { prepareLog } from '../../cluster/files/output-file.ts';
-import { outputKinds } from '../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../engine/disk/output-kinds.ts';
 import type { AuditSink } from './auditor.ts';
 
 /** How many bytes may wait for a slow disk. Beyond that, requests wait until their events are written. */

@@ -1,6 +1,6 @@
 /** The sentence of an event. It continues the name of the actor that acts. */
 
-import { isBetweenOwnActors } from '../../cluster/extensions/typescript/addon-at.ts';
+import { isBetweenOwnActors } from '../../cluster/addons/addon-at.ts';
 import { type StatechartStep, statechartStepped } from '../../protocol/program-statecharts.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { decodeDrop } from '../../protocol/trace/drop-reasons.ts';

@@ -1,7 +1,6 @@
 /** The page of a trace. Where it can, it plays the run again: then everything is there, whatever was recorded. */
 
 import { existsSync, readFileSync } from 'node:fs';
-import { isOwnFile } from '../../cluster/extensions/typescript/recorded-modules.ts';
 import { disk } from '../../cluster/files/disk.ts';
 import { combineRecorders } from '../../engine/core/recorder.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
@@ -10,6 +9,7 @@ import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
+import { isOwnFile } from '../../runtimes/modules/recorded-modules.ts';
 import { parseStory } from '../../story/parse-story.ts';
 import { silentReporter } from '../../story/play/run-reporter.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';

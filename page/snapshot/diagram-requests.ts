@@ -1,6 +1,6 @@
 /** What the page asks for its sequence diagram, and the answers. Times are ms since the start of the run. */
 
-import type { AddonPlaces } from '../../cluster/extensions/typescript/addon-at.ts';
+import type { AddonPlaces } from '../../cluster/addons/addon-at.ts';
 import type { ActorWords } from '../../protocol/actor.ts';
 import type { ObjectEffect } from '../../replay/export/writes/object-writes.ts';
 

@@ -1,9 +1,9 @@
 /** The messages between the page and its server, as JSON over a WebSocket. */
 
-import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
 import type { OfferedButton } from '../../faults/commands/fault-buttons.ts';
 import type { ProgramChart, StatechartStep } from '../../protocol/program-statecharts.ts';
+import type { AddonComponent } from '../../runtimes/modules/addon-module.ts';
 import type { RunOutcome } from '../../story/outcome.ts';
 import type { ChartDrawing } from './chart-drawing.ts';
 import type { ClusterChange } from './cluster-change.ts';

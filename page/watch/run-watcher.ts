@@ -1,6 +1,5 @@
 /** Watches a run through the hooks of a recorder, and tells what the page shows of it. It changes nothing in the run. */
 
-import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import { inPlainWords } from '../../deploy/log/actor-names.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
@@ -14,6 +13,7 @@ import type { FastForwardSwitched, SendFailed } from '../../protocol/messages/sy
 import type { EndpointSlice, KubernetesEvent, KubernetesObject, Node, Pod, Service } from '../../protocol/objects.ts';
 import { nodeAddress, nodeOf, podAddress, unescapeToken } from '../../protocol/subjects.ts';
 import type { FaultRecorded, InputEntered, TraceRecord } from '../../protocol/trace/records.ts';
+import type { AddonComponent } from '../../runtimes/modules/addon-module.ts';
 import { slicesResource } from '../../story/play/cluster-view.ts';
 import type { HostFault } from '../../trace/outline/outage.ts';
 import { storedVersionsIn } from '../../trace/stored-versions.ts';

@@ -1,8 +1,8 @@
 /** The replicas of the control plane and their roles. */
 
-import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import { regionsOf } from '../../lab/runs/tracks/state-regions.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import type { AddonComponent } from '../../runtimes/modules/addon-module.ts';
 import { unknownRole } from '../snapshot/cluster-change.ts';
 import type { ChangeCollector } from './change-collector.ts';
 

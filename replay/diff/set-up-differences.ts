@@ -2,8 +2,8 @@
 
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { componentFlags } from '../../cluster/components.ts';
-import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { type Flag, formatDuration, parseDuration } from '../../protocol/flags.ts';
+import { describeModule } from '../../runtimes/modules/addon-module.ts';
 import { applyOverrides } from '../../story/variants.ts';
 import { YamlSource } from '../../story/yaml-source.ts';
 import type { RecordedStory, TraceHeader } from '../../trace/format/header.ts';

@@ -5,7 +5,7 @@
  * selects are shown one by one. The hops of packets are drawn only if it selects networks or pause containers.
  */
 
-import { addonActorName, isBetweenOwnActors } from '../../cluster/extensions/typescript/addon-at.ts';
+import { addonActorName, isBetweenOwnActors } from '../../cluster/addons/addon-at.ts';
 import { REPLY, REQUEST, SYSTEM } from '../../engine/core/envelope.ts';
 import { PodNames } from '../../lab/runs/tracks/pod-names.ts';
 import { trackGroupOf } from '../../lab/runs/tracks/track-groups.ts';

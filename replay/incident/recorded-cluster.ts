@@ -1,8 +1,7 @@
 /** Describes the cluster of a trace as a story does: its nodes with their names, its control plane and its settings. */
 
+import { localModuleOf } from '../../cluster/addons/load-addons.ts';
 import { type ClusterSpec, defaultCapacity, type NodeGroup, singleControlPlane } from '../../cluster/cluster-spec.ts';
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
-import { localModuleOf } from '../../cluster/extensions/typescript/load-addons.ts';
 import { controlPlaneComponents } from '../../faults/fault-target.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
@@ -10,6 +9,7 @@ import type { CloudNodeGroup } from '../../protocol/messages/cloud.ts';
 import { groupLabel, type NodeConfig } from '../../protocol/node-config.ts';
 import type { KubernetesObject, Node } from '../../protocol/objects.ts';
 import { listNames } from '../../protocol/text/lists.ts';
+import type { AddonModule } from '../../runtimes/modules/addon-module.ts';
 import type { StoryCluster, StoryNodeGroup } from '../../story/format/story.ts';
 import { formatMs } from '../../story/value-formats.ts';
 import type { Incident } from './incident.ts';

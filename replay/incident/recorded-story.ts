@@ -1,11 +1,11 @@
 /** The story of a trace that a story wrote in virtual time. It is in the header, and with its seed it plays the same run. */
 
-import { isOwnFile } from '../../cluster/extensions/typescript/recorded-modules.ts';
 import { disk } from '../../cluster/files/disk.ts';
 import { inlineObjects } from '../../lab/runs/shrink/shrink.ts';
 import { storyText } from '../../lab/runs/shrink/story-text.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
+import { isOwnFile } from '../../runtimes/modules/recorded-modules.ts';
 import { SkippedObjects } from '../../story/import/recording.ts';
 import { withoutNestedSecrets } from '../../story/import/secrets.ts';
 import { parseStory } from '../../story/parse-story.ts';

@@ -11,9 +11,8 @@ import { dnsScope } from '../../actors/control-plane/dns/scope.ts';
 import { schedulerNameOf, schedulerScope } from '../../actors/control-plane/scheduler/scope.ts';
 import { kubeProxyScope } from '../../actors/node/kube-proxy/scope.ts';
 import { isKnownCommand } from '../../actors/programs/shell/known-programs.ts';
+import { type UserAddon, userAddonsOf } from '../../cluster/addons/addon-parts.ts';
 import { componentsOf } from '../../cluster/components.ts';
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
-import { type UserAddon, userAddonsOf } from '../../cluster/extensions/typescript/addon-parts.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
 import { programGate, programListLabel } from '../../protocol/container-program.ts';
 import { parseFlags } from '../../protocol/flags.ts';
@@ -27,6 +26,7 @@ import {
   only,
 } from '../../protocol/model-scope.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import type { AddonModule } from '../../runtimes/modules/addon-module.ts';
 import type { Inventory, InventoryEntry } from './inventory.ts';
 import { type ClusterScope, findUndeclared } from './undeclared.ts';
 

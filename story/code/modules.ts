@@ -3,13 +3,13 @@
  * `no-modules.ts` takes the place of this module (`browser` in `package.json`).
  */
 
-import { exportsOf } from '../../cluster/extensions/typescript/module-loader.ts';
+import { exportsOf } from '../../cluster/addons/module-loader.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';
 import { pathOf } from '../field-path.ts';
 import type { CheckFunction } from '../invariants/custom/check-code.ts';
 import { splitReference } from './reference.ts';
 
-export { exportsOf, sourcesOf } from '../../cluster/extensions/typescript/module-loader.ts';
+export { exportsOf, sourcesOf } from '../../cluster/addons/module-loader.ts';
 
 /** Returns whether a path is that of a module. */
 export function isModule(path: string): boolean {

@@ -2,10 +2,10 @@
 
 import type { CertificateName } from '../../cluster/certificates/certificates.ts';
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { ControlPlaneComponentName } from '../../faults/fault-target.ts';
 import type { ClientChoice } from '../../protocol/client-settings.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
+import type { AddonModule } from '../../runtimes/modules/addon-module.ts';
 import type { DurationText, ManifestSources } from './basic-values.ts';
 import type { Claim, Expectation, Measure } from './condition.ts';
 import type { Step } from './step.ts';

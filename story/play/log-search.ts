@@ -3,7 +3,7 @@
 import { composeLog } from '../../actors/node/container/app/log-lines.ts';
 import { readableLine } from '../../actors/node/container/app/request-line.ts';
 import type { AppContainerState } from '../../actors/node/container/app/state.ts';
-import { addonAt } from '../../cluster/extensions/typescript/addon-at.ts';
+import { addonAt } from '../../cluster/addons/addon-at.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { ContainerInput } from '../../protocol/messages/container.ts';
 import type { LogLine } from '../../protocol/messages/streaming.ts';

@@ -1,7 +1,7 @@
 /** What steps and conditions can use: the cluster, its observers, and the state of the story. */
 
+import type { ObservedActors } from '../../cluster/addons/observed-actors.ts';
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
-import type { ObservedActors } from '../../cluster/extensions/typescript/observed-actors.ts';
 import type { Kubectl } from '../../cluster/kubectl/kubectl.ts';
 import type { PassTime, Waits } from '../../cluster/kubectl/pass-time.ts';
 import type { EngineFaults } from '../../faults/fault-context.ts';

@@ -1,9 +1,9 @@
 /** Sets up the run of a story: engine, cluster, and everything that observes it. */
 
 import { actorsOf } from '../../actors/addons/addon.ts';
+import { userAddonsOf } from '../../cluster/addons/addon-parts.ts';
+import { ObservedActors } from '../../cluster/addons/observed-actors.ts';
 import { componentsOf } from '../../cluster/components.ts';
-import { userAddonsOf } from '../../cluster/extensions/typescript/addon-parts.ts';
-import { ObservedActors } from '../../cluster/extensions/typescript/observed-actors.ts';
 import { Kubectl } from '../../cluster/kubectl/kubectl.ts';
 import { passTimeOf } from '../../cluster/kubectl/pass-time.ts';
 import { setUpCluster } from '../../cluster/set-up.ts';

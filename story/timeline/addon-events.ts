@@ -1,11 +1,11 @@
 /** Reports what users' add-ons log, and what they write to the API. */
 
-import { addonActorName, addonAt, isLibraryActor } from '../../cluster/extensions/typescript/addon-at.ts';
-import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
-import { userAddonsOf } from '../../cluster/extensions/typescript/addon-parts.ts';
+import { addonActorName, addonAt, isLibraryActor } from '../../cluster/addons/addon-at.ts';
+import { userAddonsOf } from '../../cluster/addons/addon-parts.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import { isEventResource } from '../../protocol/kubernetes/kinds/events/event-v1.ts';
 import { describeWrite, isWrite, type WriteBody } from '../../protocol/text/api-writes.ts';
+import type { AddonModule } from '../../runtimes/modules/addon-module.ts';
 import type { LineCategory, TimelineSink } from './timeline-event.ts';
 
 /** The most lines of its log, and the most writes, of one add-on. */

@@ -1,6 +1,6 @@
 /** Says which objects of a cluster are not Ready, and why: the first things to look at with `kubectl describe`. */
 
-import type { RestClient } from '../../lab/controller/harness/cluster/rest-client.ts';
+import type { RestClient } from '../../gateway/live/rest-client.ts';
 
 interface ObjectMeta {
   name: string;

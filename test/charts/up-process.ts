@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { parse } from 'yaml';
-import { RestClient } from '../../lab/controller/harness/cluster/rest-client.ts';
+import { RestClient } from '../../gateway/live/rest-client.ts';
 import { builtProgram } from '../built.ts';
 
 /** Nodes on which the largest charts fit: some ask for 10 GiB in one pod. */

@@ -5,11 +5,11 @@ import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, w
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { captureOutput } from '../../cli/testing/captured-output.ts';
-import { buildGoPackage } from '../../cluster/extensions/go/build/build-package.ts';
-import { goAddonOf, readGoModule } from '../../cluster/extensions/typescript/go-modules.ts';
-import { loadUnchangedProgram } from '../../cluster/extensions/typescript/unchanged-programs.ts';
+import { captureOutput } from '../../cli/shared/testing/captured-output.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { buildGoPackage } from '../../runtimes/go/build/build-package.ts';
+import { goAddonOf, readGoModule } from '../../runtimes/go/modules.ts';
+import { loadUnchangedProgram } from '../../runtimes/unchanged-programs.ts';
 import { startTestCluster } from '../test-cluster.ts';
 import { goCache, hasGo } from './has-go.ts';
 

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { currentContextOf } from '../../cli/live/kubeconfig-contexts.ts';
 import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
-import { RestClient } from '../../lab/controller/harness/cluster/rest-client.ts';
+import { RestClient } from '../../gateway/live/rest-client.ts';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
 import { withBeginnings } from '../../lab/runs/trial/trial-job.ts';
 import { TrialPlayer } from '../../lab/runs/trial/trial-player.ts';

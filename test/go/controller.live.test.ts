@@ -9,8 +9,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { buildGoPackage } from '../../cluster/extensions/go/build/build-package.ts';
 import { type ControllerTestOptions, testController } from '../../lab/controller/virtual/test-controller.ts';
+import { buildGoPackage } from '../../runtimes/go/build/build-package.ts';
 import { builtProgram } from '../built.ts';
 import { hasGo } from './has-go.ts';
 

@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltInProgram } from '../../actors/programs/built-in-program.ts';
-import { buildGoPackage } from '../../cluster/extensions/go/build/build-package.ts';
-import { goProgram } from '../../cluster/extensions/go/program.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
+import { buildGoPackage } from '../../runtimes/go/build/build-package.ts';
+import { goProgram } from '../../runtimes/go/program.ts';
 import { startTestCluster, type TestCluster, type TestClusterOptions } from '../test-cluster.ts';
 
 export const folder = join(import.meta.dirname, 'probe');

@@ -11,8 +11,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { BuiltInProgram } from '../../actors/programs/built-in-program.ts';
-import { buildGoPackage } from '../../cluster/extensions/go/build/build-package.ts';
-import { goProgram } from '../../cluster/extensions/go/program.ts';
+import { buildGoPackage } from '../../runtimes/go/build/build-package.ts';
+import { goProgram } from '../../runtimes/go/program.ts';
 import { hasGo } from './has-go.ts';
 import {
   folder,

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { BuiltInProgram } from '../../actors/programs/built-in-program.ts';
-import { buildGoPackage } from '../../cluster/extensions/go/build/build-package.ts';
-import { goProgram } from '../../cluster/extensions/go/program.ts';
+import { buildGoPackage } from '../../runtimes/go/build/build-package.ts';
+import { goProgram } from '../../runtimes/go/program.ts';
 import { hasGo } from './has-go.ts';
 import { folder, playInTroupe, type ScriptStep } from './socket-scripts.ts';
 

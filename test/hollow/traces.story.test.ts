@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { captureOutput } from '../../cli/testing/captured-output.ts';
+import { captureOutput } from '../../cli/shared/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-hollow-traces-'));

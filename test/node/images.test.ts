@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, wr
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { nodeCache } from '../../cluster/extensions/program-cache.ts';
-import { changedFiles, readNodeModule } from '../../cluster/extensions/typescript/node-modules.ts';
+import { nodeCache } from '../../runtimes/modules/program-cache.ts';
+import { changedFiles, readNodeModule } from '../../runtimes/node/modules.ts';
 import { NodePods } from './pods.ts';
 
 type Files = Readonly<Record<string, string | { readonly link: string }>>;

@@ -1,10 +1,10 @@
 /** Runs the scripts of a Node.js program in the pods of a test cluster. */
 
 import { join } from 'node:path';
-import { languageDefaults } from '../../cluster/extensions/typescript/addon-module.ts';
-import { nodeAddonOf, readNodeModule } from '../../cluster/extensions/typescript/node-modules.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
+import { languageDefaults } from '../../runtimes/modules/addon-module.ts';
+import { nodeAddonOf, readNodeModule } from '../../runtimes/node/modules.ts';
 import { startTestCluster, type TestCluster, type TestClusterOptions } from '../test-cluster.ts';
 
 /** Runs a case of `programs/`: `main.mjs MODULE CASE`. */

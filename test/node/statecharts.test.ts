@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { ObservedActors } from '../../cluster/extensions/typescript/observed-actors.ts';
+import { ObservedActors } from '../../cluster/addons/observed-actors.ts';
 import { type StatechartStep, statechartStepped } from '../../protocol/program-statecharts.ts';
 import { mainScript, NodePods } from './pods.ts';
 

@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { captureOutput } from '../../cli/testing/captured-output.ts';
+import { captureOutput } from '../../cli/shared/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'troupe-node-store-')));

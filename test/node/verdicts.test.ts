@@ -4,9 +4,9 @@ import { copyFileSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { captureOutput } from '../../cli/testing/captured-output.ts';
+import { captureOutput } from '../../cli/shared/testing/captured-output.ts';
+import { cluster, type WorldOptions } from '../../cli/testing/world/cluster.ts';
 import { runTroupe } from '../../cli/troupe.ts';
-import { cluster, type WorldOptions } from '../../lab/controller/harness/world/cluster.ts';
 import { junitOf } from '../../lab/runs/trial/junit.ts';
 import { runTrial } from '../../lab/runs/trial/run-trial.ts';
 import { summarize } from '../../lab/runs/trial/summary.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { cluster } from '../../cli/testing-api.ts';
-import { type Addon, changeMachine, defineAddon } from '../../cluster/extensions/typescript/actors-api.ts';
+import { type Addon, changeMachine, defineAddon } from '../../cluster/addons/actors-api.ts';
 
 const pod = {
   apiVersion: 'v1',

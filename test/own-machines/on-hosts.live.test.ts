@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { connect } from 'nats';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { decodeMessages } from '../../cluster/extensions/typescript/actors-api.ts';
+import { decodeMessages } from '../../cluster/addons/actors-api.ts';
 import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
 import { builtProgram } from '../built.ts';
 

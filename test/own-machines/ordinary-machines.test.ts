@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, emit, log, sendParent, sendTo, setup } from 'xstate';
 import { cluster } from '../../cli/testing-api.ts';
+import { actions, defineActor, defineAddon, testActor } from '../../cluster/addons/actors-api.ts';
 import { actorDefinitions } from '../../cluster/components.ts';
-import { actions, defineActor, defineAddon, testActor } from '../../cluster/extensions/typescript/actors-api.ts';
 import { isCompilable } from '../../engine/statechart/supported-features.ts';
 
 const start = (machine: AnyStateMachine, seed = 1) =>

@@ -92,7 +92,7 @@ async function record(version: string): Promise<void> {
   checkChangelog(read('CHANGELOG.md'), version);
   const commit = git('rev-parse', 'HEAD').trim();
   const { recordRelease } = await import('./released-files.ts');
-  const { currentInterface } = await import('../../cluster/extensions/go/build/binary.ts');
+  const { currentInterface } = await import('../../runtimes/go/build/binary.ts');
   const flightMessages = await recordRelease(version, join(root, 'test/released'));
   rmSync(join(root, 'deploy/hosts/exchange-format.txt'));
   run('npx', 'vitest', 'run', 'exchange-format');

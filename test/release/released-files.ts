@@ -130,7 +130,7 @@ async function listSpellings(): Promise<string> {
 }
 
 function listExports(version: string): string {
-  const modules = ['cluster/extensions/typescript/actors-api.ts', 'cli/testing-api.ts'];
+  const modules = ['cluster/addons/actors-api.ts', 'cli/testing-api.ts'];
   const taken = new Set<string>();
   const lines = modules.map((path) => {
     const names = [...new Set(exportsOf(path))];

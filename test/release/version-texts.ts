@@ -33,7 +33,7 @@ export function releasedEdits(commit: string, goInterface: string, flightMessage
   return {
     'test/released/commands.story.test.ts': (text) => replace(text, /(?=\) messages of 1 host)/, `|${flightMessages}`),
     'test/check-all/parts.ts': (text) => replace(text, /(?<=lastRelease = ')\w+/, commit),
-    'cluster/extensions/go/build/binary.ts': (text) => replace(text, /(?<=releasedInterface = ')[^']+/, goInterface),
+    'runtimes/go/build/binary.ts': (text) => replace(text, /(?<=releasedInterface = ')[^']+/, goInterface),
   };
 }
 

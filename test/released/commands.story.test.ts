@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { rootCommand } from '../../cli/commands.ts';
 import { completedCommands } from '../../cli/generate/completion/completed-commands.ts';
-import { captureOutput } from '../../cli/testing/captured-output.ts';
+import { captureOutput } from '../../cli/shared/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 import { formats } from '../../replay/export/export.ts';
 import { builtProgram, runBuiltTroupe } from '../built.ts';

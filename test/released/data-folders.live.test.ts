@@ -15,7 +15,7 @@ import {
   setHeaderOptions,
 } from '@kubernetes/client-node';
 import { afterAll, expect, test, vi } from 'vitest';
-import { captureOutput } from '../../cli/testing/captured-output.ts';
+import { captureOutput } from '../../cli/shared/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
 import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';

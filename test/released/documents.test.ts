@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
+import { readAddonModule } from '../../cluster/addons/load-addons.ts';
 import type { ClusterDocument } from '../../deploy/hosts/cluster-document.ts';
 import { VirtualHosts } from '../../deploy/hosts/testing/virtual-hosts.ts';
 

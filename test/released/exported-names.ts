@@ -105,4 +105,4 @@ export type {
   WithNote,
   WorkQueue,
   workQueue,
-} from '../../cluster/extensions/typescript/actors-api.ts';
+} from '../../cluster/addons/actors-api.ts';

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import * as testing from '../../cli/testing-api.ts';
-import * as actors from '../../cluster/extensions/typescript/actors-api.ts';
+import * as actors from '../../cluster/addons/actors-api.ts';
 
 test.each([
   [

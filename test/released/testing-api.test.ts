@@ -23,7 +23,7 @@ import {
   type WaitOptions,
   type World,
   type WorldOptions,
-} from '../../lab/controller/harness/world/cluster.ts';
+} from '../../cli/testing/world/cluster.ts';
 
 const web: Manifests = [
   {

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
-import { captureOutput } from '../../cli/testing/captured-output.ts';
+import { captureOutput } from '../../cli/shared/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';

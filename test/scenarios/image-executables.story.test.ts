@@ -8,8 +8,8 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { cluster } from '../../lab/controller/harness/world/cluster.ts';
-import type { World } from '../../lab/controller/harness/world/world.ts';
+import { cluster } from '../../cli/testing/world/cluster.ts';
+import type { World } from '../../cli/testing/world/world.ts';
 import type { Pod } from '../../protocol/objects.ts';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'troupe-executables-')));

@@ -1,7 +1,7 @@
 /** Goal: a fault of one client reaches a pod that calls the API over HTTP, on whichever API server its requests arrive. */
 
 import { expect, test } from 'vitest';
-import { World } from '../../lab/controller/harness/world/world.ts';
+import { World } from '../../cli/testing/world/world.ts';
 
 const script = 'sleep 30; for i in 1 2 3 4 5 6 7 8; do kubectl create configmap $HOSTNAME-$i; sleep 1; done; sleep 999';
 const podOf = (name: string) => ({

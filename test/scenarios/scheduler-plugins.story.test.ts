@@ -1,9 +1,9 @@
 /** Goal: the filter and score plugins of an add-on act as those of Kubernetes's scheduling framework do. */
 
 import { expect, test } from 'vitest';
+import { cluster } from '../../cli/testing/world/cluster.ts';
+import type { World } from '../../cli/testing/world/world.ts';
 import { addonWriter } from '../../cluster/testing/inline-addons.ts';
-import { cluster } from '../../lab/controller/harness/world/cluster.ts';
-import type { World } from '../../lab/controller/harness/world/world.ts';
 import type { Pod } from '../../protocol/objects.ts';
 
 const write = addonWriter();

@@ -8,8 +8,8 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { cluster } from '../../lab/controller/harness/world/cluster.ts';
-import type { World } from '../../lab/controller/harness/world/world.ts';
+import { cluster } from '../../cli/testing/world/cluster.ts';
+import type { World } from '../../cli/testing/world/world.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { parseStory } from '../../story/parse-story.ts';
 

@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { cluster } from '../../cli/testing/world/cluster.ts';
 import { addonWriter } from '../../cluster/testing/inline-addons.ts';
-import { cluster } from '../../lab/controller/harness/world/cluster.ts';
 import { definition, play } from '../../story/assumptions/testing/small-app.ts';
 
 const write = addonWriter();

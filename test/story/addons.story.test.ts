@@ -4,9 +4,9 @@ import { mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, writeFileS
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { cluster } from '../../cli/testing/world/cluster.ts';
+import { addonsOfModule, readAddonModule } from '../../cluster/addons/load-addons.ts';
 import { componentsOf } from '../../cluster/components.ts';
-import { addonsOfModule, readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
-import { cluster } from '../../lab/controller/harness/world/cluster.ts';
 import { loadCombinations, parseVariedFields } from '../../lab/runs/compare/varied-fields.ts';
 import { loadBaseStory, scriptOf } from '../../lab/runs/explore/base-story.ts';
 import { ExplorationFolder } from '../../lab/runs/explore/exploration-folder.ts';

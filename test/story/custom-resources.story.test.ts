@@ -1,7 +1,7 @@
 /** Tests of stories that define kinds of their own, and use them. */
 
 import { describe, expect, test } from 'vitest';
-import { cluster } from '../../lab/controller/harness/world/cluster.ts';
+import { cluster } from '../../cli/testing/world/cluster.ts';
 import { runOnce } from '../../lab/runs/trial/run-once.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { parseStory } from '../../story/parse-story.ts';

@@ -1,7 +1,7 @@
 /** Tests of the limits of a story. */
 
 import { describe, expect, test } from 'vitest';
-import { cluster } from '../../lab/controller/harness/world/cluster.ts';
+import { cluster } from '../../cli/testing/world/cluster.ts';
 import { describeMistake, InputError } from '../../protocol/text/input-error.ts';
 import { parseStory, type StoryOptions } from '../../story/parse-story.ts';
 

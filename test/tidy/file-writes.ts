@@ -28,8 +28,8 @@ const ownWriters: Readonly<Record<string, readonly string[]>> = {
   'caches, state and temporary folders': [
     'cli/check/report-cache.ts',
     'cli/check/repository.ts',
-    'cluster/extensions/go/build/',
-    'cluster/extensions/program-cache.ts',
+    'runtimes/go/build/',
+    'runtimes/modules/program-cache.ts',
     'cluster/manifests/render/',
     'deploy/container/image.ts',
     'engine/nats/known-servers.ts',
@@ -39,7 +39,7 @@ const ownWriters: Readonly<Record<string, readonly string[]>> = {
     'lab/runs/workers/',
   ],
   "Go's counters, which are named by their hashes": ['lab/controller/processes/go-coverage.ts'],
-  "what wraps Node's functions, and calls none": ['cluster/extensions/typescript/guards/escapes.ts'],
+  "what wraps Node's functions, and calls none": ['cluster/addons/guards/escapes.ts'],
   'tools of this repository': ['bench/', 'protocol/kubernetes/schema/generate/'],
 };
 

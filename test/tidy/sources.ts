@@ -10,6 +10,7 @@ export const root = join(import.meta.dirname, '..', '..');
 const layers = [
   ['protocol'],
   ['engine', 'actors'],
+  ['runtimes'],
   ['cluster'],
   ['faults', 'trace'],
   ['deploy'],
@@ -37,7 +38,7 @@ export interface Source {
   /** The text without comments and without what stands in quotes; lines keep their numbers. */
   code: string;
   imports: { from: string; line: number }[];
-  /** Tests, and what stands in a folder `testing`: not part of the product. */
+  /** Tests, and what stands in a folder `testing` other than `cli/testing`: not part of the product. */
   isTest: boolean;
 }
 
@@ -62,7 +63,7 @@ export function readSource(path: string, text: string): Source {
 
 /** Tells whether a file is a test, or only there for tests. */
 export function isTest(path: string): boolean {
-  return /\.test\.tsx?$/.test(path) || path.startsWith('test/') || path.includes('/testing/');
+  return /\.test\.tsx?$/.test(path) || path.startsWith('test/') || /(?<!^cli)\/testing\//.test(path);
 }
 
 /** Where an import leads: the path of a file of ours, or the package's name. */

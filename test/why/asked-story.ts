@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, expect } from 'vitest';
 import { stringify } from 'yaml';
 import { exitCodeOf } from '../../cli/shared/exit-codes.ts';
-import { captureOutput } from '../../cli/testing/captured-output.ts';
+import { captureOutput } from '../../cli/shared/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 import type { WhyAnswer } from '../../replay/why/answers.ts';
 import type { SettingsAnswer } from '../../replay/why/settings/setting-words.ts';

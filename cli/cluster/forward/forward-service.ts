@@ -1,7 +1,7 @@
 /** The steps of `troupe cluster forward`: a pod for the process, the Service's selector, and both undone at the end. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type RestClient, RestError } from '../../../lab/controller/harness/cluster/rest-client.ts';
+import { type RestClient, RestError } from '../../../gateway/live/rest-client.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import type { Pod, Service } from '../../../protocol/objects.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { RestClient } from '../../../lab/controller/harness/cluster/rest-client.ts';
+import type { RestClient } from '../../../gateway/live/rest-client.ts';
 import { provideCertificate } from './serving-certificate.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-certs-'));

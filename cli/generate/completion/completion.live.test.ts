@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { captureOutput } from '../../testing/captured-output.ts';
+import { captureOutput } from '../../shared/testing/captured-output.ts';
 import { runTroupe } from '../../troupe.ts';
 
 const output = captureOutput();

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { recordShortStory } from '../../../replay/diff/testing/short-story.ts';
-import { captureOutput } from '../../testing/captured-output.ts';
+import { captureOutput } from '../../shared/testing/captured-output.ts';
 import { runTroupe } from '../../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-diff-cli-'));

@@ -10,7 +10,7 @@ import { messageId } from '../../../protocol/message.ts';
 import { recordShortStory } from '../../../replay/diff/testing/short-story.ts';
 import { castWith, recordShortRun } from '../../../replay/rerun/testing/short-run.ts';
 import { TraceReader } from '../../../trace/trace-reader.ts';
-import { captureOutput } from '../../testing/captured-output.ts';
+import { captureOutput } from '../../shared/testing/captured-output.ts';
 import { runTroupe } from '../../troupe.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-whatif-cli-'));

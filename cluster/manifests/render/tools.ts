@@ -5,10 +5,10 @@
 
 import { basename, isAbsolute, join, relative, resolve } from 'node:path';
 import type { TarFile } from '../../../actors/programs/shell/tar-format.ts';
+import { isInside } from '../../../engine/disk/folders.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';
 import { releaseOf } from '../../../protocol/versions.ts';
 import type { Files } from '../../files/files.ts';
-import { isInside } from '../../files/repository-disk.ts';
 import { readChart, releaseName, withoutPassword } from '../project.ts';
 import { readTextFile } from '../text-file.ts';
 import { readYaml } from '../yaml-text.ts';

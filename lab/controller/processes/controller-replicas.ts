@@ -1,7 +1,7 @@
 /** The replicas of a controller under test, and the lock with which they elect a leader. */
 
 import type { Message } from '../../../protocol/message.ts';
-import type { EphemeralCluster } from '../harness/cluster/ephemeral-cluster.ts';
+import type { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
 import type { Controller } from './controller-process.ts';
 import type { ControllerRecorder } from './run-recorder.ts';
 

@@ -5,7 +5,7 @@ import type { ClientWrite } from '../../../faults/client-write.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { RequestRefused } from '../../../protocol/messages/api.ts';
 import { errorStatusOf } from '../../../protocol/rest/status-error.ts';
-import type { EphemeralCluster } from '../harness/cluster/ephemeral-cluster.ts';
+import type { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
 import { patterns } from '../patterns.ts';
 import type { StalePlan } from '../plan.ts';
 import { noRequest } from '../replica-start.ts';

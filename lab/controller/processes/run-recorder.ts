@@ -2,8 +2,8 @@
 
 import { type ClientWrite, revisionOfUpdate } from '../../../faults/client-write.ts';
 import type { ObjectWrite } from '../../../story/invariants/cluster/stored-objects.ts';
-import type { EphemeralCluster } from '../harness/cluster/ephemeral-cluster.ts';
-import { QuietWatch } from '../harness/cluster/quiet-cluster.ts';
+import type { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
+import { QuietWatch } from '../cluster/quiet-cluster.ts';
 import { type LeaderLock, leaderLocks, leaseResource } from '../leader-locks.ts';
 import type { Reference } from '../learn.ts';
 import { connectionError, errorRestMs, loggedError } from '../logged-error.ts';

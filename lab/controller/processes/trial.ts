@@ -5,11 +5,11 @@ import { closeSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openOutput } from '../../../cluster/files/output-file.ts';
-import { outputKinds } from '../../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../../engine/disk/output-kinds.ts';
+import { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
 import { expandVariables } from '../controller-command.ts';
 import { endsMax } from '../controller-output.ts';
 import { failureCauses } from '../failure-causes.ts';
-import { EphemeralCluster } from '../harness/cluster/ephemeral-cluster.ts';
 import { judgeRun } from '../judge.ts';
 import { planName, type TestPlan } from '../plan.ts';
 import type { PassedHandler } from '../play.ts';

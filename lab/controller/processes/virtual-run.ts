@@ -1,7 +1,7 @@
 /** Plays a run of `troupe test controller --virtual`. */
 
 import { writeOutput } from '../../../cluster/files/output-file.ts';
-import { outputKinds } from '../../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../../engine/disk/output-kinds.ts';
 import { version } from '../../../engine/process/version.ts';
 import { RunRecorder } from '../../../trace/run-recorder.ts';
 import { judgeRun } from '../judge.ts';

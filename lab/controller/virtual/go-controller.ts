@@ -1,8 +1,8 @@
 /** A controller in Go, as a test in virtual time runs it. */
 
-import { readGoModule } from '../../../cluster/extensions/typescript/go-modules.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
+import { readGoModule } from '../../../runtimes/go/modules.ts';
 import { findLeftOutFiles } from '../../../story/assumptions/addon-scopes.ts';
 import { assumptionsOf } from '../../../story/assumptions/assumption.ts';
 import { Inventory } from '../../../story/assumptions/inventory.ts';

@@ -1,12 +1,12 @@
 /** Prepares the manifests of an operator, so that they start its Go program in their own pods. */
 
 import { findDescription } from '../../../actors/outside/registry/catalogue.ts';
-import { type AddonModule, languageDefaults } from '../../../cluster/extensions/typescript/addon-module.ts';
 import { hookEventsOf } from '../../../cluster/manifests/helm-release.ts';
 import { findKind } from '../../../protocol/kubernetes/resources.ts';
 import { titleOf } from '../../../protocol/model-scope.ts';
 import type { Container, KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
+import { type AddonModule, languageDefaults } from '../../../runtimes/modules/addon-module.ts';
 import { describeOmissions, list } from '../../../story/assumptions/wording.ts';
 import type { ObjectName } from '../../../story/value-formats.ts';
 import type { ControllerCommand } from '../controller-command.ts';

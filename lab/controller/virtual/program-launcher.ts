@@ -6,11 +6,11 @@
 import { isToServer, resetOf } from '../../../actors/node/network/packet.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { externalMachine } from '../../../cluster/cluster-part.ts';
-import { languageDefaults } from '../../../cluster/extensions/typescript/addon-module.ts';
 import type { ExternalActor, ExternalActorHandler } from '../../../engine/external-actor.ts';
 import type { ContainerInput, PauseInput, ProcessStart } from '../../../protocol/messages/container.ts';
 import type { Packet, PacketForward } from '../../../protocol/messages/network.ts';
 import { childAddress, clientAddress, controlPlaneGroup } from '../../../protocol/subjects.ts';
+import { languageDefaults } from '../../../runtimes/modules/addon-module.ts';
 import type { StoredObjects } from '../../../story/invariants/cluster/stored-objects.ts';
 import { expandVariables } from '../controller-command.ts';
 import { type ApiAccess, type AskServer, createAccess } from './api-access.ts';

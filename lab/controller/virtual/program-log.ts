@@ -3,8 +3,8 @@
 import { readableLine } from '../../../actors/node/container/app/request-line.ts';
 import type { AppContainerState } from '../../../actors/node/container/app/state.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import type { AddonModule } from '../../../cluster/extensions/typescript/addon-module.ts';
 import { type Omission, omissionMessage } from '../../../protocol/assumptions.ts';
+import type { AddonModule } from '../../../runtimes/modules/addon-module.ts';
 import type { ControllerCommand } from '../controller-command.ts';
 import { ControllerOutput } from '../controller-output.ts';
 import { connectionError, errorRestMs, loggedError } from '../logged-error.ts';

@@ -3,7 +3,6 @@
  * a message, or came into a state. The search for failures aims its faults by it.
  */
 
-import type { AddonComponent } from '../../../cluster/extensions/typescript/addon-module.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { describeState } from '../../../engine/statechart/state-name.ts';
@@ -13,6 +12,7 @@ import { killedAfterCall, type VolumeWrite } from '../../../protocol/messages/co
 import type { Packet } from '../../../protocol/messages/network.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import { type StatechartStep, statechartStepped } from '../../../protocol/program-statecharts.ts';
+import type { AddonComponent } from '../../../runtimes/modules/addon-module.ts';
 import type { RunObserver } from '../../../story/play/run-observer.ts';
 import { describeEvent, describeRequest, plusShape, withoutValues } from './abstractions.ts';
 import { type FileCall, type FileCaller, FileCalls } from './file-calls.ts';

@@ -1,12 +1,12 @@
 /** Which actors are processes of users' code, and what the search has to know of each. */
 
-import type { AddonComponent } from '../../../cluster/extensions/typescript/addon-module.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { unchangedProgramOf } from '../../../protocol/container-program.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import type { ContainerInput } from '../../../protocol/messages/container.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { nodeOf, podOf, unescapeToken } from '../../../protocol/subjects.ts';
+import type { AddonComponent } from '../../../runtimes/modules/addon-module.ts';
 import type { UserProcess } from './user-process.ts';
 
 /** Returns what a container of a pod is; undefined for any other actor. */

@@ -9,9 +9,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { writeOutput } from '../../../cluster/files/output-file.ts';
-import { outputKinds, privateMode } from '../../../cluster/files/output-kinds.ts';
 import { parseSmallYaml } from '../../../cluster/manifests/yaml-parser.ts';
 import { makeFolder } from '../../../engine/disk/durable-files.ts';
+import { outputKinds, privateMode } from '../../../engine/disk/output-kinds.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';

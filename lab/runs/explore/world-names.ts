@@ -1,8 +1,8 @@
 /** Collects the names that steps of a base story can use. */
 
 import type { Addon } from '../../../actors/addons/addon.ts';
+import { addonsOfModule } from '../../../cluster/addons/load-addons.ts';
 import { nodesOf } from '../../../cluster/cluster-spec.ts';
-import { addonsOfModule } from '../../../cluster/extensions/typescript/load-addons.ts';
 import {
   type ControlPlaneComponentName,
   controlPlaneComponents,

@@ -7,7 +7,7 @@ import { plot } from '@observablehq/plot';
 import { initWasm, Resvg } from '@resvg/resvg-wasm';
 import { createDocument } from 'domino';
 import { writeOutput } from '../../../cluster/files/output-file.ts';
-import { outputKinds } from '../../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../../engine/disk/output-kinds.ts';
 import { showControls } from '../../../protocol/text/control-characters.ts';
 import { formatCsv } from '../../../protocol/text/csv.ts';
 import { escapeXml } from '../../../story/report/junit-xml.ts';

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { OutputFile } from '../../../cluster/files/output-file.ts';
-import { outputKinds } from '../../../cluster/files/output-kinds.ts';
+import { outputKinds } from '../../../engine/disk/output-kinds.ts';
 
 const figureNames = ['distribution', 'difference', 'time-to-recover', 'lost-over-time'] as const;
 

@@ -2,14 +2,14 @@
 
 import { createHash } from 'node:crypto';
 import { appendFileSync, closeSync, existsSync, readFileSync, truncateSync } from 'node:fs';
-import { describeModule } from '../../../cluster/extensions/typescript/addon-module.ts';
 import { openOutput } from '../../../cluster/files/output-file.ts';
-import { outputKinds } from '../../../cluster/files/output-kinds.ts';
 import { completeLinesOf } from '../../../engine/disk/durable-files.ts';
+import { outputKinds } from '../../../engine/disk/output-kinds.ts';
 import { currentFingerprint } from '../../../engine/process/code-version.ts';
 import { version } from '../../../engine/process/version.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
+import { describeModule } from '../../../runtimes/modules/addon-module.ts';
 import type { Story } from '../../../story/format/story.ts';
 import { withoutNestedSecrets } from '../../../story/import/secrets.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';

@@ -8,11 +8,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync
 import { dirname, join, parse, relative, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { goCache, nodeCache } from '../../../cluster/extensions/program-cache.ts';
-import { type AddonModule, languageOf } from '../../../cluster/extensions/typescript/addon-module.ts';
-import { binaryOf } from '../../../cluster/extensions/typescript/go-modules.ts';
-import { imageOf } from '../../../cluster/extensions/typescript/node-modules.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
+import { binaryOf } from '../../../runtimes/go/modules.ts';
+import { type AddonModule, languageOf } from '../../../runtimes/modules/addon-module.ts';
+import { goCache, nodeCache } from '../../../runtimes/modules/program-cache.ts';
+import { imageOf } from '../../../runtimes/node/modules.ts';
 import type { PreparedStory } from '../../../story/prepared-story.ts';
 import { packageFolder } from '../../../story/shipped-experiments.ts';
 import type { TrialJob } from '../trial/worker.ts';

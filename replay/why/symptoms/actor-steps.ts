@@ -1,6 +1,6 @@
 /** A failed claim about a user's own actors, in their terms: the steps that led to their states, and those states. */
 
-import { addonActorName } from '../../../cluster/extensions/typescript/addon-at.ts';
+import { addonActorName } from '../../../cluster/addons/addon-at.ts';
 import { describeState } from '../../../engine/statechart/state-name.ts';
 import { messageId } from '../../../protocol/message.ts';
 import type { ActorCourse, ObservedStep } from '../../../protocol/observed-actor.ts';

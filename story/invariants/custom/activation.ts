@@ -2,7 +2,7 @@
  * Provides the values for the names in an expression at one moment of a run. Each is converted when it is first used.
  */
 
-import type { ObservedActors } from '../../../cluster/extensions/typescript/observed-actors.ts';
+import type { ObservedActors } from '../../../cluster/addons/observed-actors.ts';
 import type { CelField } from '../../../protocol/kubernetes/cel/cel-type.ts';
 import { CelMap, Duration, List, Timestamp, type Value } from '../../../protocol/kubernetes/cel/value.ts';
 import type { StoredObjects } from '../cluster/stored-objects.ts';

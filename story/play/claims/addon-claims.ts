@@ -1,8 +1,8 @@
 /** Turns the invariants and measures of users' add-ons into claims and measures of the story. */
 
 import type { ClusterObservation } from '../../../actors/addons/addon.ts';
-import { observationOf } from '../../../cluster/extensions/typescript/addon-observation.ts';
-import { userAddonsOf } from '../../../cluster/extensions/typescript/addon-parts.ts';
+import { observationOf } from '../../../cluster/addons/addon-observation.ts';
+import { userAddonsOf } from '../../../cluster/addons/addon-parts.ts';
 import { keep } from '../../../engine/saved-state.ts';
 import type { Flags, FlagValues } from '../../../protocol/flags.ts';
 import type { ReadActors } from '../../../protocol/observed-actor.ts';

@@ -1,8 +1,8 @@
 /** Follows a run for what its verdict does not tell: workloads that never came up, stuck clients, and crashes. */
 
-import type { AddonModule } from '../../../cluster/extensions/typescript/addon-module.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { mergeAssertions, type ProgramAssertion, programAsserted } from '../../../protocol/program-assertions.ts';
+import type { AddonModule } from '../../../runtimes/modules/addon-module.ts';
 import type { RunOutcome, RunWarning } from '../../outcome.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { CrashLogs } from './crash-logs.ts';

@@ -1,13 +1,13 @@
 /** Finds the add-ons and programs that cannot do their work: the API server refuses them, or they log errors. */
 
-import { addonAt } from '../../../cluster/extensions/typescript/addon-at.ts';
-import type { AddonModule } from '../../../cluster/extensions/typescript/addon-module.ts';
+import { addonAt } from '../../../cluster/addons/addon-at.ts';
 import type { LogLevel } from '../../../protocol/actor.ts';
 import { findResource, groupResource, resourceKinds } from '../../../protocol/kubernetes/resources.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import { type LoggedRefusal, refusalMessage, toleratedMessage } from '../../../protocol/rest/logged-refusal.ts';
 import { isComponent, podOf } from '../../../protocol/subjects.ts';
 import { formatTimes } from '../../../protocol/text/counts.ts';
+import type { AddonModule } from '../../../runtimes/modules/addon-module.ts';
 import type { ObjectWrite } from '../../invariants/cluster/stored-objects.ts';
 import type { RunWarning } from '../../outcome.ts';
 

@@ -1,7 +1,7 @@
 /** Goal: `freeze`, `withhold` and `failWrite` do to a program in a pod what they do to a client outside the cluster. */
 
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import type { Action } from '../../../lab/controller/harness/world/world.ts';
+import type { Action } from '../../../cli/testing/world/world.ts';
 import { ClientPod } from './client-pod.ts';
 
 const maps = '/api/v1/namespaces/default/configmaps';

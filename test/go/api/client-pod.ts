@@ -2,7 +2,11 @@
 
 import { containerWith } from '../../../actors/node/container/app/actor.ts';
 import type { BuiltInProcess, BuiltInProgram } from '../../../actors/programs/built-in-program.ts';
+import { World } from '../../../cli/testing/world/world.ts';
 import { actorDefinitions } from '../../../cluster/components.ts';
+import { joinBytes } from '../../../protocol/byte-text.ts';
+import { accountFolder } from '../../../protocol/messages/tokens.ts';
+import type { HttpResponse } from '../../../protocol/rest/http.ts';
 import {
   type ApiClientState,
   type ApiOutput,
@@ -10,11 +14,7 @@ import {
   initialApiClient,
   isApiNote,
   PodApiClient,
-} from '../../../cluster/extensions/kernel/api/api-client.ts';
-import { World } from '../../../lab/controller/harness/world/world.ts';
-import { joinBytes } from '../../../protocol/byte-text.ts';
-import { accountFolder } from '../../../protocol/messages/tokens.ts';
-import type { HttpResponse } from '../../../protocol/rest/http.ts';
+} from '../../../runtimes/api/api-client.ts';
 
 /** What has come of a request so far. */
 export class Received {

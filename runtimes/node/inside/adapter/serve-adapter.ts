@@ -1,0 +1,93 @@
+/** Serves the calls of the simulated clients with the functions that a script exports. */
+
+import { type AdapterCall, adapterPort, dataKinds } from '../../../../protocol/client-history.ts';
+import { builtin, type Internal } from '../internals.ts';
+import { exit, setup, tell } from '../kernel.ts';
+import { serveWhole } from '../network/served-requests.ts';
+import { type ConnectionSource, Connections, sharedStore } from './connections.ts';
+import { Watches } from './watches.ts';
+
+/** What each function gets between its client and its signal. */
+const argumentsOf: Readonly<Record<string, (call: AdapterCall) => unknown[]>> = {
+  write: ({ key, value }) => [key, value],
+  read: ({ key }) => [key],
+  compareAndSwap: ({ key, old, value }) => [key, old, value],
+  delete: ({ key }) => [key],
+  replaceMember: ({ key }) => [key],
+  ...Object.fromEntries(['add', 'append', 'enqueue'].map((name) => [name, ({ value }: AdapterCall) => [value]])),
+  ...Object.fromEntries(['members', 'entries', 'dequeue', 'maintain', 'watch'].map((name) => [name, () => []])),
+};
+const returnsList = ['members', 'entries', 'watch'];
+const returnsText = ['read', 'dequeue'];
+
+/** A mistake in the adapter, which is no failure of the server. */
+function reject(what: string): never {
+  tell('print', 'stderr', `${what}\n`);
+  tell('panic', { text: what, stack: [], words: '' }, false);
+  return exit(1);
+}
+
+/** Returns the values of a result. Nothing is turned into a text, since that could look like a wrong answer of the server. */
+function valuesOf(name: string, result: unknown): readonly string[] {
+  const isText = (value: unknown) => typeof value === 'string';
+  const refuse = (expected: string) =>
+    reject(`the adapter's ${name} must return ${expected}, not ${builtin('util').inspect(result, { depth: 0 })}`);
+  if (name === 'compareAndSwap') return typeof result === 'boolean' ? [`${result}`] : refuse('true or false');
+  if (returnsList.includes(name))
+    return Array.isArray(result) && result.every(isText) ? result : refuse('a list of strings');
+  if (!returnsText.includes(name) || (result ?? '') === '') return [];
+  return isText(result) ? [result] : refuse('a string, or nothing');
+}
+
+/** Runs some work with a signal that ends after a time. It fails then, whether or not the work heeds the signal. */
+function within<Result>(ms: number, work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+  const controller = new AbortController();
+  const { setTimeout, clearTimeout } = builtin('timers');
+  return new Promise((resolve, fail) => {
+    const timer = setTimeout(() => {
+      controller.abort(new Error('the call has timed out'));
+      // A watch answers that it has no events.
+      builtin('timers').setImmediate(fail, controller.signal.reason);
+    }, ms);
+    work(controller.signal)
+      .then(resolve, fail)
+      .finally(() => clearTimeout(timer));
+  });
+}
+
+function serve(adapter: Internal, connections: ConnectionSource): void {
+  const watches = new Watches(adapter);
+  const names = Object.keys(argumentsOf).filter((name) => typeof adapter[name] === 'function');
+  const linesOf = (values: readonly string[]) => values.map((value) => `${value}\n`).join('');
+  serveWhole(adapterPort, async ({ method, path }, body) => {
+    const name = path.slice(1);
+    if (method !== 'POST') return [200, linesOf(names)];
+    const call: AdapterCall = JSON.parse(body);
+    const make = (client: unknown, signal: AbortSignal) =>
+      name === 'watch'
+        ? watches.next(client, call, signal)
+        : adapter[name](client, ...(argumentsOf[name]?.(call) ?? []), signal);
+    try {
+      const result = await connections.use(call, (open) =>
+        within(call.timeoutMs, async (signal) => make(await open(signal), signal)),
+      );
+      return [200, linesOf(valuesOf(name, result))];
+    } catch (error) {
+      return [502, error instanceof Error ? error.message || error.name : String(error)];
+    }
+  });
+}
+
+/** Serves what a script exports, if that is an adapter. With an argument, the store is in this process. */
+export async function serveAdapter(exported: Internal): Promise<void> {
+  const hasPair = (one: Internal) =>
+    Object.values(dataKinds).some(
+      ({ write, read }) => typeof one?.[write] === 'function' && typeof one[read] === 'function',
+    );
+  const adapter = [exported?.default?.default, exported?.default, exported].find(hasPair);
+  const pairs = Object.values(dataKinds).map(({ write, read }) => `${write} and ${read}`);
+  if (adapter === undefined && setup.isAdapter) reject(`the adapter must export an object with ${pairs.join(', or ')}`);
+  if (adapter === undefined) return;
+  const [, place] = setup.argv;
+  serve(adapter, place === undefined ? new Connections(adapter) : await sharedStore(adapter, place));
+}

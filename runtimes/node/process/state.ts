@@ -1,0 +1,13 @@
+/** A Node.js process: what the kernel knows of it, and the real process that has its memory. */
+
+import type { KernelProcess, KernelState } from '../../process/process-state.ts';
+import type { ValueMirror } from '../statecharts/value-mirror.ts';
+import type { RealProcess } from './real-process.ts';
+
+export interface NodeState extends KernelState {
+  readonly memory: RealProcess;
+  /** A Map with the contexts of its XState actors, by their names. It is in no trace. */
+  contexts?: ValueMirror;
+}
+
+export type NodeProcess = KernelProcess<NodeState>;

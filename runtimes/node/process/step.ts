@@ -1,0 +1,138 @@
+/** One step of a Node.js process: its calls are answered until it is idle, and then its frames are carried out. */
+
+import { decodeBytes } from '../../../protocol/byte-text.ts';
+import { type StatechartStep, statechartStepped } from '../../../protocol/program-statecharts.ts';
+import { FileCalls, killedCode } from '../../process/files/file-calls.ts';
+import type { Frame } from '../../process/network/frames.ts';
+import { carryOut } from '../../process/network/network.ts';
+import { reportAssumedCrash, reportLeftOut, StepOutput } from '../../process/output.ts';
+import { logPanic, type RaisedError } from '../../process/panics.ts';
+import { ageOf } from '../../process/process-state.ts';
+import type { Notices, ProcessSetup, Questions, StepInput, TextFrame } from '../channel.ts';
+import type { ValueChanges } from '../statecharts/value-changes.ts';
+import { ValueMirror } from '../statecharts/value-mirror.ts';
+import { endSilently } from './endings.ts';
+import { callFiles } from './file-calls.ts';
+import type { OpenImage } from './open-image.ts';
+import type { NodeProcess } from './state.ts';
+
+/** After so many calls, a step checks whether the process has been busy for too long. */
+const callsPerCheck = 1000;
+/** What one step may send. A program that sends more never blocks. */
+const sentBytesMax = 256 * 1024 * 1024;
+
+function withText(frame: Frame): TextFrame {
+  return frame.body instanceof Uint8Array ? { ...frame, body: decodeBytes(frame.body) } : (frame as TextFrame);
+}
+
+export class NodeStep implements Notices, Questions {
+  readonly #process: NodeProcess;
+  readonly #image: OpenImage;
+  readonly #output: StepOutput;
+  readonly #frames: Frame[] = [];
+  #files: FileCalls | undefined;
+  #sentBytes = 0;
+
+  constructor(process: NodeProcess, image: OpenImage) {
+    this.#process = process;
+    this.#image = image;
+    this.#output = new StepOutput((what) => this.omit(what));
+  }
+
+  run(frames: readonly Frame[], setup?: ProcessSetup): void {
+    const process = this.#process;
+    const { state } = process;
+    const woken = state.woken.splice(0).map((caller) => [caller, state.results.get(caller) ?? 0] as const);
+    state.results.clear();
+    const input: StepInput = {
+      ms: ageOf(process),
+      wallMs: process.now(),
+      frames: frames.map(withText),
+      woken,
+      interleaveMs: process.interleaveMs,
+      ...(setup && { setup }),
+    };
+    const last = this.#converse(input);
+    this.#files?.finish();
+    // What a program that never blocks has sent would only be a part of what a real one sends.
+    if (last.is === 'idle' || last.is === 'exit') for (const frame of this.#frames) carryOut(process, frame);
+    this.#output.log(process);
+    if (last.is === 'idle') {
+      state.wakeNs = last.wakeMs === null ? 0 : Math.max(1, Math.ceil(last.wakeMs * 1e6));
+      return;
+    }
+    state.hasEnded = true;
+    state.memory.release();
+    if (last.is === 'exit') process.exit(last.code);
+    else endSilently(process, last, this.#image);
+  }
+
+  #converse(input: StepInput) {
+    const { memory } = this.#process.state;
+    let message = memory.exchange(input, true);
+    for (let count = 1; 'notices' in message; count++) {
+      for (const [name, ...args] of message.notices) Reflect.apply(this[name], this, args);
+      if (message.is !== 'asking') return message;
+      const [name, ...args] = message.question;
+      const answer: unknown = Reflect.apply(this[name], this, args);
+      if (this.#files?.isKilled()) return { is: 'exit', code: killedCode } as const;
+      const isOverdue = (name === 'flush' || count % callsPerCheck === 0) && memory.isOverdue(0);
+      message = isOverdue ? memory.interrupt(answer) : memory.exchange(answer, false);
+    }
+    return message;
+  }
+
+  send(frame: TextFrame): void {
+    this.#sentBytes += 1000 + (frame.bytes ?? 0);
+    if (this.#sentBytes <= sentBytesMax) this.#frames.push(frame);
+    else this.omit('sending more than 256 MiB at one moment');
+  }
+
+  consume(stream: number, bytes: number): void {
+    const socket = this.#process.state.sockets.get(stream);
+    if (socket !== undefined) this.#process.streams.consume(socket, bytes);
+  }
+
+  reserve(stream: number, bytes: number): number {
+    const socket = this.#process.state.sockets.get(stream);
+    return socket === undefined ? bytes : this.#process.streams.reserve(socket, bytes);
+  }
+
+  file(caller: number, name: string, args: readonly unknown[]) {
+    this.#files ??= new FileCalls(this.#process, { print: (stream, bytes) => this.print(stream, decodeBytes(bytes)) });
+    return callFiles(this.#files, caller, name, args);
+  }
+
+  flush(): null {
+    return null;
+  }
+
+  print(stream: 'stdout' | 'stderr', text: string): void {
+    this.#output.add(stream, text);
+  }
+
+  omit(what: string): void {
+    reportLeftOut(this.#process, what);
+  }
+
+  timer(ms: number): void {
+    const { state } = this.#process;
+    state.timersMs = [...state.timersMs, ms];
+  }
+
+  contexts(changes: ValueChanges): void {
+    const { state } = this.#process;
+    state.contexts ??= new ValueMirror();
+    state.contexts.apply(changes);
+  }
+
+  statechart(step: StatechartStep): void {
+    const { actor, input } = this.#process;
+    actor.log('debug', statechartStepped, { pod: input.pod, ...step });
+  }
+
+  panic(panic: RaisedError, isRefusal: boolean): void {
+    if (isRefusal) reportAssumedCrash(this.#process, panic.text.replace(/^uncaught Error: /, ''));
+    else logPanic(this.#process, panic);
+  }
+}

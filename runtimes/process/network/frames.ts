@@ -1,0 +1,64 @@
+/** What a program and the kernel send each other, apart from the calls for files. */
+
+import type { TlsExpectation } from '../../../protocol/messages/egress.ts';
+
+export interface Frame {
+  readonly kind:
+    | 'request'
+    | 'response'
+    | 'connect'
+    | 'serve'
+    | 'unlisten'
+    | 'accept'
+    | 'open'
+    | 'data'
+    | 'writable'
+    | 'option'
+    | 'end'
+    | 'close'
+    | 'bind'
+    | 'unbind'
+    | 'datagram'
+    | 'lookup'
+    | 'signal'
+    | 'fileChanged';
+  /** The number of a stream, which is odd if the program has opened it, or a port. */
+  readonly id: number;
+  /** A first line and headers, an address, or the name of an error. */
+  readonly head?: string | undefined;
+  readonly body?: string | Uint8Array;
+  /** The size of the program's data, whose body is text. */
+  readonly bytes?: number;
+}
+
+/** The head of a request that a simulated client sends, as JSON. */
+export interface RequestHead extends Partial<TlsExpectation> {
+  readonly method: string;
+  readonly path: string;
+  readonly host: string;
+  readonly headers: Readonly<Record<string, string>>;
+  /** The client's IP, and the address at which the request arrives. */
+  readonly client: string;
+  readonly local: string;
+  /** Empty if the client does not say whether it uses TLS. */
+  readonly scheme: 'http' | 'https' | '';
+  readonly isGrpc: boolean;
+}
+
+export function formatHead(first: string, headers: Readonly<Record<string, string | readonly string[]>>): string {
+  const lines = Object.entries(headers).flatMap(([name, values]) => [values].flat().map((one) => `${name}: ${one}`));
+  return [first, ...lines].join('\n');
+}
+
+/** Returns the words of the first line, and the headers with names in lower case. */
+export function parseHead(head: string): { first: string[]; headers: Record<string, string> } {
+  const [first = '', ...lines] = head.split('\n');
+  const headers = new Map<string, string>();
+  for (const line of lines) {
+    const colon = line.indexOf(': ');
+    const name = line.slice(0, colon).toLowerCase();
+    const value = line.slice(colon + 2);
+    headers.set(name, headers.has(name) ? `${headers.get(name)}, ${value}` : value);
+  }
+  return { first: first.split(' '), headers: Object.fromEntries(headers) };
+}

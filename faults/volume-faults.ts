@@ -1,7 +1,7 @@
 /** The faults of a pod's volumes: they are full, or a file in them is damaged. */
 
-import { pathsInContainer } from '../actors/programs/files/mounts.ts';
 import type { Engine } from '../engine/engine.ts';
+import { pathsInContainer } from '../kernel/files/mounts.ts';
 import { attributesKey, type ContentEdit, type FileTable } from '../protocol/files/changes.ts';
 import type { PagedFile } from '../protocol/files/file-content.ts';
 import { pageAt, pageBytes, pagesOf, storedOffset } from '../protocol/files/pages.ts';

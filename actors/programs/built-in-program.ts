@@ -3,6 +3,7 @@
  * is not HTTP (DNS, the streams of `kubectl exec`, watches), and to share one process.
  */
 
+import type { FileSystem } from '../../kernel/files/file-system.ts';
 import type { RequestOptions, Self, StreamKey } from '../../protocol/actor.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import type { FileChange } from '../../protocol/files/changes.ts';
@@ -29,7 +30,6 @@ import type {
 } from '../../protocol/messages/streaming.ts';
 import type { HttpClient } from '../network/http/http-client.ts';
 import type { Invocation, ProgramStart, RunningExecutable } from './executable.ts';
-import type { FileSystem } from './files/file-system.ts';
 import type { ProcessPlan } from './process-plan.ts';
 import type {
   ApiRequest,

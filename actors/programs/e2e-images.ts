@@ -1,7 +1,7 @@
 /** The images of Kubernetes's e2e tests. Their programs are in the add-on `e2e-images`. */
 
+import { accountFiles } from '../../kernel/files/users.ts';
 import type { ContainerProgram, RegistryImage } from '../../protocol/container-program.ts';
-import { accountFiles } from './files/users.ts';
 
 /** Returns an image whose entry point is a small Go program. */
 function goImage(name: string, about: string, workload: ContainerProgram): RegistryImage {

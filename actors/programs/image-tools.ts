@@ -1,10 +1,10 @@
 /** The programs that well-known images have, and those that they lack for sure. */
 
+import { mountAt } from '../../kernel/files/mounts.ts';
 import { parseReference } from '../../protocol/image-reference.ts';
 import { memoizeByObject } from '../../protocol/memoize.ts';
 import type { ContainerInput } from '../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../protocol/messages/cri.ts';
-import { mountAt } from './files/mounts.ts';
 import { originalRepository } from './mirrors.ts';
 
 const setOf = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/));

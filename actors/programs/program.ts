@@ -1,5 +1,9 @@
 /** A program: what runs in a container. The container plays the kernel, and calls the program's handlers. */
 
+import type { FileError } from '../../kernel/files/file-system.ts';
+import type { FileStatus } from '../../kernel/files/inodes.ts';
+import type { MountStatus } from '../../kernel/files/mounts.ts';
+import type { ProcessUser } from '../../kernel/files/users.ts';
 import type { CommandAnswer } from '../../protocol/messages/container.ts';
 import type { KubernetesObject, Status } from '../../protocol/objects.ts';
 
@@ -97,53 +101,6 @@ export interface Timer {
   /** When it fires, on the monotonic clock. */
   readonly at: number;
 }
-
-/** Who a process runs as. */
-export interface ProcessUser {
-  readonly uid: number;
-  readonly gid: number;
-  /** All its groups, the first of which is `gid`. */
-  readonly groups: readonly number[];
-  /** Its effective capabilities, such as `CHOWN`. Only root has any. */
-  readonly capabilities: readonly string[];
-  /** Whether a setuid program gains privileges: `allowPrivilegeEscalation`. */
-  readonly canEscalate: boolean;
-}
-
-/** What is at a path. */
-export interface FileStatus {
-  readonly type: 'file' | 'directory' | 'device';
-  /** With the setuid, setgid and sticky bits: `0o1777`. */
-  readonly mode: number;
-  readonly uid: number;
-  readonly gid: number;
-  readonly size: number;
-  /** When it was last written, in ms since the Unix epoch. */
-  readonly modifiedMs: number;
-}
-
-/** A mounted file system. */
-export interface MountStatus {
-  readonly path: string;
-  /** As `mount` shows it: `overlay`, `ext4`, `tmpfs`. */
-  readonly type: string;
-  readonly isReadOnly: boolean;
-}
-
-/** Why Linux refuses something with a file. */
-export type FileError =
-  | 'Permission denied'
-  | 'Operation not permitted'
-  | 'Read-only file system'
-  | 'No such file or directory'
-  | 'File exists'
-  | 'Is a directory'
-  | 'Not a directory'
-  | 'Directory not empty'
-  | 'Device or resource busy'
-  | 'No space left on device'
-  | 'Invalid argument'
-  | 'Too many levels of symbolic links';
 
 /**
  * What a program can see and do. No method waits: one that starts something takes a `note`, which is plain data, and

@@ -1,7 +1,7 @@
 /** The reasons for which runc cannot start a process. */
 
+import { lacksExecuteBit } from '../../kernel/files/mounts.ts';
 import type { ContainerInput } from '../../protocol/messages/container.ts';
-import { lacksExecuteBit } from './files/mounts.ts';
 import { lacksProgram } from './image-tools.ts';
 import { commandOf, findReply, programOf } from './process-plan.ts';
 import { findExecutable } from './shell/image-executables.ts';

@@ -15,7 +15,7 @@ function write(path: string, text: string): void {
 }
 
 test('the fingerprint covers the code that runs and its packages, but no tests, types, gateway or commands', () => {
-  for (const layer of ['protocol', 'actors', 'engine', 'runtimes', 'cluster', 'faults', 'trace', 'deploy'])
+  for (const layer of ['protocol', 'kernel', 'actors', 'engine', 'runtimes', 'cluster', 'faults', 'trace', 'deploy'])
     write(`${layer}/a.ts`, layer);
   write('package.json', '{"version": "1", "dependencies": {"xstate": "5"}}');
   const first = codeFingerprint(folder);

@@ -20,7 +20,7 @@ export interface CodeVersion {
   readonly fingerprint: string;
 }
 
-const hostLayers = ['protocol', 'actors', 'engine', 'runtimes', 'cluster', 'faults', 'trace', 'deploy'];
+const hostLayers = ['protocol', 'kernel', 'actors', 'engine', 'runtimes', 'cluster', 'faults', 'trace', 'deploy'];
 /** The layers of code that each fingerprint covers: what hosts share, and what results of the lab depend on. */
 const coveredLayers = { actors: hostLayers, lab: [...hostLayers, 'story', 'lab', 'check'] };
 /** Folders whose files no host runs: what tests use, and the generator of the API's tables. */

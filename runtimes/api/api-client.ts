@@ -1,7 +1,7 @@
 /** The requests of a program to the API server: whole HTTP requests in, messages of its container out, and back. */
 
-import { defaultStreamOptions, type StreamOptions } from '../../actors/node/container/app/sockets/stream-state.ts';
 import type { BuiltInProcess, BuiltInProgram } from '../../actors/programs/built-in-program.ts';
+import { defaultStreamOptions, type StreamOptions } from '../../kernel/sockets/stream-state.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { InputOpen } from '../../protocol/messages/streaming.ts';
 import type { RequestExpired } from '../../protocol/messages/system.ts';

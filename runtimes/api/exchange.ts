@@ -7,9 +7,9 @@
  *                                                  └─► executing
  */
 
-import type { StreamOptions } from '../../actors/node/container/app/sockets/stream-state.ts';
 import type { BuiltInProcess } from '../../actors/programs/built-in-program.ts';
 import type { Socket, SocketError, Timer } from '../../actors/programs/program.ts';
+import type { StreamOptions } from '../../kernel/sockets/stream-state.ts';
 import type { StreamKey } from '../../protocol/actor.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { RequestSucceeded, UserInfo } from '../../protocol/messages/api.ts';

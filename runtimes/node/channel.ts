@@ -3,7 +3,7 @@
  * answered, so only one of them runs at a time. Bytes travel as the text of `byte-text.ts`.
  */
 
-import type { ProcessUser } from '../../actors/programs/program.ts';
+import type { ProcessUser } from '../../kernel/files/users.ts';
 import type { StatechartStep } from '../../protocol/program-statecharts.ts';
 import type { Frame } from '../process/network/frames.ts';
 import type { RaisedError } from '../process/panics.ts';

@@ -1,7 +1,7 @@
 /** Reports the panics of a process, with the evidence by which a run decides whether a fault of the disk explains them. */
 
+import { diskErrorsIn, speaksOfDamage } from '../../kernel/files/error-words.ts';
 import { type PanicFile, type ProgramPanic, programPanicked } from '../../protocol/container-program.ts';
-import { diskErrorsIn, speaksOfDamage } from '../../protocol/files/error-words.ts';
 import { isErrorOfAwaitedServer } from './network/start-up.ts';
 import { ageOf, type KernelProcess } from './process-state.ts';
 

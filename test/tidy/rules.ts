@@ -29,7 +29,7 @@ const impure: readonly { word: RegExp; instead: string }[] = [
   { word: /\b(globalThis|window)\b/, instead: "the actor's input or memory" },
 ];
 
-const pureLayers = ['protocol', 'actors'];
+const pureLayers = ['protocol', 'kernel', 'actors'];
 
 /** Packages the pure layers may use; each computes and does nothing else. */
 const purePackages =
@@ -72,7 +72,11 @@ function checkLayers(source: Source): Refusal[] {
     }
     if (!pureLayers.includes(source.layer) || purePackages.test(from)) return [];
     return [
-      refuse(source, line, `imports "${from}": actors and protocol do no I/O; use self, or give it to the engine`),
+      refuse(
+        source,
+        line,
+        `imports "${from}": actors, kernel and protocol do no I/O; use self, or give it to the engine`,
+      ),
     ];
   });
 }

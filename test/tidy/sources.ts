@@ -9,6 +9,7 @@ export const root = join(import.meta.dirname, '..', '..');
 /** The layers, lowest first. Those in one list do not import each other. */
 const layers = [
   ['protocol'],
+  ['kernel'],
   ['engine', 'actors'],
   ['runtimes'],
   ['cluster'],

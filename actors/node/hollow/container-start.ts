@@ -1,10 +1,10 @@
 /** The start of a container on a hollow node: its image, the kubelet's checks, and its launch time. */
 
+import { findRootError, reportedUserOf } from '../../../kernel/files/users.ts';
 import type { ContainerProgram } from '../../../protocol/container-program.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../protocol/time.ts';
-import { findRootError, reportedUserOf } from '../../programs/files/users.ts';
 import { findStartError } from '../../programs/start-errors.ts';
 import { containerConfig } from '../pod/container-worker/config/container-config.ts';
 import { listeningPorts } from '../pod/container-worker/config/listening-ports.ts';

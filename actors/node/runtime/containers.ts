@@ -1,5 +1,6 @@
 /** The creation and start of containers, and commands in them. */
 
+import { findRootError, reportedUserOf } from '../../../kernel/files/users.ts';
 import type { ContainerInput, ProcessStart, ProcessStarted } from '../../../protocol/messages/container.ts';
 import type {
   ContainerConfig,
@@ -12,7 +13,6 @@ import type {
   RuntimeContainerStatus,
 } from '../../../protocol/messages/cri.ts';
 import { clusterOf, containerAddress } from '../../../protocol/subjects.ts';
-import { findRootError, reportedUserOf } from '../../programs/files/users.ts';
 import { findStartError } from '../../programs/start-errors.ts';
 import { processorGroupOf } from '../container/processor-group.ts';
 import { forgetContainer, recordContainerExit } from './container-end.ts';

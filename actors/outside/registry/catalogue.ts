@@ -1,5 +1,6 @@
 /** The registry's images: those of its configuration, well-known ones that only run a shell, and all others. */
 
+import { userOfImage } from '../../../kernel/files/image-users.ts';
 import type { RegistryImage } from '../../../protocol/container-program.ts';
 import {
   canonicalReference,
@@ -11,7 +12,6 @@ import {
 import type { ImageLayer } from '../../../protocol/messages/registry.ts';
 import { matchesPattern } from '../../../protocol/star-pattern.ts';
 import { wellKnownImages } from '../../programs/catalogue.ts';
-import { userOfImage } from '../../programs/files/image-users.ts';
 import { describingRepository } from '../../programs/mirrors.ts';
 
 /**

@@ -1,12 +1,12 @@
 /** The databases that refuse to initialize the root of a disk, because its file system has put `lost+found` there. */
 
+import type { FileSystem } from '../../../kernel/files/file-system.ts';
+import { mountAt } from '../../../kernel/files/mounts.ts';
 import type { Omission } from '../../../protocol/assumptions.ts';
 import type { ContainerProgram } from '../../../protocol/container-program.ts';
 import { parseReference } from '../../../protocol/image-reference.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
 import { initializesDatabase } from '../stock-servers.ts';
-import type { FileSystem } from './file-system.ts';
-import { mountAt } from './mounts.ts';
 
 /** A data directory at the root of a disk. */
 interface DataDirectory {

@@ -1,9 +1,9 @@
 /** What a described program has to write when it starts. If its user or its mounts do not allow that, it ends. */
 
+import { type FileSystem, missing } from '../../../kernel/files/file-system.ts';
+import { mountAt } from '../../../kernel/files/mounts.ts';
 import type { ContainerProgram } from '../../../protocol/container-program.ts';
 import { originalRepository } from '../mirrors.ts';
-import { type FileSystem, missing } from './file-system.ts';
-import { mountAt } from './mounts.ts';
 
 /** Returns the error with which a program ends at its start, if there is one. */
 export function findWriteError(files: FileSystem, { writes = [] }: ContainerProgram): string | undefined {

@@ -1,6 +1,6 @@
 /** The builtins that change the shell itself: its variables, options, folder and traps. */
 
-import { missing } from '../files/file-system.ts';
+import { missing } from '../../../kernel/files/file-system.ts';
 import { evaluateArithmetic } from './arithmetic.ts';
 import { type CommandRun, isDash, noteNotRun, operands, type ShellProgram, setVariable, spend } from './command-run.ts';
 import { compileScript, failShell, separatorOf } from './expansion.ts';

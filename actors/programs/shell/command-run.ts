@@ -1,10 +1,10 @@
 /** What a simulated program can use: its environment, its variables, its output and the cluster. */
 
+import type { FileSystem } from '../../../kernel/files/file-system.ts';
 import type { CommandReply } from '../../../protocol/container-program.ts';
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { DnsQuestion } from '../../../protocol/messages/dns-records.ts';
 import type { Invocation, ProgramStart, RunningExecutable } from '../executable.ts';
-import type { FileSystem } from '../files/file-system.ts';
 import type { PortProtocol, Process } from '../program.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
 import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';

@@ -1,10 +1,10 @@
 /** Files as simulated programs see them: relative paths, the work of each access, and BusyBox's errors. */
 
+import type { FileError } from '../../../kernel/files/file-system.ts';
+import { type FileSystem, missing, noSpace } from '../../../kernel/files/file-system.ts';
+import type { Inode } from '../../../kernel/files/inodes.ts';
+import { mountAt } from '../../../kernel/files/mounts.ts';
 import { isSizeOnly, sizeOfContent } from '../../../protocol/files/file-content.ts';
-import { type FileSystem, missing, noSpace } from '../files/file-system.ts';
-import type { Inode } from '../files/inodes.ts';
-import { mountAt } from '../files/mounts.ts';
-import type { FileError } from '../program.ts';
 import { blocked, type CommandRun, noteNotRun, outOfMemory, type ProcessTurn, spend } from './command-run.ts';
 import type { Pipe } from './script.ts';
 import { checkCount } from './script-limits.ts';

@@ -1,8 +1,8 @@
 /** The simulated programs that show files and mounts. */
 
+import { formatMode, type Inode } from '../../../kernel/files/inodes.ts';
+import { deviceOf, mountPointsOf, mountTable } from '../../../kernel/files/mounts.ts';
 import { matchesPattern } from '../../../protocol/star-pattern.ts';
-import { formatMode, type Inode } from '../files/inodes.ts';
-import { deviceOf, mountPointsOf, mountTable } from '../files/mounts.ts';
 import { type CommandRun, noteNotRun, type ShellProgram } from './command-run.ts';
 import { formatDate } from './date-format.ts';
 import {

@@ -1,8 +1,8 @@
 /** The simulated programs for users, groups and permissions. */
 
-import { missing } from '../files/file-system.ts';
-import type { Inode } from '../files/inodes.ts';
-import { findAccount, idOf, parseAccounts } from '../files/users.ts';
+import { missing } from '../../../kernel/files/file-system.ts';
+import type { Inode } from '../../../kernel/files/inodes.ts';
+import { findAccount, idOf, parseAccounts } from '../../../kernel/files/users.ts';
 import { type CommandRun, noteNotRun, type ShellProgram } from './command-run.ts';
 import { callFiles, readFile, readOptions, resolvePath, walkFiles } from './file-access.ts';
 import { failWithMessage, programName, writeOutput } from './standard-streams.ts';

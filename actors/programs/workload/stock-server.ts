@@ -1,12 +1,12 @@
 /** What a stock server does beyond its description: a web server serves the files of its container, and nginx logs to files. */
 
+import { volumePathOf } from '../../../kernel/files/mounts.ts';
 import { reportOmission } from '../../../protocol/assumptions.ts';
 import { textBefore } from '../../../protocol/cut-text.ts';
 import { withoutVersion } from '../../../protocol/image-reference.ts';
 import type { BuiltInProcess, ServedRequest } from '../built-in-program.ts';
 import { stockPage } from '../catalogue.ts';
 import { stockServerOf, stockServers } from '../stock-servers.ts';
-import { volumePathOf } from '../volume-paths.ts';
 import { respondAsDescribed } from './described-response.ts';
 
 type ServerProcess = BuiltInProcess;

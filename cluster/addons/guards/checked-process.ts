@@ -2,11 +2,9 @@
 
 import { posix } from 'node:path';
 import type { BuiltInProcess } from '../../../actors/programs/built-in-program.ts';
-import type { FileSystem } from '../../../actors/programs/files/file-system.ts';
 import { userOf } from '../../../actors/programs/pod-access.ts';
 import type {
   ApiRequest,
-  FileError,
   HttpCall,
   HttpResponse,
   Process,
@@ -14,6 +12,7 @@ import type {
   Socket,
   SocketCall,
 } from '../../../actors/programs/program.ts';
+import type { FileError, FileSystem } from '../../../kernel/files/file-system.ts';
 import { AddonError } from '../../../protocol/addon-error.ts';
 import { encodeBytes } from '../../../protocol/byte-text.ts';
 import { programLogged } from '../../../protocol/container-program.ts';

@@ -1,9 +1,9 @@
 /** Records what users' programs have logged in a run, across their restarts, and what power cuts took from their volumes. */
 
 import type { AppContainerState } from '../../../actors/node/container/app/state.ts';
-import { pathsInContainer } from '../../../actors/programs/files/mounts.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
+import { pathsInContainer } from '../../../kernel/files/mounts.ts';
 import { type ProgramPanic, programPanicked } from '../../../protocol/container-program.ts';
 import { isSync } from '../../../protocol/files/changes.ts';
 import { type FileLoss, survivePowerCut, writesLost } from '../../../protocol/files/power-cut.ts';

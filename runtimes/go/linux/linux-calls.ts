@@ -1,7 +1,7 @@
 /** The table of system calls, with the numbers and structures of Linux on riscv64. Any other call fails, and is named. */
 
 import { kernelRelease, usualMachine } from '../../../actors/node/container/app/proc-files.ts';
-import { mountPointsOf } from '../../../actors/programs/files/mounts.ts';
+import { mountPointsOf } from '../../../kernel/files/mounts.ts';
 import { pageBytes } from '../../../protocol/files/pages.ts';
 import { check, fail, waits } from '../../process/files/call-errors.ts';
 import { descriptorsMax, socketDescriptor, workingDirectory } from '../../process/files/descriptors.ts';

@@ -1,6 +1,6 @@
 /** The calls that a process makes for files. Paths are absolute, and a position of -1 is the descriptor's own. */
 
-import type { FileSystem } from '../../../actors/programs/files/file-system.ts';
+import type { FileSystem } from '../../../kernel/files/file-system.ts';
 import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
 import { CallFailure, fail } from '../../process/files/call-errors.ts';
 import { workingDirectory } from '../../process/files/descriptors.ts';

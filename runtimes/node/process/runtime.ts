@@ -1,7 +1,7 @@
 /** Runs the processes of one Node.js program. */
 
 import { kernelRelease, usualMachine } from '../../../actors/node/container/app/proc-files.ts';
-import { mountPointsOf } from '../../../actors/programs/files/mounts.ts';
+import { mountPointsOf } from '../../../kernel/files/mounts.ts';
 import { reportOmission } from '../../../protocol/assumptions.ts';
 import { initialApiClient } from '../../api/api-client.ts';
 import type { Frame } from '../../process/network/frames.ts';

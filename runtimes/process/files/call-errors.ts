@@ -1,6 +1,6 @@
 /** How a system call ends without a result: with an error, or because its caller has to wait. */
 
-import type { FileError } from '../../../actors/programs/program.ts';
+import type { FileError } from '../../../kernel/files/file-system.ts';
 
 /** The number of each error in Linux. */
 const numbers = {

@@ -1,6 +1,6 @@
 /** What a process does with open files during one step. All methods throw a `CallFailure`. */
 
-import { missing, noSpace } from '../../../actors/programs/files/file-system.ts';
+import { missing, noSpace } from '../../../kernel/files/file-system.ts';
 import type { FileChange } from '../../../protocol/files/changes.ts';
 import type { ByteRange } from '../../../protocol/files/file-content.ts';
 import { bytesWithBlocks, readPages } from '../../../protocol/files/pages.ts';

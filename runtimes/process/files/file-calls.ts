@@ -1,8 +1,8 @@
 /** The calls for files during one step of a process: what they work with, and who waits for a sync afterwards. */
 
 import { ScriptLimitError } from '../../../actors/programs/shell/script-limits.ts';
+import { isDiskErrno } from '../../../kernel/files/error-words.ts';
 import { type FileChange, fileCallOf } from '../../../protocol/files/changes.ts';
-import { isDiskErrno } from '../../../protocol/files/error-words.ts';
 import type { KernelProcess } from '../process-state.ts';
 import { CallFailure } from './call-errors.ts';
 import { Descriptors, type WriteListener } from './descriptors.ts';

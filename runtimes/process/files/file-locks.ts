@@ -1,8 +1,7 @@
 /** The locks of a process. Within it they exclude each other at once. For those in volumes, it also asks its node. */
 
 import { systemCall } from '../../../actors/node/container/system-call.ts';
-import { mountAt } from '../../../actors/programs/files/mounts.ts';
-import { volumePathOf } from '../../../actors/programs/volume-paths.ts';
+import { mountAt, volumePathOf } from '../../../kernel/files/mounts.ts';
 import { excludes, type NamedLock } from '../../../protocol/files/locks.ts';
 import type { LocksSet } from '../../../protocol/messages/container.ts';
 import { isFolder, isInCloud } from '../../../protocol/messages/volume-files.ts';

@@ -1,6 +1,6 @@
 /** What the kernel knows of a process's files between its steps: descriptors, inodes, locks and mappings. */
 
-import type { Inode } from '../../../actors/programs/files/inodes.ts';
+import type { Inode } from '../../../kernel/files/inodes.ts';
 import type { PagedFile } from '../../../protocol/files/file-content.ts';
 import type { FileLock } from '../../../protocol/files/locks.ts';
 import { emptyFile } from '../../../protocol/files/pages.ts';

@@ -1,6 +1,6 @@
 /** What `stat`, `statfs` and `access` say. */
 
-import { mountPointsOf } from '../../../actors/programs/files/mounts.ts';
+import { mountPointsOf } from '../../../kernel/files/mounts.ts';
 import { pageBytes } from '../../../protocol/files/pages.ts';
 import { check } from './call-errors.ts';
 import type { KnownInode } from './file-state.ts';

@@ -1,8 +1,8 @@
 /** The names and inodes of a container's files during one step of a process, and the changes that it makes to them. */
 
-import { type FileSystem, missing, parentOf } from '../../../actors/programs/files/file-system.ts';
-import { formatAttributes, type Inode, inodeAt } from '../../../actors/programs/files/inodes.ts';
-import { isKernelFile, mountAt } from '../../../actors/programs/files/mounts.ts';
+import { type FileSystem, missing, parentOf } from '../../../kernel/files/file-system.ts';
+import { formatAttributes, type Inode, inodeAt } from '../../../kernel/files/inodes.ts';
+import { isKernelFile, mountAt } from '../../../kernel/files/mounts.ts';
 import {
   attributesKey,
   type ContentEdit,

@@ -1,7 +1,7 @@
 /** The panics of users' programs in a run, and whether an injected disk error explains them. */
 
+import { diskErrorsIn, speaksOfDamage } from '../../../kernel/files/error-words.ts';
 import { type PanicFile, type ProgramPanic, programPanicked } from '../../../protocol/container-program.ts';
-import { diskErrorsIn, speaksOfDamage } from '../../../protocol/files/error-words.ts';
 import { nodeOf } from '../../../protocol/subjects.ts';
 import type { FaultInjection } from '../fault-record.ts';
 

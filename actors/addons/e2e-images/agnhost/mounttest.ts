@@ -1,6 +1,7 @@
 /** `agnhost mounttest` writes files, and prints their content, mode and owner, and the type of their mount. */
 
-import { defineProgram, type FileStatus, type Process } from '../../../programs/program.ts';
+import type { FileStatus } from '../../../../kernel/files/inodes.ts';
+import { defineProgram, type Process } from '../../../programs/program.ts';
 import { readFlags } from '../go-flags.ts';
 
 interface MountTestState {

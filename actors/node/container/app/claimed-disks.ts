@@ -1,10 +1,10 @@
 /** The disks of the cloud that a described program fills. The kubelet knows their size, which grows with the claim. */
 
+import { volumePathOf } from '../../../../kernel/files/mounts.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { ProgramWrite } from '../../../../protocol/container-program.ts';
 import type { VolumeMeasure, VolumeMeasured } from '../../../../protocol/messages/container.ts';
 import { folderPath, isInCloud } from '../../../../protocol/messages/volume-files.ts';
-import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { fileKeys } from './files.ts';
 import { fileBytesAt, msUntilLarger } from './growth.ts';
 import { addDataFile, dataPath, savePeriodMs, sizeAt } from './sized-volumes.ts';

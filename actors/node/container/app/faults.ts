@@ -1,5 +1,7 @@
 /** The faults that a container takes in any state, so that they are in force from its first call on. */
 
+import { volumePathOf } from '../../../../kernel/files/mounts.ts';
+import { acknowledge, wakeWriter } from '../../../../kernel/sockets/stream-flow.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import {
   type BuffersShrink,
@@ -10,8 +12,7 @@ import {
   type VolumesFill,
 } from '../../../../protocol/messages/container.ts';
 import { programOf } from '../../../programs/process-plan.ts';
-import { volumePathOf } from '../../../programs/volume-paths.ts';
-import { acknowledge, wakeWriter } from './sockets/stream-flow.ts';
+import { hostOf } from './sockets/stream-host.ts';
 import type { AppContainerSelf, AppContainerState } from './state.ts';
 
 /** Lets the container die after some more file calls. Of two such faults the earlier one kills it. */
@@ -54,8 +55,8 @@ export function splitReads({ state }: AppContainerSelf, { body }: ReadsSplit): v
 export function shrinkBuffers(self: AppContainerSelf, { body }: BuffersShrink): void {
   self.state.bufferBytesMax = body.toBytes;
   for (const socket of self.state.sockets?.values() ?? []) {
-    if (socket.stream?.peer === 'stream') acknowledge(self, socket, 'window');
-    if (socket.stream !== undefined) wakeWriter(self, socket, socket.stream);
+    if (socket.stream?.peer === 'stream') acknowledge(hostOf(self), socket, 'window');
+    if (socket.stream !== undefined) wakeWriter(hostOf(self), socket, socket.stream);
   }
 }
 

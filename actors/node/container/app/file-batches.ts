@@ -1,9 +1,9 @@
 /** The changes of a program that has system calls for files. Those of one step go to each volume as one batch. */
 
+import { volumePathOf } from '../../../../kernel/files/mounts.ts';
 import { type FileChange, isSync } from '../../../../protocol/files/changes.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { VolumeWrite } from '../../../../protocol/messages/container.ts';
-import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { systemCall } from '../system-call.ts';
 import { filesOf, isOnNodeDisk, reportIfLossless } from './file-writes.ts';
 import type { AppContainerSelf, AwaitedSync } from './state.ts';

@@ -1,5 +1,15 @@
 /** Connects the file system that programs use with the files in the container's state. */
 
+import { FileSystem } from '../../../../kernel/files/file-system.ts';
+import { formatAttributes } from '../../../../kernel/files/inodes.ts';
+import {
+  type MountPoint,
+  mountAt,
+  mountPointsOf,
+  mountTable,
+  pathBelow,
+  volumePathOf,
+} from '../../../../kernel/files/mounts.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { memoizeByObject } from '../../../../protocol/memoize.ts';
@@ -7,11 +17,7 @@ import type { ContainerInput, VolumeWrite } from '../../../../protocol/messages/
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { folderPath } from '../../../../protocol/messages/volume-files.ts';
 import { checkDataDirectory } from '../../../programs/files/data-directories.ts';
-import { FileSystem } from '../../../programs/files/file-system.ts';
-import { formatAttributes } from '../../../programs/files/inodes.ts';
-import { type MountPoint, mountAt, mountPointsOf, mountTable, pathBelow } from '../../../programs/files/mounts.ts';
 import { findWriteError } from '../../../programs/files/required-writes.ts';
-import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { systemCall } from '../system-call.ts';
 import { isFull } from './faults.ts';
 import { writeFile } from './file-writes.ts';

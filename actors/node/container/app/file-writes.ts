@@ -1,5 +1,6 @@
 /** The files that a container's programs write: in its own layer, or in a volume, whose keeper gets them after each step. */
 
+import { isInMemory, volumePathOf } from '../../../../kernel/files/mounts.ts';
 import type { RequestOptions } from '../../../../protocol/actor.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { attributesKey } from '../../../../protocol/files/changes.ts';
@@ -20,9 +21,7 @@ import type {
 } from '../../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { folderPath, foldersOf, isInCloud } from '../../../../protocol/messages/volume-files.ts';
-import { isInMemory } from '../../../programs/files/mounts.ts';
 import { checkCount, filesMax, keptBytesMax } from '../../../programs/shell/script-limits.ts';
-import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { systemCall } from '../system-call.ts';
 import { firstPathOf, readContainerFile } from './files.ts';
 import type { Purpose } from './purpose.ts';

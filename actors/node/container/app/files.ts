@@ -1,5 +1,7 @@
 /** A container's files: mounted files, files in the pod's volumes, and files that the container has written. */
 
+import { mountAt, pathsInContainer, volumePathOf } from '../../../../kernel/files/mounts.ts';
+import { accountFiles } from '../../../../kernel/files/users.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { attributesKey } from '../../../../protocol/files/changes.ts';
 import type { FileContent } from '../../../../protocol/files/file-content.ts';
@@ -8,9 +10,6 @@ import type { ContainerInput } from '../../../../protocol/messages/container.ts'
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { writeHostsFile } from '../../../network/resolver/hosts-file.ts';
 import { writeResolvConf } from '../../../network/resolver/resolv-conf.ts';
-import { mountAt, pathsInContainer } from '../../../programs/files/mounts.ts';
-import { accountFiles } from '../../../programs/files/users.ts';
-import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { dnsSettingsOf } from './name-lookups.ts';
 import type { AppContainerState } from './state.ts';
 

@@ -1,9 +1,9 @@
 /** The memory of a container's program: its own, and that of its work, such as the requests in progress. */
 
+import { isInMemory } from '../../../../kernel/files/mounts.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { MemoryGrew, MemoryGrowth } from '../../../../protocol/messages/container.ts';
 import type { ProgramStart } from '../../../programs/executable.ts';
-import { isInMemory } from '../../../programs/files/mounts.ts';
 import { findHeapUse } from '../../../programs/java-heap.ts';
 import { baseMemoryBytes, type ProcessPlan } from '../../../programs/process-plan.ts';
 import { bytesAt } from './growth.ts';

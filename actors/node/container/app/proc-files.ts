@@ -1,12 +1,12 @@
 /** The files of `/proc` and `/sys/fs/cgroup` (cgroup v2) that probes and scripts read. Each is made when it is read. */
 
+import { mountInfo } from '../../../../kernel/files/mounts.ts';
+import { containerUser } from '../../../../kernel/files/users.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { digestOf } from '../../../../protocol/image-reference.ts';
 import { cpuMaxText, memoryMaxText } from '../../../../protocol/kubernetes/cpu-shares.ts';
 import { sysctlPath } from '../../../../protocol/kubernetes/sysctl-name.ts';
 import type { NodeSize } from '../../../../protocol/messages/container.ts';
-import { mountInfo } from '../../../programs/files/mounts.ts';
-import { containerUser } from '../../../programs/files/users.ts';
 import { commandOf } from '../../../programs/process-plan.ts';
 import { processorGroupOf } from '../processor-group.ts';
 import type { Kernel } from './kernel.ts';

@@ -3,13 +3,12 @@
  * volume, of which only the size is kept. So the next container finds it, also on another node.
  */
 
+import { mountAt, volumePathOf } from '../../../../kernel/files/mounts.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { sizeOfContent, zeros } from '../../../../protocol/files/file-content.ts';
 import type { FileGrowth } from '../../../../protocol/messages/container.ts';
 import { isInCloud } from '../../../../protocol/messages/volume-files.ts';
-import { mountAt } from '../../../programs/files/mounts.ts';
 import { programOf } from '../../../programs/process-plan.ts';
-import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { saveFiles, writeFile } from './file-writes.ts';
 import { readContainerFile } from './files.ts';
 import { fileBytesAt } from './growth.ts';

@@ -1,5 +1,8 @@
 /** The process that programs see: each of its methods is a system call of the container. */
 
+import type { FileStatus } from '../../../../kernel/files/inodes.ts';
+import { isKernelFile } from '../../../../kernel/files/mounts.ts';
+import { containerUser } from '../../../../kernel/files/users.ts';
 import type { RequestOptions } from '../../../../protocol/actor.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { ContainerProgram } from '../../../../protocol/container-program.ts';
@@ -19,19 +22,9 @@ import type {
   WholeSocketCall,
 } from '../../../programs/built-in-program.ts';
 import type { Invocation, ProgramStart, RunningExecutable } from '../../../programs/executable.ts';
-import { isKernelFile } from '../../../programs/files/mounts.ts';
-import { containerUser } from '../../../programs/files/users.ts';
 import { apiserverOf } from '../../../programs/pod-access.ts';
 import { type ProcessPlan, scriptPlan } from '../../../programs/process-plan.ts';
-import type {
-  FileStatus,
-  HttpCall,
-  HttpRequest,
-  HttpResponse,
-  PortProtocol,
-  Socket,
-  Timer,
-} from '../../../programs/program.ts';
+import type { HttpCall, HttpRequest, HttpResponse, PortProtocol, Socket, Timer } from '../../../programs/program.ts';
 import { portKey } from '../../network/host-ports.ts';
 import { beginWork, setIdleLoad } from './cpu.ts';
 import * as executables from './executables.ts';

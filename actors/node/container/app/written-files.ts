@@ -1,12 +1,11 @@
 /** The files that a program writes: where they lie, how they grow, and what the program does when the disk is full. */
 
+import { isInMemory, volumePathOf } from '../../../../kernel/files/mounts.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { ProgramWrite } from '../../../../protocol/container-program.ts';
 import type { DiskFilled, FilesGrew, MemoryGrew, WrittenFiles } from '../../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { folderPath } from '../../../../protocol/messages/volume-files.ts';
-import { isInMemory } from '../../../programs/files/mounts.ts';
-import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { changeGrowthRate, fileBytesAt } from './growth.ts';
 import { writeLogLine } from './log.ts';
 import type { AppContainerSelf, FillingVolume } from './state.ts';

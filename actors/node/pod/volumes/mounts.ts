@@ -1,10 +1,10 @@
 /** The mounts of a pod's volumes in one of its containers. */
 
+import { joinPath, pathBelow } from '../../../../kernel/files/mounts.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { type ImageMount, type Mount, tokenFolder } from '../../../../protocol/messages/cri.ts';
 import type { VolumeContent } from '../../../../protocol/messages/pod-worker.ts';
 import type { Container } from '../../../../protocol/objects.ts';
-import { joinPath, pathBelow } from '../../../programs/files/mounts.ts';
 import { expandVariables } from '../container-worker/config/expansion.ts';
 
 /** The files and volumes that are mounted in a container. */

@@ -3,9 +3,9 @@
  * end of a sleep, for input, or for the result of a query.
  */
 
+import { containerUser } from '../../../../kernel/files/users.ts';
 import { unchangedProgramOf } from '../../../../protocol/container-program.ts';
 import type { CallAddress } from '../../built-in-program.ts';
-import { containerUser } from '../../files/users.ts';
 import { isLent, isWhollyKnown, lacksProgram } from '../../image-tools.ts';
 import { originalRepository } from '../../mirrors.ts';
 import { findReply, programOf } from '../../process-plan.ts';

@@ -1,10 +1,10 @@
 /** Runs a command for tests, step by step, with a core of its own and files in a table. */
 
+import { FileSystem } from '../../../../kernel/files/file-system.ts';
 import type { ContainerProgram } from '../../../../protocol/container-program.ts';
 import { attributesKey } from '../../../../protocol/files/changes.ts';
 import { textOf } from '../../../../protocol/files/pages.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
-import { FileSystem } from '../../files/file-system.ts';
 import type { CommandOutcome, NotRun, QueryResult, ShellEnvironment } from '../command-run.ts';
 import { makeScript, startCommand, stdinOf } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';

@@ -1,5 +1,7 @@
 /** The system calls for sockets: connect, send, end and close. */
 
+import { enqueue, sendSegments } from '../../../../../kernel/sockets/stream-flow.ts';
+import { isAcknowledged, type TcpStream } from '../../../../../kernel/sockets/stream-state.ts';
 import type { CommandAnswer } from '../../../../../protocol/messages/container.ts';
 import type { Packet, PacketForward } from '../../../../../protocol/messages/network.ts';
 import { releaseWay } from '../../../../network/http/connection-pool.ts';
@@ -17,8 +19,7 @@ import { stopListening } from './listeners.ts';
 import { notify, stopTimer, viewOf } from './socket-events.ts';
 import { noteClosed, noteSent } from './socket-notes.ts';
 import type { OpenSocket } from './socket-state.ts';
-import { enqueue, sendSegments } from './stream-flow.ts';
-import { isAcknowledged, type TcpStream } from './stream-state.ts';
+import { hostOf } from './stream-host.ts';
 
 /** When Linux gives up a connection that nobody answers (net.ipv4.tcp_syn_retries). */
 const connectTimeoutMs = 131_000;
@@ -101,7 +102,7 @@ export function send(self: AppContainerSelf, id: string, text: string, isLast = 
   noteSent(self, socket, text);
   if (socket.isPeerGone) {
     if (!isLast) failSocket(self, socket, 'reset');
-  } else if (isAcknowledged(socket.stream)) enqueue(self, socket, socket.stream, { text, bytes });
+  } else if (isAcknowledged(socket.stream)) enqueue(hostOf(self), socket, socket.stream, { text, bytes });
   else if (socket.packet !== undefined) transmit(self, socket, text, isLast);
   else if (!isLast) socket.unsent?.push(text);
 }
@@ -138,7 +139,7 @@ function closeStream(self: AppContainerSelf, socket: OpenSocket, stream: TcpStre
     sendOnSocket(self, socket, { kind: 'reset', reason: 'refused' });
   else {
     stream.peerWindowEnd = Number.MAX_SAFE_INTEGER;
-    sendSegments(self, socket, stream);
+    sendSegments(hostOf(self), socket, stream);
     send(self, socket.id, '', true);
   }
 }

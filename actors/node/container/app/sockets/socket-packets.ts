@@ -1,5 +1,7 @@
 /** What the network brings to the sockets of a process: connections, data, ends and losses. */
 
+import { noteSegment } from '../../../../../kernel/sockets/stream-flow.ts';
+import { isAcknowledged, makeStream, type TcpStream } from '../../../../../kernel/sockets/stream-state.ts';
 import type {
   ConnectionsEnded,
   ConnectionTrack,
@@ -22,9 +24,8 @@ import { awaitHttp, reportSilence } from './other-protocols.ts';
 import { establish, failSocket } from './socket-calls.ts';
 import { deliver, notify, notifyData, notifyEnd, serverId } from './socket-events.ts';
 import type { Backlog, OpenSocket, SocketEvent } from './socket-state.ts';
-import { noteSegment } from './stream-flow.ts';
+import { hostOf } from './stream-host.ts';
 import { checkStream, isForStreams, isFromClient, resetStream, socketOf } from './stream-packets.ts';
-import { isAcknowledged, makeStream, type TcpStream } from './stream-state.ts';
 
 /** The most clients of UDP that a process can still answer. */
 const udpClientsMax = 1024;
@@ -156,7 +157,7 @@ function receive(self: AppContainerSelf, socket: OpenSocket, packet: Packet): vo
     self.state.sockets?.delete(socket.id);
     handleSocketPacket(self, packet);
   } else if (payload.kind === 'data' || payload.kind === 'datagram') {
-    if (payload.kind === 'data' && socket.packet !== undefined) noteSegment(self, socket, payload);
+    if (payload.kind === 'data' && socket.packet !== undefined) noteSegment(hostOf(self), socket, payload);
     if (payload.text !== '') notifyData(self, socket, payload.text);
     if (payload.kind === 'data' && payload.isLast) notifyEnd(self, socket);
   } else if (payload.kind === 'request') takeRequest(self, socket, packet);

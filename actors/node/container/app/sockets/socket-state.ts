@@ -1,10 +1,10 @@
 /** The listeners and sockets of a process. */
 
+import type { TcpStream } from '../../../../../kernel/sockets/stream-state.ts';
 import type { Packet, SocketAddress } from '../../../../../protocol/messages/network.ts';
 import type { ListenProtocol } from '../../../../programs/built-in-program.ts';
 import type { Socket, SocketError } from '../../../../programs/program.ts';
 import type { Purpose } from '../purpose.ts';
-import type { TcpStream } from './stream-state.ts';
 
 /** A port that a program has opened. Without an owner it is closed again. */
 export interface Listener {

@@ -1,5 +1,8 @@
 /** What the kernel does for streams without their program: acknowledgements, probes, timeouts, and its work during a pause. */
 
+import { acknowledge, noteHeard, sendProbe, takeAck } from '../../../../../kernel/sockets/stream-flow.ts';
+import type { TcpStream } from '../../../../../kernel/sockets/stream-state.ts';
+import { nextCheckOf, setStreamTimer } from '../../../../../kernel/sockets/stream-timer.ts';
 import type { Message } from '../../../../../protocol/message.ts';
 import type { Packet, PacketAck, PacketForward, TcpConnection } from '../../../../../protocol/messages/network.ts';
 import { answerTo, isToServer, resetOf } from '../../../network/packet.ts';
@@ -7,9 +10,7 @@ import { type AppContainerSelf, type AppContainerState, timerToleranceMs } from 
 import { failSocket } from './socket-calls.ts';
 import { serverId } from './socket-events.ts';
 import type { OpenSocket } from './socket-state.ts';
-import { acknowledge, noteHeard, sendProbe, takeAck } from './stream-flow.ts';
-import type { TcpStream } from './stream-state.ts';
-import { nextCheckOf, setStreamTimer } from './stream-timer.ts';
+import { hostOf } from './stream-host.ts';
 
 export function isFromClient(packet: Packet): boolean {
   return packet.connection !== undefined || isToServer(packet);
@@ -45,10 +46,10 @@ export function handleAck(self: AppContainerSelf, { body: ack }: PacketAck): voi
   if (socket?.packet === undefined) return;
   const { stream } = socket;
   if (ack.isReset) failSocket(self, socket, 'reset');
-  else if (ack.probe !== undefined && ack.number === undefined) acknowledge(self, socket, 'probe');
+  else if (ack.probe !== undefined && ack.number === undefined) acknowledge(hostOf(self), socket, 'probe');
   else if (stream !== undefined) {
-    noteHeard(self, stream);
-    takeAck(self, socket, stream, ack);
+    noteHeard(hostOf(self), stream);
+    takeAck(hostOf(self), socket, stream, ack);
   }
 }
 
@@ -90,7 +91,7 @@ export function checkStream(self: AppContainerSelf, socket: OpenSocket, stream: 
     stream.probedMs = self.monotonic();
     stream.probeCount++;
     if (stream.unsent.length > 0) stream.windowProbeCount++;
-    sendProbe(self, socket);
+    sendProbe(hostOf(self), socket);
   }
-  setStreamTimer(self, socket, stream);
+  setStreamTimer(hostOf(self), socket, stream);
 }

@@ -1,8 +1,6 @@
 /** The one timer of a stream: for keep-alives, for probes of a closed window, and for `TCP_USER_TIMEOUT`. */
 
-import type { AppContainerSelf } from '../state.ts';
-import { notify, stopTimer } from './socket-events.ts';
-import type { OpenSocket } from './socket-state.ts';
+import type { ConnectionEnd, StreamHost } from './stream-host.ts';
 import type { TcpStream } from './stream-state.ts';
 
 /** What the timer does next, and when. */
@@ -17,7 +15,7 @@ const windowProbeMsMax = 120_000;
 const windowProbesMax = 15;
 
 /** Returns the next check. As on Linux, there are no keep-alives while written data waits. */
-export function nextCheckOf({ hasPeerEnded }: OpenSocket, stream: TcpStream): NextCheck | undefined {
+export function nextCheckOf({ hasPeerEnded }: ConnectionEnd, stream: TcpStream): NextCheck | undefined {
   if (stream.ackedBytes < stream.sentBytes || stream.unsent.length > 0) return nextCheckOfData(stream);
   const { options, heardMs, probedMs, probeCount, peer } = stream;
   if (options.keepAlive === 0 || peer === 'other' || hasPeerEnded) return undefined;
@@ -39,9 +37,7 @@ function nextCheckOfData(stream: TcpStream): NextCheck | undefined {
 }
 
 /** Sets the timer. It is only moved to an earlier time, so a busy connection does not set it for each segment. */
-export function setStreamTimer(self: AppContainerSelf, socket: OpenSocket, stream: TcpStream): void {
+export function setStreamTimer(host: StreamHost, socket: ConnectionEnd, stream: TcpStream): void {
   const atMs = nextCheckOf(socket, stream)?.atMs;
-  if (atMs === undefined || (socket.timer !== undefined && socket.timer.at <= atMs)) return;
-  stopTimer(self, socket);
-  socket.timer = notify(self, socket, { is: 'timeout' }, Math.max(0, atMs - self.monotonic()));
+  if (atMs !== undefined) host.advanceTimer(socket, atMs);
 }

@@ -1,13 +1,12 @@
 /** The timer and the acknowledgements of a stream. `test/go` holds whole connections against Linux. */
 
 import { expect, test } from 'vitest';
-import type { AppContainerSelf } from '../state.ts';
-import type { OpenSocket } from './socket-state.ts';
 import { takeAck } from './stream-flow.ts';
+import type { ConnectionEnd, StreamHost } from './stream-host.ts';
 import { makeStream, type StreamOptions } from './stream-state.ts';
 import { nextCheckOf } from './stream-timer.ts';
 
-const socket = {} as OpenSocket;
+const socket = {} as ConnectionEnd;
 
 /** Returns the second at which an idle stream gives up on a silent peer, and how many probes it has sent. */
 function silenceOf(options: Partial<StreamOptions>): [number, number] {
@@ -29,10 +28,10 @@ test("with Go's defaults, a stream gives up after nine probes, or earlier with T
 });
 
 test('an acknowledgement that comes late takes nothing back', () => {
-  const self = { state: {}, monotonic: () => 0 } as AppContainerSelf;
+  const host = { monotonic: () => 0 } as StreamHost;
   const stream = { ...makeStream('stream', false, 0), writtenBytes: 200, sentBytes: 200 };
   const ack = { flow: 'f', origin: 'client', isToServer: false };
-  takeAck(self, socket, stream, { ...ack, number: 2, receivedBytes: 200, windowEnd: 900 });
-  takeAck(self, socket, stream, { ...ack, number: 1, receivedBytes: 100, windowEnd: 800 });
+  takeAck(host, socket, stream, { ...ack, number: 2, receivedBytes: 200, windowEnd: 900 });
+  takeAck(host, socket, stream, { ...ack, number: 1, receivedBytes: 100, windowEnd: 800 });
   expect(stream).toMatchObject({ ackedBytes: 200, peerWindowEnd: 900 });
 });

@@ -8,9 +8,8 @@ import {
   sizeOfContent,
   storedBytesOf,
   zeros,
-} from '../../../protocol/files/file-content.ts';
-import { pageBytes, textOf } from '../../../protocol/files/pages.ts';
-import type { FileError } from '../program.ts';
+} from '../../protocol/files/file-content.ts';
+import { pageBytes, textOf } from '../../protocol/files/pages.ts';
 import { isSystemImage } from './image-users.ts';
 import {
   type FileStore,
@@ -24,6 +23,21 @@ import {
 } from './inodes.ts';
 import { isInMemory, joinPath, type MountPoint, mountAt } from './mounts.ts';
 import { type ContainerUser, containerUser } from './users.ts';
+
+/** Why Linux refuses something with a file. */
+export type FileError =
+  | 'Permission denied'
+  | 'Operation not permitted'
+  | 'Read-only file system'
+  | 'No such file or directory'
+  | 'File exists'
+  | 'Is a directory'
+  | 'Not a directory'
+  | 'Directory not empty'
+  | 'Device or resource busy'
+  | 'No space left on device'
+  | 'Invalid argument'
+  | 'Too many levels of symbolic links';
 
 /** Where a path leads. */
 interface Found {

@@ -1,9 +1,20 @@
 /** Who a container runs as, from its security context and its image, as containerd decides it. */
 
-import type { ContainerProgram } from '../../../protocol/container-program.ts';
-import { memoizeByPair } from '../../../protocol/memoize.ts';
-import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
-import type { ProcessUser } from '../program.ts';
+import type { ContainerProgram } from '../../protocol/container-program.ts';
+import { memoizeByPair } from '../../protocol/memoize.ts';
+import type { ContainerConfig } from '../../protocol/messages/cri.ts';
+
+/** Who a process runs as. */
+export interface ProcessUser {
+  readonly uid: number;
+  readonly gid: number;
+  /** All its groups, the first of which is `gid`. */
+  readonly groups: readonly number[];
+  /** Its effective capabilities, such as `CHOWN`. Only root has any. */
+  readonly capabilities: readonly string[];
+  /** Whether a setuid program gains privileges: `allowPrivilegeEscalation`. */
+  readonly canEscalate: boolean;
+}
 
 /** The user of a container. An assumed one, of an image whose user is not known, passes every permission check. */
 export interface ContainerUser extends ProcessUser {

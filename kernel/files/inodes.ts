@@ -1,12 +1,11 @@
 /** What is at a path of a container: its type, mode and owner, as they were written or as its mount or image has them. */
 
-import type { ContainerProgram } from '../../../protocol/container-program.ts';
-import { attributesKey } from '../../../protocol/files/changes.ts';
-import { type FileContent, sizeOfContent } from '../../../protocol/files/file-content.ts';
-import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
-import { folderPath } from '../../../protocol/messages/volume-files.ts';
-import { toRfc3339 } from '../../../protocol/time.ts';
-import type { FileStatus } from '../program.ts';
+import type { ContainerProgram } from '../../protocol/container-program.ts';
+import { attributesKey } from '../../protocol/files/changes.ts';
+import { type FileContent, sizeOfContent } from '../../protocol/files/file-content.ts';
+import type { ContainerConfig } from '../../protocol/messages/cri.ts';
+import { folderPath } from '../../protocol/messages/volume-files.ts';
+import { toRfc3339 } from '../../protocol/time.ts';
 import { itemAt, joinPath, type MountPoint, mountAt, mountPointsOf, pathBelow, pathsInContainer } from './mounts.ts';
 
 /** The stored files of a container, without links or permissions. */
@@ -32,6 +31,18 @@ export interface FileStore {
   readonly isExclusive?: boolean;
   /** Returns whether a fault has left no free block in the volume of a path. */
   isFull?(path: string): boolean;
+}
+
+/** What is at a path. */
+export interface FileStatus {
+  readonly type: 'file' | 'directory' | 'device';
+  /** With the setuid, setgid and sticky bits: `0o1777`. */
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+  readonly size: number;
+  /** When it was last written, in ms since the Unix epoch. */
+  readonly modifiedMs: number;
 }
 
 /** A file, directory, link or device. */

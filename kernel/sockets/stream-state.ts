@@ -4,7 +4,7 @@
  */
 
 /** What a fault allows the buffers of a container. */
-interface BufferLimit {
+export interface BufferLimit {
   readonly bufferBytesMax?: number | undefined;
 }
 

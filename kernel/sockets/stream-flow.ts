@@ -1,15 +1,15 @@
 /** The flow control of streams: segments within the peer's window, acknowledgements, and the growth of buffers. */
 
-import { decodeBytes, encodeBytes } from '../../../../../protocol/byte-text.ts';
-import type { Packet, PacketAck, Payload, TcpConnection } from '../../../../../protocol/messages/network.ts';
-import type { AppContainerSelf } from '../state.ts';
-import { sendOnSocket } from './http-peers.ts';
-import { notify } from './socket-events.ts';
-import type { OpenSocket } from './socket-state.ts';
+import { decodeBytes, encodeBytes } from '../../protocol/byte-text.ts';
+import type { Packet, PacketAck, TcpConnection } from '../../protocol/messages/network.ts';
+import type { ConnectionEnd, Segment, StreamHost } from './stream-host.ts';
 import {
+  isAcknowledged,
   type Piece,
   receiveBufferBytesMax,
   receiveBufferOf,
+  type StreamOptions,
+  segmentBytesMax,
   sendBufferBytesMax,
   sendBufferOf,
   type TcpStream,
@@ -17,22 +17,47 @@ import {
 import { setStreamTimer } from './stream-timer.ts';
 
 type Ack = PacketAck['body'];
-type Segment = Extract<Payload, { kind: 'data' }>;
 
 /** The send buffer grows to this many times what is in flight, as it does with the congestion window. */
 const sendBufferGrowth = 8;
 /** Linux wakes a writer when a third of the buffer is free. */
 const writableShare = 2 / 3;
+/** Linux refuses values below 1 for these. */
+const positiveOptions = ['keepIdle', 'keepInterval', 'keepCount'];
+
+/** Takes room in the send buffer, and returns how much. After 0, the host hears when there is some. */
+export function reserveRoom(host: StreamHost, stream: TcpStream | undefined, bytes: number): number {
+  if (!isAcknowledged(stream)) return bytes;
+  if (stream.hasBlockedWriter) return 0;
+  const room = Math.max(0, sendBufferOf(host, stream) - (stream.writtenBytes - stream.ackedBytes));
+  // Other programs get each write in one piece.
+  const granted = stream.peer === 'socket' && room > 0 ? bytes : Math.min(bytes, room, segmentBytesMax);
+  stream.writtenBytes += granted;
+  stream.hasBlockedWriter = granted === 0;
+  return granted;
+}
+
+/** Sets an option, and does what follows from it. */
+export function setStreamOption(host: StreamHost, socket: ConnectionEnd, name: string, value: number): void {
+  const { stream } = socket;
+  if (stream === undefined || (value < 1 && positiveOptions.includes(name))) return;
+  stream.options[name as keyof StreamOptions] = value;
+  setStreamTimer(host, socket, stream);
+  // A killed process tells nobody, so the peer has to know in advance.
+  if (name === 'linger' && stream.peer === 'stream') acknowledge(host, socket, 'window');
+  if (name === 'sendBuffer') wakeWriter(host, socket, stream);
+  if (name === 'receiveBuffer') reopenWindow(host, socket, stream);
+}
 
 /** Puts bytes into the send buffer, and sends what the peer takes. */
-export function enqueue(self: AppContainerSelf, socket: OpenSocket, stream: TcpStream, piece: Piece): void {
-  if (stream.unsent.length === 0 && stream.ackedBytes === stream.sentBytes) stream.stuckMs = self.monotonic();
+export function enqueue(host: StreamHost, socket: ConnectionEnd, stream: TcpStream, piece: Piece): void {
+  if (stream.unsent.length === 0 && stream.ackedBytes === stream.sentBytes) stream.stuckMs = host.monotonic();
   stream.unsent.push(piece);
-  sendSegments(self, socket, stream);
+  sendSegments(host, socket, stream);
 }
 
 /** Sends from the buffer up to the end of the window. A piece without bytes is the end of all data, and always fits. */
-export function sendSegments(self: AppContainerSelf, socket: OpenSocket, stream: TcpStream): void {
+export function sendSegments(host: StreamHost, socket: ConnectionEnd, stream: TcpStream): void {
   const { unsent } = stream;
   for (let piece = unsent[0]; piece !== undefined; piece = unsent[0]) {
     const room = Math.max(0, stream.peerWindowEnd - stream.sentBytes);
@@ -44,9 +69,9 @@ export function sendSegments(self: AppContainerSelf, socket: OpenSocket, stream:
     if (piece.bytes === 0) segment.isLast = true;
     else if (stream.sentBytes === stream.peerWindowEnd) segment.fillsWindow = true;
     if (socket.isServer) segment.connection = connectionOf(socket);
-    sendOnSocket(self, socket, segment);
+    host.sendSegment(socket, segment);
   }
-  setStreamTimer(self, socket, stream);
+  setStreamTimer(host, socket, stream);
 }
 
 function cut({ text, bytes }: Piece, at: number): [Piece, Piece] {
@@ -55,70 +80,59 @@ function cut({ text, bytes }: Piece, at: number): [Piece, Piece] {
   return [first, { text: decodeBytes(all.subarray(at)), bytes: bytes - at }];
 }
 
-function connectionOf({ packet }: OpenSocket): TcpConnection {
+function connectionOf({ packet }: ConnectionEnd): TcpConnection {
   return packet?.connection as TcpConnection;
 }
 
 /** Counts data that has arrived at any socket, and acknowledges it if a stream has sent it. */
-export function noteSegment(self: AppContainerSelf, socket: OpenSocket, segment: Segment): void {
+export function noteSegment(host: StreamHost, socket: ConnectionEnd, segment: Segment): void {
   const { stream } = socket;
   if (stream === undefined && !segment.isOfStream) return;
   const bytes = segment.isOfStream ? segment.bytes : encodeBytes(segment.text).length;
   socket.receivedBytes = (socket.receivedBytes ?? 0) + bytes;
-  if (stream !== undefined) noteHeard(self, stream);
+  if (stream !== undefined) noteHeard(host, stream);
   if (stream !== undefined && segment.fillsWindow) stream.hasLimitedPeer = true;
-  if (segment.isOfStream && bytes > 0) acknowledge(self, socket, 'data');
+  if (segment.isOfStream && bytes > 0) acknowledge(host, socket, 'data');
 }
 
-export function noteHeard(self: AppContainerSelf, stream: TcpStream): void {
-  stream.heardMs = self.monotonic();
+export function noteHeard(host: StreamHost, stream: TcpStream): void {
+  stream.heardMs = host.monotonic();
   stream.probeCount = 0;
 }
 
 /** Tells the peer what has arrived, and how much more it may send. A peer that is gone resets an update of the window. */
-export function acknowledge(self: AppContainerSelf, socket: OpenSocket, of: 'data' | 'probe' | 'window'): void {
+export function acknowledge(host: StreamHost, socket: ConnectionEnd, of: 'data' | 'probe' | 'window'): void {
   const { stream, receivedBytes = 0 } = socket;
   socket.ackCount = (socket.ackCount ?? 0) + 1;
   const ack: Ack = ackOf(socket);
   ack.number = socket.ackCount;
   ack.receivedBytes = receivedBytes;
   if (stream !== undefined) {
-    stream.windowEnd = stream.readBytes + receiveBufferOf(self.state, stream);
+    stream.windowEnd = stream.readBytes + receiveBufferOf(host, stream);
     ack.windowEnd = stream.windowEnd;
     if (stream.options.linger === 0) ack.resetsAtEnd = true;
   }
   if (of === 'window') ack.probe = connectionOf(socket);
-  sendAck(self, socket, ack, of !== 'probe');
+  // A lost acknowledgement of data is sent again, which stands for the data that the peer would send again.
+  host.sendAck(socket, ack, of !== 'probe');
 }
 
 /** Asks the peer's kernel for an acknowledgement. */
-export function sendProbe(self: AppContainerSelf, socket: OpenSocket): void {
-  sendAck(self, socket, { ...ackOf(socket), probe: connectionOf(socket) }, false);
+export function sendProbe(host: StreamHost, socket: ConnectionEnd): void {
+  host.sendAck(socket, { ...ackOf(socket), probe: connectionOf(socket) }, false);
 }
 
-function ackOf({ packet, isServer }: OpenSocket): Ack {
+function ackOf({ packet, isServer }: ConnectionEnd): Ack {
   const { flow, origin } = packet as Packet;
   return { flow, origin, isToServer: !isServer };
 }
 
-/** A lost acknowledgement of data is sent again, which stands for the data that the peer would send again. */
-function sendAck(self: AppContainerSelf, socket: OpenSocket, ack: Ack, isResent: boolean): void {
-  const { server, way, wayBack } = connectionOf(socket);
-  const via = ack.isToServer ? way : wayBack;
-  self.send<PacketAck>(
-    ack.isToServer ? server : ack.origin,
-    'packet.ack',
-    ack,
-    isResent ? { via, resends: 'data' } : { via },
-  );
-}
-
 /** Handles an acknowledgement. One that was sent again can be older than the last. */
-export function takeAck(self: AppContainerSelf, socket: OpenSocket, stream: TcpStream, ack: Ack): void {
+export function takeAck(host: StreamHost, socket: ConnectionEnd, stream: TcpStream, ack: Ack): void {
   const { number = 0, receivedBytes = 0, windowEnd = stream.peerWindowEnd } = ack;
   if (number > stream.lastAck) {
     if (receivedBytes > stream.ackedBytes || windowEnd > stream.peerWindowEnd) {
-      stream.stuckMs = self.monotonic();
+      stream.stuckMs = host.monotonic();
       stream.windowProbeCount = 0;
     }
     const grownBytes = Math.min(sendBufferGrowth * (stream.sentBytes - stream.ackedBytes), sendBufferBytesMax);
@@ -128,34 +142,34 @@ export function takeAck(self: AppContainerSelf, socket: OpenSocket, stream: TcpS
     stream.ackedBytes = receivedBytes;
     stream.peerWindowEnd = windowEnd;
   }
-  sendSegments(self, socket, stream);
-  wakeWriter(self, socket, stream);
+  sendSegments(host, socket, stream);
+  wakeWriter(host, socket, stream);
 }
 
 /** Tells a program that waits for room, if there is enough. */
-export function wakeWriter(self: AppContainerSelf, socket: OpenSocket, stream: TcpStream): void {
+export function wakeWriter(host: StreamHost, socket: ConnectionEnd, stream: TcpStream): void {
   if (!stream.hasBlockedWriter) return;
-  if (stream.writtenBytes - stream.ackedBytes > writableShare * sendBufferOf(self.state, stream)) return;
+  if (stream.writtenBytes - stream.ackedBytes > writableShare * sendBufferOf(host, stream)) return;
   stream.hasBlockedWriter = false;
-  notify(self, socket, { is: 'writable' });
+  host.reportWritable(socket);
 }
 
 /** Counts what the program has read. The buffer of a reader that keeps up grows. */
-export function noteRead(self: AppContainerSelf, socket: OpenSocket, stream: TcpStream, bytes: number): void {
+export function noteRead(host: StreamHost, socket: ConnectionEnd, stream: TcpStream, bytes: number): void {
   stream.readBytes += bytes;
   if (stream.hasLimitedPeer && stream.readBytes === socket.receivedBytes) {
     stream.hasLimitedPeer = false;
     stream.receiveBufferBytes = Math.min(2 * stream.receiveBufferBytes, receiveBufferBytesMax);
   }
-  reopenWindow(self, socket, stream);
+  reopenWindow(host, socket, stream);
 }
 
 /** Tells the peer of a window that has doubled, unless it is still tiny. */
-export function reopenWindow(self: AppContainerSelf, socket: OpenSocket, stream: TcpStream): void {
+export function reopenWindow(host: StreamHost, socket: ConnectionEnd, stream: TcpStream): void {
   const { receivedBytes = 0, hasPeerEnded } = socket;
   if (stream.peer !== 'stream' || hasPeerEnded) return;
-  const bufferBytes = receiveBufferOf(self.state, stream);
+  const bufferBytes = receiveBufferOf(host, stream);
   const windowBytes = stream.readBytes + bufferBytes - receivedBytes;
   if (windowBytes >= Math.max(2 * (stream.windowEnd - receivedBytes), bufferBytes / 2))
-    acknowledge(self, socket, 'window');
+    acknowledge(host, socket, 'window');
 }

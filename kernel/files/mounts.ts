@@ -1,9 +1,16 @@
 /** The mounts of a container: its root file system, those of the runtime, and its volumes. */
 
-import { ownField } from '../../../protocol/copy-object.ts';
-import { memoizeByObject } from '../../../protocol/memoize.ts';
-import { type ContainerConfig, type Mount, tokenFolder } from '../../../protocol/messages/cri.ts';
-import type { MountStatus } from '../program.ts';
+import { ownField } from '../../protocol/copy-object.ts';
+import { memoizeByObject } from '../../protocol/memoize.ts';
+import { type ContainerConfig, type Mount, tokenFolder } from '../../protocol/messages/cri.ts';
+
+/** A mounted file system. */
+export interface MountStatus {
+  readonly path: string;
+  /** As `mount` shows it: `overlay`, `ext4`, `tmpfs`. */
+  readonly type: string;
+  readonly isReadOnly: boolean;
+}
 
 /** A mount with all that the container knows of it. */
 export interface MountPoint extends MountStatus, Omit<Mount, 'isReadOnly'> {
@@ -67,6 +74,20 @@ export function mountAt(config: ContainerConfig, path: string): MountPoint {
       return mount;
   }
   return mounts[0] as MountPoint;
+}
+
+/** A path in one of the pod's volumes. */
+export interface VolumePath {
+  volume: string;
+  path: string;
+}
+
+/** Returns the volume of a path, found by the longest mount path, or undefined for the container's own file system. */
+export function volumePathOf(config: ContainerConfig, path: string): VolumePath | undefined {
+  if (config.volumes === undefined || !path.startsWith('/')) return undefined;
+  const mount = mountAt(config, path);
+  const { volume, subPath } = mount;
+  return volume === undefined ? undefined : { volume, path: joinPath(subPath, pathBelow(mount.path, path)) };
 }
 
 /** Returns whether a path is on a file system that takes memory: `/dev/shm`, or an `emptyDir` with `medium: Memory`. */

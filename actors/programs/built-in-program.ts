@@ -197,7 +197,7 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   /** Ends the process if it is over its memory limit. Returns whether it is. */
   enforceMemoryLimit(): boolean;
 
-  /** Returns the container's files with all system calls, for this step. A write may throw a ScriptLimitError. */
+  /** Returns the container's files with all system calls, for this step. A write may throw a LimitError. */
   fileSystem(isBatched?: boolean): FileSystem;
   /** Sends what was changed with `isBatched`. If that syncs a volume, `onSynced` gets one of the notes afterwards. */
   sendChanges(changes: readonly FileChange[], notes?: readonly [synced: Note, failed: Note]): void;

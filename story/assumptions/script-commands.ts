@@ -1,9 +1,9 @@
 /** Finds out whether the shell simulates all that a container does, so that it makes the calls that its script has. */
 
 import { isKnownCommand } from '../../actors/programs/shell/known-programs.ts';
-import { ScriptLimitError } from '../../actors/programs/shell/script-limits.ts';
 import { parseScript, type ShellScript } from '../../actors/programs/shell/shell.ts';
 import { baseName } from '../../actors/programs/shell/standard-streams.ts';
+import { LimitError } from '../../kernel/files/limits.ts';
 
 /** Returns the text of a mounted file by its name; undefined if there is none. */
 type ReadFile = (name: string) => string | undefined;
@@ -42,7 +42,7 @@ function partsOfText(text: string): ShellScript[] | undefined {
   try {
     return partsOf(parseScript(text).script);
   } catch (error) {
-    if (error instanceof ScriptLimitError) return undefined;
+    if (error instanceof LimitError) return undefined;
     throw error;
   }
 }

@@ -1,10 +1,11 @@
 /** The simulated programs for archives, with which `kubectl cp` copies files in both directions. */
 
 import { gunzipSync, gzipSync } from 'fflate';
+import { keptBytesMax } from '../../../kernel/files/limits.ts';
 import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
 import { type CommandRun, operands, type ShellProgram, spend } from './command-run.ts';
 import { isDirectory, listFiles, noSuchFile, putFile, readFile, resolvePath, writeFile } from './file-access.ts';
-import { byteCpuMs, checkSize, keptBytesMax } from './script-limits.ts';
+import { byteCpuMs, checkSize } from './script-limits.ts';
 import { failWithMessage, readAll, readWholeFile, writeOutput } from './standard-streams.ts';
 import { readTar, type TarFile, writeTar } from './tar-format.ts';
 

@@ -1,9 +1,9 @@
 /** The simulated `awk`. */
 
+import { LimitError } from '../../../kernel/files/limits.ts';
 import { AwkMachine, type AwkMemory, makeAwkMemory } from './awk-machine.ts';
 import { parseAwk } from './awk-parser.ts';
 import { memoOf, noteNotRun, ScriptInterrupt, type ShellProgram, spend } from './command-run.ts';
-import { ScriptLimitError } from './script-limits.ts';
 import { failWithMessage, readLines, writeOutput } from './standard-streams.ts';
 
 /** Runs a program on its input: first `BEGIN`, then a piece of the input in each call, and `END` with the last. */
@@ -31,8 +31,7 @@ export const awk: ShellProgram = (run, args) => {
     if (!run.isUnfinished) machine.runBlocks(rules, 'END');
     writeOutput(run, machine.output);
   } catch (error) {
-    if (error instanceof ScriptInterrupt || error instanceof ScriptLimitError || error instanceof RangeError)
-      throw error;
+    if (error instanceof ScriptInterrupt || error instanceof LimitError || error instanceof RangeError) throw error;
     noteNotRun(run, `awk '${program}'`, 'fails');
     failWithMessage(run, `awk: ${(error as Error).message}`, 2);
     run.isUnfinished = false;

@@ -1,13 +1,14 @@
 /** What a simulated program can use: its environment, its variables, its output and the cluster. */
 
 import type { FileSystem } from '../../../kernel/files/file-system.ts';
+import { LimitError } from '../../../kernel/files/limits.ts';
 import type { CommandReply } from '../../../protocol/container-program.ts';
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { DnsQuestion } from '../../../protocol/messages/dns-records.ts';
 import type { Invocation, ProgramStart, RunningExecutable } from '../executable.ts';
 import type { PortProtocol, Process } from '../program.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
-import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';
+import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs } from './script-limits.ts';
 import { setExported, storeVariable } from './variables.ts';
 
 /**
@@ -188,15 +189,15 @@ export const shellFailed = new ScriptInterrupt('shell failed');
 export const brokenPipe = new ScriptInterrupt('broken pipe');
 export const outOfMemory = new ScriptInterrupt('out of memory');
 
-/** Counts work, and the CPU time that it takes in a real container. @throws ScriptLimitError */
+/** Counts work, and the CPU time that it takes in a real container. @throws LimitError */
 export function spend({ outcome, script, workBefore }: ProcessTurn, work: number, cpuMs = work * builtinCpuMs): void {
   // What is refused is not done, so it costs nothing.
-  if (outcome.work + work - workBefore > callWorkMax) throw new ScriptLimitError('so much work in one command');
+  if (outcome.work + work - workBefore > callWorkMax) throw new LimitError('so much work in one command');
   outcome.work += work;
   script.owedCpuMs += cpuMs;
 }
 
-/** Checks that a shell or a program has room for a text. @throws ScriptInterrupt, ScriptLimitError */
+/** Checks that a shell or a program has room for a text. @throws ScriptInterrupt, LimitError */
 export function checkMemory({ environment, proc }: ProcessTurn, bytes: number): void {
   if (proc.variableBytes + bytes > (environment.memoryBytes ?? Number.POSITIVE_INFINITY)) throw outOfMemory;
   checkSize(bytes);

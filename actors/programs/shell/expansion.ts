@@ -1,5 +1,6 @@
 /** The expansion of words: quotes, parameters, arithmetic, globs, and the output of `$(…)`, for which the process waits. */
 
+import { checkCount, keptBytesMax } from '../../../kernel/files/limits.ts';
 import { withoutTrailing } from '../../../protocol/cut-text.ts';
 import { evaluateArithmetic } from './arithmetic.ts';
 import {
@@ -15,7 +16,7 @@ import {
 import { editParameter } from './parameter-edits.ts';
 import { unescapeText } from './printf.ts';
 import { addPipe, type Expansion, leaveShell, type Pipe, type ScriptFrame, scriptFrame } from './script.ts';
-import { checkCount, checkNesting, checkSize, keptBytesMax, wordsMax } from './script-limits.ts';
+import { checkNesting, checkSize, wordsMax } from './script-limits.ts';
 import { parseScript } from './shell.ts';
 import { collect, isAtEnd, takeCollected, takePiece, writeOutput } from './standard-streams.ts';
 import { endOfPart } from './tokens.ts';

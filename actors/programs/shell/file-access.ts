@@ -1,13 +1,12 @@
 /** Files as simulated programs see them: relative paths, the work of each access, and BusyBox's errors. */
 
-import type { FileError } from '../../../kernel/files/file-system.ts';
-import { type FileSystem, missing, noSpace } from '../../../kernel/files/file-system.ts';
+import { type FileError, type FileSystem, missing, noSpace } from '../../../kernel/files/file-system.ts';
 import type { Inode } from '../../../kernel/files/inodes.ts';
+import { checkCount } from '../../../kernel/files/limits.ts';
 import { mountAt } from '../../../kernel/files/mounts.ts';
 import { isSizeOnly, sizeOfContent } from '../../../protocol/files/file-content.ts';
 import { blocked, type CommandRun, noteNotRun, outOfMemory, type ProcessTurn, spend } from './command-run.ts';
 import type { Pipe } from './script.ts';
-import { checkCount } from './script-limits.ts';
 
 export { isSizeOnly, pieceBytes, sizeOfContent, zeroPiece, zeros } from '../../../protocol/files/file-content.ts';
 

@@ -29,7 +29,7 @@ type ScriptOf<Kind> = Extract<ShellScript, { kind: Kind }>;
 /** A round of a loop that sleeps this long uses next to no CPU. */
 const idleRoundMs = 50;
 
-/** Makes one move with the innermost frame of a process. @throws ScriptInterrupt, ScriptLimitError */
+/** Makes one move with the innermost frame of a process. @throws ScriptInterrupt, LimitError */
 export function move(turn: ProcessTurn, frame: Frame): void {
   const { proc, script } = turn;
   if (frame.kind === 'script') moveScript(turn, frame);

@@ -1,7 +1,8 @@
 /** Texts with `%s`, `%d` and the like, as `printf` of the shell and of awk formats them. */
 
+import { checkCount } from '../../../kernel/files/limits.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
-import { checkCount, checkSize } from './script-limits.ts';
+import { checkSize } from './script-limits.ts';
 
 const placeholder = /%%|%([-0+ ]*)((?:[1-9]\d*)?)(?:\.(\d+))?([sbdiufgexXco])/g;
 
@@ -12,7 +13,7 @@ export function valueCount(format: string): number {
   return count;
 }
 
-/** Formats values by a format. Missing values are empty. @throws ScriptLimitError */
+/** Formats values by a format. Missing values are empty. @throws LimitError */
 export function formatText(format: string, values: readonly string[]): string {
   let next = 0;
   let bytes = 0;

@@ -1,5 +1,6 @@
 /** The simulated programs and builtins that run other commands, wait for them, or end them. */
 
+import { checkCount } from '../../../kernel/files/limits.ts';
 import { parseDuration } from '../../../protocol/flags.ts';
 import { applyOptions, printVariables } from './builtins.ts';
 import { type CommandRun, fork, memoOf, noteNotRun, type ShellProgram, sleepFor, spend } from './command-run.ts';
@@ -7,7 +8,7 @@ import { compileScript } from './expansion.ts';
 import { commandTerm, lastCommandTerm } from './first-process.ts';
 import { terminateExecutable } from './image-executables.ts';
 import { callFrame, type Frame, killProcess, leaveShell, unwind } from './script.ts';
-import { checkCount, checkNesting, checkSize, wordsMax } from './script-limits.ts';
+import { checkNesting, checkSize, wordsMax } from './script-limits.ts';
 import { parseShellArguments } from './shell-arguments.ts';
 import { sendSignal, signalName, signalNumbers } from './signals.ts';
 import { failWithMessage, readAll, readWholeFile } from './standard-streams.ts';

@@ -1,9 +1,10 @@
 /** The regular expressions of `grep`, `sed` and `awk`. They run in linear time, and their work is counted. */
 
+import { checkCount, LimitError } from '../../../kernel/files/limits.ts';
 import { compileGoRegExp, type GoRegExp } from '../../../protocol/kubernetes/custom-resources/schema/patterns.ts';
 import { escapeRegExp } from '../../../protocol/text/escape-regexp.ts';
 import { type ProcessTurn, spend } from './command-run.ts';
-import { builtinCpuMs, checkCount, checkSize, ScriptLimitError } from './script-limits.ts';
+import { builtinCpuMs, checkSize } from './script-limits.ts';
 
 /** A compiled regular expression. */
 export interface LinePattern {
@@ -17,7 +18,7 @@ const patternLengthMax = 1000;
 /**
  * Compiles a pattern. It is a basic one, unless `flags` has `E` (extended) or `F` (a fixed text); `i` ignores case.
  *
- * @throws ScriptLimitError if it is invalid, or has back-references
+ * @throws LimitError if it is invalid, or has back-references
  */
 export function compilePattern(turn: ProcessTurn, pattern: string, flags: string): LinePattern {
   checkCount(pattern.length, patternLengthMax, 'characters in a regular expression');
@@ -25,7 +26,7 @@ export function compilePattern(turn: ProcessTurn, pattern: string, flags: string
     ? escapeRegExp(pattern)
     : pattern.replace(/\\.|[+?|(){}]|^\*/gs, (part) => translate(part, flags.includes('E')));
   const expression = compileGoRegExp(flags.includes('i') ? `(?i)${source}` : source);
-  if (typeof expression === 'string') throw new ScriptLimitError(`the regular expression ${pattern}`);
+  if (typeof expression === 'string') throw new LimitError(`the regular expression ${pattern}`);
   spend(turn, expression.size, 0);
   return { expression, looksAhead: /[|(]/.test(source) && /[*+{]/.test(source) };
 }

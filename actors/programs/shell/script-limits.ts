@@ -4,6 +4,8 @@
  * Work is the effort of the simulation, counted in builtin commands such as `i=$((i+1))`.
  */
 
+import { checkCount, LimitError } from '../../../kernel/files/limits.ts';
+
 /** CPU times of BusyBox 1.35 on a Xeon with 2.6 GHz: a builtin, a subshell, a program's start, and a byte through a pipe. */
 export const builtinCpuMs = 0.0015;
 export const forkCpuMs = 0.4;
@@ -21,33 +23,16 @@ export const workPerMs = 5;
 const mebibyte = 1024 * 1024;
 /** The longest word, variable or line, and the most input of a program that needs all of it at once. */
 export const textBytesMax = 16 * mebibyte;
-/** The most text in a script's variables and buffers, and in the files that a container's scripts have written. */
-export const keptBytesMax = 64 * mebibyte;
 export const wordsMax = 1_000_000;
-export const filesMax = 20_000;
 export const processesMax = 2000;
 const nestingMax = 200;
 
-/** Something is more than Troupe simulates. The message names it, and the command that asked for it fails. */
-export class ScriptLimitError extends Error {}
-
-/** @throws ScriptLimitError if a text of this size is too long */
+/** @throws LimitError if a text of this size is too long */
 export function checkSize(bytes: number, bytesMax = textBytesMax): void {
-  if (bytes > bytesMax) throw new ScriptLimitError(`a text of more than ${bytesMax / mebibyte} MiB`);
+  if (bytes > bytesMax) throw new LimitError(`a text of more than ${bytesMax / mebibyte} MiB`);
 }
 
-/** @throws ScriptLimitError if there are too many of something */
-export function checkCount(count: number, countMax: number, things: string): void {
-  if (count > countMax) throw new ScriptLimitError(`more than ${formatCount(countMax)} ${things}`);
-}
-
-/** @throws ScriptLimitError if commands or expressions are nested too deeply */
+/** @throws LimitError if commands or expressions are nested too deeply */
 export function checkNesting(depth: number): void {
   checkCount(depth, nestingMax, 'levels of nesting');
-}
-
-/** Writes a whole number with commas between its thousands. */
-export function formatCount(count: number): string {
-  const rest = Math.floor(count / 1000);
-  return rest === 0 ? `${count}` : `${formatCount(rest)},${`${count % 1000}`.padStart(3, '0')}`;
 }

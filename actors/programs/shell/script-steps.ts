@@ -3,6 +3,7 @@
  * The outcome says how much CPU time the container has to spend before the next.
  */
 
+import { formatCount, keptBytesMax, LimitError } from '../../../kernel/files/limits.ts';
 import {
   blocked,
   brokenPipe,
@@ -27,7 +28,7 @@ import {
   type ShellProcess,
   stdinPipe,
 } from './script.ts';
-import { formatCount, fullSpeedWork, keptBytesMax, ScriptLimitError, stepWork, workPerMs } from './script-limits.ts';
+import { fullSpeedWork, stepWork, workPerMs } from './script-limits.ts';
 import { hasExitTrap, startTrap } from './signals.ts';
 import { baseName, writeOutput } from './standard-streams.ts';
 import { shellName } from './variables.ts';
@@ -154,11 +155,10 @@ function handleInterrupt(turn: ProcessTurn, error: unknown): void {
     return;
   }
   // JavaScript's own limits are met by deeply nested programs of awk, or deeply nested JSON.
-  if (error !== brokenPipe && !(error instanceof ScriptLimitError || error instanceof RangeError)) throw error;
+  if (error !== brokenPipe && !(error instanceof LimitError || error instanceof RangeError)) throw error;
   const frame = proc.frames.at(-1);
   const name = frame?.kind === 'call' ? baseName(frame.argv[0] ?? '') : 'sh';
-  if (error !== brokenPipe)
-    refuse(turn, name, error instanceof ScriptLimitError ? error.message : 'an input this large');
+  if (error !== brokenPipe) refuse(turn, name, error instanceof LimitError ? error.message : 'an input this large');
   if (frame?.kind !== 'call' || (error === brokenPipe && isBuiltIn(name))) {
     killProcess(script, proc, error === brokenPipe ? brokenPipeStatus : 2);
     return;

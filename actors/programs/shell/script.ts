@@ -1,9 +1,10 @@
 /** A running script as plain data: its processes, what each of them does next, and the pipes between them. */
 
+import { checkCount } from '../../../kernel/files/limits.ts';
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { RunningExecutable, TermDelivery } from '../executable.ts';
 import type { Socket, SocketError } from '../program.ts';
-import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
+import { fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
 import { restoreVariables, type SavedVariable } from './variables.ts';
 
@@ -260,7 +261,7 @@ export function callFrame(argv: readonly string[]): CallFrame {
   };
 }
 
-/** Adds a child with copies of a process's variables and streams. @throws ScriptLimitError */
+/** Adds a child with copies of a process's variables and streams. @throws LimitError */
 export function addChild(script: RunningScript, parent: ShellProcess, frame: Frame): ShellProcess {
   checkCount(script.processes.size + 1, processesMax, 'processes');
   const child = makeProcess(++script.lastId, parent.pid, parent);

@@ -46,7 +46,7 @@ const nothing: ShellScript = { kind: 'run', words: [] };
  * Parses a script, and names the syntax in it that is not understood. As in a real shell, the lines before a syntax
  * error still run.
  *
- * @throws ScriptLimitError
+ * @throws LimitError
  */
 export function parseScript(text: string): { script: ShellScript; unknownSyntax: string[]; error?: string } {
   const reader: Reader = { tokens: tokenize(text), at: 0, depth: 0, unknownSyntax: [] };

@@ -1,5 +1,6 @@
 /** The input and output of simulated programs. Input comes in pieces, so that no call takes long, whatever its size. */
 
+import { keptBytesMax } from '../../../kernel/files/limits.ts';
 import { countLines } from '../../../protocol/texts.ts';
 import {
   blocked,
@@ -12,7 +13,7 @@ import {
 } from './command-run.ts';
 import { appendFile, noSuchFile, openFile, pieceBytes, zeroPiece } from './file-access.ts';
 import type { InputBuffer, Pipe } from './script.ts';
-import { byteCpuMs, checkSize, keptBytesMax, textBytesMax } from './script-limits.ts';
+import { byteCpuMs, checkSize, textBytesMax } from './script-limits.ts';
 
 /** Writes to the standard output, or to the standard error. After that, the process waits if a pipe is full. */
 export function writeOutput(turn: ProcessTurn, text: string, stream: 'stdout' | 'stderr' = 'stdout'): void {
@@ -82,7 +83,7 @@ export function collect(turn: ProcessTurn, buffer: InputBuffer, text: string, by
     noteNotRun(turn, `an input of more than ${bytesMax / 1024 / 1024} MiB`, 'fails');
 }
 
-/** Empties a buffer and returns its text. @throws ScriptLimitError if that was too long to be kept */
+/** Empties a buffer and returns its text. @throws LimitError if that was too long to be kept */
 export function takeCollected(buffer: InputBuffer, bytesMax = textBytesMax): string {
   const { text, bytes } = buffer;
   checkSize(bytes, bytesMax);
@@ -153,7 +154,7 @@ export function readAll(
   return takeCollected(buffer, bytesMax);
 }
 
-/** Returns the whole content of a file. @throws ScriptLimitError */
+/** Returns the whole content of a file. @throws LimitError */
 export function readWholeFile(run: CommandRun, path: string, bytesMax = textBytesMax): string | undefined {
   const file = openFile(run, path);
   if (file === undefined) return undefined;

@@ -1,8 +1,9 @@
 /** The shell's patterns with `*`, `?` and `[…]`, for `case`, parameters and the names of files. */
 
+import { checkCount } from '../../../kernel/files/limits.ts';
 import { type ProcessTurn, spend } from './command-run.ts';
 import { isDirectory, namesIn, noteMissingFile } from './file-access.ts';
-import { checkCount, wordsMax } from './script-limits.ts';
+import { wordsMax } from './script-limits.ts';
 
 /** Returns the pattern, or the regular expression, that matches only this text. */
 export function escapePattern(text: string): string {

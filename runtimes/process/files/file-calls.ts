@@ -1,7 +1,7 @@
 /** The calls for files during one step of a process: what they work with, and who waits for a sync afterwards. */
 
-import { ScriptLimitError } from '../../../actors/programs/shell/script-limits.ts';
 import { isDiskErrno } from '../../../kernel/files/error-words.ts';
+import { LimitError } from '../../../kernel/files/limits.ts';
 import { type FileChange, fileCallOf } from '../../../protocol/files/changes.ts';
 import type { KernelProcess } from '../process-state.ts';
 import { CallFailure } from './call-errors.ts';
@@ -37,7 +37,7 @@ export class FileCalls {
         if (isDiskErrno(error.errno)) this.tree.state.diskErrors.add(error.errno);
         return error;
       }
-      if (!(error instanceof ScriptLimitError)) throw error;
+      if (!(error instanceof LimitError)) throw error;
       this.tree.process.notSimulated(error.message);
       return new CallFailure('No space left on device');
     }

@@ -1,17 +1,12 @@
-/** The files that a container's programs write: in its own layer, or in a volume, whose keeper gets them after each step. */
+/** The container as the host of the kernel's writes: it sends them to its pod's volumes, and fetches the contents of those. */
 
-import { isInMemory, volumePathOf } from '../../../../kernel/files/mounts.ts';
+import { storeFile, takeVolumes } from '../../../../kernel/files/page-cache.ts';
+import { type AwaitedSync, initialAccounts, type VolumeHost } from '../../../../kernel/files/volume-host.ts';
+import * as writeBack from '../../../../kernel/files/write-back.ts';
 import type { RequestOptions } from '../../../../protocol/actor.ts';
 import { reportOmission } from '../../../../protocol/assumptions.ts';
-import { attributesKey } from '../../../../protocol/files/changes.ts';
-import {
-  type FileContent,
-  isSizeOnly,
-  sizeOfContent,
-  storedBytesOf,
-  zeros,
-} from '../../../../protocol/files/file-content.ts';
-import { textOf } from '../../../../protocol/files/pages.ts';
+import type { FileChange } from '../../../../protocol/files/changes.ts';
+import type { FileContent } from '../../../../protocol/files/file-content.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type {
   VolumesListed,
@@ -19,170 +14,99 @@ import type {
   VolumeWrite,
   VolumeWritten,
 } from '../../../../protocol/messages/container.ts';
-import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
-import { folderPath, foldersOf, isInCloud } from '../../../../protocol/messages/volume-files.ts';
-import { checkCount, filesMax, keptBytesMax } from '../../../programs/shell/script-limits.ts';
+import { folderPath, foldersOf } from '../../../../protocol/messages/volume-files.ts';
 import { systemCall } from '../system-call.ts';
 import { firstPathOf, readContainerFile } from './files.ts';
 import type { Purpose } from './purpose.ts';
-import {
-  type AppContainerSelf,
-  addTask,
-  dropTask,
-  type ScriptFiles,
-  timerToleranceMs,
-  type VolumesNote,
-} from './state.ts';
+import { type AppContainerSelf, addTask, dropTask, timerToleranceMs, type VolumesNote } from './state.ts';
 import { countFile } from './written-files.ts';
 
-/**
- * The file of a script is sent whole. So that a growing log costs no more than the time that passes, much text is sent,
- * and fetched, no faster than this. The writes of a user's program never wait, since a kill must not lose them.
- */
-const exchangedBytesPerMs = 64;
-const smallBytes = 16_384;
+class ContainerVolumes implements VolumeHost<Purpose> {
+  readonly #self: AppContainerSelf;
 
-function pauseAfter(bytes: number): number {
-  return bytes <= smallBytes ? 0 : bytes / exchangedBytesPerMs;
+  constructor(self: AppContainerSelf) {
+    this.#self = self;
+  }
+
+  get config() {
+    return this.#self.state.input.config;
+  }
+  get containerId() {
+    return this.#self.state.input.containerId;
+  }
+  get hasProgram() {
+    return this.#self.state.plan?.workload.program !== undefined;
+  }
+  get accounts() {
+    return accountsOf(this.#self);
+  }
+  get written() {
+    this.#self.state.written ??= new Map();
+    return this.#self.state.written;
+  }
+
+  monotonic() {
+    return this.#self.monotonic();
+  }
+  read(key: string) {
+    return readContainerFile(this.#self.state, key);
+  }
+  send(write: VolumeWrite['body'], number?: number) {
+    const options = number === undefined ? systemCall : { ...systemCall, note: number };
+    this.#self.request<VolumeWrite>(this.#self.state.input.pause, 'volume.write', write, options);
+  }
+  countFile(path: string, bytes: number) {
+    countFile(this.#self, path, bytes);
+  }
+  reportLossless(volume: string) {
+    const text = `the container ${this.config.name} writes to a CSI disk or a shared file system, where a power cut loses no unsynced write`;
+    reportOmission(this.#self, { name: 'disks', subject: folderPath(volume) ?? volume, text });
+  }
 }
 
-/** Returns the accounts of the container's written files. */
-export function filesOf({ state }: AppContainerSelf): ScriptFiles {
-  state.scriptFiles ??= { sizes: new Map(), bytes: 0, changed: new Set(), sent: new Map(), sendCount: 0, listsAtMs: 0 };
+function accountsOf({ state }: AppContainerSelf) {
+  state.scriptFiles ??= initialAccounts();
   return state.scriptFiles;
 }
 
-/**
- * Writes or removes a file. Returns false if there is no room for its text, so that only its size is kept. The
- * caller sends a change that `isBatched` itself.
- */
+/** Writes or removes a file, as `storeFile` does. */
 export function writeFile(
   self: AppContainerSelf,
-  given: string,
-  stored: FileContent | undefined,
+  path: string,
+  content: FileContent | undefined,
   attributes?: string,
   isBatched = false,
 ): boolean {
-  const { state } = self;
-  const files = filesOf(self);
-  const path = firstPathOf(state.input.config, given);
-  const content = isBatched ? stored : textOf(stored);
-  const exists = (content ?? attributes) !== undefined;
-  if (exists && !files.sizes.has(path)) checkCount(files.sizes.size + 1, filesMax, 'files');
-  const growth = storedBytesOf(content) - (files.sizes.get(path) ?? 0);
-  if (isBatched && growth > 0) checkCount(files.bytes + growth, pagedBytesMax, 'bytes in files');
-  files.bytes -= files.sizes.get(path) ?? 0;
-  const fits =
-    isBatched ||
-    typeof content !== 'string' ||
-    content.length <= smallText ||
-    files.bytes + content.length <= keptBytesMax;
-  const kept = fits ? content : zeros(content.length);
-  if (exists) files.sizes.set(path, storedBytesOf(kept));
-  else files.sizes.delete(path);
-  files.bytes += storedBytesOf(kept);
-  if (isBatched) files.batched = (files.batched ?? new Set<string>()).add(path);
-  else files.changed.add(path);
-  state.written ??= new Map();
-  for (const [key, text] of [
-    [path, kept],
-    [attributesKey(path), attributes],
-  ] as const) {
-    state.written.delete(key);
-    // A removed file is remembered only if it would show through from the image or a volume.
-    if (text !== undefined || files.sent.has(path) || readContainerFile(state, key) !== undefined)
-      state.written.set(key, text);
-  }
-  return fits && (content === stored || !isSizeOnly(content as string));
+  const host = new ContainerVolumes(self);
+  return storeFile(host, firstPathOf(host.config, path), content, attributes, isBatched);
 }
 
-const pagedBytesMax = 512 * 1024 * 1024;
-/** A text this short always fits. The mark that stands for a large file is one. */
-const smallText = 64;
+/** Sends what was written with `isBatched`. `waiter` goes on when the syncs among the changes have ended. */
+export function sendChanges(
+  self: AppContainerSelf,
+  changes: readonly FileChange[],
+  waiter: Omit<AwaitedSync<Purpose>, 'sendCount'> | undefined,
+): void {
+  writeBack.sendChanges(new ContainerVolumes(self), changes);
+  if (waiter !== undefined) writeBack.awaitWrites(accountsOf(self), waiter);
+}
 
-/** Counts the changed files and sends those of volumes. A large one that was just sent waits, unless `isFinal`. */
+/** Sends the files that were written whole. A large one that was just sent waits, unless `isFinal`. */
 export function saveFiles(self: AppContainerSelf, isFinal = false, isSynced = false): void {
-  const { scriptFiles, written, input, plan } = self.state;
-  if (scriptFiles === undefined || scriptFiles.changed.size === 0) return;
-  const now = self.monotonic();
-  const isProgram = plan?.workload.program !== undefined;
-  let nextMs = Number.POSITIVE_INFINITY;
-  for (const path of scriptFiles.changed) {
-    const { againAtMs = 0 } = scriptFiles.sent.get(path) ?? {};
-    if (!isFinal && againAtMs > now + timerToleranceMs) {
-      nextMs = Math.min(nextMs, againAtMs);
-      continue;
-    }
-    scriptFiles.changed.delete(path);
-    const content = textOf(written?.get(path));
-    countFile(self, path, sizeOfContent(content ?? ''));
-    const volumePath = volumePathOf(input.config, path);
-    if (volumePath === undefined) continue;
-    const attributes = textOf(written?.get(attributesKey(path)));
-    const body = { ...volumePath, ...(content !== undefined && { content }), ...(attributes && { attributes }) };
-    const number = ++scriptFiles.sendCount;
-    // Only a user's program can wait for its writes.
-    if (isProgram) scriptFiles.unconfirmed ??= new Set();
-    scriptFiles.unconfirmed?.add(number);
-    if (scriptFiles.unconfirmed === undefined) self.request<VolumeWrite>(input.pause, 'volume.write', body, systemCall);
-    else {
-      reportIfLossless(self, body.volume);
-      const isCached = !isSynced && isOnNodeDisk(input.config, path, body.volume);
-      if (isCached) scriptFiles.unsynced = (scriptFiles.unsynced ?? new Set<string>()).add(body.volume);
-      const write: VolumeWrite['body'] = isCached ? { ...body, isCached } : { ...body, isSynced: true };
-      self.request<VolumeWrite>(input.pause, 'volume.write', write, { ...systemCall, note: number });
-    }
-    const pauseMs = isProgram ? 0 : pauseAfter(content?.length ?? 0);
-    scriptFiles.sent.set(path, { number, againAtMs: now + pauseMs });
-  }
+  if (!self.state.scriptFiles?.changed.size) return;
+  const dueMs = isFinal ? Number.POSITIVE_INFINITY : self.monotonic() + timerToleranceMs;
+  const nextMs = writeBack.sendFiles(new ContainerVolumes(self), dueMs, isSynced);
   const waiting = self.state.due.find(({ kind }) => kind === 'save-files');
   if (waiting !== undefined) dropTask(self, waiting);
   if (Number.isFinite(nextMs)) addTask(self, { at: nextMs, kind: 'save-files' });
 }
 
-/** Returns whether a write to a path of a volume goes through the page cache, so that a power cut can lose it. */
-export function isOnNodeDisk(config: ContainerConfig, path: string, volume: string): boolean {
-  return !isInCloud(volume) && !isInMemory(config, path);
-}
-
-/** Names a volume of the cloud among the assumptions of the run, at the first write to it. */
-export function reportIfLossless(self: AppContainerSelf, volume: string): void {
-  const files = filesOf(self);
-  if (!isInCloud(volume) || files.lossless?.has(volume)) return;
-  files.lossless = (files.lossless ?? new Set<string>()).add(volume);
-  const { name } = self.state.input.config;
-  const text = `the container ${name} writes to a CSI disk or a shared file system, where a power cut loses no unsynced write`;
-  reportOmission(self, { name: 'disks', subject: folderPath(volume) ?? volume, text });
-}
-
-/** Returns up to which write the volumes have all of them, as far as the container knows. */
-function confirmedCount({ unconfirmed, sendCount }: ScriptFiles): number {
-  const [oldest = sendCount + 1] = unconfirmed ?? [];
-  return oldest - 1;
-}
-
 /** Sends all written files. When the volumes have confirmed them, their contents are fetched for the program. */
 export function syncFiles(self: AppContainerSelf, purpose: Purpose): void {
   saveFiles(self, true, true);
-  const files = filesOf(self);
-  const { input, plan } = self.state;
-  if (files.sendCount === 0 && plan?.workload.program !== undefined) {
-    // It may have read what an earlier container had not synced.
-    const mounts = Object.entries(input.config.volumes ?? {});
-    files.unsynced = new Set(
-      mounts.flatMap(([path, volume]) => (isOnNodeDisk(input.config, path, volume) ? volume : [])),
-    );
-    files.unconfirmed = new Set();
-  }
-  for (const volume of files.unsynced ?? []) {
-    files.unconfirmed?.add(++files.sendCount);
-    const body = { volume, path: '', isSynced: true, isOnlySync: true } as const;
-    self.request<VolumeWrite>(input.pause, 'volume.write', body, { ...systemCall, note: files.sendCount });
-  }
-  files.unsynced?.clear();
-  files.syncs ??= [];
-  files.syncs.push({ sendCount: files.sendCount, purpose });
-  continueSyncs(self, files);
+  writeBack.sendSyncs(new ContainerVolumes(self));
+  writeBack.awaitWrites(accountsOf(self), { purpose });
+  continueSyncs(self);
 }
 
 /** Handles that a volume has a write of a user's program. Returns who has waited for a batch, and goes on now. */
@@ -190,20 +114,15 @@ export function confirmWrite(
   self: AppContainerSelf,
   { body, note = 0 }: WithNote<VolumeWritten, number | undefined>,
 ): Purpose[] {
-  const files = filesOf(self);
-  files.unconfirmed?.delete(note);
-  const failed = body.hasFailed ? files.syncs?.find(({ sendCount }) => sendCount >= note) : undefined;
-  if (failed?.onFailure !== undefined) failed.purpose = failed.onFailure;
-  return continueSyncs(self, files);
+  writeBack.confirm(accountsOf(self), note, body.hasFailed === true);
+  return continueSyncs(self);
 }
 
-function continueSyncs(self: AppContainerSelf, files: ScriptFiles): Purpose[] {
-  const { syncs = [] } = files;
+function continueSyncs(self: AppContainerSelf): Purpose[] {
   const ended: Purpose[] = [];
-  for (let sync = syncs[0]; sync !== undefined && sync.sendCount <= confirmedCount(files); sync = syncs[0]) {
-    syncs.shift();
-    if (sync.onFailure === undefined) requestVolumes(self, sync.purpose, systemCall);
-    else ended.push(sync.purpose);
+  for (const { purpose, onFailure } of writeBack.takeEndedSyncs(accountsOf(self))) {
+    if (onFailure === undefined) requestVolumes(self, purpose, systemCall);
+    else ended.push(purpose);
   }
   return ended;
 }
@@ -211,35 +130,17 @@ function continueSyncs(self: AppContainerSelf, files: ScriptFiles): Purpose[] {
 /** Asks for the contents of the container's volumes, for a program. */
 export function requestVolumes(self: AppContainerSelf, purpose: Purpose, options: RequestOptions): void {
   const { input, scriptFiles } = self.state;
-  const note: VolumesNote = { volumes: purpose, sendCount: scriptFiles && confirmedCount(scriptFiles) };
+  const note: VolumesNote = { volumes: purpose, sendCount: scriptFiles && writeBack.confirmedCount(scriptFiles) };
   self.request<VolumesRead>(input.pause, 'volumes.read', foldersOf(input.config), { ...options, note });
 }
 
 /** Returns whether a script that polls a volume may ask for its contents again. */
 export function mayRefreshVolumes(self: AppContainerSelf): boolean {
-  return self.monotonic() >= filesOf(self).listsAtMs;
+  return self.monotonic() >= accountsOf(self).listsAtMs;
 }
-
-/** The least time between two such requests. */
-const refreshMs = 100;
 
 /** Stores the contents of the volumes. They take the place of what the container had sent before it asked. */
 export function storeVolumes(self: AppContainerSelf, { body, note }: VolumesListed): void {
-  const { state } = self;
-  const files = filesOf(self);
   const { sendCount = 0 } = (note ?? {}) as Partial<VolumesNote>;
-  // A reply that another has overtaken lacks writes that the container no longer has.
-  if (sendCount < (files.listedCount ?? 0)) return;
-  files.listedCount = sendCount;
-  state.volumes = body;
-  for (const [path, { number }] of files.sent) {
-    if (number > sendCount || files.changed.has(path)) continue;
-    files.sent.delete(path);
-    state.written?.delete(path);
-    state.written?.delete(attributesKey(path));
-  }
-  let bytes = 0;
-  for (const volume of Object.values(body))
-    for (const [key, text] of Object.entries(volume)) if (!key.endsWith('\0')) bytes += storedBytesOf(text) + smallText;
-  files.listsAtMs = self.monotonic() + Math.max(refreshMs, pauseAfter(bytes));
+  if (takeVolumes(new ContainerVolumes(self), body, sendCount)) self.state.volumes = body;
 }

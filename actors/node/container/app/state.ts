@@ -1,5 +1,6 @@
 /** The state of an app container. */
 
+import type { WriteAccounts } from '../../../../kernel/files/volume-host.ts';
 import type { Self, StreamKey } from '../../../../protocol/actor.ts';
 import type { ProgramWrite } from '../../../../protocol/container-program.ts';
 import type { FileContent } from '../../../../protocol/files/file-content.ts';
@@ -82,40 +83,6 @@ export interface AcceptedConnections {
   /** Those that the server has closed and their clients have not. */
   readonly closed: Set<string>;
   isHung: boolean;
-}
-
-/** The accounts of the files that programs have written. */
-export interface ScriptFiles {
-  /** The length of each file's text, and their sum. */
-  readonly sizes: Map<string, number>;
-  bytes: number;
-  /** The files that are still to be counted and sent. */
-  readonly changed: Set<string>;
-  /** The last write of each file to its volume, and when the next may follow. */
-  readonly sent: Map<string, { readonly number: number; readonly againAtMs: number }>;
-  sendCount: number;
-  /** When the contents of the volumes may be fetched again. */
-  listsAtMs: number;
-  /** For a user's program: the writes that no volume has confirmed yet, the oldest first, and who waits for them. */
-  unconfirmed?: Set<number>;
-  /** The volumes on the node's disk that have writes of a user's program which no sync has followed. */
-  unsynced?: Set<string>;
-  /** The volumes of the cloud to which it has written. */
-  lossless?: Set<string>;
-  syncs?: AwaitedSync[];
-  /** The files that the next batch changes, and the number of the last batch to each volume. */
-  batched?: Set<string>;
-  lastBatches?: Map<string, number>;
-  /** Up to which write `volumes` has all of them. */
-  listedCount?: number;
-}
-
-/** A program that waits until its writes up to a number are confirmed. */
-export interface AwaitedSync {
-  readonly sendCount: number;
-  purpose: Purpose;
-  /** For a batch: what takes the place of `purpose` if the disk fails. */
-  readonly onFailure?: Purpose;
 }
 
 /** A client that gets new lines of the log. */
@@ -283,7 +250,7 @@ export interface AppContainerState {
   fullVolumes?: readonly string[] | undefined;
   /** The files that programs have written or removed. Those in volumes stay until `volumes` shows them. */
   written: Map<string, FileContent | undefined> | undefined;
-  scriptFiles?: ScriptFiles;
+  scriptFiles?: WriteAccounts<Purpose>;
   /** Mounted files that have changed since the start. One without content is gone. */
   fileChanges: { path: string; content?: string }[] | undefined;
 

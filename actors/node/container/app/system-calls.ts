@@ -29,7 +29,6 @@ import { portKey } from '../../network/host-ports.ts';
 import { beginWork, setIdleLoad } from './cpu.ts';
 import * as executables from './executables.ts';
 import { countFileCall } from './faults.ts';
-import { sendChanges } from './file-batches.ts';
 import { fileSystemOf, readText } from './file-store.ts';
 import * as writes from './file-writes.ts';
 import type { Kernel, ProgramTable } from './kernel.ts';
@@ -287,7 +286,7 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     return fileSystemOf(this, isBatched);
   }
   sendChanges(changes: readonly FileChange[], notes?: readonly [unknown, unknown]) {
-    sendChanges(
+    writes.sendChanges(
       this.self,
       changes,
       notes && { purpose: this.purposeOf(notes[0]), onFailure: this.purposeOf(notes[1]) },

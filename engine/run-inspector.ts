@@ -13,6 +13,7 @@ import {
   summarizeActor,
 } from './core/inspection.ts';
 import type { MachineSummary } from './core/machines.ts';
+import { makePathMatcher, type PathSelector } from './core/message-path.ts';
 import type { FiredTimer } from './core/recorder.ts';
 import type { SavedActor } from './core/saved-actor.ts';
 import type { ProcessorReading } from './processor/reading.ts';
@@ -96,6 +97,14 @@ export abstract class RunInspector {
   read(address: string, reading: string): unknown {
     const instance = this.core.slots.get(address)?.instance;
     return instance?.definition.readings?.[reading]?.(instance.self, this.core.nowMs);
+  }
+
+  /** Returns whether messages between two addresses take one of these paths, in either direction. */
+  isOnPath(between: PathSelector, sender: string, receiver: string): boolean {
+    const { core } = this;
+    const machineOf = (address: string) => core.machineOf(core.slotOf(address));
+    const path = { from: machineOf(sender), to: machineOf(receiver), receiver };
+    return makePathMatcher(core, { ...between, isOneWay: false })(sender, path) !== undefined;
   }
 
   /** Returns the addresses of all living actors that match a subject pattern, sorted, external actors included. */

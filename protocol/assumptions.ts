@@ -65,9 +65,6 @@ export interface Omission {
 /** The message of the log lines that report omissions. */
 export const omissionMessage = 'not simulated';
 
-/** What a kubelet logs with the address of the container. Only the run knows whether that is because of a pause. */
-export const tcpProbeTimeoutMessage = 'a TCP probe has timed out';
-
 /** Reports an omission that only shows while an actor runs. It changes nothing in the run. */
 export function reportOmission(self: Pick<Self, 'log'>, omission: Omission): void {
   self.log('debug', omissionMessage, { omission });

@@ -25,6 +25,8 @@ export interface ClientSettings {
   idleTimeout?: string;
   /** How many requests a connection has on average before it closes it. */
   requestsPerConnection?: number;
+  /** Whether it closes its connections with a reset, as many load balancers do. */
+  resets?: boolean;
   /** The age at which it closes a connection. */
   maxAge?: string;
   /** The interval of keepalives on a silent connection: pings for gRPC, TCP keepalives for other clients. */

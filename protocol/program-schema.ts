@@ -56,6 +56,10 @@ const clientSettings = object('Its own settings.', {
   maxConnections: whole('The most connections per host; further requests wait for one.', 1),
   idleTimeout: time('How long it keeps an idle connection.'),
   requestsPerConnection: whole('How many requests a connection has on average before it is closed.', 1),
+  resets: {
+    type: 'boolean',
+    description: 'Whether it closes its connections with a reset, as many load balancers do.',
+  },
   maxAge: time('The age at which it closes a connection.'),
   keepalive: time(
     'The interval of keepalives on a silent connection: pings for gRPC (at least 10s), else TCP keepalives.',

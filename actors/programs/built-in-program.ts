@@ -18,6 +18,7 @@ import type {
 import type { CommandAnswer, ContainerInput } from '../../protocol/messages/container.ts';
 import type { ContainerExec } from '../../protocol/messages/cri.ts';
 import type { DnsQuestion } from '../../protocol/messages/dns-records.ts';
+import type { TlsExpectation } from '../../protocol/messages/egress.ts';
 import type { InformerChanged, InformerInput } from '../../protocol/messages/informer.ts';
 import type { Lookup, Packet, Payload } from '../../protocol/messages/network.ts';
 import type {
@@ -45,6 +46,29 @@ import type {
 
 /** With `both`, simulated clients send whole requests to the port, and sockets send bytes. */
 export type ListenProtocol = PortProtocol | 'both';
+
+export type RequestPayload = Extract<Payload, { kind: 'request' }>;
+
+/** What a simulated client speaks below HTTP/1 or in its place. Its fields are plain data, and all bytes are text. */
+export interface ClientLayer {
+  /** Returns the bytes that carry those of the client. */
+  wrap(text: string): string;
+  /** Takes the bytes of the server. */
+  unwrap(written: string): LayerInput;
+  /** Returns the last bytes before the client closes. */
+  close(): string;
+}
+
+/** What the bytes of a server have brought. */
+export interface LayerInput {
+  /** The bytes for the client, and those that go back to the server. */
+  readonly text: string;
+  readonly reply?: string;
+  /** Set if that ends the request. */
+  readonly answer?: Payload;
+  /** What is not simulated, if that may be why it has failed. */
+  readonly omission?: string | undefined;
+}
 
 /** A request in progress, with its start in ms on the monotonic clock. */
 export interface ServedRequest extends HttpRequest {
@@ -78,7 +102,8 @@ export interface CallAddress {
   /** The Host header, if it is not `host`. */
   hostHeader?: string;
   /** The whole request, if it is more than a GET of the path. */
-  request?: Extract<Payload, { kind: 'request' }>;
+  request?: RequestPayload;
+  tls?: TlsExpectation | undefined;
 }
 
 /** The result of a call with all that the kernel knows of it. */
@@ -87,6 +112,8 @@ export interface WholeCallResult extends CallResult {
   readonly response: Payload | undefined;
   /** Whether a call with a connect timeout has ended before it had a connection. */
   readonly isUnsent: boolean;
+  /** If the response `continues`: the packet with which its connection was accepted. */
+  readonly accepted: Packet | undefined;
 }
 
 /** A request to the API with the options that only Troupe's programs set. By default `user` is the pod's. */
@@ -99,6 +126,7 @@ export type MessageNote =
   | { readonly reader: StreamKey }
   | { readonly lookup: Lookup }
   | { readonly forwarded: ServedRequest }
+  | { readonly socket: string }
   | { readonly exchange: number }
   | { readonly locker: number }
   | { readonly ping: string }
@@ -156,6 +184,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   notSimulated(what: string, isMinor?: boolean): void;
   /** Returns whether the other end of a socket is simulated, and speaks only HTTP without TLS. */
   carriesHttp(socket: Socket): boolean;
+  /** Closes a socket with a reset. */
+  reset(socket: Socket): void;
   /** Returns the address of the actor that has accepted a socket. */
   serverOf(socket: Socket): string | undefined;
   /** From now on the log has only what the program prints, and no lines about its requests or its end. */
@@ -166,6 +196,12 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   passOn(request: ServedRequest): boolean;
   /** Answers a request with any payload, such as a reset or the response of another server. */
   sendResponse(request: ServedRequest, status: number, payload: Payload): void;
+  /** Writes a request to the program's own socket of its connection, and answers it with what the program writes there. */
+  relay(request: ServedRequest, makeLayer?: () => ClientLayer): void;
+  /** Makes sockets of the connections of a request and of a call for it, whose response `continues`. */
+  takeOverConnections(request: ServedRequest, accepted: Packet, note: Note): [client: Socket, server: Socket];
+  /** Returns whether the kubelet has opened a connection, for a probe or a hook. */
+  isFromKubelet(socket: Socket): boolean;
   /** Keeps a request open when the process hangs. Others start again from the beginning when it resumes. */
   hold(request: ServedRequest): void;
   /** Returns the request with this number, if it is held and not answered yet. */
@@ -251,6 +287,8 @@ export interface BuiltInProgram<State = unknown, Note = unknown, View = BuiltInP
   onPortRefused?(process: View, note: Note | undefined): void;
   /** The send buffer of a stream has room again. */
   onWritable?(process: View, socket: Socket, note: Note | undefined): void;
+  /** A client has closed its connection. Only in a cluster with users' programs do clients say so. */
+  onClientGone?(process: View, flow: string): void;
   onLookup?(process: View, lookup: Lookup): void;
   onObjects?(process: View, changed: InformerChanged['body']): void;
   /** An informer knows all objects of its resource. */

@@ -11,6 +11,7 @@ import { addressesOf, isPlace, isPod, type PlaceTarget } from '../fault-target.t
 import { countImpact } from '../impact-counter.ts';
 import { affectMachines, matchMachines, matchProcesses } from '../match-targets.ts';
 import { shutDown } from '../node-shutdowns.ts';
+import { crashProcess } from '../socket-faults.ts';
 
 export const crashFaults = {
   crash: defineFault({
@@ -49,7 +50,7 @@ export const crashFaults = {
       const { engine } = context;
       const options = { ...(silent && { silent }), ...(loseUnsynced && { loseUnsynced }) };
       const crashed = matchProcesses(context, target).filter((address) => {
-        if (engine.summarizeActor(address)?.kind !== 'pause') return engine.crash(address, options);
+        if (engine.summarizeActor(address)?.kind !== 'pause') return crashProcess(engine, address, options);
         engine.inject(address, ...messageContent<PauseKill>('pause.kill', undefined));
         return true;
       });

@@ -5,6 +5,7 @@ import { apiErrorDecision } from '../api-errors.ts';
 import { defineFault } from '../fault-definition.ts';
 import { bytesPerSecondOf, msOf } from '../field-formats.ts';
 import { affectMessages, findPath } from '../message-effects.ts';
+import { resetSockets } from '../socket-faults.ts';
 
 const delay = { format: 'span', says: 'How long.', isNeeded: true } as const;
 
@@ -28,13 +29,13 @@ export const messageFaults = {
   }),
 
   reset: defineFault({
-    says: 'Resets the connections on a link, which breaks streams such as watches. Clients reconnect.',
+    says: 'Resets the connections on a link, which breaks streams such as watches, and those that programs have accepted. Clients reconnect.',
     aim: 'links',
     parameters: {},
     examples: ['reset node-1', 'reset zone-a zone-b'],
     apply(context, link) {
       const { between, missingEnds } = findPath(context, link);
-      const count = context.engine.resetStreams(between);
+      const count = context.engine.resetStreams(between) + resetSockets(context.engine, between);
       return { targets: [], missingEnds, affectedCount: () => count, end: () => {} };
     },
     describe: (_, link) => `reset the streams of ${link}`,

@@ -8,7 +8,7 @@ import type { KeyedCertificate } from '../certificates/authority.ts';
 import { bytesOfContent, contentOf } from '../http/content.ts';
 import { failureOf } from './connection-errors.ts';
 import type { OpenResponses } from './open-responses.ts';
-import { parseAddress, reachableHost } from './reachable-hosts.ts';
+import { findServer } from './reachable-hosts.ts';
 
 type Answer = Pick<ServerResponded, 'type' | 'body'> | Pick<ServerFailed, 'type' | 'body'>;
 
@@ -26,15 +26,10 @@ export function callServer(
   own?: KeyedCertificate,
 ): Promise<Answer> {
   const { address, timeoutMs, isProbe = false } = call;
-  const server = parseAddress(address);
-  const host = server && reachableHost(server.host, allowedHosts);
-  if (server === undefined) return Promise.resolve(failed('refused', `dial tcp: address ${address}: invalid`));
-  if (host === undefined) {
-    const fix = `the cluster can only reach this machine; allow more with --reach ${server.host}`;
-    return Promise.resolve(failed('refused', `dial tcp ${address}: connect: network is unreachable (${fix})`));
-  }
+  const server = findServer(address, allowedHosts);
+  if (typeof server === 'string') return Promise.resolve(failed('refused', server));
   return new Promise((resolve) => {
-    const request = startRequest(call, host, server.port, own);
+    const request = startRequest(call, server.host, server.port, own);
     let socket: Socket | undefined;
     let isConnected = false;
     const timer = setTimeout(() => {

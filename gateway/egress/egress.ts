@@ -6,12 +6,13 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import { externalMachine } from '../../cluster/cluster-part.ts';
 import type { Message } from '../../protocol/message.ts';
-import type { ContentRead, ServerCall } from '../../protocol/messages/egress.ts';
+import type { ContentRead, ServerCall, ServerConnect, ServerWrite } from '../../protocol/messages/egress.ts';
 import type { TokenSign } from '../../protocol/messages/tokens.ts';
 import type { TokenKey } from '../authentication/token-key.ts';
 import type { KeyedCertificate } from '../certificates/authority.ts';
 import { callServer } from './call-server.ts';
 import { OpenResponses } from './open-responses.ts';
+import { RealConnections } from './real-connections.ts';
 
 /** Options of an egress. */
 export interface EgressOptions {
@@ -28,6 +29,7 @@ export function openEgress(cluster: Cluster, options: EgressOptions = {}): void 
   const { allowedHosts = [], proxyCertificate, tokenKey } = options;
   const { engine } = cluster;
   const responses = new OpenResponses();
+  const connections = new RealConnections(allowedHosts);
   const answer = async (message: Message) => {
     const call = (message as ServerCall).body;
     const own = call.tls?.isAggregator === true ? await proxyCertificate?.() : undefined;
@@ -45,7 +47,9 @@ export function openEgress(cluster: Cluster, options: EgressOptions = {}): void 
       if (message.type === 'server.call') void answer(message);
       else if (message.type === 'token.sign') void sign(message as TokenSign);
       else if (message.type === 'content.read') responses.read(egress, message as ContentRead);
-      else if (message.type === 'stream.closed') responses.close(message);
+      else if (message.type === 'server.connect') connections.open(egress, message as ServerConnect);
+      else if (message.type === 'server.write') connections.write(message as ServerWrite);
+      else if (message.type === 'stream.closed') for (const open of [responses, connections]) open.close(message);
     },
     { machine: externalMachine },
   );

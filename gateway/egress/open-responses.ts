@@ -57,6 +57,6 @@ export class OpenResponses {
   }
 }
 
-function keyOf({ from, stream }: StreamKey): string {
+export function keyOf({ from, stream }: StreamKey): string {
   return `${from}#${stream}`;
 }

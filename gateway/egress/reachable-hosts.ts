@@ -33,3 +33,13 @@ export function reachableHost(host: string, allowed: readonly string[]): string 
   if (isThisMachine(host)) return ownNames.includes(host.toLowerCase()) ? loopback : host;
   return allowed.includes(host) ? host : undefined;
 }
+
+/** Returns where to connect for an address, or else why the cluster may not, as Go would say it. */
+export function findServer(address: string, allowedHosts: readonly string[]): { host: string; port: number } | string {
+  const server = parseAddress(address);
+  if (server === undefined) return `dial tcp: address ${address}: invalid`;
+  const host = reachableHost(server.host, allowedHosts);
+  if (host !== undefined) return { host, port: server.port };
+  const fix = `the cluster can only reach this machine; allow more with --reach ${server.host}`;
+  return `dial tcp ${address}: connect: network is unreachable (${fix})`;
+}

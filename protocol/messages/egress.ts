@@ -16,6 +16,8 @@ export interface TlsExpectation {
   authorities?: string;
   /** Whether any certificate will do. */
   isUnchecked?: boolean;
+  /** Set with `isUnchecked` if the real client would check it. */
+  isCheckOmitted?: boolean;
   /** Whether the client shows the certificate of the aggregation layer. */
   isAggregator?: boolean;
 }
@@ -53,3 +55,11 @@ export type ServerFailed = Message<'server.failed', { reason: 'refused' | 'broke
  */
 export type ContentRead = Message<'content.read', { stream: number }>;
 export type ContentReceived = Message<'content.received', HttpContent>;
+
+/**
+ * Opens a TCP connection to a real server. Its bytes come as the text of `byte-text.ts`, after an empty part when it is open.
+ * The stream ends with the reason `ended`, or else with an error. Stream: `content.received`.
+ */
+export type ServerConnect = Message<'server.connect', { address: string }>;
+/** Writes bytes to the connection of a stream. With `isLast` no more follow. */
+export type ServerWrite = Message<'server.write', { stream: number; text: string; isLast: boolean }>;

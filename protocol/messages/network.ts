@@ -68,10 +68,14 @@ export type Payload =
       isBase64?: boolean;
       /** Whether the client can read the content of the response as a stream. Only real servers send one. */
       isStreamed?: boolean;
-      /** Set for a request over TLS. Only real servers and programs in TypeScript can have a certificate. */
+      /** Set for a request over TLS. Only real servers and users' programs can have a certificate. */
       tls?: TlsExpectation;
       /** The ms that are left of the client's deadline (`grpc-timeout`). */
       timeoutMs?: number;
+      /** For a request without a connection: after how many ms its client gives up and closes. */
+      patienceMs?: number;
+      /** Its client is a socket, so the response may be one that `continues`. */
+      takesBytes?: true;
       /** The calls that have led to this one, while a ring of calls is suspected. */
       callers?: readonly string[];
       /**
@@ -94,6 +98,8 @@ export type Payload =
       isBase64?: boolean;
       /** The server closes the connection after it (`Connection: close`). */
       closes?: boolean;
+      /** It is only a head. From now on the connection carries `data`: any after an upgrade, and else the body in chunks. */
+      continues?: true;
       /** Where the client reads the content, if it is streamed (`content.read`). */
       stream?: { server: string; stream: number };
     }
@@ -163,6 +169,8 @@ export type ConnectionsEnded = Message<
     process: string;
     isIdleOnly: boolean;
     flow?: string;
+    /** The flows that end with a reset, since the process was killed before it had read their data. */
+    resets?: readonly string[];
     /** Set for the end of streams, which faults treat like a packet. */
     direction?: PacketDirection;
   }
@@ -195,9 +203,9 @@ export type PacketAck = Message<
 export type ConnectionTrack = Message<'connection.track', { process: string; connection: TcpConnection }>;
 /**
  * A client has closed a connection. The networks on its path, and its server, stop tracking it. With `isOpening` its
- * SYN had no answer, and each network tells the next.
+ * SYN had no answer, and each network tells the next. With `isReset` the server gets a reset, and not the end of the data.
  */
-export type ConnectionRelease = Message<'connection.release', { flow: string; isOpening?: true }>;
+export type ConnectionRelease = Message<'connection.release', { flow: string; isOpening?: true; isReset?: true }>;
 
 /**
  * Allocates an address for a pod from the node's pod CIDR. Packets to it go to `pause`. Reply: `address.allocated` or
@@ -262,8 +270,12 @@ export type PortRefused = Message<'port.refused', { port: number; message: strin
 /**
  * Closes the ports of a container, and all their connections unless `connections` is `idle` or `none`. The container
  * sends it, or the runtime if the container has died. With `port`, which is negative for UDP, it closes only that one.
+ * `resets` has the flows with unread data.
  */
-export type PortClose = Message<'port.close', { container: string; connections?: 'idle' | 'none'; port?: number }>;
+export type PortClose = Message<
+  'port.close',
+  { container: string; connections?: 'idle' | 'none'; port?: number; resets?: readonly string[] }
+>;
 /**
  * Forwards `hostPort` on the node's address to a pod (the role of the portmap plug-in; also for host-network pods).
  * Reply: `host-port.opened`.

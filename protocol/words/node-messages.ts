@@ -151,6 +151,8 @@ export const nodeMessages: MessagePhrases = {
   'server.call': 'sends {method} {path}',
   'server.responded': 'answers {status}',
   'server.failed': 'fails: {message}',
+  'server.connect': 'connects to {address}',
+  'server.write': 'sends bytes',
   'content.read': 'reads the response',
   'content.received': 'sends a part of the response',
   'traffic.stop': 'stops the traffic',

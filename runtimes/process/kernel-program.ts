@@ -4,9 +4,10 @@ import type { BuiltInProgram } from '../../actors/programs/built-in-program.ts';
 import type { WithNote } from '../../protocol/message.ts';
 import type { LocksChecked } from '../../protocol/messages/container.ts';
 import { apiHandlers, isApiNote } from '../api/api-client.ts';
+import { relayRequest } from '../clients/client-layers.ts';
 import { handleLockReply } from './files/file-locks.ts';
 import { datagramFrame, refusalFrames } from './network/datagrams.ts';
-import { apiClientOf, connectionFrame, lookupFrame, requestFrame, streamOf } from './network/network.ts';
+import { apiClientOf, connectionFrame, lookupFrame, streamOf } from './network/network.ts';
 import { type KernelNote, type KernelProcess, type KernelState, wake } from './process-state.ts';
 import { endSync, handleTimer, type Runtime, step } from './steps.ts';
 
@@ -43,10 +44,7 @@ export function kernelProgram<State extends KernelState>(
       wake(process.state, note.retrying);
       step(runtime, process);
     },
-    onRequest(process, request) {
-      process.hold(request);
-      step(runtime, process, requestFrame(process, request));
-    },
+    onRequest: relayRequest,
     onResponse: (process, result, note) => step(runtime, process, lookupFrame(note?.stream ?? 0, result)),
     onConnection(process, socket, note) {
       if (isApiNote(note)) api.onConnection?.(process, socket, note);

@@ -7,7 +7,7 @@ import type { FaultBoundary } from '../../engine/core/faults.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { LogLevel } from '../../protocol/actor.ts';
-import { type Omission, omissionMessage, tcpProbeTimeoutMessage } from '../../protocol/assumptions.ts';
+import { type Omission, omissionMessage } from '../../protocol/assumptions.ts';
 import { fastForwardLogs } from '../../protocol/fast-forward.ts';
 import { findResource } from '../../protocol/kubernetes/resources.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
@@ -51,14 +51,6 @@ export class ReportedOmissions implements Recorder {
   logged(address: string, _level: LogLevel, message: string, fields: Record<string, unknown> | undefined): void {
     if (message === omissionMessage) this.#add(fields?.omission as Omission, podOf(address)?.split('.').at(-1));
     else if (message === fastForwardLogs.began) this.#add({ name: 'fast-forward', subject: 'heartbeats' });
-    else if (message === tcpProbeTimeoutMessage) this.#handleProbeTimeout(String(fields?.address));
-  }
-
-  #handleProbeTimeout(container: string): void {
-    if (!this.#engine.isPaused(container)) return;
-    const [podUid, , subject = ''] = container.split('.').slice(-3);
-    const text = `a TCP probe of the paused container ${subject} failed; on Linux it passes, since the kernel accepts the connection`;
-    this.#add({ name: 'protocols', subject, text, isMinor: true }, podUid);
   }
 
   delivered(message: Message, receiver: string): void {

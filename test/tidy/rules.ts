@@ -33,7 +33,7 @@ const pureLayers = ['protocol', 'kernel', 'actors'];
 
 /** Packages the pure layers may use; each computes and does nothing else. */
 const purePackages =
-  /^(xstate|msgpackr|protobufjs|re2js|tzdata|fflate|diff|yaml|picocolors|@noble\/hashes\/.*|kubernetes-types\/.*)$/;
+  /^(xstate|msgpackr|protobufjs|re2js|tzdata|fflate|http-parser-js|diff|yaml|picocolors|@noble\/hashes\/.*|kubernetes-types\/.*)$/;
 
 /** Checks one source by all rules. */
 export function check(source: Source): Refusal[] {

@@ -225,6 +225,14 @@ export function releaseRequest(self: Self, pool: ConnectionPool, request: Pooled
   else closeConnection(self, pool, connection);
 }
 
+/** Takes the connection of a request out of the pool, and leaves it open. Returns the packet that has accepted it. */
+export function detachRequest(self: Self, pool: ConnectionPool, request: PooledRequest): Packet | undefined {
+  const { connection } = request;
+  request.connection = undefined;
+  if (connection !== undefined) forgetConnection(self, pool, connection);
+  return connection?.accepted;
+}
+
 /**
  * Ends the use of a connection by a request that its client gives up. With HTTP/1.1 no other request could use it, so it
  * is closed. With HTTP/2 it stays: the client learns of a dead server only from its pings, or when the kernel gives up.
@@ -327,18 +335,18 @@ function closeConnection(self: Self, pool: ConnectionPool, connection: ClientCon
   pool.opening.delete(flow);
   forgetConnection(self, pool, connection);
   if (accepted === undefined) self.send<ConnectionRelease>(network, 'connection.release', { flow, isOpening: true });
-  else releaseWay(self, accepted);
+  else releaseWay(self, accepted, true, connection.client.resets);
 }
 
 /** Tells those who keep track of a connection that its client has closed it. The packet is the one that accepted it. */
-export function releaseWay(self: Self, { flow, payload }: Packet, tellsServer = true): void {
+export function releaseWay(self: Self, { flow, payload }: Packet, tellsServer = true, isReset = false): void {
   if (payload.kind !== 'accepted') return;
   const { way, server, isTracked } = payload.connection;
   if (isTracked && tellsServer)
     self.send<ConnectionRelease>(
       server,
       'connection.release',
-      { flow },
+      { flow, ...(isReset && { isReset }) },
       { via: way, resends: 'data', connection: flow },
     );
   for (const hop of server.endsWith('.network') ? [...way, server] : way) {

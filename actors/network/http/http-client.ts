@@ -40,6 +40,8 @@ export interface HttpClient {
   readonly pings?: KeepalivePings | undefined;
   /** It connects to all addresses of a name, and uses them in turn. */
   readonly isRoundRobin?: boolean;
+  /** It closes connections with a reset (SO_LINGER of 0). */
+  readonly resets?: boolean | undefined;
 }
 
 const never = Number.POSITIVE_INFINITY;
@@ -61,6 +63,7 @@ const plain: HttpClient = {
   maxConnections: undefined,
   pings: undefined,
   isRoundRobin: false,
+  resets: undefined,
 };
 
 /** The known clients, with the defaults of their libraries. */
@@ -138,6 +141,7 @@ function makeClient(choice: ClientSettings, byDefault: ClientName): HttpClient {
     maxConnections: isHttp2 ? undefined : choice.maxConnections,
     pings: hasPings ? pings : undefined,
     isRoundRobin,
+    resets: choice.resets,
   };
 }
 

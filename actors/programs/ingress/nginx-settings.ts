@@ -28,6 +28,7 @@ const sharedKeys = [
 /** The annotations that have an effect. */
 export const nginxAnnotations = [
   ...sharedKeys,
+  'backend-protocol',
   ...['limit-rps', 'limit-rpm', 'limit-burst-multiplier'],
   ...['canary', 'canary-weight', 'canary-weight-total', 'canary-by-header', 'canary-by-header-value'],
 ].map((name) => `${prefix}${name}`);
@@ -98,7 +99,8 @@ export function nginxRoutes(ingress: Ingress, config: NginxSettings): ProxyRoute
   if (own.length === 0) return routes;
   if (isTrue(settings.canary)) return routes.map((route) => ({ ...route, canary: canaryOf(settings) }));
   const policy = { ...policyOf(settings, config), rateLimits: rateLimitsOf(objectKey(ingress), settings, config) };
-  return routes.map((route) => ({ ...route, policy }));
+  const usesTls = /^(https|grpcs)$/i.test(settings['backend-protocol'] ?? '');
+  return routes.map((route) => ({ ...route, policy, ...(usesTls && { usesTls }) }));
 }
 
 /** `limit_req … burst=N nodelay` lets N requests pass in addition to the first. */

@@ -4,7 +4,7 @@ import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import { fnv1a } from '../../../protocol/texts.ts';
 import { noteRequest, requestKey } from '../../../protocol/trace/request-notes.ts';
-import type { CallAddress, ServedRequest, WholeCallResult } from '../built-in-program.ts';
+import type { CallAddress, RequestPayload, ServedRequest, WholeCallResult } from '../built-in-program.ts';
 import { endpointsOf, pickBackend } from './backends.ts';
 import { hasListenerOn } from './gateway-listeners.ts';
 import { isServedOn } from './gateway-routes.ts';
@@ -18,7 +18,8 @@ import type { PassedRequest, ProxyProcess } from './proxy-process.ts';
 import { routesOfHost } from './route-index.ts';
 import { backoffAfter, findExceeded, isRetried, type TryFailure } from './route-policy.ts';
 import { reactsToFailedPoll } from './route-polls.ts';
-import { findRoute, type RouteBackend, type RoutedRequest, rewrittenPath } from './routes.ts';
+import { findRoute, type ProxyRoute, type RouteBackend, type RoutedRequest, rewrittenPath } from './routes.ts';
+import { openTunnel } from './tunnels.ts';
 
 /** Passes a request on, or answers it where no route or nobody is there. Returns false for one to the program itself. */
 export function passOn(process: ProxyProcess, asked: ServedRequest): boolean {
@@ -106,7 +107,7 @@ function startTry(process: ProxyProcess, passed: PassedRequest, delayMs: number)
     port: endpoint.port,
     method: 'GET',
     path,
-    request: path === payload.path ? payload : { ...payload, path },
+    request: upstreamRequest(process.state.known, route, payload, path),
     delayMs,
     connectTimeoutMs: policy.connectTimeoutMs,
     timeoutMs: policy.tryTimeoutMs,
@@ -114,6 +115,34 @@ function startTry(process: ProxyProcess, passed: PassedRequest, delayMs: number)
   };
   const result = process.startCall(target, passed, process.state.known.client, asked);
   if (result !== undefined) passBack(process, passed, result);
+}
+
+/** Returns a request as its pod gets it. An ingress ends TLS, and keeps its connection whatever the client does with its own. */
+function upstreamRequest(
+  known: ControllerRules,
+  route: ProxyRoute,
+  given: RequestPayload,
+  path: string,
+): RequestPayload {
+  const { tls, patienceMs, ...request } = given;
+  const { connection = '', ...headers } = given.headers ?? {};
+  const isClosing = /close/i.test(connection);
+  if (path === given.path && (tls ?? patienceMs ?? route.usesTls) === undefined && !isClosing) return given;
+  const sent = route.usesTls ? { serverName: given.host, isUnchecked: true } : known.istio === 'sidecar' && tls;
+  return { ...request, path, ...(isClosing && { headers }), ...(sent && { tls: sent }) };
+}
+
+/** Gives up the requests of a client that has closed its connection. nginx logs them with the status 499. */
+export function abandonRequests(process: ProxyProcess, flow: string): void {
+  const abandoned: PassedRequest[] = [];
+  process.cancelCalls((note) => {
+    const passed = note as PassedRequest;
+    return passed.asked?.packet.flow === flow && abandoned.push(passed) > 0;
+  });
+  for (const passed of abandoned) {
+    releaseHost(process, passed, 499);
+    process.sendResponse(passed.asked, 499, { kind: 'reset', reason: 'refused' });
+  }
 }
 
 /** Handles the end of a try: the proxy tries again if its policy says so, or else answers the client. */
@@ -124,7 +153,8 @@ export function passBack(process: ProxyProcess, passed: PassedRequest, result: W
   releaseHost(process, passed, outcome);
   // A timer can fire a little early.
   const isLate = process.monotonic() + 1 >= sinceMs + policy.requestTimeoutMs;
-  if (!isLate && retry(process, passed, outcome)) return;
+  if (result.accepted !== undefined) openTunnel(process, passed, result.accepted, result.status === 101);
+  else if (!isLate && retry(process, passed, outcome)) return;
   if (response?.kind === 'response') process.sendResponse(asked, response.status, response);
   else answerItself(process, asked, isLate ? 504 : statusAfter(process.state.known, outcome));
 }

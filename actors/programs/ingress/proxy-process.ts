@@ -6,6 +6,7 @@ import type { ObjectDelta } from '../../../protocol/messages/informer.ts';
 import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import type { BuiltInProcess, ServedRequest } from '../built-in-program.ts';
 import { userOf } from '../pod-access.ts';
+import type { Socket } from '../program.ts';
 import { configMaps, type IngressState } from './ingress-state.ts';
 import type { RoutePolicy } from './route-policy.ts';
 import type { ProxyRoute, RouteBackend } from './routes.ts';
@@ -25,6 +26,16 @@ export interface PassedRequest {
   readonly tried?: readonly string[];
 }
 
+/** Two connections that are joined. Times are on the monotonic clock. */
+export interface Tunnel {
+  /** Empty once it is closed. */
+  readonly sockets: Socket[];
+  /** It is closed after so long without bytes, and at `endsAtMs`. */
+  readonly idleMs: number;
+  readonly endsAtMs: number;
+  usedMs: number;
+}
+
 /** The write of a status: the resource and key of the object, and the version that it replaces. */
 export interface StatusUpdate {
   readonly updated: string;
@@ -36,7 +47,13 @@ export interface StatusUpdate {
 export type ProxyTimer = 'read' | 'sync' | { readonly endpoints: readonly ObjectDelta[] } | 'drain' | 'exit';
 /** `read` is also the request that asks whether the proxy may read. */
 export type ProxyNote =
-  ProxyTimer | 'read-node' | { readonly polled: string } | { readonly followed: string } | StatusUpdate | PassedRequest;
+  | ProxyTimer
+  | 'read-node'
+  | { readonly polled: string }
+  | { readonly followed: string }
+  | StatusUpdate
+  | PassedRequest
+  | Tunnel;
 export type ProxyProcess = BuiltInProcess<IngressState, ProxyNote>;
 
 /** Returns where a proxy reads a resource, and with whose rights. A mesh proxy reads only its own namespace. */

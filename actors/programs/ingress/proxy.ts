@@ -13,10 +13,11 @@ import { startAgent, withProxyConfig } from './istio/agent.ts';
 import { istioWatches } from './istio/config.ts';
 import { redirectConnections } from './istio/sidecar.ts';
 import { controllerOf, hasProxyMark, type KnownController } from './known-controllers.ts';
-import { passBack, passOn } from './pass-on.ts';
+import { abandonRequests, passBack, passOn } from './pass-on.ts';
 import { configMapOf, withFlags } from './proxy-flags.ts';
-import type { PassedRequest, ProxyNote, ProxyProcess, ProxyTimer } from './proxy-process.ts';
+import type { PassedRequest, ProxyNote, ProxyProcess, ProxyTimer, Tunnel } from './proxy-process.ts';
 import { beginShutdown, drain } from './shutdown.ts';
+import { checkTunnel, closeTunnel, passBytes } from './tunnels.ts';
 
 /** The program behind `workload.ingressController` and `workload.meshProxy`. */
 export const proxy = defineBuiltIn<IngressState, ProxyNote>({
@@ -34,7 +35,10 @@ export const proxy = defineBuiltIn<IngressState, ProxyNote>({
     startAgent(process);
     readRoutes(process);
   },
-  onTimer: (process, note) => handleTimer(process, note as ProxyTimer),
+  onTimer: (process, note) => handleTimer(process, note as ProxyTimer | Tunnel),
+  onData: (process, socket, text, note) => passBytes(process, socket, text, note as Tunnel),
+  onClose: (process, _socket, _error, note) => closeTunnel(process, note as Tunnel),
+  onClientGone: abandonRequests,
   onSignal: beginShutdown,
   onHang(process) {
     process.state.isHung = true;
@@ -70,11 +74,12 @@ export function readEndpoints(programs: Readonly<Record<string, unknown>> | unde
   return isSynced(ingress) ? countEndpoints(ingress.services.objects.keys(), ingress.slices) : 'unsynced';
 }
 
-function handleTimer(process: ProxyProcess, note: ProxyTimer): void {
+function handleTimer(process: ProxyProcess, note: ProxyTimer | Tunnel): void {
   if (note === 'read') readRoutes(process);
   else if (note === 'sync') syncEndpoints(process);
   else if (note === 'drain') drain(process);
   else if (note === 'exit') process.exit(0);
+  else if ('sockets' in note) checkTunnel(process, note);
   else useEndpoints(process, note.endpoints);
 }
 

@@ -22,6 +22,8 @@ export interface RouteBackend {
 
 /** A rule for some requests. */
 export interface ProxyRoute {
+  /** Whether the proxy speaks TLS to the pods. It does not check their certificates. */
+  readonly usesTls?: true;
   /** Empty for all hosts. `*.example.com` stands for one more part of the name, and `**.example.com` for any number. */
   readonly host: string;
   readonly path: string;

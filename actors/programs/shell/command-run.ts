@@ -5,6 +5,7 @@ import { LimitError } from '../../../kernel/files/limits.ts';
 import type { CommandReply } from '../../../protocol/container-program.ts';
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { DnsQuestion } from '../../../protocol/messages/dns-records.ts';
+import type { TlsExpectation } from '../../../protocol/messages/egress.ts';
 import type { Invocation, ProgramStart, RunningExecutable } from '../executable.ts';
 import type { PortProtocol, Process } from '../program.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
@@ -24,6 +25,8 @@ export interface ClusterQuery {
   headerHost?: string;
   /** What a request has beyond a plain GET. The names of headers are in lower case. */
   request?: { readonly method: string; readonly headers: Readonly<Record<string, string>>; readonly body: string };
+  /** Set for an `https` URL. */
+  tls?: TlsExpectation;
   /** What a `CONNECT` sends. It then waits for the answer. */
   bytes?: string;
   /** The default is 5 s. */

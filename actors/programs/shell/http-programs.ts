@@ -68,6 +68,7 @@ function queryOf(line: CommandLine, agent: string, method: string | undefined, b
     pairs.map(([, name = '', value = '']) => [name.toLowerCase(), value.trim()]),
   );
   if (host !== undefined) query.headerHost = host;
+  if (query.tls && line.has('k', 'insecure', 'no-check-certificate')) query.tls.isCheckOmitted = false;
   if ((method ?? body ?? Object.keys(given)[0]) === undefined && !apiServerName.test(query.host)) return query;
   const type = line.has('json') ? 'application/json' : 'application/x-www-form-urlencoded';
   const headers = { 'user-agent': agent, ...(body !== undefined && { 'content-type': type }), ...given };

@@ -1,12 +1,14 @@
 /** The calls to other Services that a program makes while it handles a request. */
 
 import type { ContainerProgram, ProgramDependency } from '../../../protocol/container-program.ts';
+import type { TlsExpectation } from '../../../protocol/messages/egress.ts';
 import { clientOf, type HttpClient } from '../../network/http/http-client.ts';
 
 /** The target of a call: a name to resolve or an address, and a port. */
 export interface DependencyTarget {
   host: string;
   port: number;
+  tls?: TlsExpectation;
 }
 
 /** The client with which a dependency is called, and the timeout of each try. */
@@ -47,7 +49,8 @@ export function targetOf({ target }: ProgramDependency, env: Readonly<Record<str
   const [, scheme = '', rest = text] = /^(\w+):\/\/(.*)$/.exec(text) ?? [];
   const hostPort = rest.split('/', 1)[0] ?? '';
   const [host = '', port] = hostPort.split(':', 2);
-  return { host, port: port === undefined || port === '' ? (scheme === 'https' ? 443 : 80) : Number(port) };
+  if (scheme !== 'https') return { host, port: Number(port || 80) };
+  return { host, port: Number(port || 443), tls: { serverName: host, isUnchecked: true, isCheckOmitted: true } };
 }
 
 /** Returns whether a host is an IPv4 address and not a name. */

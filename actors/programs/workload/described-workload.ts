@@ -65,10 +65,11 @@ function answer(process: WorkloadProcess, request: ServedRequest): void {
 }
 
 function callDependency(process: WorkloadProcess, asked: ServedRequest, dependency: number): void {
-  const { host, port } = process.plan.targets[dependency] as DependencyTarget;
+  const { host, port, tls } = process.plan.targets[dependency] as DependencyTarget;
   const described = dependencyAt(process, dependency);
   const { client, timeoutMs } = dependencyClientOf(described);
   const target: CallAddress = { host, port, method: 'GET', path: asked.path, timeoutMs };
+  if (tls !== undefined) target.tls = tls;
   if (described.host !== undefined) target.hostHeader = described.host;
   if (client.backsOff || client.deadlineMs !== undefined) setDeadline(process, target, client, asked);
   const note = { asked, dependency };

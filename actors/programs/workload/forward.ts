@@ -6,7 +6,7 @@ import type { RequestExpired } from '../../../protocol/messages/system.ts';
 import { clusterOf, egressAddress } from '../../../protocol/subjects.ts';
 import type { BuiltInProcess, ServedRequest } from '../built-in-program.ts';
 
-type ForwardingProcess = Pick<BuiltInProcess, 'actor' | 'input' | 'sendResponse'>;
+type ForwardingProcess = Pick<BuiltInProcess, 'actor' | 'input' | 'sendResponse' | 'relay'>;
 
 /** The ms after which a forwarded request is given up. */
 const timeoutMs = 30_000;
@@ -31,6 +31,11 @@ export function egressOf({ input, actor }: ForwardingProcess): string {
 export function forwardRequest(process: ForwardingProcess, request: ServedRequest, forward: string): void {
   const { payload, dst } = request.packet;
   if (payload.kind !== 'request') return;
+  // What follows an upgrade is no HTTP, so it needs a connection of its own.
+  if (payload.takesBytes && payload.headers?.upgrade !== undefined) {
+    process.relay(request);
+    return;
+  }
   const { method, path, host, headers, content = '', isBase64, tls, isStreamed } = payload;
   const body: ServerCall['body'] = {
     address: forwardedAddress(forward, dst.port),

@@ -39,8 +39,8 @@ function readContent(process: StreamingProcess, event: ContentRead): void {
 
 /** Passes a part on. */
 function passContent(process: StreamingProcess, { note, body }: ContentReceived): void {
-  const { reader } = note as { reader: StreamKey };
-  process.actor.sendToStream<ContentReceived>(reader, 'content.received', body);
+  const { reader } = note as { reader?: StreamKey };
+  if (reader !== undefined) process.actor.sendToStream<ContentReceived>(reader, 'content.received', body);
 }
 
 /** Handles the end of the content. */

@@ -18,8 +18,8 @@ import { encodeBytes } from '../../../protocol/byte-text.ts';
 import { programLogged } from '../../../protocol/container-program.ts';
 import { anonymous, unauthenticated } from '../../../protocol/kubernetes/authorization/users.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
+import { parseCertificates } from '../../../runtimes/clients/server-certificate.ts';
 import { assertPlain } from './plain-values.ts';
-import { parseCertificates } from './server-certificate.ts';
 import { runOwnCode } from './user-code.ts';
 
 /** What the methods keep between two handlers. */

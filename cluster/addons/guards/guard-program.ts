@@ -5,11 +5,11 @@ import type { BuiltInProcess, BuiltInProgram } from '../../../actors/programs/bu
 import type { Handlers, Process, Program, Socket } from '../../../actors/programs/program.ts';
 import { AddonError } from '../../../protocol/addon-error.ts';
 import { type ProgramPanic, programPanicked } from '../../../protocol/container-program.ts';
+import { findCertificateError } from '../../../runtimes/clients/server-certificate.ts';
 import { checkedProcess, logLines, type ProcessAccount, type WrappedNote } from './checked-process.ts';
 import { Escape } from './escapes.ts';
 import { programFixOf } from './impure-names.ts';
 import { assertPlain, ownCopy } from './plain-values.ts';
-import { findCertificateError } from './server-certificate.ts';
 import { type AddonFiles, blame, runUserCode } from './user-code.ts';
 
 type HandlerName = Exclude<keyof Handlers<unknown, unknown>, 'memoryBytes'>;

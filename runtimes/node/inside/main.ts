@@ -12,7 +12,6 @@ import { osCalls, v8Calls } from './machine.ts';
 import { http2Calls, prepareReads } from './native-callbacks.ts';
 import { httpParserCalls } from './network/http-parser.ts';
 import { nameCalls } from './network/names.ts';
-import { serveRequest } from './network/served-requests.ts';
 import { acceptConnection, pipeCalls, tcpCalls } from './network/tcp.ts';
 import { tlsCalls } from './network/tls.ts';
 import { receiveDatagram, udpCalls } from './network/udp.ts';
@@ -55,7 +54,6 @@ const replacers = {
 function receive(frame: TextFrame): void {
   if (frame.kind === 'signal') deliverSignal(frame.id);
   else if (frame.kind === 'fileChanged') checkWatchers();
-  else if (frame.kind === 'request') serveRequest(frame);
   else if (frame.kind === 'accept') acceptConnection(frame);
   else if (frame.kind === 'datagram') receiveDatagram(frame);
   else receivers.get(frame.id)?.receive(frame);

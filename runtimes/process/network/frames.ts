@@ -1,7 +1,5 @@
 /** What a program and the kernel send each other, apart from the calls for files. */
 
-import type { TlsExpectation } from '../../../protocol/messages/egress.ts';
-
 export interface Frame {
   readonly kind:
     | 'request'
@@ -29,20 +27,6 @@ export interface Frame {
   readonly body?: string | Uint8Array;
   /** The size of the program's data, whose body is text. */
   readonly bytes?: number;
-}
-
-/** The head of a request that a simulated client sends, as JSON. */
-export interface RequestHead extends Partial<TlsExpectation> {
-  readonly method: string;
-  readonly path: string;
-  readonly host: string;
-  readonly headers: Readonly<Record<string, string>>;
-  /** The client's IP, and the address at which the request arrives. */
-  readonly client: string;
-  readonly local: string;
-  /** Empty if the client does not say whether it uses TLS. */
-  readonly scheme: 'http' | 'https' | '';
-  readonly isGrpc: boolean;
 }
 
 export function formatHead(first: string, headers: Readonly<Record<string, string | readonly string[]>>): string {

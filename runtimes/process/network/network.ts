@@ -1,17 +1,13 @@
 /** Between the frames of a program and the network of its container. */
 
-import type { CallAddress, ServedRequest, WholeCallResult } from '../../../actors/programs/built-in-program.ts';
+import type { CallAddress, WholeCallResult } from '../../../actors/programs/built-in-program.ts';
 import type { Socket } from '../../../actors/programs/program.ts';
 import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
 import { type ApiOutput, PodApiClient } from '../../api/api-client.ts';
 import { ageOf, type KernelNote, type KernelProcess, type KernelState } from '../process-state.ts';
 import { closeUdpPort, sendDatagram } from './datagrams.ts';
-import { type Frame, formatHead, parseHead, type RequestHead } from './frames.ts';
+import { type Frame, formatHead, parseHead } from './frames.ts';
 import { noteSent } from './start-up.ts';
-
-const healthCheckPath = '/grpc.health.v1.Health/Check';
-/** They describe the connection between Troupe's client in the program and its server. */
-const connectionHeaders = ['connection', 'content-length', 'transfer-encoding'];
 
 /** Returns the client that makes the program's requests to the API. */
 export function apiClientOf(process: KernelProcess): PodApiClient {
@@ -46,13 +42,12 @@ export function carryOut(process: KernelProcess, frame: Frame): void {
   if (kind === 'request') {
     const [method = '', url = '', host = '', port] = first;
     apiClientOf(process).request(id, host, Number(port), { method, url, headers, body: bytes });
-  } else if (kind === 'response') respond(process, id, Number(first[0]), headers, decodeBytes(bytes));
-  else if (kind === 'connect') {
+  } else if (kind === 'connect') {
     const [host = '', port, from] = first;
     const call = { host, port: Number(port), isStream: true, ...(from && { localPort: Number(from) }) };
     sockets.set(id, process.connect(call, { stream: id }));
   } else if (kind === 'serve') {
-    process.listen(id, 'both', head);
+    process.listen(id, 'tcp', head);
     process.streams.serve(id);
   } else if (kind === 'lookup') {
     const result = process.startCall(lookupOf(head, decodeBytes(bytes)), { stream: id });
@@ -72,15 +67,6 @@ export function carryOut(process: KernelProcess, frame: Frame): void {
   }
 }
 
-/** A response without a status has the error of the client. */
-function respond(process: KernelProcess, id: number, status: number, all: Record<string, string>, body: string): void {
-  const request = process.heldRequest(id);
-  if (request === undefined) return;
-  const headers = Object.fromEntries(Object.entries(all).filter(([name]) => !connectionHeaders.includes(name)));
-  if (status === 0) process.sendResponse(request, 0, { kind: 'reset', reason: 'refused', message: body });
-  else process.respond(request, { status, headers, body });
-}
-
 /** A look-up asks for addresses, unless its body has the type of some records, and maybe the server to ask. */
 function lookupOf(host: string, question: string): CallAddress {
   const [type, dnsServer] = question.split(' ');
@@ -96,25 +82,6 @@ export function lookupFrame(id: number, { answer: { addresses = [], dns, failure
   return { kind: 'end', id, head: failure ?? 'unknown-name' };
 }
 
-/** Returns the frame for a request of a simulated client. */
-export function requestFrame(process: KernelProcess, request: ServedRequest): Frame {
-  const { id, method, path, host, headers, body, packet } = request;
-  const { tls, isBase64 } = packet.payload.kind === 'request' ? packet.payload : {};
-  if (tls?.isAggregator) process.notSimulated('the client certificate of the aggregation layer');
-  const isGrpc = request.isProbe && path === healthCheckPath;
-  // Of all clients, only the kubelet and the API server say that they use TLS.
-  const scheme = tls !== undefined ? 'https' : request.isProbe ? 'http' : '';
-  const route = {
-    client: request.clientIp,
-    local: `${packet.dst.ip}:${request.port}`,
-    scheme,
-    isGrpc,
-    ...tls,
-  } as const;
-  const head = JSON.stringify({ method, path, host, headers, ...route } satisfies RequestHead);
-  return { kind: 'request', id, head, body: isBase64 ? Buffer.from(body, 'base64') : body };
-}
-
 /** Returns the frame for a socket that has connected, or that a port has accepted. */
 export function connectionFrame(process: KernelProcess, socket: Socket, note: KernelNote): Frame {
   const { state } = process;
@@ -124,6 +91,7 @@ export function connectionFrame(process: KernelProcess, socket: Socket, note: Ke
   const id = 2 * ++state.acceptedCount;
   state.sockets.set(id, socket);
   state.accepted.set(socket.id, id);
+  if (process.isFromKubelet(socket)) state.startUp.probes.add(id);
   return { kind: 'accept', id, head: `${local} ${socket.peerIp}:${socket.peerPort}` };
 }
 

@@ -3,7 +3,7 @@
  * up on one is to let its error end the process, after which the kubelet tries again.
  */
 
-import { type Frame, parseHead, type RequestHead } from './frames.ts';
+import { type Frame, parseHead } from './frames.ts';
 
 /** A server is needed at the start if the process asks for it within so many ms, and before its first client. */
 const startMs = 10_000;
@@ -34,6 +34,8 @@ export interface StartUp {
   readonly awaited: Map<string | number, AwaitedServer>;
   /** The servers of which the run has heard, and whether the wait for each was over by then. */
   readonly told: Map<string | number, boolean>;
+  /** The open streams of the kubelet, which is no client. */
+  readonly probes: Set<number>;
   /** The servers of its open streams, if it has awaited them. */
   readonly streams: Map<number, string | number>;
   /** The server that it has last asked for or heard from, unless a client has come since. */
@@ -47,6 +49,7 @@ export function initialStartUp(): StartUp {
   return {
     awaited: new Map(),
     told: new Map(),
+    probes: new Set(),
     streams: new Map(),
     latest: undefined,
     hasHadClient: false,
@@ -77,7 +80,7 @@ export function takeWaitChanges({ awaited, told }: StartUp): { server: string | 
 
 /** Follows a frame that the process sends. */
 export function noteSent(startUp: StartUp, frame: Frame, nowMs: number): void {
-  if (frame.kind === 'close') noteStream(startUp, frame.id, true, nowMs);
+  if (frame.kind === 'close' && !startUp.probes.delete(frame.id)) noteStream(startUp, frame.id, true, nowMs);
   const server = serverOf(frame);
   if (server === undefined) return;
   const { awaited, latest, isServing } = startUp;
@@ -95,12 +98,10 @@ export function noteSent(startUp: StartUp, frame: Frame, nowMs: number): void {
 /** Follows the frames with which a step of the process begins. */
 export function noteReceived(startUp: StartUp, frames: readonly Frame[], nowMs: number): void {
   startUp.isServing = false;
-  for (const { kind, id, head = '' } of frames) {
-    if (!['accept', 'request', 'response', 'open', 'data', 'end'].includes(kind)) continue;
-    // Of its clients, the kubelet says which scheme it uses.
-    if (kind === 'request' && (JSON.parse(head) as RequestHead).scheme !== '') continue;
-    if (kind === 'accept' || kind === 'request') startUp.hasHadClient = true;
-    const server = kind === 'request' ? undefined : startUp.streams.get(id);
+  for (const { kind, id } of frames) {
+    if (!['accept', 'response', 'open', 'data', 'end'].includes(kind) || startUp.probes.has(id)) continue;
+    if (kind === 'accept') startUp.hasHadClient = true;
+    const server = startUp.streams.get(id);
     startUp.latest = server;
     if (server === undefined) {
       startUp.isServing ||= kind !== 'end';

@@ -62,7 +62,13 @@ export function sendWebhookCall(
     dst: { ip: route.ip, port: route.port },
     origin: self.address,
     hops: 0,
-    payload: { kind: 'request', host: `${url.host}:${url.port}`, bytes: request.content.length, ...request },
+    payload: {
+      kind: 'request',
+      host: `${url.host}:${url.port}`,
+      bytes: request.content.length,
+      patienceMs: timeoutMs,
+      ...request,
+    },
   });
   return undefined;
 }

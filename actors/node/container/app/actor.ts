@@ -42,6 +42,7 @@ import * as life from './process.ts';
 import { continueAfterCalls } from './program-calls.ts';
 import * as serving from './serve-requests.ts';
 import { handleSocketPacket } from './sockets/socket-packets.ts';
+import { socketReadings } from './sockets/socket-readings.ts';
 import { handleAck, isForKernel } from './sockets/stream-packets.ts';
 import { type AppContainerSelf, initialState } from './state.ts';
 import { findSteadyAnswer } from './steady-probes.ts';
@@ -74,7 +75,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
     fastForward: {
       answers: (self, ...rest) => findSteadyAnswer(new ContainerProcess(self as AppContainerSelf, programs), ...rest),
     },
-    readings: { endpoints: ({ state }) => readEndpoints(state.programs) },
+    readings: { endpoints: ({ state }) => readEndpoints(state.programs), ...socketReadings },
     implementations: {
       actions: {
         storeStartRequest: ({ state }, event: ProcessStart) => {
@@ -107,7 +108,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
           if (self.state.plan?.executable === undefined)
             log.writeLogLine(self, `${type === 'signal.send' ? 'received SIGTERM, ' : ''}shutting down`);
         },
-        openPorts: life.openPorts,
+        openPorts: inKernel(life.openPorts),
         startPrograms: inKernel(life.startPrograms),
         closePorts: inKernel((kernel) => life.closePorts(kernel)),
         handlePacket: besideSockets((kernel, event: PacketForward) => {

@@ -11,7 +11,7 @@ import { continueProgram, type Kernel } from './kernel.ts';
 import { sendDueLines } from './log.ts';
 import { handleDnsSilence, retryCall, runConnections, timeOutCall } from './outgoing-calls.ts';
 import { continueAfterCall, continueAfterCalls, handleApiReply } from './program-calls.ts';
-import { startAll } from './serve-requests.ts';
+import { continueAfterRequest, startAll } from './serve-requests.ts';
 import { saveDataFiles } from './sized-volumes.ts';
 import { refusePort } from './sockets/listeners.ts';
 import { runSocketEvent } from './sockets/socket-packets.ts';
@@ -107,6 +107,7 @@ function runTask(kernel: Kernel, task: ScheduledWork): void {
   else if (task.kind === 'call-ended') continueAfterCall(kernel, task.end);
   else if (task.kind === 'socket') runSocketEvent(kernel, task.socket, task.event);
   else if (task.kind === 'port-refused') refusePort(kernel, task.owner, task.message);
+  else if (task.kind === 'served') continueAfterRequest(kernel, task.request);
   else if (task.kind === 'pool') continueAfterCalls(kernel, runConnections(self));
   else if (task.kind === 'accepted') startAll(kernel, expireAccepted(self, task.flow));
   else if (task.kind === 'save-files') saveFiles(self);

@@ -193,7 +193,8 @@ function handleEndedConnections(kernel: Kernel, event: network.ConnectionsEnded)
 }
 
 function handleRelease(kernel: Kernel, { body }: network.ConnectionRelease): void {
-  releaseSocket(kernel.self, body.flow);
+  releaseSocket(kernel.self, body);
+  tellRunning(kernel, 'onClientGone', body.flow);
   startAll(kernel, forgetAccepted(kernel.self, body.flow));
 }
 

@@ -1,13 +1,21 @@
 /** The calls that a container makes: name resolution, connection, response and timeout. */
 
 import type { CommandAnswer } from '../../../../protocol/messages/container.ts';
-import type { ConnectionsEnded, NameRefused, NameResolved, Packet } from '../../../../protocol/messages/network.ts';
+import type {
+  ConnectionsEnded,
+  ConnectionTrack,
+  NameRefused,
+  NameResolved,
+  Packet,
+  TcpConnection,
+} from '../../../../protocol/messages/network.ts';
 import type { RequestExpired, SendFailed } from '../../../../protocol/messages/system.ts';
 import { clusterOf, nodeAddress, nodeOf } from '../../../../protocol/subjects.ts';
 import {
   abandonRequest,
   breakRequest,
   closeIdle,
+  detachRequest,
   handleAccepted,
   handleEnded,
   handleRefused,
@@ -43,6 +51,15 @@ export function sendPacket(self: AppContainerSelf, packet: Packet): void {
   passPacket(self, self.state.input.pause, packet);
 }
 
+/** Names a server to the pause container, which tells it if this process is killed. */
+export function trackServer(self: AppContainerSelf, connection: TcpConnection): void {
+  const { state } = self;
+  state.trackedServers ??= new Set();
+  if (state.trackedServers.has(connection.process)) return;
+  state.trackedServers.add(connection.process);
+  self.send<ConnectionTrack>(state.input.pause, 'connection.track', { process: state.input.containerId, connection });
+}
+
 /** Starts a call. Returns its end if it was only about a name, and the hosts file has it. */
 export function startCall(
   self: AppContainerSelf,
@@ -53,9 +70,10 @@ export function startCall(
 ): CallEnd | undefined {
   const { state } = self;
   const { host, hostHeader = host, method, path } = target;
+  const request = target.request ?? { kind: 'request', method, path, host: hostHeader, bytes: 128 };
   const call: OutgoingCall = {
     number: 0,
-    payload: target.request ?? { kind: 'request', method, path, host: hostHeader, bytes: 128 },
+    payload: target.tls === undefined ? request : { ...request, tls: target.tls },
     connection: undefined,
     target,
     client,
@@ -246,6 +264,7 @@ export function handleReply(self: AppContainerSelf, packet: Packet): readonly Ca
   const pool = poolOf(self);
   if (payload.kind === 'accepted') {
     for (const number of pool.opening.get(flow)?.waiting ?? []) setConnecting(self, outgoing?.get(number), false);
+    if (payload.connection.isRaw) trackServer(self, payload.connection);
     const tests = handleAccepted(self, pool, packet, outgoing);
     return tests.flatMap((call) => endTry(self, call, { isGood: true, status: 200, addresses: [src.ip] }) ?? []);
   }
@@ -259,10 +278,12 @@ export function handleReply(self: AppContainerSelf, packet: Packet): readonly Ca
   if (payload.kind !== 'response') return [];
   const { status, body = '', content, closes } = payload;
   const text = content ?? `${body}\n`;
+  const accepted = payload.continues && detachRequest(self, pool, call);
   releaseRequest(self, pool, call, closes);
   const end = endTry(self, call, { isGood: status < 500, status, text, addresses: [src.ip] });
   if (end === undefined) return [];
   end.response = payload;
+  end.accepted = accepted;
   return [end];
 }
 

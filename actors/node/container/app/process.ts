@@ -197,11 +197,17 @@ export function replyUsage(kernel: Kernel, event: ProcessorMeasured): void {
 }
 
 /** Requests the ports on which the program listens. */
-export function openPorts(self: AppContainerSelf): void {
+export function openPorts(kernel: Kernel): void {
+  const { self, programs } = kernel;
   const { plan } = self.state;
+  // Only a user's program can tell whether a proxy has given up along with its client.
+  const isTracked =
+    programs.all.some(({ isLoaded }) => isLoaded) &&
+    programs.all.some((program) => program.onClientGone && program.runsIn?.(kernel.processOf(program)));
   if (plan !== undefined && plan.ports.length > 0)
     log.writeLogLine(self, `listening on ${plan.ports.map((port) => `:${port}`).join(', ')}`);
-  for (const port of plan?.ports ?? []) if (!self.state.listeners?.get(port)?.owner) openPort(self, port);
+  for (const port of plan?.ports ?? [])
+    if (!self.state.listeners?.get(port)?.owner) openPort(self, port, undefined, isTracked);
 }
 
 /** Closes the program's ports, and ends its connections: all when the process has ended, else those without a request. */

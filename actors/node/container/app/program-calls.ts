@@ -46,10 +46,19 @@ export function callUrl(self: AppContainerSelf, call: HttpCall, purpose: Purpose
 }
 
 /** Returns the result of a call, as its program gets it. */
-export function resultOf({ answer, response, isUnsent = false }: CallEnd): WholeCallResult {
+export function resultOf({ answer, response, isUnsent = false, accepted }: CallEnd): WholeCallResult {
   const { status = 0, text = '', failure } = answer;
   const headers = (response?.kind === 'response' && response.headers) || noHeaders;
-  return { status, headers, body: failure === undefined ? text : '', error: failure, answer, response, isUnsent };
+  return {
+    status,
+    headers,
+    body: failure === undefined ? text : '',
+    error: failure,
+    answer,
+    response,
+    isUnsent,
+    accepted,
+  };
 }
 
 /** Hands the result of a call to its program. */

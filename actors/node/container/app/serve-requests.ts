@@ -66,7 +66,7 @@ export function readRequest(
 }
 
 /** Returns whether a packet comes from the kubelet's worker for this pod, and so is a probe or a hook. */
-function isFromKubelet(pause: string, { origin }: Packet): boolean {
+export function isFromKubelet(pause: string, { origin }: Packet): boolean {
   const podLength = pause.length - '.pause'.length;
   return origin.startsWith('.worker.', podLength) && origin.startsWith(pause.slice(0, podLength));
 }
@@ -78,6 +78,8 @@ const connectionReset: Payload = { kind: 'reset', reason: 'refused', message: 'r
 /** Returns whether a request is for a port of the program, or on a connection that this process has accepted and not closed. */
 export function isForThisProcess({ state }: AppContainerSelf, { connection, dst, flow }: Packet): boolean {
   const listener = state.listeners?.get(dst.port);
+  // The connections of a socket outlast its port.
+  if (connection?.isRaw) return connection.process === state.input.containerId;
   if (listener !== undefined && listener.owner === undefined && !state.plan?.ports.includes(dst.port)) return false;
   if (connection === undefined) return listener !== undefined || state.plan?.ports.includes(dst.port) === true;
   return connection.process === state.input.containerId && !state.accepted?.closed.has(flow);
@@ -88,7 +90,13 @@ export function answer(self: AppContainerSelf, packet: Packet, payload: Payload)
   const { connection, origin } = packet;
   const { pause } = self.state.input;
   if (connection !== undefined) {
-    const options = { via: connection.wayBack, resends: 'data' } as const;
+    // What follows on the connection must not overtake it.
+    const isOrdered = connection.isRaw || (payload.kind === 'response' && payload.continues);
+    const options = {
+      via: connection.wayBack,
+      resends: 'data',
+      ...(isOrdered && { connection: packet.flow }),
+    } as const;
     self.send<PacketForward>(origin, 'packet.forward', answerTo(packet, payload), options);
   } else if (isFromKubelet(pause, packet))
     self.send<PacketForward>(pause, 'packet.forward', replyTo(packet, payload), toKubelet);
@@ -133,7 +141,7 @@ function acceptConnection(self: AppContainerSelf, packet: Packet): void {
   else if (payload.kind === 'request' && payload.ping !== undefined && payload.content !== undefined) {
     const { plan, input, listeners } = self.state;
     // A program that has opened the port for HTTP is known to speak nothing else. A proxy may.
-    const isHttp = listeners?.has(dst.port) && plan?.workload.ingressController === undefined;
+    const isHttp = listeners?.get(dst.port)?.protocol === 'http' && plan?.workload.ingressController === undefined;
     const server = {
       config: input.config,
       argv: plan?.argv,
@@ -177,14 +185,35 @@ export function passOn(kernel: Kernel, request: ServedRequest): boolean {
 
 /** Sends the response to a request, and starts the next queued one. */
 export function sendResponse(kernel: Kernel, request: ServedRequest, status: number, response: Payload): void {
-  const { self } = kernel;
-  const { state } = self;
-  state.active -= 1;
-  state.held?.delete(request.id);
+  forgetRequest(kernel.self, request);
   reportWorkMemory(kernel);
+  answerRequest(kernel.self, request, status, response);
+  startNext(kernel, request);
+}
+
+/** Notes that a request is no longer in progress. */
+export function forgetRequest({ state }: AppContainerSelf, { id }: ServedRequest): void {
+  state.active -= 1;
+  state.held?.delete(id);
+}
+
+/** Logs a request, and sends its response. */
+export function answerRequest(self: AppContainerSelf, request: ServedRequest, status: number, response: Payload): void {
   // As most programs, it does not log health checks that succeed.
   if (status >= 400 || !request.isProbe) logRequest(self, request, status, self.monotonic() - request.since);
   answer(self, request.packet, closing(self, response));
+}
+
+/** Does the rest of `sendResponse` for a request that has ended within a system call. */
+export function continueAfterRequest(kernel: Kernel, request: ServedRequest): void {
+  const { active, plan } = kernel.self.state;
+  reportWorkMemory(kernel);
+  if (active < (plan?.workload.concurrency ?? Number.POSITIVE_INFINITY)) startNext(kernel, request);
+}
+
+function startNext(kernel: Kernel, request: ServedRequest): void {
+  const { self } = kernel;
+  const { state } = self;
   const next = state.queue.shift();
   if (next !== undefined) startRequest(kernel, next);
   if (state.accepted !== undefined) startAll(kernel, noteAnswered(self, request));

@@ -43,6 +43,8 @@ export interface CallEnd {
   /** The whole response, if there is one. */
   response?: Payload;
   isUnsent?: boolean;
+  /** The packet that has accepted its connection, if the response `continues`. */
+  accepted?: Packet | undefined;
 }
 
 /** A call in progress. */
@@ -101,6 +103,7 @@ export type ScheduledWork = { at: number } & (
   | ({ kind: 'timer' } & Purpose)
   | SocketTask
   | { kind: 'port-refused'; owner: Purpose; message: string }
+  | { kind: 'served'; request: ServedRequest }
   | { kind: 'pool' }
   | { kind: 'accepted'; flow: string }
   | { kind: 'save-files' }

@@ -26,6 +26,8 @@ export function findSteadyAnswer(kernel: Kernel, question: Question, chartState:
   const isServing = (chartState as { alive?: { program: { running?: string } } }).alive?.program.running === 'serving';
   if (!isServing || plan === undefined || payload.kind !== 'request' || !isForThisProcess(self, packet))
     return undefined;
+  // A program that reads bytes sees even a connection without a request.
+  if (self.state.listeners?.get(packet.dst.port)?.protocol === 'tcp') return undefined;
   if (payload.method === 'CONNECT') return { forMs: never, workMs: 0 };
 
   const { workload } = plan;

@@ -8,7 +8,7 @@ import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { ContainerProgram } from '../../../../protocol/container-program.ts';
 import type { FileChange } from '../../../../protocol/files/changes.ts';
 import type { InformerInput } from '../../../../protocol/messages/informer.ts';
-import type { Payload } from '../../../../protocol/messages/network.ts';
+import type { Packet, Payload } from '../../../../protocol/messages/network.ts';
 import type { LogLine } from '../../../../protocol/messages/streaming.ts';
 import { childAddress } from '../../../../protocol/subjects.ts';
 import type { HttpClient } from '../../../network/http/http-client.ts';
@@ -16,6 +16,7 @@ import type {
   BuiltInProcess,
   BuiltInProgram,
   CallAddress,
+  ClientLayer,
   ListenProtocol,
   ServedRequest,
   WholeApiRequest,
@@ -40,10 +41,12 @@ import { failsProbe } from './probes.ts';
 import { becomeProgram, endCommand } from './process.ts';
 import { callApi, callUrl, resultOf } from './program-calls.ts';
 import type { Purpose } from './purpose.ts';
-import { passOn, sendResponse } from './serve-requests.ts';
+import { isFromKubelet, passOn, sendResponse } from './serve-requests.ts';
+import { writeToProgram } from './sockets/client-requests.ts';
 import { listen, stopListening } from './sockets/listeners.ts';
 import * as sockets from './sockets/socket-calls.ts';
 import { ContainerStreams } from './sockets/stream-calls.ts';
+import { takeOverConnections } from './sockets/tunnels.ts';
 import { type AppContainerSelf, addTask, dropTask, type ScheduledWork } from './state.ts';
 import { awaitsToken } from './tokens.ts';
 
@@ -192,6 +195,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   close({ id }: Socket) {
     sockets.close(this.self, this.self.state.sockets?.get(id));
   }
+  reset({ id }: Socket) {
+    sockets.reset(this.self, this.self.state.sockets?.get(id));
+  }
   serverOf({ id }: Socket) {
     return this.self.state.sockets?.get(id)?.packet?.connection?.server;
   }
@@ -208,6 +214,17 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     this.self.state.held ??= new Map();
     this.self.state.held.set(request.id, request);
     if (this.#child !== undefined) this.#child.held = (this.#child.held ?? new Set<number>()).add(request.id);
+  }
+  relay(request: ServedRequest, makeLayer?: () => ClientLayer) {
+    this.hold(request);
+    writeToProgram(this.self, request.packet, request, makeLayer);
+  }
+  takeOverConnections({ packet }: ServedRequest, accepted: Packet, note: unknown) {
+    return takeOverConnections(this.self, packet, accepted, this.purposeOf(note));
+  }
+  isFromKubelet({ id }: Socket) {
+    const packet = this.self.state.sockets?.get(id)?.packet;
+    return packet !== undefined && isFromKubelet(this.input.pause, packet);
   }
   heldRequest(id: number) {
     return this.self.state.held?.get(id);

@@ -207,7 +207,7 @@ function closePorts(self: PauseContainerSelf, event: PortClose): void {
   const closed: HostPort[] = [];
   const container = childAddress(podOf(self), 'container', event.body.container);
   if (event.body.connections !== 'none') endConnections(self, container, event.body.connections === 'idle');
-  if (event.from !== container) endConnections(self, socketsOf(container), false);
+  if (event.from !== container) endConnections(self, socketsOf(container), false, event.body.resets);
   for (const [port, owner] of listeners) {
     if (owner !== container || port !== (event.body.port ?? port)) continue;
     listeners.delete(port);

@@ -117,7 +117,12 @@ function clientsOf({ state }: PauseContainerSelf, container: string, process: st
 }
 
 /** Tells the clients of a program that it has closed its connections: all, or only those without a request. */
-export function endConnections(self: PauseContainerSelf, container: string, isIdleOnly: boolean): void {
+export function endConnections(
+  self: PauseContainerSelf,
+  container: string,
+  isIdleOnly: boolean,
+  resets?: readonly string[],
+): void {
   const known = self.state.clients?.get(container);
   if (known === undefined) return;
   const { process, clients } = known;
@@ -125,7 +130,7 @@ export function endConnections(self: PauseContainerSelf, container: string, isId
     self.send<ConnectionsEnded>(
       client,
       'connections.ended',
-      { process, isIdleOnly, ...(direction && { direction }) },
+      { process, isIdleOnly, ...(direction && { direction }), ...(resets && { resets }) },
       { via: wayBack, resends: 'data' },
     );
   }

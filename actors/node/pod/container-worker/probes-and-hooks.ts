@@ -1,6 +1,5 @@
 /** The probes and lifecycle hooks that a worker runs for its container. */
 
-import { tcpProbeTimeoutMessage } from '../../../../protocol/assumptions.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { ContainerExec, ContainerExeced, CriRefused } from '../../../../protocol/messages/cri.ts';
 import type { PacketForward } from '../../../../protocol/messages/network.ts';
@@ -96,7 +95,9 @@ function runHandler(self: ContainerWorkerSelf, handler: ProbeHandler, timeoutMs:
     return { flow, request: self.request<ContainerExec>(place.runtime, 'container.exec', body, options) };
   }
   const call = callOf(handler, specOf(state), state.podIP);
-  return call === undefined ? { flow } : sendCall(self, call, flow, !isHook);
+  if (call === undefined) return { flow };
+  if (call.payload.kind === 'request') call.payload.patienceMs = timeoutMs;
+  return sendCall(self, call, flow, !isHook);
 }
 
 function nextFlow(self: ContainerWorkerSelf): string {
@@ -198,8 +199,6 @@ export function handleProbeTimeout(self: ContainerWorkerSelf, _event: unknown, {
   if (probe === undefined || state === undefined) return;
   if (state.request !== undefined) self.forget(state.request);
   state.outcome = state.call ? timedOut(state.call) : execTimedOut(probe.exec?.command ?? []);
-  if (probe.tcpSocket === undefined) return;
-  self.log('debug', tcpProbeTimeoutMessage, { address: self.address.replace(/\.worker\.(?=[^.]+$)/, '.container.') });
 }
 
 /** Evaluates a probe by all its results so far. */

@@ -186,6 +186,7 @@ function setUsage(
 function sendQuery(process: ShellHost, session: CommandSession, pid: number, query: ClusterQuery): boolean {
   const { method, host, port, path, headerHost, dnsServer, request, timeoutMs = queryTimeoutMs } = query;
   const target: CallAddress = { method, host, port, path, timeoutMs, waitsForResolver: true };
+  if (query.tls !== undefined) target.tls = query.tls;
   if (dnsServer !== undefined) target.dnsServer = dnsServer;
   if (query.connectTimeoutMs !== undefined) target.connectTimeoutMs = query.connectTimeoutMs;
   if (query.deadlineMs !== undefined) target.deadlineMs = query.deadlineMs;

@@ -88,8 +88,6 @@ func readFrames() {
 			for _, watcher := range syscall.TroupeFileWatchers {
 				watcher(head)
 			}
-		case frameRequest:
-			go serve(id, head, body)
 		case frameAccept:
 			accept(id, head)
 		case frameDatagram:

@@ -1,9 +1,17 @@
 /** Serves the calls of the simulated clients with the functions that a script exports. */
 
+import type { Socket } from 'node:net';
+import {
+  contentOfMessage,
+  type HttpMessage,
+  makeReader,
+  readBytes,
+} from '../../../../actors/network/http/http-reader.ts';
+import { writeResponse } from '../../../../actors/network/http/http-text.ts';
+import { encodeBytes } from '../../../../protocol/byte-text.ts';
 import { type AdapterCall, adapterPort, dataKinds } from '../../../../protocol/client-history.ts';
 import { builtin, type Internal } from '../internals.ts';
 import { exit, setup, tell } from '../kernel.ts';
-import { serveWhole } from '../network/served-requests.ts';
 import { type ConnectionSource, Connections, sharedStore } from './connections.ts';
 import { Watches } from './watches.ts';
 
@@ -55,14 +63,33 @@ function within<Result>(ms: number, work: (signal: AbortSignal) => Promise<Resul
   });
 }
 
+/** Answers each request with a status and a body. Node's own server would add timers to those of the adapter. */
+function listen(handle: (request: HttpMessage) => Promise<readonly [number, string]>): void {
+  const accept = (socket: Socket) => {
+    const reader = makeReader('request');
+    socket.on('error', () => {});
+    socket.on('data', async (bytes: Buffer) => {
+      readBytes(reader, bytes);
+      for (const request of reader.messages.splice(0)) {
+        const [status, content] = await handle(request);
+        socket.write(
+          encodeBytes(writeResponse({ kind: 'response', status, bytes: 0, content }, request.method, false, 0)),
+        );
+      }
+    });
+  };
+  builtin('net').createServer(accept).listen(adapterPort, '0.0.0.0');
+}
+
 function serve(adapter: Internal, connections: ConnectionSource): void {
   const watches = new Watches(adapter);
   const names = Object.keys(argumentsOf).filter((name) => typeof adapter[name] === 'function');
   const linesOf = (values: readonly string[]) => values.map((value) => `${value}\n`).join('');
-  serveWhole(adapterPort, async ({ method, path }, body) => {
+  listen(async (request) => {
+    const { method, path } = request;
     const name = path.slice(1);
     if (method !== 'POST') return [200, linesOf(names)];
-    const call: AdapterCall = JSON.parse(body);
+    const call: AdapterCall = JSON.parse(contentOfMessage(request));
     const make = (client: unknown, signal: AbortSignal) =>
       name === 'watch'
         ? watches.next(client, call, signal)

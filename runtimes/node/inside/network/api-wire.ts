@@ -1,7 +1,8 @@
 /** A connection to the API server. The program speaks HTTP/1.1 on it, and the kernel takes whole requests. */
 
-import { readHttp, statusLine, writeHead } from '../../../../actors/network/http/http-text.ts';
-import { decodeBytes, encodeBytes } from '../../../../protocol/byte-text.ts';
+import { contentOfMessage, makeReader, readBytes } from '../../../../actors/network/http/http-reader.ts';
+import { chunkOf, lastChunk, statusLine, writeHead } from '../../../../actors/network/http/http-text.ts';
+import { decodeBytes } from '../../../../protocol/byte-text.ts';
 import { formatHead, parseHead } from '../../../process/network/frames.ts';
 import { send, setup } from '../kernel.ts';
 import { defer } from '../loop.ts';
@@ -20,8 +21,7 @@ export class ApiWire implements Wire, Receiver {
   receiver: Receiver;
   readonly isPlain = true;
   readonly #server: string;
-  /** What the program has written since its last whole request. */
-  #unread = '';
+  readonly #reader = makeReader('request');
   /** The options of the socket, by their names. They apply to each request. */
   readonly #options = new Map<string | undefined, string>();
   /** The request in progress. After an upgrade, bytes pass as they are. */
@@ -36,22 +36,21 @@ export class ApiWire implements Wire, Receiver {
   write(bytes: Uint8Array): number {
     if (this.#exchange?.body === 'bytes') send({ kind: 'data', id: this.#exchange.id, body: decodeBytes(bytes) });
     else {
-      this.#unread += decodeBytes(bytes);
+      readBytes(this.#reader, bytes);
       this.#passRequest();
     }
     return bytes.length;
   }
 
   #passRequest(): void {
-    const request = this.#exchange === undefined ? readHttp(this.#unread, 'request') : undefined;
+    if (this.#reader.isInvalid) refuse('HTTP/2 to the API server', 'let the client use HTTP/1.1');
+    const request = this.#exchange === undefined ? this.#reader.messages.shift() : undefined;
     if (request === undefined) return;
-    if (request === 'invalid') refuse('HTTP/2 to the API server', 'let the client use HTTP/1.1');
-    const { first, headers, content, rest, isLast } = request;
-    this.#unread = rest;
-    const head = formatHead(`${first.join(' ')} ${this.#server}`, headers);
-    const id = openStream(this, { kind: 'request', head, body: content });
+    const { method, path, headers, isLast } = request;
+    const head = formatHead(`${method} ${path} ${this.#server}`, headers);
+    const id = openStream(this, { kind: 'request', head, body: contentOfMessage(request) });
     for (const option of this.#options.values()) send({ kind: 'option', id, head: option });
-    this.#exchange = { id, isLast, body: first[0] === 'HEAD' ? 'none' : 'chunks' };
+    this.#exchange = { id, isLast, body: method === 'HEAD' ? 'none' : 'chunks' };
   }
 
   receive({ kind, head = '', body = '' }: WireArrival): void {
@@ -67,12 +66,11 @@ export class ApiWire implements Wire, Receiver {
       const encoding = exchange.body === 'chunks' && { 'Transfer-Encoding': 'chunked' };
       pass(writeHead(statusLine(status), { ...others, ...encoding }));
     } else if (kind === 'data') {
-      const size = encodeBytes(body as string).length;
-      if (size > 0) pass(exchange.body === 'bytes' ? `${body}` : `${size.toString(16)}\r\n${body}\r\n`);
+      if (body !== '') pass(exchange.body === 'bytes' ? `${body}` : chunkOf(`${body}`));
     } else {
       receivers.delete(exchange.id);
       this.#exchange = undefined;
-      if (head === '' && exchange.body === 'chunks') pass('0\r\n\r\n');
+      if (head === '' && exchange.body === 'chunks') pass(lastChunk);
       if (head !== '' || exchange.isLast || exchange.body === 'bytes') this.receiver.receive({ kind: 'end', head });
       else this.#passRequest();
     }

@@ -175,7 +175,7 @@ export class TCP extends Socket {
 }
 
 /** Hands a connection to the listener of a port. Returns its handle, or undefined if nothing listens there. */
-export function acceptAt(local: string, remote: string, wire: Wire): TCP | undefined {
+function acceptAt(local: string, remote: string, wire: Wire): TCP | undefined {
   const [localIp = '', port] = local.split(':');
   const [remoteIp = '', remotePort] = remote.split(':');
   const listener = listeners.get(Number(port)) as TCP | undefined;

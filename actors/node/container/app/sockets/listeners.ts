@@ -11,8 +11,8 @@ import { type AppContainerSelf, addTask } from '../state.ts';
 import { eventDelayMs } from './socket-events.ts';
 import type { Listener } from './socket-state.ts';
 
-/** Asks the pod for a port: one of a program, or else one of the plan, which stands for all protocols. */
-export function openPort(self: AppContainerSelf, port: number, listener?: Listener): void {
+/** Asks the pod for a port: one of a program, or else one of the plan, which stands for all protocols. With `isTracked`, clients say when they close. */
+export function openPort(self: AppContainerSelf, port: number, listener?: Listener, isTracked = false): void {
   const { input } = self.state;
   const body: PortListen['body'] = { port, container: input.config.name, containerId: input.containerId };
   const isUdp = listener?.protocol === 'udp';
@@ -25,7 +25,7 @@ export function openPort(self: AppContainerSelf, port: number, listener?: Listen
   if (moreHostPorts.length > 0) body.moreHostPorts = moreHostPorts;
   if (listener?.ip !== undefined) body.ip = listener.ip;
   if (listener !== undefined && listener.protocol !== 'http') body.protocol = listener.protocol;
-  if ((body.protocol ?? 'both') === 'both' && trackConnections(self)) body.tracksConnections = true;
+  if (!isUdp && (trackConnections(self) || isTracked)) body.tracksConnections = true;
   self.request<PortListen>(input.pause, 'port.listen', body, systemCall);
 }
 

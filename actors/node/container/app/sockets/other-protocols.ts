@@ -40,7 +40,8 @@ export function reportSilence(self: AppContainerSelf, socket: OpenSocket): void 
   if (!isUndecided(self, socket)) return;
   const { http, packet, peer } = socket;
   const server = containerNameOf(packet?.connection?.server ?? '');
-  const what = http?.text === '' ? 'waits for a greeting on' : 'has sent bytes that are not HTTP to';
+  const what =
+    !http?.opening && !http?.reader?.partial ? 'waits for a greeting on' : 'has sent bytes that are not HTTP to';
   const whose = server === undefined ? 'a server outside of the cluster' : `the container ${server}`;
   const text = `the container ${self.state.input.config.name} ${what} port ${peer.port} of ${whose}, whose protocol is not simulated`;
   reportOmission(self, { name: 'protocols', subject: `${peer.port}`, text });

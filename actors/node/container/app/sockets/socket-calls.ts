@@ -14,9 +14,10 @@ import { socketLookup } from '../call-notes.ts';
 import { routeTo, sendPacket, startCall } from '../outgoing-calls.ts';
 import type { Purpose } from '../purpose.ts';
 import type { AppContainerSelf } from '../state.ts';
-import { passRequests, passResponse, sendOnSocket } from './http-peers.ts';
+import { forgetClient, takeOutput } from './client-responses.ts';
+import { passRequests } from './http-peers.ts';
 import { stopListening } from './listeners.ts';
-import { notify, stopTimer, viewOf } from './socket-events.ts';
+import { notify, sendOnSocket, stopTimer, viewOf } from './socket-events.ts';
 import { noteClosed, noteSent } from './socket-notes.ts';
 import type { OpenSocket } from './socket-state.ts';
 import { hostOf } from './stream-host.ts';
@@ -111,9 +112,10 @@ function transmit(self: AppContainerSelf, socket: OpenSocket, text: string, isLa
   const { http, isServer } = socket;
   const packet = socket.packet as Packet;
   const bytes = text.length;
-  if (http !== undefined) {
+  if (socket.simulated !== undefined) takeOutput(self, socket, text);
+  else if (http !== undefined) {
     http.text += text;
-    (isServer ? passResponse : passRequests)(self, socket);
+    passRequests(self, socket);
   } else if (socket.protocol === 'tcp')
     sendOnSocket(self, socket, { kind: 'data', bytes, text, ...(isLast && { isLast }) });
   else if (isLast) return;
@@ -128,8 +130,17 @@ export function close(self: AppContainerSelf, socket: OpenSocket | undefined): v
   if (isAcknowledged(socket.stream)) closeStream(self, socket, socket.stream);
   else send(self, socket.id, '', true);
   socket.owner = undefined;
-  // The request of an HTTP client may still be on its way to a response that is written already.
-  if (!(socket.isServer && socket.http !== undefined) || socket.isPeerGone) removeSocket(self, socket);
+  // A request may be on its way. It meets a reset, or a response that is written already.
+  if (socket.simulated === undefined || socket.isPeerGone) removeSocket(self, socket);
+}
+
+/** Closes a socket with a reset. */
+export function reset(self: AppContainerSelf, socket: OpenSocket | undefined): void {
+  if (socket?.packet !== undefined && socket.simulated === undefined && !socket.isPeerGone) {
+    sendOnSocket(self, socket, { kind: 'reset', reason: 'refused' });
+    socket.isPeerGone = true;
+  }
+  close(self, socket);
 }
 
 /** Resets a connection with unread data, as Linux does. Otherwise the rest of the send buffer leaves at once. */
@@ -146,6 +157,7 @@ function closeStream(self: AppContainerSelf, socket: OpenSocket, stream: TcpStre
 
 /** Ends a socket with an error. */
 export function failSocket(self: AppContainerSelf, socket: OpenSocket, error: SocketError): void {
+  forgetClient(self, socket);
   removeSocket(self, socket);
   notify(self, socket, { is: 'close', error });
 }

@@ -1,7 +1,9 @@
-/** The events that the programs of a process get from their sockets. */
+/** The events that the programs of a process get from their sockets, and the packets that these send. */
 
 import { decodeBytes, encodeBytes } from '../../../../../protocol/byte-text.ts';
+import type { Packet, PacketForward, Payload } from '../../../../../protocol/messages/network.ts';
 import type { Socket } from '../../../../programs/program.ts';
+import { answerTo, passPacket, replyTo } from '../../../network/packet.ts';
 import { type Kernel, ownerOf } from '../kernel.ts';
 import { type AppContainerSelf, addTask, dropTask } from '../state.ts';
 import { noteClosed, noteReceived } from './socket-notes.ts';
@@ -87,4 +89,25 @@ export function deliver(kernel: Kernel, socket: OpenSocket, event: SocketEvent):
     if (event.error !== undefined) socket.owner = undefined;
     program.onClose?.(process, view, event.error, owner.note);
   }
+}
+
+/** Handles a peer that has closed its end. */
+export function losePeer(self: AppContainerSelf, socket: OpenSocket): void {
+  stopTimer(self, socket);
+  socket.isPeerGone = true;
+  notifyEnd(self, socket);
+  if (socket.owner === undefined) self.state.sockets?.delete(socket.id);
+}
+
+/** Sends something on the connection of a socket, in order. Returns the packet. */
+export function sendOnSocket(self: AppContainerSelf, socket: OpenSocket, payload: Payload, to = socket.packet): Packet {
+  const packet = to as Packet;
+  const { connection, flow, origin } = packet;
+  const body = socket.isServer ? answerTo(packet, payload) : { ...packet, payload };
+  if (connection === undefined) passPacket(self, self.state.input.pause, replyTo(packet, payload));
+  else {
+    const [address, via] = socket.isServer ? [origin, connection.wayBack] : [connection.server, connection.way];
+    self.send<PacketForward>(address, 'packet.forward', body, { via, resends: 'data', connection: flow });
+  }
+  return body;
 }

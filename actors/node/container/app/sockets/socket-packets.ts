@@ -1,31 +1,33 @@
 /** What the network brings to the sockets of a process: connections, data, ends and losses. */
 
 import { noteSegment } from '../../../../../kernel/sockets/stream-flow.ts';
-import { isAcknowledged, makeStream, type TcpStream } from '../../../../../kernel/sockets/stream-state.ts';
+import { isAcknowledged } from '../../../../../kernel/sockets/stream-state.ts';
 import type {
+  ConnectionRelease,
   ConnectionsEnded,
-  ConnectionTrack,
   Packet,
   PacketForward,
   TcpConnection,
 } from '../../../../../protocol/messages/network.ts';
 import type { SendFailed } from '../../../../../protocol/messages/system.ts';
-import { podOf } from '../../../../../protocol/subjects.ts';
+import type { RequestPayload } from '../../../../programs/built-in-program.ts';
 import { answerBytes } from '../../../../programs/workload/raw-replies.ts';
 import { portKey } from '../../../network/host-ports.ts';
 import { isLoopback, replyTo, resetOf } from '../../../network/packet.ts';
 import type { Kernel } from '../kernel.ts';
-import { sendPacket } from '../outgoing-calls.ts';
-import type { Purpose } from '../purpose.ts';
-import { answer } from '../serve-requests.ts';
+import { sendPacket, trackServer } from '../outgoing-calls.ts';
+import { answer, isForThisProcess } from '../serve-requests.ts';
 import type { AppContainerSelf } from '../state.ts';
-import { losePeer, takeRequest, takeResponse } from './http-peers.ts';
+import { acceptSocket, beginStream } from './accepting.ts';
+import { knock, writeToProgram } from './client-requests.ts';
+import { handleClientTimer, loseClient } from './client-responses.ts';
+import { takeResponse } from './http-peers.ts';
 import { awaitHttp, reportSilence } from './other-protocols.ts';
 import { establish, failSocket } from './socket-calls.ts';
-import { deliver, notify, notifyData, notifyEnd, serverId } from './socket-events.ts';
-import type { Backlog, OpenSocket, SocketEvent } from './socket-state.ts';
+import { deliver, notifyData, notifyEnd, serverId } from './socket-events.ts';
+import type { Listener, OpenSocket, SocketEvent } from './socket-state.ts';
 import { hostOf } from './stream-host.ts';
-import { checkStream, isForStreams, isFromClient, resetStream, socketOf } from './stream-packets.ts';
+import { checkStream, isFromClient, resetStream, socketOf } from './stream-packets.ts';
 
 /** The most clients of UDP that a process can still answer. */
 const udpClientsMax = 1024;
@@ -41,6 +43,8 @@ export function handleSocketPacket(self: AppContainerSelf, packet: Packet): bool
   const isRaw = connection?.isRaw === true || payload.kind === 'datagram' || isOfStream;
   if (sockets === undefined && listeners === undefined && !isRaw) return false;
   const isServer = isFromClient(packet);
+  const listener = listeners?.get(portKey(packet.dst.port, payload.kind === 'datagram'));
+  if (payload.kind === 'request') return handleRequest(self, packet, payload, listener);
   const socket = socketOf(self.state, packet);
   if (socket !== undefined) {
     receive(self, socket, packet);
@@ -49,12 +53,28 @@ export function handleSocketPacket(self: AppContainerSelf, packet: Packet): bool
   if (isOfStream && payload.bytes > 0) resetStream(self, packet);
   if (isOfStream || (isServer && payload.kind === 'reset')) return true;
   if (!isServer) return payload.kind === 'data' || packet.protocol === 'UDP';
-  const listener = listeners?.get(portKey(packet.dst.port, payload.kind === 'datagram'));
-  if (!isRaw && !(listener?.protocol === 'tcp' && payload.kind === 'request' && connection === undefined)) return false;
+  if (!isRaw && payload.kind !== 'data') return false;
   const isNew = connection === undefined || payload.kind === 'open';
-  if (isNew && listener?.owner !== undefined && listener.protocol !== 'http') accept(self, packet, listener.owner);
+  if (isNew && listener?.owner !== undefined && listener.protocol !== 'http') accept(self, packet, listener);
   else if (payload.kind === 'datagram') answerDatagram(self, packet, payload.text);
   else if (payload.kind !== 'data' || payload.text !== '') answer(self, packet, reset);
+  return true;
+}
+
+/**
+ * Handles a whole request to a port that reads bytes. Returns false if it is for the programs. That includes one for an
+ * unchanged program, whose described workload and faults come first.
+ */
+function handleRequest(self: AppContainerSelf, packet: Packet, request: RequestPayload, listener?: Listener): boolean {
+  if (listener?.protocol !== 'tcp' && !packet.connection?.isRaw) return false;
+  const isTest = request.method === 'CONNECT' && request.content === undefined;
+  const isOpen = isForThisProcess(self, packet) && self.state.ended === undefined;
+  if (!isOpen) answer(self, packet, reset);
+  else if (isTest) {
+    if (packet.connection === undefined) knock(self, packet);
+    answer(self, packet, { kind: 'response', status: 200, bytes: 0 });
+  } else if (request.method !== 'CONNECT' && listener?.backlog !== undefined) return false;
+  else writeToProgram(self, packet);
   return true;
 }
 
@@ -71,45 +91,31 @@ function answerDatagram(self: AppContainerSelf, packet: Packet, datagram: string
   }
 }
 
-function accept(self: AppContainerSelf, packet: Packet, owner: Purpose): void {
-  const { flow, src, dst, payload, connection, origin } = packet;
-  const backlog = isForStreams(self.state, packet) ? self.state.listeners?.get(dst.port)?.backlog : undefined;
-  if (backlog !== undefined && backlog.count >= backlogMax) {
-    backlog.overflow.push(packet);
-    return;
-  }
-  const protocol = payload.kind === 'datagram' ? 'udp' : 'tcp';
-  const socket: OpenSocket = { id: serverId(flow), protocol, isServer: true, port: dst.port, peer: src, owner, packet };
-  self.state.sockets ??= new Map();
-  const { sockets } = self.state;
-  sockets.set(socket.id, socket);
-  if (backlog !== undefined) enterBacklog(self, socket, backlog);
-  if (protocol === 'tcp') {
-    if (payload.kind !== 'open' || !payload.isRaw) socket.http = { text: '' };
-    notify(self, socket, { is: 'open' });
-  } else if (sockets.size > udpClientsMax) {
-    for (const old of sockets.values()) if (old.isServer && old.protocol === 'udp' && sockets.delete(old.id)) break;
-  }
-  if (connection === undefined) receive(self, socket, packet);
+function accept(self: AppContainerSelf, packet: Packet, listener: Listener): void {
+  const { flow, connection, origin } = packet;
+  const { backlog } = listener;
+  if (connection === undefined) receive(self, acceptDatagram(self, packet, listener), packet);
+  else if (backlog !== undefined && backlog.count >= backlogMax) backlog.overflow.push(packet);
   else {
-    const handshake = {
-      kind: 'accepted',
-      bytes: 0,
-      connection,
-      ...(backlog && { isOfStream: true as const }),
-    } as const;
+    const { stream, simulated } = acceptSocket(self, packet, listener);
+    const isOfStream = stream !== undefined && simulated === undefined;
+    const handshake = { kind: 'accepted', bytes: 0, connection, ...(isOfStream && { isOfStream }) } as const;
     const accepted = replyTo({ ...packet, connection: undefined }, handshake);
     const options = { via: connection.wayBack, resends: 'opening', connection: flow } as const;
     self.send<PacketForward>(origin, 'packet.forward', accepted, options);
   }
 }
 
-/** Makes a server's socket a stream, which waits until its program accepts it. */
-function enterBacklog(self: AppContainerSelf, socket: OpenSocket, backlog: Backlog): void {
-  const { origin } = socket.packet as Packet;
-  beginStream(self, socket, origin, clientProcessOf(socket) === undefined ? 'socket' : 'stream');
-  socket.backlog = backlog;
-  backlog.count++;
+function acceptDatagram(self: AppContainerSelf, packet: Packet, { owner }: Listener): OpenSocket {
+  const { flow, src, dst } = packet;
+  const id = serverId(flow);
+  const socket: OpenSocket = { id, protocol: 'udp', isServer: true, port: dst.port, peer: src, owner, packet };
+  self.state.sockets ??= new Map();
+  const { sockets } = self.state;
+  sockets.set(id, socket);
+  if (sockets.size > udpClientsMax)
+    for (const old of sockets.values()) if (old.isServer && old.protocol === 'udp' && sockets.delete(old.id)) break;
+  return socket;
 }
 
 /** Notes that a program has accepted a socket. The first handshake that has waited for room goes on. */
@@ -122,31 +128,15 @@ export function leaveBacklog(self: AppContainerSelf, socket: OpenSocket): void {
   if (next !== undefined) handleSocketPacket(self, next);
 }
 
-/** Returns the ID of the container whose stream has connected to a server's socket. */
-function clientProcessOf({ packet }: OpenSocket): string | undefined {
-  return packet?.payload.kind === 'open' ? packet.payload.streamOf : undefined;
-}
-
-/** Only containers acknowledge data and answer probes. */
-function beginStream(self: AppContainerSelf, socket: OpenSocket, peerAddress: string, peer: TcpStream['peer']): void {
-  const isContainer = podOf(peerAddress) !== undefined && !peerAddress.endsWith('.pause');
-  const isLocal = isLoopback(socket.peer.ip) || socket.peer.ip === self.state.input.ip;
-  socket.stream = makeStream(isContainer ? peer : 'other', isLocal, self.monotonic());
-}
-
-/** Makes a client's socket a stream. A killed process tells nobody, so its pause container has to know the server. */
+/** Makes a client's socket a stream. */
 function connectStream(
   self: AppContainerSelf,
   socket: OpenSocket,
   connection: TcpConnection,
   isToStream: boolean,
 ): void {
-  const { state } = self;
   beginStream(self, socket, connection.server, isToStream ? 'stream' : connection.isRaw ? 'socket' : 'http');
-  state.trackedServers ??= new Set();
-  if (!isAcknowledged(socket.stream) || state.trackedServers.has(connection.process)) return;
-  state.trackedServers.add(connection.process);
-  self.send<ConnectionTrack>(state.input.pause, 'connection.track', { process: state.input.containerId, connection });
+  if (isAcknowledged(socket.stream) || connection.isTracked) trackServer(self, connection);
 }
 
 function receive(self: AppContainerSelf, socket: OpenSocket, packet: Packet): void {
@@ -158,10 +148,9 @@ function receive(self: AppContainerSelf, socket: OpenSocket, packet: Packet): vo
     handleSocketPacket(self, packet);
   } else if (payload.kind === 'data' || payload.kind === 'datagram') {
     if (payload.kind === 'data' && socket.packet !== undefined) noteSegment(hostOf(self), socket, payload);
-    if (payload.text !== '') notifyData(self, socket, payload.text);
+    if (payload.text !== '') notifyData(self, socket, socket.simulated?.layer?.wrap(payload.text) ?? payload.text);
     if (payload.kind === 'data' && payload.isLast) notifyEnd(self, socket);
-  } else if (payload.kind === 'request') takeRequest(self, socket, packet);
-  else if (payload.kind === 'response') takeResponse(self, socket, payload);
+  } else if (payload.kind === 'response') takeResponse(self, socket, payload);
   else if (payload.kind === 'reset') {
     // Of the ICMP errors, a socket of UDP only hears of a closed port.
     if (socket.packet !== undefined && !isUdp) failSocket(self, socket, 'reset');
@@ -191,35 +180,51 @@ function passesRateLimit(self: AppContainerSelf, ip: string): boolean {
 /** Runs the task of a socket. */
 export function runSocketEvent(kernel: Kernel, socket: OpenSocket, event: SocketEvent): void {
   if (event.is === 'silence') reportSilence(kernel.self, socket);
+  else if (event.is === 'client-timeout') handleClientTimer(kernel.self, socket);
   else if (event.is !== 'timeout') deliver(kernel, socket, event);
   else if (socket.stream !== undefined) checkStream(kernel.self, socket, socket.stream);
-  else if (socket.isServer) losePeer(kernel.self, socket);
   else failSocket(kernel.self, socket, 'timeout');
 }
 
 /** Handles a client that has closed its connection to a socket. */
-export function releaseSocket(self: AppContainerSelf, flow: string): void {
+export function releaseSocket(self: AppContainerSelf, { flow, isReset }: ConnectionRelease['body']): void {
   const socket = self.state.sockets?.get(serverId(flow));
-  if (socket !== undefined) endPeer(self, socket);
+  if (socket === undefined) return;
+  const { origin, connection } = socket.packet as Packet;
+  // If a fault has sent the reset, the client gets one too.
+  if (isReset && connection !== undefined) {
+    const body = { process: connection.process, isIdleOnly: false, flow, resets: [flow] };
+    self.send<ConnectionsEnded>(origin, 'connections.ended', body, { via: connection.wayBack, resends: 'data' });
+  }
+  endPeer(self, socket, isReset);
 }
 
 /** Handles a peer that is gone. Data that it has not taken would meet a reset. */
-function endPeer(self: AppContainerSelf, socket: OpenSocket): void {
+function endPeer(self: AppContainerSelf, socket: OpenSocket, isReset = false): void {
   const { stream } = socket;
-  if (isAcknowledged(stream) && (stream.isResetAtEnd || stream.ackedBytes < stream.writtenBytes))
+  if (isReset || (isAcknowledged(stream) && (stream.isResetAtEnd || stream.ackedBytes < stream.writtenBytes)))
     failSocket(self, socket, 'reset');
-  else losePeer(self, socket);
+  else loseClient(self, socket);
 }
 
-/** Handles the end of a server's connections, or of a client's streams. */
-export function endSockets(self: AppContainerSelf, { process, flow, isIdleOnly }: ConnectionsEnded['body']): void {
+/** Handles the end of a server's connections, or of those of a client that was killed. */
+export function endSockets(self: AppContainerSelf, ended: ConnectionsEnded['body']): void {
+  const { process, flow, isIdleOnly, direction, resets = [] } = ended;
   for (const socket of self.state.sockets?.values() ?? []) {
     const { isServer, packet, http, id } = socket;
-    if (isServer && flow === undefined && !isIdleOnly && clientProcessOf(socket) === process) endPeer(self, socket);
+    const isReset = resets.includes(packet?.flow ?? '');
+    if (isServer && direction?.isToServer && isOfClient(socket, process, direction.origin))
+      endPeer(self, socket, isReset);
     if (isServer || (flow === undefined ? packet?.connection?.process !== process : id !== flow)) continue;
     if (isIdleOnly && http?.request !== undefined) http.isLast = true;
-    else if (http !== undefined || !isIdleOnly) endPeer(self, socket);
+    else if (http !== undefined || !isIdleOnly) endPeer(self, socket, isReset);
   }
+}
+
+/** Returns whether the process with this ID and address has connected to a server's socket. Only a stream says its ID. */
+function isOfClient({ packet, protocol }: OpenSocket, process: string, address: string): boolean {
+  const streamOf = packet?.payload.kind === 'open' ? packet.payload.streamOf : undefined;
+  return streamOf === undefined ? protocol === 'tcp' && packet?.origin === address : streamOf === process;
 }
 
 /** Handles a packet that the kernel could not deliver. Returns false if it is not that of a socket. */

@@ -2,7 +2,8 @@
 
 import type { TcpStream } from '../../../../../kernel/sockets/stream-state.ts';
 import type { Packet, SocketAddress } from '../../../../../protocol/messages/network.ts';
-import type { ListenProtocol } from '../../../../programs/built-in-program.ts';
+import type { HttpReader } from '../../../../network/http/http-reader.ts';
+import type { ClientLayer, ListenProtocol, ServedRequest } from '../../../../programs/built-in-program.ts';
 import type { Socket, SocketError } from '../../../../programs/program.ts';
 import type { Purpose } from '../purpose.ts';
 
@@ -53,13 +54,55 @@ export interface OpenSocket {
   hasEnded?: boolean;
   hasPeerEnded?: boolean;
   isPeerGone?: boolean;
-  /** If the other end sends and gets HTTP as whole messages: the bytes that are no message yet, the open request, and whether a client has sent any. */
-  http?: { text: string; request?: Packet | undefined; isLast?: boolean; hasSent?: true };
+  /** Set if its server takes whole requests. */
+  http?: WholeRequests | undefined;
+  /** Set if its client sends whole requests. */
+  simulated?: SimulatedClient;
 }
 
-/** What happens to a socket. `timeout` and `silence` are for the kernel. With `arrival`, the data is in the socket. */
+/** The requests that a program writes to a described server. */
+export interface WholeRequests {
+  /** The bytes that are not read yet, and those of the next request while they may be another protocol. */
+  text: string;
+  opening?: string;
+  reader?: HttpReader | undefined;
+  /** The open request, and whether the connection ends after it. */
+  request?: Packet | undefined;
+  isLast?: boolean;
+  hasSent?: true;
+}
+
+/** The request of a simulated client, while a program has not answered it. */
+export interface AskedRequest {
+  readonly packet: Packet;
+  /** Set if it has passed the container's queue and its described workload. */
+  readonly served: ServedRequest | undefined;
+  readonly reader: HttpReader;
+  /** That of the response, for an error. */
+  firstLine?: string;
+}
+
+/** The other end of a program's socket, if that is a simulated client. */
+export interface SimulatedClient {
+  asked?: AskedRequest | undefined;
+  hasAsked: boolean;
+  /** What the program has written before the first request. */
+  early: string;
+  layer?: ClientLayer | undefined;
+  /** Set if the client does not know this socket, so that it is closed here. */
+  isApart?: true;
+  /** Whose next request may use it then. */
+  keptFor?: string | undefined;
+  /** The sockets of further requests on the same connection. */
+  others?: OpenSocket[];
+  /** After a response that `continues`: its request, and the reader of its body unless it was an upgrade. */
+  tunnel?: { readonly packet: Packet; readonly reader: HttpReader | undefined };
+  timer?: SocketTask | undefined;
+}
+
+/** What happens to a socket. The timeouts and `silence` are for the kernel. With `arrival`, the data is in the socket. */
 export type SocketEvent =
-  | { readonly is: 'open' | 'timeout' | 'silence' | 'writable' | 'arrival' }
+  | { readonly is: 'open' | 'timeout' | 'client-timeout' | 'silence' | 'writable' | 'arrival' }
   | { readonly is: 'data'; readonly text: string }
   | { readonly is: 'close'; readonly error?: SocketError };
 

@@ -3,8 +3,7 @@
 import type { Segment, StreamHost } from '../../../../../kernel/sockets/stream-host.ts';
 import type { Packet, PacketAck, TcpConnection } from '../../../../../protocol/messages/network.ts';
 import type { AppContainerSelf } from '../state.ts';
-import { sendOnSocket } from './http-peers.ts';
-import { notify, stopTimer } from './socket-events.ts';
+import { notify, sendOnSocket, stopTimer } from './socket-events.ts';
 import type { OpenSocket } from './socket-state.ts';
 
 /** Returns what the functions of `kernel/sockets/stream-flow.ts` take first. */

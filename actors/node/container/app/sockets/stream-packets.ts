@@ -26,17 +26,14 @@ export function isForKernel(state: AppContainerState, { type, body }: Message): 
   if (type !== 'packet.forward') return type === 'packet.ack';
   const packet = body as Packet;
   const { payload } = packet;
-  if (payload.kind === 'open') return isForStreams(state, packet);
+  if (payload.kind === 'open')
+    return packet.connection?.isRaw === true && state.listeners?.get(packet.dst.port)?.backlog !== undefined;
+  // It only opens a connection, as a TCP probe does.
+  if (payload.kind === 'request') return payload.method === 'CONNECT' && payload.ping === undefined;
   if (payload.kind === 'data' && payload.isOfStream) return true;
   const socket = socketOf(state, packet);
   if (payload.kind === 'accepted') return socket !== undefined && (socket.wantsStream ?? payload.isOfStream) === true;
   return socket?.stream !== undefined && socket.http === undefined;
-}
-
-/** Returns whether a packet opens a connection whose server's end is a stream. */
-export function isForStreams({ listeners }: AppContainerState, { payload, connection, dst }: Packet): boolean {
-  const isRaw = payload.kind === 'open' && payload.isRaw === true && connection?.isRaw === true;
-  return isRaw && listeners?.get(dst.port)?.backlog !== undefined;
 }
 
 /** Handles an acknowledgement or a probe. As on Linux, a probe does not put off the receiver's own. */

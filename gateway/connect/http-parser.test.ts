@@ -46,7 +46,7 @@ describe('HTTP over a forwarded port', () => {
     expect(isRefused('get / HTTP/1.1\r\n\r\n')).toBe(true);
     expect(isRefused('GET / HTTP/1.1\r\ncontent-length: -1\r\n\r\n')).toBe(true);
     expect(isRefused('POST / HTTP/1.1\r\ncontent-length: 0x5\r\n\r\n')).toBe(true);
-    expect(isRefused(`GET /${'a'.repeat(70_000)}`)).toBe(true);
+    expect(isRefused(`GET /${'a'.repeat(90_000)}`)).toBe(true);
     expect(isRefused('')).toBe(false);
     await fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (noise) => void new RequestReader().push(noise)));
   });

@@ -47,6 +47,7 @@ export function openEgress(cluster: Cluster, options: EgressOptions = {}): void 
       if (message.type === 'server.call') void answer(message);
       else if (message.type === 'token.sign') void sign(message as TokenSign);
       else if (message.type === 'content.read') responses.read(egress, message as ContentRead);
+      else if (message.type === 'egress.describe') egress.reply(message, 'egress.described', { isReal: true });
       else if (message.type === 'server.connect') connections.open(egress, message as ServerConnect);
       else if (message.type === 'server.write') connections.write(message as ServerWrite);
       else if (message.type === 'stream.closed') for (const open of [responses, connections]) open.close(message);

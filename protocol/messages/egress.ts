@@ -63,3 +63,7 @@ export type ContentReceived = Message<'content.received', HttpContent>;
 export type ServerConnect = Message<'server.connect', { address: string }>;
 /** Writes bytes to the connection of a stream. With `isLast` no more follow. */
 export type ServerWrite = Message<'server.write', { stream: number; text: string; isLast: boolean }>;
+/** Asks an egress what its servers are. Reply: `egress.described`. */
+export type EgressDescribe = Message<'egress.describe', undefined>;
+/** Real servers take any TCP. Functions that stand for servers take only whole requests. */
+export type EgressDescribed = Message<'egress.described', { isReal: boolean }>;

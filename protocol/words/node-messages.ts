@@ -153,6 +153,8 @@ export const nodeMessages: MessagePhrases = {
   'server.failed': 'fails: {message}',
   'server.connect': 'connects to {address}',
   'server.write': 'sends bytes',
+  'egress.describe': 'asks whether the servers are real',
+  'egress.described': 'says whether the servers are real',
   'content.read': 'reads the response',
   'content.received': 'sends a part of the response',
   'traffic.stop': 'stops the traffic',

@@ -42,7 +42,7 @@ const handshakes = {
 };
 const extensions = { serverName: 0, groups: 10, signatures: 13, protocols: 16, versions: 43, keyShare: 51 };
 const groups = { p256: 23, x25519: 29 };
-const alerts = { closeNotify: 0, handshakeFailure: 40, badCertificate: 42, protocolVersion: 70 };
+const alerts = { closeNotify: 0, handshakeFailure: 40, badCertificate: 42, protocolVersion: 70, noProtocol: 120 };
 /** As Go names them. */
 const alertTexts: Readonly<Record<number, string>> = {
   40: 'handshake failure',
@@ -229,11 +229,11 @@ function readRecord(state: TlsState, output: Output): boolean {
   return true;
 }
 
-const otherTls = 'a client for another TLS than 1.3 with AES-GCM and X25519 or P-256';
+const otherTls = 'a client for anything but HTTP/1.1 over TLS 1.3 with AES-GCM, and X25519 or P-256';
 
 function handleAlert(alert: number): void {
   if (alert === alerts.closeNotify) return;
-  const isOurs = alert === alerts.handshakeFailure || alert === alerts.protocolVersion;
+  const isOurs = [alerts.handshakeFailure, alerts.protocolVersion, alerts.noProtocol].includes(alert);
   throw new TlsError(
     `remote error: tls: ${alertTexts[alert] ?? `alert(${alert})`}`,
     undefined,

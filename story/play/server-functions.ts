@@ -27,6 +27,7 @@ export function playServers(cluster: Cluster, servers: ServerFunctions): void {
   const egress = cluster.engine.addExternalActor(
     cluster.hostActorAddress('egress'),
     (message) => {
+      if (message.type === 'egress.describe') egress.reply(message, 'egress.described', { isReal: false });
       if (message.type !== 'server.call') return;
       const call = (message as ServerCall).body;
       const server = findServer(servers, call);

@@ -62,8 +62,6 @@ export function scriptOf(seed: number): ScriptStep[] {
       add('cut', 'both', hasTimers ? timersMs : gapMs);
     } else if (draw > 0.88 && alive.length === 2) {
       alive = alive.filter((one) => one !== side);
-      // A process that is killed with unread data ends its connections in order here, and resets them on Linux.
-      add(side, 'drain');
       add('kill', side);
     } else {
       const call = random.next() < 0.1 ? oneOf(endings) : oneOf(calls);

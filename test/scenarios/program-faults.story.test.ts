@@ -176,19 +176,16 @@ test.each(['kept', 'new'])(
 );
 
 test.each([
-  ['pause', { tcpSocket: { port: 80 } }, { hasFailed: true, isNamed: true }],
-  ['pause', { httpGet: { port: 80 } }, { hasFailed: true, isNamed: false }],
-  ['hang', { tcpSocket: { port: 80 } }, { hasFailed: false, isNamed: false }],
-])('a run names a probe that fails here and not on Linux: %s, %j', (fault, readinessProbe, expected) => {
+  ['pause', { tcpSocket: { port: 80 } }, true],
+  ['pause', { httpGet: { port: 80 } }, false],
+  ['hang', { tcpSocket: { port: 80 } }, true],
+])('the kernel accepts a connection during a %s, but answers no request: %j', (fault, readinessProbe, isReady) => {
   const world = cluster({ nodes: 1 });
   world.apply(podOf('web', 'nginx', { readinessProbe }));
   world.runFor('30s');
   world.do(fault === 'pause' ? { pause: { pod: 'web' }, for: '1m' } : { hang: { pod: 'web' }, for: '1m' });
   world.runFor('50s');
-  expect({
-    hasFailed: world.get('pods')[0]?.status?.containerStatuses?.[0]?.ready === false,
-    isNamed: world.assumptions.some(({ text }) => text.includes('TCP probe of the paused container main')),
-  }).toEqual(expected);
+  expect(world.get('pods')[0]?.status?.containerStatuses?.[0]?.ready).toBe(isReady);
 });
 
 test('the clock of one pod is wrong, and not that of its neighbour', () => {

@@ -6,19 +6,19 @@ import { serviceKeyOf } from '../../../protocol/kubernetes/kinds/discovery/endpo
 import { isDeleting, objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { memoizeByPair } from '../../../protocol/memoize.ts';
 import type {
-  InformerChanged,
-  InformerInput,
-  InformerSynced,
-  ObjectDelta,
-} from '../../../protocol/messages/informer.ts';
-import type {
   EndpointsLocate,
   EndpointsLocated,
   ForwardingRule,
   IptablesChains,
   RulesApply,
   RulesRefused,
-} from '../../../protocol/messages/network.ts';
+} from '../../../protocol/messages/forwarding-rules.ts';
+import type {
+  InformerChanged,
+  InformerInput,
+  InformerSynced,
+  ObjectDelta,
+} from '../../../protocol/messages/informer.ts';
 import type { EndpointSlice, Node, Service } from '../../../protocol/objects.ts';
 import { childAddress, clusterOf, nodeAddress } from '../../../protocol/subjects.ts';
 import { isBefore } from '../../../protocol/versions.ts';

@@ -15,14 +15,14 @@
 
 import { actions, delays, guards } from '../../../protocol/declare-names.ts';
 import type { HostCheck } from '../../../protocol/messages/balancers.ts';
-import type { InformerChanged, InformerSynced } from '../../../protocol/messages/informer.ts';
 import type {
   EndpointsLocate,
-  PacketForward,
   RulesApplied,
   RulesFlushed,
   RulesRefused,
-} from '../../../protocol/messages/network.ts';
+} from '../../../protocol/messages/forwarding-rules.ts';
+import type { InformerChanged, InformerSynced } from '../../../protocol/messages/informer.ts';
+import type { PacketForward } from '../../../protocol/messages/network.ts';
 import type { RequestExpired } from '../../../protocol/messages/system.ts';
 import { setup } from '../../../protocol/setup.ts';
 

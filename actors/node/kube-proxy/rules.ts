@@ -2,7 +2,7 @@
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { getOrCreate, memoizeByPair } from '../../../protocol/memoize.ts';
-import type { ForwardingRule, LoadBalancing } from '../../../protocol/messages/network.ts';
+import type { ForwardingRule, LoadBalancing } from '../../../protocol/messages/forwarding-rules.ts';
 import type { EndpointSlice, Service, ServicePort } from '../../../protocol/objects.ts';
 import { backendsOf, clusterSockets, localSockets, type NodePlace, type PortBackends } from './backends.ts';
 import type { KubeProxyConfig } from './flags.ts';

@@ -2,16 +2,18 @@
 
 import { defineActor } from '../../../protocol/actor.ts';
 import type { KubernetesList, RequestSucceeded } from '../../../protocol/messages/api.ts';
-import type { InformerChanged, InformerInput } from '../../../protocol/messages/informer.ts';
 import type {
-  AddressAllocate,
-  AddressRefused,
   EndpointsLocate,
   EndpointsLocated,
   RulesApplied,
   RulesApply,
   RulesFlushed,
   RulesRefused,
+} from '../../../protocol/messages/forwarding-rules.ts';
+import type { InformerChanged, InformerInput } from '../../../protocol/messages/informer.ts';
+import type {
+  AddressAllocate,
+  AddressRefused,
   SubnetDescribe,
   SubnetDescribed,
 } from '../../../protocol/messages/network.ts';

@@ -5,7 +5,7 @@
  * is in use, and with it the whole write. Only a boot, or a version that knows them, removes them (kubernetes#132516).
  */
 
-import type { ForwardingRule, IptablesChains, RulesApply } from '../../../protocol/messages/network.ts';
+import type { ForwardingRule, IptablesChains, RulesApply } from '../../../protocol/messages/forwarding-rules.ts';
 import { endpointKey } from './services.ts';
 import type { LeftoverChain, NetworkState } from './state.ts';
 

@@ -17,19 +17,18 @@
 import { actions, delays, guards } from '../../../protocol/declare-names.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
+import type { EndpointsLocated, RulesApply } from '../../../protocol/messages/forwarding-rules.ts';
 import type { InformerChanged } from '../../../protocol/messages/informer.ts';
 import type {
   AddressAllocate,
   AddressesBind,
   AddressRelease,
   ConnectionRelease,
-  EndpointsLocated,
   HostPortClose,
   HostPortOpen,
   LinkLost,
   NameResolve,
   PacketForward,
-  RulesApply,
   SubnetDescribe,
 } from '../../../protocol/messages/network.ts';
 import type { DiskFailed, DiskSynced, RequestExpired, SendFailed } from '../../../protocol/messages/system.ts';

@@ -4,15 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { type ReceivedMessage, testActor } from '../../../engine/actor-test-kit.ts';
 import { defaultsOf } from '../../../protocol/flags.ts';
 import type { RequestRefused } from '../../../protocol/messages/api.ts';
+import type { ForwardingRule, RulesApply } from '../../../protocol/messages/forwarding-rules.ts';
 import type { InformerChanged } from '../../../protocol/messages/informer.ts';
-import type {
-  AddressAllocate,
-  ForwardingRule,
-  Packet,
-  PacketForward,
-  RulesApply,
-  SocketAddress,
-} from '../../../protocol/messages/network.ts';
+import type { AddressAllocate, Packet, PacketForward, SocketAddress } from '../../../protocol/messages/network.ts';
 import type { Node } from '../../../protocol/objects.ts';
 import { network } from './actor.ts';
 import { chooseAddress } from './attachments.ts';

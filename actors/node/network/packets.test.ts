@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { noLatency } from '../../../engine/core/latency.ts';
 import { Engine } from '../../../engine/engine.ts';
-import type { ForwardingRule, RulesApply } from '../../../protocol/messages/network.ts';
+import type { ForwardingRule, RulesApply } from '../../../protocol/messages/forwarding-rules.ts';
 import { instant, rule, TestNodes, type TestNodesOptions } from '../testing/world.ts';
 
 /** Creates a world of nodes. */

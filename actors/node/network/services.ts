@@ -1,6 +1,7 @@
 /** The forwarding table that kube-proxy writes: it maps addresses to Service ports, and connections to endpoints. */
 
-import type { ForwardingRule, Packet, SocketAddress } from '../../../protocol/messages/network.ts';
+import type { ForwardingRule } from '../../../protocol/messages/forwarding-rules.ts';
+import type { Packet, SocketAddress } from '../../../protocol/messages/network.ts';
 import { fnv1a } from '../../../protocol/texts.ts';
 
 /** A Service port in the table, with the kernel's state for it. */

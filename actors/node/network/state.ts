@@ -2,7 +2,8 @@
 
 import type { Self } from '../../../protocol/actor.ts';
 import type { FlagValues } from '../../../protocol/flags.ts';
-import type { AddressAllocate, HostPort, IptablesChains, Packet } from '../../../protocol/messages/network.ts';
+import type { IptablesChains } from '../../../protocol/messages/forwarding-rules.ts';
+import type { AddressAllocate, HostPort, Packet } from '../../../protocol/messages/network.ts';
 import { type Conntrack, emptyConntrack } from './conntrack.ts';
 import type { flags } from './flags.ts';
 import { parseSubnet, type Subnet } from './ipv4.ts';

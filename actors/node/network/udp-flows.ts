@@ -3,7 +3,8 @@
  * address goes to the same endpoint, until the port was silent for a while or kube-proxy deletes the entry.
  */
 
-import type { ForwardingRule, SocketAddress } from '../../../protocol/messages/network.ts';
+import type { ForwardingRule } from '../../../protocol/messages/forwarding-rules.ts';
+import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import { endpointKey } from './services.ts';
 
 /** An entry of the table. */

@@ -5,7 +5,8 @@ import type { ContainerProgram, RegistryImage } from '../../../protocol/containe
 import { defaultsOf } from '../../../protocol/flags.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
-import type { ForwardingRule, Packet } from '../../../protocol/messages/network.ts';
+import type { ForwardingRule } from '../../../protocol/messages/forwarding-rules.ts';
+import type { Packet } from '../../../protocol/messages/network.ts';
 import { informer } from '../../client-go/informer/actor.ts';
 import { registry } from '../../outside/registry/actor.ts';
 import { flags as registryFlags } from '../../outside/registry/flags.ts';

@@ -2,7 +2,7 @@
 
 import { Engine } from '../../../engine/engine.ts';
 import { quantileMs } from '../../../protocol/latency-buckets.ts';
-import type { ForwardingRule } from '../../../protocol/messages/network.ts';
+import type { ForwardingRule } from '../../../protocol/messages/forwarding-rules.ts';
 import type { TrafficInput, TrafficReport, TrafficReported } from '../../../protocol/messages/traffic.ts';
 import { instant, rule, TestNodes } from '../../node/testing/world.ts';
 import { traffic } from '../traffic/actor.ts';

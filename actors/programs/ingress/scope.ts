@@ -1,7 +1,7 @@
 /** What the ingress controllers of a cluster act on, and where they are simpler than the real ones. */
 
 import type { Omission } from '../../../protocol/assumptions.ts';
-import { programAnnotation } from '../../../protocol/container-program.ts';
+import { programAnnotation, unchangedProgramOf } from '../../../protocol/container-program.ts';
 import { istioRoleOf } from '../../../protocol/istio.ts';
 import {
   allOf,
@@ -184,7 +184,7 @@ function describeProxy(cluster: ClusterInventory, { product, known, container, p
     ...listed([...new Set(ignoredKeys)], 'keys').map((keys) => `${keys} of its ConfigMap`),
   ];
   const parts = [
-    'it uses new routes at once, and keeps waiting for a pod after its client has gone',
+    `it uses new routes at once${hasUserPrograms(cluster) ? '' : ', and keeps waiting for a pod after its client has gone'}`,
     ...(ignored.length === 0 ? [] : [`it ignores ${ignored.join(', and ')}`]),
     ...(withFlags(known, flags).entryPoints === undefined && hasSeveralPorts(cluster, known)
       ? ['listeners with the same protocol share their routes, whatever their ports']
@@ -200,4 +200,9 @@ function listed(names: readonly string[], plural: string): string[] {
   return [
     names.length <= 4 ? names.join(', ') : `${names.slice(0, 3).join(', ')} and ${names.length - 3} more ${plural}`,
   ];
+}
+
+/** Only then does a proxy hear of a client that has gone. */
+function hasUserPrograms({ containers }: ClusterInventory): boolean {
+  return containers.some(({ program }) => unchangedProgramOf(program) !== undefined);
 }

@@ -1,7 +1,13 @@
 /** The TCP connections of a container that a real process stands behind (`forward`): their bytes pass as they are. */
 
 import type { WithNote } from '../../../protocol/message.ts';
-import type { ContentReceived, ServerConnect, ServerWrite } from '../../../protocol/messages/egress.ts';
+import type {
+  ContentReceived,
+  EgressDescribe,
+  EgressDescribed,
+  ServerConnect,
+  ServerWrite,
+} from '../../../protocol/messages/egress.ts';
 import type { StreamBroken } from '../../../protocol/messages/system.ts';
 import { type BuiltInProcess, defineBuiltIn } from '../built-in-program.ts';
 import type { Socket } from '../program.ts';
@@ -19,15 +25,14 @@ interface ForwardedSocket {
 type ForwardingProcess = BuiltInProcess<Map<string, ForwardedSocket>, undefined>;
 type SocketNote = { readonly socket?: string } | undefined;
 
+const asking = { deadlineMs: 2000, retries: 30 };
+
 export const socketForwarder = defineBuiltIn<Map<string, ForwardedSocket>>({
   name: 'forwarded-sockets',
   runsIn: ({ workload }) => workload.forward !== undefined,
   initialState: () => new Map(),
-  onStart(process) {
-    for (const port of process.plan.ports) process.listen(port, 'both');
-    // A program without a state gets no events.
-    process.state.clear();
-  },
+  onStart: (process) =>
+    void process.actor.request<EgressDescribe>(egressOf(process), 'egress.describe', undefined, asking),
   onConnection: connect,
   onData: (process, socket, text) => write(process, socket, text, false),
   onClose(process, socket, error) {
@@ -37,8 +42,12 @@ export const socketForwarder = defineBuiltIn<Map<string, ForwardedSocket>>({
   onExit(process) {
     for (const id of process.state.keys()) forget(process, id);
   },
-  on: { 'content.received': passBytes, 'stream.broken': end },
+  on: { 'egress.described': takeSockets, 'content.received': passBytes, 'stream.broken': end },
 });
+
+function takeSockets(process: ForwardingProcess, { body }: EgressDescribed): void {
+  if (body.isReal) for (const port of process.plan.ports) process.listen(port, 'both');
+}
 
 function connect(process: ForwardingProcess, socket: Socket): void {
   const body = { address: forwardedAddress(process.workload.forward ?? '', socket.port) };

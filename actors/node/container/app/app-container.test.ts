@@ -96,7 +96,7 @@ describe('a call to another Service', () => {
     ['$(REDIS_HOST):$(REDIS_PORT)', '10.96.0.7', 6380],
     ['127.0.0.1:8080', '127.0.0.1', 8080],
   ])('%s goes to host %s and port %i', (target, host, port) => {
-    expect(targetOf({ target }, { REDIS_HOST: '10.96.0.7', REDIS_PORT: '6380' })).toEqual({ host, port });
+    expect(targetOf({ target }, { REDIS_HOST: '10.96.0.7', REDIS_PORT: '6380' })).toMatchObject({ host, port });
   });
 
   test('is made only for its paths, and for health checks only if it says so', () => {

@@ -70,6 +70,7 @@ export type KernelEvent =
   | WithNote<InputTyped | system.StreamBroken | network.PortsListed | ApiClientMessage, MessageNote>
   | WithNote<container.LocksChecked, MessageNote>
   | egress.ContentRead
+  | egress.EgressDescribed
   | ExecRun
   | InputOpen
   | container.CallsRequest;
@@ -126,6 +127,7 @@ const handlers: { readonly [Type in KernelEvent['type']]: KernelHandler<Extract<
   // Messages that go to the programs as they are.
   'server.responded': passMessage,
   'server.failed': passMessage,
+  'egress.described': passMessage,
   'locks.checked': passMessage,
   'ports.listed': passMessage,
   'content.read': passMessage,

@@ -29,8 +29,8 @@ const sidecars: Omission = {
   subject: 'istio-sidecar',
   text:
     "Istio's sidecars have the default mesh configuration of Istio 1.30, without mTLS; they and their injection do not " +
-    'depend on istiod; probes bypass them; rules for headless Services and TCP ports have no effect; and a ' +
-    'sidecar keeps waiting for a pod after its client has gone',
+    'depend on istiod; probes bypass them; rules for headless Services and TCP ports have no effect; and unless ' +
+    'the cluster has programs of yours, a sidecar keeps waiting for a pod after its client has gone',
 };
 
 /** The scope of Istio's gateways and sidecars. */

@@ -68,7 +68,8 @@ export function handleSocketPacket(self: AppContainerSelf, packet: Packet): bool
 function handleRequest(self: AppContainerSelf, packet: Packet, request: RequestPayload, listener?: Listener): boolean {
   if (listener?.protocol !== 'tcp' && !packet.connection?.isRaw) return false;
   const isTest = request.method === 'CONNECT' && request.content === undefined;
-  const isOpen = isForThisProcess(self, packet) && self.state.ended === undefined;
+  const isKnown = !packet.connection?.isRaw || socketOf(self.state, packet) !== undefined;
+  const isOpen = isKnown && isForThisProcess(self, packet) && self.state.ended === undefined;
   if (!isOpen) answer(self, packet, reset);
   else if (isTest) {
     if (packet.connection === undefined) knock(self, packet);
